@@ -16,7 +16,10 @@ const answers = async (address: string): Promise<boolean> => {
   return true;
 };
 
-/** Without a `module`, they serve the recipes. A client learns the other nodes from the one at `address`. */
+/**
+ * Starts the nodes of a cluster. Without a `module`, they serve the recipes. A client learns the other nodes from the
+ * one at `address`.
+ */
 export const startGaiosServers = async (
   build: Build,
   parentFolder: string,

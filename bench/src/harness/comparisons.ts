@@ -71,7 +71,7 @@ export interface RatioLine {
   readonly ours: number;
   readonly theirs: number;
   readonly ratio: number;
-  /** Of the ratios; of our own figures if there is no other side. */
+  /** The lower and upper quartile of the ratios, or of our own figures if there is no other side. */
   readonly quartiles: readonly [number, number];
   readonly target: string;
   readonly verdict: Verdict;
@@ -80,7 +80,10 @@ export interface RatioLine {
 
 type Aim = readonly [row: string, of: Figure, bound: number];
 
-/** By what they are compared with. A rate should reach its bound, and a latency should stay below it. */
+/**
+ * The aims, by the system that Gaios is compared with. A rate should reach its bound, and a latency should stay below
+ * it.
+ */
 const aims: Readonly<Record<string, readonly Aim[]>> = {
   'PostgreSQL, procedure': [
     ['bank/hot/memory', 'rate', 10],

@@ -10,14 +10,17 @@ const ZONES = 'Z for UTC, an offset such as +01:00, or a name such as Europe/Ber
 
 const ABSOLUTE = /^(\d{4}-\d\d-\d\d)(?:T|\s+)(\d\d?:\d\d(?::\d\d(?:[.,]\d{1,9})?)?)\s*([a-z+-].*)?$/i;
 const OFFSET = /^(?:UTC|GMT)?([+-])([01]?\d|2[0-3])(?::?([0-5]\d))?$/i;
-/** Hours ahead of UTC. Abbreviations with several meanings, such as CST and IST, are left out. */
+/**
+ * The time zones that may be abbreviated, with their hours ahead of UTC. Abbreviations with several meanings, such as
+ * CST and IST, are left out.
+ */
 const ABBREVIATIONS: ReadonlyMap<string, number> = new Map(
   Object.entries({ Z: 0, UTC: 0, GMT: 0, WET: 0, WEST: 1, CET: 1, CEST: 2, EET: 2, EEST: 3, JST: 9 }).concat(
     Object.entries({ EDT: -4, EST: -5, MDT: -6, MST: -7, PDT: -7, PST: -8 }),
   ),
 );
 
-/** Returns ms since 1970. */
+/** Parses an absolute or a relative time, and returns ms since 1970. */
 export const time = (given: string): number => {
   const text = given.trim();
   const [, day, clock = '', zone] = ABSOLUTE.exec(text) ?? [];
@@ -42,7 +45,7 @@ const agoMs = (text: string): number => {
     // A bare number could be anything, and `1M` could be a month.
     if (/[a-z]$/i.test(amount) && !/M\b/.test(amount)) return Math.round(quantity('ms', amount));
   } catch {
-    // Its message would name only durations.
+    // The message of `quantity` would mention only durations, so the error below replaces it.
   }
   throw notATime();
 };
@@ -59,7 +62,10 @@ const offsetMs = (zone: string, localMs: number): number => {
   );
 };
 
-/** `Intl` also knows abbreviations, and takes one of their meanings, so only names with a slash are passed to it. */
+/**
+ * Returns a function that gives a named zone's offset from UTC at any time. Only names with a slash are accepted,
+ * because `Intl` would silently pick one meaning of an ambiguous abbreviation.
+ */
 const offsetsIn = (timeZone: string): ((atMs: number) => number) => {
   try {
     if (timeZone.includes('/')) {

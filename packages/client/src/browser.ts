@@ -26,7 +26,7 @@ export { GaiosError } from '@gaios/sm-base';
 export type { Addresses, Client } from './client.ts';
 export type { ClientPorts, ClientTls, ConnectOptions } from './types.ts';
 
-/** As in Node.js. An address may also be a path on the server of the page. */
+/** Connects to a cluster, like `connect` in Node.js. An address may also be a path on the server of the page. */
 export const connect = (addresses: Addresses, options: ConnectOptions = {}): Promise<Client> => {
   const { location } = globalThis as { readonly location?: { readonly href: string } };
   return connectOn({ ports: browserPorts, page: location?.href }, addresses, options);

@@ -91,8 +91,8 @@ export class MembershipChanger {
   }
 
   /**
-   * Call with each configuration that this node executes. The first one is where the change starts.
-   *
+   * Advances the change. Call with each configuration that this node executes. The first one is where the change
+   * starts.
    * @param mayHaveSkipped others before it may be missing, because it comes from a checkpoint or from another node
    */
   configured(configuration: Configuration, mayHaveSkipped = false): void {

@@ -163,9 +163,10 @@ export class LeaderDuties {
   }
 
   /**
-   * Call with facts that were collected just now: after each change of the configuration, and when `deadlineMs` has
-   * passed. The facts are not kept. While there is no duty, no node is asked, so kept facts could be of any age. A disk
-   * that answered back then may be gone, and binding it would end the present one.
+   * Decides the leader's next duty. Call with facts that were collected just now: after each change of the
+   * configuration, and when `deadlineMs` has passed. The facts are not kept. While there is no duty, no node is asked,
+   * so kept facts could be of any age. A disk that answered back then may be gone, and binding it would end the present
+   * one.
    */
   facts(facts: GroupFacts): void {
     if (!this.#leads || this.#configuration === undefined) return;

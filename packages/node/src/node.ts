@@ -72,7 +72,7 @@ import { positionOf, type ReplicaPosition } from './replica-position.ts';
 /** Set by the class, since only code within it can read a private field. */
 let assemblyOf: (node: Node) => Assembly;
 
-/** For the simulator. Undefined if the node does not run the group. */
+/** How far a node's replica of a group is, for the simulator. Undefined if the node does not run the group. */
 export const replicaPosition = (node: Node, groupIdx: number): ReplicaPosition | undefined => {
   const group = assemblyOf(node).runtime.groups.at(groupIdx);
   return group && positionOf(group);

@@ -41,7 +41,10 @@ export interface Prepare {
   <Arguments extends unknown[], Built extends Preparable>(
     build: (...values: Arguments) => Built,
   ): PreparedQuery<Arguments, Built>;
-  /** The argument is a whole row of `table`: `this.db.prepare(notes, (row) => this.db.insert(notes).values(row))`. */
+  /**
+   * Prepares a query whose argument is a whole row of `table`: `this.db.prepare(notes, (row) =>
+   * this.db.insert(notes).values(row))`.
+   */
   <Of extends Table, Built extends Preparable>(
     table: Of,
     build: (row: Of['$inferSelect']) => Built,
@@ -109,9 +112,10 @@ const misuseOfPrepare = (what: string): TypeError =>
   new TypeError(`the function of db.prepare runs before any call, so it cannot ${what}`);
 
 /**
- * Drizzle's own placeholders have no types, skip the conversion of a column in `where`, and convert `null` as if it were a
- * value. So a stand-in looks like a plain value while the query is built, which makes Drizzle note its column. It looks like
- * a placeholder only while Drizzle writes the SQL. The conversion is then done here, in each run.
+ * Makes `db.prepare`. It calls the user's function with proxies, called stand-ins, in place of the arguments. Drizzle's
+ * own placeholders would not do: they have no types, skip the conversion of a column in `where`, and convert `null` as
+ * if it were a value. So a stand-in looks like a plain value while the query is built, which makes Drizzle note its
+ * column. It looks like a placeholder only while Drizzle writes the SQL. The conversion is then done here, in each run.
  */
 const preparerOfDialect = (dialect: SQLiteSyncDialect, database: () => StrictDatabase): Prepare => {
   let isWritingSql = false;
@@ -183,7 +187,10 @@ const preparerOfDialect = (dialect: SQLiteSyncDialect, database: () => StrictDat
       params[index] = new Placeholder(String(inputs.push({ path, column }) - 1));
       return { path };
     });
-    /** What must be the same with and without a trial. Drizzle leaves out an offset of 0 or null. */
+    /**
+     * Describes the SQL and its parameters, leaving out what the trial `of` has replaced. The description must be the
+     * same with and without that trial. The offset is left out, too, since Drizzle omits an offset of 0 or null.
+     */
     const outline = (of?: Trial): string =>
       JSON.stringify(
         [
@@ -203,7 +210,7 @@ const preparerOfDialect = (dialect: SQLiteSyncDialect, database: () => StrictDat
     const { statement, sql, paths, inputs, outline } = compile(build, table);
     if (compile(build, table).outline() !== outline())
       throw misuseOfPrepare('make an id or a random value. Pass it as an argument');
-    // Drizzle takes a stand-in in `inArray` for a subquery. A text in quotes is no SQL.
+    // Drizzle takes a stand-in in `inArray` for a subquery, and writes ` in ?`. Quoted text is left out of the search.
     if (sql.replaceAll(/'[^']*'|"[^"]*"/g, '').includes(' in ?'))
       throw misuseOfPrepare(
         'take a list as an argument. Run the query for each element, or build it in the handler',
@@ -322,7 +329,10 @@ const withClockRefused = <T>(body: () => T, isExcused: () => boolean): T => {
 const NOTE_QUERY = Symbol.for('gaios.noteQuery');
 type NoteQuery = (query: { readonly kind: string; readonly built: object; explain(): string }) => () => void;
 
-/** `users` are the members of which Drizzle reads one whenever it runs the query, or makes it a part of another. */
+/**
+ * The kinds of query that are watched. `users` names the members that mark a query as used: Drizzle reads one of them
+ * whenever it runs the query, or makes it a part of another.
+ */
 const QUERIES = {
   write: { kind: 'write', users: ['getSQL'], advice: 'End it with .run(), .all() or .get()' },
   select: {
@@ -375,7 +385,7 @@ const markingProperty = (name: string): PropertyDescriptor => ({
 const watcherOf = (database: () => StrictDatabase) => {
   /** For each write of the running transaction, the function that marks it as used. */
   let writes: (() => void)[] | undefined;
-  // A release looks up this global slowly.
+  // `Error` is kept in a variable, because a release looks up globals slowly.
   const Origin = Error;
   const watch = (name: keyof typeof QUERIES): ((query: object) => void) => {
     const { kind, users, advice } = QUERIES[name];
@@ -401,7 +411,7 @@ const watcherOf = (database: () => StrictDatabase) => {
         },
       };
       const used = noteQuery(built);
-      // In a comparison, a sum or a text, it is no subquery.
+      // A count that is converted for a comparison, a sum or a text cannot be a subquery, so it is reported as a read.
       if (name === 'count')
         Reflect.set(query, Symbol.toPrimitive, (): string => {
           used();
@@ -437,7 +447,10 @@ const watcherOf = (database: () => StrictDatabase) => {
       for (const name of ['findFirst', 'findMany']) afterEachCall(table, name, watchRelational);
     return db;
   };
-  /** A transaction that throws may not have reached a write, and would have undone it anyway. */
+  /**
+   * Runs a transaction, and marks its writes as used if it throws. It may not have reached them, and would have undone
+   * them anyway.
+   */
   const watchTransaction = <T>(transaction: () => T): T => {
     const outer = writes;
     const own = (writes ??= []);
@@ -455,7 +468,7 @@ const watcherOf = (database: () => StrictDatabase) => {
   return { watchDatabase, watchPrepared, watchTransaction };
 };
 
-/** Two frames of this file, at most one of Drizzle, and the user's call. */
+/** How many stack frames are recorded for a query: two of this file, at most one of Drizzle, and the user's call. */
 const ORIGIN_FRAMES = 4;
 
 /** The place of the user's call. The message and two frames of this file come first. */
@@ -470,10 +483,13 @@ const lineOf = ({ stack = '' }: Error): string => {
 
 // Other mistakes
 
-/** SQLite's limit. */
+/** The most parameters that SQLite allows in a statement. */
 const PARAMETERS_MAX = 32_766;
 
-/** Drizzle spreads the parameters of a query onto the stack. An overflow would stall the group, so this fails before it. */
+/**
+ * Returns the placeholder for a parameter, or throws if there are too many. Drizzle spreads the parameters of a query
+ * onto the stack, and an overflow would stall the group.
+ */
 const placeholderOf = (index: number): string => {
   if (index < PARAMETERS_MAX) return '?';
   throw new RangeError(
@@ -481,7 +497,10 @@ const placeholderOf = (index: number): string => {
   );
 };
 
-/** Drizzle calls `$defaultFn` and `$onUpdate` when it builds a statement. In a field, all rows would get that one result. */
+/**
+ * Refuses a statement that is built in a field and relies on `$defaultFn` or `$onUpdate`. Drizzle calls those when it
+ * builds the statement, so all rows would get that one result.
+ */
 const refuseFrozenDefaults = (dialect: SQLiteSyncDialect, database: () => StrictDatabase): void => {
   const [insert, update] = [dialect.buildInsertQuery.bind(dialect), dialect.buildUpdateSet.bind(dialect)];
   dialect.buildInsertQuery = (config) => {

@@ -152,9 +152,9 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
   }
 
   /**
-   * Rejects with `MACHINE_CHECKPOINT_REFUSED` (`facts.reason` is `files`, `damaged` or `instance`),
-   * `MACHINE_DATABASE_FOREIGN`, `MACHINE_DATABASE_NEWER`, `MACHINE_SCHEMA_FAILED`, `STORAGE_FULL` or `STORAGE_IO`. In
-   * this case the old state stays in use.
+   * Replaces the group's database with that of a checkpoint. Rejects with `MACHINE_CHECKPOINT_REFUSED` (`facts.reason`
+   * is `files`, `damaged` or `instance`), `MACHINE_DATABASE_FOREIGN`, `MACHINE_DATABASE_NEWER`,
+   * `MACHINE_SCHEMA_FAILED`, `STORAGE_FULL` or `STORAGE_IO`. In this case the old state stays in use.
    */
   override loadCheckpointState(
     groupIdx: number,

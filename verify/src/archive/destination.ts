@@ -16,7 +16,7 @@ export interface KeptBackup extends BackupResult {
 const LATENCY_MS = [1, 30] as const;
 const HANG_MS = [300, 2_500] as const;
 const OUTAGE_MS = [300, 3_000] as const;
-/** For each request. */
+/** The chance of each fault, per request. */
 const CHANCES = { outage: 0.01, hang: 0.02, lostAnswer: 0.02 };
 
 export const memoryStore = (files: Map<string, Uint8Array>): ArchiveStore => ({
@@ -35,13 +35,13 @@ export const memoryStore = (files: Map<string, Uint8Array>): ArchiveStore => ({
 
 export class Destination {
   readonly files = new Map<string, Uint8Array>();
-  /** By location. */
+  /** The complete backups, by location. */
   readonly backups = new Map<string, KeptBackup>();
   isHealed = false;
   readonly #world: World;
   readonly #random: SeededRandom;
   readonly #count: (what: string) => void;
-  /** Until when it is away, by node. The id 0 stands for all. */
+  /** When each node can reach the destination again. The id 0 stands for all nodes. */
   readonly #awayUntilMs = new Map<number, number>();
 
   constructor(world: World, random: SeededRandom, count: (what: string) => void) {
@@ -93,7 +93,10 @@ export class Destination {
     };
   }
 
-  /** A request takes effect even if its process has died, or has been told that it failed. */
+  /**
+   * Runs `act` as a request, with a delay and random faults. A request that was sent takes effect even if its process
+   * dies meanwhile, or is told that it failed.
+   */
   #request<T>(nodeId: number, process: Process, act: () => T | Promise<T>): Promise<T> {
     const { clock, nowMs } = this.#world;
     const random = this.#random;

@@ -12,13 +12,16 @@ const SCHEDULE = { to: '/backups', everyMs: 3_000, keep: 2, logEveryMs: 200 };
 const SAMPLE_MS = 10;
 const CHECK_MS = 499;
 
-/** What had been executed when no clock had passed this time yet. */
+/** How far each group had been executed at a moment when no node's clock had passed `wallMs`. */
 interface Sample {
   readonly wallMs: number;
   readonly upTo: readonly number[];
 }
 
-/** Long enough for backups to expire. This mix holds hardly any log for a peer or the archive, so half of the runs hold more. */
+/**
+ * Draws a scenario that is long enough for backups to expire. The mix `checkpoints` keeps hardly any log for a peer or
+ * the archive, so half of the runs raise that limit.
+ */
 export const drawArchiveScenario = (options: ScenarioOptions): Scenario => {
   const size = { simulatedMs: 7_000, operationsPerSecond: 20 };
   const scenario = drawScenario({ ...size, ...options, mix: 'checkpoints' });
@@ -54,9 +57,9 @@ class ArchiveChecker {
   readonly #destination: Destination;
   readonly #count: (what: string) => void;
   readonly #samples: Sample[] = [];
-  /** By path. */
+  /** The pieces that were read so far, by path. */
   readonly #pieces = new Map<string, Piece>();
-  /** By group, as of the last check: the last instance that can be restored. */
+  /** The last instance of each group that could be restored at the last check. */
   #restorable: readonly number[] = [];
 
   constructor(world: World, destination: Destination, count: (what: string) => void) {
@@ -67,7 +70,7 @@ class ArchiveChecker {
     this.#every(CHECK_MS, () => void this.#check().catch((error: unknown) => world.watcher.fail(error)));
   }
 
-  /** N5. */
+  /** The last phase of a run, in which the archive must catch up with all that was executed (rule N5). */
   catchingUp(): NonNullable<Outsiders['phases']>[number] {
     let wanted: readonly number[] = [];
     const lacks = (): string | undefined => {
@@ -85,7 +88,7 @@ class ArchiveChecker {
     };
   }
 
-  /** N5. */
+  /** Checks that the newest piece has every skip that was made (rule N5). */
   checkSkips(made: readonly { readonly nonce: string }[]): void {
     for (const { nonce } of made) {
       if (this.#newest?.skips.some((skip) => skip.nonce === nonce) !== true)
@@ -136,7 +139,7 @@ class ArchiveChecker {
     const reached: number[][] = [];
     for (const backup of backups) reached.push(await this.#restore(archive, backup));
     this.#restorable = watcher.logs.map((_, idx) => Math.max(0, ...reached.map((each) => each[idx] ?? 0)));
-    // N4
+    // N4: the time in each node's status can be restored.
     for (const [at, promise] of promises.entries())
       for (const [groupIdx, upTo] of this.#restorable.entries())
         this.#checkHas(`the status of node ${nodes[at]!.nodeId}`, groupIdx, promise?.atMs ?? 0, upTo);
@@ -161,15 +164,15 @@ class ArchiveChecker {
           if (!this.#pieces.has(archive.pathOf(name))) this.#count(name.hasSibling ? 'sibling' : 'piece');
           this.#pieces.set(archive.pathOf(name), piece);
           isRecorded = (piece.gap?.sequence ?? -1) >= from;
-          // N1
+          // N1: the archive gives only chosen entries, in order.
           for (const each of cursor.take({ ...piece, hasSibling: name.hasSibling }))
             log.checksum(name.nodeId, each.instanceId, each.checksum);
-          // N2
+          // N2: the archive has all that was executed before the time that the piece promises.
           this.#checkHas(archive.pathOf(name), groupIdx, cursor.completeMs, cursor.point.instanceId);
         }
       } catch (error) {
         if (!(error instanceof GaiosError)) throw error;
-        // N3
+        // N3: the archive may break off only at a gap that it has recorded.
         if (!isRecorded) violated('archive', `from ${backup}, ${error.message}, and no gap is recorded`);
         this.#count('gap');
       }

@@ -38,7 +38,10 @@ const DURATIONS_MS = [0, 30, 200, 1_000, 3_000];
 const SILENCE_MS = 500 + 250 + 1_000;
 const RESTORES_MAX = 4;
 
-/** With three groups and with checkpoints all the time, unless other options say so. In some runs all wall clocks jump. */
+/**
+ * Draws a scenario with three groups and frequent checkpoints, unless the options say otherwise. In some runs all wall
+ * clocks jump.
+ */
 export const drawBankScenario = (options: ScenarioOptions): Scenario => {
   const scenario = drawScenario({
     mix: 'checkpoints',
@@ -98,7 +101,7 @@ class Workload extends Tally {
   readonly #name: BankName;
   readonly #effectsMax: number;
   readonly #messages = new MessageChecker();
-  /** With the number of lines that the checkers have seen. */
+  /** For each group, its checker of durations and the number of lines that the checkers have seen. */
   readonly #groups: readonly { readonly durations: DurationChecker; lines: number }[];
   readonly #backups: BackupResult[] = [];
   #world!: World;

@@ -71,7 +71,7 @@ const numbers = [
 /** The numbers that become part of `fixed`. */
 const given = ['nodes', 'learners', 'spares', 'groups', 'ms', 'rate'] as const;
 
-/** Taken from the time, so that searches on different days use different seeds. */
+/** The default first seed. It is taken from the time, so that searches on different days use different seeds. */
 const freshSeed = (isAny: boolean): number =>
   isAny ? ANY_SEED_MIN + Date.now() : Math.floor(Date.now() / 10) % 2 ** 40;
 

@@ -24,7 +24,7 @@ export class Coverage {
     this.#situationsLeft = new Set(situationsOf(kinds.map(({ workload }) => workload)));
   }
 
-  /** `report` is undefined if the run has ended its process. */
+  /** Counts a run. `report` is undefined if the run has ended its process. */
   add({ name, workload }: Kind, cpuMs: number, report: SimulationReport | undefined): void {
     for (const row of [this.#rows.get(name) as Row, this.#all]) {
       row.runs++;

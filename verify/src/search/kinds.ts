@@ -4,22 +4,25 @@ import { SeededRandom } from '@gaios/testkit';
 import { mixes, type Mix, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
 import { workloads, type Workload, type WorkloadName } from './workloads.ts';
 
-/** From here on, a seed draws the workload, too. Lower seeds mean the workload `kv`, unless a flag names another. */
+/** The lowest seed that also draws its workload. Lower seeds mean the workload `kv`, unless a flag names another. */
 export const ANY_SEED_MIN = 10 ** 13;
 
+/** What a search asks one run to do: its seed, its workload, and the options that flags have set. */
 export interface Order extends ScenarioOptions {
   readonly workload: WorkloadName | 'any';
 }
 
-/** A search gives each kind the same time, and a row of its table. */
+/** A kind of run. A search gives each kind the same time, and a row of its table. */
 export interface Kind {
   readonly name: string;
   readonly workload: WorkloadName;
-  /** Default: drawn. */
+  /** The mix of faults. By default, it is drawn from the seed. */
   readonly mix?: Mix;
 }
 
-/** Every workload is a kind. `kv` is one for each mix, since it tests consensus at the lowest cost. */
+/**
+ * All kinds: one for each workload, except that `kv` has one for each mix, since it tests consensus at the lowest cost.
+ */
 export const kinds: readonly Kind[] = (Object.keys(workloads) as WorkloadName[]).flatMap<Kind>((workload) =>
   workload === 'kv'
     ? mixes.map((mix) => ({ name: `kv, ${mix}`, workload, mix }))
@@ -34,7 +37,7 @@ export const kindOf = ({ workload, seed }: Order): Kind =>
 /** The shares of runs in which replicas move, a bare majority must serve, and checkpoints are rarer than usual. */
 const SHARES = { moves: 0.2, majority: 0.4, rareCheckpoints: 0.75 };
 
-/** What the order gives is not drawn. */
+/** Draws the scenario of a run from its seed. Options that the order sets are kept. */
 export const scenarioOf = (order: Order): Scenario => {
   const { workload, ...given } = order;
   if (workload !== 'any') return workloads[workload].draw(given);
@@ -63,7 +66,10 @@ export const scenarioOf = (order: Order): Scenario => {
 
 const RARER = 5;
 
-/** A run would otherwise make hundreds of checkpoints. Most add little, and those of a database are costly. */
+/**
+ * Stretches the intervals between checkpoints. A run would otherwise make hundreds, most of which test nothing new, and
+ * those of a database are costly.
+ */
 const withRarerCheckpoints = (scenario: Scenario): Scenario => {
   const tuning = { ...scenario.tuning };
   for (const name of ['checkpointEveryInstances', 'checkpointEveryBytes', 'checkpointEveryMs'] as const)

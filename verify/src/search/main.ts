@@ -85,7 +85,8 @@ const searchAll = async (args: Arguments): Promise<boolean> => {
       );
     },
   });
-  // A signal alone would leave the temporary folder in memory. Not while this process simulates, since a run may hang.
+  // Exit on a signal, so that the temporary folder is removed. This is done only while workers simulate: a run that
+  // hung in this process would keep the handler from running.
   const interrupted = (): never => process.exit(130);
   process.on('SIGINT', interrupted).on('SIGTERM', interrupted);
   await search.run();
@@ -113,7 +114,7 @@ const main = async (argv: readonly string[]): Promise<void> => {
     return;
   }
   const { seed, scenario, fixed, workload } = args;
-  // Workers inherit it.
+  // Workers inherit `TMPDIR`, so they use this folder, too.
   const folder = (process.env['TMPDIR'] = makeTemporaryFolder());
   process.on('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }));
   const ok =

@@ -9,7 +9,7 @@ import { consecutiveSeeds, FairSeeds, type Seeds } from './seeds.ts';
 import { Totals } from './totals.ts';
 
 export interface SearchOptions {
-  /** The order of the first seed. The others differ only in their seeds. */
+  /** The order for the first run. The others differ only in their seeds. */
   readonly first: Order;
   readonly jobs: number;
   /** The search ends when either limit is reached. */
@@ -76,7 +76,7 @@ export class Search {
     );
   }
 
-  /** `end` is a text if the run has ended its worker. */
+  /** Records the end of a run. `end` is its report, or a message if the run has ended its worker. */
   #ran(order: Order, cpuMs: number, end: SimulationReport | string): void {
     const report = typeof end === 'string' ? undefined : end;
     this.#seeds.ran(order.seed, cpuMs);

@@ -15,7 +15,7 @@ export const consecutiveSeeds = (from: number): Seeds => {
 
 interface Account {
   readonly kind: Kind;
-  /** The seeds of this kind below it have been taken. */
+  /** Where to look for this kind's next seed. Its lower seeds have been taken. */
   next: number;
   running: number;
   cpuMs: number;

@@ -18,7 +18,10 @@ const ofCluster: Readonly<Record<string, (report: SimulationReport) => number>> 
   'replacement by a bare majority': ({ majority }) => Number(majority?.outcome === 'replaced'),
 };
 
-/** Names that each workload counts (`Tally`). A twin on SQLite has those of the workload in memory. */
+/**
+ * The situations of each workload, by the names that its `Tally` counts. A twin on SQLite has the same as the workload
+ * in memory.
+ */
 const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = {
   recipes: [
     ['cut all', 'die', 'long outage', 'failed over', 'lock lost', 'delivered again', 'too late'],

@@ -5,10 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 const IN_MEMORY = '/dev/shm';
-/** A container may have only 64 MB there, and a full disk would fail runs. */
+/** The free space that /dev/shm must have. A container may have only 64 MB there, and a full disk would fail runs. */
 const FREE_BYTES_MIN = 2 ** 30;
 
-/** Makes it in memory if it can, unless `TMPDIR` is set. Crashes are simulated, so waiting for a real sync proves nothing. */
+/**
+ * Makes the folder, in memory if possible and if `TMPDIR` is not set. Crashes are simulated, so waiting for a real sync
+ * would prove nothing.
+ */
 export const makeTemporaryFolder = (): string => {
   try {
     const { bavail, bsize } = statfsSync(IN_MEMORY);

@@ -18,7 +18,7 @@ import { drawStrictScenario, runStrict } from '../strict/workload.ts';
 export interface Workload {
   readonly draw: (options: ScenarioOptions) => Scenario;
   readonly run: (scenario: Scenario, options?: Pick<RunOptions, 'print'>) => Promise<SimulationReport>;
-  /** Its replicas heal by checkpoints, so a search draws no other mix for it. */
+  /** Whether its replicas need checkpoints to heal. If so, a search draws no other mix for it. */
   readonly needsCheckpoints?: boolean;
 }
 
@@ -36,7 +36,7 @@ const twins = <Name extends string>(
     [`sqlite-${name}`]: { draw, run: run.bind(undefined, `sqlite-${name}`) },
   }) as Record<Name | `sqlite-${Name}`, Workload>;
 
-/** A search without flags draws every one of these. */
+/** All workloads, by name. A search without flags draws every one of them. */
 export const workloads = {
   kv: { draw: drawScenario, run: runScenario } as Workload,
   recipes: { draw: drawRecipesScenario, run: runRecipes },

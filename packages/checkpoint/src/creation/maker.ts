@@ -107,7 +107,8 @@ export class Making {
   }
 
   /**
-   * Call this between two instances. `newSlices` is called for each state machine.
+   * Begins a checkpoint by freezing the state of each machine. Call this between two instances. `newSlices` is called
+   * for each state machine.
    * @throws GaiosError CHECKPOINT_NOT_OFFERED, CHECKPOINT_FAILED if a state machine throws
    */
   static freeze(frozen: FrozenGroup, machines: readonly StateMachine[], newSlices?: () => Slices): Making {

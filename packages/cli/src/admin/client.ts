@@ -74,7 +74,8 @@ export class AdminClient {
   }
 
   /**
-   * Rejects with CliError: `unreachable`, or the error that the node returned.
+   * Sends a GET request, and returns the node's answer. Rejects with CliError: `unreachable`, or the error that the
+   * node returned.
    * @param options `also`: HTTP statuses from 400 on that count as answers; `timeout`: ms, default 10,000
    */
   async get<P extends QueryPath>(path: P, options: GetOptions = {}): Promise<AnswerOf<P>> {

@@ -89,7 +89,7 @@ export interface Listed extends SeriesEntry {
   readonly location: string;
 }
 
-/** Those of a schedule, oldest first. */
+/** Lists the complete scheduled backups in a destination, oldest first. */
 export const wholeBackupsIn = async (
   given: string,
   s3: S3Options | undefined,

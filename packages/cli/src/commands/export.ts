@@ -11,7 +11,7 @@ import { MODULE } from '../restore/point-flags.ts';
 import { time, TIMES } from '../time.ts';
 import type { ExportFlags } from '../export/run.ts';
 
-/** As for a backup. */
+/** The default time limit for making each checkpoint. A backup has the same. */
 const CREATE_MS = 300_000;
 
 export const registerExport: Register = (parent, io) => {

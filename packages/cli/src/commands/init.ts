@@ -75,7 +75,10 @@ const checkEmpty = (folder: string): void => {
   throw usageError(`${printable(folder)} is not an empty folder: name a new one`);
 };
 
-/** As npm and Docker accept it. A package that is named `gaios` could not depend on Gaios. */
+/**
+ * Turns the folder's name into one that npm and Docker accept. It is never `gaios`, since such a package could not
+ * depend on Gaios.
+ */
 const packageName = (folder: string): string => {
   const base = basename(resolve(folder)).toLowerCase();
   const name = (base.match(/[a-z\d]+/g) ?? []).join('-').slice(0, 100);

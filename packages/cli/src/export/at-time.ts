@@ -22,18 +22,20 @@ import { ownFormat, writePlain, type Written } from './plain.ts';
 const SKEW_MS = 60_000;
 
 export interface AtTime {
-  /** Its id or name. */
+  /** The id or name of the machine to export. */
   readonly machine: string;
   readonly module: MachinesModule;
-  /** ms since 1970. */
+  /** The time whose data are exported, in ms since 1970. */
   readonly timeMs: number;
-  /** Gets a file for each group. */
+  /** The folder that receives a file for each group. */
   readonly folder: string;
   readonly allGroups?: true;
   readonly json?: true;
 }
 
-/** Of these groups, those in which the machine had no data at that time are left out. */
+/**
+ * Writes the machine's data at that time, one file for each group. Groups in which it had no data then are left out.
+ */
 export const writeAtTime = async (
   source: LogSource,
   groupIdxs: readonly number[],

@@ -37,7 +37,7 @@ const BUILT_IN: ReadonlyMap<number, { readonly name: string; readonly decode: De
 
 export const machineName = (smId: number): string => BUILT_IN.get(smId)?.name ?? String(smId);
 
-/** What nothing decodes stays text if it is UTF-8, and bytes otherwise. */
+/** Decodes a value of the log. If no decoder fits, the result is text if the value is UTF-8, and bytes otherwise. */
 export const decodeValue = async (
   smId: number,
   value: Uint8Array,
@@ -60,7 +60,7 @@ export const decodeValue = async (
 export const carriesCode = (smId: number, decoded: unknown): boolean =>
   smId === RELEASES_SM_ID || (decoded instanceof MachineEntry && decoded.kind === 'switch');
 
-/** Longer commands are cut in tables and messages. JSON has them whole. */
+/** The length at which commands are cut in tables and messages. JSON output has them whole. */
 const LINE_LENGTH_MAX = 300;
 
 export const lineOf = (value: unknown): string => {
@@ -94,7 +94,7 @@ export const callsOf = (value: unknown): string[] => {
 const cutOff = (line: string): string =>
   line.length <= LINE_LENGTH_MAX ? line : `${line.slice(0, LINE_LENGTH_MAX)}…`;
 
-/** In full, on as many lines as it takes. */
+/** Formats a value in full, on as many lines as it takes. */
 export const linesOf = (value: unknown): string =>
   inspect(value, { depth: Infinity, maxArrayLength: Infinity, maxStringLength: Infinity, breakLength: 110 });
 

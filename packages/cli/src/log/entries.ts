@@ -17,7 +17,7 @@ export interface Entry {
   readonly instanceId: number;
   readonly nowMs: number;
   readonly status: Status;
-  /** Absent in an instance without proposals, which fills a gap. */
+  /** The proposal. Absent for an empty instance, which only fills a gap in the log. */
   readonly proposal?: Omit<Proposal, 'smId' | 'payload'> & UnwrappedValue & { readonly batchIndex: number };
 }
 

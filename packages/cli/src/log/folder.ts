@@ -11,22 +11,23 @@ import { skipsIn } from './skips.ts';
 import { unknownGroup, type LogSource } from './source.ts';
 import { withScratch } from '../temporary.ts';
 
-/** Small, because Ctrl-C and a closed pipe are noticed only between two pages. */
+/** How much log is read at once. It is small, because Ctrl-C and a closed pipe are noticed only between two pages. */
 const PAGE_BYTES = 256 * 1024;
 
 export interface FolderGroup extends GroupLogParts {
-  /** In group 0: the number of groups with which the cluster began. */
+  /** The number of groups with which the cluster began. It matters only in group 0. */
   readonly initialGroups: number | undefined;
 }
 
 interface Context extends Pick<LogSource, 'kind' | 'signal' | 'scratch'> {
-  /** Default: that at the end of the log of group 0. */
+  /** The directory of groups. Default: the directory at the end of the log of group 0. */
   readonly directory?: OfflineDirectory;
 }
 
 /**
- * `backup`: more checkpoints from which the logs may continue. With it, those of a replica that differs are not used.
- * `others`: further data folders of the cluster, whose skips count, too.
+ * Opens a data folder read-only, and calls `act` with its logs. `backup` adds checkpoints from which the logs may
+ * continue; if it is given, checkpoints of a replica that differs are not used. `others` are further data folders of
+ * the cluster, whose skips count, too.
  * @throws GaiosError as `ReadOnlyFolder`
  */
 export const withLogFolder = <T>(
@@ -53,7 +54,7 @@ export const withLogFolder = <T>(
     }
   });
 
-/** Takes a backup, too. It has a checkpoint of each group, and an empty log after it. */
+/** Like `withLogFolder`, but also accepts a backup, which has a checkpoint of each group and an empty log after it. */
 export const withFolderOrBackup = async <T>(
   path: string,
   signal: AbortSignal,

@@ -17,13 +17,13 @@ export interface GroupLogParts {
   readonly meta: Pick<GroupMeta, 'minChosen' | 'chosenUpTo' | 'checksum'>;
   readonly life: number;
   readonly gid: number;
-  /** From before each repair. */
+  /** The gids that the group had before each repair. */
   readonly formerGids?: readonly number[];
-  /** Those from which the log continues, oldest first. */
+  /** The checkpoints from which the log continues, oldest first. */
   readonly checkpoints: readonly FoundCheckpoint[];
-  /** They may include those of other groups. */
+  /** The handlers that an operator has skipped. The list may include skips of other groups. */
   readonly skips?: readonly Skip[] | undefined;
-  /** Some records from the beginning of this range. */
+  /** Reads a page of records that begins at `from`. It may end before `to`. */
   readonly read: (from: number, to: number) => readonly LogRecord[];
 }
 
@@ -32,7 +32,7 @@ export class GroupLog {
   readonly meta: GroupLogParts['meta'];
   readonly life: number;
   readonly gid: number;
-  /** Those from before each repair, and the present one. */
+  /** The gids that the group had before each repair, and its present gid. */
   readonly gids: readonly number[];
   readonly checkpoints: readonly FoundCheckpoint[];
   readonly skips: readonly Skip[];

@@ -25,7 +25,7 @@ const select = (machine: object, groupIdx: number, sql: string, ...parameters: u
   throw new Error('this machine has no SQLite database');
 };
 
-/** A table is read only if an expression asks for it. */
+/** The tables of a SQLite machine, as properties. A table is read only if an expression asks for it. */
 const tablesOf = (machine: object, groupIdx: number): object => {
   const tables = {};
   for (const name of select(machine, groupIdx, TABLES).map((row) => String(row['name']))) {
@@ -35,7 +35,7 @@ const tablesOf = (machine: object, groupIdx: number): object => {
   return tables;
 };
 
-/** The rows of each table; or else the field `state`; or else the public fields. */
+/** The state of a machine: the rows of each table, or else the field `state`, or else the public fields. */
 export const stateOf = (machine: StateMachine, groupIdx: number): unknown => {
   if (isSqlite(machine)) return { ...tablesOf(machine, groupIdx) };
   const own = inForce(machine, groupIdx)?.machine ?? machine;

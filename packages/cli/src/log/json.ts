@@ -20,7 +20,10 @@ const PIECE_LENGTH = 64 * 1024;
 
 export const faithfulJson = (value: unknown): string => [...jsonPieces(value)].join('');
 
-/** For JSON that may be too long for one string. A shared object gets an `$id` where it first occurs, and is a `$ref` later. */
+/**
+ * Yields JSON in pieces, since it may be too long for one string. A shared object gets an `$id` where it first occurs,
+ * and is a `$ref` later.
+ */
 export function* jsonPieces(root: unknown): Generator<string> {
   const ids = sharedIn(root);
   const open: Iterator<unknown, unknown>[] = [[root].values()];
@@ -60,7 +63,10 @@ const sharedIn = (root: unknown): LargeMap<object, number> => {
   return shared;
 };
 
-/** What no machine can store may still be in the state of one that works on bytes. */
+/**
+ * Like `tagOf`, but also for values that cannot be stored, such as functions. A machine that works on bytes may have
+ * them in its state.
+ */
 const tagOfAny = (value: unknown): ReturnType<typeof tagOf> => {
   if (typeof value === 'function') return ['$function', value.name];
   if (typeof value === 'symbol') return ['$symbol', value.description ?? ''];
@@ -81,7 +87,7 @@ function* partsOf(value: object): Generator<unknown, void> {
     for (const each of value as unknown[]) yield* [next(), each];
     yield new Text(']');
   } else if (types.isMap(value)) {
-    // Its tag would hold all pairs at once.
+    // A map is written pair by pair, since its tag would hold all pairs at once.
     yield new Text('{"$map":[');
     for (const [key, each] of value) yield* [next('['), key, next(), each, new Text(']')];
     yield new Text(']}');

@@ -14,7 +14,10 @@ import { releasedMachines } from './releases.ts';
 import type { LogSource } from './source.ts';
 import { currentReplica } from './typed-machines.ts';
 
-/** A method of `SqliteStateMachine`. A module's `stateMachines` may have given it the folder of a real node. */
+/**
+ * The key of the method that makes a `SqliteStateMachine` use another folder. A module's `stateMachines` may have given
+ * it the folder of a real node.
+ */
 const KEEP_FILES_IN = Symbol.for('gaios.keepFilesIn');
 
 export interface GroupMachines {
@@ -82,14 +85,17 @@ export const classNameOf = (machine: object): string => printable(machine.constr
 
 const nameOf = (machine: StateMachine): string => `${machine.smId} (${classNameOf(machine)})`;
 
-/** `wanted`: an id, an `smName`, or the name of a class. */
+/** Whether `wanted` is the machine's id, its `smName`, or the name of its class. */
 export const isNamed = (machine: StateMachine, wanted: string): boolean => {
   const replica = currentReplica(machine);
   if ([String(machine.smId), machine.constructor.name].includes(wanted)) return true;
   return replica !== undefined && 'smName' in machine.constructor && smNameOf(replica) === wanted;
 };
 
-/** `wanted`: an id, or the name of a class. It may be left out if there is only one machine. @throws CliError usage */
+/**
+ * Finds the machine with this id or class name. `wanted` may be left out if there is only one machine.
+ * @throws CliError usage
+ */
 export const chooseMachine = (machines: SMFac, wanted: string | undefined): StateMachine => {
   const all = machines.users();
   const [one, ...others] = all.filter((machine) => wanted === undefined || isNamed(machine, wanted));

@@ -23,7 +23,11 @@ interface Replica {
   readonly group: GroupStatus;
 }
 
-/** `place`: makes the temporary folders, if they are not to be in the usual place. @throws CliError if no node answers */
+/**
+ * Calls `act` with running nodes as a source of logs. `place` makes the temporary folders, if they are not to be in the
+ * usual place.
+ * @throws CliError if no node answers
+ */
 export const withNodes = async <T>(
   clients: readonly AdminClient[],
   signal: AbortSignal,
@@ -66,7 +70,10 @@ export const withNodes = async <T>(
   });
 };
 
-/** A replica that serves is taken before one that is stalled, and then the one whose log reaches back furthest. */
+/**
+ * Chooses the replica to read for each group. It prefers one that is not stalled, and then the one whose log reaches
+ * back furthest.
+ */
 const bestReplicas = ({ nodes }: Cluster): Map<number, Replica> => {
   const usable = nodes.flatMap(({ client, status }) =>
     status.groups
@@ -141,7 +148,7 @@ const recordsOf = (
         }))
         .filter(({ instanceId }) => instanceId >= from && instanceId <= to);
 
-/** The files are compared with their hashes when the checkpoint is loaded. */
+/** Copies a checkpoint from a node. Its files are compared with their hashes later, when it is loaded. */
 const copyCheckpoint = async (
   client: AdminClient,
   { groupIdx, id }: { readonly groupIdx: number; readonly id: string },

@@ -7,14 +7,16 @@ import type { MachinesModule } from '../module/machines-module.ts';
 import { isDamage } from './group-log.ts';
 import type { LogSource } from './source.ts';
 
-/** A replay of many groups would otherwise read the log of group 0 for each of them. */
+/**
+ * Caches the registry of each source. A replay of many groups would otherwise read the log of group 0 for each of them.
+ */
 const registries = new WeakMap<LogSource, Promise<ReleaseRegistry>>();
 
 interface Options {
   readonly directory: string;
   /** The ids of the machines beside the released ones. */
   readonly taken: readonly number[];
-  /** A machine keeps its state where the module says, even if it has moved between memory and SQLite. */
+  /** Whether a machine keeps its state where the module says, even if it has moved between memory and SQLite. */
   readonly mayMove: boolean;
 }
 
@@ -24,7 +26,10 @@ export const movedMachines = ({ kept }: ReleaseRegistry, own: MachinesModule['bu
     smIds.filter((smId) => own?.classes.has(smId) && hasMoved(smId, own, own.load(bytes, hash))),
   );
 
-/** As a node makes them: those of its own release, and those that only an earlier one has. */
+/**
+ * Makes the released machines as a node does: those of the module's own release, and those that only an earlier release
+ * has.
+ */
 export const releasedMachines = async (
   source: LogSource,
   { built: own, load: given }: MachinesModule,
@@ -45,7 +50,10 @@ export const releasedMachines = async (
   return [...smIds.map((smId) => makeReleased(own, smId, directory, load)), ...others];
 };
 
-/** As at the end of the log of group 0, or at its first damage. The registry forgets no machine, so it serves for any earlier time. */
+/**
+ * Reads the registry of releases as it is at the end of the log of group 0, or at its first damage. The registry
+ * forgets no machine, so it also serves for any earlier time.
+ */
 const registryOf = async (source: LogSource): Promise<ReleaseRegistry> => {
   const registry = new ReleaseRegistry();
   if (!source.groupIdxs.includes(0)) return registry;

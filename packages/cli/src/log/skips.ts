@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { decodeSkips, SKIPS_FILE, type SkipRecord } from '@gaios/services/internal';
 
 /**
- * Those of any of these data folders, since a node that was down may lack some.
+ * Reads and merges the skips of all these data folders, since a node that was down may lack some.
  * @throws GaiosError STORAGE_DAMAGED, STORAGE_NEWER_FORMAT
  */
 export const skipsIn = (folders: readonly string[]): readonly SkipRecord[] => {

@@ -11,7 +11,10 @@ export interface LogSource {
   /** The groups that it has, in order. */
   readonly groupIdxs: readonly number[];
   readonly signal: AbortSignal;
-  /** A log other than that of group 0 is valid until the next such one is opened. @throws GaiosError UNKNOWN_GROUP */
+  /**
+   * Opens the log of a group. Except for group 0, a log is valid only until the next one is opened.
+   * @throws GaiosError UNKNOWN_GROUP
+   */
   open(groupIdx: number): Promise<GroupLog>;
   /** The kind that was passed to `createGroup`. @throws GaiosError UNKNOWN_GROUP */
   kindOf(log: GroupLog): Promise<string>;

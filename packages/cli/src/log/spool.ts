@@ -12,7 +12,10 @@ export class Spool {
   readonly #insert: Database.Statement<[string, number, Uint8Array]>;
   readonly #select: Database.Statement<[string, number, number], Entry>;
 
-  /** Nothing is ever committed. SQLite writes to the file when its cache is full. */
+  /**
+   * Creates the database, and begins a transaction that is never committed. SQLite writes to the file when its cache is
+   * full.
+   */
   constructor(path: string) {
     this.#database = new Database(path).unsafeMode();
     this.#database.exec(`PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; BEGIN;
@@ -33,7 +36,7 @@ export class Spool {
     }
   }
 
-  /** Some records from the beginning of this range. */
+  /** Reads a page of records that begins at `from`. It may end before `to`. */
   read(log: string, from: number, to: number): LogRecord[] {
     const page: LogRecord[] = [];
     let bytes = 0;

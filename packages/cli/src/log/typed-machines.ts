@@ -17,14 +17,17 @@ import type { QueryContext, StateMachine } from '@gaios/sm-base';
 export class MachineEntry {
   declare readonly kind: string;
 
-  /** Undefined if the value is none. */
+  /** Decodes a value of the log. Undefined if it is not an entry of a `Machine`. */
   static from(value: Uint8Array): MachineEntry | undefined {
     const fields = describeEntry(value);
     return fields['kind'] === 'undecodable' ? undefined : Object.assign(new MachineEntry(), fields);
   }
 }
 
-/** Undefined also if the module has its own copy of Gaios 0.2.0, whose replicas have no versions and no outcomes. */
+/**
+ * The replica of a typed machine. Undefined for other machines, and if the module has its own copy of Gaios 0.2.0,
+ * whose replicas have no versions and no outcomes.
+ */
 export const currentReplica = (machine: unknown): MachineReplica | undefined => {
   const replica = replicaOf(machine);
   return replica !== undefined && 'versions' in replica ? replica : undefined;
@@ -33,11 +36,11 @@ export const currentReplica = (machine: unknown): MachineReplica | undefined => 
 export const isStrictClass = (machine: object | undefined): boolean =>
   machine !== undefined && STRICT in machine;
 
-/** Whether it runs the code that its state or its log has. */
+/** Whether a machine runs the code of the releases in its state or its log. */
 export const usesReleases = (machine: StateMachine | undefined): boolean =>
   currentReplica(machine)?.loadRelease !== undefined;
 
-/** An entry of a strict machine may hold several commands. Any other counts as one. */
+/** The number of commands in an entry. An entry of a strict machine may hold several, and any other counts as one. */
 export const commandCountOf = (machine: StateMachine | undefined, value: Uint8Array): number =>
   (isStrictClass(machine) && commandsOf(decodeEntry(value)).length) || 1;
 
@@ -45,7 +48,7 @@ export const commandCountOf = (machine: StateMachine | undefined, value: Uint8Ar
 export const inForce = (machine: StateMachine, groupIdx: number): Definition | undefined =>
   currentReplica(machine)?.inForce(groupIdx);
 
-/** What `execute` has returned, for people. */
+/** Decodes what `execute` has returned, so that it can be shown. */
 export const resultOf = (machine: StateMachine, result: unknown): unknown =>
   replicaOf(machine) === undefined ? result : decodeReply(result as Reply);
 
@@ -57,7 +60,7 @@ const decodeReply = ({ status, value, replies }: Reply): unknown => {
   return { rejected: code, ...(details !== undefined && { details }) };
 };
 
-/** The argument passes the view's schema, as in a node. */
+/** Runs a view of a machine. The argument is checked by the view's schema, as on a node. */
 export const runView = async (
   machine: StateMachine,
   name: string,

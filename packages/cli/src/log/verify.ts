@@ -16,7 +16,7 @@ export interface Verified {
   readonly problems: readonly string[];
 }
 
-/** A lost segment makes every instance in it a problem. */
+/** The most problems that are listed. A lost segment makes every instance in it a problem. */
 const PROBLEMS_MAX = 20;
 
 export const verifyGroup = async ({ found, signal }: LogFolder, log: GroupLog): Promise<Verified> => {
@@ -59,7 +59,10 @@ const logProblems = async (log: GroupLog): Promise<string[]> => {
   return [...problems, 'the rest of the log was not checked'];
 };
 
-/** The chain can be followed from the beginning of the log, or from a checkpoint, up to the first damaged value. */
+/**
+ * Checks the values from `reached` on, up to the first damaged one. The chain of checksums is checked from the
+ * beginning of the log, or from a checkpoint.
+ */
 const checkFrom = async (
   log: GroupLog,
   reached: { instanceId: number },

@@ -16,7 +16,7 @@ type MakeMachines = NonNullable<NodeOptions['stateMachines']>;
 type MachineClass = new (options: { readonly directory: string }) => StateMachine;
 
 export interface MachinesModule {
-  /** For messages: its path, as the user gave it. */
+  /** What messages call the module: its path, as the user gave it. */
   readonly name: string;
   /** The names of its classes, also those of its release. Empty if the module exports `stateMachines`. */
   readonly names: readonly string[];
@@ -24,7 +24,7 @@ export interface MachinesModule {
   readonly unreleased?: readonly string[];
   /** How many groups the classes need: the highest `static groups`, or 1. */
   readonly groupCount: number;
-  /** If the module exports `machines`, or is a built release. */
+  /** The module's release, if it exports `machines` or is itself a built release. */
   readonly built: BuiltRelease | undefined;
   /** Loads the releases in a log, although the module has none. */
   readonly load?: LoadRelease;
@@ -34,7 +34,7 @@ export interface MachinesModule {
   readonly release: Uint8Array | undefined;
   /** The machines of one node, except those of the release. They keep their files under `directory`. */
   open(directory: string): OpenMachines;
-  /** For the client port. */
+  /** The module's hooks for the client port. */
   readonly clients: Pick<ClientsOptions, 'authenticate' | 'authorize'>;
   readonly performers: NodeOptions['performers'];
   /** What the module wants to do once its node runs. */
@@ -42,13 +42,13 @@ export interface MachinesModule {
 }
 
 export interface OpenMachines {
-  /** For the option of that name: fresh machines at each call. */
+  /** The value for the node's option `stateMachines`. It makes fresh machines at each call. */
   readonly stateMachines: MakeMachines;
   /** Closes the machines that have `close`, once no node uses them. Rejects with the first failure, after trying all. */
   close(): Promise<void>;
 }
 
-/** Without a path: the machines that come with Gaios. Rejects with CliError `usage`. */
+/** Loads the user's module or, without a path, the machines that come with Gaios. Rejects with CliError `usage`. */
 export const loadMachines = async (
   path: string | undefined,
   options: BuildOptions = {},
@@ -59,7 +59,10 @@ export const loadMachines = async (
   return moduleOf(exports, source === undefined ? undefined : await builtRelease(source, options), name);
 };
 
-/** For a restore or an export, which run the releases in the log with any module, or none. */
+/**
+ * Loads the module for a restore or an export. These run the releases in the log, whichever module is given, and also
+ * without one.
+ */
 export const loadBesideReleases = async (path: string | undefined): Promise<MachinesModule> => ({
   ...(await loadMachines(path)),
   load: nodeLoader(),

@@ -30,14 +30,14 @@ export interface ReplayOptions {
   /** Begins with the nearest checkpoint up to this instance, or else as early as the folder allows. */
   readonly from: number;
   readonly to: number;
-  /** From `--machine`. With it, commands of machines that the module lacks are left out. */
+  /** The value of `--machine`. If it is set, commands of machines that the module lacks are left out. */
   readonly machine: string | undefined;
   /** The id or name of the only machine that loads and executes anything. */
   readonly only?: string;
   readonly warn: (text: string) => void;
   /** Shows how many of the instances were executed. */
   readonly progress?: ((instances: number) => Pick<ProgressBar, 'add' | 'end'>) | undefined;
-  /** For `gaios dev`, whose code need not fit the data. */
+  /** Hooks that let the replay go on although the code does not fit the data. `gaios dev` sets them. */
   readonly lenient?: {
     /** Called with each machine before it loads or executes anything. */
     made(machine: StateMachine): void;
@@ -125,7 +125,7 @@ export class Replay {
   readonly #leftOut = new Set<number>();
   /** For each machine that has a state: the instance of its last operation since the checkpoint, or 0. */
   readonly #lastOperations = new Map<number, number>();
-  /** Of the last operation. It is remembered for a repeat of its request. */
+  /** The result of the last operation. It is remembered for a repeat of its request. */
   #result: unknown;
 
   constructor(options: ReplayOptions, machines: SMFac, module: MachinesModule) {
@@ -182,7 +182,7 @@ export class Replay {
     }
   }
 
-  /** Undefined: the machine is left out. The operation's value stays as it is. */
+  /** Executes an operation on a copy of its value. Resolves with undefined if its machine is left out of the replay. */
   async execute({ smId, value, instanceId, batchIndex, nowMs }: Operation): Promise<Outcome | undefined> {
     const machine = this.#machine(smId, instanceId);
     if (machine === undefined) return undefined;

@@ -14,15 +14,24 @@ import { ArchivedLogs, type ArchivedLog } from './archived-logs.ts';
 import { startFor, type History, type Start } from './destination.ts';
 import { pointIn, untilOf, type Limits } from './point-in-log.ts';
 
-/** An entry gets its time before it is chosen, so it may be in a later piece than its time suggests. */
+/**
+ * How far beyond the wanted time the archive is read. An entry gets its time before it is chosen, so it may be in a
+ * later piece than its time suggests.
+ */
 const IN_FLIGHT_MS = 10_000;
-/** How much of the archive's end is given up for a time that all groups have reached, so that their messages fit. */
+/**
+ * The most that a restore drops from the archive's end in order to stop all groups at the same time, which keeps the
+ * messages between them consistent.
+ */
 const UNEVEN_MS = 1_000;
 
 export interface Wanted extends Limits {
-  /** The source has only this group and group 0. */
+  /** If set, only this group and group 0 are read. */
   readonly group?: number | undefined;
-  /** For a dump: the logs begin before this time, if possible. What can be read is used before an error is thrown. */
+  /**
+   * The time from which a dump shows entries. The logs begin before it, if possible. A dump gets all that can be read
+   * before an error is thrown.
+   */
   readonly sinceMs?: number;
   /** A group whose log ends too early does not fail the restore. */
   readonly partial?: true;
@@ -35,8 +44,10 @@ export interface Context {
 }
 
 /**
- * `act` also gets the time at which the groups are to stop. Undefined: each at the end of its log.
- * @throws GaiosError CHECKPOINT_NOT_FOUND with `earliestMs`; CHECKPOINT_INCOMPLETE, CHECKPOINT_DAMAGED with `restorableMs`
+ * Fetches a backup and the archived log after it, and calls `act` with them as a source of logs. `act` also gets the
+ * time at which all groups are to stop, or undefined if each stops at the end of its log.
+ * @throws GaiosError CHECKPOINT_NOT_FOUND with `earliestMs`; CHECKPOINT_INCOMPLETE, CHECKPOINT_DAMAGED with
+ * `restorableMs`
  */
 export const withArchive = async <T>(
   history: History,
@@ -106,7 +117,10 @@ const indexesOf = (logs: readonly ArchivedLog[]): number[] => logs.map(({ base }
 const completeMsOf = (logs: readonly ArchivedLog[]): number =>
   logs.reduce((least, log) => Math.min(least, log.cursor.completeMs), Infinity);
 
-/** Undefined if a group lags, or a clock was ahead. A common time would then drop much that the archive has. */
+/**
+ * The latest time that the logs of all groups have reached. Undefined if a group lags, or a clock was ahead, since
+ * stopping at a common time would then drop much that the archive has.
+ */
 const evenEnd = (logs: ArchivedLogs, { nowMs }: Start): number | undefined => {
   const endMs = completeMsOf(logs.all.filter(({ failure, hasEnded }) => failure === undefined && !hasEnded));
   return endMs >= nowMs && endMs < Infinity && endMs >= logs.latestMs - UNEVEN_MS ? endMs : undefined;
@@ -121,7 +135,10 @@ const unevenText = (live: readonly ArchivedLog[]): string => {
   );
 };
 
-/** Also a group that was destroyed later can be short, since its log was deleted with it. */
+/**
+ * Whether a log ends before the wanted point. This can also happen to a group that was destroyed after that point,
+ * since its log was deleted with it.
+ */
 const isShort = (log: ArchivedLog, ofPieces: GaiosError | undefined, limits: Limits): boolean => {
   const { timeMs, instanceId } = untilOf(limits, log.base.groupIdx);
   if (instanceId !== undefined) return log.cursor.point.instanceId < instanceId;
@@ -129,6 +146,7 @@ const isShort = (log: ArchivedLog, ofPieces: GaiosError | undefined, limits: Lim
   return !log.hasEnded && (log.failure ?? ofPieces) !== undefined;
 };
 
+/** The error for logs that end too early. It names the cause, and the last time that can be restored. */
 const shortfall = (
   short: readonly ArchivedLog[],
   ofPieces: GaiosError | undefined,

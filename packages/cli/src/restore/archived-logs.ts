@@ -8,11 +8,11 @@ import { backedUpGroup, type FolderGroup } from '../log/folder.ts';
 import type { Spool } from '../log/spool.ts';
 import type { History, Start } from './destination.ts';
 
-/** S3 takes far longer to answer than a small piece takes to copy. */
+/** How many pieces are read at once. S3 takes far longer to answer than a small piece takes to copy. */
 const READS_AT_ONCE = 8;
 
 export interface ArchivedLog {
-  /** As it is in the backup, or empty. */
+  /** The group as the backup has it. It is empty if the group was created after the backup. */
   readonly base: FolderGroup;
   readonly cursor: LogCursor;
   /** The group was destroyed, and this is all that the archive has of it. Its last entries may not have been copied. */
@@ -32,13 +32,13 @@ export class ArchivedLogs {
   readonly #isWanted: (group: { readonly groupIdx: number }) => boolean;
   #skips: Header['skips'] = [];
 
-  /** `only`: of the other groups, only group 0 is followed. */
+  /** If `only` is given, just that group and group 0 are followed. */
   constructor(spool: Spool, only: number | undefined) {
     this.#spool = spool;
     this.#isWanted = ({ groupIdx }): boolean => only === undefined || groupIdx === only || groupIdx === 0;
   }
 
-  /** It may have several incarnations of a group. */
+  /** All logs that are followed. A group that was destroyed and created again has one for each life. */
   get all(): ArchivedLog[] {
     return [...this.#logs.values()];
   }
@@ -49,7 +49,7 @@ export class ArchivedLogs {
     return { ...base, meta: { ...base.meta, chosenUpTo, checksum }, skips: this.#skips, read };
   }
 
-  /** Stops when all logs are complete up to `untilMs`. `bar` counts seconds. */
+  /** Copies pieces into the spool until all logs are complete up to `untilMs`. `bar` counts seconds of the log. */
   async read(
     { archive, newest }: History,
     { entry, found }: Start,
@@ -77,7 +77,7 @@ export class ArchivedLogs {
         before = name;
         if (!piece.hasSibling && completeMsOf(piece.positions.filter(this.#isWanted)) >= untilMs) break;
       }
-      // A skip may have been decided long after its entry.
+      // The skips come from the newest piece, since a skip may have been decided long after its entry.
       if (before?.sequence !== newest.sequence) this.#skips = (await archive.readHeader(newest)).skips;
     } catch (error) {
       if (!isOfPiece(error)) throw error;
@@ -92,7 +92,7 @@ export class ArchivedLogs {
     return log;
   }
 
-  /** Returns the logs that the piece does not continue. */
+  /** Adds the entries of a piece to the spool. Returns the logs that the piece does not continue. */
   #take(piece: Piece): ArchivedLog[] {
     const misfits: ArchivedLog[] = [];
     this.#skips = piece.skips;
@@ -119,12 +119,15 @@ export class ArchivedLogs {
   }
 }
 
-/** An unreachable destination says nothing about what can be restored. */
+/**
+ * Whether an error is about the archive's contents. Other errors, such as an unreachable destination, say nothing about
+ * what can be restored.
+ */
 const isOfPiece = (error: unknown): error is GaiosError =>
   error instanceof GaiosError &&
   ['CHECKPOINT_DAMAGED', 'CHECKPOINT_INCOMPLETE', 'STORAGE_NEWER_FORMAT'].includes(error.code);
 
-/** Its first entry has its gid. */
+/** An empty group, for one that was created after the backup. Its gid is 0 here, and comes from its first entry. */
 const createdLater = ({ groupIdx, life }: Pick<FolderGroup, 'groupIdx' | 'life'>): FolderGroup => ({
   groupIdx,
   life,
@@ -139,7 +142,7 @@ async function* piecesOf(archive: LogArchive, first: number): AsyncGenerator<[Pi
   const ahead: [PieceName, Promise<Piece>][] = [];
   for await (const name of archive.list(first)) {
     const reading = archive.read(name);
-    // Its failure counts only when its turn comes.
+    // Avoids an unhandled rejection. The caller sees the failure when it awaits this piece.
     reading.catch(() => {});
     if (ahead.push([name, reading]) === READS_AT_ONCE) yield ahead.shift()!;
   }

@@ -14,14 +14,15 @@ import type { CliIo } from '../io.ts';
 import { timeText } from '../log/decode.ts';
 import { isUpTo, untilOf, type Limits } from './point-in-log.ts';
 
-/** What a destination has of one cluster. */
+/** The log archive and the backups that a destination has of one cluster. */
 export interface History {
   readonly archive: LogArchive;
   readonly newest: PieceName;
-  /** Oldest first, and never empty. */
+  /** The complete backups, oldest first. There is at least one. */
   readonly backups: readonly Listed[];
 }
 
+/** The backup from which a restore begins. */
 export interface Start {
   readonly entry: Listed;
   readonly found: Found;
@@ -35,12 +36,13 @@ interface Question {
   readonly untilMs?: number | undefined;
 }
 
-/** The archive of one cluster, or one scheduled backup, in a destination. */
+/** Matches the path of one cluster's archive, or of one scheduled backup, inside a destination. */
 const INSIDE = /^(.*\/)(?:log-gid(\d+)|([\dT-]+Z-gid\d+-node[\w-]+)(?:\.tar)?)\/?$/;
 
 /**
- * `given` is a destination, the archive of one cluster in it, or one of its backups. A backup stands for itself unless
- * `needsLog` is set. The times from `atMs` to `untilMs` tell several clusters apart. Undefined: there is no archive.
+ * Finds the archive and the backups of one cluster, or returns undefined if there is no archive. `given` is a
+ * destination, the archive of one cluster in it, or one of its backups. If it is a backup, the archive is looked for
+ * only if `needsLog` is set. If the destination has several clusters, the times from `atMs` to `untilMs` select one.
  * @throws GaiosError CHECKPOINT_INCOMPLETE if the archive has lost all its pieces
  */
 export const findHistory = async (
@@ -70,7 +72,8 @@ export const findHistory = async (
   const living = clusters.find(
     ({ backups, newest }) => atMs !== undefined && backups[0]!.atMs <= atMs && atMs <= (newest?.atMs ?? 0),
   );
-  // An idle cluster writes no log. So one that ever ran beside the living one may have run at that time, too.
+  // `living` has a log at that time. But an idle cluster writes no log, so any cluster whose life overlaps with that of
+  // `living` may have run then, too.
   const [one, other] = clusters.filter(
     ({ backups, newest }) =>
       living === undefined ||
@@ -96,10 +99,12 @@ const emptyArchive = ({ gid }: LogArchive, { atMs, location }: Listed): GaiosErr
     { facts: { restorableMs: atMs } },
   );
 
-/** Like `fetchBackup`, for a command that reads the log only with `--at`. It says so if there is one. */
+/**
+ * Like `fetchBackup`, for a command that reads the log only with `--at`. It warns if the destination also has a log.
+ */
 export const fetchWithoutLog: typeof fetchBackup = async (given, flags, io, scratch) => {
   const folder = await fetchBackup(given, flags, io, scratch);
-  // The backup does not depend on the state of the archive.
+  // Errors are ignored, since the backup is usable even if the archive is not.
   const history = await findHistory(given, { needsLog: false, atMs: undefined }, flags, io).catch(() => {});
   if (history !== undefined)
     io.err(

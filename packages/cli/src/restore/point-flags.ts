@@ -7,9 +7,9 @@ import { time, TIMES } from '../time.ts';
 export interface PointFlags {
   readonly log?: readonly string[];
   readonly module?: string;
-  /** ms since 1970. */
+  /** The last time to restore, in ms since 1970. */
   readonly untilTime?: number;
-  /** By group. The key is undefined if the user has named no group. */
+  /** The last instance to restore, by group. The key is undefined if the user has named no group. */
   readonly untilInstance?: ReadonlyMap<number | undefined, number>;
 }
 

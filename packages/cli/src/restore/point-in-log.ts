@@ -8,7 +8,7 @@ import type { PointFlags } from './point-flags.ts';
 
 export interface Until {
   readonly timeMs: number | undefined;
-  /** Takes the place of `timeMs`. */
+  /** The last instance to execute. If it is set, `timeMs` is ignored. */
   readonly instanceId: number | undefined;
 }
 
@@ -25,7 +25,10 @@ export const isUpTo = (
   { timeMs = Infinity, instanceId }: Until,
 ): boolean => (instanceId === undefined ? state.nowMs <= timeMs : state.instanceId <= instanceId);
 
-/** Undefined: the log ends before that point. @throws GaiosError CHECKPOINT_NOT_FOUND, STORAGE_DAMAGED */
+/**
+ * Finds the last instance to execute. Undefined if no point is given, or the log ends before it.
+ * @throws GaiosError CHECKPOINT_NOT_FOUND, STORAGE_DAMAGED
+ */
 export const pointIn = async (log: GroupLog, { timeMs, instanceId }: Until): Promise<number | undefined> => {
   const { chosenUpTo } = log.meta;
   if (instanceId !== undefined) return instanceId <= chosenUpTo ? instanceId : undefined;

@@ -39,14 +39,14 @@ export interface Point {
   readonly instanceId: number;
   /** The agreed time of that instance, ms since 1970. */
   readonly nowMs: number;
-  /** Nothing is left out of this log, but a node may have had more. */
+  /** Whether the restore has used this log to its end. A node may have had more. */
   readonly isEndOfLog: boolean;
 }
 
 export interface Restored {
-  /** A backup. */
+  /** The folder of the backup to import. */
   readonly folder: string;
-  /** Absent: no log was executed. */
+  /** Where each group has stopped. Absent if no log was executed. */
   readonly points?: readonly Point[];
   /** The time at which the groups have stopped, if there is one for all. */
   readonly untilMs?: number | undefined;
@@ -98,7 +98,7 @@ export const restoreToPoint = async (
   );
 };
 
-/** The replay makes a backup, but the user has asked for a restore. */
+/** Rewords an error that speaks of a backup. The replay makes one, but the user has asked for a restore. */
 const reword = (error: unknown): never => {
   if (!(error instanceof GaiosError) || !('groups' in error.facts)) throw error;
   const problem = error.message.replace('cannot be backed up', 'cannot be restored to that point');
@@ -146,7 +146,7 @@ class Replays {
   readonly #folders: readonly LogFolder[];
   readonly #module: MachinesModule;
   readonly #options: PointOptions;
-  /** By group and id. */
+  /** The checkpoints that were offered to the new backup, by `groupIdx/id`. */
   readonly #offered = new Map<string, FoundCheckpoint>();
 
   constructor(backup: Found, folders: readonly LogFolder[], module: MachinesModule, options: PointOptions) {
@@ -156,7 +156,10 @@ class Replays {
     this.#options = options;
   }
 
-  /** Group 0 is replayed first, since it says which groups there were at that point. */
+  /**
+   * The source of the new backup, which replays each group when its checkpoint is asked for. Group 0 is replayed first,
+   * since it says which groups there were at that point.
+   */
   async source(): Promise<BackupSource> {
     const ofGroup0 = await this.#replay(0, 0).catch((error: unknown) => {
       if (!(error instanceof GaiosError)) throw error;
@@ -212,7 +215,10 @@ class Replays {
     return infoOf(checkpoint);
   }
 
-  /** What stands in for a group whose log does not lead to the point. A later checkpoint would have the bad command. */
+  /**
+   * The backup's own checkpoint of a group, which stands in if the log does not lead to the point. A checkpoint from
+   * after the point is not offered, since it would include the command that the user wants to undo.
+   */
   async #older(groupIdx: number): Promise<ReturnType<typeof infoOf>[]> {
     const checkpoint = this.#backup.checkpoints.findLast((each) => each.groupIdx === groupIdx);
     if (checkpoint === undefined) return [];
@@ -220,7 +226,10 @@ class Replays {
     return isUpTo(state, untilOf(this.#options, groupIdx)) ? [this.#offer(checkpoint)] : [];
   }
 
-  /** The longest log counts, unless it has no beginning. A shorter one will do only if it reaches the point. */
+  /**
+   * Replays a group up to the point, and returns its checkpoint. It uses the longest log that a checkpoint leads into.
+   * A shorter log than the longest will do only if it reaches the point.
+   */
   async #replay(groupIdx: number, life: number): Promise<FoundCheckpoint> {
     const until = untilOf(this.#options, groupIdx);
     const logs = this.#folders
@@ -248,7 +257,7 @@ class Replays {
         failure ??= error;
       }
     }
-    // Asking again would not help, as it does with a running node.
+    // The code is changed so that the backup does not ask again, as it would ask a running node.
     const code = failure?.code === 'CHECKPOINT_NOT_FOUND' ? 'CHECKPOINT_INCOMPLETE' : failure!.code;
     throw new GaiosError(code, failure!.message, { cause: failure });
   }
@@ -267,7 +276,7 @@ class Replays {
     );
     const [checkpoint] = (await findGroup(root, groupIdx)).checkpoints;
     const { nowMs } = (await readGroup(checkpoint!)).state;
-    // An archive is known to be complete up to the time.
+    // An archive is known to be complete up to `untilTime`, so reaching its end leaves nothing in doubt.
     const isCut = folder.kind === 'archive' && this.#options.untilTime !== undefined;
     this.points.push({ groupIdx, instanceId: to, nowMs, isEndOfLog: to === meta.chosenUpTo && !isCut });
     return checkpoint!;

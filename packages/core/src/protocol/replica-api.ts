@@ -197,13 +197,16 @@ export interface Proposed {
  * the replica's other inputs. Then use those at once. Otherwise, perform its effects at once.
  */
 export interface ReplicaSteps {
-  /** Call this in place of `take`. `bytesMax`: of the value. */
+  /** Proposes the next instance, with a value of at most `bytesMax`. Call this in place of `take`. */
   propose(bytesMax: number): Proposed | undefined;
-  /** Call this in place of `receive` with an `Accept`. Answer with an `AcceptReply` when the write is durable. */
+  /**
+   * Accepts the next instance. Call this in place of `receive` with an `Accept`. Answer with an `AcceptReply` when the
+   * write is durable.
+   */
   accept(from: Speaker, gid: number, next: NextInstance): Effects | undefined;
   /**
-   * Call this in place of `receive` with the `AcceptReply` of each voter. Only the last vote may decide something.
-   * Returns `NO_EFFECTS` if it does not.
+   * Counts the votes of these voters. Call this in place of `receive` with the `AcceptReply` of each voter. Only the
+   * last vote may decide something. Returns `NO_EFFECTS` if it does not.
    */
   count(voters: readonly Speaker[], gid: number, vote: Vote): Effects | undefined;
   /** The deadline of what a leader's step has begun. Takes less time than that of the replica. */

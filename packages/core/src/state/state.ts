@@ -113,7 +113,10 @@ export interface Told {
 export interface QueuedUnit {
   readonly unit: ProposalUnit;
   readonly bytes: number;
-  /** For an own unit, its first seq, to mark it as sent when it is cut into an instance; 0 for a forwarded unit. */
+  /**
+   * The first seq of a unit of this node, or 0 for a forwarded unit. It serves to mark the unit as sent when it is cut
+   * into an instance.
+   */
   readonly ownSeq: number;
 }
 

@@ -105,7 +105,7 @@ export interface ProposeOptions extends CallOptions {
 export type RequestOutcome<R = unknown> =
   /** The request was executed. `isLost`: its result is no longer known, and `result` is undefined. */
   | ({ readonly state: 'executed'; readonly isLost?: true } & ProposeResult<R>)
-  /** Not executed so far. A copy of the request may still be under way. */
+  /** The request has not been executed so far. A copy of it may still be under way. */
   | { readonly state: 'not-executed' }
   /**
    * The request may have been executed. It is older than what is remembered of its client, or the client may have been

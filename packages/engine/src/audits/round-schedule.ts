@@ -181,9 +181,10 @@ export class RoundSchedule implements Due {
   // ---------------------------------------------------------------- checkpoints
 
   /**
-   * Called when an automatic checkpoint is due. A replay must be checked first. A large state is compared by
-   * checkpoints, equal ones end a fork, and equal databases need no examination. So in these cases the replicas try to
-   * make them at the same instance. `isUrgent`: somebody waits for it, which outweighs an examination.
+   * Whether an automatic checkpoint that is due has to wait. It waits until a replay has been checked. It also waits so
+   * that the replicas can make theirs at the same instance, in three cases: a large state is compared by checkpoints,
+   * equal checkpoints end a fork, and equal databases need no examination. `isUrgent` means that somebody waits for the
+   * checkpoint, which outweighs an examination.
    */
   postponesCheckpoint(isUrgent: boolean): boolean {
     const { group, replayTo } = this.#parts;

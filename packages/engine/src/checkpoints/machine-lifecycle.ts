@@ -30,8 +30,8 @@ export class MachineLifecycle {
   }
 
   /**
-   * Call when the executor has stopped. `released` resolves when no checkpoint uses the machines any more. Takes as long as
-   * the machines do, and never rejects.
+   * Closes the group's machines. Call when the executor has stopped. `released` resolves when no checkpoint uses the
+   * machines any more. Takes as long as the machines do, and never rejects.
    */
   close(released?: Promise<unknown>): Promise<void> {
     return (this.#closed ??= this.#close(released));

@@ -67,7 +67,8 @@ export const dataFolderOf = ({
 };
 
 /**
- * Rejects with STORAGE_IO, STORAGE_FULL. Returns undefined if there is no place for checkpoints, or none are wanted.
+ * Opens the node's store of checkpoints. Resolves with undefined if there is no place for checkpoints, or none are
+ * wanted. Rejects with STORAGE_IO, STORAGE_FULL.
  */
 export const openCheckpoints = async (
   options: EngineOptions,

@@ -66,7 +66,10 @@ export class OfflineState {
     return this.#second.each(instanceId, value, () => encodeResult(result()));
   }
 
-  /** For a checkpoint of the last instance, from which a new cluster is made. It has no audit under way. */
+  /**
+   * Freezes the state for a checkpoint of the last instance, from which a new cluster is made. The checkpoint has no
+   * audit under way.
+   */
   freeze(instanceId: number): Omit<FrozenGroup, 'lastOperations'> {
     const { configuration, configurationBallot: ballot } = this.#state;
     const membership = {
@@ -118,7 +121,7 @@ export class OfflineDirectory {
     return this.#directory.get(groupIdx)?.life ?? 0;
   }
 
-  /** Undefined: this incarnation of the group is not known here. */
+  /** The kind of a group, or undefined if the directory does not know this life of it. */
   kindOf(groupIdx: number, life: number): string | undefined {
     const entry = this.#directory.get(groupIdx);
     return entry?.life === life ? entry.kind : undefined;

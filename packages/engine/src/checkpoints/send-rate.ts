@@ -2,7 +2,7 @@
 
 import { TokenBucket, type Time } from '@gaios/checkpoint';
 
-/** With this much log a second, a node counts as busy, and sends at the lowest rate. */
+/** The amount of log per second at which a node counts as busy, and sends at the lowest rate. */
 const BUSY = { instances: 200, bytes: 8 * 1024 * 1024 };
 const SPEED_UP_MAX = 32;
 const SAMPLE_MS = 250;

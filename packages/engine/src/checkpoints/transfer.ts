@@ -94,8 +94,8 @@ export class CheckpointTransfer {
   }
 
   /**
-   * Call when no live peer has the missing log. Returns true if the group waits for the sender, which may have it, and
-   * asks for another checkpoint later if need be.
+   * Whether the group waits for the sender of its checkpoint, which may have the missing log. If so, it asks for
+   * another checkpoint later if need be. Call this when no live peer has the missing log.
    */
   awaitsSender(): boolean {
     const { time } = this.#parts.shared;

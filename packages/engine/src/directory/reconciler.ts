@@ -77,7 +77,10 @@ export class GroupReconciler {
   readonly #met = new Set<number>();
   /** Groups of the options that peers want to found together with this node. */
   readonly #missed = new Set<number>();
-  /** For groups that have ended here: where the numbers of another replica have to continue. */
+  /**
+   * The numbers of proposals and requests at which a new replica must continue, for each group that has ended on this
+   * node.
+   */
   readonly #numbers = new Map<number, Numbers>();
   #hasBegun = false;
 

@@ -74,7 +74,7 @@ export interface ReplaySnapshot {
   readonly configurationBallot: number;
   readonly nowMs: number;
   readonly checksum: number;
-  /** By node id. */
+  /** The rows of the execution table, sorted by node id. */
   readonly executions: readonly (readonly [nodeId: number, row: Readonly<ExecutionRow>])[];
   readonly clients: readonly ClientRow<Uint8Array | undefined>[];
 }

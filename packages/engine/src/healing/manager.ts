@@ -52,8 +52,8 @@ export class HealingManager {
   }
 
   /**
-   * Call before a group gets this machine. Files that are too damaged to be opened are set aside. The machine then gets
-   * its state from a checkpoint or the log, as if they were missing.
+   * Opens a machine's files. Call before a group gets this machine. Files that are too damaged to be opened are set
+   * aside. The machine then gets its state from a checkpoint or the log, as if they were missing.
    */
   open(groupIdx: number, machine: StateMachine): void {
     // Whether this is a valid machine is checked afterwards.

@@ -136,8 +136,8 @@ export class GroupMaster {
   }
 
   /**
-   * Called when everything up to `upTo` is executed. Of the versions that are replayed at the start, only the last one
-   * is reported. After that, each version is.
+   * Reports new versions of the master. Called when everything up to `upTo` is executed. Of the versions that are
+   * replayed at the start, only the last one is reported. After that, each version is.
    */
   executed(upTo: number): void {
     const replayTo = this.#replayTo;

@@ -147,8 +147,8 @@ export class GroupMembership implements Due, MemberProbeHost {
   // ---------------------------------------------------------------- calls
 
   /**
-   * Rejects with CHANGE_UNDER_WAY if this node is already making a change to this group, and as `MembershipChanger`
-   * does.
+   * Changes the members of the group. Rejects with CHANGE_UNDER_WAY if this node is already making a change to this
+   * group, and as `MembershipChanger` does.
    */
   change(
     operation: MembershipOperation,

@@ -43,7 +43,7 @@ export class RollbackDetector {
   readonly #store: StoreRecord;
   /** The last record that `Support` wanted to store. */
   #support: NodeRecord;
-  /** By storageId, in the order in which they were met. */
+  /** The disks of peers that this node has met, by storageId, in the order in which it met them. */
   readonly #disks = new Map<string, SeenDisk>();
   /** The latest heartbeat of each disk's present boot. */
   readonly #seqs = new Map<string, number>();
@@ -74,9 +74,10 @@ export class RollbackDetector {
   }
 
   /**
-   * Called before a connection is made. Returns the reason for a refusal. Does not remember the peer, since that would
-   * be a commit. Peers are remembered by their heartbeats, which arrive only where both sides have let each other in.
-   * So a copy that is refused everywhere makes no commit that would let it look newer than it is.
+   * Returns why a peer is refused as a restored copy, if it is. Called before a connection is made. It does not
+   * remember the peer, since that would be a commit. Peers are remembered by their heartbeats, which arrive only where
+   * both sides have let each other in. So a copy that is refused everywhere makes no commit that would let it look
+   * newer than it is.
    */
   refuses(peer: Identity, commits: number): string | undefined {
     const seen = this.#disks.get(peer.storageId);

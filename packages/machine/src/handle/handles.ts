@@ -32,7 +32,7 @@ export interface HandlesParts {
   readonly groupsOf: (smId: number) => number;
   /** Whether some member of a machine has a key function, as far as the nodes have told. */
   readonly derivesKeys?: (smId: number) => boolean;
-  /** Only a node may act for a caller. */
+  /** Whether the handles belong to a node and not to a client. Only a node may act for a caller. */
   readonly isOfNode: boolean;
   /** Whether the code that makes a call belongs to a performer. Only a node has it. */
   readonly isPerforming?: () => boolean;

@@ -7,7 +7,7 @@ import { withMembers } from './handles.ts';
 import { callOrWatcher, LIVE } from './live.ts';
 import type { Handle, LiveName, LiveOptions, MachineCallOptions, ViewsOf } from './types.ts';
 
-/** Registered, so that another copy of this package recognizes the error. */
+/** Marks a `RejectionError`. The symbol is registered, so that another copy of this package recognizes the error. */
 const BRAND = Symbol.for('gaios.rejectionError');
 
 /**
@@ -64,7 +64,7 @@ export type ThrowingHandle<M extends AnyMachine> = {
     ...parameters: [...CallsOf<M>[K]['arguments'], options?: MachineCallOptions]
   ) => Promise<Exclude<CallsOf<M>[K]['result'], Rejection>>;
 } & Pick<Handle<M>, 'watch'> & {
-    /** As in `Handle`, but a rejection ends the iteration with a `RejectionError`. */
+    /** Watches a view, like `live` of a `Handle`. A rejection ends the iteration with a `RejectionError`. */
     live<Name extends keyof ViewsOf<M> & LiveName<M> & string>(
       view: Name,
       ...parameters: [...ViewsOf<M>[Name]['arguments'], options?: LiveOptions]
@@ -105,7 +105,10 @@ export const throwing = <M extends AnyMachine>(handle: Handle<M>): ThrowingHandl
   return withMembers(known, (name, parameters) => checked(name, call(name, parameters))) as ThrowingHandle<M>;
 };
 
-/** Not a generator, whose `return` would wait for the next result. */
+/**
+ * Wraps the watcher of a live view, so that a rejection is thrown. It is not a generator, because a generator's
+ * `return` would wait for the next result.
+ */
 const checkedWatcher = (
   view: string,
   results: AsyncIterableIterator<unknown>,

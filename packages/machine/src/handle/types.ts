@@ -92,7 +92,7 @@ export type KeylessMachine<Class extends StrictClass> = Pick<
 
 type Acting<Class extends StrictClass, On> = On extends 'node' ? Who<Class['prototype']['~caller']> : unknown;
 
-/** Only a class with members that derive their keys has a handle without a key. */
+/** The options of a handle without a key. Only a class with members that derive their keys has such a handle. */
 export type KeylessOptionsOf<Class extends StrictClass, On extends 'node' | 'client'> = [
   Deriving<Class['prototype']>,
 ] extends [never]

@@ -101,7 +101,10 @@ export class UpgradableState extends StrictState implements UserState {
   }
 }
 
-/** The state of a `Machine` may be frozen in part, or share objects with constants, unless it was loaded. So it is copied. */
+/**
+ * Begins a transaction on the previous version's state. The state of a `Machine` is copied first: unless it was loaded,
+ * it may be frozen in part, or share objects with constants.
+ */
 const transactionOn = (previous: WithState, revision: number): StateTransaction =>
   new StateTransaction(
     STRICT in previous ? unguarded(previous).state : copyOfLegacyState(previous.state),

@@ -10,9 +10,9 @@ import { lastRankOf, type Header, type Store } from './store.ts';
 
 /** The files of one group. Either method removes all that is left of the data that were deleted before its call. */
 export interface PurgedFiles {
-  /** Operations may go on meanwhile. */
+  /** Overwrites deleted data. Operations may go on meanwhile. */
   overwrite(slices: Slices): Promise<void>;
-  /** Also returns free space to the file system. Nothing may be executed until it settles. */
+  /** Removes deleted data, and also returns free space to the file system. Nothing may be executed until it settles. */
   shrink(slices: Slices): Promise<void>;
   /** Whether `shrink` would free much, and take only a moment. */
   readonly shrinksQuickly: boolean;
@@ -53,7 +53,10 @@ export const ANSWERS = 'idempotency keys';
  * lowered, old answers look new, and the node that proposes the purge must have all answers erased. This is not replicated.
  */
 export class AnswerAges {
-  /** As of the last entry that this process has executed. Before the first, the limit may have had any value. */
+  /**
+   * `idempotencyTtlMs` at the last entry that this process has executed. Before the first, the limit may have had any
+   * value.
+   */
   #ttlMs = Infinity;
   /** When the last answer expires that may have been given under a higher limit. */
   #unknownUntilMs = -Infinity;

@@ -133,8 +133,8 @@ export class MachineReplica {
   }
 
   /**
-   * Called by the node that is going to run the machine. A second node, or a second life of the group, would execute its
-   * log on top of the state of the first.
+   * Claims the machine for the node that is going to run it. A second node, or a second life of the group, is refused,
+   * since it would execute its log on top of the state of the first.
    * @throws GaiosError INVALID_ARGUMENT
    */
   take(groupIdx: number): void {

@@ -15,7 +15,7 @@ const JOIN_MS_PER_PART = 1_000;
 
 interface ListOptions {
   readonly after?: string | undefined;
-  /** Also the names that lead to further objects. */
+  /** Whether to list folders too, that is, the names that lead to further objects. */
   readonly folders?: boolean;
 }
 

@@ -6,7 +6,7 @@ import type { Writable } from 'node:stream';
 export interface S3Options {
   /** Such as `https://s3.example.com`. Default: Amazon S3 in `region`. */
   readonly endpoint?: string | undefined;
-  /** With `endpoint`, the default is `us-east-1`. */
+  /** The region of the bucket. With `endpoint`, the default is `us-east-1`. */
   readonly region?: string | undefined;
   readonly accessKeyId: string;
   readonly secretAccessKey: string;

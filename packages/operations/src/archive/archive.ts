@@ -1,8 +1,10 @@
 /**
- * The log archive of one cluster, by the names of its files (docs/internals/storage.md, "The log archive").
+ * Lists, reads, writes and prunes the files of one cluster's log archive (docs/internals/storage.md, "The log
+ * archive").
  *
- * A piece continues one with the sequence number before its own. Two nodes that copy at once write two pieces with one
- * number, which overlap and cannot conflict. So nothing is ever overwritten, and the destination needs no locks.
+ * The archive is a sequence of numbered files, called pieces, and each continues a piece with the previous number. Two
+ * nodes that copy at once write two pieces with the same number, called siblings, which overlap but cannot conflict. So
+ * nothing is ever overwritten, and the destination needs no locks.
  */
 
 import { formatDate, parseDate } from '@gaios/engine/internal';
@@ -11,25 +13,28 @@ import { decodeHeader, decodePiece, encodePiece, headerEnd, type Header, type Pi
 import type { ArchiveStore } from './store.ts';
 
 export interface PieceName {
-  /** From 1. */
+  /** The piece's sequence number, counted from 1. */
   readonly sequence: number;
-  /** When it was written, in ms since 1970. Only a header tells which time can be restored. */
+  /** When the piece was written, in ms since 1970. Only its header tells which time can be restored. */
   readonly atMs: number;
   readonly nodeId: number;
-  /** Another piece has the same number, so this may be one that no later piece continues. */
+  /** Whether another piece has the same number. If so, later pieces may continue that sibling instead of this piece. */
   readonly hasSibling?: boolean;
 }
 
 /** What the archive had when a backup began. */
 export interface Start {
   readonly backup: string;
-  /** The backup needs no earlier piece. */
+  /** The number of the newest piece at that time. The backup needs no earlier piece. */
   readonly sequence: number;
   /** The latest gap, as `gapName` gives it. */
   readonly gap: string;
 }
 
-/** Two nodes that copy at once may record different gaps under one number. */
+/**
+ * Names a gap. The name includes the node, since two nodes that copy at once may record different gaps under one
+ * number.
+ */
 export const gapName = (gap: Header['gap']): string =>
   gap === undefined ? '' : `-gap${gap.sequence}-node${gap.nodeId ?? 0}`;
 
@@ -49,7 +54,9 @@ const parseName = (name: string): PieceName | undefined => {
   return Number.isNaN(atMs) ? undefined : { sequence: Number(sequence), atMs, nodeId: Number(nodeId) };
 };
 
-/** Every method rejects with the errors of the store: STORAGE_IO, STORAGE_FULL or S3_FAILED. */
+/**
+ * The archive of one cluster. Every method rejects with the errors of the store: STORAGE_IO, STORAGE_FULL or S3_FAILED.
+ */
 export class LogArchive {
   /** The gid of group 0. A restored or repaired cluster has another gid, and so an archive of its own. */
   readonly gid: number;
@@ -62,7 +69,7 @@ export class LogArchive {
     this.#root = `log-gid${gid}`;
   }
 
-  /** Relative to the destination. */
+  /** The path of a piece, relative to the destination. */
   pathOf({ sequence, atMs, nodeId }: PieceName): string {
     const time = formatDate(atMs).replaceAll(':', '-');
     return `${this.#root}/${folderOf(sequence)}/${digitsOf(sequence)}-${time}-node${nodeId}`;
@@ -74,7 +81,10 @@ export class LogArchive {
       if (folder >= folderOf(from)) yield* await this.#piecesIn(folder, from);
   }
 
-  /** The last piece that `list` would give. With a piece that was seen before, this usually takes one request. */
+  /**
+   * Finds the last piece that `list` would give. If the caller passes a piece that it has `seen`, one request is
+   * usually enough.
+   */
   async newest(seen?: PieceName): Promise<PieceName | undefined> {
     const last = seen && (await this.#piecesIn(folderOf(seen.sequence), seen.sequence)).at(-1);
     if (last !== undefined && folderOf(last.sequence + 1) === folderOf(last.sequence)) return last;
@@ -85,7 +95,7 @@ export class LogArchive {
     return undefined;
   }
 
-  /** Also rejects with CHECKPOINT_DAMAGED, STORAGE_NEWER_FORMAT. */
+  /** Reads a whole piece, and checks its hashes. Also rejects with CHECKPOINT_DAMAGED, STORAGE_NEWER_FORMAT. */
   async read(name: PieceName): Promise<Piece> {
     const chunks: Uint8Array[] = [];
     for await (const chunk of this.#store.read(this.pathOf(name))) chunks.push(chunk);
@@ -106,7 +116,10 @@ export class LogArchive {
     return this.#store.put(this.pathOf(name), encodePiece(this.pathOf(name), piece));
   }
 
-  /** Call before the backup begins. Times could not replace this, since different clocks name backups and pieces. */
+  /**
+   * Records, in the name of an empty file, the first piece that a backup needs. Call it before the backup begins.
+   * Comparing times would not do, since different clocks name the backups and the pieces.
+   */
   recordStart(start: Start): Promise<void> {
     return this.#store.put(this.#pathOfStart(start), new Uint8Array(0));
   }
@@ -118,9 +131,12 @@ export class LogArchive {
     });
   }
 
-  /** By the name of a backup, the first sequence number that it needs. A backup that is absent may need all pieces. */
+  /**
+   * Maps the name of each backup to the first sequence number that it needs. A backup without an entry may need all
+   * pieces.
+   */
   async starts(): Promise<ReadonlyMap<string, number>> {
-    // An attempt that has failed may have had the same name.
+    // A failed attempt may have had the same name as the backup, so the lowest number wins.
     const starts = (await this.listStarts()).toSorted((a, b) => b.sequence - a.sequence);
     return new Map(starts.map(({ backup, sequence }) => [backup, sequence]));
   }
@@ -133,7 +149,7 @@ export class LogArchive {
     for (const folder of (await this.#folders()).filter((each) => each <= folderOf(first))) {
       const path = `${this.#root}/${folder}`;
       const names = await this.#store.list(path);
-      // A node that was killed may have left a part.
+      // A node that was killed while it wrote may have left a `.part` file.
       const old = names.filter((name) => (parseName(name.replace(/\.part$/, ''))?.sequence ?? first) < first);
       await eachAtOnce(old, REMOVALS_AT_ONCE, (name) => this.#store.remove(`${path}/${name}`));
       if (old.length === names.length && folder < folderOf(first)) await this.#store.remove(path);

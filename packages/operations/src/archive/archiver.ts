@@ -1,8 +1,9 @@
 /**
  * Copies the log of all groups to the archive (docs/backups.md, "The log archive").
  *
- * As for backups, the nodes elect nobody. The node that wrote the newest piece goes on, and the others read its headers.
- * One of them steps in if something stays uncopied for too long. So with local folders, each node has its own archive.
+ * The nodes do not elect a writer. The node that wrote the newest piece keeps writing, and the others only read its
+ * headers. One of them steps in if something stays uncopied for too long. So if the destination is a local folder, each
+ * node writes an archive of its own.
  */
 
 import { GaiosError, type Timer } from '@gaios/sm-base';
@@ -21,13 +22,21 @@ export interface ArchiverParts {
   readonly store: ArchiveStore;
   /** The gid of group 0. Undefined while this node is no working member, or is still starting. */
   readonly gid: () => number | undefined;
-  /** Called again and again until `backupsAre` names a backup from which the archive continues to its end. */
+  /**
+   * Asks for a backup. It is called repeatedly until `backupsAre` names a backup from which the archive continues to
+   * its end.
+   */
   readonly onNoBackup: () => void;
 }
 
-/** How many intervals a node waits for the writer of the newest piece, if that is up, and for each node before it. */
+/**
+ * How many intervals a node waits before it steps in: `writer` if the writer of the newest piece is up, plus `other`
+ * for each other live node with a lower id.
+ */
 const PATIENCE = { writer: 3, other: 2 };
-/** An idle cluster looks at the destination this often, and a backup is asked for at least this often. */
+/**
+ * How often a node of an idle cluster lists the destination, and the longest wait between two calls of `onNoBackup`.
+ */
 const REMINDER_MS = 60_000;
 const FLUSH_MS = 2_000;
 const JOINING_MS = 250;
@@ -39,14 +48,16 @@ export class LogArchiver {
   readonly #surveyor: Surveyor;
   #archive: LogArchive | undefined;
   #newest: { readonly name: PieceName; readonly header: Header | undefined } | undefined;
-  /** The highest that was ever seen. It never goes back, even if somebody deletes pieces. */
+  /** The highest sequence number that this node has seen. It never goes back, even if somebody deletes pieces. */
   #sequence = 0;
-  /** The positions of the newest header, with the later times for which surveys have confirmed them. */
+  /**
+   * The positions in the newest header, by `keyOf`. A later survey that finds nothing new advances their `completeMs`.
+   */
   #positions: ReadonlyMap<string, Position> = new Map();
-  /** What the archive lacks, and for how many looks it has. */
+  /** Each item that the archive lacks (see `newsIn`), with the number of checks for which it has been waiting. */
   #waiting: ReadonlyMap<string, number> = new Map();
   #listedMs = -Infinity;
-  /** The gaps after which a whole backup has begun, by name. Undefined: no backup is known. */
+  /** The names of the gaps after which a complete backup was begun. Undefined if no backup is known. */
   #closedGaps: readonly string[] | undefined;
   #reminder = { atMs: -Infinity, waitMs: 0 };
   #share = { untilMs: -Infinity, share: 1 };
@@ -74,7 +85,7 @@ export class LogArchiver {
     };
   }
 
-  /** The archive has a gap, and no backup has begun after it. */
+  /** Whether the archive has a gap after which no complete backup was begun. */
   get needsBackup(): boolean {
     return this.#openGap !== undefined;
   }
@@ -95,13 +106,13 @@ export class LogArchiver {
     this.#timer?.cancel();
   }
 
-  /** Copies what is left, out of turn. Resolves after two seconds at the latest, and never rejects. */
+  /** Copies what is left now, even if another node is the writer. Resolves within two seconds, and never rejects. */
   flush(): Promise<void> {
     const { clock } = this.#runtime.node;
     return limited(clock, this.#enqueue(true), { timeoutMs: FLUSH_MS, facts: {} }).catch(() => {});
   }
 
-  /** Call before a backup begins. */
+  /** Flushes the log, and records the first piece that this backup will need. Call it before the backup begins. */
   async backupBegins(backup: string): Promise<void> {
     await this.flush();
     await this.#open()?.recordStart({
@@ -111,10 +122,11 @@ export class LogArchiver {
     });
   }
 
-  /** Call with the names of all whole backups of this cluster. */
+  /** Notes which gaps are closed by a later backup. Call it with the names of all complete backups of this cluster. */
   async backupsAre(names: readonly string[]): Promise<void> {
     const starts = (await this.#open()?.listStarts()) ?? [];
-    // Two attempts within a second have one name, and nothing tells which of them has succeeded.
+    // Two attempts within a second have the same name, and nothing tells which has succeeded. So they must agree on the
+    // gap.
     const gaps = names.flatMap((name) => {
       const own = new Set(starts.flatMap(({ backup, gap }) => (backup === name ? gap : [])));
       return own.size === 1 ? [...own] : [];
@@ -127,6 +139,7 @@ export class LogArchiver {
     await this.#open()?.prune(names);
   }
 
+  /** The latest gap, unless a complete backup was begun after it. */
   get #openGap(): Header['gap'] {
     const gap = this.#newest?.header?.gap;
     return this.#closedGaps?.includes(gapName(gap)) === true ? undefined : gap;
@@ -136,7 +149,10 @@ export class LogArchiver {
     return { positions: this.#positions, skips: this.#newest?.header?.skips ?? [] };
   }
 
-  /** The groups that have uncopied log share the limit, so that many of them do not fill the disk. */
+  /**
+   * Tells the engine which part of a group's log it must keep for the archive. The groups with uncopied log share the
+   * limit in bytes, so that many of them together do not fill the disk.
+   */
   #hold(groupIdx: number, life: number): LogHold {
     const { node, groups } = this.#runtime;
     const upToOf = (group: GroupLife): number => this.#positions.get(keyOf(group))?.instanceId ?? 0;
@@ -152,7 +168,7 @@ export class LogArchiver {
   #open(): LogArchive | undefined {
     const gid = this.#parts.gid();
     if (gid === undefined || this.#isStopped) return undefined;
-    // This node has learned of a repair of group 0.
+    // After the first call, the gid changes only when group 0 was repaired, which begins a new archive.
     if (gid !== this.#archive?.gid) {
       [this.#sequence, this.#listedMs, this.#closedGaps] = [0, -Infinity, undefined];
       this.#adopt(undefined);
@@ -165,7 +181,7 @@ export class LogArchiver {
     return (this.#running = this.#running.then(() => this.#catchUp(isUrgent)));
   }
 
-  /** Never rejects. */
+  /** Writes pieces until nothing more is due. A failure goes to the log and the status, so this never rejects. */
   async #catchUp(isUrgent: boolean): Promise<void> {
     try {
       while (await this.#look(isUrgent));
@@ -179,14 +195,17 @@ export class LogArchiver {
     }
   }
 
-  /** Resolves with whether more is waiting than fitted into a piece. */
+  /**
+   * Checks what the archive lacks, and writes one piece if it is this node's turn. Resolves with true if that piece was
+   * full.
+   */
   async #look(isUrgent: boolean): Promise<boolean> {
     const { clock } = this.#runtime.node;
     const archive = this.#open();
     if (archive === undefined) return false;
     const mayBeIdle = this.#waiting.size === 0 && clock.monotonicMs() < this.#listedMs + REMINDER_MS;
     if (mayBeIdle && !isUrgent && (await this.#survey()).news.length === 0) return false;
-    // Before the survey: a header that is newer than the survey would look like another history.
+    // Read the header first. If it were newer than the survey, the log would seem to have been rolled back.
     await this.#readNewest(archive);
     const { survey, news } = await this.#survey();
     this.#waiting = new Map(news.map((each) => [each, (this.#waiting.get(each) ?? -1) + 1]));
@@ -207,8 +226,9 @@ export class LogArchiver {
     this.#positions = new Map(Array.from(this.#positions, ([key, each]) => [key, confirmed(each, survey)]));
     const { positions = [], runs = [] } = this.#newest?.header ?? {};
     const groups = [...survey.groups.values()];
-    // A restore to the end stops at the time of the newest piece, so that time must be later than all entries. That piece
-    // also never expires, so it must not keep entries that are to be erased.
+    // The archive must end with a piece without entries, for two reasons. A restore to the end stops at the time of the
+    // newest piece, so that time must be later than all entries. And the newest piece never expires, so it must not
+    // hold entries that a purge is to erase.
     const endMs = completeMsOf(positions);
     const isEarly = groups.some(({ replicas }) => (replicas[0]?.nowMs ?? 0) > endMs);
     const needsEnd = runs.length > 0 || (isEarly && groups.every(({ isCertain }) => isCertain));
@@ -222,7 +242,7 @@ export class LogArchiver {
     const known = this.#newest?.name;
     this.#listedMs = -Infinity;
     const name = await archive.newest(known);
-    // A new piece must come after the start of each backup, even if all pieces are lost.
+    // A new piece needs a higher number than the start of each backup, even if all pieces are lost.
     if (known === undefined) for (const each of (await archive.starts()).values()) this.#saw(each);
     if (name === undefined) this.#adopt(undefined);
     else if (known === undefined || archive.pathOf(name) !== archive.pathOf(known)) {
@@ -263,7 +283,7 @@ export class LogArchiver {
       name,
       header: { ...next, gap, runs: next.runs.map(({ groupIdx, life }) => ({ groupIdx, life })) },
     });
-    // An archive that begins in the middle of a log has lost nothing.
+    // The first piece needs no warning: an archive that begins in the middle of a log has lost nothing.
     if (gap?.sequence === name.sequence && name.sequence > 1) {
       const why = isLost
         ? 'its newest piece is missing or damaged'

@@ -9,12 +9,18 @@ export interface ArchivedEntry extends LogPoint {
 }
 
 export class LogCursor {
-  /** The last entry that was given out. */
+  /** The last entry that `take` has returned, or the start. */
   point: LogPoint;
-  /** Everything that was acknowledged before this time has been given out, or lies before the start. 0: unknown. */
+  /**
+   * The time up to which the log is complete, or 0 if unknown. Each entry that was acknowledged before this time has
+   * been returned by `take`, or lies before the start.
+   */
   completeMs = 0;
   readonly #group: GroupLife;
-  /** The error for a piece that does not fit, but has a sibling. It counts unless another piece continues the log. */
+  /**
+   * The error from a piece that did not fit, but has a sibling. It is thrown later, unless another piece continues the
+   * log.
+   */
   #misfit: GaiosError | undefined;
 
   /** `start` is the manifest of a backup's checkpoint. For a group that was created later, both its numbers are 0. */
@@ -24,8 +30,8 @@ export class LogCursor {
   }
 
   /**
-   * Call it with each piece, in order. Returns the entries that are new. After an error, `completeMs` is the last time
-   * that can be restored.
+   * Returns the entries of a piece that are new. Call it with each piece, in order. After an error, `completeMs` is the
+   * last time that can be restored.
    * @throws GaiosError CHECKPOINT_INCOMPLETE at a gap or after a missing piece, CHECKPOINT_DAMAGED for another history
    */
   take(piece: Piece): ArchivedEntry[] {
@@ -46,7 +52,7 @@ export class LogCursor {
     else if (end !== undefined && !isSamePoint(position!, this.point)) {
       const isAtEnd = isSamePoint(end, this.point);
       if (isAtEnd) this.#reach(end, this.point);
-      // A backup from after the gap is beyond it.
+      // The gap does not matter to a cursor that has started from a backup after it.
       if (isAtEnd || (end.instanceId < this.point.instanceId && this.point.instanceId < position!.instanceId))
         throw this.#error(
           `has a gap after instance ${this.point.instanceId}; later times need a later backup`,

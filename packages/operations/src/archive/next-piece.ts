@@ -6,12 +6,12 @@ import { eachAtOnce } from '../util/at-once.ts';
 import { isSamePoint, keyOf, type Piece, type Position, type Run } from './piece.ts';
 import type { Survey, SurveyedGroup, Surveyor } from './surveyor.ts';
 
-/** A piece is full at this size. The pages that are being read then are added all the same. */
+/** The size at which a piece is full. Pages that are still being read at that moment are added anyway. */
 const PIECE_BYTES = 8 * 1024 * 1024;
 const GROUPS_AT_ONCE = 8;
 
 export interface Archived {
-  /** By key. */
+  /** How far the archive has the log of each group, by `keyOf`. */
   readonly positions: ReadonlyMap<string, Position>;
   readonly skips: readonly SkipRecord[];
 }
@@ -24,7 +24,10 @@ export interface NextPiece extends Omit<Piece, 'gap'> {
 
 const skipKey = ({ nonce, handler }: SkipRecord): string => `skip ${nonce}/${handler}`;
 
-/** What the archive lacks. Each item keeps its name until a piece does something about it. */
+/**
+ * Lists what the archive lacks: entries, ends of groups, and skips. Each item keeps its name until a piece advances it,
+ * so the caller can count how long it has waited.
+ */
 export const newsIn = ({ groups, skips }: Survey, { positions, skips: known }: Archived): string[] => {
   const logs = [...groups].flatMap(([key, { replicas, isCertain }]) => {
     const [position, furthest] = [positions.get(key), replicas[0]];
@@ -41,7 +44,9 @@ export const newsIn = ({ groups, skips }: Survey, { positions, skips: known }: A
   ];
 };
 
-/** The position, with the time of the survey if the group has nothing more. */
+/**
+ * Returns the position with `completeMs` advanced to the time of the survey, if the group certainly has no later entry.
+ */
 export const confirmed = (position: Position, { groups, atMs }: Survey): Position => {
   const group = groups.get(keyOf(position));
   const isComplete = group?.isCertain === true && isSamePoint(group.replicas[0]!, position);
@@ -73,7 +78,7 @@ export const nextPiece = async (
         instanceId++;
       }
     }
-    // The log is another one after a repair, or after the only disk was rolled back.
+    // The log does not continue the archive if it was deleted too early, repaired, or rolled back with the only disk.
     const isBroken =
       instanceId < target.instanceId ? isDeleted : !isSamePoint(target, { instanceId, checksum });
     if (!isBroken) {
@@ -85,7 +90,8 @@ export const nextPiece = async (
     broken.push(groupIdx);
     return { ...old, instanceId: target.instanceId, checksum: target.checksum };
   };
-  // A group that is new to the archive had acknowledged nothing when group 0 last did not name it.
+  // A new group starts with the `completeMs` of group 0. Group 0 did not list it at that time, so it had acknowledged
+  // nothing yet.
   const { completeMs = 0 } = archived.positions.get(keyOf({ groupIdx: 0, life: 0 })) ?? {};
   const olds = Array.from(
     survey.groups,

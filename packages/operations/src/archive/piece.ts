@@ -30,7 +30,9 @@ export interface Position extends GroupLife, LogPoint {
   readonly completeMs: number;
 }
 
-/** Consecutive chosen values, which follow the point. */
+/**
+ * Consecutive chosen values of one group. `instanceId` and `checksum` are those of the instance before the first value.
+ */
 export interface Run extends GroupLife, LogPoint {
   readonly values: readonly Uint8Array[];
 }
@@ -39,9 +41,14 @@ export interface Header {
   readonly runs: readonly GroupLife[];
   /** The positions of all groups that exist, including what this piece adds. */
   readonly positions: readonly Position[];
-  /** Where a log ends for good: its group was destroyed or, if `positions` has it, goes on after a gap. */
+  /**
+   * The last positions of logs that end here. The group was destroyed or, if `positions` lists it too, goes on after a
+   * gap.
+   */
   readonly ended: readonly Position[];
-  /** All that the cluster has decided so far. A skip may come later than its entry. */
+  /**
+   * All skips that the cluster has decided so far. Each piece repeats them, since a skip may come later than its entry.
+   */
   readonly skips: readonly SkipRecord[];
   /** The latest gap: the first piece after it, and the last time before it that can be restored, or 0. */
   readonly gap?:
@@ -50,12 +57,15 @@ export interface Header {
 
 export interface Piece extends Header {
   readonly runs: readonly Run[];
-  /** As in its name. It is not stored. */
+  /** Whether another piece has the same number. This is copied from `PieceName`, and is not stored. */
   readonly hasSibling?: boolean | undefined;
 }
 
 interface StoredHeader extends Header {
-  /** The piece's path in the destination, which has the `gid`. A piece under another name is foreign. */
+  /**
+   * The piece's path in the destination, which includes the `gid`. A reader refuses a piece that it finds under another
+   * path.
+   */
   readonly path: string;
   readonly runs: readonly (GroupLife & LogPoint & { readonly lengths: readonly number[] })[];
   readonly valuesSha256: string;
@@ -63,7 +73,10 @@ interface StoredHeader extends Header {
 
 const MAGIC = Buffer.from('GAIOSLOG');
 const FORMAT = 1;
-/** After the magic: format (u32), length of the header (u32), and the SHA-256 of all that and the header. */
+/**
+ * The offsets of what follows the magic: the format (u32), the length of the header (u32), a SHA-256, and the header.
+ * The hash covers the bytes before it and the header.
+ */
 const [FORMAT_AT, LENGTH_AT, HASH_AT, HEADER_AT] = [8, 12, 16, 48];
 
 export const keyOf = ({ groupIdx, life }: GroupLife): string => `${groupIdx}/${life}`;

@@ -1,4 +1,7 @@
-/** What a node tells the one that copies the log: how far its replicas are, and their entries. Gaios 0.5.0 refuses it. */
+/**
+ * Answers the node that archives the log: how far this node's replicas are, and their entries. Gaios 0.5.0 refuses
+ * these requests.
+ */
 
 import { GaiosError } from '@gaios/sm-base';
 import type { OperatedGroup, OperatedRuntime } from '@gaios/engine/internal';
@@ -8,25 +11,27 @@ import type { GroupLife, LogPoint } from './piece.ts';
 export const ARCHIVE_TOPIC = 'archive';
 
 /**
- * How far a replica is. Its point is the last instance that it has executed. A handler that never ends is thus not
- * archived before its skip.
+ * How far a replica is. `instanceId` and `checksum` describe the last instance that it has executed. So an entry whose
+ * handler never ends is not archived before it is skipped.
  */
 export interface ReplicaState extends GroupLife, LogPoint {
   /** How often the group was repaired. */
   readonly generation: number;
   /** The agreed time. */
   readonly nowMs: number;
-  /** The range of its log. */
+  /** The first and the last instance that its log can supply. */
   readonly from: number;
   readonly to: number;
   readonly nodeIds: readonly number[];
   readonly leads: boolean;
-  /** Whether the replica has stopped, or is within the next instance, of which it may have acknowledged a part. */
+  /**
+   * Whether the replica is stalled, or has executed a part of the next instance. It may have acknowledged that part.
+   */
   readonly isMidway: boolean;
 }
 
 export interface NodeState {
-  /** Changes with each start. */
+  /** Identifies the node's process, and changes with each start. */
   readonly process: string;
   readonly replicas: readonly ReplicaState[];
   /** The groups that exist, as its replica of group 0 knows them. */
@@ -34,14 +39,17 @@ export interface NodeState {
   readonly skips: readonly SkipRecord[];
 }
 
-/** With `barriers`, the answer has only those of these replicas that have passed a read barrier. */
+/**
+ * Asks for a `NodeState`. With `barriers`, the node runs a read barrier in each of those groups, and reports only the
+ * replicas that have passed it.
+ */
 export interface SurveyRequest {
   readonly ask: 'survey';
   readonly groupIdx: 0;
   readonly barriers?: readonly number[];
 }
 
-/** The answer has the values of some instances from the beginning of the range. */
+/** Asks for the values of a range of instances. The answer begins at `from`, and may end before `to`. */
 export interface ReadRequest extends GroupLife {
   readonly ask: 'read';
   readonly generation: number;

@@ -23,7 +23,7 @@ const READ_BYTES = 256 * 1024;
 export const openArchiveStore = (to: string, s3: S3Options | undefined, ports: S3Ports): ArchiveStore =>
   isS3(to) ? inBucket(to, s3!, ports) : inFolder(resolve(to));
 
-/** As in a backup, only the owner can read the files. */
+/** The store in a local folder. As in a backup, only the owner can read the files. */
 const inFolder = (root: string): ArchiveStore => ({
   list: (folder) => nodeFiles.list(join(root, folder)),
   async *read(path) {

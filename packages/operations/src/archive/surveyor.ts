@@ -1,8 +1,9 @@
 /**
- * Finds out how far the log of each group goes, on whichever nodes it runs, and whether that is all that was acknowledged.
+ * Finds out how far the log of each group goes, on whichever nodes it runs, and whether that is all that was
+ * acknowledged.
  *
- * A read barrier proves it, but would keep a thousand idle groups busy. A node acknowledges only what it has executed. So
- * after one barrier, it is proof enough that the same processes of all members keep answering.
+ * A read barrier proves this, but one in each survey would keep a thousand idle groups busy. A node acknowledges only
+ * what it has executed. So after one barrier, it is proof enough that the same processes of all members keep answering.
  */
 
 import type { OperatedRuntime } from '@gaios/engine/internal';
@@ -17,16 +18,19 @@ export interface Replica extends ReplicaState {
 }
 
 export interface SurveyedGroup extends GroupLife {
-  /** The furthest first. */
+  /** The replicas that have answered. The one that has executed the most comes first. */
   readonly replicas: readonly Replica[];
-  /** The first replica has executed all that was acknowledged before the survey. */
+  /** Whether the first replica is proved to have executed all that was acknowledged before the survey. */
   readonly isCertain: boolean;
 }
 
 export interface Survey {
-  /** When it began, by the clocks of the cluster. */
+  /** When the survey began, by the clocks of the cluster. */
   readonly atMs: number;
-  /** By key. All that exist or, if group 0 is not certain, those that the archive has. */
+  /**
+   * All groups that exist, by `keyOf`. If the state of group 0 is not certain, these are the groups that the archive
+   * has.
+   */
   readonly groups: ReadonlyMap<string, SurveyedGroup>;
   readonly skips: readonly SkipRecord[];
 }
@@ -99,7 +103,10 @@ export class Surveyor {
     return { atMs, groups, skips: [...first.values(), ...second.values()].flatMap(({ skips }) => skips) };
   }
 
-  /** The next values up to `to`, from this node or else from a peer. Empty if none of them can read the first. */
+  /**
+   * Reads a page of values that begins at `from`, from this node or else from a peer. Empty if no replica can read
+   * `from`.
+   */
   async read({ replicas }: SurveyedGroup, from: number, to: number): Promise<readonly Uint8Array[]> {
     const { groupIdx, life, generation } = replicas[0]!;
     const request = { ask: 'read', groupIdx, life, generation, from, to } as const;
@@ -130,7 +137,10 @@ export class Surveyor {
   }
 }
 
-/** A replica from before a repair may have entries that the group has given up. */
+/**
+ * Sorts replicas, the furthest first. Those from before a repair are left out, since they may have entries that the
+ * group has given up.
+ */
 const ranked = (replicas: readonly Replica[]): Replica[] =>
   replicas
     .filter(({ generation }) => replicas.every((other) => other.generation <= generation))

@@ -31,7 +31,7 @@ export interface ScheduleParts {
   /** Whether `isBackingUp` holds on a peer that answers. Never rejects. */
   readonly isPeerBackingUp: () => Promise<boolean>;
   readonly backUp: (to: string, partial: boolean) => Promise<BackupResult>;
-  /** With `logEveryMs`. */
+  /** The archiver of the log, if the option `logEveryMs` is set. */
   readonly archiver?:
     Pick<LogArchiver, 'status' | 'needsBackup' | 'backupBegins' | 'backupsAre' | 'prune'> | undefined;
 }
@@ -53,7 +53,7 @@ export class Schedule {
   #ableSinceMs: number | undefined;
   /** The newest whole backup. */
   #newest: SeriesEntry | undefined;
-  /** Also those that a wrong clock has named. */
+  /** All complete backups, including those that a wrong clock has named. */
   #whole: readonly SeriesEntry[] = [];
   #isBackingUp = false;
   /** Since when each look has found a peer at work, on the monotonic clock. */
@@ -106,7 +106,7 @@ export class Schedule {
     return this.#isBackingUp;
   }
 
-  /** For people. */
+  /** The current failures of backups and of the log archive, as sentences for the node's status. */
   get notices(): readonly string[] {
     const { failure, log } = this.status;
     return [

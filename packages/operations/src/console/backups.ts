@@ -5,10 +5,10 @@ import { formatDate } from '@gaios/engine/internal';
 import type { BackupStatus } from '../api/backup-types.ts';
 import type { BackupSummary } from './data.ts';
 
-/** As for the alert GaiosBackupOverdue. */
+/** The age, in intervals, at which a backup is overdue. The alert GaiosBackupOverdue uses the same. */
 const OVERDUE_INTERVALS = 1.5;
 
-/** As for the alert GaiosLogArchiveBehind. */
+/** The archive is behind if it lags by more than the sum of these. The alert GaiosLogArchiveBehind uses the same. */
 const BEHIND = { intervals: 5, ms: 60_000 };
 
 const UNITS = [

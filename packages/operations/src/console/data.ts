@@ -83,14 +83,14 @@ export type WaitingRules<Groups = readonly number[]> = Pick<
 
 export interface FailingHandler {
   readonly name: string;
-  /** Since the nodes were started. */
+  /** How often the handler has failed since the nodes were started. */
   readonly count: number;
   /** Where and when it last failed. */
   readonly groupIdx: number;
   readonly wallMs: number;
 }
 
-/** As in the status of a machine. */
+/** The counts of a machine's pending work and dead letters, named as in its status. */
 export type MachineCounts = Readonly<
   Record<'timers' | 'timersOverdue' | 'effects' | 'messages' | 'deadLetters', number>
 >;
@@ -245,7 +245,7 @@ export interface Entry {
   /** Whether Gaios wrote it for itself. */
   readonly isOwn: boolean;
   readonly bytes: number;
-  /** Only in the answer of `/console/values`, and only for users' entries. */
+  /** The entry's value. It is present only in the answer of `/console/values`, and only for users' entries. */
   readonly value?: ShownValue;
 }
 

@@ -189,8 +189,8 @@ export class PurgeMember {
   }
 
   /**
-   * Rejects until no checkpoint is left of the groups that do not run here. One stays behind if the node crashes when it
-   * has received it and has no log yet, and is removed from the group meanwhile.
+   * Removes the checkpoints of groups that do not run here, and rejects until none is left. A checkpoint stays behind
+   * if the node crashes when it has received it and has no log yet, and is removed from the group meanwhile.
    */
   async #dropRemains(): Promise<void> {
     const { checkpoints, directory, groups } = this.#runtime;

@@ -54,7 +54,7 @@ export class NodePurges {
     });
   }
 
-  /** For people. */
+  /** Why the last purge has failed, for the node's status. Empty once a later purge has succeeded. */
   get notices(): readonly string[] {
     const failure = this.#failure;
     return failure === undefined || failure.begunMs <= this.#member.purgedMs ? [] : [failure.reason];

@@ -96,7 +96,7 @@ export class Backend {
     return 2 * down.length <= liveness.nodeIds.length ? down : [];
   }
 
-  /** By smId: the `static groups` of the classes that have it. */
+  /** The `static groups` of each class that declares it, by smId. */
   get staticGroups(): ReadonlyMap<number, number> {
     return this.#runtime.services.staticGroups;
   }

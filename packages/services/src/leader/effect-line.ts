@@ -13,7 +13,7 @@ export interface Turn extends Waiting {
 }
 
 interface Receiver {
-  /** Undefined: the entries may go to any number of receivers. */
+  /** The name of the receiver. Undefined if the entries may go to any number of receivers. */
   readonly name: string | undefined;
   readonly waiting: Waiting[];
   running: number;
@@ -28,7 +28,7 @@ export class EffectLine {
   running = 0;
   /** When to warn that the effect has no performer. Infinity: that was done. */
   warnAtMs: number | undefined;
-  /** Those with entries that wait or run. The one whose last turn is longest ago comes first. */
+  /** The receivers with entries that wait or run. The one whose last turn is longest ago comes first. */
   readonly #receivers = new Map<string | undefined, Receiver>();
 
   get isAnyWaiting(): boolean {

@@ -298,7 +298,7 @@ export class EffectRunner implements Due {
   }
 }
 
-/** As many of the first as fit into one proposal, and at least one. */
+/** Takes as many of the performed effects, from the front, as fit into one proposal, and at least one. */
 const fitting = (performed: readonly EffectRef[], bytesMax: number): readonly EffectRef[] => {
   let bytes = REMOVAL_BYTES;
   const first = performed.slice(0, REMOVALS_MAX);

@@ -6,9 +6,9 @@
 import { types } from 'node:util';
 import { LANES, type FairQueue, type Lane } from '../machines/views/fair-queue.ts';
 
-/** So many parts of one argument, or of the parameters of one statement, are looked at. */
+/** How many parts of one argument, or of the parameters of one statement, are searched for hints. */
 const PARTS_MAX = 64;
-/** Longer text or bytes are hardly a key. */
+/** The longest text or bytes that count as a hint. Anything longer is hardly a key. */
 const LENGTH_MAX = 256;
 const HINTS_OF_VIEW_MAX = 16;
 /** A hint that more views share is weak. */

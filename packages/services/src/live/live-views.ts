@@ -283,7 +283,9 @@ export class LiveViews implements Due {
   }
 }
 
-/** After a timeout the watcher would ask again, for ever. */
+/**
+ * Turns a timeout in a reader into a failure of the view. If it got a timeout, the watcher would ask again for ever.
+ */
 const explained = (error: unknown, { machine, definition, query: { name } }: ViewCall): unknown => {
   if (!(error instanceof GaiosError) || error.facts['isInReader'] !== true) return error;
   const detail = `the live view ${definition.name}.${name} was stopped after ${READER_RUN_MS} ms. Make it faster`;

@@ -45,7 +45,10 @@ export const groupsOf = async (
   return resultOf('groups', reply.status, reply.value) as number;
 };
 
-/** Before a version with `static groups` takes effect. Rejects with GROUP_COUNT_DIFFERS, and as the request does. */
+/**
+ * Checks a version's `static groups` against the number that group 0 has registered. Call it before the version takes
+ * effect. Rejects with GROUP_COUNT_DIFFERS, or with the error of the request.
+ */
 export const confirmGroups = async (
   machine: LocalMachine,
   { name, smId, groups }: Definition,
@@ -58,8 +61,9 @@ export const confirmGroups = async (
 };
 
 /**
- * Before the first entry in a group, which has no record of its own. A raised number would lead keys to such groups. No call
- * may depend on group 0, so only a refusal counts, or a stall that is caused by this class.
+ * Like `confirmGroups`, before the first entry of a group. Such a group has not recorded a number yet, and a raised
+ * number would lead keys to it. No call may depend on group 0, so this fails only on a refusal, or on a stall that this
+ * class has caused.
  */
 export const confirmGroupsIfPossible = async (machine: LocalMachine, first: Definition): Promise<void> => {
   if (first.groups === 0 || machine.group.groupIdx === 0) return;

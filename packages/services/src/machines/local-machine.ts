@@ -35,12 +35,15 @@ export interface SharedServices extends MachinesContext {
   readonly liveQueues: LiveQueues;
   readonly trialMarkers: TrialMarkers;
   readonly upgradeTrials: UpgradeTrials;
-  /** By smId, for the classes that have it. */
+  /** The `static groups` of each class that declares it, by smId. */
   readonly staticGroups: Map<number, number>;
   /** The smIds of the classes with key functions, in this node's code or in a release that it has run. */
   readonly derivingKeys: Set<number>;
   readonly performerCalls: PerformerCalls;
-  /** By `smId/name`, over all groups: when a failure of a handler was last logged, and how many there were since. */
+  /**
+   * When a failure of each handler was last logged, and how many there were since. The key is `smId/name`, for all
+   * groups together.
+   */
   readonly loggedFailures: Map<string, { readonly atMs: number; unlogged: number }>;
 }
 

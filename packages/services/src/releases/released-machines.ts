@@ -47,9 +47,12 @@ export class ReleasedMachines {
   readonly own: OwnRelease;
   readonly load: LoadRelease;
   readonly #parts: ReleasedMachinesParts;
-  /** By smId: a release that has the machine, if this node's own has not, or has moved it. */
+  /** The release to load each machine from, by smId, if this node's own release lacks the machine or has moved it. */
   readonly #others = new Map<number, KeptRelease>();
-  /** By smId: whether this node's own release has moved the machine. No target does that, so any of them tells. */
+  /**
+   * Whether this node's own release has moved a machine between memory and SQLite, by smId. No target moves a machine,
+   * so a comparison with any one of them is enough.
+   */
   readonly #moved = new Map<number, boolean>();
   /** The objects that were made from this node's own release. */
   readonly #ofOwn = new WeakSet<StateMachine>();
@@ -114,7 +117,10 @@ export class ReleasedMachines {
     return this.#moved.get(smId) === true;
   }
 
-  /** As at the start of a group, a state that is ahead of the log is set aside. Without one, nothing is awaited. */
+  /**
+   * Adds a machine to a running group. As at the start of a group, a state that is ahead of the log is set aside.
+   * Otherwise the machine is added synchronously.
+   */
   async #add(groupIdx: number, machine: StateMachine): Promise<void> {
     const { add, telemetry } = this.#parts;
     try {

@@ -254,7 +254,10 @@ export class Switches extends Rollout {
     if (resultOf('switch', status, value) !== true) throw this.#failure(to, this.#voidReason);
   }
 
-  /** Only the leader can make all replicas begin a slow migration together. */
+  /**
+   * Waits while the switch to version `to` is pending, so that the leader proposes it. Only the leader can make all
+   * replicas begin a slow migration together.
+   */
   async #leaveToLeader(to: number): Promise<void> {
     while (!this.#isStopped && this.#pending?.to === to && this.#pending.error === undefined)
       await sleep(this.machine.shared.clock, ANNOUNCE_MS);

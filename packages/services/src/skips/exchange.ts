@@ -28,7 +28,7 @@ export class SkipExchange implements PeerHandler, Due {
   readonly #context: MachinesContext;
   readonly #ledger: DurableLedger;
   readonly #ask: AskPeer;
-  /** By node: its disk, and how many of this node's skips it is known to have. Skips are only ever appended. */
+  /** Each peer's disk, and how many of this node's skips the peer is known to have. Skips are only ever appended. */
   readonly #known = new Map<number, { readonly storageId: string; readonly count: number }>();
   readonly #sending = new Map<number, Promise<void>>();
   #isClosed = false;

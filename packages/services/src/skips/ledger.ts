@@ -36,7 +36,10 @@ export interface Ledger {
   readonly boot: number;
   readonly skips: readonly SkipRecord[];
   readonly suspects: readonly StuckHandler[];
-  /** By group: no earlier process has finished an entry at this position or after it. Absent: only the log tells. */
+  /**
+   * For each group, a position at or after which no earlier process has finished an entry. If a group is absent, only
+   * the log tells.
+   */
   readonly bounds: Readonly<Record<number, Position>>;
 }
 

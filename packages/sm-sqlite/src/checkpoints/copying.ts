@@ -15,7 +15,7 @@ import { writeFully } from './write-fully.ts';
 /** Less is copied about as fast as a process starts. */
 const CLONED_BYTES_MIN = 8 * 2 ** 20;
 
-/** As `PinnedFile.cloneTo`. After a success, the pin is released. */
+/** Clones the pinned database, as `PinnedFile.cloneTo` describes. After a success, the pin is released. */
 export const cloneDatabase = async (pin: Pin, to: string): Promise<boolean> => {
   if (pin.bytes < CLONED_BYTES_MIN || !(await cloneFile(pin.file.path, to))) return false;
   const clone = await open(to, 'r+');

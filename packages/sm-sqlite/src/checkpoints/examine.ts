@@ -22,7 +22,7 @@ const DESCRIPTION_LENGTH_MAX = 200;
 export interface ExamineOptions {
   /** What a load will demand of the database. */
   readonly expected?: { readonly groupIdx: number; readonly smId: number; readonly instanceId: number };
-  /** Also decodes the rows in the tables of Gaios, which a load does not. */
+  /** Whether to also decode the rows in the tables of Gaios, which a load does not do. */
   readonly decodesRows?: boolean;
   /** Aborts the examination, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;

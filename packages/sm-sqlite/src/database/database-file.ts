@@ -113,8 +113,9 @@ export class DatabaseFile {
   }
 
   /**
-   * Call this before each commit. A watcher may leave while a digest reads, when no pragma can be set. Beside a reader,
-   * SQLite would sort the whole log at each commit, only to find that it cannot move it.
+   * Turns SQLite's automatic checkpoints off while there are readers or watchers, and on otherwise. Call this before
+   * each commit, since a watcher may leave while a digest reads, when no pragma can be set. Beside a reader, SQLite
+   * would sort the whole log at each commit, only to find that it cannot move it.
    */
   committing(hasReaders: boolean): void {
     this.#hasReaders = hasReaders;

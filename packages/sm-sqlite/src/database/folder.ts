@@ -59,7 +59,8 @@ export class MachineFolder {
   }
 
   /**
-   * Call this when the state of this generation is open and therefore locked, so that no other process uses the folder.
+   * Removes the databases of other generations, and unfinished copies. Call this when the state of this generation is
+   * open and therefore locked, so that no other process uses the folder.
    */
   removeLeftovers(generation: number): void {
     const kept = `state-${generation}.db`;

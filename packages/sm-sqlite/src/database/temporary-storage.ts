@@ -50,7 +50,10 @@ export class TemporaryStorage {
     }
   }
 
-  /** Only a change of the setting resets the connection. */
+  /**
+   * Resets the connection, and sets where it keeps temporary data. It sets `default` first, because only a change of
+   * the setting causes the reset.
+   */
   #moveTo(store: 'file' | 'memory'): void {
     this.#raw.exec(`PRAGMA temp_store = default; PRAGMA temp_store = ${store}; ${this.#tables}`);
   }

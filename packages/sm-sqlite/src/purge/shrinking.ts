@@ -18,7 +18,7 @@ import { readFreelist } from './pages.ts';
 import { STEP_PAGES } from './zeroing.ts';
 
 const FREE_BYTES_MIN = 4 * 2 ** 20;
-/** So much is rebuilt within a fraction of a second. */
+/** The size of a database that can be rebuilt within a fraction of a second. */
 const QUICK_BYTES_MAX = 32 * 2 ** 20;
 
 /**

@@ -83,7 +83,10 @@ const whyFinal = (folder: string, disk: DiskReport): string | undefined => {
   return wasBound(disk) ? 'the disk that replaced it has been bound' : undefined;
 };
 
-/** As far as the disk's own log says. If only the other nodes know, they refuse the old disk, which does no harm. */
+/**
+ * Whether a disk was ever bound to a group, as far as its own log says. If only the other nodes know of the binding,
+ * they refuse the old disk, which does no harm.
+ */
 const wasBound = ({ folder, identity }: DiskReport): boolean =>
   groupsIn(folder).some(({ meta }) => {
     const { members = [], outgoing = [], formerDisks = [] } = configurationOf(meta) ?? {};

@@ -119,7 +119,7 @@ const showLetters = async (wanted: string | undefined, flags: ListFlags, io: Cli
 const valuesText = (letter: Letter): string =>
   `${lineOf(letter.payload)}${'outcome' in letter ? `, outcome ${lineOf(letter.outcome)}` : ''}`;
 
-/** With their values, if they are wanted and the node shows them. */
+/** Fetches a machine's dead letters, with their values if those are wanted and the node shows them. */
 const lettersOf = async (
   { cluster }: Chosen,
   { smId, withDeadLetters }: MachineSummary,

@@ -142,7 +142,7 @@ const named = <T extends StuckChannel | StoppedChannel>(
   { groupIdx: toGroup, smId: toMachine, ...fields }: T,
 ): Named<T> => ({ machine, smId, group, toGroup, toMachine, ...fields });
 
-/** With their payloads, if the node shows them. */
+/** Fetches the messages of a stopped channel that are in doubt, with their payloads if the node shows them. */
 const inDoubt = async (
   { cluster }: Chosen,
   { smId, group, toGroup, toMachine }: Named<StoppedChannel>,

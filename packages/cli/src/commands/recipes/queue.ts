@@ -199,7 +199,10 @@ const registerRetry: Register = (family, io) => {
   withExamples(withCallOptions(command), 'gaios queue retry mails 17', 'gaios queue retry mails --all');
 };
 
-/** Only as many as are dead at the start, oldest first, since workers may fail them again as fast as they come. */
+/**
+ * Retries dead jobs, oldest first. It stops after as many as were dead at the start, since workers may fail them again
+ * as fast as they come.
+ */
 const retryAll = async (queue: Queue, signal: AbortSignal): Promise<number> => {
   let left = (await queue.counts({ signal })).dead;
   let retried = 0;

@@ -30,7 +30,10 @@ export class Stopped extends Error {}
 export class UserCode {
   readonly asyncRuns: AsyncRuns;
   readonly #context: MachinesContext;
-  /** Only under a release, since a guess can fail a slow function that has always worked. */
+  /**
+   * Whether to put a time limit on code that is merely suspected of hanging. This is done only under a release, since a
+   * wrong guess can fail a slow function that has always worked.
+   */
   readonly #guesses: boolean;
   readonly #log: SparseLog;
   #timeLimit: TimeLimit | undefined;
@@ -40,7 +43,7 @@ export class UserCode {
   #hasAsyncSchema = false;
   /** The release of each function in which a process has ended. */
   readonly #suspectReleases = new Map<Hang, string>();
-  /** By `smId/name`. */
+  /** The feeds that the time limit has stopped, by `smId/name`: when it last did, and whether the feed now rests. */
   readonly #stoppedFeeds = new Map<string, { readonly atMs: number; readonly rests: boolean }>();
 
   constructor(context: MachinesContext, { isReleased }: { readonly isReleased: boolean }) {
@@ -73,7 +76,7 @@ export class UserCode {
     return this.#hangOf(run, release)?.isUnstoppable === true;
   }
 
-  /** As `run`, for a function that may go on after it has returned. */
+  /** Like `run`, for a function that may go on after it has returned. */
   runAsync<T>(run: OtherRun, input: Input, body: () => T, release?: string): T {
     if (this.asyncRuns.hasEndedProcess(run, input)) {
       const what = 'has hung with the same input, and ended an earlier process; deploy a fix';
@@ -88,7 +91,11 @@ export class UserCode {
     return result;
   }
 
-  /** `release` is the hash of the one that has the function. @throws Stopped, and what `body` throws */
+  /**
+   * Runs a function of the user under the watchdog, with a time limit if it may hang. `release` is the hash of the
+   * release that has the function.
+   * @throws Stopped, and what `body` throws
+   */
   run<T>(run: OtherRun, body: () => T, release?: string): T {
     const { watchdog } = this.#context;
     const hang = this.#hangOf(run, release);

@@ -42,7 +42,7 @@ export class UpgradeTrials {
     return this.#known.has(`${smId} ${identity}`);
   }
 
-  /** Never rejects. */
+  /** Tries an upgrade in all groups, and resolves with the first group that blocks it, if any. Never rejects. */
   blockingGroup(upgrade: Upgrade): Promise<BlockingGroup | undefined> {
     const { next, revision, isOrdered } = upgrade;
     const key = `${next.smId} ${identityOf(next)} ${revision} ${isOrdered}`;

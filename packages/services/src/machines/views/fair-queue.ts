@@ -24,7 +24,10 @@ const DEBT_MS_MAX = 400;
 /** A job counts at least this much for its lane, so that lanes also take turns on a clock that stands still, ms. */
 const JOB_MS_MIN = 0.001;
 
-/** For views with a strong hint, for those with a weak one, and for all. A lane without jobs leaves its time to the others. */
+/**
+ * The lanes of the queue: for views with a strong hint, for views with a weak one, and for the sweep over all views. A
+ * lane without jobs leaves its time to the others.
+ */
 export const LANES = { strong: 0, weak: 1, sweep: 2 } as const;
 export type Lane = (typeof LANES)[keyof typeof LANES];
 const WEIGHTS = [5, 1, 2];
@@ -38,7 +41,7 @@ export interface Job {
 interface Subject {
   heapIndex: number;
   usedMs: number;
-  /** Its jobs are those of `taken` from the back, and then those of `added`. */
+  /** The subject's queue of jobs, in two arrays: first `taken` from the back, and then `added` from the front. */
   taken: Job[];
   added: Job[];
   wasActive: boolean;
@@ -49,7 +52,7 @@ interface LaneState {
   /** Divided by the weight. */
   usedMs: number;
   readonly subjects: Map<string, Subject>;
-  /** Those with jobs, by the time that they have used. */
+  /** The subjects that have jobs, ordered by the time that they have used. */
   readonly active: Heap<Subject>;
   /** Where a subject begins that had no jobs, so that it saves nothing up. */
   virtualMs: number;

@@ -42,14 +42,14 @@ interface Job {
   readonly began: JobOptions['began'];
   readonly file: SharedFile;
   readonly message: unknown;
-  /** Only the first call counts. It kills the reader if that still has the job. */
+  /** Ends the job, and kills the reader if it is still running the job. Only the first call counts. */
   readonly end: (end: JobEnd | GaiosError) => void;
 }
 
 interface Reader {
   readonly process: ReaderProcess;
   state: 'starting' | 'idle' | 'busy' | 'killed';
-  /** Until the reader has let go of the file, which may be after the job's end. */
+  /** The reader's job. It stays set until the reader has let go of the file, which may be after the job's end. */
   work: { readonly job: Job; readonly leave: () => void } | undefined;
   idleTimer: Timer | undefined;
 }

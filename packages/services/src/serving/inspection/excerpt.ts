@@ -18,9 +18,9 @@ export type Part =
 
 export interface Container {
   readonly kind: 'object' | 'array' | 'map' | 'set';
-  /** Undefined for an object whose keys were not even counted. */
+  /** The number of entries. Undefined for an object whose keys were not even counted. */
   size: number | undefined;
-  /** Only of an object or a map. */
+  /** The keys that belong to `values`. Empty unless the container is an object or a map. */
   readonly keys: Excerpt[];
   readonly values: Excerpt[];
 }
@@ -28,7 +28,7 @@ export interface Container {
 /** The most entries, and the most characters and bytes, in one excerpt. */
 export const EXCERPT_ENTRIES_MAX = 10_000;
 export const EXCERPT_BYTES_MAX = 1024 * 1024;
-/** Of a string or of bytes, unless the path leads right to it. */
+/** The length at which a string or bytes are cut, unless the path leads right to them. */
 const NESTED_LENGTH_MAX = 1_000;
 /** Once this many keys of objects have been listed, no further object is opened. */
 const KEYS_LISTED_MAX = 100_000;
@@ -88,7 +88,7 @@ export const excerptOf = (root: unknown, limit: number): Excerpt => {
   return excerpt;
 };
 
-/** In place of a getter, or of a hole in an array. */
+/** Stands for a value that is not read: a getter, or a hole in an array. */
 const UNREAD = Object.freeze({});
 
 const kindAndSizeOf = (value: object): Pick<Container, 'kind' | 'size'> => {

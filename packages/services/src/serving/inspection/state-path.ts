@@ -8,7 +8,7 @@ import { invalid } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 
 export interface Step {
-  /** As it was written. */
+  /** The step as the user has written it. */
   readonly text: string;
   /** The keys that it may mean. The first that exists counts. */
   readonly keys: readonly unknown[];
@@ -73,7 +73,7 @@ export const valueAt = (state: unknown, steps: readonly Step[]): unknown => {
   return value;
 };
 
-/** Without it, a mistake in the path would look like missing data. */
+/** Advice on a likely mistake in a path that leads nowhere. Without it, the mistake would look like missing data. */
 const adviceFor = (steps: readonly Step[], missing: number): string => {
   const [step = '', next = ''] = steps.slice(missing).map(({ text }) => text);
   if (missing === 0 && step === '.state') return '. Begin the path with a field of the state';

@@ -11,12 +11,15 @@ const WORK_OF_COMPARING = 8;
 
 export class FeedIndex {
   readonly feed: Feed;
-  /** By id. */
+  /** All subscriptions to the feed, by id. */
   readonly subscriptions = new Map<string, Subscription>();
   readonly #byKey = new Map<string, Set<Subscription>>();
   /** How many prefixes have each length. An event is looked up once for each length, however many prefixes there are. */
   readonly #lengths = new Map<number, number>();
-  /** By number: the keys of events that were searched. After a fail-over, all watchers search the same events. */
+  /**
+   * Caches the keys of events that were searched, by event number. After a fail-over, all watchers search the same
+   * events.
+   */
   readonly #keys = new Map<number, readonly string[]>();
 
   constructor(feed: Feed) {
@@ -41,7 +44,7 @@ export class FeedIndex {
     this.#countLength(key, -1);
   }
 
-  /** Those whose key or prefix the event has, each once. @throws GaiosError MACHINE_QUERY_FAILED */
+  /** The subscriptions whose key or prefix the event has, each once. @throws GaiosError MACHINE_QUERY_FAILED */
   candidatesFor(event: unknown): Iterable<Subscription> {
     const found: Set<Subscription>[] = [];
     const look = (key: string): void => {

@@ -4,7 +4,7 @@ import { PAGE_BYTES_MAX, PAGE_EVENTS_MAX } from '@gaios/machine';
 
 export interface Found {
   readonly events: readonly Uint8Array[];
-  /** Only of a feed. */
+  /** The number of each event. Present only for a feed. */
   readonly numbers?: readonly number[];
   /** The number of the last event that was looked at. */
   readonly upTo: number;
@@ -43,7 +43,7 @@ export class Subscription {
   readonly key: string;
   /** What its filter gets. */
   readonly watcher: readonly unknown[];
-  /** It has all its events behind this number. */
+  /** The event number after which the subscription holds every event that is meant for it. */
   from: number;
   bytes = 0;
   /** The requests that use it, and when the last one ended. */

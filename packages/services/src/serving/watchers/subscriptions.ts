@@ -47,7 +47,7 @@ export class Subscriptions implements Due {
   heapIndex = -1;
   readonly #machine: LocalMachine;
   readonly #failed: (failure: Failure) => void;
-  /** By the name of the feed. They are all of this version. */
+  /** The index of each feed, by the feed's name. All belong to the version in `#definition`. */
   readonly #indexes = new Map<string, FeedIndex>();
   #definition: Definition | undefined;
   #count = 0;
@@ -162,7 +162,10 @@ export class Subscriptions implements Due {
     }
   }
 
-  /** If a function throws, the subscriptions fail that it should have decided for. None of them skips the event. */
+  /**
+   * Returns the subscriptions whose filter the event passes. If a function of the feed throws, the subscriptions that
+   * depend on its answer fail, so that none of them skips the event.
+   */
   #passedBy(index: FeedIndex, number: number, event: unknown): Subscription[] {
     const fail = (subscription: Subscription, error: unknown): void => {
       subscription.failure = { number, error: error as Error };

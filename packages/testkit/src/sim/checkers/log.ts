@@ -51,7 +51,7 @@ const ordered = (configuration: Configuration): string =>
 export class LogChecker {
   readonly #groupIdx: number;
   readonly #watch = new LabWatch();
-  /** By node and disk. */
+  /** The checker's mirror of each disk, by `nodeId/storageId`. */
   readonly #mirrors = new Map<string, Mirror>();
   /** The disks in use, by node. */
   readonly #mounted = new Map<number, Mirror>();

@@ -3,7 +3,7 @@
 import type { GroupStatus, NodeStatus } from 'gaios';
 import type { SimNode } from './sim-node.ts';
 
-/** Use it only while no node runs, and nothing is asked of one. */
+/** A cache of statuses. It is valid only until a node takes its next step, or gets a call. */
 export class Statuses {
   readonly #known = new Map<SimNode, NodeStatus | undefined>();
 
@@ -13,7 +13,7 @@ export class Statuses {
     return this.#known.get(node);
   }
 
-  /** As `SimNode.status`. */
+  /** The status of a group on a node, as `SimNode.status` gives it. */
   ofGroup(node: SimNode, groupIdx: number): GroupStatus | undefined {
     return this.of(node)?.groups.find((group) => group.groupIdx === groupIdx);
   }

@@ -17,7 +17,10 @@ import {
 import type { Shape } from '../cluster/shape.ts';
 import type { FaultyNode } from './faulty-world.ts';
 
-/** From the first file operation of one checkpoint to many checkpoints. */
+/**
+ * The most file operations before a node dies. The range reaches from the start of one checkpoint across many
+ * checkpoints.
+ */
 const OPERATIONS_MAX = 80;
 const MESSAGES_MAX = 30;
 /** Time between two looks for a node that sends or receives, ms. */

@@ -59,7 +59,7 @@ interface KvParts {
 
 const LETTERS = 90;
 
-/** By length. Each start of a node would otherwise compute them again. */
+/** Caches the paddings by length. Each start of a node would otherwise compute them again. */
 const paddings = new Map<number, Uint8Array>();
 
 /** Padding that hardly compresses, and is the same on all nodes. */
