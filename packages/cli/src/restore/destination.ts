@@ -130,11 +130,14 @@ export const startFor = async (
     const folder = scratch();
     const found = await findCheckpoints(await fetchBackup(entry.location, flags, io, () => folder));
     const [damaged] = found.unusable;
-    if (damaged !== undefined)
-      throw new GaiosError(
-        'CHECKPOINT_DAMAGED',
-        `${entry.location}, group ${damaged.groupIdx}: ${damaged.why}`,
-      );
+    if (damaged !== undefined) {
+      const earlier = backups[at - 1];
+      const advice = earlier
+        ? `. To start from the backup before it, name ${earlier.location} and a time`
+        : '';
+      const detail = `${entry.location}, group ${damaged.groupIdx}: ${damaged.why}${advice}`;
+      throw new GaiosError('CHECKPOINT_DAMAGED', detail);
+    }
     let [nowMs, isEarly] = [0, true];
     for (const checkpoint of found.checkpoints) {
       const { state } = await readGroup(checkpoint);
