@@ -524,6 +524,21 @@ describe('the sender', () => {
     expect(world.node(3).installed).toHaveLength(1);
   });
 
+  test('gives the place of a receiver that is down to another one', async () => {
+    const world = new World(1, { rateBytesPerSecond: 100_000, transfersMax: 1 });
+    await pair(world);
+    await world.add(3);
+    world.node(1).exchange.fetcher.need();
+    await world.clock.runUntil(() => world.node(2).load.transfers > 0, 10_000);
+    world.node(1).kill();
+    world.node(3).exchange.fetcher.need();
+    await world.clock.runUntil(() => world.node(3).count('installed') > 0, 600_000);
+    expect(world.node(3).failures()).toEqual([]);
+    expect(world.node(3).installed).toHaveLength(1);
+    await world.clock.advance(1000);
+    expect(world.node(2).load.transfers).toBe(0);
+  });
+
   test('removes a damaged checkpoint, and the receiver gets another one', async () => {
     const world = new World();
     await pair(world);

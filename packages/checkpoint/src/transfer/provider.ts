@@ -14,6 +14,8 @@ import type { StoredCheckpoint } from '../store/store.ts';
 /** The number of transfers in progress. Shared by all groups of a node. */
 export interface SharedLoad {
   transfers: number;
+  /** The senders of those transfers. The providers keep this set. */
+  senders?: Set<{ readonly isGone: boolean; stop(): void }>;
 }
 
 export interface ProviderPorts extends SenderPorts {
@@ -176,6 +178,9 @@ export class Provider {
     if (checkpoint === undefined || !this.#isSound || !this.#isChecked(checkpoint)) return 'gone';
     // The log after the checkpoint was deleted since the offer, so the receiver would need a second checkpoint.
     if (this.#ports.minChosen() > checkpoint.manifest.instanceId + 1) return 'gone';
+    // A transfer to a node that is down gives up its place, since a quorum may depend on the node that asks.
+    if (load.transfers >= this.#options.transfersMax)
+      [...(load.senders ?? [])].find((sender) => sender.isGone)?.stop();
     if (load.transfers >= this.#options.transfersMax) return 'busy';
     return isPosition(message, checkpoint.manifest) ? undefined : 'chunk';
   }
@@ -189,11 +194,13 @@ export class Provider {
     const task = { groupIdx, to: from, transfer, pin, from: { fileIdx, offset }, hasBase };
     const sender = new Sender(this.#ports, this.#options, task, (reason) => {
       load.transfers--;
+      load.senders?.delete(sender);
       if (this.#senders.get(from) === sender) this.#senders.delete(from);
       this.#heard(from);
       if (reason === 'damaged' || reason === 'hash') void this.#suspect(checkpoint);
     });
     load.transfers++;
+    (load.senders ??= new Set()).add(sender);
     this.#senders.set(from, sender);
     sender.start();
   }

@@ -155,12 +155,12 @@ export class Sender {
     if (!isWaiting) this.#heardMs = nowMs;
     if (nowMs - this.#heardMs >= this.#options.giveUpMs) return this.#end('aborted');
     this.#resendMs = Math.min(2 * this.#resendMs, RESEND_MAX_MS);
-    if (this.#isGone) this.#resendAlarm.in(this.#resendMs);
+    if (this.isGone) this.#resendAlarm.in(this.#resendMs);
     else this.#resend();
   }
 
   /** The receiver is down and owes an answer. Whatever is sent to it would be taken from the rate of the others. */
-  get #isGone(): boolean {
+  get isGone(): boolean {
     return this.#unacked.length > 0 && this.#ports.isUp?.(this.#task.to) === false;
   }
 
@@ -187,7 +187,7 @@ export class Sender {
   }
 
   #mayGoOn(): boolean {
-    if (this.#ended || !this.#begun || this.#endSeq < Infinity || this.#isGone) return false;
+    if (this.#ended || !this.#begun || this.#endSeq < Infinity || this.isGone) return false;
     const { windowBytes, windowChunks } = this.#options;
     if (this.#unackedBytes >= windowBytes || this.#unacked.length >= windowChunks) return false;
     const page = this.#chunks.missingPage;
