@@ -156,6 +156,18 @@ describe('catching up', () => {
     expect(sends(s.effects())).toMatchObject([{ to: 2, kind: 'AskForLearn' }]);
   });
 
+  test('waits only briefly for a page at first, and twice as long after each one that is late', () => {
+    const waits = Array.from({ length: 8 }, () => {
+      stream();
+      const waitMs = learner.deadlineMs - s.state.nowMs;
+      s.state.nowMs = learner.deadlineMs;
+      learner.tick();
+      s.state.learner.inquireAtMs = Infinity;
+      return waitMs / tuning.retryMaxMs;
+    });
+    expect(waits).toEqual([0.25, 0.5, 1, 2, 4, 8, 16, 16]);
+  });
+
   test('needs a checkpoint if all peers have truncated what is missing', () => {
     learner.hear(2, 9);
     learner.hear(3, 9);

@@ -21,8 +21,10 @@ export interface LearnerHooks {
   concluded(instanceId: number, ballot: Ballot, value: Uint8Array): void;
 }
 
-/** The longest wait for a page, in units of `retryMaxMs`. */
-const PATIENCE_MAX = 16;
+/** The first wait for a page, as a share of `retryMaxMs`. It is short, since another peer may have a better link. */
+const FIRST_WAIT_SHARE = 1 / 4;
+/** The longest wait for a page, as a multiple of the first. */
+const PATIENCE_MAX = 64;
 
 export class Learner {
   readonly #state: ReplicaState;
@@ -99,7 +101,7 @@ export class Learner {
     learner.ask = {
       peer,
       phase: 'confirmed',
-      deadlineMs: nowMs + learner.patience * this.#tuning.retryMaxMs,
+      deadlineMs: nowMs + this.#pageWaitMs,
     };
     this.#out.send(peer, { kind: 'ConfirmAskForLearn', from: learner.chosenUpTo + 1 });
   }
@@ -111,7 +113,7 @@ export class Learner {
     const { learner, nowMs } = this.#state;
     const { ask } = learner;
     if (ask?.peer !== peer || ask.phase !== 'confirmed') return 0;
-    ask.deadlineMs = nowMs + learner.patience * this.#tuning.retryMaxMs;
+    ask.deadlineMs = nowMs + this.#pageWaitMs;
     const before = learner.chosenUpTo;
     let newest = 0;
     for (const entry of message.entries) {
@@ -174,6 +176,11 @@ export class Learner {
     // Peers that did not answer the last inquiry cannot serve either.
     if (!isFirst && this.#isCutOff) this.#need();
     this.#inquireLater();
+  }
+
+  get #pageWaitMs(): number {
+    const { retryMinMs, retryMaxMs } = this.#tuning;
+    return this.#state.learner.patience * Math.max(retryMinMs, Math.ceil(FIRST_WAIT_SHARE * retryMaxMs));
   }
 
   /** No peer can be asked for what is missing. If those that have it have truncated it, a checkpoint is needed. */

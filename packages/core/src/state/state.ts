@@ -75,7 +75,7 @@ export interface LearnerState {
   inquireAtMs: number;
   inquireMs: number;
   /**
-   * How long to wait for a page, in units of `retryMaxMs`. Grows with each page that is late, until nothing is missing.
+   * How long to wait for a page, as a multiple of the first wait. Grows with each page that is late, until nothing is missing.
    */
   patience: number;
   readonly streams: Map<number, LearnStream>;
