@@ -30,7 +30,7 @@ import { UserDatabase } from './sql/user-database.ts';
 import { CONNECTION_OPTIONS, PURGE, REHEARSE, SqliteStateMachine } from './sqlite-state-machine.ts';
 import { EntryStore } from './tables/entry-store.ts';
 import { SqliteStore } from './tables/sqlite-store.ts';
-import type { SharedDatabase } from './tables/strict-tables.ts';
+import type { SharedDatabase } from './tables/shared-database.ts';
 
 /** The key of the `SharedDatabase`. A symbol, since a name could be that of a field in a user's subclass. */
 export const LENT: unique symbol = Symbol('shared database');

@@ -13,7 +13,7 @@ import type { SqliteMachineOptions } from './base/settings.ts';
 import { LENT, SqliteMachine } from './sqlite-machine.ts';
 import { BATCHES, MIGRATIONS_AT_OPEN } from './sqlite-state-machine.ts';
 import type { BatchParts } from './sql/strict-batches.ts';
-import type { SharedDatabase } from './tables/strict-tables.ts';
+import type { SharedDatabase } from './tables/shared-database.ts';
 import { UpgradableTables } from './tables/upgradable-tables.ts';
 
 /**

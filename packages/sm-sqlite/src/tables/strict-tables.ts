@@ -29,17 +29,8 @@ import { MigrationSteps, type StepRules } from './migration-steps.ts';
 import { recordBinding } from './parameters.ts';
 import { CHANGE_OF_SCHEMA, UserDatabase, type OwnDatabase } from '../sql/user-database.ts';
 import { compareShortRecords, compareStepsInOrder, recordOf, shortRecordOf } from './step-record.ts';
+import type { SharedDatabase } from './shared-database.ts';
 import { createStrictTables } from './sqlite-store.ts';
-
-/** What the object that a node runs, which alone opens the database, shares with its previous versions. */
-export interface SharedDatabase {
-  /** Set while a handler may run. */
-  database: MachineDatabase | undefined;
-  /** How many steps of the schema come from a class that is not strict. They cannot change, so they keep its rules. */
-  legacySteps: number;
-  /** Runs `body` in a transaction, which it then rolls back. */
-  readonly rehearse: (groupIdx: number, body: (database: MachineDatabase) => void) => void;
-}
 
 export interface StrictTablesParts {
   readonly name: string;
