@@ -291,7 +291,7 @@ const withClockRefused = <T>(body: () => T, isExcused: () => boolean): T => {
   const refusing = new Proxy(real, {
     apply: refuse,
     construct: (_, given) => (given.length === 0 ? refuse() : (Reflect.construct(real, given) as Date)),
-    get: (_, key): unknown => (key === 'now' ? refuse : Reflect.get(real, key)),
+    get: (_, key): unknown => (key === 'now' ? refuse() : Reflect.get(real, key)),
   });
   // With the bare names `Intl` and `Temporal`, the bundler would rename a user's polyfills.
   const formats = globalThis.Intl.DateTimeFormat.prototype;
@@ -302,16 +302,33 @@ const withClockRefused = <T>(body: () => T, isExcused: () => boolean): T => {
     [formats, 'formatToParts', refuse],
     [Math, 'random', refuseRandom],
   ];
-  // In a release, some of them are getters that give each handler its values. An assignment would replace those for good.
-  const restorers = replacements.map(([owner, key, replacement]) => {
-    const property = Object.getOwnPropertyDescriptor(owner, key);
-    if (!property?.configurable) return undefined;
-    Object.defineProperty(owner, key, {
-      get(this: unknown): unknown {
-        return isExcused() ? (property.get?.call(this) ?? property.value) : replacement();
-      },
-    });
-    return () => Object.defineProperty(owner, key, property);
+  const restorers = replacements.map(([first, key, replacement]) => {
+    // Fake timers put a prototype of their own in front of that of `DateTimeFormat`.
+    let owner: object | null = first;
+    while (owner !== null && !Object.hasOwn(owner, key)) owner = Reflect.getPrototypeOf(owner);
+    if (owner === null) return undefined;
+    const property = Object.getOwnPropertyDescriptor(owner, key)!;
+    const current = (receiver?: unknown): never =>
+      (isExcused() ? (property.get?.call(receiver) ?? property.value) : replacement()) as never;
+    // A getter stays a getter, since in a release it gives each handler its values. A value stays a value, since that can be
+    // exchanged even if the property is not configurable.
+    const guard: PropertyDescriptor = property.get
+      ? {
+          get(this: unknown): unknown {
+            return current(this);
+          },
+        }
+      : {
+          value: new Proxy(Object(property.value), {
+            apply: (_, receiver, given): unknown => Reflect.apply(current(), receiver, given),
+            construct: (_, given): object => Reflect.construct(current(), given),
+            get: (_, name): unknown => Reflect.get(current(), name),
+          }),
+        };
+    // Every attribute is given. A context of `node:vm`, as in Jest, takes a missing `configurable` for false, and the global
+    // could then not be restored. A frozen property stays as it is.
+    if (!Reflect.defineProperty(owner, key, { ...property, ...guard })) return undefined;
+    return () => Reflect.defineProperty(owner, key, property);
   });
   try {
     return body();
