@@ -33,7 +33,11 @@ beforeAll(async () => {
   for (const file of ['src/page.html', 'src/page.ts', 'src/client.ts', 'src/server.ts'])
     project.write(file, moved(read(file)));
 }, LONG_MS);
-afterEach(() => Project.killAll());
+afterEach(async () => {
+  await Project.killAll();
+  // Each test has a cluster of its own, and `gaios import` refuses to continue what it began on another.
+  rmSync(join(project.folder, 'products.csv.addProducts.progress'), { force: true });
+});
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 test(
