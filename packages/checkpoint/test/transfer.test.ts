@@ -209,6 +209,23 @@ describe('a transfer', () => {
     expect(world.node(1).installed).toHaveLength(1);
   });
 
+  test.each([
+    ['leaves a sender whose link has become lossy', [2], 3],
+    ['stays with a sender if all links are lossy', [2, 3], 2],
+  ])('%s', async (_, lossy, last) => {
+    const world = new World(6, { rateBytesPerSecond: 100_000 });
+    await pair(world);
+    await writeCheckpoint((await world.add(3)).store, 1000, state);
+    const receiver = world.node(1);
+    receiver.exchange.fetcher.need();
+    await world.clock.runUntil(() => world.node(2).load.transfers > 0, 10_000);
+    for (const id of lossy) world.node(id).isLossy = true;
+    await world.clock.runUntil(() => receiver.count('installed') > 0, 600_000);
+    const senders = receiver.events.flatMap((event) => (event.kind === 'receiving' ? event.from : []));
+    expect(senders).toEqual([...new Set([2, last])]);
+    expect(receiver.installed).toHaveLength(1);
+  });
+
   test('starts again with another sender that has a different checkpoint', async () => {
     const world = new World(6, { silenceMs: 2000, takesMax: 2 });
     await pair(world);

@@ -106,6 +106,7 @@ export class TestNode {
   caughtUp = true;
   isNeeded = true;
   isLeader = false;
+  isLossy = false;
   isSound = true;
   minChosen = 1;
   failInstalls = 0;
@@ -149,6 +150,7 @@ export class TestNode {
         peers: () => [...this.world.nodes.keys()].filter((id) => id !== this.id),
         chosenUpTo: () => this.chosenUpTo,
         isUp: (peer) => this.world.node(peer).up,
+        isLossy: (peer) => this.world.node(peer).isLossy,
         isNeeded: () => this.isNeeded,
         isCaughtUp: () => this.caughtUp,
         minChosen: () => this.minChosen,

@@ -25,6 +25,8 @@ export interface FetcherPorts extends ReceiverPorts {
   gid(): number;
   /** All other nodes that may have a checkpoint, connected or not. Offers are awaited for `offersMs`. */
   peers(): readonly number[];
+  /** Whether the link to a peer loses many packets. If absent, no link does. */
+  isLossy?(peer: number): boolean;
   chosenUpTo(): number;
   /** Whether this node still cannot learn the missing log from its peers. If absent, this is assumed. */
   isNeeded?(): boolean;
@@ -145,8 +147,20 @@ export class Fetcher {
   #onAlarm(): void {
     if (this.#state === 'asking') this.#choose();
     else if (this.#state === 'waiting') void this.#resumeOrAsk();
+    else if (this.#state === 'receiving') this.#leaveLossySender();
     else if (this.#state === 'installing') this.#hold();
     else if (this.#state === 'catching-up') this.#report();
+  }
+
+  /**
+   * Ends a transfer over a lossy link if a peer with a better link has made an offer, too. It does that only in the
+   * first attempt, since another sender may have to start from the beginning.
+   */
+  #leaveLossySender(): void {
+    const receiver = this.#receiver;
+    if (receiver === undefined || this.#attempt > 0) return;
+    if (this.#ports.isLossy?.(receiver.from) === true && this.#best(true) !== undefined) void receiver.stop();
+    else this.#alarm.in(this.#options.offersMs);
   }
 
   /**
@@ -189,7 +203,7 @@ export class Fetcher {
     this.#ports.send(peer, { kind: 'AskForCheckpoint', groupIdx, gid, round: this.#round, chosenUpTo });
   }
 
-  /** `fresh` excludes peers whose transfers failed recently. */
+  /** The offer to take. `fresh` excludes peers whose transfers failed recently, and those behind a lossy link. */
   #best(fresh: boolean): Offer | undefined {
     const nowMs = this.#ports.time.nowMs();
     const peers = this.#ports.peers();
@@ -197,7 +211,7 @@ export class Fetcher {
       ({ from }) =>
         peers.includes(from) &&
         this.#ports.isUp?.(from) !== false &&
-        (!fresh || (this.#failed.get(from) ?? 0) <= nowMs),
+        (!fresh || ((this.#failed.get(from) ?? 0) <= nowMs && this.#ports.isLossy?.(from) !== true)),
     );
     const wanted = { chosenUpTo: this.#ports.chosenUpTo(), resumeId: this.#folder?.id ?? '' };
     return chooseSender(offers, wanted);
@@ -233,6 +247,7 @@ export class Fetcher {
       this.#ended(offer, transfer, end, usedBase);
     });
     this.#receiver = receiver;
+    this.#alarm.in(this.#options.offersMs);
     receiver.start();
   }
 

@@ -511,6 +511,7 @@ export class CheckpointManager {
       silenceMs: tuning.executeSilenceMs,
       send: (to, message) => sender.checkpoint(to, message),
       isUp: (nodeId) => liveness.isUp(nodeId),
+      isLossy: (nodeId) => liveness.loss.lossy.includes(nodeId),
       speaker: (nodeId) => liveness.speaker(nodeId),
       sendFacts: (to, message) => sender.facts(to, message),
       release: (groupIdx) => (this.#groups.get(groupIdx) ?? this.#ending.get(groupIdx))?.creation.release(),

@@ -68,6 +68,7 @@ export interface CheckpointShared {
   readonly silenceMs: number;
   readonly send: (to: number, message: CheckpointMessage) => void;
   readonly isUp: (nodeId: number) => boolean;
+  readonly isLossy: (nodeId: number) => boolean;
   /** The process that answers as that node, while it is up. */
   readonly speaker: (nodeId: number) => Identity | undefined;
   readonly sendFacts: (to: number, message: FactMessage) => void;
