@@ -74,7 +74,7 @@ const command = async <T>(
   }
 };
 
-const set = async (task: Task): Promise<void> => {
+export const set = async (task: Task): Promise<void> => {
   const { seen, random, next } = task;
   const [key, id] = [random.pick(KEYS), next()];
   const ifVersion = random.chance(0.4) ? (seen.versions.get(key) ?? 0) : undefined;
@@ -189,7 +189,7 @@ const holdLock = async (task: Task, name: string, ttlMs: number): Promise<void> 
   await lock.release();
 };
 
-const hold = (task: Task): Promise<void> =>
+export const hold = (task: Task): Promise<void> =>
   holdLock(task, task.lockName, 2 * task.client.timing.maxClockSkewMs + task.random.pick([300, 1_000]));
 
 /** A claim that is left behind here does not run out before the end. */

@@ -31,7 +31,7 @@ import { FailOver } from './fail-over.ts';
 import { logOf, type Machines } from './log.ts';
 import { checkQueue } from './queue-checker.ts';
 import { Seen, type LifeSeen } from './seen.ts';
-import { drain, lastingTasks, tasks, type Task } from './tasks.ts';
+import { drain, hold, lastingTasks, set, tasks, type Task } from './tasks.ts';
 
 const HOSTS = 3;
 const LOOK_MS = 211;
@@ -267,8 +267,14 @@ class Workload extends HostWorkload<Task> {
   }
 
   #drain(): void {
-    for (const groupIdx of this.#groups.keys())
-      for (const host of this.hosts) this.start(host, groupIdx, drain, this.random);
+    for (const [groupIdx, { locks, mapCalls }] of this.#groups.entries())
+      for (const host of this.hosts) {
+        this.start(host, groupIdx, drain, this.random);
+        // A recipe gets its version with its first command, and the run checks that each has the newest.
+        if (locks.size === 0) this.start(host, groupIdx, hold, this.random);
+        if (mapCalls.every(({ operation }) => operation.kind === 'get'))
+          this.start(host, groupIdx, set, this.random);
+      }
   }
 }
 
