@@ -143,6 +143,8 @@ test('every write is applied once, through kills and a join by checkpoint', asyn
   await sleep(2_000);
   const fourth = new StoreNode(4);
   nodes.push(fourth);
+  // The folder `incoming` shows that the node joins by checkpoint. Its output need not say so: the next process may
+  // finish the loads before `Node.run` resolves, and so before the example listens for events.
   let added: Promise<Answer> | undefined;
   for (let wasLoading = false; !wasLoading;) {
     wasLoading = await fourth.killAt('incoming', () => (added ??= first.insist('add 4')));
@@ -157,7 +159,6 @@ test('every write is applied once, through kills and a join by checkpoint', asyn
     expect(one.version).toBeLessThanOrEqual(sent);
     for (const other of others) expect(other).toEqual(one);
   }
-  expect(fourth.stderr).toContain('loaded a checkpoint of node');
   expect(first.stderr).toMatch(/group 7: master \d[^]*group 7: 4 members/);
   for (const node of nodes) expect(node.stderr).not.toMatch(/differ/);
   expect(await Promise.all(nodes.map((node) => node.stop()))).toEqual([0, 0, 0, 0]);
