@@ -147,6 +147,17 @@ const supervised =
     }
   };
 
+/** Only node 3 finishes a handler. It is lost just after the others were told to load its state. */
+const loseFinisher = async (run: Supervised, fate: Fate): Promise<void> => {
+  run.poisons([1, 2], { 'write 2': fate });
+  run.send({ id: 2 });
+  await run.givenUp([1, 2]);
+  await run.expectSkip('loaded');
+  run.cluster.crash(3);
+  await run.cluster.advance(3_000);
+  await run.expectSkip('at-risk');
+};
+
 export const skipProbes = {
   skipLoop: supervised(
     async (run) => {
@@ -387,6 +398,20 @@ export const skipProbes = {
     await run.expectSkip('at-risk');
     await run.expectSkip('skipped', { acceptLoss: true });
     await run.expectNotes(['write 1']);
+  }),
+
+  // The same without a restart. The wait for the lost replica ends with the operator's next decision.
+  skipLoadedAndSkipped: supervised(async (run) => {
+    await loseFinisher(run, 'overflow');
+    await run.expectSkip('skipped', { acceptLoss: true });
+    await run.expectNotes(['write 1']);
+  }),
+
+  skipLoadedAndRetried: supervised(async (run) => {
+    await loseFinisher(run, 'death');
+    run.poisons([1, 2], {});
+    await run.expectSkip('retried', { retry: true });
+    await run.expectNotes(['write 1', 'write 2']);
   }),
 
   skipAcknowledged: supervised(async (run) => {

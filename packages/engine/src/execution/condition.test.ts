@@ -42,6 +42,7 @@ const reachable = ({ after }: Rules, nodeId: number): Condition[] => {
     { kind: 'examined', isDamaged: false },
     { kind: 'rebuilt', succeeded: true },
     { kind: 'keep' },
+    { kind: 'resume' },
   ];
   const found = new Map([[keyOf(TRUSTED), TRUSTED]]);
   for (const now of found.values())

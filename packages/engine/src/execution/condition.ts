@@ -47,6 +47,8 @@ export type ConditionEvent =
   | { readonly kind: 'reload'; readonly source: number }
   /** The operator has chosen the state of this node. */
   | { readonly kind: 'keep' }
+  /** The reason for which a replica with a sound disk was to load another state is gone. */
+  | { readonly kind: 'resume' }
   /** The machines have loaded a checkpoint. `isLater`: it is later than all that is suspect on the disk. */
   | { readonly kind: 'restored'; readonly isLater: boolean };
 
@@ -94,6 +96,7 @@ const TRANSITIONS: Transitions = {
   },
   reload: (now, { source }) => ({ ...now, kind: 'loading', source, disk: worse(now.disk, 'suspect') }),
   keep: (now) => (now.disk === 'lost' ? now : TRUSTED),
+  resume: (now) => (now.kind === 'loading' && now.disk === 'sound' ? serving(now) : now),
   restored: (now, { isLater }) => {
     // A replica that waits may load a checkpoint so that it can vote. The cause of its wait is still there.
     const waits = now.kind === 'waiting';

@@ -347,6 +347,10 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
     this.condition.stop({ kind: 'stop', next: 'loading', disk }, instanceId, error);
   }
 
+  cancelWait(error: GaiosError): void {
+    if (this.executor.stall?.error === error) this.condition.handle({ kind: 'resume' });
+  }
+
   // ---------------------------------------------------------------- inputs of the replica
 
   entering(): void {

@@ -64,6 +64,8 @@ export interface ControlledGroup extends ServedGroup {
   readonly executor: ServedGroup['executor'] & Pick<Executor, 'holds' | 'awaitsCheckpoint' | 'committed'>;
   /** Stops execution until a peer's checkpoint covers this instance. If the disk stays `sound`, a restart ends the wait. */
   awaitCheckpoint(instanceId: number, error: GaiosError, disk: 'sound' | 'suspect'): void;
+  /** Ends the wait that began with this error, unless the disk is suspect or something else has stopped the replica since. */
+  cancelWait(error: GaiosError): void;
   /** Set by the services. A peer that it refuses asks again, or asks another node. */
   servesLogTo: ((peer: Speaker) => boolean) | undefined;
   /** Resolves when `hasReplayed` is true. */

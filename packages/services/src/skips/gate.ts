@@ -21,7 +21,7 @@ import type { GivenUpHandler } from '../api/skip-types.ts';
 import type { Watchdog } from '../api/watchdog.ts';
 import type { LocalMachine } from '../machines/local-machine.ts';
 import type { DurableLedger } from './durable-ledger.ts';
-import { isSame, withoutStuck, withStuck, type Ledger, type StuckHandler } from './ledger.ts';
+import { isSame, withoutStuck, withStuck, type Ledger, type Place, type StuckHandler } from './ledger.ts';
 
 const ADVICE =
   'Nothing is lost meanwhile. If more such calls may follow, add --refuse. If you have removed the cause, add --retry to run the handler again';
@@ -44,6 +44,8 @@ export class Gate implements SkipSource {
     | undefined;
   /** The handlers that have overflowed. The state is as if they were skipped. */
   #overflows: readonly StuckHandler[] = [];
+  /** The entry because of which this replica waits for the state of another, and how many of its handlers were stuck. */
+  #loading: { readonly nonce: string; readonly stuck: number; readonly error: GaiosError } | undefined;
 
   constructor(
     machine: ControlledMachine,
@@ -83,6 +85,32 @@ export class Gate implements SkipSource {
     const text = this.#textOf(suspect);
     const caller = subject !== undefined && kind === 'command' && { subject };
     return { smId, machine: this.machine.replica.name, kind, name, instanceId, batchIndex, ...caller, text };
+  }
+
+  /**
+   * Makes this replica wait for a checkpoint. Only a node that has finished the entry has a checkpoint of its instance,
+   * or of a later one. That node may yet be lost, so this replica must be able to go on from its own disk.
+   */
+  load({ groupIdx, instanceId, nonce }: Place): void {
+    const { group } = this.machine;
+    if (group.executor.awaitsCheckpoint) return;
+    const detail = `another replica has finished instance ${instanceId}, and this one loads its state`;
+    const error = new GaiosError('REPLICA_DIFFERS', detail, { facts: { groupIdx, instanceId } });
+    this.#loading = { nonce, stuck: this.#stuckIn(nonce), error };
+    group.awaitCheckpoint(instanceId, error, 'sound');
+  }
+
+  /** Call it when the ledger has changed. Once a handler is skipped or is to be retried, no other state is needed. */
+  ledgerChanged(): void {
+    const loading = this.#loading;
+    if (loading === undefined || this.#stuckIn(loading.nonce) >= loading.stuck) return;
+    this.#loading = undefined;
+    this.machine.group.cancelWait(loading.error);
+  }
+
+  #stuckIn(nonce: string): number {
+    return gatesIn(this.#ledger.newest, this.machine.group.groupIdx).filter((each) => each.nonce === nonce)
+      .length;
   }
 
   admit(entry: Uint8Array, instanceId: number, batchIndex: number): readonly Skip[] {

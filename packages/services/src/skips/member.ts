@@ -2,7 +2,6 @@
 
 import type { ControlledGroup } from '@gaios/engine/internal';
 import { comparePositions } from '@gaios/machine/internal';
-import { GaiosError } from '@gaios/sm-base';
 import type { DurableLedger } from './durable-ledger.ts';
 import type { Gate } from './gate.ts';
 import { DEATHS_MAX, isCount, isListOf, isPlace, isSame, isSkipRecord, withStuck } from './ledger.ts';
@@ -107,20 +106,12 @@ export class SkipAcceptor {
   }
 
   #act(question: Question): boolean {
-    if (question.step === 'load') return this.#load(question.places[0] as Place);
+    if (question.step === 'load') {
+      this.#gate.load(question.places[0] as Place);
+      return true;
+    }
     const next = ledgerAfter(this.#ledger.newest, question);
     if (next !== undefined) this.#ledger.change(next);
     return next !== undefined;
-  }
-
-  /**
-   * Makes this replica wait for a checkpoint. Only a node that has finished the entry has a checkpoint of its instance,
-   * or of a later one. That node may yet be lost, so this replica must be able to go on from its own disk.
-   */
-  #load({ groupIdx, instanceId }: Place): true {
-    const detail = `another replica has finished instance ${instanceId}, and this one loads its state`;
-    const error = new GaiosError('REPLICA_DIFFERS', detail, { facts: { groupIdx, instanceId } });
-    if (!this.#group.executor.awaitsCheckpoint) this.#group.awaitCheckpoint(instanceId, error, 'sound');
-    return true;
   }
 }

@@ -170,7 +170,8 @@ export class SkipCoordinator implements Due {
 
   #written(): void {
     void this.#exchange.spread();
-    for (const groupIdx of this.#gates.keys()) {
+    for (const [groupIdx, gates] of this.#gates) {
+      for (const gate of gates) gate.ledgerChanged();
       const executor = this.#context.groups.at(groupIdx)?.executor;
       if (executor?.stall !== undefined) executor.retry();
       this.changed(groupIdx);
