@@ -20,8 +20,13 @@ import { Surveyor, type Survey } from './surveyor.ts';
 export interface ArchiverParts {
   readonly everyMs: number;
   readonly store: ArchiveStore;
-  /** The gid of group 0. Undefined while this node is no working member, or is still starting. */
+  /** The gid of group 0. Undefined while this node does not know it, or is still starting. */
   readonly gid: () => number | undefined;
+  /**
+   * Whether this node is a working member of group 0. Any other node only reads the headers, which tell it how much of
+   * its own log it has to keep.
+   */
+  readonly mayWrite: () => boolean;
   /**
    * Asks for a backup. It is called repeatedly until `backupsAre` names a backup from which the archive continues to
    * its end.
@@ -57,8 +62,8 @@ export class LogArchiver {
   /** Each item that the archive lacks (see `newsIn`), with the number of checks for which it has been waiting. */
   #waiting: ReadonlyMap<string, number> = new Map();
   #listedMs = -Infinity;
-  /** The names of the gaps after which a complete backup was begun. Undefined if no backup is known. */
-  #closedGaps: readonly string[] | undefined;
+  /** For each complete backup, the name of the gap after which it was begun. Undefined if no backup is known. */
+  #closedGaps: ReadonlyMap<string, string> | undefined;
   #reminder = { atMs: -Infinity, waitMs: 0 };
   #share = { untilMs: -Infinity, share: 1 };
   #failure: string | undefined;
@@ -129,9 +134,14 @@ export class LogArchiver {
     // gap.
     const gaps = names.flatMap((name) => {
       const own = new Set(starts.flatMap(({ backup, gap }) => (backup === name ? gap : [])));
-      return own.size === 1 ? [...own] : [];
+      return own.size === 1 ? Array.from(own, (gap) => [name, gap] as const) : [];
     });
-    this.#closedGaps = names.length === 0 ? undefined : gaps;
+    this.#closedGaps = names.length === 0 ? undefined : new Map(gaps);
+  }
+
+  /** The name of the last gap before a backup that `backupsAre` has named. */
+  gapBefore(backup: string): string | undefined {
+    return this.#closedGaps?.get(backup);
   }
 
   /** Removes the pieces that none of these whole backups needs. */
@@ -142,7 +152,7 @@ export class LogArchiver {
   /** The latest gap, unless a complete backup was begun after it. */
   get #openGap(): Header['gap'] {
     const gap = this.#newest?.header?.gap;
-    return this.#closedGaps?.includes(gapName(gap)) === true ? undefined : gap;
+    return [...(this.#closedGaps?.values() ?? [])].includes(gapName(gap)) ? undefined : gap;
   }
 
   get #archived(): Archived {
@@ -210,7 +220,8 @@ export class LogArchiver {
     const { survey, news } = await this.#survey();
     this.#waiting = new Map(news.map((each) => [each, (this.#waiting.get(each) ?? -1) + 1]));
     const patience = isUrgent ? 0 : this.#patience;
-    return [...this.#waiting.values()].some((looks) => looks >= patience) && this.#write(archive, survey);
+    const isDue = [...this.#waiting.values()].some((looks) => looks >= patience);
+    return isDue && this.#parts.mayWrite() && this.#write(archive, survey);
   }
 
   get #patience(): number {

@@ -84,20 +84,25 @@ export class NodeBackups {
     // The requests to all peers listen to it at once.
     setMaxListeners(0, signal);
     let linkedMs: number | undefined;
-    const cluster: ScheduleParts['cluster'] = () => {
+    const known = (): ReturnType<NodeBackupsParts['group0']> | undefined => {
       const group = parts.group0();
       // A peer whose link is not up yet may be making a backup.
       const isLinking =
         parts.clock.monotonicMs() < (linkedMs ??= parts.clock.monotonicMs() + PEER_MS) &&
         group.nodeIds.some((each) => each !== parts.nodeId && !parts.isUp(each));
-      return group.gid === 0 || group.state === 'joining' || isLinking ? undefined : group;
+      return group.gid === 0 || isLinking ? undefined : group;
+    };
+    const cluster: ScheduleParts['cluster'] = () => {
+      const group = known();
+      return group?.state === 'joining' ? undefined : group;
     };
     if (logEveryMs !== undefined)
       this.archiver = parts.newArchiver({
         everyMs: logEveryMs,
         // It says once that it fails, and not for each request.
         store: given?.store ?? openArchiveStore(options.to, s3, { signal }),
-        gid: () => cluster()?.gid,
+        gid: () => known()?.gid,
+        mayWrite: () => cluster() !== undefined,
         onNoBackup: () => this.schedule?.hurry(),
       });
     this.schedule = new Schedule({

@@ -6,6 +6,8 @@ export interface Retention {
   readonly keep: number;
   readonly everyMs: number;
   readonly nowMs: number;
+  /** The last gap in the log archive before this backup was begun, if that is known. */
+  readonly gapBefore: (entry: SeriesEntry) => string | undefined;
 }
 
 /**
@@ -13,16 +15,20 @@ export interface Retention {
  * nodes that do not see the extra ones choose the same.
  */
 export const surplus = (all: readonly SeriesEntry[], retention: Retention): ReadonlySet<SeriesEntry> => {
-  const whole = keptOf(
-    all.filter((entry) => isWhole(entry) && entry.isExtra !== true),
-    retention,
-  );
+  const { gapBefore } = retention;
+  const regular = all.filter((entry) => isWhole(entry) && entry.isExtra !== true);
+  const whole = keptOf(regular, retention);
+  // The second backup of an interval may be the only one from which the archive continues after a gap.
+  const last = whole.at(-1);
+  const afterGap = last
+    ? regular.slice(regular.indexOf(last)).filter((entry) => gapBefore(entry) !== gapBefore(last))
+    : [];
   const oldestMs = whole[0]?.atMs ?? -Infinity;
   const partial = all.filter(({ isPartial, atMs }) => isPartial && atMs > oldestMs).slice(-retention.keep);
   const extra = all
     .filter(({ isExtra, atMs }) => isExtra === true && atMs >= oldestMs)
     .slice(-retention.keep);
-  const kept = new Set([...whole, ...partial, ...extra]);
+  const kept = new Set([...whole, ...afterGap, ...partial, ...extra]);
   return new Set(all.filter((entry) => !kept.has(entry)));
 };
 

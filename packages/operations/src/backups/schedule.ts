@@ -33,7 +33,8 @@ export interface ScheduleParts {
   readonly backUp: (to: string, partial: boolean) => Promise<BackupResult>;
   /** The archiver of the log, if the option `logEveryMs` is set. */
   readonly archiver?:
-    Pick<LogArchiver, 'status' | 'needsBackup' | 'backupBegins' | 'backupsAre' | 'prune'> | undefined;
+    | Pick<LogArchiver, 'status' | 'needsBackup' | 'backupBegins' | 'backupsAre' | 'gapBefore' | 'prune'>
+    | undefined;
 }
 
 /** The longest time between the turns of two nodes. */
@@ -250,7 +251,12 @@ export class Schedule {
   async #prune(gid: number): Promise<void> {
     const { series, nodeId, clock, archiver } = this.#parts;
     const all = await this.#list(gid);
-    const doomed = surplus(all, { keep: this.#keep, everyMs: this.#everyMs, nowMs: clock.wallMs() });
+    const doomed = surplus(all, {
+      keep: this.#keep,
+      everyMs: this.#everyMs,
+      nowMs: clock.wallMs(),
+      gapBefore: (entry) => archiver?.gapBefore(backupNameOf(entry)),
+    });
     for (const entry of doomed) await series.remove(entry);
     const oldestMs = all.find((entry) => isWhole(entry) && !doomed.has(entry))?.atMs ?? -Infinity;
     await series.sweep((each) => each.gid === gid && (each.nodeId === nodeId || each.atMs < oldestMs));

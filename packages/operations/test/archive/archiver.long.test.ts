@@ -187,6 +187,20 @@ test('a group that the writer does not run is archived from its first entry unti
   expect(store.pieces.at(-1)).toMatch(new RegExp(`node${writer}$`));
 });
 
+test('a node that has left group 0 writes no piece, and deletes the log of its other groups once that is copied', async () => {
+  const { cluster, store, write, read } = await start({ groupCount: 2 });
+  await cluster.complete(cluster.node(1).removeMember(0, 3, { force: true }));
+  await cluster.advance(10 * SECOND);
+  const before = store.pieces.length;
+  const last = await write(60, 1);
+  await cluster.advance(20 * SECOND);
+  expect((await read(1)).instanceId).toBeGreaterThanOrEqual(last);
+  expect(store.pieces.slice(before).filter((name) => name.endsWith('node3'))).toEqual([]);
+  await expect(cluster.complete(cluster.node(3).readLog(1, last - 50, last))).rejects.toMatchObject({
+    code: 'INSTANCE_NOT_FOUND',
+  });
+});
+
 test('a node that is cut off does not claim that the present can be restored', async () => {
   const { cluster, write, status } = await start();
   cluster.partition([[1], [2, 3]]);

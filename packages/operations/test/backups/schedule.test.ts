@@ -24,13 +24,14 @@ beforeEach(async () => {
   [shared, made, world, running] = [[], [], { takesMs: MINUTE }, new Set()];
 });
 
-const start = (nodeId: number, options = {}, entries = shared) => {
+const start = (nodeId: number, options = {}, entries = shared, archiver = undefined) => {
   const closing = new AbortController();
   const events: string[] = [];
   const schedule: Schedule = new Schedule({
     options: { to: 'there', everyMs: HOUR, keep: 3, ...options },
     nodeId,
     clock,
+    archiver,
     signal: closing.signal,
     telemetry: { emit: (name) => void events.push(name) },
     cluster: () => ({ gid: GID, nodeIds: [1, 2, 3] }),
@@ -125,6 +126,25 @@ test('a node waits for a peer at most half an interval, and the first backup of 
   start(2);
   await clock.advance(HOUR - MINUTE);
   expect([made, minutes()]).toEqual([[2, 1], [0]]);
+});
+
+test('the second backup of an interval stays, too, if the log archive has a gap between the two', async () => {
+  const archiver = {
+    status: { everyMs: 1_000 },
+    backupBegins: () => Promise.resolve(),
+    backupsAre: () => Promise.resolve(),
+    prune: () => Promise.resolve(),
+    gapBefore: (name) => (name.endsWith('node1') ? '' : '-gap7-node1'),
+  };
+  world.takesMs = 50 * MINUTE;
+  start(1, { keep: 1 }, shared, archiver);
+  await clock.advance(0);
+  world.takesMs = MINUTE;
+  start(2, { keep: 1 }, shared, archiver);
+  await clock.advance(HOUR - MINUTE);
+  expect(shared.map(({ nodeId }) => nodeId)).toEqual([2, 1]);
+  await clock.advance(30 * MINUTE);
+  expect(minutes()).toEqual([60]);
 });
 
 test.each([
