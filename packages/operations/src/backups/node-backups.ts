@@ -15,7 +15,7 @@ import {
 import { BACKUP_DEFAULTS, backupViolations } from '../api/backup-options.ts';
 import type { ArchiverParts, LogArchiver } from '../archive/archiver.ts';
 import { openArchiveStore } from '../archive/store.ts';
-import type { BackupAnswer, BackupRequest } from './requests.ts';
+import type { BackupAnswer, BackupRequest, SourceGroup } from './requests.ts';
 import type { BackupEvents, BackupOptions, BackupResult, BackupSchedule } from '../api/backup-types.ts';
 import { backUpTo, type Sources } from './destination.ts';
 import { examinationMs, TOO_OLD_TO_EXAMINE } from './examination.ts';
@@ -46,6 +46,10 @@ export interface NodeBackupsParts extends BackupResponderParts {
     readonly state: GroupState;
     readonly nodeIds: readonly number[];
   };
+  /** All nodes that this node knows, also those that are not in group 0. */
+  readonly peers: () => readonly number[];
+  /** Whether the directory has this group, and it is not destroyed. */
+  readonly exists: (groupIdx: number) => boolean;
   readonly isUp: (nodeId: number) => boolean;
   readonly askPeer: (nodeId: number, request: BackupRequest, options: AskOptions) => Promise<BackupAnswer>;
   readonly newArchiver: (parts: ArchiverParts) => LogArchiver;
@@ -200,13 +204,17 @@ export class NodeBackups {
   }
 
   async #sources(options: SourceOptions): Promise<Sources> {
-    const { nodeId, group0, isUp } = this.#parts;
+    const { nodeId, group0, peers, exists, isUp } = this.#parts;
     const silent: string[] = [];
-    const nodeIds = [nodeId, ...group0().nodeIds.filter((each) => each !== nodeId)];
-    const sources = nodeIds.map(async (each) => {
+    const inside = new Set([nodeId, ...group0().nodeIds]);
+    // A node outside group 0 may be the only member of another group. It may also have missed that a group was destroyed.
+    const counts = ({ groupIdx, state }: SourceGroup): boolean =>
+      groupIdx !== 0 && state === 'running' && exists(groupIdx);
+    const sources = [...new Set([...inside, ...peers().filter(isUp)])].map(async (each) => {
       try {
         if (each !== nodeId && !isUp(each)) throw new GaiosError('UNAVAILABLE', 'it is down');
-        return [await this.#source(each, options)];
+        const source = await this.#source(each, options);
+        return [inside.has(each) ? source : { ...source, groups: source.groups.filter(counts) }];
       } catch (error) {
         silent.push(`node ${each}: ${reasonOf(error)}`);
         return [];

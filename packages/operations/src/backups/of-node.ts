@@ -19,7 +19,7 @@ export const backupsOf = (
   schedule: BackupSchedule | undefined,
   examine: NodeBackupsParts['examine'],
 ): NodeBackups => {
-  const { node, calls, checkpoints, liveness, services } = runtime;
+  const { node, calls, checkpoints, liveness, directory, services } = runtime;
   const parts: NodeBackupsParts = {
     nodeId: node.nodeId,
     clock: node.clock,
@@ -35,6 +35,9 @@ export const backupsOf = (
       return { gid, state: state.state, nodeIds: members.map((member) => member.nodeId) };
     },
     newArchiver: (given) => new LogArchiver(runtime, given),
+    peers: () => liveness.nodeIds,
+    exists: (groupIdx) =>
+      directory.show().some((each) => each.groupIdx === groupIdx && each.state !== 'destroyed'),
     isUp: (peer) => liveness.isUp(peer),
     askPeer: (peer, request, options) =>
       services.askPeer(peer, BACKUP_TOPIC, request, options) as Promise<BackupAnswer>,

@@ -201,6 +201,17 @@ test('a node that has left group 0 writes no piece, and deletes the log of its o
   });
 });
 
+test('a backup has a group whose only member has left group 0', async () => {
+  const { cluster, write } = await start();
+  await cluster.complete(cluster.node(3).createGroup({ groupIdx: 5, members: [3], kind: '' }));
+  await write(3, 5);
+  await cluster.complete(cluster.node(1).removeMember(0, 3, { force: true }));
+  await cluster.advance(10 * SECOND);
+  const to = new Writable({ write: (_piece, _encoding, done) => done() });
+  const { checkpoints } = await cluster.complete(cluster.node(1).backup({ to }));
+  expect(checkpoints).toMatchObject([{ groupIdx: 0 }, { groupIdx: 5, from: 'node 3' }]);
+});
+
 test('a node that is cut off does not claim that the present can be restored', async () => {
   const { cluster, write, status } = await start();
   cluster.partition([[1], [2, 3]]);
