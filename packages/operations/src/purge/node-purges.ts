@@ -164,7 +164,10 @@ export class NodePurges {
   readonly #ask = (async (nodeId: number, request: PurgeRequest, signal?: AbortSignal): Promise<unknown> => {
     const { node, liveness, services } = this.#runtime;
     if (nodeId === node.nodeId) return this.#member.answer(request);
-    if (!liveness.isUp(nodeId)) throw new GaiosError('UNAVAILABLE', 'it is down');
+    if (!liveness.isUp(nodeId)) {
+      const unknown = 'this node has no link to it; add it to group 0, or remove it from its groups';
+      throw new GaiosError('UNAVAILABLE', liveness.nodeIds.includes(nodeId) ? 'it is down' : unknown);
+    }
     const timeoutMs = request.ask === 'finish' ? FINISH_MS : ANSWER_MS;
     return services.askPeer(nodeId, PURGE_TOPIC, { ...request, groupIdx: 0 }, { timeoutMs, signal });
   }) as AskMember;

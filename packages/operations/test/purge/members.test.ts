@@ -44,6 +44,19 @@ test('a node that has left a group fails the purge at once, until it has deleted
   await cluster.close();
 });
 
+test('a purge says that a node outside group 0 is out of reach, and not that it is down', async () => {
+  const cluster = await TestCluster.start({ groupCount: 2, stateMachines: () => [new Counter()] });
+  await cluster.complete(cluster.node(1).removeMember(1, 1));
+  await cluster.advance(5_000);
+  await cluster.complete(cluster.node(2).addLearner(1, 9, 'memory:9'));
+  await expect(cluster.complete(cluster.node(1).purge(), 120_000)).rejects.toMatchObject({
+    facts: {
+      problems: expect.arrayContaining([{ nodeId: 9, reason: expect.stringContaining('add it to group 0') }]),
+    },
+  });
+  await cluster.close();
+});
+
 test('a purge deletes the checkpoint of a group of which a node has no log, unless it may be the last copy', async () => {
   const cluster = await TestCluster.start({ stateMachines: () => [new Counter()] });
   const node = cluster.node(1);

@@ -21,6 +21,9 @@ interface LastProposal {
   readonly again: () => void;
 }
 
+/** How long it takes the operator to notice that a node has no link to a member of group 0, ms. */
+const NOTICED_MS = 15_000;
+
 export class FinalChecks {
   /** Time limit of each step, simulated ms. Enough for several elections, the slowest retries and catching up. */
   static readonly limitMs = 120_000;
@@ -36,6 +39,7 @@ export class FinalChecks {
   /** Set in runs with checkpoints of the simulator's own machines. */
   readonly #checkpoints: FinalCheckpointChecks | undefined;
   readonly #keepsWriting: boolean;
+  readonly #beganMs: number;
   /** The busy log of each group, since the last look at which the replicas were equal or something else was open. */
   #busyLogs: BusyLog[] = [];
   /** How far the replicas of each group must have come, if they may lag. */
@@ -47,6 +51,7 @@ export class FinalChecks {
   constructor(world: World, clients: Clients, plan?: CheckpointPlan, keepsWriting = false) {
     this.#keepsWriting = keepsWriting;
     this.#world = world;
+    this.#beganMs = world.nowMs;
     this.#clients = clients;
     this.#checkpoints = plan && new FinalCheckpointChecks(world, plan);
     this.#groups = Array.from({ length: world.groupCount }, (_, groupIdx) => groupIdx);
@@ -149,19 +154,30 @@ export class FinalChecks {
 
   /**
    * Every node has to be a member of group 0 (docs/membership.md, "Group 0"). A node that was removed from group 0
-   * alone keeps running its present groups, but starts no others. So the operator adds it to group 0 again.
+   * alone keeps running its present groups, but starts no others. And if it shares no group with another node, a purge or a
+   * backup on that node fails. When the operator notices either, the node is added to group 0.
    */
   #takeIn(): void {
     const { nodes, living, roster, operator, nowMs } = this.#world;
     const lacks = (node: SimNode, groupIdx: number): boolean =>
       roster.isMember(node.nodeId, groupIdx) && node.position(groupIdx) === undefined;
+    const isUnlinked = ({ nodeId }: SimNode): boolean =>
+      nowMs >= this.#beganMs + NOTICED_MS &&
+      this.#groups.some((groupIdx) => roster.isMember(nodeId, groupIdx)) &&
+      living.some(
+        (other) =>
+          other.isUp &&
+          roster.isBound(other, 0) &&
+          other.node?.status().peers.some((peer) => peer.nodeId === nodeId && peer.state === 'up') === false,
+      );
+    if (operator.open > 0 || nowMs - this.#askedMs < STRANDED_MS) return;
     const out = nodes.find(
       (node) =>
         node.isUp &&
         !roster.isMember(node.nodeId, 0) &&
-        this.#groups.some((groupIdx) => lacks(node, groupIdx)),
+        (this.#groups.some((groupIdx) => lacks(node, groupIdx)) || isUnlinked(node)),
     );
-    if (out === undefined || operator.open > 0 || nowMs - this.#askedMs < STRANDED_MS) return;
+    if (out === undefined) return;
     const { nodeId } = out;
     const address = roster.joining(nodeId).at(-1)?.address ?? '';
     const at = living.find((node) => node.isUp && roster.isBound(node, 0));
