@@ -80,7 +80,11 @@ const groupOf = (world: World, statuses: Statuses, groupIdx: number): GroupSeen 
   const sound = nodes.filter((node) => node.isSound && isMember(node));
   const mayBeLed = sound.some((centre) => {
     const around = clearTo(world, centre, sound);
-    const mayLead = (): boolean => statuses.ofGroup(centre, groupIdx)?.givenUp === undefined;
+    // A replica that waits for the operator does not lead.
+    const mayLead = (): boolean => {
+      const { givenUp, condition } = statuses.ofGroup(centre, groupIdx) ?? {};
+      return givenUp === undefined && condition !== 'waiting';
+    };
     return isMajority(world, groupIdx, around) && isFounded(around) && mayLead();
   });
   // A leader may also rely on nodes that are slow or whose clocks drift. It need not give way to a candidate with a
