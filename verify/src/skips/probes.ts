@@ -454,6 +454,31 @@ export const skipProbes = {
     { learners: 1, node: { tuning: { compareIntervalMs: 0 } } },
   ),
 
+  // Node 4 follows group 0 without being a member, so it is not asked. It has answered nobody, and takes the others' state.
+  skipFinishedOutside: supervised(
+    async (run) => {
+      const { cluster } = run;
+      await cluster.addNode(4);
+      await run.restart(4);
+      await cluster.complete(cluster.node(1).addLearner(1, 4, cluster.addressOf(4)));
+      run.poisons(ALL, { 'write 2': 'overflow' });
+      run.send({ id: 2 });
+      await run.givenUp();
+      await cluster.until('node 4 has finished the handler', () => run.runs.has('write 2 on 4'));
+      expectEqual('the state of node 4', run.group(4)?.state, 'joining');
+      // It passes the view on to the members.
+      expectEqual(
+        'a view on node 4',
+        await endOf(() => cluster.complete(run.notes(4).all())),
+        'GROUP_STALLED',
+      );
+      await run.expectSkip('skipped');
+      await cluster.complete(cluster.node(1).addLearner(0, 4, cluster.addressOf(4)));
+      await run.expectNotes(['write 1']);
+    },
+    { groupCount: 2 },
+  ),
+
   // The new disk is slow to take the record, and would learn the log meanwhile.
   skipBeforeJoining: supervised(async (run) => {
     const { cluster } = run;

@@ -179,13 +179,24 @@ class Workload extends Tally implements Outsiders {
     if (poison === undefined) return 'finishes';
     const { victims, fate, finishedOn } = poison;
     const isVictim =
-      victims === 'replays'
+      (victims !== 'none' && this.#isOutside(run) && !this.#isFinished(poison)) ||
+      (victims === 'replays'
         ? finishedOn.has(run.nodeId) && !run.isFirstRun
-        : victims === 'all' || (victims !== 'none' && victims.includes(run.nodeId));
+        : victims === 'all' || (victims !== 'none' && victims.includes(run.nodeId)));
     if (!isVictim) finishedOn.add(run.nodeId);
     if (!isVictim) return 'finishes';
     if (fate === 'overflow' || (fate === 'either' && run.nodeId % 2 === 0)) return 'overflow';
     return this.#random.chance(0.1) ? 'power failure' : 'death';
+  }
+
+  /**
+   * Whether the node only follows a group of which it has never been a member. A skip does not ask such a node, since it
+   * answers nobody. The checkers accept only one outcome, so here it is never the first to finish a poisoned handler.
+   * The probe `skipFinishedOutside` lets it finish.
+   */
+  #isOutside({ nodeId, groupIdx }: Run): boolean {
+    const { roster } = this.#world;
+    return !roster.isMember(nodeId, groupIdx) && !roster.isFormer(this.#world.node(nodeId), groupIdx);
   }
 
   /** An instance has poison in one entry at most. */
