@@ -8,6 +8,8 @@ class Examined extends SnapshotStateMachine<void> {
   readonly smId = 1;
   /** What the examination of a checkpoint comes to. */
   verdict: Promise<string | undefined> = Promise.resolve(undefined);
+  /** The verdict is for the checkpoints after this instance. */
+  soundUpTo = 0;
   examinations = 0;
 
   execute(): void {}
@@ -29,9 +31,9 @@ class Examined extends SnapshotStateMachine<void> {
       open: () => undefined,
       watch: () => {},
       examine: () => Promise.resolve(undefined),
-      examineCheckpoint: () => {
+      examineCheckpoint: (_folder, instanceId) => {
         this.examinations++;
-        return this.verdict;
+        return instanceId > this.soundUpTo ? this.verdict : Promise.resolve(undefined);
       },
     };
   }
@@ -40,6 +42,13 @@ class Examined extends SnapshotStateMachine<void> {
 class Checks extends Stage<Examined> {
   get first(): Examined {
     return this.machines.get(1) as Examined;
+  }
+
+  /** Makes the machine of a new process. It finds the checkpoints as the machine of the last process did. */
+  make(): Examined {
+    const made = new Examined();
+    const { verdict, soundUpTo } = this.machines.get(1) ?? made;
+    return Object.assign(made, { verdict, soundUpTo });
   }
 
   /** Node 1 executes an operation, and makes a checkpoint. */
@@ -54,8 +63,11 @@ class Checks extends Stage<Examined> {
 
 const TUNING = { checkpointRestMs: 0, holdLogCount: 0, cleanSettleMs: 0, cleanLagMax: 0 };
 
-const staged = (voters: number, probe: (stage: Checks) => Promise<void>) => (): Promise<void> =>
-  new Checks().run(() => new Examined(), { voters, node: { tuning: TUNING } }, probe);
+const staged = (voters: number, probe: (stage: Checks) => Promise<void>) => (): Promise<void> => {
+  const stage = new Checks();
+  const make = (): Examined => (voters === 1 ? stage.make() : new Examined());
+  return stage.run(make, { voters, node: { tuning: TUNING } }, probe);
+};
 
 export const damageProbes = {
   equalCheckpoints: staged(3, async (stage) => {
@@ -72,6 +84,36 @@ export const damageProbes = {
       await endOf(() => node.verifyCheckpoint(0, id)),
       'CHECKPOINT_NOT_FOUND',
     );
+  }),
+
+  // The examinations of the later checkpoints never end.
+  fallbackAfterRestart: staged(1, async (stage) => {
+    const { cluster } = stage;
+    const checked = await stage.checkpoint();
+    Object.assign(stage.first, { verdict: new Promise(() => {}), soundUpTo: checked.instanceId });
+    await stage.checkpoint();
+    await cluster.restart(1, 'kept');
+    await stage.checkpoint();
+    expectEqual('the oldest checkpoint', cluster.node(1).listCheckpoints(0)[0]?.id, checked.id);
+  }),
+
+  // The node dies before its log says that the instance of the checkpoint is chosen.
+  damagedCheckpointAboveLog: staged(1, async (stage) => {
+    const { cluster } = stage;
+    const checked = await stage.checkpoint();
+    Object.assign(stage.first, {
+      verdict: Promise.resolve('a page is garbage'),
+      soundUpTo: checked.instanceId,
+    });
+    const node = cluster.node(1);
+    await cluster.complete(node.propose(0, Uint8Array.of(1), 1));
+    node.on('checkpointMade', () => cluster.crash(1, 'lost'));
+    node.checkpoint(0).catch(() => {});
+    await cluster.until('the node has died', () => !cluster.isRunning(1));
+    await cluster.restart(1);
+    await cluster.advance(3_000);
+    const continues = cluster.node(1).getMinChosenInstanceId(0) <= checked.instanceId + 1;
+    expectEqual('whether the log continues from the sound checkpoint', continues, true);
   }),
 
   uncheckedCheckpoint: staged(3, async (stage) => {

@@ -26,6 +26,22 @@ export const damageBugs = {
       replace: 'checkpoint !== undefined',
     },
   ),
+  'fallback-forgotten': bug(
+    'damage',
+    'after a restart, unchecked checkpoints displace the last sound one',
+    probe('fallbackAfterRestart'),
+    { file: engine('checkpoints/group-checkpoints'), find: 'usable.at(-1);', replace: 'usable.at(0);' },
+  ),
+  'start-installs-unchecked': bug(
+    'damage',
+    'the only voter replaces its log by a checkpoint of its own that is not checked',
+    probe('damagedCheckpointAboveLog'),
+    {
+      file: engine('checkpoints/group-start'),
+      find: 'if (await this.#isDamagedOnlyCopy(checkpoint)) return false;',
+      replace: '',
+    },
+  ),
   'log-cut-before-check': bug(
     'damage',
     'the log is deleted up to a checkpoint that is not checked',

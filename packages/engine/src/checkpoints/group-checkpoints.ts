@@ -81,7 +81,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
       isLost: () => this.isLost,
       installed: (checkpoint, from) => this.#installed(checkpoint, from),
     });
-    this.#start = new GroupStart(shared, group, { replay, distrust, installation });
+    this.#start = new GroupStart(shared, group, { replay, distrust, installation, checks });
     this.transfer = new CheckpointTransfer({
       shared,
       group,
@@ -370,8 +370,9 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     followReplay(this.#shared, this.#group, this.#replayTo);
     this.creation.begin(this.#newest);
     this.cleaning.begin();
-    const loaded = this.#newestUsable;
-    if (loaded !== undefined) this.checks.relyOn(loaded);
+    // This process does not know which checkpoints were checked. The later ones may all be copies of a damaged file.
+    const oldest = candidates(this.#shared.store.list(this.groupIdx), this.#group.view).usable.at(-1);
+    if (oldest !== undefined) this.checks.relyOn(oldest);
     const damaged = this.#shared.store.damaged(this.groupIdx);
     if (damaged.length > 0) this.creation.oweLater();
     if (this.#group.executor.lacksLog && this.#group.members.length === 1) this.#stopAlone(damaged);

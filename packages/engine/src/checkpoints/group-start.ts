@@ -1,10 +1,11 @@
 /** Gives a group the state with which it begins: that of its newest sound checkpoint from which the log continues. */
 
 import type { Pin, StoredCheckpoint } from '@gaios/checkpoint';
-import type { StoredReplica } from '@gaios/core';
+import { votersOf, type StoredReplica } from '@gaios/core';
 import type { GaiosError, StateMachine } from '@gaios/sm-base';
 import type { LocalCheckpoint } from '../execution/installation.ts';
 import { machinesAhead, setAsideAhead } from './ahead-of-log.ts';
+import type { CheckpointChecks } from './checks.ts';
 import type { GroupDistrust } from './distrust.ts';
 import type { GroupInstallation } from './group-installation.ts';
 import { followLoads, followReading } from './load-progress.ts';
@@ -16,6 +17,7 @@ interface StartParts {
   readonly replay: GroupReplay;
   readonly distrust: GroupDistrust;
   readonly installation: GroupInstallation;
+  readonly checks: Pick<CheckpointChecks, 'check'>;
 }
 
 type Ahead = readonly StateMachine[] | Promise<readonly StateMachine[]>;
@@ -105,6 +107,7 @@ export class GroupStart {
    */
   async #finish(checkpoint: StoredCheckpoint): Promise<boolean> {
     const { installation, replay } = this.#parts;
+    if (await this.#isDamagedOnlyCopy(checkpoint)) return false;
     const local = await this.#verified(checkpoint);
     if (local === undefined) return false;
     const onDamaged = (error: GaiosError): void => installation.giveUp(checkpoint, error);
@@ -118,6 +121,16 @@ export class GroupStart {
     void finished.then(() => pin?.release());
     void finished.then(() => installation.ended(checkpoint, 0));
     return true;
+  }
+
+  /**
+   * The only voter may have made this checkpoint from a damaged file just before a crash. It would have nothing to rebuild
+   * from if the installation deleted its log. If the check cannot be made, the start goes on.
+   */
+  async #isDamagedOnlyCopy(checkpoint: StoredCheckpoint): Promise<boolean> {
+    const { nodeId } = this.#shared.self;
+    if (!votersOf(this.#group.view.configuration).every((voter) => voter === nodeId)) return false;
+    return this.#parts.checks.check(checkpoint).then(() => false, isUnusable);
   }
 
   /**
