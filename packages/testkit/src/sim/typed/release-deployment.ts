@@ -75,7 +75,10 @@ export class ReleaseDeployment implements Deployer {
 
   get completion(): Phase[] {
     const lacks = (): string | undefined => {
-      const behind = this.#statuses.find((status) => !runsOwnRelease(status));
+      // A node that has just been given the last release may still be closing with the one before.
+      const behind = this.#statuses.find(
+        (status) => status.releases?.own.hash !== this.#stages.at(-1)?.hash || !runsOwnRelease(status),
+      );
       if (this.#restarts.isDone && behind === undefined) return undefined;
       const waits = this.#statuses.flatMap(({ releases }) => releases?.waiting?.message ?? []);
       const pending = (behind ? machinesIn(behind) : []).flatMap((each) => each.pendingSwitch ?? []);
