@@ -101,7 +101,10 @@ const groupOf = (world: World, statuses: Statuses, groupIdx: number): GroupSeen 
 
 /** Slow nodes count. Nodes whose process or disk is stuck do not. */
 const works = ({ isUp, disk, process }: SimNode): boolean =>
-  isUp && !disk.isStuck && (process?.isHindered === false || (process?.costMs ?? 0) > 0);
+  isUp &&
+  !disk.isStuck &&
+  process !== undefined &&
+  (!process.isHindered || process.costMs > 0 || process.machineMs > 0);
 
 /** The node itself, and those of the given nodes with which it can communicate. */
 const clearTo = ({ links }: World, centre: SimNode, nodes: readonly SimNode[]): SimNode[] => [
