@@ -250,10 +250,10 @@ export class GroupCheckpoints implements AuditedCheckpoints {
 
   /** Lines for the status about the damaged checkpoints that no later one has replaced yet. */
   get notices(): readonly string[] {
-    const { groupIdx, members } = this.#group;
+    const { groupIdx } = this.#group;
     const remedy = !this.isLost
       ? 'The node deletes it after the next checkpoint. Check the disk'
-      : `It may be the only copy of some data, so keep it. ${members.length > 1 ? 'If no other node has the state, restore' : 'Restore'} a backup (docs/backups.md)`;
+      : `It may be the only copy of some data, so keep it. ${this.#isOnlyMember ? 'Restore' : 'If no other node has the state, restore'} a backup (docs/backups.md)`;
     return this.#shared.store
       .damaged(groupIdx)
       .map((folder) => `group ${groupIdx}: a damaged checkpoint was set aside in ${folder}. ${remedy}`);
@@ -375,12 +375,17 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     if (oldest !== undefined) this.checks.relyOn(oldest);
     const damaged = this.#shared.store.damaged(this.groupIdx);
     if (damaged.length > 0) this.creation.oweLater();
-    if (this.#group.executor.lacksLog && this.#group.members.length === 1) this.#stopAlone(damaged);
+    if (this.#group.executor.lacksLog && this.#isOnlyMember) this.#stopAlone(damaged);
     if (this.isLost) {
       this.#group.waitsForCheckpoint();
       this.#shared.needs(this.groupIdx);
     }
     this.executed();
+  }
+
+  get #isOnlyMember(): boolean {
+    const { members } = this.#group;
+    return members.length === 1 && members[0]?.nodeId === this.#shared.self.nodeId;
   }
 
   /**

@@ -81,3 +81,25 @@ test('without another, it keeps the damaged one through restarts, and says what 
     await world.boot(1);
   }
 });
+
+test('a node that has left the only member does not take its own copy for the only one', async () => {
+  world = await CheckpointCluster.start({ voters: 2, node: { tuning: { checkpointEveryInstances: 0 } } });
+  const { cluster } = world;
+  await world.propose(1, 10);
+  await cluster.complete(node().checkpoint(0));
+  await cluster.until('node 2 has deleted log', () => world.minChosen(2) > 1);
+  await cluster.complete(node().removeMember(0, 2));
+  await cluster.advance(1_000);
+  await cluster.stop(2);
+  await cluster.stop(1);
+  cluster.wipeFiles(2);
+  await world.boot(2);
+  await cluster.advance(1_000);
+  expect(
+    cluster
+      .node(2)
+      .status()
+      .groups[0].members.map(({ nodeId }) => nodeId),
+  ).toEqual([1]);
+  expect(cluster.node(2).status().groups[0].condition).toBeUndefined();
+});
