@@ -241,7 +241,7 @@ needs('weed')('the log archive finds its newest piece in S3, and removes the old
   expect((await archive.readHeader(pieces[3])).runs).toMatchObject([{ groupIdx: 0 }]);
   expect(entries.values[0].equals((await archive.read(pieces[3])).runs[0].values[0])).toBe(true);
   await archive.recordStart({ backup: 'monday', sequence: 1_001, gap: '' });
-  await archive.prune(['monday']);
+  await archive.prune(['monday'], () => false);
   const left = [];
   for await (const name of archive.list()) left.push(name);
   expect(left).toEqual([pieces[3]]);

@@ -141,10 +141,14 @@ export class LogArchive {
     return new Map(starts.map(({ backup, sequence }) => [backup, sequence]));
   }
 
-  /** Removes what none of these backups needs. Without a backup, it removes nothing. */
-  async prune(backups: readonly string[]): Promise<void> {
-    if (backups.length === 0) return;
+  /**
+   * Removes what none of these backups needs, nor one that was begun and may be under way on another node. Without a
+   * complete backup, it removes nothing.
+   */
+  async prune(complete: readonly string[], mayBeUnderWay: (backup: string) => boolean): Promise<void> {
+    if (complete.length === 0) return;
     const starts = await this.starts();
+    const backups = [...complete, ...[...starts.keys()].filter(mayBeUnderWay)];
     const first = backups.reduce((least, name) => Math.min(least, starts.get(name) ?? 0), Infinity);
     for (const folder of (await this.#folders()).filter((each) => each <= folderOf(first))) {
       const path = `${this.#root}/${folder}`;

@@ -144,9 +144,9 @@ export class LogArchiver {
     return this.#closedGaps?.get(backup);
   }
 
-  /** Removes the pieces that none of these whole backups needs. */
-  async prune(names: readonly string[]): Promise<void> {
-    await this.#open()?.prune(names);
+  /** See `LogArchive.prune`. */
+  async prune(...kept: Parameters<LogArchive['prune']>): Promise<void> {
+    await this.#open()?.prune(...kept);
   }
 
   /** The latest gap, unless a complete backup was begun after it. */

@@ -260,7 +260,12 @@ export class Schedule {
     for (const entry of doomed) await series.remove(entry);
     const oldestMs = all.find((entry) => isWhole(entry) && !doomed.has(entry))?.atMs ?? -Infinity;
     await series.sweep((each) => each.gid === gid && (each.nodeId === nodeId || each.atMs < oldestMs));
-    await archiver?.prune(this.#whole.filter((entry) => !doomed.has(entry)).map(backupNameOf));
+    // Nothing tells a slow backup from a failed one. So each counts for as long as it would be kept. Names sort by time.
+    const nameAt = (atMs: number): string => backupNameOf({ atMs, gid, nodeId: 0, isPartial: false });
+    const from = nameAt(Math.max(0, this.#intervalOf(clock.wallMs()) - this.#keep + 1) * this.#everyMs);
+    const to = nameAt(clock.wallMs() + FUTURE_MS);
+    const kept = this.#whole.filter((entry) => !doomed.has(entry)).map(backupNameOf);
+    await archiver?.prune(kept, (name) => from <= name && name <= to);
   }
 
   #intervalOf(atMs: number): number {

@@ -82,10 +82,11 @@ test('retention removes the pieces before the start of the oldest backup, and no
   const all = [...store.files.keys()];
   const removed = () => all.filter((path) => !store.files.has(path));
 
-  await archive.prune([]);
-  await archive.prune(['0-made-by-an-older-node', 'c']);
+  await archive.prune([], () => false);
+  await archive.prune(['0-made-by-an-older-node', 'c'], () => false);
+  await archive.prune(['b', 'c'], (underWay) => underWay === 'a');
   expect(removed()).toEqual([]);
-  await archive.prune(['b', 'c']);
+  await archive.prune(['b', 'c'], () => false);
   const pieces = [998, 999, 1_000].map((each) => archive.pathOf(named(each)));
   expect(removed()).toEqual([...pieces, 'log-gid7/a.from-998']);
 });
@@ -94,7 +95,9 @@ test('extra backups displace no regular one, and expire with the one before them
   const at = (atMs: number, more = {}) => ({ atMs, gid: 1, nodeId: 1, isPartial: false, ...more });
   const extra = { isExtra: true, nodeId: 2 };
   const all = [at(0), at(10, extra), at(100), at(110, extra), at(200), at(210, extra)];
-  expect([...surplus(all, { keep: 2, everyMs: 100, nowMs: 220 })]).toEqual(all.slice(0, 2));
+  expect([...surplus(all, { keep: 2, everyMs: 100, nowMs: 220, gapBefore: () => undefined })]).toEqual(
+    all.slice(0, 2),
+  );
 });
 
 test('in a folder, only the owner can read the archive', async () => {

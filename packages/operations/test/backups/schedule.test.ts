@@ -4,7 +4,7 @@ import { beforeEach, expect, test } from '@jest/globals';
 import { GaiosError } from '@gaios/sm-base';
 import { VirtualClock } from '../../../testkit/src/ports/virtual-clock.ts';
 import { Schedule } from '../../src/backups/schedule.ts';
-import type { SeriesEntry } from '../../src/backups/series.ts';
+import { backupNameOf, type SeriesEntry } from '../../src/backups/series.ts';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
@@ -145,6 +145,27 @@ test('the second backup of an interval stays, too, if the log archive has a gap 
   expect(shared.map(({ nodeId }) => nodeId)).toEqual([2, 1]);
   await clock.advance(30 * MINUTE);
   expect(minutes()).toEqual([60]);
+});
+
+test('the archive is kept for a backup that was begun in the last `keep` intervals, since it may be under way', async () => {
+  let mayBeUnderWay;
+  const archiver = {
+    status: { everyMs: 1_000 },
+    backupBegins: () => Promise.resolve(),
+    backupsAre: () => Promise.resolve(),
+    prune: (_complete, given) => Promise.resolve(void (mayBeUnderWay = given)),
+    gapBefore: () => '',
+  };
+  start(1, { keep: 2 }, shared, archiver);
+  await clock.advance(2 * HOUR + 30 * MINUTE);
+  const nameAt = (minute) =>
+    backupNameOf({ atMs: startMs + minute * MINUTE, gid: GID, nodeId: 2, isPartial: false });
+  expect([59, 60, 140, 200].map((minute) => mayBeUnderWay(nameAt(minute)))).toEqual([
+    false,
+    true,
+    true,
+    false,
+  ]);
 });
 
 test.each([
