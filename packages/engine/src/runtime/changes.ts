@@ -176,7 +176,7 @@ export class Changes {
   #checkLeaving(operation: MembershipOperation): void {
     const { directory, groups } = this.#components;
     const configurationOf = (groupIdx: number): Configuration | undefined =>
-      groups.at(groupIdx)?.membership.machine.configuration;
+      groups.at(groupIdx)?.membership.newest();
     checkLeaving(
       operation,
       this.#calls.group(0).membership.machine.configuration,
