@@ -62,6 +62,8 @@ const ANSWER_MS = 60_000;
  * backup.
  */
 const PEER_MS = 5_000;
+/** How often a node is asked whether it is still making a checkpoint. Messages may be paused for all that time. */
+const ASK_AGAIN_MS = 10_000;
 
 const eventRows: EventRows<BackupEvents> = {
   backupMade: { message: 'backup made', level: 'info' },
@@ -243,11 +245,11 @@ export class NodeBackups {
         limited(this.#parts.clock, made, { timeoutMs, facts: { groupIdx } });
       let isOver = false;
       made.catch(() => (isOver = true));
-      for (;;) {
-        const answer = await within(idleMs).catch(() => undefined);
+      for (let waitedMs = ASK_AGAIN_MS; ; waitedMs += ASK_AGAIN_MS) {
+        const answer = await within(ASK_AGAIN_MS).catch(() => undefined);
         if (answer !== undefined || isOver) return made;
-        const { making = [] } = await ask({ step: 'groups', groupIdx });
-        if (!making.includes(groupIdx)) return within(PEER_MS);
+        const { making } = await ask({ step: 'groups', groupIdx });
+        if (!(making?.includes(groupIdx) ?? waitedMs < idleMs)) return within(PEER_MS);
       }
     };
     const bytesOf = ({ bytes }: BackupAnswer): Uint8Array => {

@@ -212,6 +212,16 @@ test('a backup has a group whose only member has left group 0', async () => {
   expect(checkpoints).toMatchObject([{ groupIdx: 0 }, { groupIdx: 5, from: 'node 3' }]);
 });
 
+test('a backup soon takes another source if its request for a checkpoint is lost', async () => {
+  const { cluster, write } = await start();
+  await cluster.complete(cluster.node(3).createGroup({ groupIdx: 5, members: [2, 3], kind: '' }));
+  await write(3, 5);
+  cluster.network.filter = ({ to, payload }) => to !== 2 || !Buffer.from(payload).includes('idleMs');
+  const to = new Writable({ write: (_piece, _encoding, done) => done() });
+  const { checkpoints } = await cluster.complete(cluster.node(1).backup({ to }), 20 * SECOND);
+  expect(checkpoints).toMatchObject([{ groupIdx: 0 }, { groupIdx: 5, from: 'node 3' }]);
+});
+
 test('a node that is cut off does not claim that the present can be restored', async () => {
   const { cluster, write, status } = await start();
   cluster.partition([[1], [2, 3]]);
