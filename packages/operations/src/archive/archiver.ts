@@ -11,7 +11,7 @@ import { limited, reasonOf, type LogHold, type OperatedRuntime } from '@gaios/en
 import type { MachineServices } from '@gaios/services/internal';
 import type { BackupStatus } from '../api/backup-types.ts';
 import { groupsText } from '../util/lists.ts';
-import { gapName, LogArchive, type PieceName } from './archive.ts';
+import { gapName, LogArchive, type PieceName, type Start } from './archive.ts';
 import { confirmed, newsIn, nextPiece, type Archived } from './next-piece.ts';
 import { completeMsOf, isSamePoint, keyOf, type GroupLife, type Header, type Position } from './piece.ts';
 import type { ArchiveStore } from './store.ts';
@@ -62,8 +62,8 @@ export class LogArchiver {
   /** Each item that the archive lacks (see `newsIn`), with the number of checks for which it has been waiting. */
   #waiting: ReadonlyMap<string, number> = new Map();
   #listedMs = -Infinity;
-  /** For each complete backup, the name of the gap after which it was begun. Undefined if no backup is known. */
-  #closedGaps: ReadonlyMap<string, string> | undefined;
+  /** The start of each complete backup, which closes the gap before it. Undefined if no backup is known. */
+  #starts: ReadonlyMap<string, Start> | undefined;
   #reminder = { atMs: -Infinity, waitMs: 0 };
   #share = { untilMs: -Infinity, share: 1 };
   #failure: string | undefined;
@@ -81,7 +81,7 @@ export class LogArchiver {
   get status(): NonNullable<BackupStatus['log']> {
     const { everyMs } = this.#parts;
     const atMs = this.#openGap?.completeMs ?? completeMsOf([...this.#positions.values()]);
-    const isRestorable = atMs > 0 && this.#closedGaps !== undefined;
+    const isRestorable = atMs > 0 && this.#starts !== undefined;
     return {
       everyMs,
       ...(isRestorable && { restorable: { atMs, ageMs: Math.max(0, this.#surveyor.nowMs - atMs) } }),
@@ -132,16 +132,16 @@ export class LogArchiver {
     const starts = (await this.#open()?.listStarts()) ?? [];
     // Two attempts within a second have the same name, and nothing tells which has succeeded. So they must agree on the
     // gap.
-    const gaps = names.flatMap((name) => {
-      const own = new Set(starts.flatMap(({ backup, gap }) => (backup === name ? gap : [])));
-      return own.size === 1 ? Array.from(own, (gap) => [name, gap] as const) : [];
+    const known = names.flatMap((name) => {
+      const own = starts.filter(({ backup }) => backup === name);
+      return new Set(own.map(({ gap }) => gap)).size === 1 ? [[name, own[0]!] as const] : [];
     });
-    this.#closedGaps = names.length === 0 ? undefined : new Map(gaps);
+    this.#starts = names.length === 0 ? undefined : new Map(known);
   }
 
-  /** The name of the last gap before a backup that `backupsAre` has named. */
-  gapBefore(backup: string): string | undefined {
-    return this.#closedGaps?.get(backup);
+  /** Where the archive was at the beginning of a backup that `backupsAre` has named. */
+  startOf(backup: string): Start | undefined {
+    return this.#starts?.get(backup);
   }
 
   /** See `LogArchive.prune`. */
@@ -152,7 +152,7 @@ export class LogArchiver {
   /** The latest gap, unless a complete backup was begun after it. */
   get #openGap(): Header['gap'] {
     const gap = this.#newest?.header?.gap;
-    return [...(this.#closedGaps?.values() ?? [])].includes(gapName(gap)) ? undefined : gap;
+    return [...(this.#starts?.values() ?? [])].some((start) => start.gap === gapName(gap)) ? undefined : gap;
   }
 
   get #archived(): Archived {
@@ -180,7 +180,7 @@ export class LogArchiver {
     if (gid === undefined || this.#isStopped) return undefined;
     // After the first call, the gid changes only when group 0 was repaired, which begins a new archive.
     if (gid !== this.#archive?.gid) {
-      [this.#sequence, this.#listedMs, this.#closedGaps] = [0, -Infinity, undefined];
+      [this.#sequence, this.#listedMs, this.#starts] = [0, -Infinity, undefined];
       this.#adopt(undefined);
       this.#archive = new LogArchive(this.#parts.store, gid);
     }
@@ -306,7 +306,7 @@ export class LogArchiver {
 
   #remind(): void {
     const nowMs = this.#runtime.node.clock.monotonicMs();
-    if (!this.needsBackup && this.#closedGaps !== undefined) this.#reminder = { atMs: -Infinity, waitMs: 0 };
+    if (!this.needsBackup && this.#starts !== undefined) this.#reminder = { atMs: -Infinity, waitMs: 0 };
     else if (nowMs >= this.#reminder.atMs) {
       const waitMs = Math.min(REMINDER_MS, Math.max(JOINING_MS, 2 * this.#reminder.waitMs));
       this.#reminder = { atMs: nowMs + waitMs, waitMs };

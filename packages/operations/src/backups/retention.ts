@@ -1,13 +1,14 @@
 /** Which scheduled backups are deleted (docs/backups.md, "On a schedule"). */
 
+import type { Start } from '../archive/archive.ts';
 import { isWhole, type SeriesEntry } from './series.ts';
 
 export interface Retention {
   readonly keep: number;
   readonly everyMs: number;
   readonly nowMs: number;
-  /** The last gap in the log archive before this backup was begun, if that is known. */
-  readonly gapBefore: (entry: SeriesEntry) => string | undefined;
+  /** Where the log archive was when this whole backup was begun, if that is known. */
+  readonly startOf: (entry: SeriesEntry) => Start | undefined;
 }
 
 /**
@@ -15,21 +16,36 @@ export interface Retention {
  * nodes that do not see the extra ones choose the same.
  */
 export const surplus = (all: readonly SeriesEntry[], retention: Retention): ReadonlySet<SeriesEntry> => {
-  const { gapBefore } = retention;
-  const regular = all.filter((entry) => isWhole(entry) && entry.isExtra !== true);
-  const whole = keptOf(regular, retention);
-  // The second backup of an interval may be the only one from which the archive continues after a gap.
-  const last = whole.at(-1);
-  const afterGap = last
-    ? regular.slice(regular.indexOf(last)).filter((entry) => gapBefore(entry) !== gapBefore(last))
-    : [];
+  const whole = keptOf(
+    all.filter((entry) => isWhole(entry) && entry.isExtra !== true),
+    retention,
+  );
   const oldestMs = whole[0]?.atMs ?? -Infinity;
   const partial = all.filter(({ isPartial, atMs }) => isPartial && atMs > oldestMs).slice(-retention.keep);
   const extra = all
     .filter(({ isExtra, atMs }) => isExtra === true && atMs >= oldestMs)
     .slice(-retention.keep);
-  const kept = new Set([...whole, ...afterGap, ...partial, ...extra]);
+  const kept = new Set([
+    ...whole,
+    ...partial,
+    ...extra,
+    ...afterLastGap(all, [...whole, ...extra], retention),
+  ]);
   return new Set(all.filter((entry) => !kept.has(entry)));
+};
+
+/**
+ * The backup that was begun last, if none that is kept follows the same gap in the log archive. Only from that one can
+ * the present be restored. The names do not tell which it is, since they have whole seconds of different clocks.
+ */
+const afterLastGap = (
+  all: readonly SeriesEntry[],
+  kept: readonly SeriesEntry[],
+  { startOf }: Retention,
+): SeriesEntry[] => {
+  const last = Math.max(...all.map((entry) => startOf(entry)?.sequence ?? -1));
+  const gaps = new Set(kept.map((entry) => startOf(entry)?.gap));
+  return all.filter((entry) => startOf(entry)?.sequence === last && !gaps.has(startOf(entry)?.gap));
 };
 
 const keptOf = (whole: readonly SeriesEntry[], { keep, everyMs, nowMs }: Retention): SeriesEntry[] => {

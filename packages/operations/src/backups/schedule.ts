@@ -33,7 +33,7 @@ export interface ScheduleParts {
   readonly backUp: (to: string, partial: boolean) => Promise<BackupResult>;
   /** The archiver of the log, if the option `logEveryMs` is set. */
   readonly archiver?:
-    | Pick<LogArchiver, 'status' | 'needsBackup' | 'backupBegins' | 'backupsAre' | 'gapBefore' | 'prune'>
+    | Pick<LogArchiver, 'status' | 'needsBackup' | 'backupBegins' | 'backupsAre' | 'startOf' | 'prune'>
     | undefined;
 }
 
@@ -255,7 +255,7 @@ export class Schedule {
       keep: this.#keep,
       everyMs: this.#everyMs,
       nowMs: clock.wallMs(),
-      gapBefore: (entry) => archiver?.gapBefore(backupNameOf(entry)),
+      startOf: (entry) => archiver?.startOf(backupNameOf(entry)),
     });
     for (const entry of doomed) await series.remove(entry);
     const oldestMs = all.find((entry) => isWhole(entry) && !doomed.has(entry))?.atMs ?? -Infinity;

@@ -95,7 +95,7 @@ test('extra backups displace no regular one, and expire with the one before them
   const at = (atMs: number, more = {}) => ({ atMs, gid: 1, nodeId: 1, isPartial: false, ...more });
   const extra = { isExtra: true, nodeId: 2 };
   const all = [at(0), at(10, extra), at(100), at(110, extra), at(200), at(210, extra)];
-  expect([...surplus(all, { keep: 2, everyMs: 100, nowMs: 220, gapBefore: () => undefined })]).toEqual(
+  expect([...surplus(all, { keep: 2, everyMs: 100, nowMs: 220, startOf: () => undefined })]).toEqual(
     all.slice(0, 2),
   );
 });
@@ -114,4 +114,15 @@ test('in a folder, only the owner can read the archive', async () => {
   } finally {
     rmSync(to, { recursive: true });
   }
+});
+
+test('of more extra backups than are kept, the one after the last gap stays', () => {
+  const at = (nodeId: number, more = {}) => ({ atMs: 1_000, gid: 1, nodeId, isPartial: false, ...more });
+  const all = [at(1), ...[2, 3, 4].map((nodeId) => at(nodeId, { isExtra: true }))];
+  const startOf = ({ nodeId }) => ({
+    backup: '',
+    sequence: nodeId === 2 ? 9 : 5,
+    gap: nodeId === 2 ? 'b' : 'a',
+  });
+  expect([...surplus(all, { keep: 1, everyMs: 10_000, nowMs: 2_000, startOf })]).toEqual([all[2]]);
 });

@@ -129,12 +129,16 @@ test('a node waits for a peer at most half an interval, and the first backup of 
 });
 
 test('the second backup of an interval stays, too, if the log archive has a gap between the two', async () => {
+  const late = backupNameOf({ atMs: startMs + HOUR, gid: GID, nodeId: 0, isPartial: false });
   const archiver = {
     status: { everyMs: 1_000 },
     backupBegins: () => Promise.resolve(),
     backupsAre: () => Promise.resolve(),
     prune: () => Promise.resolve(),
-    gapBefore: (name) => (name.endsWith('node1') ? '' : '-gap7-node1'),
+    startOf: (name) =>
+      /node1$/.test(name) && name < late
+        ? { sequence: 2, gap: '' }
+        : { sequence: name < late ? 9 : 20, gap: '-gap7-node1' },
   };
   world.takesMs = 50 * MINUTE;
   start(1, { keep: 1 }, shared, archiver);
@@ -154,7 +158,7 @@ test('the archive is kept for a backup that was begun in the last `keep` interva
     backupBegins: () => Promise.resolve(),
     backupsAre: () => Promise.resolve(),
     prune: (_complete, given) => Promise.resolve(void (mayBeUnderWay = given)),
-    gapBefore: () => '',
+    startOf: () => undefined,
   };
   start(1, { keep: 2 }, shared, archiver);
   await clock.advance(2 * HOUR + 30 * MINUTE);
