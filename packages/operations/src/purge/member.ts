@@ -1,5 +1,6 @@
 /** The steps of a purge on one node. It stores nothing of them: a step that is repeated does its work again. */
 
+import { membersOf } from '@gaios/core';
 import { dirname } from 'node:path';
 import { nodeFiles } from '@gaios/checkpoint';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
@@ -66,7 +67,7 @@ export class PurgeMember {
         groupIdx: group.groupIdx,
         life: group.bootstrap.life,
         serves: group.view.bound && group.refusal(true) === undefined,
-        nodeIds: group.members.map(({ nodeId }) => nodeId),
+        nodeIds: newestMembersOf(group),
       })),
       all: directory
         .show()
@@ -282,3 +283,9 @@ export class PurgeMember {
     }
   }
 }
+
+/** The log of a group that this node has left may name nodes that are gone. Its members may have told of later ones. */
+const newestMembersOf = ({ view, membership }: OperatedGroup): readonly number[] => {
+  const told = membership.newest();
+  return membersOf(told.version > view.configuration.version ? told : view.configuration);
+};

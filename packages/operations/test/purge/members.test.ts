@@ -44,6 +44,23 @@ test('a node that has left a group fails the purge at once, until it has deleted
   await cluster.close();
 });
 
+test('a purge does not go on asking for a node that only the old log of a former member names', async () => {
+  const cluster = await TestCluster.start({ groupCount: 2, stateMachines: () => [new Counter()] });
+  const node = cluster.node(1);
+  const problems = () =>
+    cluster.complete(
+      node.purge().catch(({ facts }) => facts.problems),
+      120_000,
+    );
+  await cluster.complete(node.removeMember(1, 3));
+  await cluster.advance(5_000);
+  await cluster.complete(node.changeAllGroups({ kind: 'removeMember', nodeId: 2 }));
+  await cluster.retire(2);
+  await problems();
+  expect((await problems()).map(({ nodeId }) => nodeId)).toEqual([3]);
+  await cluster.close();
+});
+
 test('a purge says that a node outside group 0 is out of reach, and not that it is down', async () => {
   const cluster = await TestCluster.start({ groupCount: 2, stateMachines: () => [new Counter()] });
   await cluster.complete(cluster.node(1).removeMember(1, 1));
