@@ -112,7 +112,7 @@ test('a node whose state differs from the others sends no checkpoints, and ends 
   expect([receiver.failures(), receiver.installed]).toEqual([['gone', 'gone'], []]);
 });
 
-test('after an offer has gone stale, the receiver no longer waits for peers that are down', async () => {
+test('after an offer has gone stale, the receiver asks again at once, and no longer waits for peers that are down', async () => {
   const world = new World(1, { offersMs: 1000 });
   const receiver = await world.add(1);
   const sender = await world.add(2);
@@ -127,6 +127,6 @@ test('after an offer has gone stale, the receiver no longer waits for peers that
     return true;
   };
   receiver.exchange.fetcher.need();
-  await world.clock.advance(10_000);
+  await world.clock.advance(1_200);
   expect([receiver.failures(), receiver.installed.length]).toEqual([['gone'], 1]);
 });

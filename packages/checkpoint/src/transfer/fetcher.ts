@@ -304,7 +304,10 @@ export class Fetcher {
     if (reason !== 'full' && reason !== 'io') {
       this.#failed.set(offer.from, this.#ports.time.nowMs() + this.#options.retryMaxMs);
     }
-    this.#retry();
+    if (reason !== 'gone' || this.#attempt > 0) return this.#retry();
+    // The offer has gone stale while others were awaited. Its sender usually has a newer checkpoint.
+    this.#attempt++;
+    this.#ask();
   }
 
   #tellFailed({ from: peer, id }: Pick<Offer, 'from' | 'id'>, reason: string, error: unknown): void {
