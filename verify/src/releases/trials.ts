@@ -68,7 +68,9 @@ export class TrialWatch {
     const what = `release ${hash} on version ${version} of machine ${smId} in group ${groupIdx}`;
     const voters = members.flatMap((each) => (each.role === 'voter' ? each.nodeId : [])).join();
     const last = this.#last.get(what);
-    const isRepeat = last?.voters === voters && this.#isRemembered(last, world.node(last.nodeId));
+    // A request may reach a node after its removal. Nobody asks that node again.
+    const isAsked = members.some((each) => each.nodeId === last?.nodeId && each.role === 'voter');
+    const isRepeat = last?.voters === voters && isAsked && this.#isRemembered(last, world.node(last.nodeId));
     const repeats = isRepeat && last.isFatal ? last.repeats + 1 : 0;
     if (isRepeat && (!last.isFatal || repeats > this.upgrades))
       this.#violation ??= `node ${nodeId} tries ${what}, which ${last.isFatal ? 'has ended' : 'has passed on'} node ${last.nodeId}`;
