@@ -178,8 +178,10 @@ class Workload extends Tally implements Outsiders {
     const poison = this.#handlers.get(key);
     if (poison === undefined) return 'finishes';
     const { victims, fate, finishedOn } = poison;
+    // A skip does not ask a node that only follows the group, since it answers nobody. The checkers accept only one
+    // outcome, so here such a node is never the first to finish. The probe `skipFinishedOutside` lets it finish.
     const isVictim =
-      (victims !== 'none' && this.#isOutside(run) && !this.#isFinished(poison)) ||
+      (finishedOn.size === 0 && !this.#world.roster.isMember(run.nodeId, run.groupIdx)) ||
       (victims === 'replays'
         ? finishedOn.has(run.nodeId) && !run.isFirstRun
         : victims === 'all' || (victims !== 'none' && victims.includes(run.nodeId)));
@@ -187,16 +189,6 @@ class Workload extends Tally implements Outsiders {
     if (!isVictim) return 'finishes';
     if (fate === 'overflow' || (fate === 'either' && run.nodeId % 2 === 0)) return 'overflow';
     return this.#random.chance(0.1) ? 'power failure' : 'death';
-  }
-
-  /**
-   * Whether the node only follows a group of which it has never been a member. A skip does not ask such a node, since it
-   * answers nobody. The checkers accept only one outcome, so here it is never the first to finish a poisoned handler.
-   * The probe `skipFinishedOutside` lets it finish.
-   */
-  #isOutside({ nodeId, groupIdx }: Run): boolean {
-    const { roster } = this.#world;
-    return !roster.isMember(nodeId, groupIdx) && !roster.isFormer(this.#world.node(nodeId), groupIdx);
   }
 
   /** An instance has poison in one entry at most. */
