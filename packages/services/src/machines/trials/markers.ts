@@ -11,7 +11,7 @@ type DataFolder = { readonly files: FileSystem; readonly path: string } | undefi
 
 export class TrialMarkers {
   readonly #data: DataFolder;
-  /** The folders that this process has written. If a marker remains there, only its removal has failed. */
+  /** The markers that this process has written. If one remains, only its removal has failed. */
   readonly #written = new Set<string>();
   readonly #underWay = new Set<Promise<unknown>>();
 
@@ -25,8 +25,8 @@ export class TrialMarkers {
   }
 
   async wasInterrupted(target: MachineTarget, hash: string): Promise<boolean> {
-    const folder = this.#folderOf(target);
-    return !this.#written.has(folder) && (await this.#data?.files.stat(`${folder}/${hash}`)) !== undefined;
+    const marker = `${this.#folderOf(target)}/${hash}`;
+    return !this.#written.has(marker) && (await this.#data?.files.stat(marker)) !== undefined;
   }
 
   /** Rejects with the errors of storage if the marker cannot be written. The trial has not run then. */
@@ -39,18 +39,22 @@ export class TrialMarkers {
   async #around<T>(folder: string, hash: string, trial: () => Promise<T>): Promise<T> {
     if (this.#data === undefined) return trial();
     const { files, path } = this.#data;
-    this.#written.add(folder);
+    this.#written.add(`${folder}/${hash}`);
     try {
       await files.makeFolder(`${folder}/${hash}`);
       // A trial that exhausts the memory may take the whole computer down.
       for (const each of [folder, `${path}/trials`, path || '/']) await files.syncFolder(each);
       return await trial();
     } finally {
-      await files
-        .remove(folder)
-        .then(() => files.syncFolder(`${path}/trials`))
-        .catch(() => {});
+      await this.#remove(this.#data, folder, hash).catch(() => {});
     }
+  }
+
+  /** The markers of other releases stay, since a deployment may go back to one of those. */
+  async #remove({ files, path }: NonNullable<DataFolder>, folder: string, hash: string): Promise<void> {
+    const isLast = (await files.list(folder)).every((name) => name === hash);
+    await files.remove(isLast ? folder : `${folder}/${hash}`);
+    await files.syncFolder(isLast ? `${path}/trials` : folder);
   }
 
   #folderOf({ groupIdx, smId }: MachineTarget): string {
