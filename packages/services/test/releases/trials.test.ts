@@ -120,13 +120,14 @@ test('a trial that has ended its process waits for the operator, also after furt
 });
 
 test('the trial of one release leaves the marker of another, to which a deployment may go back', async () => {
-  const [fleet, begun] = await held(1);
+  const [fleet, begun, deploy] = await held(1);
   const { cluster } = fleet;
   await cluster.stop(3);
   const files = cluster.volume(3).open();
   await files.makeFolder('/trials/0-1/other');
   for (const folder of ['/trials/0-1', '/trials', '/']) await files.syncFolder(folder);
   await cluster.complete(cluster.boot(3));
+  await deploy(false);
   expect([await fleet.upgrade(), begun.length]).toEqual([2, 1]);
   await cluster.stop(3);
   expect(await cluster.volume(3).open().list('/trials/0-1')).toEqual(['other']);
