@@ -130,3 +130,17 @@ test('after an offer has gone stale, the receiver asks again at once, and no lon
   await world.clock.advance(1_200);
   expect([receiver.failures(), receiver.installed.length]).toEqual([['gone'], 1]);
 });
+
+test('a node that needs a second checkpoint does not wait again for peers that are down', async () => {
+  const world = new World(1, { offersMs: 1000 });
+  const receiver = await world.add(1);
+  const sender = await world.add(2);
+  (await world.add(3)).kill();
+  await writeCheckpoint(sender.store, 1000, files);
+  receiver.exchange.fetcher.need();
+  await world.clock.advance(10_000);
+  await writeCheckpoint(sender.store, 2000, files);
+  receiver.exchange.fetcher.need();
+  await world.clock.advance(500);
+  expect(receiver.installed.map(({ manifest }) => manifest.instanceId)).toEqual([1000, 2000]);
+});

@@ -91,11 +91,10 @@ export class Fetcher {
     const peers = this.#ports.peers();
     const answered = peers.filter((peer) => this.#offers.has(peer)).length;
     if (answered === peers.length) return this.#choose();
-    // The last offer may have gone stale during the wait for peers that are down, and so would every later one.
+    // Only the first round waits for peers that are down, since they may be about to connect. Offers go stale meanwhile.
     const isAwaited = (peer: number): boolean =>
       !this.#offers.has(peer) && this.#ports.isUp?.(peer) !== false;
-    if (this.#failed.size > 0 && !peers.some(isAwaited) && this.#best(false) !== undefined)
-      return this.#choose();
+    if (this.#round > 1 && !peers.some(isAwaited) && this.#best(false) !== undefined) return this.#choose();
     // A majority has answered, and at least one offer is suitable.
     if (2 * answered > peers.length && this.#best(true) !== undefined) this.#choose();
   }
