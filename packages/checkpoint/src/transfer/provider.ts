@@ -174,13 +174,14 @@ export class Provider {
 
   #whyNot(message: CheckpointMessageOf<'TakeCheckpoint'>): FailReason | undefined {
     const { groupIdx, store, load } = this.#ports;
+    // A transfer to a node that is down gives up its place, since a quorum may depend on the node that asks. This comes
+    // first, because the wanted checkpoint may go with that transfer's pin.
+    if (load.transfers >= this.#options.transfersMax)
+      [...(load.senders ?? [])].find((sender) => sender.isGone)?.stop();
     const checkpoint = store.get(groupIdx, message.id);
     if (checkpoint === undefined || !this.#isSound || !this.#isChecked(checkpoint)) return 'gone';
     // The log after the checkpoint was deleted since the offer, so the receiver would need a second checkpoint.
     if (this.#ports.minChosen() > checkpoint.manifest.instanceId + 1) return 'gone';
-    // A transfer to a node that is down gives up its place, since a quorum may depend on the node that asks.
-    if (load.transfers >= this.#options.transfersMax)
-      [...(load.senders ?? [])].find((sender) => sender.isGone)?.stop();
     if (load.transfers >= this.#options.transfersMax) return 'busy';
     return isPosition(message, checkpoint.manifest) ? undefined : 'chunk';
   }
