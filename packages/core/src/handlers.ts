@@ -47,6 +47,11 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
   const { state, out, self, acceptor, auditor, followerRole, forwarding, leaderRole } = parts;
   const { learner, lease, pipeline, proposer, readIndexer, relay, server, replication, voterStatus, audit } =
     parts;
+  /** A peer says whom it follows. A leader that was heard while it counted as down gets no `peerDown`, so it is left here. */
+  const heardFollows = (peer: number, followed: number): void => {
+    if (followed !== 0 && followerRole.liveLeader === 0) followerRole.leave();
+    relay.heard(peer, followed, self.nodeId);
+  };
   return {
     PrepareDryRun: (from, message) => {
       // The candidate knows everything before the instance that it asks from. A voter that has missed the founding of
@@ -61,7 +66,7 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
       else if (bond !== 0) followerRole.refusedFor(bond, from.nodeId);
     },
     PrepareDryRunReply: (from, message) => {
-      relay.heard(from.nodeId, message.leader, self.nodeId);
+      heardFollows(from.nodeId, message.leader);
       const outcome = proposer.dryRunReply(from, message);
       const bond = outcome === 'quorum' ? lease.bondAgainst(self) : 0;
       if (bond !== 0) leaderRole.stepDown('bound to another leader');
@@ -170,7 +175,7 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
       learner.hear(from.nodeId, message.from - 1);
     },
     SendNowInstanceId: (from, message) => {
-      relay.heard(from.nodeId, message.leader ?? 0, self.nodeId);
+      heardFollows(from.nodeId, message.leader ?? 0);
       learner.sendNowInstanceId(from.nodeId, message);
     },
     ConfirmAskForLearn: (from, message) => server.confirmAskForLearn(from.nodeId, message.from),
