@@ -556,6 +556,21 @@ describe('the sender', () => {
     expect(world.node(2).load.transfers).toBe(0);
   });
 
+  test('refuses a checkpoint that only the transfer to a receiver that is down has kept', async () => {
+    const world = new World(1, { rateBytesPerSecond: 100_000, transfersMax: 1 });
+    await pair(world);
+    await world.add(3);
+    world.node(1).exchange.fetcher.need();
+    await world.clock.runUntil(() => world.node(2).load.transfers > 0, 10_000);
+    world.node(1).kill();
+    world.node(3).exchange.fetcher.need();
+    await world.clock.advance(100);
+    for (const instanceId of [1100, 1200]) await writeCheckpoint(world.node(2).store, instanceId, state);
+    await world.clock.runUntil(() => world.node(3).count('installed') > 0, 600_000);
+    expect(world.node(3).failures()).toEqual(['gone']);
+    expect(world.node(3).installed.map(({ manifest }) => manifest.instanceId)).toEqual([1200]);
+  });
+
   test('removes a damaged checkpoint, and the receiver gets another one', async () => {
     const world = new World();
     await pair(world);
