@@ -136,7 +136,7 @@ test('the second backup of an interval stays, too, if the log archive has a gap 
     backupsAre: () => Promise.resolve(),
     prune: () => Promise.resolve(),
     startOf: (name) =>
-      /node1$/.test(name) && name < late
+      name.endsWith('node1') && name < late
         ? { sequence: 2, gap: '' }
         : { sequence: name < late ? 9 : 20, gap: '-gap7-node1' },
   };
