@@ -24,7 +24,7 @@ beforeEach(async () => {
   [shared, made, world, running] = [[], [], { takesMs: MINUTE }, new Set()];
 });
 
-const start = (nodeId: number, options = {}, entries = shared, archiver = undefined) => {
+const start = (nodeId: number, options = {}, entries = shared, archiver?) => {
   const closing = new AbortController();
   const events: string[] = [];
   const schedule: Schedule = new Schedule({
