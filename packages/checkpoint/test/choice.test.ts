@@ -112,24 +112,29 @@ test('a node whose state differs from the others sends no checkpoints, and ends 
   expect([receiver.failures(), receiver.installed]).toEqual([['gone', 'gone'], []]);
 });
 
-test('after an offer has gone stale, the receiver asks again at once, and no longer waits for peers that are down', async () => {
-  const world = new World(1, { offersMs: 1000 });
-  const receiver = await world.add(1);
-  const sender = await world.add(2);
-  (await world.add(3)).kill();
-  await writeCheckpoint(sender.store, 1000, files);
-  let offeredMs = 0;
-  // As if the sender made a new checkpoint every half second.
-  world.watch = (_from, _to, { kind }) => {
-    const nowMs = world.clock.monotonicMs();
-    if (kind === 'AskForCheckpoint') [offeredMs, sender.minChosen] = [nowMs, 1001];
-    if (kind === 'TakeCheckpoint' && nowMs > offeredMs + 500) sender.minChosen = 1002;
-    return true;
-  };
-  receiver.exchange.fetcher.need();
-  await world.clock.advance(1_200);
-  expect([receiver.failures(), receiver.installed.length]).toEqual([['gone'], 1]);
-});
+test.each(['down', 'silent'])(
+  'after a stale offer, the receiver asks again at once, and does not wait for a peer that is %s',
+  async (how) => {
+    const world = new World(1, { offersMs: 1000 });
+    const receiver = await world.add(1);
+    const sender = await world.add(2);
+    const other = await world.add(3);
+    if (how === 'down') other.kill();
+    await writeCheckpoint(sender.store, 1000, files);
+    let offeredMs = 0;
+    // As if the sender made a new checkpoint every half second.
+    world.watch = (_from, to, { kind }) => {
+      const nowMs = world.clock.monotonicMs();
+      if (to === 3) return false;
+      if (kind === 'AskForCheckpoint') [offeredMs, sender.minChosen] = [nowMs, 1001];
+      if (kind === 'TakeCheckpoint' && nowMs > offeredMs + 500) sender.minChosen = 1002;
+      return true;
+    };
+    receiver.exchange.fetcher.need();
+    await world.clock.advance(1_200);
+    expect([receiver.failures(), receiver.installed.length]).toEqual([['gone'], 1]);
+  },
+);
 
 test('a node that needs a second checkpoint does not wait again for peers that are down', async () => {
   const world = new World(1, { offersMs: 1000 });

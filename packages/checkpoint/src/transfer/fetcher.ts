@@ -49,6 +49,8 @@ export class Fetcher {
   #round = 0;
   #attempt = 0;
   #takes = 0;
+  /** Whether the last transfer was refused because its offer had gone stale. */
+  #wasStale = false;
   #receiver: Receiver | undefined;
   #folder: ReceivingFolder | undefined;
   #looked = false;
@@ -91,6 +93,8 @@ export class Fetcher {
     const peers = this.#ports.peers();
     const answered = peers.filter((peer) => this.#offers.has(peer)).length;
     if (answered === peers.length) return this.#choose();
+    // The next offer would go stale in the same way, for example behind a peer that is up and does not answer.
+    if (this.#wasStale && this.#best(false) !== undefined) return this.#choose();
     // Only the first round waits for peers that are down, since they may be about to connect. Offers go stale meanwhile.
     const isAwaited = (peer: number): boolean =>
       !this.#offers.has(peer) && this.#ports.isUp?.(peer) !== false;
@@ -286,6 +290,7 @@ export class Fetcher {
   }
 
   #ended(offer: Offer, transfer: number, end: ReceiverEnd, usedBase: boolean): void {
+    this.#wasStale = 'reason' in end && end.reason === 'gone';
     if ('received' in end) return this.#received(offer, transfer, end.received);
     this.#folder = end.folder;
     if (this.#stopped) return;
