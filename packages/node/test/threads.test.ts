@@ -9,6 +9,13 @@ import { TestCluster } from '@gaios/testkit/cluster';
 import { Node, SMCtx, type NodeOptions } from '../src/engine.ts';
 import { freePort } from './sockets.ts';
 
+const threadIds = () =>
+  (process.report.getReport() as { workers: { header: { threadId: number } }[] }).workers.map(
+    ({ header }) => header.threadId,
+  );
+/** Other test files may have left threads in this process. */
+const earlierThreads = threadIds();
+
 const module = new URL('thread-machines.ts', import.meta.url);
 const [MEMORY, STORED] = [1, 2];
 const root = mkdtempSync(join(tmpdir(), 'gaios-test-'));
@@ -113,7 +120,7 @@ describe('a node with two threads', () => {
     while (existsSync(join(root, 'data/machines/2-0/group-2-sm-2'))) await sleep(20);
     await node.close();
     expect(existsSync(join(root, 'data/machines/1-0/group-1-sm-2/store/data.closed'))).toBe(true);
-    expect((process.report.getReport() as { workers: unknown[] }).workers).toEqual([]);
+    expect(threadIds().filter((each) => !earlierThreads.includes(each))).toEqual([]);
   });
 });
 
