@@ -4,7 +4,15 @@ import { expect, test } from '@jest/globals';
 import { drawBankScenario, runBank } from '../src/messages/workload.ts';
 
 const SEEDS_MAX = 20;
-const KINDS = ['done', 'refused', 'BACKLOG_FULL', 'expired', 'restored with messages', 'members changed'];
+const KINDS = [
+  'done',
+  'refused',
+  'BACKLOG_FULL',
+  'expired',
+  'outage',
+  'restored with messages',
+  'members changed',
+];
 
 // Any change of the runtime changes what a seed does, so the test takes seeds until everything has happened.
 test.each(['messages', 'sqlite-messages'] as const)(

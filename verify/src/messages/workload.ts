@@ -36,11 +36,12 @@ const YEAR_MS = 365 * 86_400_000;
 const DURATIONS_MS = [0, 30, 200, 1_000, 3_000];
 /** The rest of that wait, one look, and the wait for a commit (`leader/stopwatch.ts`). */
 const SILENCE_MS = 500 + 250 + 1_000;
+const OUTAGE_MS = 2 * SILENCE_MS;
 const RESTORES_MAX = 4;
 
 /**
  * Draws a scenario with three groups and frequent checkpoints, unless the options say otherwise. In some runs all wall
- * clocks jump.
+ * clocks jump, and in some all voters are down for so long that the time must not count for a lease.
  */
 export const drawBankScenario = (options: ScenarioOptions): Scenario => {
   const scenario = drawScenario({
@@ -50,18 +51,36 @@ export const drawBankScenario = (options: ScenarioOptions): Scenario => {
     operationsPerSecond: 80,
     ...options,
   });
+  if (options.faults !== undefined) return scenario;
   const random = new SeededRandom(options.seed).fork().fork();
-  if (options.faults !== undefined || random.chance(0.5)) return scenario;
+  const jumped = random.chance(0.5) ? scenario : withWallJumps(scenario, random);
+  return random.chance(0.15) ? withOutage(jumped, random) : jumped;
+};
+
+const votersOf = ({ voters }: Scenario): number[] => Array.from({ length: voters }, (_, index) => index + 1);
+
+const withWallJumps = (scenario: Scenario, random: SeededRandom): Scenario => {
   const [atMs, durationMs] = [random.below(scenario.simulatedMs), random.between(100, 3_000)];
   const amount = Math.floor(random.between(-1, 1) * random.pick([2_000, 3_600_000, YEAR_MS]));
-  const jumps = Array.from({ length: scenario.voters }, (_, index): Fault => ({
+  const jumps = votersOf(scenario).map((nodeId): Fault => ({
     kind: 'wallJump',
     atMs,
     durationMs,
-    nodes: [index + 1],
+    nodes: [nodeId],
     amount,
   }));
   return { ...scenario, faults: [...scenario.faults, ...jumps] };
+};
+
+const withOutage = (scenario: Scenario, random: SeededRandom): Scenario => {
+  const outage: Fault = {
+    kind: 'powerLoss',
+    atMs: random.below(scenario.simulatedMs),
+    durationMs: OUTAGE_MS,
+    nodes: votersOf(scenario),
+    amount: 0,
+  };
+  return { ...scenario, simulatedMs: scenario.simulatedMs + OUTAGE_MS, faults: [...scenario.faults, outage] };
 };
 
 export const runBank = async (
