@@ -4,6 +4,7 @@
  */
 
 import type { Definition } from '@gaios/machine';
+import { holdsUpgrade } from '@gaios/services/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { MachineStatus } from 'gaios';
 import { violated } from '../checkers/violation.ts';
@@ -47,6 +48,8 @@ export class Deployment implements Deployer {
   readonly #restarts: RollingRestarts;
   /** The nodes whose next process has only the newest classes, each with the last process that had all. */
   readonly #alone = new Map<SimNode, Process | undefined>();
+  /** The version with which each machine has begun. The key is `groupIdx/smId`. */
+  readonly #firstVersions = new Map<string, number>();
   #isCleanedUp = false;
 
   constructor(parts: DeploymentParts) {
@@ -74,6 +77,11 @@ export class Deployment implements Deployer {
   }
 
   tookEffect(groupIdx: number, machine: ClassVersions, { version }: Definition): void {
+    const key = `${groupIdx}/${machine.smId}`;
+    if (!this.#firstVersions.has(key)) this.#firstVersions.set(key, version);
+    // A class that holds its upgrades does not begin with an old version for the sake of a voter that it cannot ask.
+    const isHolding = machine.all.some((each) => holdsUpgrade(each.machine.constructor));
+    if (isHolding && this.#firstVersions.get(key) === version) return;
     const voter = this.#restarts.voterWithout(groupIdx, (stage) => machine.at(stage).version >= version);
     if (voter !== undefined)
       violated('upgrade', `version ${version} is in force, and voter ${voter.nodeId} has never had it`);
