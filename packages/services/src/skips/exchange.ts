@@ -97,7 +97,11 @@ export class SkipExchange implements PeerHandler, Due {
     );
     if (typeof storageId === 'string') this.#known.set(nodeId, { storageId, count: skips.length });
     this.#sending.delete(nodeId);
-    // There may be further skips by now, or another process.
-    if (!this.#isClosed && this.heapIndex < 0) deadlines.set(this, clock.monotonicMs() + RETRY_MS);
+    if (this.#isClosed) return;
+    // The peer may not have answered, or may be another process by now.
+    if (this.heapIndex < 0) deadlines.set(this, clock.monotonicMs() + RETRY_MS);
+    // The command that has added a skip meanwhile waits for this promise, too.
+    if (typeof storageId === 'string' && this.#ledger.durable.skips.length > skips.length)
+      await this.#tell(nodeId);
   }
 }
