@@ -18,7 +18,6 @@ export interface Shipper {
 
 /** The log that a sender keeps for a receiver, as long as it hears from the receiver. */
 interface Hold {
-  readonly transfer: number;
   readonly from: number;
   readonly heardMs: number;
 }
@@ -53,6 +52,8 @@ export class Shipping {
   readonly #offered = new Map<string, number>();
   /** The checkpoint of each transfer, by sender, receiver and number of the transfer. */
   readonly #takes = new Map<string, string>();
+  /** The transfers that have begun, by life and group of the sender, receiver, and number. */
+  readonly #begun = new Set<string>();
 
   constructor(options: ShippingOptions) {
     this.#options = options;
@@ -160,9 +161,10 @@ export class Shipping {
     const instanceId = this.#offered.get(this.#takes.get(`${nodeId}/${to}/${transfer}`) ?? '');
     const holds = this.#holds.get(key) ?? new Map<number, Hold>();
     this.#holds.set(key, holds);
-    // Messages that are sent again change nothing.
-    if (instanceId === undefined || holds.get(to)?.transfer === transfer) return;
-    holds.set(to, { transfer, from: instanceId + 1, heardMs: this.#options.nowMs() });
+    // Messages that are sent again change nothing, even if the receiver has caught up meanwhile.
+    if (instanceId === undefined || this.#begun.has(`${key}/${to}/${transfer}`)) return;
+    this.#begun.add(`${key}/${to}/${transfer}`);
+    holds.set(to, { from: instanceId + 1, heardMs: this.#options.nowMs() });
   }
 
   #installed(
