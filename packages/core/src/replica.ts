@@ -7,7 +7,7 @@ import type { LogRecord } from '@gaios/sm-base';
 import { Acceptor } from './acceptor/acceptor.ts';
 import { Auditor } from './learner/auditor.ts';
 import { ballotNode, isBallot, type Ballot } from './protocol/ballot.ts';
-import { configurationAfter, votersOf, type Configuration } from './protocol/configuration.ts';
+import { configurationAfter, membersOf, votersOf, type Configuration } from './protocol/configuration.ts';
 import type { Effects, Load } from './protocol/effects.ts';
 import { Follower } from './follower.ts';
 import { Forwarding } from './requests/forwarding.ts';
@@ -468,11 +468,14 @@ export class Replica implements ReplicaInputs {
   }
 
   #reconfigured(instanceId: number, after: Configuration, ballot: Ballot): void {
+    const removes = membersOf(this.state.configuration).some((nodeId) => !membersOf(after).includes(nodeId));
     this.state.configuration = after;
     this.state.configurationBallot = ballot;
     this.#readIndexer.configurationChanged();
     this.#acceptor.promise(ballot, '');
-    this.#out.meta(true);
+    const write = this.#out.meta(true);
+    // Once a quorum has executed a removal, the removed disks may be deleted. A restart must not need them again (M5).
+    if (removes) this.#out.executeAfter(write);
     this.#lease.review();
     this.#out.event({ kind: 'configuration', instanceId, configuration: after });
     this.#voterStatus.review();

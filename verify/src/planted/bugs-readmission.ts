@@ -1,4 +1,4 @@
-/** Planted bugs in the return of a replica to a disk that has left its group (invariants M3, M8 and M9). */
+/** Planted bugs in the return of a replica to a disk that has left its group (invariants M3, M5, M8 and M9). */
 
 import type { Fault } from '@gaios/testkit/sim';
 import { core, engine, type ByModel, type BySimulator, type PlantedBug } from './bug.ts';
@@ -66,7 +66,33 @@ const lateMessages = returning(
   fault('driftBeyond', 2_190, 1, [2], 1),
 );
 
+const slowDiskOf2 = fault('slowDisk', 800, 1_400, [2], 100);
+
 export const readmissionBugs = {
+  'removal-reported-early': {
+    rule: '4',
+    does: 'the directory hears of a removal as soon as the leader has concluded it',
+    change: [
+      {
+        file: engine('directory/reports'),
+        find: 'membership.hasExecuted(nodeId, configuration)).length',
+        replace: 'membership.self.nodeId * nodeId > 0).length',
+      },
+    ],
+    detectors: [scheduled(slowDiskOf2, leaves)],
+  },
+  'removal-executed-early': {
+    rule: '6',
+    does: 'a replica executes a removal before it has stored that the removal is chosen',
+    change: [
+      {
+        file: core('replica'),
+        find: 'if (removes) this.#out',
+        replace: 'if (removes && write < 0) this.#out',
+      },
+    ],
+    detectors: [scheduled(slowDiskOf2, fault('move', 900, 1_000, [2], 1))],
+  },
   'any-change-readmits': {
     rule: '7',
     does: 'a change binds a former disk without naming it in `readmits`',

@@ -105,7 +105,12 @@ export class EffectBuffer {
   chosen(instance: ChosenInstance, after: WriteSeq): void {
     this.#isEmpty = false;
     this.#chosen = appended(this.#chosen, instance);
-    this.#chosenAfter = Math.max(this.#chosenAfter, after);
+    this.executeAfter(after);
+  }
+
+  /** What was chosen in this turn is executed only when this write is durable. */
+  executeAfter(write: WriteSeq): void {
+    this.#chosenAfter = Math.max(this.#chosenAfter, write);
   }
 
   load(load: Omit<Load, 'after'>): void {

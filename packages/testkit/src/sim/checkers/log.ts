@@ -59,6 +59,8 @@ export class LogChecker {
   readonly #earlier: Mirror[] = [];
   /** The disks that have deleted a replica of the group. */
   readonly #deleted = new Set<string>();
+  /** The highest `chosenUpTo` that each disk has ever stored. */
+  readonly #everChosen = new Map<string, number>();
   readonly #applied: AppliedChange[] = [];
   /** `#configurations[i]` is the configuration of instance i + 1. */
   readonly #configurations: Configuration[];
@@ -145,6 +147,11 @@ export class LogChecker {
     return this.chosenUpTo(nodeId, storageId) >= instanceId;
   }
 
+  /** The same, but also true if the disk has lost that since. */
+  hadConcluded(storageId: string, instanceId: number): boolean {
+    return (this.#everChosen.get(storageId) ?? 0) >= instanceId;
+  }
+
   /** The node uses another disk from now on; '' is an empty folder. */
   mounted(nodeId: number, storageId: string): void {
     this.#mounted.delete(nodeId);
@@ -205,6 +212,7 @@ export class LogChecker {
     if (meta === undefined) return;
     const before = mirror.disk.meta?.chosenUpTo ?? 0;
     mirror.disk.meta = meta;
+    if (!this.hadConcluded(storageId, meta.chosenUpTo)) this.#everChosen.set(storageId, meta.chosenUpTo);
     // The instances below `minChosen` are in a checkpoint. Some node has executed them before it made the checkpoint.
     const installed = Math.min(meta.chosenUpTo, meta.minChosen - 1);
     for (let id = this.length + 1; id <= installed; id++) this.#concludeAnywhere(nodeId, id);

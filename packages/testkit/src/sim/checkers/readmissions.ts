@@ -1,9 +1,9 @@
 /**
- * Checks that replicas leave and return safely (invariants M3, M8 and M9; docs/internals/subsystems.md, "Returning to a
+ * Checks that replicas leave and return safely (invariants M3, M5, M8 and M9; docs/internals/subsystems.md, "Returning to a
  * group"). A disk keeps its id when it deletes a replica, so nothing else shows that it has forgotten its promises.
  */
 
-import { boundStorage, type Message, type MessageKind } from '@gaios/core';
+import { boundStorage, quorumSystem, votersOf, type Message, type MessageKind } from '@gaios/core';
 import type { AppliedChange, LogChecker } from './log.ts';
 import { violated } from './violation.ts';
 
@@ -73,7 +73,20 @@ export class Readmissions {
     if (log.isBound(nodeId, storageId))
       violated('readmission', `node ${nodeId} deletes its replica of group ${groupIdx}, whose disk is bound`);
     const removal = log.applied.findLast(({ before }) => boundStorage(before, nodeId) === storageId);
-    if (removal !== undefined) this.#removals.set(`${storageId}/${groupIdx}`, removal.after.version);
+    if (removal === undefined) return;
+    const { version } = removal.after;
+    this.#removals.set(`${storageId}/${groupIdx}`, version);
+    const isKnown = ({ after }: AppliedChange): boolean => {
+      const knowing = votersOf(after).filter((voter) =>
+        log.hadConcluded(boundStorage(after, voter), version),
+      );
+      return after.version >= version && quorumSystem(after).isQuorum(new Set(knowing));
+    };
+    if (!log.applied.some(isKnown))
+      violated(
+        'readmission',
+        `node ${nodeId} deletes its replica of group ${groupIdx} before a quorum has stored its removal at ${version}`,
+      );
   }
 
   /** Called when a message leaves a node. */
