@@ -336,6 +336,10 @@ export class Replica implements ReplicaInputs {
     return this.#truncation.truncate(below);
   }
 
+  flush(): void {
+    if (this.state.stopped === undefined && this.#out.hasLazyMeta) this.#out.meta(true);
+  }
+
   install(checkpoint: CheckpointBase): InstallVerdict {
     const verdict = this.#truncation.install(checkpoint);
     if (verdict === 'installed') this.#settle();

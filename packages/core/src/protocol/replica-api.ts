@@ -257,6 +257,8 @@ export interface ReplicaInputs {
    * it.
    */
   truncate(below: number): boolean;
+  /** Writes `chosenUpTo` now. Otherwise that waits for the next write, or for `retryMinMs`. */
+  flush(): void;
   /**
    * Lets a checkpoint replace everything up to its instance. The promise stays, and so does what is accepted above. The
    * checkpoint's machines and files must be safe on disk before; `Effects.installed` says when the installation is

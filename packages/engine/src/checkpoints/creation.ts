@@ -330,6 +330,8 @@ export class CheckpointCreation {
     const writes = async (): Promise<StoredCheckpoint> => {
       await before;
       this.#running = making;
+      // A start that finds a checkpoint above the stored `chosenUpTo` installs it, and so deletes log that peers may need.
+      this.#group.replica.flush();
       const { replayer } = this.#replay;
       const pace = (bytes: number): Promise<void> =>
         work.isHolding ? Promise.resolve() : writing.pace(bytes);

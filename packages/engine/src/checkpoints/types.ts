@@ -101,6 +101,7 @@ export interface CheckpointedGroup {
   readonly leads: boolean;
   readonly replica: {
     truncate(below: number): boolean;
+    flush(): void;
     peersAt(): ReadonlyMap<number, number>;
   };
   refusal(forProposal: boolean): Error | undefined;

@@ -195,6 +195,10 @@ export class GuardedReplica {
     return this.#input(() => this.#replica.truncate(below)) ?? false;
   }
 
+  flush(): void {
+    this.#input(() => this.#replica.flush());
+  }
+
   install(base: CheckpointBase): InstallVerdict {
     return this.#input(() => this.#replica.install(base)) ?? 'stopped';
   }

@@ -59,6 +59,21 @@ describe('a checkpoint', () => {
     await world.expectEqual();
   });
 
+  test('that is followed by a crash leaves the log that is held for peers', async () => {
+    world = await CheckpointCluster.start({
+      voters: 1,
+      node: { tuning: { holdLogCount: 1_000 } },
+    });
+    const { cluster } = world;
+    while (world.said(1, 'checkpointMade').length === 0) {
+      await world.propose(1, 1);
+      await cluster.advance(5);
+    }
+    cluster.crash(1);
+    await world.boot(1);
+    expect(world.minChosen(1)).toBe(1);
+  });
+
   test('that fails on a full disk does not affect the group', async () => {
     world = await CheckpointCluster.start();
     await world.propose(1, 5);
