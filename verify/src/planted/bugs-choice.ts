@@ -48,8 +48,8 @@ export const choiceBugs = {
     change: [
       {
         file: core('replica'),
-        find: "    this.#acceptor.promise(ballot, '');\n    this.#out.meta(true);",
-        replace: '    this.#out.meta(true);',
+        find: "    this.#acceptor.promise(ballot, '');",
+        replace: '',
       },
     ],
     detectors: [{ by: 'model', scenario: 'replace-two', depth: 13 }],

@@ -185,8 +185,8 @@ export const durabilityBugs = {
     change: [
       {
         file: core('state/effect-buffer'),
-        find: 'this.#chosenAfter = Math.max(this.#chosenAfter, after);',
-        replace: 'this.#chosenAfter = Math.min(this.#chosenAfter, after);',
+        find: 'this.#chosenAfter = Math.max(this.#chosenAfter, write);',
+        replace: 'this.#chosenAfter = Math.min(this.#chosenAfter, write);',
       },
     ],
     detectors: [simulator],

@@ -94,9 +94,9 @@ export const membershipBugs = {
       keepsBefore,
       {
         file: core('replica'),
-        find: "    this.#acceptor.promise(ballot, '');\n    this.#out.meta(true);",
+        find: "    this.#acceptor.promise(ballot, '');",
         replace:
-          "    const was = before.members.find(({ nodeId }) => nodeId === this.#options.self.nodeId)?.storageId ?? '';\n    if (was === '' || was === this.#options.self.storageId) this.#acceptor.promise(ballot, '');\n    this.#out.meta(true);",
+          "    const was = before.members.find(({ nodeId }) => nodeId === this.#options.self.nodeId)?.storageId ?? '';\n    if (was === '' || was === this.#options.self.storageId) this.#acceptor.promise(ballot, '');",
       },
     ],
     detectors: [lostDisks],
@@ -108,9 +108,9 @@ export const membershipBugs = {
       keepsBefore,
       {
         file: core('replica'),
-        find: "    this.#acceptor.promise(ballot, '');\n    this.#out.meta(true);",
+        find: "    this.#acceptor.promise(ballot, '');",
         replace:
-          "    const was = before.members.find(({ nodeId }) => nodeId === this.#options.self.nodeId)?.storageId ?? '';\n    if (was !== '') this.#acceptor.promise(ballot, '');\n    this.#out.meta(true);",
+          "    const was = before.members.find(({ nodeId }) => nodeId === this.#options.self.nodeId)?.storageId ?? '';\n    if (was !== '') this.#acceptor.promise(ballot, '');",
       },
     ],
     detectors: [lostDisks],
