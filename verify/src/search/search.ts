@@ -23,6 +23,9 @@ export interface SearchOptions {
 /** Runs make many short-lived objects. A larger young generation saves about 8 % of their time. */
 const WORKER_FLAGS = ['--min-semi-space-size=64'];
 
+/** The slowest sound runs take about a minute. A run that never ends would keep its core for the rest of the search. */
+const RUN_MINUTES_MAX = 10;
+
 export class Search {
   readonly totals = new Totals();
   readonly coverage: Coverage;
@@ -53,7 +56,7 @@ export class Search {
     return { ...first, seed: this.#seeds.take() };
   }
 
-  /** Keeps one worker busy. A worker that dies is replaced, and its seed counts as failed. */
+  /** Keeps one worker busy. A worker that dies or hangs is replaced, and its seed counts as failed. */
   async #work(): Promise<void> {
     const execArgv = [...process.execArgv, ...WORKER_FLAGS];
     for (let order = this.#take(); order !== undefined; order = this.#take())
@@ -64,17 +67,24 @@ export class Search {
   #feed(worker: ChildProcess, first: Order): Promise<void> {
     let order: Order | undefined = first;
     let sentMs = Date.now();
+    let overdue: string | undefined;
+    const limit = setTimeout(() => {
+      overdue = `the run has not ended after ${RUN_MINUTES_MAX} minutes`;
+      worker.kill('SIGKILL');
+    }, RUN_MINUTES_MAX * 60_000);
     worker.on('message', ({ report, cpuMs }: WorkerAnswer) => {
       this.#ran(order as Order, cpuMs, report);
       [order, sentMs] = [this.#take(), Date.now()];
+      limit.refresh();
       if (order === undefined) worker.disconnect();
       else worker.send(order);
     });
     worker.send(first);
     return new Promise((resolve) =>
       worker.once('exit', (code, signal) => {
+        clearTimeout(limit);
         if (order !== undefined)
-          this.#ran(order, Date.now() - sentMs, `the worker ended with ${signal ?? code}`);
+          this.#ran(order, Date.now() - sentMs, overdue ?? `the worker ended with ${signal ?? code}`);
         resolve();
       }),
     );
