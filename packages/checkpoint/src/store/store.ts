@@ -78,6 +78,8 @@ interface Group {
   differsAt: number;
   forkNote?: ForkNote | undefined;
   readonly pins: Pins<StoredCheckpoint>;
+  /** The id that `reserve` has named. */
+  reserved?: string | undefined;
 }
 
 const KEEP_DEFAULT = 2;
@@ -309,11 +311,25 @@ export class CheckpointStore {
     return pin;
   }
 
-  /** Removes the oldest checkpoints beyond `keep`, except pinned ones. */
+  /**
+   * Keeps one checkpoint of the group for a reader that is yet to come, in place of the one reserved before. Newer
+   * checkpoints do not displace it. Unlike a pin, it does not hold up `removeBefore`. Returns a function that releases it.
+   */
+  reserve(groupIdx: number, id: string): () => void {
+    const group = this.#group(groupIdx);
+    group.reserved = id;
+    return () => {
+      if (group.reserved !== id) return;
+      group.reserved = undefined;
+      this.retain(groupIdx).catch(() => {});
+    };
+  }
+
+  /** Removes the oldest checkpoints beyond `keep`, except pinned and reserved ones. */
   retain(groupIdx: number): Promise<void> {
-    const { checkpoints, pins } = this.#group(groupIdx);
+    const { checkpoints, pins, reserved } = this.#group(groupIdx);
     const tooMany = checkpoints.slice(0, Math.max(0, checkpoints.length - this.keep));
-    const free = tooMany.filter(({ id }) => !pins.has(id));
+    const free = tooMany.filter(({ id }) => !pins.has(id) && id !== reserved);
     return this.#removeAll(groupIdx, free);
   }
 

@@ -29,7 +29,9 @@ export class BackupResponder {
   readonly #parts: BackupResponderParts;
   readonly #isBackingUp: () => boolean;
   readonly #making = new Set<BackupRequest>();
-  readonly #pins = new Map<string, { readonly pin: Pin; readonly timer: Timer }>();
+  /** The checkpoints that are reserved or pinned for a backup, by group and id. */
+  readonly #held = new Map<string, { readonly release: () => void; readonly timer: Timer }>();
+  #isClosed = false;
 
   constructor(parts: BackupResponderParts, isBackingUp: () => boolean) {
     this.#parts = parts;
@@ -60,7 +62,8 @@ export class BackupResponder {
   }
 
   close(): void {
-    for (const key of this.#pins.keys()) this.#release(key);
+    this.#isClosed = true;
+    for (const key of this.#held.keys()) this.#release(key);
   }
 
   async #open(groupIdx: number, id: string, examines: boolean, signal?: AbortSignal): Promise<BackupAnswer> {
@@ -78,7 +81,7 @@ export class BackupResponder {
     }
   }
 
-  #make(request: BackupRequest, timeoutMs: number, signal?: AbortSignal): Promise<CheckpointInfo> {
+  async #make(request: BackupRequest, timeoutMs: number, signal?: AbortSignal): Promise<CheckpointInfo> {
     const { groupIdx, idleMs } = request;
     const options = {
       timeoutMs: idleMs ?? Math.ceil(timeoutMs),
@@ -86,21 +89,29 @@ export class BackupResponder {
       [BY_PROGRESS]: idleMs !== undefined,
     };
     this.#making.add(request);
-    return this.#parts.checkpoint(groupIdx, options).finally(() => this.#making.delete(request));
+    const made = await this.#parts.checkpoint(groupIdx, options).finally(() => this.#making.delete(request));
+    const key = `${groupIdx}/${made.id}`;
+    // A backup makes all checkpoints before it copies the first, and a busy group makes newer ones meanwhile.
+    if (!this.#held.has(key) && !this.#isClosed)
+      this.#hold(key, this.#parts.checkpoints.store.reserve(groupIdx, made.id));
+    return made;
   }
 
   #pin(groupIdx: number, id: string): Pin {
-    const key = `${groupIdx}/${id}`;
     const pin = this.#parts.checkpoints.store.pin(groupIdx, id);
-    this.#release(key);
-    this.#pins.set(key, { pin, timer: this.#parts.clock.setTimer(SILENCE_MS, () => this.#release(key)) });
+    this.#hold(`${groupIdx}/${id}`, () => pin.release());
     return pin;
   }
 
+  #hold(key: string, release: () => void): void {
+    this.#release(key);
+    this.#held.set(key, { release, timer: this.#parts.clock.setTimer(SILENCE_MS, () => this.#release(key)) });
+  }
+
   #release(key: string): void {
-    const { pin, timer } = this.#pins.get(key) ?? {};
-    this.#pins.delete(key);
+    const { release, timer } = this.#held.get(key) ?? {};
+    this.#held.delete(key);
     timer?.cancel();
-    pin?.release();
+    release?.();
   }
 }
