@@ -80,6 +80,8 @@ interface Group {
   readonly pins: Pins<StoredCheckpoint>;
   /** The id that `reserve` has named. */
   reserved?: string | undefined;
+  /** The last removal of the side folder of a transfer. Never rejects. */
+  clearing?: Promise<void>;
 }
 
 const KEEP_DEFAULT = 2;
@@ -347,18 +349,26 @@ export class CheckpointStore {
     if (older.length === checkpoints.length)
       throw new GaiosError('CHECKPOINT_NOT_FOUND', undefined, { facts: { groupIdx, id } });
     const free = older.filter((each) => !pins.has(each.id));
-    await this.#removeAll(groupIdx, free);
+    const folder = this.groupFolder(groupIdx);
+    // This comes first, since a transfer may begin while the rest is being removed.
+    const clearing = this.files.remove(join(folder, RECEIVING));
+    this.#group(groupIdx).clearing = clearing.catch(() => {});
+    await Promise.all([clearing, this.#removeAll(groupIdx, free)]);
     await this.removeDamaged(checkpoint);
     await this.#afterRemovals(async () => {
-      const folder = this.groupFolder(groupIdx);
       for (const name of await this.files.list(folder)) {
         const isUnlisted = isCheckpointId(name) && name < id && this.get(groupIdx, name) === undefined;
         if (isUnlisted) await this.#removeFolder(join(folder, name));
-        else if (name === RECEIVING || name.startsWith(GONE)) await this.files.remove(join(folder, name));
+        else if (name.startsWith(GONE)) await this.files.remove(join(folder, name));
       }
       await this.files.syncFolder(folder);
     });
     return free.length === older.length;
+  }
+
+  /** Resolves when `removeBefore` no longer touches the folder into which a checkpoint is received. */
+  async cleared(groupIdx: number): Promise<void> {
+    await this.#groups.get(groupIdx)?.clearing;
   }
 
   /** Removes a checkpoint, even if it is pinned. */

@@ -84,6 +84,7 @@ export class ReceivingFolder implements IdentifiedManifest {
   /** Opens what an earlier process has received. If that is unusable, removes it and returns undefined. */
   static async resume(store: CheckpointStore, groupIdx: number): Promise<ReceivingFolder | undefined> {
     const side = sideOf(store, groupIdx);
+    await store.cleared(groupIdx);
     if ((await store.files.stat(side)) === undefined) return undefined;
     try {
       const sealed = await readFile(store.files, join(side, MANIFEST_NAME), MANIFEST_BYTES_MAX);
@@ -109,6 +110,7 @@ export class ReceivingFolder implements IdentifiedManifest {
   ): Promise<ReceivingFolder> {
     const folder = new ReceivingFolder(store, groupIdx, identified);
     const { files } = store;
+    await store.cleared(groupIdx);
     await makeDurableFolder(files, store.groupFolder(groupIdx));
     await files.remove(folder.#side);
     await checkRoom(files, store.groupFolder(groupIdx), identified.manifest.bytesTotal);
