@@ -1,0 +1,34 @@
+/** The removal of old checkpoints for a purge. */
+
+import { expect, jest, test } from '@jest/globals';
+import { MemoryVolume } from '@gaios/testkit';
+import { Making } from '../src/index.ts';
+import { ReceivingFolder } from '../src/transfer/staging.ts';
+import { Bytes, frozen } from './machines.ts';
+import { openStore } from './world.ts';
+
+const make = (store, instanceId) =>
+  Making.freeze({ ...frozen, instanceId }, [new Bytes(1, 'abc')]).run({ store });
+
+test('it leaves a transfer alone that begins meanwhile', async () => {
+  const store = await openStore(new MemoryVolume());
+  const [old, made] = [await make(store, 100), await make(store, 200)];
+  const { groupIdx } = made;
+  let goOn;
+  const slow = new Promise((resolve) => (goOn = resolve));
+  const rename = store.files.rename.bind(store.files);
+  jest.spyOn(store.files, 'rename').mockImplementationOnce((from, to) => slow.then(() => rename(from, to)));
+  const removal = store.removeBefore(made);
+  await ReceivingFolder.begin(store, groupIdx, old);
+  goOn();
+  expect(await removal).toBe(true);
+  expect((await store.files.list(store.groupFolder(groupIdx))).toSorted()).toEqual(['.receiving', made.id]);
+});
+
+test('it also removes a checkpoint that is reserved for a backup', async () => {
+  const store = await openStore(new MemoryVolume());
+  const [old, made] = [await make(store, 100), await make(store, 200)];
+  store.reserve(old.groupIdx, old.id);
+  expect(await store.removeBefore(made)).toBe(true);
+  expect(store.list(made.groupIdx)).toEqual([made]);
+});
