@@ -242,10 +242,10 @@ export class Replica implements ReplicaInputs {
     this.#followerRole.reconsider();
     const stands = mayStand && nowMs >= lease.notStandingUntilMs;
     const bond = this.#lease.bondAgainst(this.#options.self);
+    const isEligible = stands && this.#voterStatus.mayVote && !this.#voterStatus.isEmptyInGroup;
     if (bond !== 0 && stands) this.#followerRole.askForWord(bond);
-    else if (stands && this.#voterStatus.mayVote && !this.#voterStatus.isEmptyInGroup)
-      this.#proposer.dryRun();
-    else this.#learner.inquire();
+    // If too few voters are alive, the others may have been replaced.
+    else if (!isEligible || !this.#proposer.dryRun()) this.#learner.inquire();
   }
 
   peerUp(nodeId: number, storageId: string): void {

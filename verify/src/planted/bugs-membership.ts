@@ -59,8 +59,8 @@ export const membershipBugs = {
     change: [
       {
         file: core('replica'),
-        find: 'else if (stands && this.#voterStatus.mayVote && !this.#voterStatus.isEmptyInGroup)\n      this.#proposer.dryRun();',
-        replace: 'else if (stands && !this.#voterStatus.isEmptyInGroup)\n      this.#proposer.dryRun();',
+        find: 'stands && this.#voterStatus.mayVote && !this.#voterStatus.isEmptyInGroup;',
+        replace: 'stands && !this.#voterStatus.isEmptyInGroup;',
       },
       {
         file: core('replica'),

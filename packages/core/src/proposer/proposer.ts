@@ -36,10 +36,10 @@ export class Proposer {
     this.#acceptor = acceptor;
   }
 
-  /** Asks all voters whether they would promise. Does nothing if too few of them are alive. */
-  dryRun(): void {
+  /** Asks all voters whether they would promise. Does nothing, and returns false, if too few of them are alive. */
+  dryRun(): boolean {
     const { proposer, acceptor, learner, nowMs } = this.#state;
-    if (!this.#aliveQuorum()) return;
+    if (!this.#aliveQuorum()) return false;
     resetProposer(proposer);
     proposer.role = 'dry-run';
     proposer.ballot = ballotAbove(this.#self.nodeId, acceptor.promised, proposer.highestSeen);
@@ -48,6 +48,7 @@ export class Proposer {
     const { ballot, from } = proposer;
     this.#out.event({ kind: 'campaign', ballot, phase: 'dry-run' });
     this.#toVoters({ kind: 'PrepareDryRun', ballot, from });
+    return true;
   }
 
   dryRunReply(from: Speaker, message: MessageOf<'PrepareDryRunReply'>): Phase1Outcome {
