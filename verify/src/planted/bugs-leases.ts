@@ -37,8 +37,8 @@ export const leaseBugs = {
     change: [
       {
         file: core('replica'),
-        find: '    if (bond !== 0 && stands) this.#followerRole.askForWord(bond);\n    else if (stands && this.#voterStatus.mayVote',
-        replace: '    if (stands && this.#voterStatus.mayVote',
+        find: '    if (bond !== 0 && stands) this.#followerRole.askForWord(bond);',
+        replace: '    if (bond < 0) this.#followerRole.askForWord(bond);',
       },
       {
         file: core('handlers'),
