@@ -257,8 +257,11 @@ export interface ReplicaInputs {
    * it.
    */
   truncate(below: number): boolean;
-  /** Writes `chosenUpTo` now. Otherwise that waits for the next write, or for `retryMinMs`. */
-  flush(): void;
+  /**
+   * Writes `chosenUpTo` now. Otherwise that waits for the next write, or for `retryMinMs`. `Replica` has this method. It
+   * is optional so that implementations written for 0.5.0 still compile.
+   */
+  flush?(): void;
   /**
    * Lets a checkpoint replace everything up to its instance. The promise stays, and so does what is accepted above. The
    * checkpoint's machines and files must be safe on disk before; `Effects.installed` says when the installation is

@@ -37,13 +37,13 @@ export interface ReplicaGuard {
 }
 
 export class GuardedReplica {
-  readonly #replica: ReplicaInputs;
+  readonly #replica: Required<ReplicaInputs>;
   readonly #guard: ReplicaGuard;
   readonly #turns: Turns;
   #clockedTurn = 0;
   #closed = false;
 
-  constructor(replica: ReplicaInputs, guard: ReplicaGuard, turns: Turns) {
+  constructor(replica: Required<ReplicaInputs>, guard: ReplicaGuard, turns: Turns) {
     this.#replica = replica;
     this.#guard = guard;
     this.#turns = turns;
