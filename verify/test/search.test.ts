@@ -1,10 +1,14 @@
 /** `pnpm sim`: what a seed and the flags mean, how time is shared, and what the table says. */
 
-import { expect, test } from '@jest/globals';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, jest, test } from '@jest/globals';
 import { drawScenario, faultKinds, runScenario } from '@gaios/testkit/sim';
 import { parseArguments } from '../src/search/arguments.ts';
 import { Coverage } from '../src/search/coverage.ts';
 import { ANY_SEED_MIN, kindOf, kinds, scenarioOf } from '../src/search/kinds.ts';
+import { Search } from '../src/search/search.ts';
 import { FairSeeds } from '../src/search/seeds.ts';
 import { workloads } from '../src/search/workloads.ts';
 
@@ -66,6 +70,37 @@ test('all kinds get the same time, however slow they are, and no seed runs twice
   }
   expect(Math.max(...spent) - Math.min(...spent)).toBeLessThanOrEqual(20);
   expect(new Set(taken).size).toBe(taken.length);
+});
+
+test('a run that hangs or ends its worker counts as failed, and the search goes on', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'gaios-search-'));
+  const program = join(folder, 'worker.mjs');
+  writeFileSync(program, `process.on('message', ({ seed }) => seed === 2 && process.exit(3));`);
+  const argv = jest.replaceProperty(process, 'argv', [process.execPath, program]);
+  jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate'] });
+  try {
+    const failures = [];
+    const search = new Search({
+      first: { workload: 'kv', seed: 1 },
+      jobs: 1,
+      runs: 2,
+      minutes: Infinity,
+      once: false,
+      failed: ({ seed }, message) => failures.push([seed, message]),
+    });
+    const ended = search.run();
+    jest.advanceTimersByTime(10 * 60_000);
+    await ended;
+    expect(failures).toEqual([
+      [1, 'the run has not ended after 10 minutes'],
+      [2, 'the worker ended with 3'],
+    ]);
+    expect(search.totals.failed).toEqual([1, 2]);
+  } finally {
+    jest.useRealTimers();
+    argv.restore();
+    rmSync(folder, { recursive: true });
+  }
 });
 
 test('the table has a row for each kind, and names what was never reached', async () => {
