@@ -135,6 +135,16 @@ describe('a transfer', () => {
     expect(world.sent.get(2)?.bytes).toBeLessThan(TOTAL + 300_000);
   });
 
+  test('begins soon even if the request for it is lost', async () => {
+    const world = new World();
+    await pair(world);
+    let takes = 0;
+    world.watch = (_from, _to, { kind }) => kind !== 'TakeCheckpoint' || ++takes > 1;
+    world.node(1).exchange.fetcher.need();
+    await expectInstalled(world, world.options.silenceMs / 2);
+    expect([takes, world.node(1).failures()]).toEqual([2, []]);
+  });
+
   test('repeats a window only once on a slow connection', async () => {
     const world = new World();
     await pair(world);

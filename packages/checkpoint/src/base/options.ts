@@ -28,7 +28,7 @@ export interface TransferOptions {
   readonly compress: boolean;
   /**
    * Without an acknowledgement for this time, the window is sent again. The time doubles with each attempt, and adapts
-   * to connections on which acknowledgements take long.
+   * to connections on which acknowledgements take long. A receiver repeats an unanswered request after this time, too.
    */
   readonly resendMs: number;
   /**

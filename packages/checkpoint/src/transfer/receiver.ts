@@ -126,9 +126,14 @@ export class Receiver {
   }
 
   start(): void {
+    this.#heard();
+    this.#ask();
+  }
+
+  /** Asks the sender to begin. It ignores a duplicate. */
+  #ask(): void {
     const { groupIdx, gid, from, transfer, id, base } = this.#task;
     const { fileIdx, offset } = this.#folder?.position ?? { fileIdx: 0, offset: 0 };
-    this.#heard();
     this.#ports.send(from, {
       kind: 'TakeCheckpoint',
       groupIdx,
@@ -174,9 +179,11 @@ export class Receiver {
     const silentMs = this.#ports.time.nowMs() - this.#heardMs;
     // A sender that is down may come back. It is awaited for as long as starting again with another one would take.
     const spentMs = this.#task.folder === undefined ? this.#heardMs - this.#beganMs : Infinity;
-    if (silentMs >= silenceMs) void this.#end({ reason: 'silence' });
-    else if (silentMs >= spentMs && this.#ports.isUp?.(this.from) === false) void this.stop();
-    else this.#silence.in(Math.min(resendMs, Math.ceil(silenceMs - silentMs)));
+    if (silentMs >= silenceMs) return void this.#end({ reason: 'silence' });
+    if (silentMs >= spentMs && this.#ports.isUp?.(this.from) === false) return void this.stop();
+    this.#silence.in(Math.min(resendMs, Math.ceil(silenceMs - silentMs)));
+    // The request, or its refusal, may be lost. Once the sender has begun, it repeats its own messages.
+    if (this.#expected === 0) this.#ask();
   }
 
   #heard(): void {
