@@ -58,6 +58,9 @@ export class LogCursor {
           `has a gap after instance ${this.point.instanceId}; later times need a later backup`,
         );
     }
+    // A piece that ends before the cursor cannot show whether the misfit counts.
+    if (this.#misfit !== undefined && position !== undefined && position.instanceId < this.point.instanceId)
+      return [];
     const entries = run === undefined ? [] : this.#newIn(run);
     const { instanceId, checksum } = entries.at(-1) ?? this.point;
     if (position !== undefined) this.#reach(position, { instanceId, checksum });

@@ -70,6 +70,15 @@ test('a gap counts unless a piece with the same number continues the log', () =>
   expect(() => follow(point(2), siblings[0], siblings[0], piece(6, 7))).toThrow('has a gap');
 });
 
+test('a backup within the gap of one sibling is continued from the other, however many pieces that takes', () => {
+  const siblings = [gap(2, 9), gap(2, 4)].map((each) => ({ ...each, hasSibling: true }));
+  expect(follow(point(7), ...siblings, piece(4, 5), piece(5, 8))).toEqual([8]);
+  const stranger = new LogCursor(GROUP, { ...point(7), checksum: 1 });
+  for (const each of [...siblings, piece(4, 5)]) stranger.take(each);
+  expect(stranger.completeMs).toBe(0);
+  expect(() => stranger.take(piece(5, 8))).toThrow('has a gap');
+});
+
 test('retention removes the pieces before the start of the oldest backup, and nothing else', async () => {
   const store = new MemoryStore();
   const [archive, other] = [new LogArchive(store, 7), new LogArchive(store, 8)];
