@@ -138,6 +138,8 @@ export class Shipping {
 
   #takesOne(key: string, from: number, transfer: number): void {
     const receiving = this.#receiving.get(key);
+    // A repeated request does not end the sender's silence.
+    if (receiving?.transfer === transfer) return;
     const isOther = receiving !== undefined && receiving.from !== from;
     if (isOther && !this.#isSilent(receiving)) {
       violated(
