@@ -115,3 +115,26 @@ test.each([
   watcher.cleaning(on(1, 'sender'), { groupIdx: 0, deleteBelow: 9 });
   expect(kept).toEqual(keptFor);
 });
+
+test.each([
+  ['a member', [1, 2], 0, true],
+  ['a node whose removal is chosen, but not reported yet', [1], 0, false],
+  ['a node that has taken a checkpoint after its removal was reported', [1], 5, true],
+])('whether a sender owes its log to %s', (_whom, nodeIds, reported, isOwed) => {
+  const members = nodeIds.map((nodeId) => ({ nodeId }));
+  const log = { configuration: { version: 5, members } };
+  const shipping = new Shipping({ nowMs: () => 0, holdMs: 1_000, clocksGoOn: true });
+  const watcher = new CheckpointWatcher({ logs: [log as LogChecker], shipping, tell() {}, fail() {} });
+  const sender = { ...nodeOf(1), disk: { storageId: 's', checkpoints: () => [9], isDamaged: () => false } };
+  const running = Object.assign(new EventEmitter(), { status: () => ({ groups: [] }) });
+  watcher.isOn = true;
+  watcher.started(sender, running as unknown as Node);
+  running.emit('membershipChange', { groupIdx: 0, members, version: reported });
+  const transfer = { groupIdx: 0, transfer: 1, id: 'c' };
+  shipping.sent(sender, 2, { kind: 'CheckpointOffer', ...transfer, instanceId: 3 });
+  shipping.received(sender, 2, { kind: 'TakeCheckpoint', ...transfer });
+  shipping.sent(sender, 2, { kind: 'SendFile', ...transfer, flag: 'begin' });
+  const clean = () => watcher.cleaning(sender, { groupIdx: 0, deleteBelow: 9 }, 9);
+  if (isOwed) expect(clean).toThrow('node 2 needs it from 4 on');
+  else expect(clean).not.toThrow();
+});

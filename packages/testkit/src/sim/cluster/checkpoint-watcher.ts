@@ -32,6 +32,9 @@ export interface CheckpointCounts {
   cleanings: number;
 }
 
+const idsOf = (members: readonly { readonly nodeId: number }[]): number[] =>
+  members.map(({ nodeId }) => nodeId);
+
 /** Whether an error was caused by a failing disk. */
 const isOfDisk = (error: unknown): boolean =>
   error instanceof GaiosError && (error.code.startsWith('STORAGE_') || isOfDisk(error.cause));
@@ -54,6 +57,8 @@ export class CheckpointWatcher {
   readonly #disks = new Map<string, number>();
   /** The disk that has last taken a checkpoint, by sender, group and receiver. */
   readonly #takers = new Map<string, string>();
+  /** The last version of the members that each process has reported, by life and group. */
+  readonly #versions = new Map<string, number>();
 
   constructor(parts: CheckpointWatcherParts) {
     this.#parts = parts;
@@ -61,10 +66,14 @@ export class CheckpointWatcher {
 
   started(node: SeenNode, running: Node): void {
     if (!this.isOn) return;
-    const { nodeId } = node;
+    const { nodeId, life } = node;
     this.#disks.set(node.disk.storageId, nodeId);
     this.#trusts(node, running);
     const tell = (text: string): void => this.#parts.tell(nodeId, text);
+    running.on('membershipChange', ({ groupIdx, members, version }) => {
+      this.#versions.set(`${life}/${groupIdx}`, version);
+      this.#parts.shipping.members(life, groupIdx, idsOf(members));
+    });
     running.on('checkpointMade', ({ groupIdx, id }) => {
       this.counts.made++;
       tell(`group ${groupIdx}: makes checkpoint ${id}`);
@@ -112,12 +121,13 @@ export class CheckpointWatcher {
     this.#takers.set(`${sender}/${groupIdx}/${nodeId}`, disk.storageId);
   }
 
-  /** Called when a write that may delete log is about to reach the disk. */
-  cleaning(node: SeenNode, { groupIdx, deleteBelow }: GroupWrite): void {
+  /** Called when a write that may delete log reaches the disk. `chosenBefore` is how far the disk was before it. */
+  cleaning(node: SeenNode, { groupIdx, deleteBelow }: GroupWrite, chosenBefore?: number): void {
     if (!this.isOn || deleteBelow === undefined) return;
     const { nodeId, disk } = node;
     const { logs, shipping } = this.#parts;
-    const isInstallation = deleteBelow > (logs[groupIdx]?.chosenUpTo(nodeId, disk.storageId) ?? 0) + 1;
+    const log = logs[groupIdx] as LogChecker;
+    const isInstallation = deleteBelow > (chosenBefore ?? log.chosenUpTo(nodeId, disk.storageId)) + 1;
     this.counts.cleanings++;
     const newest = Math.max(0, ...disk.checkpoints(groupIdx));
     if (newest < deleteBelow - 1) {
@@ -127,6 +137,10 @@ export class CheckpointWatcher {
       );
     }
     if (isInstallation) return;
+    // A sender lets go of a node when its removal is chosen, but reports the removal only when it is executed.
+    const { version, members, outgoing = [] } = log.configuration;
+    if (version > (this.#versions.get(`${node.life}/${groupIdx}`) ?? 0))
+      shipping.members(node.life, groupIdx, idsOf([...members, ...outgoing]));
     if (this.excuses.has('purge', [nodeId], groupIdx))
       shipping.members(node.life, groupIdx, this.#membersWithout(nodeId, groupIdx, deleteBelow - 1));
     shipping.cleaned(node, groupIdx, deleteBelow);

@@ -171,11 +171,6 @@ export class Watcher {
     running.on('membershipChange', ({ groupIdx, members, version }) => {
       this.tell(node.nodeId, `group ${groupIdx}: members ${version}: ${textOfMembers(members)}`);
       this.check(() => this.memberships.told(node, groupIdx, version, members));
-      this.shipping.members(
-        life,
-        groupIdx,
-        members.map(({ nodeId }) => nodeId),
-      );
     });
     this.checkpoints.started(node, running);
     running.on('membershipProgress', (event) => {
@@ -287,9 +282,12 @@ export class Watcher {
     this.check(() => {
       for (const write of writes) {
         if (write.drop) this.#dropped(node, write.groupIdx);
+        const log = this.logs[write.groupIdx];
+        const chosenBefore = log?.chosenUpTo(node.nodeId, node.disk.storageId);
+        // The log comes first, since the same write may store the removal of a node for which log was kept.
+        log?.written(node.nodeId, node.disk.storageId, write);
         if (write.deleteBelow !== undefined && !this.#isLeaving(node, write.groupIdx))
-          this.checkpoints.cleaning(node, write);
-        this.logs[write.groupIdx]?.written(node.nodeId, node.disk.storageId, write);
+          this.checkpoints.cleaning(node, write, chosenBefore);
       }
     });
   }
