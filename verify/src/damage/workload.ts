@@ -78,6 +78,15 @@ class Workload extends Tally implements Outsiders {
     },
   ];
 
+  /** A damaged checkpoint that could not be set aside is found again after a restart, and leads to an examination. */
+  readonly lastPhases = [
+    {
+      name: 'every examination must end',
+      check: 'damage',
+      lacks: () => (this.#victim.status(0)?.condition === 'unchecked' ? this.#damage() : undefined),
+    },
+  ];
+
   constructor({ seed }: Scenario, world: World) {
     super();
     this.#world = world;

@@ -13,6 +13,8 @@ export interface Outsiders {
   heal?(): void;
   /** What they do after the cluster has recovered. */
   readonly phases?: readonly Phase[];
+  /** What they wait for after the last power failure. */
+  readonly lastPhases?: readonly Phase[];
   /** Those that an operator has made, for the last replay. */
   skips?(): Promise<readonly Skip[]>;
   /** Called when all members have executed the whole history. @throws SimViolation */

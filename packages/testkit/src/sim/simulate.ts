@@ -404,7 +404,8 @@ class Simulation {
     const world = this.#world;
     const { watcher } = world;
     const checks = new FinalChecks(world, this.#clients, this.#plan, this.#outsiders?.keepsWriting);
-    const phases = checks.phases(() => this.#lastWork(), this.#typed?.lastPhases);
+    const last = [...(this.#typed?.lastPhases ?? []), ...(this.#outsiders?.lastPhases ?? [])];
+    const phases = checks.phases(() => this.#lastWork(), last);
     for (const { name, check = 'liveness', begin, lacks, goOn } of phases) {
       if (watcher.failure !== undefined) return;
       watcher.tell(0, name);
