@@ -566,6 +566,21 @@ describe('the sender', () => {
     expect(world.node(2).load.transfers).toBe(0);
   });
 
+  test('gives that place away, too, if the receiver owes only the hashes of its older checkpoint', async () => {
+    const world = new World(1, { transfersMax: 1 });
+    await pair(world);
+    await writeCheckpoint(world.node(1).store, 900, state);
+    await world.add(3);
+    world.watch = (_from, _to, { kind }) => kind !== 'BlockHashes';
+    world.node(1).exchange.fetcher.need();
+    await world.clock.advance(3_000);
+    expect(world.node(2).load.transfers).toBe(1);
+    world.node(1).kill();
+    world.node(3).exchange.fetcher.need();
+    await world.clock.runUntil(() => world.node(3).count('installed') > 0, 600_000);
+    expect([world.node(3).failures(), world.node(3).installed.length]).toEqual([[], 1]);
+  });
+
   test('refuses a checkpoint that only the transfer to a receiver that is down has kept', async () => {
     const world = new World(1, { rateBytesPerSecond: 100_000, transfersMax: 1 });
     await pair(world);

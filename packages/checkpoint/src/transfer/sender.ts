@@ -151,8 +151,7 @@ export class Sender {
 
   #late(nowMs: number): void {
     // If nothing is unanswered, the sender itself is waiting for the rate limit.
-    const isWaiting = this.#unacked.length > 0 || this.#askedPage !== undefined;
-    if (!isWaiting) this.#heardMs = nowMs;
+    if (!this.#awaitsAnswer) this.#heardMs = nowMs;
     if (nowMs - this.#heardMs >= this.#options.giveUpMs) return this.#end('aborted');
     this.#resendMs = Math.min(2 * this.#resendMs, RESEND_MAX_MS);
     if (this.isGone) this.#resendAlarm.in(this.#resendMs);
@@ -161,7 +160,11 @@ export class Sender {
 
   /** The receiver is down and owes an answer. Whatever is sent to it would be taken from the rate of the others. */
   get isGone(): boolean {
-    return this.#unacked.length > 0 && this.#ports.isUp?.(this.#task.to) === false;
+    return this.#awaitsAnswer && this.#ports.isUp?.(this.#task.to) === false;
+  }
+
+  get #awaitsAnswer(): boolean {
+    return this.#unacked.length > 0 || this.#askedPage !== undefined;
   }
 
   #resend(): void {
