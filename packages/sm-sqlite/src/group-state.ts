@@ -65,6 +65,9 @@ export class GroupState {
   /** The state for the next copy, and that of a copy for which `removeCopy` was not called yet. */
   #pin: Pin | undefined;
   #copied: Pin | undefined;
+  /** The checkpoints that were pinned and have not ended, and the instance of the latest one. */
+  #checkpoints = 0;
+  #pinnedAt = 0;
   /** The hashes under way. Each has a statement open, with which the connection cannot be closed. */
   readonly #scans = new Set<Generator<unknown, unknown>>();
   #copying = false;
@@ -200,6 +203,8 @@ export class GroupState {
   /** Exactly the instances up to `executedUpTo` are executed. If possible, the next copy gets this state. */
   pin(executedUpTo: number): void {
     this.complete(executedUpTo);
+    this.#checkpoints++;
+    this.#pinnedAt = executedUpTo;
     this.#releasePin();
     try {
       this.#pin = this.#newPin();
@@ -245,9 +250,14 @@ export class GroupState {
     }
   }
 
-  /** Removes the last copy. If there is none, or it is still being made, releases the pin for the next one instead. */
+  /**
+   * Ends a checkpoint, and removes the last copy unless it is still being made. Nothing tells which checkpoint has
+   * ended, but all except the latest were given up. So the pin stays until all have ended.
+   */
   removeCopy(): void {
-    if (this.#copied === undefined || this.#copying) return this.#releasePin();
+    this.#checkpoints = Math.max(0, this.#checkpoints - 1);
+    if (this.#checkpoints === 0) this.#releasePin();
+    if (this.#copied === undefined || this.#copying) return;
     this.#copied.release();
     this.#copied = undefined;
     this.#removeFiles();
@@ -256,9 +266,26 @@ export class GroupState {
   #beginCopy(): Pin {
     if (this.#copying) throw new GaiosError('INVALID_ARGUMENT', 'another checkpoint is being copied');
     this.#copied?.release();
-    this.#copied = this.#pin ?? this.#newPin();
+    this.#copied = this.#pin ?? this.#latePin();
     this.#pin = undefined;
     return this.#copied;
+  }
+
+  /**
+   * Takes the place of a pin that has failed or is lost. Replicas compare their copies of the pinned instance, so a
+   * state with operations of the next instance must not pass for it.
+   */
+  #latePin(): Pin {
+    const pin = this.#newPin();
+    if (
+      this.#checkpoints === 0 ||
+      pin.instanceId !== this.#pinnedAt ||
+      this.#at().instanceId <= pin.instanceId
+    )
+      return pin;
+    pin.release();
+    const detail = `the state of instance ${pin.instanceId} could not be kept for its checkpoint`;
+    throw new GaiosError('STORAGE_IO', detail, { facts: { ...this.#options.owner } });
   }
 
   #newPin(): Pin {

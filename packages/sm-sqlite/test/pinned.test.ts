@@ -133,6 +133,36 @@ test('a second pin is taken while the first one is copied', async () => {
   machine.unlockCheckpointState(0);
 });
 
+test('the latest pin outlasts the ends of two checkpoints that were given up', async () => {
+  const machine = bench.open();
+  fill(machine);
+  machine.pinCheckpointState(0, FILLED);
+  await machine.getCheckpointState(0);
+  machine.pinCheckpointState(0, FILLED + 1);
+  machine.unlockCheckpointState(0);
+  machine.pinCheckpointState(0, FILLED + 2);
+  const hash = machine.stateHash(0);
+  machine.execute(bytes('add key 1'), at(FILLED + 3));
+  machine.unlockCheckpointState(0);
+  const state = kept(await machine.getCheckpointState(0));
+  machine.unlockCheckpointState(0);
+  const heir = bench.open();
+  await heir.loadCheckpointState(0, state.directory, state.files, state.instanceId);
+  expect([state.instanceId, heir.stateHash(0)]).toEqual([FILLED + 2, hash]);
+});
+
+test('without its pin, a state with a part of the next instance does not pass for the pinned one', async () => {
+  const machine = bench.open();
+  fill(machine);
+  machine.pinCheckpointState(0, FILLED);
+  await machine.getCheckpointState(0);
+  machine.execute(bytes('add key 1'), at(FILLED + 1));
+  await expect(machine.getCheckpointState(0)).rejects.toThrow('could not be kept');
+  machine.execute(bytes('add key 1'), at(FILLED + 2));
+  expect((await machine.getCheckpointState(0)).instanceId).toBe(FILLED + 1);
+  machine.unlockCheckpointState(0);
+});
+
 test('releasing a pin does not affect the copy of an earlier one', async () => {
   const directory = bench.folder();
   const machine = bench.open(directory, undefined, { walBytesMax: 64 * 1024 });
