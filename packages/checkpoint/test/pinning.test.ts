@@ -49,3 +49,13 @@ test('is unlocked if another state machine cannot be pinned', () => {
   );
   expect(machine.calls).toEqual(['pin 100', 'unlock']);
 });
+
+test.each([
+  ['a pinned machine that has gone on', Pinned, 101, false],
+  ['a machine without a pin that has not gone on', Files, 100, false],
+  ['a machine without a pin that has gone on', Files, 101, true],
+])('whether the files of %s are left out of comparisons', async (_which, Class, last, isLeftOut) => {
+  const making = Making.freeze(frozen, [Object.assign(new Class(2, '/machine'), { instanceId: 100 })]);
+  await making.run({ store, lastOperationOf: () => last });
+  expect(making.isIncomparable(2)).toBe(isLeftOut);
+});

@@ -62,6 +62,8 @@ export interface MakingPorts {
   readonly replayer?: Replayer;
   /** The last instance that is chosen by now. If absent, files of any later instance are believed. */
   readonly chosenUpTo?: () => number;
+  /** The last instance by now with an operation for this state machine. If absent, none came after the freeze. */
+  readonly lastOperationOf?: (smId: number) => number;
 }
 
 interface Begun {
@@ -96,7 +98,7 @@ export class Making {
   /** Set while `run` waits for the replay. */
   #replayer: Replayer | undefined;
   #writer: CheckpointWriter | undefined;
-  #chosenUpTo: (() => number) | undefined;
+  #progress: Pick<MakingPorts, 'chosenUpTo' | 'lastOperationOf'> = {};
   #unlocked: Promise<void> | undefined;
   readonly #newSlices: (() => Slices) | undefined;
 
@@ -137,7 +139,10 @@ export class Making {
     return this.#unlocked;
   }
 
-  /** Whether the state machine has said that equal states may have different files. Call this after `run`. */
+  /**
+   * Whether equal replicas may have different files, because the state machine says so, or because it was locked too
+   * late to leave out the next instance. Call this after `run`.
+   */
   isIncomparable(smId: number): boolean {
     return this.#incomparable.has(smId);
   }
@@ -153,10 +158,10 @@ export class Making {
    * STORAGE_IO or ABORTED. After a failure, all files written so far are removed.
    */
   async run(
-    { store, replayer, chosenUpTo }: MakingPorts,
+    { store, replayer, ...progress }: MakingPorts,
     options: WriterOptions = {},
   ): Promise<StoredCheckpoint> {
-    this.#chosenUpTo = chosenUpTo;
+    this.#progress = progress;
     const { groupIdx, instanceId, framework } = this.#frozen;
     const replays = this.#begun.some(
       ({ machine, snapshot }) => snapshot === undefined && needsReplay(machine),
@@ -243,6 +248,7 @@ export class Making {
     const slices = this.#slices();
     // From here on, the `finally` below unlocks it, so that this happens once and not during another call.
     let mustUnlock = begun.isPinned;
+    const keepsState = begun.isPinned || needsReplay(machine);
     begun.isPinned = false;
     try {
       await this.#ask(smId, () => machine.lockCheckpointState?.(groupIdx, this.#frozen.instanceId, slices));
@@ -258,7 +264,9 @@ export class Making {
         checkFiles(await machine.getCheckpointState?.(groupIdx, slices)),
       );
       writer.addMachine(smId, await this.#heldBy(begun, state));
-      if (state.comparable === false) this.#incomparable.add(smId);
+      // Files that are complete up to the frozen instance may contain operations of the next one, too.
+      const hasGoneOn = (this.#progress.lastOperationOf?.(smId) ?? 0) > this.#frozen.instanceId;
+      if (state.comparable === false || (hasGoneOn && !keepsState)) this.#incomparable.add(smId);
       const immutable = new Set(state.immutable);
       for (const path of state.files)
         await this.#copy({ smId, directory: state.directory, path, mayLink: immutable.has(path) }, writer);
@@ -305,7 +313,7 @@ export class Making {
       'If its files contain all operations so far, let lockCheckpointState record its argument executedUpTo as their instance';
     if (own < needed) throw refusal(`${needed} or later. ${advice}`);
     // A node that loads these files would skip all operations up to that instance.
-    const most = Math.max(this.#chosenUpTo?.() ?? Infinity, held, present);
+    const most = Math.max(this.#progress.chosenUpTo?.() ?? Infinity, held, present);
     if (own > most) throw refusal(`${most} or earlier`);
     return Math.max(own, instanceId);
   }

@@ -336,7 +336,11 @@ export class CheckpointCreation {
       const pace = (bytes: number): Promise<void> =>
         work.isHolding ? Promise.resolve() : writing.pace(bytes);
       const chosenUpTo = (): number => this.#group.view.chosenUpTo;
-      return making.run({ store, chosenUpTo, ...(replayer === undefined ? {} : { replayer }) }, { pace });
+      const { executor } = this.#group;
+      // An operation that is under way may have changed the machine's files already.
+      const lastOperationOf = (smId: number): number =>
+        executor.idle ? (executor.lastOperations.get(smId) ?? 0) : executor.executedUpTo + 1;
+      return making.run({ store, chosenUpTo, lastOperationOf, ...(replayer && { replayer }) }, { pace });
     };
     const written = writes();
     this.#last = written.then(nothing, nothing);
@@ -389,6 +393,14 @@ export class CheckpointCreation {
 
   // ---------------------------------------------------------------- what others made of the same instance
 
+  /**
+   * Whether a machine's part, which is complete up to `held`, has exactly the instances up to a marker. A state that
+   * was ahead of the log when it was opened may have operations of the next instance.
+   */
+  isExact(smId: number, held: number | undefined, marker: number): boolean {
+    return held === marker && !this.#group.executor.holds(smId, marker);
+  }
+
   #note({ manifest }: StoredCheckpoint, { making, framework }: Frozen): void {
     const { instanceId } = manifest;
     if (framework === undefined || !this.#markers.has(instanceId)) return;
@@ -397,7 +409,7 @@ export class CheckpointCreation {
       // With a hash of the state, files that differ only lead to that hash being taken.
       const provesNothing =
         making.isIncomparable(smId) && this.#group.machines.get(smId)?.stateHash === undefined;
-      if (held !== instanceId || provesNothing) continue;
+      if (!this.isExact(smId, held, instanceId) || provesNothing) continue;
       const files = manifest.files
         .filter((file) => file.smId === smId)
         .map((file) => ({ ...file, ...making.comparable(smId) }));

@@ -351,7 +351,8 @@ export class GroupCheckpoints implements AuditedCheckpoints {
 
   async withFolder<T>(instanceId: number, smId: number, use: (directory: string) => Promise<T>): Promise<T> {
     const { id, folder, manifest } = await this.creation.at(instanceId);
-    if (manifest.machines.find((each) => each.smId === smId)?.instanceId !== instanceId)
+    const held = manifest.machines.find((each) => each.smId === smId)?.instanceId;
+    if (!this.creation.isExact(smId, held, instanceId))
       throw new GaiosError('CHECKPOINT_AHEAD', 'the checkpoint has the state of a later instance');
     const pin = this.#shared.store.pin(this.groupIdx, id);
     try {
