@@ -138,3 +138,18 @@ test.each([
   if (isOwed) expect(clean).toThrow('node 2 needs it from 4 on');
   else expect(clean).not.toThrow();
 });
+
+test.each([
+  ['before its boot', ['/checkpoints/0/c/manifest'], 1],
+  ['while it starts', [], 0],
+])('a process that trusts a manifest that was damaged %s', (_when, damagedPaths, violations) => {
+  const [watcher, wrong] = watcherOf(undefined);
+  const node = { ...nodeOf(1), disk: { storageId: 's', damagedPaths, isDamaged: () => true } };
+  const running = Object.assign(new EventEmitter(), {
+    status: () => ({ groups: [{ groupIdx: 0 }] }),
+    listCheckpoints: () => [{ id: 'c' }],
+  });
+  watcher.loggerOf(node);
+  watcher.started(node, running as unknown as Node);
+  expect(wrong).toHaveLength(violations);
+});

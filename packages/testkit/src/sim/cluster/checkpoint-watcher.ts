@@ -15,7 +15,10 @@ import type { SimDisk } from '../machine/disk.ts';
 type CheckpointFailure = NodeEvents['checkpointFailed'][0];
 
 /** A node, its life and its disk. */
-type SeenNode = Shipper & { readonly disk: Pick<SimDisk, 'storageId' | 'checkpoints' | 'isDamaged'> };
+type SeenNode = Shipper & {
+  readonly disk: Pick<SimDisk, 'storageId' | 'checkpoints' | 'isDamaged'> &
+    Partial<Pick<SimDisk, 'damagedPaths'>>;
+};
 
 export interface CheckpointWatcherParts {
   readonly logs: readonly LogChecker[];
@@ -57,6 +60,8 @@ export class CheckpointWatcher {
   readonly #disks = new Map<string, number>();
   /** The disk that has last taken a checkpoint, by sender, group and receiver. */
   readonly #takers = new Map<string, string>();
+  /** The files of each node that were damaged when its process booted. A later flip may come after they are read. */
+  readonly #damagedAtBoot = new Map<number, readonly string[] | undefined>();
   /** The last version of the members that each process has reported, by life and group. */
   readonly #versions = new Map<string, number>();
 
@@ -99,8 +104,9 @@ export class CheckpointWatcher {
     });
   }
 
-  /** Logs what happens at start, before anybody can listen to events. */
+  /** Call when a process boots. Logs what happens at its start, before anybody can listen to events. */
   loggerOf(node: SeenNode): Logger {
+    this.#damagedAtBoot.set(node.nodeId, node.disk.damagedPaths);
     return {
       log: (_level, message, facts) => {
         if (message !== MATCHED_LOG_LINES.checkpointRemoved) return;
@@ -160,9 +166,11 @@ export class CheckpointWatcher {
 
   /** Checks that a starting process accepts no checkpoint with a damaged manifest. */
   #trusts({ nodeId, disk }: SeenNode, running: Node): void {
+    const wasDamaged = (path: string): boolean =>
+      disk.isDamaged(path) && this.#damagedAtBoot.get(nodeId)?.includes(path) !== false;
     for (const { groupIdx } of running.status().groups) {
       const trusted = running.listCheckpoints(groupIdx);
-      const damaged = trusted.find(({ id }) => disk.isDamaged(`/checkpoints/${groupIdx}/${id}/manifest`));
+      const damaged = trusted.find(({ id }) => wasDamaged(`/checkpoints/${groupIdx}/${id}/manifest`));
       if (damaged === undefined) continue;
       this.#fail(
         'checkpoint',

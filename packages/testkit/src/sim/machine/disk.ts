@@ -73,7 +73,7 @@ export class SimDisk extends MemoryDisk {
   loseFile(name: string): void {
     const before = this.volume;
     if (before === undefined) return;
-    const damaged = [...this.#damagedFiles.keys()].filter((path) => this.isDamaged(path));
+    const damaged = this.damagedPaths;
     this.volume = new MemoryVolume({ seed: this.#random.below(2 ** 31) });
     before.copyTo(this.volume, name);
     for (const path of damaged) this.#damagedFiles.set(path, this.volume.find(path));
@@ -117,6 +117,10 @@ export class SimDisk extends MemoryDisk {
   isDamagedCheckpoint(groupIdx: number, id: string): boolean {
     const start = `/checkpoints/${groupIdx}/${id}/sm-`;
     return [...this.#damagedFiles.keys()].some((path) => path.startsWith(start) && this.isDamaged(path));
+  }
+
+  get damagedPaths(): string[] {
+    return [...this.#damagedFiles.keys()].filter((path) => this.isDamaged(path));
   }
 
   get hasDamagedFiles(): boolean {
