@@ -134,9 +134,13 @@ test.each([
   shipping.sent(sender, 2, { kind: 'CheckpointOffer', ...transfer, instanceId: 3 });
   shipping.received(sender, 2, { kind: 'TakeCheckpoint', ...transfer });
   shipping.sent(sender, 2, { kind: 'SendFile', ...transfer, flag: 'begin' });
-  const clean = () => watcher.cleaning(sender, { groupIdx: 0, deleteBelow: 9 }, 9);
-  if (isOwed) expect(clean).toThrow('node 2 needs it from 4 on');
-  else expect(clean).not.toThrow();
+  let complaint = '';
+  try {
+    watcher.cleaning(sender, { groupIdx: 0, deleteBelow: 9 }, 9);
+  } catch (error) {
+    complaint = error.message;
+  }
+  expect(complaint).toMatch(isOwed ? /node 2 needs it from 4 on/ : /^$/);
 });
 
 test.each([
