@@ -117,10 +117,15 @@ export class LogArchiver {
     return limited(clock, this.#enqueue(true), { timeoutMs: FLUSH_MS, facts: {} }).catch(() => {});
   }
 
-  /** Flushes the log, and records the first piece that this backup will need. Call it before the backup begins. */
+  /**
+   * Flushes the log, and records the first piece that this backup will need. Call it before the backup begins, and make
+   * none if it rejects: without a record, that of a later attempt with the same name would pass for it.
+   */
   async backupBegins(backup: string): Promise<void> {
     await this.flush();
-    await this.#open()?.recordStart({
+    const archive = this.#openOrLast();
+    if (archive === undefined) throw new GaiosError('UNAVAILABLE', 'the log archive is not open');
+    await archive.recordStart({
       backup,
       sequence: this.#newest?.name.sequence ?? 0,
       gap: gapName(this.#newest?.header?.gap),
@@ -129,7 +134,7 @@ export class LogArchiver {
 
   /** Notes which gaps are closed by a later backup. Call it with the names of all complete backups of this cluster. */
   async backupsAre(names: readonly string[]): Promise<void> {
-    const starts = (await this.#open()?.listStarts()) ?? [];
+    const starts = (await this.#openOrLast()?.listStarts()) ?? [];
     // Two attempts within a second have the same name, and nothing tells which has succeeded. So they must agree on the
     // gap.
     const known = names.flatMap((name) => {
@@ -185,6 +190,11 @@ export class LogArchiver {
       this.#archive = new LogArchive(this.#parts.store, gid);
     }
     return this.#archive;
+  }
+
+  /** A node has no gid while it catches up, which may begin in the middle of a backup. */
+  #openOrLast(): LogArchive | undefined {
+    return this.#isStopped ? undefined : (this.#open() ?? this.#archive);
   }
 
   #enqueue(isUrgent: boolean): Promise<void> {
