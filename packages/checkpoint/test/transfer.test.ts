@@ -219,6 +219,24 @@ describe('a transfer', () => {
     expect(world.node(1).installed).toHaveLength(1);
   });
 
+  test('that continues a small part does not wait long for a sender that is down either', async () => {
+    const world = new World(6);
+    await pair(world);
+    world.node(1).exchange.fetcher.need();
+    await world.clock.runUntil(isReceiving(world, 200_000), 60_000);
+    world.node(1).kill();
+    await world.node(1).restart();
+    let isTaken = false;
+    world.watch = (_from, _to, { kind }) => !(isTaken ||= kind === 'TakeCheckpoint');
+    world.node(1).exchange.fetcher.need();
+    await world.clock.runUntil(() => isTaken, 60_000);
+    world.node(2).kill();
+    world.watch = () => true;
+    await writeCheckpoint((await world.add(3)).store, 1100, state);
+    await world.clock.advance(world.options.silenceMs / 3);
+    expect(world.node(1).installed).toHaveLength(1);
+  });
+
   test.each([
     ['leaves a sender whose link has become lossy', [2], 3],
     ['stays with a sender if all links are lossy', [2, 3], 2],

@@ -20,7 +20,7 @@ import type { Compression } from '../base/compression.ts';
 import { readExactly, withFile } from '../base/file-io.ts';
 import { unsealManifest, type Manifest, type ManifestFile } from '../store/manifest.ts';
 import type { CheckpointMessage, CheckpointMessageOf, FailReason } from './messages.ts';
-import type { TransferEvent, TransferOptions } from '../base/options.ts';
+import { TRANSFER_DEFAULTS, type TransferEvent, type TransferOptions } from '../base/options.ts';
 import { ReceivingFolder } from './staging.ts';
 import type { CheckpointStore, Pin, StoredCheckpoint } from '../store/store.ts';
 import { Alarm, type Time } from '../base/time.ts';
@@ -84,6 +84,7 @@ export class Receiver {
   readonly #task: ReceiverTask;
   readonly #onEnd: (end: ReceiverEnd) => void;
   readonly #silence: Alarm;
+  /** When the transfer began. What earlier attempts have received counts as if it had come at the usual rate. */
   readonly #beganMs: number;
   #heardMs = 0;
   #folder: ReceivingFolder | undefined;
@@ -114,7 +115,8 @@ export class Receiver {
     this.#onEnd = onEnd;
     this.#folder = task.folder;
     this.#silence = new Alarm(ports.time, () => this.#late());
-    this.#beganMs = ports.time.nowMs();
+    const rate = options.rateBytesPerSecond || TRANSFER_DEFAULTS.rateBytesPerSecond;
+    this.#beganMs = ports.time.nowMs() - (1000 * (task.folder?.bytesDone ?? 0)) / rate;
   }
 
   get transfer(): number {
@@ -178,7 +180,7 @@ export class Receiver {
     const { resendMs, silenceMs } = this.#options;
     const silentMs = this.#ports.time.nowMs() - this.#heardMs;
     // A sender that is down may come back. It is awaited for as long as starting again with another one would take.
-    const spentMs = this.#task.folder === undefined ? this.#heardMs - this.#beganMs : Infinity;
+    const spentMs = this.#heardMs - this.#beganMs;
     if (silentMs >= silenceMs) return void this.#end({ reason: 'silence' });
     if (silentMs >= spentMs && this.#ports.isUp?.(this.from) === false) return void this.stop();
     this.#silence.in(Math.min(resendMs, Math.ceil(silenceMs - silentMs)));
