@@ -73,7 +73,9 @@ needs('chromium')('a search finds an error code in the reference, and leads ther
     expect(await page.locator('h1').innerText()).toContain('Gaios');
     await page.getByRole('button', { name: 'Search' }).click();
     await page.locator('#localsearch-input').fill('FOREIGN_SESSION');
-    await page.locator('.VPLocalSearchBox a[href*="reference/errors"]').first().click();
+    // The excerpts come after the results. They move the results, and have links of their own that cannot be clicked.
+    await page.locator('.VPLocalSearchBox .excerpt').first().waitFor();
+    await page.locator('.VPLocalSearchBox a.result[href*="reference/errors"]').first().click();
     await page.locator('main', { hasText: 'FOREIGN_SESSION' }).waitFor();
     expect(page.url()).toContain(`/docs/reference/errors.html`);
   }),
