@@ -48,7 +48,12 @@ const jest = async () => {
   const summary = join(directory, 'summary.json');
   try {
     const args = ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning', tool.jest, '--ci'];
-    const env = { GAIOS_TEST_SUMMARY: summary, GAIOS_TESTS: tier };
+    // Tests start many short processes. With a shared compile cache, each starts a quarter faster. Node.js 20 has none.
+    const env = {
+      GAIOS_TEST_SUMMARY: summary,
+      GAIOS_TESTS: tier,
+      NODE_COMPILE_CACHE: join(directory, 'compiled'),
+    };
     const code = await runNode([...args, ...jestArguments], env);
     if (wasInterrupted(code)) process.exitCode = code;
     const { passed, failed, skipped, failedFiles = [] } = readSummary(summary);

@@ -17,9 +17,10 @@ export class ServerProcess {
   readonly #child: ChildProcess;
 
   constructor([program, ...args]: readonly string[], env: Record<string, string> = {}, cwd?: string) {
+    const { PATH, NODE_COMPILE_CACHE } = process.env;
     this.#child = spawn(program, args, {
       cwd,
-      env: { PATH: process.env['PATH'], ...env },
+      env: { PATH, NODE_COMPILE_CACHE, ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     this.#child.stdout!.on('data', (data) => (this.out += data));
