@@ -56,6 +56,7 @@ test.each([
   ['a machine without a pin that has gone on', Files, 101, true],
 ])('whether the files of %s are left out of comparisons', async (_which, Class, last, isLeftOut) => {
   const making = Making.freeze(frozen, [Object.assign(new Class(2, '/machine'), { instanceId: 100 })]);
-  await making.run({ store, lastOperationOf: () => last });
+  // The ports may be an instance of a class.
+  await making.run(Object.create({ store, lastOperationOf: () => last }));
   expect(making.isIncomparable(2)).toBe(isLeftOut);
 });

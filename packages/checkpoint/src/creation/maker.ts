@@ -158,10 +158,10 @@ export class Making {
    * STORAGE_IO or ABORTED. After a failure, all files written so far are removed.
    */
   async run(
-    { store, replayer, ...progress }: MakingPorts,
+    { store, replayer, chosenUpTo, lastOperationOf }: MakingPorts,
     options: WriterOptions = {},
   ): Promise<StoredCheckpoint> {
-    this.#progress = progress;
+    this.#progress = { ...(chosenUpTo && { chosenUpTo }), ...(lastOperationOf && { lastOperationOf }) };
     const { groupIdx, instanceId, framework } = this.#frozen;
     const replays = this.#begun.some(
       ({ machine, snapshot }) => snapshot === undefined && needsReplay(machine),
