@@ -224,6 +224,67 @@ test('a machine that has loaded a checkpoint is not ahead of the log while the l
   expect(diskOf(3)).toMatchObject({ removed: 0, aside: [] });
 });
 
+test('files that a start finds with a part of the next instance are not compared', async () => {
+  let folders = 0;
+  /** Cannot know whether its last instance is complete, so it reports the one before, and skips what it has. */
+  class Cautious extends Moving {
+    #pinned = empty();
+
+    override execute(value: Uint8Array, context: ExecuteContext): number {
+      return this.log.includes(untext(value)) ? this.log.length : super.execute(value, context);
+    }
+
+    override getCheckpointInstanceId(): number {
+      return Math.max(0, this.disk.state.instanceId - 1);
+    }
+
+    override pinCheckpointState(_groupIdx: number, executedUpTo: number): void {
+      const instanceId = Math.max(executedUpTo, this.getCheckpointInstanceId());
+      this.#pinned = { instanceId, log: [...this.log] };
+    }
+
+    override async getCheckpointState(): Promise<CheckpointFiles> {
+      const { instanceId, log } = this.#pinned;
+      const directory = `/machine-${++folders}`;
+      await this.files().makeFolder(directory);
+      await writeFile(this.files(), `${directory}/log`, text(log.join('\n')));
+      return { directory, files: ['log'], instanceId };
+    }
+  }
+  disks = new Map();
+  world = await CheckpointCluster.start(
+    { node: { tuning: { checkpointEveryInstances: 0, holdLogCount: 1_000 } } },
+    (nodeId) => new Cautious(diskOf(nodeId), () => new MemoryFiles(world.cluster.volume(nodeId))),
+  );
+  const { cluster } = world;
+  await world.propose(1, 3);
+  await cluster.waitForConvergence();
+  // No node reports its files before the next operation, which so gets the instance after the checkpoint's.
+  let unlock = (): void => {};
+  const locked = new Promise<void>((resolve) => (unlock = resolve));
+  for (const nodeId of [1, 2, 3]) (world.machine(nodeId) as unknown as Moving).locked = locked;
+  // Node 3 accepts both, executes them, and dies before its disk knows that they are chosen.
+  cluster.network.filter = ({ to }) => to !== 1;
+  const made = cluster.node(1).checkpoint(0);
+  await cluster.advance(20);
+  void cluster.node(1).propose(0, text('next'), LOG);
+  await cluster.advance(20);
+  cluster.disk(3).delayMs = () => 60_000;
+  cluster.network.filter = () => true;
+  await cluster.until('node 3 to execute', () => diskOf(3).state.log.length === 4);
+  cluster.crash(3);
+  cluster.disk(3).delayMs = () => 0;
+  unlock();
+  const { instanceId } = await cluster.complete(made);
+  expect(diskOf(3).state.instanceId).toBe(instanceId + 1);
+
+  await world.boot(3);
+  await cluster.advance(5_000);
+  expect(cluster.node(3).listCheckpoints(0)).toMatchObject([{ instanceId }]);
+  for (const nodeId of [1, 2, 3]) expect(world.said(nodeId, 'checkpointDivergence')).toEqual([]);
+  await world.expectEqual();
+});
+
 test('a machine with the state of an earlier life of its group executes the new operations', async () => {
   await start((disk) => new Careful(disk));
   await world.propose(1, 20);
