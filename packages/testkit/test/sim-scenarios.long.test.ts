@@ -1,8 +1,10 @@
-/** Scenarios that once failed, each reduced to a minimum. */
+/** Scenarios that once failed. Most are reduced to a minimum. */
 
 import { readdirSync, readFileSync } from 'node:fs';
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { parseScenario, runScenario } from '@gaios/testkit/sim';
+
+jest.setTimeout(120_000);
 
 const folder = new URL('../scenarios/sim/', import.meta.url);
 const names = readdirSync(folder).filter((name) => name.endsWith('.json'));

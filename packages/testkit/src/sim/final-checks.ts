@@ -136,8 +136,11 @@ export class FinalChecks {
 
   /** Gives an empty folder to members that are lost, were never set up, or whose disk is of no use any more. */
   #help(): void {
-    const { nodes, roster, operator, changes } = this.#world;
+    const { nodes, roster, operator, changes, nowMs } = this.#world;
     if (!changes) return;
+    // A change that timed out may be chosen later, but not after a sound group has chosen the last proposals.
+    const isQuiet = this.#wanted.size === 0 && nowMs >= this.#beganMs + NOTICED_MS;
+    if (isQuiet) roster.dropEndedRequests();
     this.#takeIn();
     for (const node of nodes) {
       const groups = this.#groups.filter((groupIdx) => roster.isMember(node.nodeId, groupIdx));

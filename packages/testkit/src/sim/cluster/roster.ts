@@ -189,6 +189,11 @@ export class Roster {
     };
   }
 
+  /** Announces that no change whose request has ended can still be chosen. */
+  dropEndedRequests(): void {
+    this.#wanted = this.#wanted.filter(({ isOver }) => !isOver);
+  }
+
   /** The node has lost its disk. */
   forgot(nodeId: number): void {
     this.#forgetful.add(nodeId);
