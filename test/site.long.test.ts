@@ -6,9 +6,9 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { freePort } from '../packages/node/test/sockets.ts';
 import { launchBrowser } from './support/browser.ts';
 import { needs } from './support/needs.ts';
+import { freePort } from './support/ports.ts';
 
 jest.setTimeout(120_000);
 

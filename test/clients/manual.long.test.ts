@@ -9,8 +9,8 @@ import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
-import { freePort } from '../../packages/node/test/sockets.ts';
 import { codeBlocks, Project, root } from '../install/project.ts';
+import { freePort } from '../support/ports.ts';
 
 const LONG_MS = 120_000;
 const folder = mkdtempSync(join(tmpdir(), 'gaios-recipes-'));

@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect } from '@jest/globals';
-import { freePorts } from '../../examples/kv/test/support/ports.ts';
 import { Authority } from '../../packages/transport-ws/test/certificates.ts';
 import { needs } from '../support/needs.ts';
+import { freePorts } from '../support/ports.ts';
 import { killAll, Service, thisCheckout, until } from './processes.ts';
 import { buildRelease, COMMITS } from './release.ts';
 

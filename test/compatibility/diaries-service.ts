@@ -2,8 +2,8 @@
 
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '../../examples/kv/test/support/ports.ts';
 import { ServerProcess } from '../../packages/cli/test/server-process.ts';
+import { freePorts } from '../support/ports.ts';
 import { SECRET } from './ledgers-service.ts';
 import { alone, EAGER_CLEANING, gaios, Service } from './processes.ts';
 

@@ -1,7 +1,7 @@
 /** Writes the archives of `ledgers.mjs`. Each records all that can be seen of the machines, as its writer has seen it. */
 
 import { writeFileSync } from 'node:fs';
-import { freePorts } from '../../examples/kv/test/support/ports.ts';
+import { freePorts } from '../support/ports.ts';
 import { eventsOf, feedsOf, LEDGERS, MACHINES, memberOptions, MEMBERS } from './ledgers-service.ts';
 import { SECRET, survey, TITLES, untilCounts, type Feeds, type Title } from './ledgers-service.ts';
 import { alone, EAGER_CLEANING, gaios, Service, until } from './processes.ts';

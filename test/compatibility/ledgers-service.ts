@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isFree } from '../../examples/kv/test/support/ports.ts';
+import { isFree } from '../support/ports.ts';
 import { LOCKS, MAP, QUEUES } from './machines-service.ts';
 import { until, type Service } from './processes.ts';
 

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { afterAll, expect } from '@jest/globals';
 import * as api from '@opentelemetry/api';
 import { NodeTracerProvider } from '@opentelemetry/sdk-trace-node';
-import { freePorts } from '../../examples/kv/test/support/ports.ts';
 import { gaios } from '../../packages/cli/test/support.ts';
 import { connect } from '../../packages/client/src/index.ts';
 import { groupOfKey, Node } from '../../packages/node/src/index.ts';
 import { MapMachine } from '../../packages/recipes/src/index.ts';
 import { needs } from '../support/needs.ts';
+import { freePorts } from '../support/ports.ts';
 import { killAll, Service } from './processes.ts';
 import { buildRelease, COMMITS } from './release.ts';
 

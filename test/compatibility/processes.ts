@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { freePorts } from '../../examples/kv/test/support/ports.ts';
 import { RespClient } from '../../examples/kv/test/support/resp-client.ts';
+import { freePorts } from '../support/ports.ts';
 
 export const thisCheckout = fileURLToPath(new URL('../..', import.meta.url));
 

@@ -5,7 +5,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
-import { freePorts } from '../../examples/kv/test/support/ports.ts';
+import { freePorts } from '../support/ports.ts';
 import { SECRET } from './ledgers-service.ts';
 import { EAGER_CLEANING, Service, until } from './processes.ts';
 

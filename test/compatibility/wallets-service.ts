@@ -1,6 +1,6 @@
 /** What the tests of `wallets.mjs` share. */
 
-import { freePorts } from '../../examples/kv/test/support/ports.ts';
+import { freePorts } from '../support/ports.ts';
 import { MACHINES, SECRET, type Where } from './ledgers-service.ts';
 import { alone, EAGER_CLEANING, Service, until } from './processes.ts';
 

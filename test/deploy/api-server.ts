@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ServerProcess } from '../../packages/cli/test/server-process.ts';
-import { freePort } from '../../packages/node/test/sockets.ts';
 import { Authority } from '../../packages/transport-ws/test/certificates.ts';
+import { freePort } from '../support/ports.ts';
 import type { Manifest } from './chart.ts';
 
 export interface ApiServer {

@@ -7,10 +7,10 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect } from '@jest/globals';
-import { freePort } from '../../packages/node/test/sockets.ts';
 import { needsCompiler, sqlite12 } from '../../scripts/workspace.mjs';
 import { needs } from '../support/needs.ts';
 import { oldAndNewNode } from '../support/other-node.ts';
+import { freePort } from '../support/ports.ts';
 import { isFull } from '../support/share.ts';
 import { Image } from './dockerfile.ts';
 import { followGuide } from './guide.ts';

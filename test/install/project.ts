@@ -3,10 +3,10 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { sqlite12 } from '../../scripts/workspace.mjs';
+import { freePortsAt } from '../support/ports.ts';
 
 export const root = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -129,21 +129,11 @@ export const offerCompiledSqlite = (folder: string): NodeJS.ProcessEnv => {
   return { npm_config_better_sqlite3_local_prebuilds: folder };
 };
 
-const isFree = (port: number): Promise<boolean> =>
-  new Promise((resolve) => {
-    const server = createServer().once('error', () => resolve(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
-  });
+const MANUAL_PORT = /\b7([0-4]0[0-4]|600)\b/g;
+const MANUAL_OFFSETS = [0, 100, 200, 300, 400].flatMap((first) => [0, 1, 2, 3, 4].map((at) => first + at));
 
-/** Returns a function that moves the ports of the manual, 7000 to 7403 and 7600, to ones that are free. */
+/** Returns a function that moves the ports of the manual, 7000 to 7404 and 7600, to ones that are free. */
 export const freePorts = async (): Promise<(text: string) => string> => {
-  for (;;) {
-    const shift = 3000 + 4 * Math.floor(Math.random() * 5000);
-    const ports = [
-      7001, 7002, 7003, 7004, 7101, 7102, 7103, 7201, 7202, 7203, 7301, 7302, 7303, 7400, 7401, 7402, 7403,
-      7600,
-    ].map((port) => port + shift);
-    if ((await Promise.all(ports.map(isFree))).every(Boolean))
-      return (text) => text.replace(/\b7([0-4]0[0-3]|600)\b/g, (port) => String(Number(port) + shift));
-  }
+  const base = await freePortsAt([...MANUAL_OFFSETS, 600]);
+  return (text) => text.replace(MANUAL_PORT, (_, offset) => String(base + Number(offset)));
 };

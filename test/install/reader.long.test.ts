@@ -5,7 +5,6 @@ import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { freePort } from '../../packages/node/test/sockets.ts';
 import { assemble } from '../../scripts/assemble.mjs';
 import { root } from '../../scripts/workspace.mjs';
 
@@ -22,6 +21,7 @@ export class Pids extends StrictSqliteMachine {
 
 const SERVER = `
 import { Node } from 'gaios';
+import { freePort } from '../support/ports.ts';
 import { Pids } from './machines.mjs';
 const nodes = [{ nodeId: 1, address: '127.0.0.1:' + process.argv[2] }];
 const machines = new URL('machines.mjs', import.meta.url);

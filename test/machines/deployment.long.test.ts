@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { connect } from '../../packages/client/src/index.ts';
-import { freePort } from '../../packages/node/test/sockets.ts';
 import { GAIOS, ServerProcess } from '../../packages/cli/test/server-process.ts';
 import { until } from '../compatibility/processes.ts';
+import { freePort } from '../support/ports.ts';
 
 const IDS = [1, 2, 3];
 const address = async () => `127.0.0.1:${await freePort()}`;

@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { freePorts } from '../support/ports.ts';
 import { share } from '../support/share.ts';
-import { freePorts } from '../../examples/kv/test/support/ports.ts';
 import { pairsOf, readMailbox, startMachines } from '../compatibility/machines-service.ts';
 import { EAGER_CLEANING, killAll, thisCheckout, until } from '../compatibility/processes.ts';
 

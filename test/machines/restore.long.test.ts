@@ -4,7 +4,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { freePorts } from '../../examples/kv/test/support/ports.ts';
 import { connect } from '../../packages/client/src/index.ts';
 import {
   pairsOf,
@@ -14,6 +13,7 @@ import {
   untilHolds,
 } from '../compatibility/machines-service.ts';
 import { alone, gaios, killAll, thisCheckout } from '../compatibility/processes.ts';
+import { freePorts } from '../support/ports.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'gaios-restore-'));
 let client;

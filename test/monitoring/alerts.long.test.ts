@@ -9,9 +9,10 @@ import { ServerProcess } from '../../packages/cli/test/server-process.ts';
 import { gaios } from '../../packages/cli/test/support.ts';
 import { connect } from '../../packages/client/src/index.ts';
 import { Node, StrictMachine, unchecked } from '../../packages/node/src/index.ts';
-import { freePort, until } from '../../packages/node/test/sockets.ts';
+import { until } from '../../packages/node/test/sockets.ts';
 import { Authority } from '../../packages/transport-ws/test/certificates.ts';
 import { needs } from '../support/needs.ts';
+import { freePort } from '../support/ports.ts';
 import { startPrometheus } from './prometheus.ts';
 
 jest.setTimeout(180_000);

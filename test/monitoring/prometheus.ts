@@ -3,8 +3,8 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ServerProcess } from '../../packages/cli/test/server-process.ts';
-import { freePort } from '../../packages/node/test/sockets.ts';
 import { root } from '../../scripts/workspace.mjs';
+import { freePort } from '../support/ports.ts';
 
 const UNIT_MINUTES = { m: 1, h: 60, d: 1_440 };
 

@@ -25,8 +25,11 @@ export const removeFolder = async (folder: string): Promise<void> => {
   folders.delete(folder);
 };
 
-/** Below the ports of outgoing connections: a node that dials could take the port of one that has not started yet. */
-const PORT_MIN = 12_000;
+/**
+ * Above the ports that tests reserve, and below those of outgoing connections: a node that dials could take the port of
+ * one that has not started yet.
+ */
+const PORT_MIN = 24_000;
 const PORT_MAX = 32_000;
 
 const isFree = (port: number): Promise<boolean> =>

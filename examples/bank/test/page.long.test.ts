@@ -9,6 +9,7 @@ import { expect } from '@jest/globals';
 import { groupOfKey } from 'gaios';
 import { launchBrowser } from '../../../test/support/browser.ts';
 import { needs } from '../../../test/support/needs.ts';
+import { freeDevPort } from '../../../test/support/ports.ts';
 import { addFee, copyExample } from './copy.ts';
 
 const gaios = fileURLToPath(new URL('../../../packages/cli/dist/main.js', import.meta.url));
@@ -26,7 +27,7 @@ needs('chromium')(
   'users top up and transfer, see only their own account, and go on after a restart and an edit',
   async () => {
     const folder = copyExample();
-    const port = 16_000 + Math.floor(Math.random() * 20) * 4;
+    const port = await freeDevPort();
     const url = `http://127.0.0.1:${port}`;
     let output = '';
     /** Returns a function that stops the bank. */

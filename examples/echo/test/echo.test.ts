@@ -4,12 +4,13 @@ import { join } from 'node:path';
 
 import { expect, test } from '@jest/globals';
 
+import { freePorts } from '../../../test/support/ports.ts';
 import { echo, startNodes } from '../src/echo.ts';
 
 test('a text is executed by all nodes, and its result comes back in the context', async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'gaios-echo-test-'));
   const said: string[] = [];
-  const firstPort = 10_000 + Math.floor(Math.random() * 1_900);
+  const firstPort = await freePorts(3);
   const nodes = await startNodes({ firstPort, dataDir, say: (line) => said.push(line) });
   try {
     for (const [index, node] of nodes.entries()) {

@@ -6,10 +6,11 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 
 import { afterEach, expect, test } from '@jest/globals';
+import { freePorts } from '../../../test/support/ports.ts';
 
 const ANSWER_MS = 60_000;
 const ASK_AGAIN_MS = 100;
-const firstPort = 13_000 + Math.floor(Math.random() * 1_900);
+const firstPort = await freePorts(3);
 const folder = mkdtempSync(join(tmpdir(), 'gaios-election-test-'));
 
 class Process {

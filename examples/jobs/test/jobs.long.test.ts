@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { launchBrowser } from '../../../test/support/browser.ts';
 import { needs } from '../../../test/support/needs.ts';
+import { freePorts } from '../../../test/support/ports.ts';
 
 const source = fileURLToPath(new URL('../src/', import.meta.url));
 const WAIT_MS = 90_000;
@@ -37,7 +38,7 @@ needs('chromium', '/proc')(
   'jobs from the page are finished and reported, although its server and a worker are killed',
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'gaios-jobs-'));
-    const firstPort = 15_000 + Math.floor(Math.random() * 900);
+    const firstPort = await freePorts(7);
     const flags = ['--conditions=@gaios/source', '--import', 'tsx'];
     const main = spawn(process.execPath, [...flags, join(source, 'main.ts'), folder, `${firstPort}`]);
     const ended = once(main, 'exit');

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 
+import { freePorts } from '../../../test/support/ports.ts';
 import { until } from './support/cluster.ts';
 import { MAIN } from './support/main.ts';
-import { freePorts } from './support/ports.ts';
 import { TestProcess, type Exit } from './support/process.ts';
 import { RawClient } from './support/raw-client.ts';
 

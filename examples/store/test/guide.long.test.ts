@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, expect, test } from '@jest/globals';
-import { freePorts } from '../../kv/test/support/ports.ts';
+import { freePorts } from '../../../test/support/ports.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'gaios-store-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -10,8 +10,8 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from '@jest/globals';
+import { freePorts } from '../../../test/support/ports.ts';
 import { share } from '../../../test/support/share.ts';
-import { freePorts } from '../../kv/test/support/ports.ts';
 import { groupOf, GROUPS } from '../src/operations.ts';
 
 const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));

@@ -7,9 +7,10 @@ import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { afterEach, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { Node, unchecked } from 'gaios';
+import { freePort } from '../../../test/support/ports.ts';
 import { programs } from '../../../test/support/random-sql.ts';
 import { share } from '../../../test/support/share.ts';
-import { freePort, until } from '../../node/test/sockets.ts';
+import { until } from '../../node/test/sockets.ts';
 import { LiveNodes, SECRET } from './nodes.ts';
 import { gaios } from './support.ts';
 

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@gaios/client';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { freePort } from '../../../test/support/ports.ts';
 import { isFull, share } from '../../../test/support/share.ts';
-import { freePort } from '../../node/test/sockets.ts';
 import { GAIOS, ServerProcess } from './server-process.ts';
 import { gaios } from './support.ts';
 

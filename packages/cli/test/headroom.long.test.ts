@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { needs } from '../../../test/support/needs.ts';
-import { freePort } from '../../node/test/sockets.ts';
+import { freePort } from '../../../test/support/ports.ts';
 import { GAIOS, ServerProcess } from './server-process.ts';
 import { gaios } from './support.ts';
 

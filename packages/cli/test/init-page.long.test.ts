@@ -8,8 +8,8 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, expect } from '@jest/globals';
 import { launchBrowser } from '../../../test/support/browser.ts';
 import { needs } from '../../../test/support/needs.ts';
+import { freeDevPort, freePort } from '../../../test/support/ports.ts';
 import { closeAll, closesLater } from '../../node/test/alone.ts';
-import { freePort } from '../../node/test/sockets.ts';
 import { newFolder } from './log/support.ts';
 import { gaios } from './support.ts';
 
@@ -45,7 +45,7 @@ needs('chromium')(
           });
       });
     };
-    const [pagePort, devPort] = [await freePort(), 16_100 + Math.floor(Math.random() * 20) * 4];
+    const [pagePort, devPort] = [await freePort(), await freeDevPort()];
     edit('package.json', '127.0.0.1:7600', `127.0.0.1:${pagePort}`);
     const { scripts } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
     const flags = [...scripts.dev.split(' ').slice(1), '--port', `${devPort}`];

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Node, StateMachine, type NodeOptions } from 'gaios';
-import { freePort } from '../../node/test/sockets.ts';
+import { freePort } from '../../../test/support/ports.ts';
 import { gaios, type Ran, type RunOptions } from './support.ts';
 
 export const SECRET = 'a secret of more than sixteen bytes';

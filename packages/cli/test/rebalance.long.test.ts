@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from '@jest/globals';
-import { freePort } from '../../node/test/sockets.ts';
+import { freePort } from '../../../test/support/ports.ts';
 import { SECRET } from './nodes.ts';
 import { gaios } from './support.ts';
 

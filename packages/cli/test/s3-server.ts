@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePort } from '../../node/test/sockets.ts';
+import { freePort } from '../../../test/support/ports.ts';
 import { ServerProcess } from './server-process.ts';
 
 const { AwsClient } = createRequire(new URL('../../operations/package.json', import.meta.url))('aws4fetch');

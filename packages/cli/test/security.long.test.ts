@@ -10,7 +10,8 @@ import { afterEach, beforeEach, expect } from '@jest/globals';
 import { Node } from 'gaios';
 import { ByteCounter } from '../../../test/support/counters.ts';
 import { needs } from '../../../test/support/needs.ts';
-import { freePort, until } from '../../node/test/sockets.ts';
+import { freePort } from '../../../test/support/ports.ts';
+import { until } from '../../node/test/sockets.ts';
 import { gaios } from './support.ts';
 
 const page = readFileSync(new URL('../../../docs/security.md', import.meta.url), 'utf8');

@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { freePort } from '../../node/test/sockets.ts';
+import { freePort } from '../../../test/support/ports.ts';
 import { GAIOS, ServerProcess } from './server-process.ts';
 import { gaios } from './support.ts';
 

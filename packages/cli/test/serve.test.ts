@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from '@jest/globals';
+import { freePort } from '../../../test/support/ports.ts';
 import { until } from '../../node/test/sockets.ts';
 import { LiveNodes, SECRET } from './nodes.ts';
 import { gaios } from './support.ts';
@@ -83,10 +84,7 @@ test('--check refuses a new cluster with fewer groups than a class needs, and wa
 });
 
 test('a node without data starts with too few groups, since its cluster may have created the others', async () => {
-  const free = createServer().listen(0, '127.0.0.1');
-  await once(free, 'listening');
-  const nodes = `1=127.0.0.1:${(free.address() as AddressInfo).port}`;
-  await once(free.close(), 'close');
+  const nodes = `1=127.0.0.1:${await freePort()}`;
   const [dataDir, stop] = [join(folder, 'new-disk'), new AbortController()];
   const args = ['serve', moduleAt('spread'), '--node-id', 1, '--nodes', nodes, '--data-dir', dataDir];
   const ran = gaios(args, { signal: stop.signal }).finally(() => stop.abort());

@@ -5,7 +5,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { freePort } from '../../node/test/sockets.ts';
+import { freePort } from '../../../test/support/ports.ts';
 import { DevProject } from './dev-project.ts';
 import { GAIOS, ServerProcess } from './server-process.ts';
 

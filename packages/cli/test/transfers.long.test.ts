@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from '@jest/globals';
+import { freePort } from '../../../test/support/ports.ts';
 import { share } from '../../../test/support/share.ts';
-import { freePort } from '../../node/test/sockets.ts';
 import { SECRET } from './nodes.ts';
 import { gaios } from './support.ts';
 

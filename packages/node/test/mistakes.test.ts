@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
 import { Node, SMCtx, StateMachine, type NodeOptions, type RequestId } from 'gaios';
 import { ByteCounter } from '../../../test/support/counters.ts';
+import { freePort } from '../../../test/support/ports.ts';
 import { closeAll, closesLater, runAlone } from './alone.ts';
-import { freePort } from './sockets.ts';
 
 afterEach(closeAll);
 

@@ -4,7 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Node, NodeAddress } from 'gaios';
-import { freePort, until } from './sockets.ts';
+import { freePort } from '../../../test/support/ports.ts';
+import { until } from './sockets.ts';
 
 export const localAddresses = async (nodeIds: readonly number[]): Promise<NodeAddress[]> => {
   const addresses: NodeAddress[] = [];

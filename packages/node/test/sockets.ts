@@ -1,32 +1,6 @@
-/** For tests with real sockets: free ports of 127.0.0.1 that stay free, and waiting for a condition. */
+/** For tests with real sockets: waiting for a condition. */
 
-import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-
-/**
- * Below the ports that systems give to outgoing connections. Such a connection could take the port of a node that is
- * stopped for a while. Even a peer that dials the stopped node could get that port, and would be connected to itself.
- */
-const PORT_MIN = 20_000;
-const PORT_COUNT = 12_000;
-/** Lets processes that search at the same time begin at different ports. */
-const STEP = 101;
-let looked = 0;
-
-const isFree = (port: number): Promise<boolean> =>
-  new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', () => resolve(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
-  });
-
-export const freePort = async (): Promise<number> => {
-  for (let tries = 0; tries < PORT_COUNT; tries++) {
-    const port = PORT_MIN + ((process.pid * STEP + looked++) % PORT_COUNT);
-    if (await isFree(port)) return port;
-  }
-  throw new Error('no port is free');
-};
 
 const LOOK_MS = 20;
 

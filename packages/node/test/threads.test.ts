@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
+import { freePort } from '../../../test/support/ports.ts';
 import { Node, SMCtx, type NodeOptions } from '../src/engine.ts';
-import { freePort } from './sockets.ts';
 
 const threadIds = () =>
   (process.report.getReport() as { workers: { header: { threadId: number } }[] }).workers.map(

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { freePorts } from './ports.ts';
+import { freePorts } from '../../../../test/support/ports.ts';
 import { TestProcess, type Exit, type ProcessLimits } from './process.ts';
 
 export interface TestClusterOptions {

@@ -7,7 +7,7 @@ import { dirname } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { freePort } from '../../../node/test/sockets.ts';
+import { freePort } from '../../../../test/support/ports.ts';
 import { needs } from '../../../../test/support/needs.ts';
 import { gaios } from '../support.ts';
 import { fingerprint, logJson, moduleOf, newFolder } from './support.ts';

@@ -7,9 +7,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
+import { freePort } from '../../../../test/support/ports.ts';
 import { Node } from '../../../node/src/index.ts';
 import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
-import { freePort, until } from '../../../node/test/sockets.ts';
+import { until } from '../../../node/test/sockets.ts';
 
 const LONG_MS = 120_000;
 const CALL = { timeoutMs: 30_000 };

@@ -8,9 +8,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { freePort } from '../../../../test/support/ports.ts';
 import { GaiosError, Node, type NodeAddress } from '../../../node/src/index.ts';
 import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
-import { freePort, until } from '../../../node/test/sockets.ts';
+import { until } from '../../../node/test/sockets.ts';
 
 const LONG_MS = 120_000;
 /** For each change. Five nodes and their clients may share a slow core. */

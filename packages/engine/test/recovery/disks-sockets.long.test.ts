@@ -6,10 +6,10 @@
 import { cpSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { freePort } from '../../../../test/support/ports.ts';
 import { Node, type Logger } from '../../../node/src/index.ts';
 import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
 import { SocketNodes } from '../../../node/test/socket-nodes.ts';
-import { freePort } from '../../../node/test/sockets.ts';
 
 const LONG_MS = 120_000;
 

@@ -4,9 +4,10 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePort } from '../../../../test/support/ports.ts';
 import { Node, type NodeEvents } from '../../../node/src/index.ts';
 import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
-import { freePort, until } from '../../../node/test/sockets.ts';
+import { until } from '../../../node/test/sockets.ts';
 
 let folder: string;
 let addresses: { nodeId: number; address: string }[];

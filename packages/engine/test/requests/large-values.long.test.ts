@@ -6,8 +6,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { freePort } from '../../../../test/support/ports.ts';
 import { Node, StateMachine } from '../../../node/src/index.ts';
-import { freePort } from '../../../node/test/sockets.ts';
 
 const MiB = 1024 * 1024;
 const LONG_MS = 120_000;
