@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { assemble } from '../../scripts/assemble.mjs';
 import { root } from '../../scripts/workspace.mjs';
+import { freePort } from '../support/ports.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'gaios-reader-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -21,7 +22,6 @@ export class Pids extends StrictSqliteMachine {
 
 const SERVER = `
 import { Node } from 'gaios';
-import { freePort } from '../support/ports.ts';
 import { Pids } from './machines.mjs';
 const nodes = [{ nodeId: 1, address: '127.0.0.1:' + process.argv[2] }];
 const machines = new URL('machines.mjs', import.meta.url);
