@@ -385,6 +385,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
   peerUp(peer: Identity): void {
     this.replica.peerUp(peer);
     this.membership.peerUp(peer);
+    this.logRepair.peerUp();
     this.audit.comparison.peerUp();
     this.leadership.changed();
     this.waiters.check();

@@ -59,7 +59,8 @@ const setUp = (minChosen = 1, availableUpTo = 5) => {
   };
   const sender = { rows: (to: number, message: RowMessage) => sent.push({ to, message }) };
   const listener = { rowsGone: () => told.push(['gone']) };
-  const liveness = { isUp: () => true };
+  const up = new Set([2, 3]);
+  const liveness = { isUp: (nodeId: number) => up.has(nodeId) };
   const shared = { self: speaker(1), storage, clock, telemetry, liveness, sender, listener };
   const repairs = new LogRepair(group, shared, () => told.push(['delayed']));
   const answer = (from: number, minKept: number, ids: readonly number[], gid = 7): void => {
@@ -74,7 +75,7 @@ const setUp = (minChosen = 1, availableUpTo = 5) => {
       entries,
     });
   };
-  return { clock, sent, told, repairs, answer, lost };
+  return { clock, sent, told, repairs, answer, lost, up };
 };
 
 const range = { from: 1, to: 5, bytesMax: 1e6 };
@@ -111,6 +112,38 @@ describe('a damaged value', () => {
     expect(sent.map(({ to }) => to)).toEqual([2, 3, 2]);
     answer(2, 1, [3]);
     expect(await clock.complete(read, 10)).toHaveLength(3);
+  });
+
+  test('that is found at the start is requested from each peer as it connects, and only once', async () => {
+    const { clock, sent, told, repairs, answer, up } = setUp();
+    up.clear();
+    const read = repairs.read({ ...range, from: 3 });
+    await clock.advance(5);
+    up.add(3);
+    repairs.peerUp();
+    repairs.peerUp();
+    expect(sent.map(({ to }) => to)).toEqual([3]);
+    // The only peer so far has deleted it, which is no reason yet to fetch a checkpoint.
+    answer(3, 4, []);
+    await clock.advance(5);
+    expect(told).toEqual([]);
+    up.add(2);
+    repairs.peerUp();
+    answer(2, 1, [3]);
+    expect(await clock.complete(read, 10)).toHaveLength(3);
+  });
+
+  test('that is found at the start is reported after a second without help', async () => {
+    const { clock, told, repairs, up } = setUp();
+    up.clear();
+    await repairs.serve({ ...range, from: 3 });
+    await clock.advance(600);
+    // A peer that is no member of the group.
+    repairs.peerUp();
+    await clock.advance(399);
+    expect(told).toEqual([]);
+    await clock.advance(2);
+    expect(told.map(([name]) => name)).toEqual(['logDamaged', 'delayed']);
   });
 
   test.each([

@@ -73,8 +73,10 @@ interface Job extends Damaged {
   /** Peers that lack the value but have not deleted the instance. They may be repairing it themselves. */
   readonly lacking: Set<number>;
   asked: number;
-  /** Rounds in which no peer was up. */
-  rounds: number;
+  /** At the start, no peer is up yet. So a round that fails before this time is not reported. */
+  graceEndsMs: number | undefined;
+  /** Whether the job waits for its next round. */
+  isPaused: boolean;
   timer: Timer | undefined;
   /** The state that was reported last. */
   told: 'truncated' | 'unanswered' | undefined;
@@ -176,6 +178,11 @@ export class LogRepair {
     else void this.#take(nodeId, message);
   }
 
+  /** Ends the pauses. This node may be elected as soon as its peers are up, and serves no reads until it has the values. */
+  peerUp(): void {
+    for (const job of this.#jobs.values()) if (job.isPaused) this.#askNext(job);
+  }
+
   stop(): void {
     this.#stopped = true;
     for (const job of this.#jobs.values()) this.#end(job, false);
@@ -223,7 +230,7 @@ export class LogRepair {
     const ended = new Promise<boolean>((resolve) => {
       end = resolve;
     });
-    const none = { asked: 0, rounds: 0, timer: undefined, told: undefined };
+    const none = { asked: 0, graceEndsMs: undefined, isPaused: false, timer: undefined, told: undefined };
     const job: Job = {
       instanceId,
       ballot,
@@ -244,6 +251,7 @@ export class LogRepair {
     const { view, executor, members } = this.#group;
     const { self, liveness, clock } = this.#shared;
     job.timer?.cancel();
+    job.isPaused = false;
     // A checkpoint has replaced the instance.
     if (this.#stopped || instanceId < view.minChosen) return this.#end(job, false);
     const peer = members.find(
@@ -264,8 +272,11 @@ export class LogRepair {
     const isGone = without.size > 0 && without.size + lacking.size === tried.size;
     const why = isGone ? 'truncated' : 'unanswered';
     job.asked = 0;
-    // At the start, no peer is up yet.
-    const isTooEarly = tried.size === 0 && ++job.rounds === 1;
+    job.isPaused = true;
+    const nowMs = clock.monotonicMs();
+    if (tried.size === 0) job.graceEndsMs ??= nowMs + PAUSE_MS;
+    const graceMs = Math.round((job.graceEndsMs ?? nowMs) - nowMs);
+    const isTooEarly = graceMs > 0;
     if (job.told !== why && !isTooEarly) {
       job.told = why;
       telemetry.emit('logDamaged', { groupIdx, instanceId, why, line: lineOf(instanceId, why) });
@@ -275,7 +286,7 @@ export class LogRepair {
     lacking.clear();
     if (!isTooEarly) this.#delayed();
     if (this.isGone(instanceId)) listener.rowsGone(groupIdx);
-    job.timer = clock.setTimer(PAUSE_MS, () => this.#askNext(job));
+    job.timer = clock.setTimer(isTooEarly ? graceMs : PAUSE_MS, () => this.#askNext(job));
   }
 
   async #take(peer: number, { from, minChosen, entries }: RowMessageOf<'Rows'>): Promise<void> {
