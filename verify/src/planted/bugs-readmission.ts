@@ -74,9 +74,9 @@ export const readmissionBugs = {
     does: 'the directory hears of a removal as soon as the leader has concluded it',
     change: [
       {
-        file: engine('directory/reports'),
-        find: 'membership.hasExecuted(nodeId, configuration)).length',
-        replace: 'membership.self.nodeId * nodeId > 0).length',
+        file: engine('membership/membership'),
+        find: 'this.#hasExecuted(nodeId, configuration)).length',
+        replace: 'nodeId > 0).length',
       },
     ],
     detectors: [scheduled(slowDiskOf2, leaves)],

@@ -66,6 +66,7 @@ export class DirectoryManager {
     });
     this.reconciler = new GroupReconciler({
       nodeId,
+      storageId: node.self.storageId,
       bootstrap: { members: initialMembers(options), gid: 0, life: 0, kind: '' },
       groupCount: initialCount(options.groupCount, stored),
       hadLog: storage.replaced !== undefined || !options.bootstrap,

@@ -6,6 +6,7 @@ import { GroupReconciler, type GroupReconcilerParts } from './reconciler.ts';
 import { GroupTable } from '../group/table.ts';
 
 const SELF = 3;
+const DISK = 'd'.repeat(32);
 const GROUP = 7;
 
 const members = (...nodeIds: readonly number[]): Member[] =>
@@ -15,11 +16,10 @@ const members = (...nodeIds: readonly number[]): Member[] =>
 const stored = (
   version: number,
   nodeIds: readonly number[],
-  gid = 500,
-  ...ended: number[]
+  { gid = 500, ended = [] as number[], formerDisks = undefined as string[] | undefined } = {},
 ): StoredReplica => {
   const formerEras = ended.map((each): FormerEra => ({ gid: each, certainUpTo: 5, upTo: 6, plan: 'p' }));
-  const configuration = { gid, life: 1, version, members: members(...nodeIds), formerEras };
+  const configuration = { gid, life: 1, version, members: members(...nodeIds), formerEras, formerDisks };
   const meta = {
     promised: 0,
     promisedTo: '',
@@ -45,7 +45,9 @@ const fateOf = (disk: StoredReplica): string => {
   let fate = 'left alone';
   const reconciler = new GroupReconciler({
     nodeId: SELF,
+    storageId: DISK,
     groupCount: 1,
+    reconcileLater: () => {},
     stored: new Map([[GROUP, disk]]),
     table: new GroupTable(),
     directory: { get: () => entry, entries: [entry], founders: () => undefined },
@@ -68,13 +70,43 @@ test.each([
   ['its log names it, but is older', stored(40, [1, 2, SELF]), 'deleted'],
   ['its log names it, and is newer', stored(60, [1, 2, SELF]), 'started'],
   ['its log is newer, and does not name it either', stored(60, [1, 2]), 'deleted'],
+  ['its log is newer, and has removed its disk', stored(60, [1, 2], { formerDisks: [DISK] }), 'started'],
+  ['its log has removed its disk at that version', stored(50, [1, 2], { formerDisks: [DISK] }), 'deleted'],
   [
     'a repair has made it a member, and continued from an earlier instance',
-    stored(40, [SELF], 501, 500),
+    stored(40, [SELF], { gid: 501, ended: [500] }),
     'started',
   ],
 ])('a node that is not a member according to the directory: %s', (_name, disk, fate) => {
   expect(fateOf(disk)).toBe(fate);
+});
+
+test('a removed replica whose log is newer than the directory stays until a quorum has stored its removal', () => {
+  const entry = { groupIdx: GROUP, gid: 500, life: 1, state: 'live', version: 50, members: members(1, 2) };
+  const did: string[] = [];
+  let isSettled = false;
+  const table = new GroupTable();
+  table.add({
+    groupIdx: GROUP,
+    bootstrap: { life: 1 },
+    view: { configuration: { version: 60, members: members(1, 2), formerDisks: [DISK] } },
+    membership: { isSettled: () => isSettled, askHowFar: () => did.push('asks'), isChanging: () => false },
+    retire: () => did.push('ends'),
+  } as unknown as Group);
+  const reconciler = new GroupReconciler({
+    nodeId: SELF,
+    storageId: DISK,
+    stored: new Map(),
+    table,
+    directory: { get: () => entry },
+    reconcileLater: () => did.push('waits'),
+    host: { ended: () => {}, idle: () => new Promise(() => {}) },
+  } as unknown as GroupReconcilerParts);
+  reconciler.reconcile(GROUP);
+  expect(did).toEqual(['asks', 'waits']);
+  isSettled = true;
+  reconciler.reconcile(GROUP);
+  expect(did).toEqual(['asks', 'waits', 'ends']);
 });
 
 test('an unknown group in messages of peers is looked up once, if its index is valid', () => {

@@ -26,6 +26,7 @@ import type { GroupHost } from './context.ts';
 
 export interface GroupReconcilerParts {
   readonly nodeId: number;
+  readonly storageId: string;
   /** What the options say about the initial groups. */
   readonly bootstrap: GroupBootstrap;
   readonly groupCount: number;
@@ -175,10 +176,29 @@ export class GroupReconciler {
     else if (
       !this.#mayFound(entry, running) &&
       hasLeft(entry, this.#parts.nodeId, running.view.configuration)
-    ) {
-      // If this node was asked for the change, the caller has to be told first that it is done.
-      if (!running.membership.isChanging(() => this.reconcile(groupIdx))) this.#end(running, entry);
-    } else running.draining = entry.state === 'draining';
+    )
+      this.#leave(running, entry);
+    else running.draining = entry.state === 'draining';
+  }
+
+  #leave(group: Group, entry: GroupEntry): void {
+    const { groupIdx, membership } = group;
+    const { configuration } = group.view;
+    if (this.#isRemovalUnreported(entry, configuration) && !membership.isSettled(configuration)) {
+      membership.askHowFar();
+      return this.#parts.reconcileLater(groupIdx);
+    }
+    // If this node was asked for the change, the caller has to be told first that it is done.
+    if (!membership.isChanging(() => this.reconcile(groupIdx))) this.#end(group, entry);
+  }
+
+  /**
+   * Whether this disk's own log tells of its removal, while the entry may be from before it joined. Such an entry is no
+   * proof that a quorum has stored the removal (M5).
+   */
+  #isRemovalUnreported(entry: GroupEntry, own: Configuration | undefined): boolean {
+    const { version = 0, formerDisks = [] } = own ?? {};
+    return version > entry.version && formerDisks.includes(this.#parts.storageId);
   }
 
   /**
@@ -247,9 +267,11 @@ export class GroupReconciler {
     if (isOld || (disk !== undefined && entry.state === 'destroyed')) return this.#drop(groupIdx);
     if (entry.state === 'destroyed') return void this.#failed.delete(groupIdx);
     if (disk !== undefined && hasLeft(entry, this.#parts.nodeId, disk.configuration)) {
-      return this.#drop(groupIdx);
+      if (!this.#isRemovalUnreported(entry, disk.configuration)) return this.#drop(groupIdx);
+      // Only a group that runs can ask the members.
+      this.#parts.reconcileLater(groupIdx);
     }
-    // If there is something on disk, it says that this node is a member, and is newer than the directory.
+    // If there is something on disk, it is newer than the directory, and says that this node is or was a member.
     const isOut = disk === undefined && !isMember(entry, this.#parts.nodeId);
     // An initial group whose members never changed. Its members know it from their options.
     const isByOptions =

@@ -217,20 +217,10 @@ const update = (group: Group, entry: GroupEntry): DirectoryCommand | 'nothing' |
     return 'nothing';
   const isLeaving = entry.members.some((old) => !members.some((member) => member.nodeId === old.nodeId));
   // A removed node stops its replica when it executes this command. By then, a quorum must be able to do without it.
-  if (isLeaving && !isSettled(group)) {
+  if (isLeaving && !group.membership.isSettled(configuration)) {
     group.membership.askHowFar();
     return 'later';
   }
   const command = { op: 'update', groupIdx: group.groupIdx, gid, version, members } as const;
   return isRepaired ? { ...command, formerGids } : command;
-};
-
-/**
- * Whether a quorum has executed the present configuration, and so has stored that it is chosen. A voter that has only
- * accepted it would need a quorum of the former members to find that out.
- */
-const isSettled = ({ view: { configuration }, membership }: Group): boolean => {
-  if (configuration.outgoing !== undefined) return false;
-  const voters = votersOf(configuration);
-  return voters.filter((nodeId) => membership.hasExecuted(nodeId, configuration)).length * 2 > voters.length;
 };

@@ -344,8 +344,18 @@ export class GroupMembership implements Due, MemberProbeHost {
     return this.#probe.answerOf(nodeId, sinceMs);
   }
 
+  /**
+   * Whether a quorum has executed the configuration, and so has stored that it is chosen. A voter that has only accepted
+   * it would need a quorum of the former members to find that out.
+   */
+  isSettled(configuration: Configuration): boolean {
+    if (configuration.outgoing !== undefined) return false;
+    const voters = votersOf(configuration);
+    return voters.filter((nodeId) => this.#hasExecuted(nodeId, configuration)).length * 2 > voters.length;
+  }
+
   /** Whether the node has executed the configuration on its bound disk, according to its last answer. */
-  hasExecuted(nodeId: number, configuration: Configuration): boolean {
+  #hasExecuted(nodeId: number, configuration: Configuration): boolean {
     const facts = this.#probe.facts().nodes.get(nodeId);
     return (
       facts?.storageId === boundStorage(configuration, nodeId) && facts.executedUpTo >= configuration.version
