@@ -185,7 +185,7 @@ export class MemoryNetwork {
     const { nodeId } = attached.self;
     this.#attached.delete(nodeId);
     for (const peer of this.#attached.values())
-      this.#hangUp(peer, nodeId, 'closed', this.#flushMs(nodeId, peer));
+      this.#hangUp(peer, nodeId, 'closed', this.flushMs(nodeId, peer.self.nodeId));
   }
 
   /** @internal */
@@ -251,9 +251,9 @@ export class MemoryNetwork {
     return lane.lastDueMs;
   }
 
-  /** How long it takes until everything that `from` has sent to a peer has arrived. */
-  #flushMs(from: number, to: Attached): number {
-    const prefix = `${direction(from, to.self.nodeId)} `;
+  /** @internal How long it takes until everything that `from` has sent to a peer has arrived. */
+  flushMs(from: number, to: number): number {
+    const prefix = `${direction(from, to)} `;
     const lanes = [...this.#lanes].filter(([key]) => key.startsWith(prefix));
     return Math.max(0, ...lanes.map(([, lane]) => lane.lastDueMs - this.#clock.monotonicMs()));
   }

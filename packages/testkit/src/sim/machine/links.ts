@@ -26,6 +26,8 @@ export class Links {
   readonly #behaviours = new Map<string, Partial<LinkBehaviour>[]>();
   /** Corruption rates by direction, the latest last. */
   readonly #corruption = new Map<string, number[]>();
+  /** When the last payload arrives that an ended fault has delayed. Later payloads wait behind it. */
+  #delayedUntilMs = -Infinity;
   corrupted = 0;
   /** Incremented whenever a link changes. */
   version = 0;
@@ -57,9 +59,14 @@ export class Links {
   }
 
   behave(from: number, to: number, behaviour: Partial<LinkBehaviour>): Undo {
-    return this.#stacked(this.#behaviours, `${from}>${to}`, behaviour, (all) =>
-      this.#parts.network.setLink(from, to, Object.assign({}, ...all) as Partial<LinkBehaviour>),
+    const { network, clock } = this.#parts;
+    const undo = this.#stacked(this.#behaviours, `${from}>${to}`, behaviour, (all) =>
+      network.setLink(from, to, Object.assign({}, ...all) as Partial<LinkBehaviour>),
     );
+    return once(() => {
+      undo();
+      this.#delayedUntilMs = Math.max(this.#delayedUntilMs, clock.monotonicMs() + network.flushMs(from, to));
+    });
   }
 
   /** Flips bits in payloads of one direction with this probability. */
@@ -75,6 +82,7 @@ export class Links {
 
   /** Whether any link loses, delays, duplicates, reorders or corrupts messages. */
   get isDisturbed(): boolean {
+    if (this.#parts.clock.monotonicMs() < this.#delayedUntilMs) return true;
     return [...this.#behaviours.values(), ...this.#corruption.values()].some((stack) => stack.length > 0);
   }
 
