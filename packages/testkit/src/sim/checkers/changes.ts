@@ -113,6 +113,9 @@ export class Changes {
     const name = `change ${id} (${JSON.stringify(call.operation)}) of group ${call.groupIdx} at ${call.life}`;
     // Before a node leaves all groups, the directory is read.
     if (code === 'NO_QUORUM' && call.isPart && call.groupIdx === 0) return;
+    // Before its turn comes, the directory may take a group from the node, and be about to give it back.
+    if (code === 'UNKNOWN_GROUP' && call.isPart && call.groupIdx !== 0 && call.proposedFrom.size === 0)
+      return;
     // Whether a voter is in group 0 may change while another group does.
     if (INTERRUPTIONS.has(code) || (code === 'LAST_VOTER' && call.groupIdx !== 0)) {
       if (!call.isPart) this.#interrupted.push({ ...call, done });

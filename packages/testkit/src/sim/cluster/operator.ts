@@ -247,10 +247,7 @@ export class Operator {
     const done = [...(facts.done ?? []), ...(facts.unsure ?? [])];
     this.counts.failed[code] = (this.counts.failed[code] ?? 0) + 1;
     watcher.tell(part.at.nodeId, `change #${part.id}: ${code}`);
-    // The directory has taken the group from this node since the call began, and is just giving it back.
-    const isMoved = code === 'UNKNOWN_GROUP' && part.at.status(part.groupIdx) === undefined;
-    const end = { kind: 'failed', code: isMoved ? 'NOT_A_MEMBER' : code, done } as const;
-    watcher.check(() => watcher.changes.ended(part.id, end));
+    watcher.check(() => watcher.changes.ended(part.id, { kind: 'failed', code, done }));
     part.ended?.(false);
   }
 
