@@ -65,6 +65,9 @@ export interface PayloadSeen {
   readonly payload: Uint8Array;
 }
 
+/** `MemoryNetwork.#flushMs`, for the simulator. A method would be part of the public API. */
+export let flushMs: (network: MemoryNetwork, from: number, to: number) => number;
+
 export class MemoryNetwork {
   readonly #clock: VirtualClock;
   readonly #random: SeededRandom;
@@ -185,7 +188,7 @@ export class MemoryNetwork {
     const { nodeId } = attached.self;
     this.#attached.delete(nodeId);
     for (const peer of this.#attached.values())
-      this.#hangUp(peer, nodeId, 'closed', this.flushMs(nodeId, peer.self.nodeId));
+      this.#hangUp(peer, nodeId, 'closed', this.#flushMs(nodeId, peer.self.nodeId));
   }
 
   /** @internal */
@@ -251,8 +254,12 @@ export class MemoryNetwork {
     return lane.lastDueMs;
   }
 
-  /** @internal How long it takes until everything that `from` has sent to a peer has arrived. */
-  flushMs(from: number, to: number): number {
+  static {
+    flushMs = (network, from, to) => network.#flushMs(from, to);
+  }
+
+  /** How long it takes until everything that `from` has sent to a peer has arrived. */
+  #flushMs(from: number, to: number): number {
     const prefix = `${direction(from, to)} `;
     const lanes = [...this.#lanes].filter(([key]) => key.startsWith(prefix));
     return Math.max(0, ...lanes.map(([, lane]) => lane.lastDueMs - this.#clock.monotonicMs()));

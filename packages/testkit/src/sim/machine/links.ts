@@ -1,7 +1,12 @@
 /** Applies faults to links. Overlapping faults are counted, so that the end of one does not undo the other. */
 
 import { FrameReceiver, frameTypes, sealFrame } from '@gaios/transport-ws';
-import type { LinkBehaviour, MemoryNetwork, PayloadSeen } from '../../ports/memory-transport.ts';
+import {
+  flushMs,
+  type LinkBehaviour,
+  type MemoryNetwork,
+  type PayloadSeen,
+} from '../../ports/memory-transport.ts';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
 import type { VirtualClock } from '../../ports/virtual-clock.ts';
 
@@ -65,7 +70,7 @@ export class Links {
     );
     return once(() => {
       undo();
-      this.#delayedUntilMs = Math.max(this.#delayedUntilMs, clock.monotonicMs() + network.flushMs(from, to));
+      this.#delayedUntilMs = Math.max(this.#delayedUntilMs, clock.monotonicMs() + flushMs(network, from, to));
     });
   }
 
