@@ -27,10 +27,8 @@ export const expectDiaries = async (project, { checkpoints = true, tables }, mor
   return service;
 };
 
-export const expectTags = async (project, { checkpoints, tables }) => {
-  // Without its database, the machine executes the old entries, or loads the checkpoint.
-  rmSync(join(project, 'node', 'machines'), { recursive: true });
-  const service = await startDiaries(thisCheckout, project, 1, { checkpoints });
+export const expectTags = async (project, { checkpoints, tables }, more = {}) => {
+  const service = await startDiaries(thisCheckout, project, 1, { checkpoints, ...more });
   expect(await service.diary('tables')).toEqual(tables);
   expect(await callTags(service)).toEqual(TAGS_OUTCOMES);
   expect((await service.diary('tables')).tags).toEqual([...tables.tags, ...tables.tags.slice(2)]);

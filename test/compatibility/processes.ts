@@ -115,6 +115,15 @@ export class Service {
     );
   }
 
+  /** Waits until the log archive has everything that was acknowledged. */
+  async archived(): Promise<void> {
+    const nowMs = Date.now();
+    await until(
+      'the log is archived',
+      async () => (await this.call('status')).backups.log.restorable?.atMs > nowMs + 500,
+    );
+  }
+
   async close(): Promise<void> {
     await this.call('close');
     await this.kill();

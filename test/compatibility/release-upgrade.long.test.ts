@@ -1,4 +1,4 @@
-/** Follows docs/upgrading.md from 0.5.0, with `gaios serve` under load. Its data have releases, skips and a purge. */
+/** Follows docs/upgrading.md from the last release, with `gaios serve` under load. Its data have releases, skips and a purge. */
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -39,7 +39,7 @@ const skipOverflow = async (served, client) => {
   expect(await outcome).toBe('COMMAND_FAILED');
 };
 
-for (const version of share(['0.5.0'], ['0.4.0', '0.5.0']))
+for (const version of share(['0.6.0'], ['0.4.0', '0.5.0', '0.6.0']))
   needs('git')(
     `a cluster of ${version} goes to this build and back while it holds upgrades, and then there with a migration`,
     async () => {

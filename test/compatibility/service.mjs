@@ -4,17 +4,19 @@
  * the new length, so a lost or repeated operation shows. The parent calls the node by messages (`processes.ts`).
  *
  * Beside those of `Node.run`, the options may have `hasLedgers`, which adds `ledgers.mjs` and needs 0.2.0. With it,
- * `walletCode` adds `wallets.mjs`, authenticates the clients, and needs 0.3.0.
+ * `walletCode` adds `wallets.mjs`, authenticates the clients, and needs 0.3.0. With `hasFolder`, the second list is that of
+ * `folder-list.mjs`, which needs 0.6.0.
  */
 import { createHash } from 'node:crypto';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
+import { folderListOf } from './folder-list.mjs';
 import { serveParent } from './parent.mjs';
 
 const [checkout, optionsJson] = process.argv.slice(2);
-const { hasLedgers, walletCode, ...options } = JSON.parse(optionsJson);
+const { hasFolder, hasLedgers, walletCode, ...options } = JSON.parse(optionsJson);
 
 // The example depends on both packages, so they are found wherever a checkout keeps them.
 const require = createRequire(join(checkout, 'examples/kv/package.json'));
@@ -81,7 +83,15 @@ const more = () => [
   ...(ledgers?.machinesIn(join(options.dataDir, 'ledgers')) ?? []),
   ...(wallets?.machinesIn(join(options.dataDir, 'wallets')) ?? []),
 ];
-const node = await Node.run({ ...options, stateMachines: () => [new MemoryList(), sqliteList, ...more()] });
+const FolderList = hasFolder && folderListOf(await load('gaios/engine'), () => executed[2]++);
+const secondList = (groupIdx, life) =>
+  hasFolder
+    ? new FolderList({ directory: join(options.dataDir, 'machines', `${groupIdx}-${life}`) })
+    : sqliteList;
+const node = await Node.run({
+  ...options,
+  stateMachines: (groupIdx, _kind, life) => [new MemoryList(), secondList(groupIdx, life), ...more()],
+});
 
 const close = async () => {
   await node.close();

@@ -107,9 +107,9 @@ const expectGroup = async (
 
 const expectByKind = {
   async service(folder, written) {
-    const { storageId, boot, groups, directory, operations, checkpointed } = written;
+    const { storageId, boot, groups, directory, operations, checkpointed, hasFolder } = written;
     await adopt(folder, written);
-    const service = await Service.start(thisCheckout, alone(folder));
+    const service = await Service.start(thisCheckout, { ...alone(folder), hasFolder });
     expect(await service.call('status')).toMatchObject({ storageId, boot: boot + 1 });
     for (const group of groups) await expectGroup(service, group, operations);
     expect(await service.call('showGroups')).toMatchObject(directory);
@@ -119,8 +119,11 @@ const expectByKind = {
     await expectState(service, operations);
   },
 
-  async backup(folder, { operations }) {
-    await expectState(await Service.start(thisCheckout, await restore(folder)), operations);
+  async backup(folder, { operations, hasFolder }) {
+    await expectState(
+      await Service.start(thisCheckout, { ...(await restore(folder)), hasFolder }),
+      operations,
+    );
   },
 
   async ledgers(folder, written) {
@@ -171,7 +174,13 @@ const expectByKind = {
 
   async tags(project, written) {
     await adopt(join(project, 'node'), written);
+    // Without its database, the machine executes the old entries, or loads the checkpoint.
+    rmSync(join(project, 'node', 'machines'), { recursive: true });
     await expectTags(project, written);
+  },
+
+  async tagsLogArchive(project, written) {
+    await expectTags(project, written, await restore(join(project, 'backups')));
   },
 
   async logArchive(to, { operations }) {

@@ -6,7 +6,6 @@
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { ServerProcess } from '../../packages/cli/test/server-process.ts';
 import { writeCutTexts, writeDiaries, writeHang, writeStaging, writeTrial } from './diaries-archive.ts';
 import { writeFounders } from './founders.ts';
@@ -15,7 +14,7 @@ import { writeMachines } from './machines-archive.ts';
 import { alone, EAGER_CLEANING, gaios, killAll, run, Service, startKv } from './processes.ts';
 import { buildRelease } from './release.ts';
 import { writeSafes, writeSafesBackup } from './safes-archive.ts';
-import { writeTags } from './tags-archive.ts';
+import { writeTags, writeTagsLogArchive } from './tags-archive.ts';
 import { writeFork, writeWallets, writeWalletsBackup } from './wallets-archive.ts';
 
 const commit = process.argv[2] ?? '';
@@ -78,9 +77,9 @@ const createGroups = async (service: Service): Promise<void> => {
 /** The restart moves the first round to a segment. The last round is in the journal, and after the checkpoints. */
 const writeService = async (
   dataDir: string,
-  { checkpoints, ending }: { checkpoints: boolean; ending: 'close' | 'kill' },
+  { checkpoints, ending, hasFolder }: { checkpoints: boolean; ending: 'close' | 'kill'; hasFolder?: boolean },
 ) => {
-  const options = { ...alone(dataDir), checkpoints, tuning: EAGER_CLEANING };
+  const options = { ...alone(dataDir), checkpoints, hasFolder, tuning: EAGER_CLEANING };
   const first = await Service.start(checkout, options);
   await createGroups(first);
   const operations = await writeRound(first, 1);
@@ -97,6 +96,7 @@ const writeService = async (
   return {
     kind: 'service',
     killed: ending === 'kill',
+    hasFolder,
     storageId,
     boot,
     groups,
@@ -106,11 +106,15 @@ const writeService = async (
   };
 };
 
-const writeBackup = async (folder: string) => {
+const writeBackup = async (folder: string, hasFolder?: boolean) => {
   const source = `${folder}-source`;
-  const { operations, checkpointed } = await writeService(source, { checkpoints: true, ending: 'close' });
+  const { operations, checkpointed } = await writeService(source, {
+    checkpoints: true,
+    ending: 'close',
+    hasFolder,
+  });
   await gaios(checkout, 'checkpoint', 'export', source, '--to', folder);
-  return { kind: 'backup', operations: operations.slice(0, checkpointed) };
+  return { kind: 'backup', hasFolder, operations: operations.slice(0, checkpointed) };
 };
 
 /** The backup is from before all operations, and before the groups 4 and 5. */
@@ -119,16 +123,12 @@ const writeLogArchive = async (to: string) => {
     ...alone(`${to}-source`),
     backups: { to, logEveryMs: 100 },
   });
-  const archived = async (): Promise<void> => {
-    const nowMs = Date.now();
-    while (!((await service.call('status')).backups.log.restorable?.atMs > nowMs + 500)) await setTimeout(50);
-  };
-  await archived();
+  await service.archived();
   await createGroups(service);
   const operations = await writeRound(service, 1);
-  await archived();
+  await service.archived();
   operations.push(...(await writeRound(service, 2)));
-  await archived();
+  await service.archived();
   await service.close();
   return { kind: 'logArchive', operations };
 };
@@ -213,6 +213,8 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'checkpoints-closed': (folder) => writeService(folder, { checkpoints: true, ending: 'close' }),
   'checkpoints-killed': (folder) => writeService(folder, { checkpoints: true, ending: 'kill' }),
   backup: writeBackup,
+  'folder-killed': (folder) => writeService(folder, { checkpoints: true, ending: 'kill', hasFolder: true }),
+  'folder-backup': (folder) => writeBackup(folder, true),
   'log-archive': writeLogArchive,
   'kv-memory': (folder) => writeKv(folder, 'memory'),
   'kv-sqlite': (folder) => writeKv(folder, 'sqlite'),
@@ -235,6 +237,7 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'diaries-checkpoints': (folder) => writeDiaries(checkout, folder, true),
   'tags-log': (folder) => writeTags(checkout, folder, false),
   'tags-checkpoints': (folder) => writeTags(checkout, folder, true),
+  'tags-log-archive': (folder) => writeTagsLogArchive(checkout, folder),
   staging: (folder) => writeStaging(checkout, folder),
   hang: (folder) => writeHang(checkout, folder),
   trial: (folder) => writeTrial(checkout, folder),
