@@ -5,7 +5,7 @@
  */
 
 import { GaiosError, type LogRecord } from '@gaios/sm-base';
-import { appended, NONE } from '@gaios/core';
+import { Queue } from '../util/queue.ts';
 
 export interface QueuedValue {
   readonly instanceId: number;
@@ -18,8 +18,7 @@ export interface QueuedValue {
 
 export class ExecutionQueue {
   readonly #bytesMax: number;
-  #values: readonly QueuedValue[] = NONE;
-  #head = 0;
+  readonly #values = new Queue<QueuedValue>();
   #bytes = 0;
   /** Every instance up to this one was put into memory, or is executed. */
   #queuedUpTo: number;
@@ -51,20 +50,14 @@ export class ExecutionQueue {
   }
 
   take(): QueuedValue | undefined {
-    const next = this.#values[this.#head];
-    if (next === undefined) return undefined;
-    this.#head++;
-    this.#bytes -= next.value.length;
-    if (this.#head === this.#values.length) {
-      this.#values = NONE;
-      this.#head = 0;
-    }
+    const next = this.#values.shift();
+    if (next !== undefined) this.#bytes -= next.value.length;
     return next;
   }
 
   /** The range to read from the log. Undefined while values are left in memory, or if nothing is missing. */
   get missing(): { readonly from: number; readonly to: number } | undefined {
-    if (this.#head < this.#values.length || this.#queuedUpTo >= this.#availableUpTo) return undefined;
+    if (this.#values.length > 0 || this.#queuedUpTo >= this.#availableUpTo) return undefined;
     return { from: this.#queuedUpTo + 1, to: this.#availableUpTo };
   }
 
@@ -86,11 +79,9 @@ export class ExecutionQueue {
 
   /** A checkpoint covers everything up to `executedUpTo`. Drops the values up to there. */
   restore(executedUpTo: number): void {
-    const kept = this.#values.slice(this.#head).filter(({ instanceId }) => instanceId > executedUpTo);
+    const kept = this.#values.takeAll().filter(({ instanceId }) => instanceId > executedUpTo);
     // The values in memory are consecutive. If they do not begin right here, all of them are read from the log.
     const goesOn = kept[0]?.instanceId === executedUpTo + 1;
-    this.#values = NONE;
-    this.#head = 0;
     this.#bytes = 0;
     this.#queuedUpTo = executedUpTo;
     this.#availableUpTo = Math.max(this.#availableUpTo, executedUpTo);
@@ -98,7 +89,7 @@ export class ExecutionQueue {
   }
 
   #push(value: QueuedValue): void {
-    this.#values = appended(this.#values, value);
+    this.#values.push(value);
     this.#bytes += value.value.length;
     this.#queuedUpTo = value.instanceId;
   }
