@@ -51,6 +51,9 @@ export const asPrefix = (results: unknown[]): unknown[] => Object.assign(results
 /** The key of the method by which a machine on a thread says that it has lost its state, because that thread has ended. */
 export const WATCH_LOSS: unique symbol = Symbol('watchLoss');
 
+export const isOnThread = (machine: object | undefined): boolean =>
+  machine !== undefined && WATCH_LOSS in machine;
+
 export const watchLoss = (machine: object, onLoss: () => void): void =>
   (machine as { [WATCH_LOSS]?: (onLoss: () => void) => void })[WATCH_LOSS]?.(onLoss);
 

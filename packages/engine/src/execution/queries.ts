@@ -1,8 +1,10 @@
 /** The reads of one group that are ready to run. The executor runs them when no instance is half executed. */
 
 import type { QueryContext, SMFac } from '@gaios/sm-base';
-import { appended, NONE } from '@gaios/core';
+import { isOnThread } from '../api/machine-results.ts';
+import { QueryWindow } from './query-window.ts';
 import type { StallPoint } from './stalls.ts';
+import { Queue } from '../util/queue.ts';
 import { isThenable } from '../util/thenable.ts';
 import type { TimeSlice } from '../util/time-slice.ts';
 
@@ -22,7 +24,9 @@ export class Queries {
   readonly #machines: SMFac;
   /** Called when an asynchronous query has ended. */
   readonly #ended: () => void;
-  #waiting: readonly Query[] = NONE;
+  readonly #waiting = new Queue<Query>();
+  /** Undefined until a machine on a thread is asked. */
+  #window: QueryWindow | undefined;
   /**
    * Asynchronous queries that have not settled, the oldest first. Each blocks the instance after the one that it reads
    * at. Undefined: there are none.
@@ -47,43 +51,52 @@ export class Queries {
   }
 
   add(query: Query): void {
-    this.#waiting = appended(this.#waiting, query);
+    this.#waiting.push(query);
   }
 
   /**
-   * Starts the waiting reads, the oldest first, until the slice is over. `stateAt` returns the last instance that is
-   * part of a machine's state.
+   * Starts the waiting reads, the oldest first, until the slice is over or the group's thread has enough. `stateAt`
+   * returns the last instance that is part of a machine's state.
    */
   run(slice: TimeSlice, stateAt: (smId: number) => number): void {
-    const queries = this.#waiting;
-    this.#waiting = NONE;
-    let next = 0;
-    for (; next < queries.length && slice.mayWork(); next++) {
-      const query = queries[next] as Query;
+    // A query may add further ones. They wait for the next run.
+    for (let left = this.#waiting.length; left > 0 && slice.mayWork(); left--) {
+      const query = this.#waiting.first;
+      if (query === undefined || (!query.done && this.#window?.isFull === true)) return;
+      this.#waiting.shift();
       if (query.done) continue;
-      this.#run(query, stateAt(query.smId));
+      this.#run(query, stateAt(query.smId), slice);
       slice.worked();
     }
-    if (next < queries.length) this.#waiting = [...queries.slice(next), ...this.#waiting];
   }
 
   failAll(error: unknown): void {
-    const queries = this.#waiting;
-    this.#waiting = NONE;
-    for (const query of queries) query.fail(error);
+    for (const query of this.#waiting.takeAll()) query.fail(error);
   }
 
-  #run(query: Query, instanceId: number): void {
+  #run(query: Query, instanceId: number, slice: TimeSlice): void {
     const at: QueryContext = { groupIdx: this.#groupIdx, instanceId };
     if (query.smId === 0) return query.answer(instanceId, undefined);
+    const machine = this.#machines.get(query.smId);
     let result: unknown;
     try {
-      result = this.#machines.get(query.smId)?.query?.(query.query, at);
+      result = machine?.query?.(query.query, at);
     } catch (error) {
       return query.fail(error);
     }
-    if (isThenable(result)) void this.#await(query, instanceId, result);
-    else query.answer(instanceId, result);
+    if (!isThenable(result)) return query.answer(instanceId, result);
+    void this.#await(query, instanceId, isOnThread(machine) ? this.#inWindow(result, slice) : result);
+  }
+
+  async #inWindow(result: PromiseLike<unknown>, slice: TimeSlice): Promise<unknown> {
+    const window = (this.#window ??= new QueryWindow(slice.lengthMs));
+    const wasAlone = window.begin();
+    const beganMs = slice.read();
+    try {
+      return await result;
+    } finally {
+      window.end(slice.read() - beganMs, wasAlone, this.#waiting.length > 0);
+    }
   }
 
   async #await(query: Query, instanceId: number, result: PromiseLike<unknown>): Promise<void> {
