@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from '@jest/globals';
-import { freePort } from '../../../test/support/ports.ts';
+import { freePort, freePorts } from '../../../test/support/ports.ts';
 import { until } from '../../node/test/sockets.ts';
 import { LiveNodes, SECRET } from './nodes.ts';
 import { gaios } from './support.ts';
@@ -51,6 +51,59 @@ test.each([
   const ran = await gaios(['serve', ...args, '--check'], { env });
   expect(ran).toEqual({ code: 2, out: '', err: expect.stringContaining(message) });
 });
+
+const module = (name, performers) =>
+  saved(
+    `${name}.mjs`,
+    `import { Orders } from '${moduleAt('orders')}'; export { Orders }; export const performers = ${performers};`,
+  );
+const released = saved('released.mjs', `export const machines = '${moduleAt('orders')}';`);
+
+test.each([
+  [
+    'a release without a secret',
+    (port) => [released, '--nodes', `2=127.0.0.1:${port + 1}`],
+    'is required with `machines`',
+  ],
+  [
+    'a release that is too large',
+    () => [released, '--tuning-value-bytes-max', 4096],
+    'the release goes into the log',
+  ],
+  ['an unexpanded ~', () => ['--data-dir', '~/gaios-check'], 'only a shell expands'],
+  [
+    'two ports at one address',
+    (port) => ['--admin-address', `127.0.0.1:${port}`],
+    'is already the address of',
+  ],
+  ['a performer that is no function', () => [module('none', "[[Orders, 'mail']]")], 'must be a function'],
+  [
+    'two performers of one effect',
+    () => [module('two', "[1, 2].map(() => [Orders, 'mail', () => {}])")],
+    'already has a performer',
+  ],
+  ['a performer of no effect', () => [module('typo', "[[Orders, 'mial', () => {}]]")], 'mial'],
+])(
+  '--check and the start refuse %s alike',
+  async (_, argsAt, message) => {
+    const port = await freePorts(2);
+    const args = [
+      'serve',
+      '--node-id',
+      1,
+      '--nodes',
+      `1=127.0.0.1:${port}`,
+      '--data-dir',
+      mkdtempSync(join(folder, 'data-')),
+      ...argsAt(port),
+    ];
+    const checked = await gaios([...args, '--check']);
+    expect(checked.err).toContain(message);
+    expect(checked.code).not.toBe(0);
+    expect(await gaios(args)).toMatchObject({ code: checked.code, err: expect.stringContaining(message) });
+  },
+  30_000,
+);
 
 test('--check finds two machines with one id', async () => {
   const ran = await gaios(['serve', moduleAt('twins'), '--check'], { env });

@@ -8,7 +8,7 @@ import {
   guardLogger,
   guardMetrics,
   openCheckpoints,
-  OwnCertificate,
+  type OwnCertificate,
   Placement,
   readableLog,
   readGauges,
@@ -27,7 +27,6 @@ import {
 import { replicaOf } from '@gaios/machine';
 import {
   backupsOf,
-  checkOptions,
   clusterLoadOf,
   Headroom,
   NodeConsole,
@@ -53,11 +52,12 @@ import {
 } from '@gaios/services/internal';
 import { GaiosError, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';
 import { sqliteVersion } from '@gaios/storage-sqlite/internal';
+import { checkStart } from './check-start.ts';
 import { examineCheckpoint } from './examine-checkpoint.ts';
 import type { GuardedEmitter } from './guarded-emitter.ts';
 import { closePorts, openPorts } from './open-ports.ts';
 import { findReader } from './readers.ts';
-import { fittedTo, openRelease, releasedMachines, type OpenedRelease } from './releases.ts';
+import { releasedMachines, type OpenedRelease } from './releases.ts';
 import { openWatchdog } from './open-watchdog.ts';
 import { startWorker } from './threads.ts';
 import { version as gaiosVersion } from './version.ts';
@@ -84,12 +84,17 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
   #threads: ThreadPool | undefined;
   #closing: Promise<void> | undefined;
 
-  private constructor(options: NodeOptions, metrics: NodeMetrics, makeNode: (assembly: Assembly) => N) {
+  private constructor(
+    options: NodeOptions,
+    metrics: NodeMetrics,
+    certificate: OwnCertificate | undefined,
+    makeNode: (assembly: Assembly) => N,
+  ) {
     const clock = options.ports?.clock ?? systemClock;
     this.#node = makeNode(this);
     this.#metrics = metrics;
     this.telemetry = new Telemetry(this.#node, clock, options.logger, options.metrics);
-    this.#certificate = options.tls && new OwnCertificate(options.tls, options, clock);
+    this.#certificate = certificate;
   }
 
   /** See `Node.run`. A start that fails leaves nothing open. */
@@ -97,16 +102,13 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     given: NodeOptions,
     makeNode: (assembly: Assembly) => N,
   ): Promise<N> {
-    const first = checkOptions(given);
-    const release = given.machines === undefined ? undefined : await openRelease(given.machines);
-    const options = release === undefined ? given : fittedTo(release, given, first);
-    const checked = release === undefined ? first : checkOptions(options);
+    const { options, checked, release, certificate } = await checkStart(given);
     const logger = options.logger && guardLogger(options.logger);
     const users = options.metrics && guardMetrics(options.metrics, logger);
     const metrics = new NodeMetrics(users, { hasAdminPort: options.adminAddress !== undefined });
     // From here on, and in transport and storage, only the guarded ones are known.
     const quiet = { ...options, logger, metrics: metrics.port };
-    const assembly = new Assembly(quiet, metrics, makeNode);
+    const assembly = new Assembly(quiet, metrics, certificate, makeNode);
     const ports = await openPorts(
       quiet,
       checked,

@@ -5,6 +5,7 @@
 
 import { GaiosError, type PeerAddress } from '@gaios/sm-base';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
+import { checkDataDir } from '@gaios/storage-sqlite/internal';
 import { WebSocketTransport } from '@gaios/transport-ws';
 import {
   type CheckedOptions,
@@ -16,6 +17,19 @@ import {
   transportTuning,
 } from '@gaios/engine/internal';
 import type { NodeOptions } from '@gaios/operations/internal';
+
+/** Throws what `openPorts` would refuse in the options. A transport opens nothing until it is started. */
+export const checkPorts = (
+  options: NodeOptions,
+  checked: CheckedOptions,
+  tls: TlsSource | undefined,
+): void => {
+  const { ports = {}, dataDir = '' } = options;
+  const parts = { clock: systemClock, random: systemRandom(), whyUnknown: () => undefined };
+  const fixed = tls && { current: tls.current, onChange: () => {} };
+  if (ports.transport === undefined) makeTransport(options, checked, parts, fixed).checkPeers(checked.nodes);
+  if (ports.storage === undefined) checkDataDir(dataDir);
+};
 
 export const openPorts = async (
   options: NodeOptions,

@@ -39,6 +39,7 @@ export { parseArgument, toJson } from './clients/json.ts';
 export { ClientPort } from './clients/port.ts';
 export { tlsOf } from './clients/server.ts';
 export { machineGauges } from './gauges.ts';
+export { checkPerformers } from './serving/performers.ts';
 export {
   type Container as ExcerptContainer,
   type Excerpt,

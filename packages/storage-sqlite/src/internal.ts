@@ -1,6 +1,7 @@
 /** What the other packages of Gaios need of this one. Any release may change it. */
 
 export { checkAddonVersion } from './base/addon-version.ts';
+export { checkDataDir } from './base/errors.ts';
 export { lockFile, type LockFile } from './folder/lock-file.ts';
 export { mendMarker } from './mend-marker.ts';
 export { sqliteVersion } from './base/sqlite-version.ts';

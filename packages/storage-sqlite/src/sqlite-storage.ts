@@ -24,7 +24,7 @@ import type { Backend } from './backend/backend.ts';
 import { CommitQueue } from './backend/commit-queue.ts';
 import type { EngineOptions, PurgeProgress } from './engine/engine.ts';
 import type { Synchronous } from './base/database-options.ts';
-import { checkPlatform, toStorageError } from './base/errors.ts';
+import { checkDataDir, toStorageError } from './base/errors.ts';
 import { folderPaths } from './folder/files.ts';
 import { readFolderIdentity } from './folder/identity.ts';
 import type { ReplacedDisk } from './folder/identity.ts';
@@ -103,7 +103,7 @@ export class SqliteLogStorage implements LogStorage {
    * STORAGE_IO or STORAGE_UNSUPPORTED.
    */
   static async open(options: SqliteStorageOptions): Promise<SqliteLogStorage> {
-    checkPlatform();
+    checkDataDir(options.dataDir);
     const engineOptions = toEngineOptions(options);
     const inWorker = (options.thread ?? threadDefault) === 'worker';
     const backend = inWorker ? await WorkerBackend.open(engineOptions) : new MainThreadBackend(engineOptions);
@@ -226,12 +226,6 @@ function toEngineOptions(options: SqliteStorageOptions): EngineOptions {
   if (!isIntegerWithin(nodeId, 1, 65_535)) {
     const facts = { violations: [`nodeId: ${nodeId} is not an integer from 1 to 65535`] };
     throw new GaiosError('INVALID_OPTIONS', undefined, { facts });
-  }
-  // A folder that exists under this name may hold data, and stays in use.
-  if (dataDir.startsWith('~') && !existsSync(dataDir)) {
-    const problem = 'begins with ~, which only a shell expands: give the full path';
-    const facts = { violations: [{ option: 'dataDir', value: dataDir, problem }] };
-    throw new GaiosError('INVALID_OPTIONS', `dataDir ${JSON.stringify(dataDir)} ${problem}`, { facts });
   }
   return {
     // Resolved now, because the process may change its working directory later, as daemons do.

@@ -2,12 +2,13 @@
 
 import { warningsOf } from '@gaios/releases/internal';
 import { printable } from 'gaios';
+import { checkStart } from 'gaios/internal';
 import { RELEASE_DEFAULTS } from '@gaios/services/internal';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import { loadMachines, ModuleFailure } from '../module/machines-module.ts';
 import { checkGroupCount, checkMachines, checkReleased, summaryOf } from '../server/check.ts';
-import { runService, whenAborted } from '../server/service.ts';
+import { runService, whenAborted, withModule } from '../server/service.ts';
 import { asUsage, optionsOf, withSettings } from '../server/setting-flags.ts';
 import { allTuningHelp, commonTuningHelp } from '../server/tuning-help.ts';
 
@@ -74,6 +75,9 @@ export const registerServe: Register = (parent, io) => {
         throw hasStarted ? error : asUsage(error);
       });
     }
+    await checkStart(withModule(options, module)).catch((error: unknown) => {
+      throw asUsage(error);
+    });
     await checkMachines(module);
     if (module.built !== undefined) warnings.push(...warningsOf(module.built));
     for (const warning of warnings) io.err(`warning: ${warning}\n`);

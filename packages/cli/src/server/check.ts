@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { replicaOf } from '@gaios/machine';
+import { replicaOf, smIdOf } from '@gaios/machine';
 import { printable, SMFac, type NodeOptions, type StateMachine } from 'gaios';
 import { MachineNames, makeReleased } from '@gaios/services/internal';
 import { usageError } from '../failure.ts';
@@ -44,7 +44,7 @@ export const checkReleased = ({ name, unreleased = [] }: MachinesModule): string
  * is not called, since it chooses its folders itself.
  */
 export const checkMachines = (module: MachinesModule): Promise<void> =>
-  check(module.built, module.names.length === 0 ? undefined : module);
+  check(module.built, module.names.length === 0 ? undefined : module, module.performers);
 
 /** The same for a release alone. */
 export const checkRelease = (release: BuiltRelease): Promise<void> => check(release, undefined);
@@ -52,6 +52,7 @@ export const checkRelease = (release: BuiltRelease): Promise<void> => check(rele
 const check = async (
   release: BuiltRelease | undefined,
   module: MachinesModule | undefined,
+  performers: MachinesModule['performers'] = [],
 ): Promise<void> => {
   // Not created here: few machines need it yet, and the file system may be read-only.
   const directory = join(tmpdir(), `gaios-check-${randomUUID()}`);
@@ -69,7 +70,10 @@ const check = async (
     for (const machine of [...(beside?.stateMachines(0, '', 0) ?? []), ...released]) {
       group.add(machine);
       const replica = replicaOf(machine);
-      if (replica !== undefined) names.add(replica);
+      if (replica === undefined) continue;
+      names.add(replica);
+      for (const [Class, effect] of performers)
+        if (smIdOf(Class) === replica.smId) replica.checkEffect(effect);
     }
   } finally {
     for (const machine of released) replicaOf(machine)?.release();

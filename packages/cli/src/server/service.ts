@@ -19,6 +19,13 @@ export interface ServiceHooks {
  */
 const START_GRACE_MS = 5_000;
 
+/** The options with which the node of a module runs, except for `stateMachines`. */
+export const withModule = (options: NodeOptions, { release, performers }: MachinesModule): NodeOptions => ({
+  ...options,
+  ...(release && { machines: release }),
+  ...(performers && { performers }),
+});
+
 /** Resolves after a clean stop. Rejects if the node cannot start, or its storage or the module's `start` fails. */
 export const runService = async (
   options: NodeOptions,
@@ -27,16 +34,10 @@ export const runService = async (
 ): Promise<void> => {
   if (signal.aborted) return;
   const { logger, dataDir = '' } = options;
-  const { release, performers } = module;
   const stopped = whenAborted(signal).then(() => logger?.log('info', 'stopping', {}));
   const machines = module.open(join(dataDir, 'machines'));
   try {
-    const starting = Node.run({
-      ...options,
-      ...(release && { machines: release }),
-      ...(performers && { performers }),
-      stateMachines: machines.stateMachines,
-    });
+    const starting = Node.run({ ...withModule(options, module), stateMachines: machines.stateMachines });
     const node = await Promise.race([starting, stopped.then(() => within(START_GRACE_MS, starting))]);
     if (node === undefined) return logger?.log('warn', 'stopped before the start was complete', {});
     try {

@@ -1,17 +1,18 @@
 /** What a node does for its `Machine`s and master tasks. The runtime tells it what becomes of the groups. */
 
-import { replicaOf, smIdOf, type MachineReplica, type MachineStatus } from '@gaios/machine';
+import { replicaOf, type MachineReplica, type MachineStatus } from '@gaios/machine';
 import { Handles, type AttemptOptions, type MachineService, type MachineTarget } from '@gaios/machine/caller';
 import { allowReaders, delayCommits, setTestClock, invalid } from '@gaios/machine/internal';
 import type { ForwardMessage } from '@gaios/proto';
-import { GaiosError, printable, type SMCtx, type StateMachine } from '@gaios/sm-base';
-import { type ControlledGroup, noMachine, type Services, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
+import { GaiosError, type SMCtx, type StateMachine } from '@gaios/sm-base';
+import { type ControlledGroup, noMachine, type Services } from '@gaios/engine/internal';
 import type { MasterTask, Performer, PerformOptions } from '../api/machine-types.ts';
 import type { MachinesStatus } from '../api/service-types.ts';
 import { Catalog } from '../catalog/catalog.ts';
 import { smNameOf } from '../catalog/names.ts';
 import { Linger } from '../machines/commands/linger.ts';
 import { MessageRelay } from '../leader/message-relay.ts';
+import { checkPerformer } from './performers.ts';
 import { Receivers } from '../leader/receivers.ts';
 import { EffectRunner, type Registration } from '../leader/effect-runner.ts';
 import { AllGroups } from '../machines/trials/all-groups.ts';
@@ -59,14 +60,6 @@ interface Task {
   readonly task: MasterTask;
   runner: MasterTaskRunner | undefined;
 }
-
-const PERFORM_DEFAULTS = {
-  timeoutMs: 30_000,
-  concurrency: 64,
-  attemptsMax: Infinity,
-  ageMsMax: Infinity,
-  receiver: undefined,
-};
 
 export class MachineServices implements Services {
   readonly options: MachinesContext<ControlledGroup>['options'];
@@ -244,12 +237,10 @@ export class MachineServices implements Services {
     performer: Performer<never>,
     options: PerformOptions<never>,
   ): () => void {
-    const smId = smIdOf(machineClass);
-    if (typeof name !== 'string') throw invalid('the name of the effect must be a string');
-    const key = `${smId}/${name}`;
-    const registration = registrationOf(performer, options);
-    if (this.#registrations.has(key))
-      throw invalid(`the effect ${printable(name)} of machine ${smId} already has a performer`);
+    const { smId, key, registration } = checkPerformer(
+      [machineClass, name, performer, options],
+      this.#registrations,
+    );
     const concerned = [...this.#running.values()]
       .flat()
       .filter(({ machine }) => machine.replica.smId === smId);
@@ -500,24 +491,4 @@ const stop = ({ machine, workers }: Running): void => {
 const review = ({ machine, workers }: Running): void => {
   machine.executed();
   for (const worker of workers) worker.review();
-};
-
-/** @throws GaiosError INVALID_ARGUMENT */
-const registrationOf = (performer: Performer<never>, options: PerformOptions<never>): Registration => {
-  if (typeof performer !== 'function') throw invalid('the performer must be a function');
-  const given = Object.entries(options ?? {}).filter(([, value]) => value !== undefined);
-  for (const [name, value] of given) {
-    if (!Object.hasOwn(PERFORM_DEFAULTS, name))
-      throw invalid(
-        `${name} is not an option of perform; the options are ${Object.keys(PERFORM_DEFAULTS).join(', ')}`,
-      );
-    if (name === 'receiver') {
-      if (typeof value === 'function') continue;
-      throw invalid('receiver must be a function that returns a string for a payload');
-    }
-    const max = name === 'ageMsMax' ? Number.MAX_SAFE_INTEGER : TIMEOUT_MAX_MS;
-    if (!Number.isInteger(value) || value < 1 || value > max)
-      throw invalid(`${name} must be an integer from 1 to ${max}`);
-  }
-  return { performer, ...PERFORM_DEFAULTS, ...Object.fromEntries(given) };
 };

@@ -1,5 +1,6 @@
 /** Translates errors of SQLite and the file system into the typed errors of the port. */
 
+import { existsSync } from 'node:fs';
 import { GaiosError } from '@gaios/sm-base';
 import type { ErrorCode, LogRecord } from '@gaios/sm-base';
 import { checkAddonVersion } from './addon-version.ts';
@@ -130,4 +131,14 @@ function errorCodeOf(code: string): ErrorCode {
   if (code === 'SQLITE_FULL' || code === 'ENOSPC' || code === 'EDQUOT') return 'STORAGE_FULL';
   const isDamage = /^SQLITE_(CORRUPT|NOTADB|FORMAT)/.test(code) || errorsOfStatements.test(code);
   return isDamage ? 'STORAGE_DAMAGED' : 'STORAGE_IO';
+}
+
+/** Refuses a data folder that this computer cannot have, without opening it. */
+export function checkDataDir(dataDir: string): void {
+  checkPlatform();
+  // A folder that exists under this name may hold data, and stays in use.
+  if (!dataDir.startsWith('~') || existsSync(dataDir)) return;
+  const problem = 'begins with ~, which only a shell expands: give the full path';
+  const facts = { violations: [{ option: 'dataDir', value: dataDir, problem }] };
+  throw new GaiosError('INVALID_OPTIONS', `dataDir ${JSON.stringify(dataDir)} ${problem}`, { facts });
 }

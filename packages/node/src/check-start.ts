@@ -1,0 +1,58 @@
+/**
+ * The first stage of a start: every refusal that needs neither the data folder nor a port. `gaios serve --check` runs
+ * this stage alone, so a new check of the options belongs here.
+ */
+
+import { OwnCertificate, systemClock } from '@gaios/engine/internal';
+import { checkOptions, type CheckedNodeOptions, type NodeOptions } from '@gaios/operations/internal';
+import { checkPerformers, tlsOf } from '@gaios/services/internal';
+import { GaiosError, isSameAddress, parseAddress } from '@gaios/sm-base';
+import { checkPorts } from './open-ports.ts';
+import { fittedTo, openRelease, type OpenedRelease } from './releases.ts';
+
+export interface CheckedStart {
+  /** Those that were given, with the defaults that follow from the release. */
+  readonly options: NodeOptions;
+  readonly checked: CheckedNodeOptions;
+  readonly release: OpenedRelease | undefined;
+  readonly certificate: OwnCertificate | undefined;
+}
+
+/** Opens nothing, so there is nothing to close. Rejects as `Node.run` does. */
+export const checkStart = async (given: NodeOptions): Promise<CheckedStart> => {
+  const first = checkOptions(given);
+  const release = given.machines === undefined ? undefined : await openRelease(given.machines);
+  const options = release === undefined ? given : fittedTo(release, given, first);
+  const checked = release === undefined ? first : checkOptions(options);
+  const clock = options.ports?.clock ?? systemClock;
+  const certificate = options.tls && new OwnCertificate(options.tls, options, clock);
+  if (options.clients?.tls !== undefined && options.ports?.clients === undefined)
+    tlsOf(options.clients.tls, clock);
+  checkPorts(options, checked, certificate?.tls);
+  checkAddresses(options);
+  checkPerformers(options.performers ?? []);
+  return { options, checked, release, certificate };
+};
+
+/** Refuses two ports of this node at one address. @throws GaiosError TRANSPORT_ADDRESS */
+const checkAddresses = ({
+  nodeId,
+  nodes,
+  listenAddress,
+  adminAddress,
+  clients,
+  ports,
+}: NodeOptions): void => {
+  const own = listenAddress ?? nodes.find((node) => node.nodeId === nodeId)?.address;
+  const listening = Object.entries({
+    'the port for peers': ports?.transport === undefined ? own : undefined,
+    'the admin port': adminAddress,
+    'the client port': ports?.clients === undefined ? clients?.address : undefined,
+  }).filter(([, address = '']) => (parseAddress(address)?.port ?? 0) > 0);
+  for (const [at, [name, address]] of listening.entries()) {
+    const [other] = listening.slice(0, at).find(([, each]) => isSameAddress(each, address)) ?? [];
+    if (other === undefined) continue;
+    const detail = `${name}: ${address} is already the address of ${other}. Give each its own`;
+    throw new GaiosError('TRANSPORT_ADDRESS', detail, { facts: { address } });
+  }
+};
