@@ -40,6 +40,21 @@ interface Refusal {
 
 export class CannotContinue extends CliError {}
 
+/** A spreadsheet that saves a correction may change which cells have quotes. */
+const cellsText = ({ cells }: Row): string => JSON.stringify(cells.map((cell) => cell ?? ''));
+
+/** Whether the rows begin with those that an earlier run has done. */
+export const beginWith = async (pieces: AsyncIterable<Iterable<Row>>, done: Progress): Promise<boolean> => {
+  const hash = createHash('sha256');
+  let count = 0;
+  for await (const rows of pieces)
+    for (const row of rows) {
+      hash.update(cellsText(row));
+      if (++count === done.rows) return hash.digest('hex') === done.hash;
+    }
+  return done.rows === 0;
+};
+
 export class Batches {
   /** The rows that this run has imported. */
   imported = 0;
@@ -73,9 +88,8 @@ export class Batches {
     if (last && !pending && !(await this.#knows(last.key))) throw this.#cannotContinue(FORGOTTEN);
   }
 
-  pass({ cells }: Row): void {
-    // A spreadsheet that saves a correction may change which cells have quotes.
-    this.#hash.update(JSON.stringify(cells.map((cell) => cell ?? '')));
+  pass(row: Row): void {
+    this.#hash.update(cellsText(row));
     if (++this.#rows === this.progress.rows && this.#digest() !== this.progress.hash)
       throw this.#cannotContinue('the file has changed in the part that is already imported');
   }
@@ -213,6 +227,7 @@ export class Batches {
       last && `The rows up to ${this.unit} ${last.line} were imported.`,
       pending && `Either all or none of ${this.unit}s ${pending.lines.join(' to ')} were imported.`,
       'Check which rows the machine has, and name the first missing one with --from-line.',
+      'If these are other rows, such as those of another table, name a new file with --progress.',
       `To import the same rows again, delete ${printable(this.#file.path)}.`,
     ];
     return new CannotContinue(lines.filter(Boolean).join('\n'), { exit: pending ? 'unknown' : 'failed' });

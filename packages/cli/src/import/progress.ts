@@ -13,6 +13,8 @@ export interface Progress {
   readonly fromLine?: number | undefined;
   /** The idempotency key of the last batch that was imported, and the line of its last row. */
   readonly last?: { readonly key: string; readonly line: number } | undefined;
+  /** The hash of the `--query` whose rows are all imported. */
+  readonly finishedQuery?: string | undefined;
   /** The next batch, which may have been sent. */
   readonly pending?:
     { readonly key: string; readonly rows: number; readonly lines: readonly [number, number] } | undefined;

@@ -1,5 +1,6 @@
 /** Takes a file through its stages: text or a table, rows, JSON, batches. */
 
+import { createHash } from 'node:crypto';
 import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
 import { printable } from '@gaios/sm-base';
 import { findMachine, listedMachine } from '../calls/machines.ts';
@@ -8,7 +9,7 @@ import { ProgressBar } from '../checkpoint/bar.ts';
 import { jsonLine } from '../command.ts';
 import { CliError, unreadable } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { Batches, CannotContinue, type Call, type ReadyRow } from './batches.ts';
+import { Batches, beginWith, CannotContinue, type Call, type ReadyRow } from './batches.ts';
 import { Columns, type ColumnOptions } from './columns.ts';
 import { isDatabase } from './database-file.ts';
 import type { Schema } from './fields.ts';
@@ -44,7 +45,13 @@ export const importFile = async (
     warnings.add(text);
   };
   const columns = new Columns(schema, { ...flags, warn });
-  const file = new ProgressFile(progressPathOf(path, name, flags));
+  const rowsFor = (progress: ProgressFile, onBytes: (bytes: number) => void): AsyncIterable<Iterable<Row>> =>
+    isText
+      ? rowsOf(textOf(path, flags.encoding, onBytes), flags, warn)
+      : rowsOfDatabase(path, flags, { copy: `${progress.path}-database`, warn, onBytes });
+  const file = await openProgress(progressPathOf(path, name, flags), flags, (each) =>
+    rowsFor(each, () => {}),
+  );
   let batches: Batches | undefined;
   try {
     const earlier = file.read();
@@ -54,12 +61,10 @@ export const importFile = async (
     batches = new Batches(file, call, unit, isNew ? { rows: 0, hash: '', fromLine } : earlier);
     const afterLine = batches.progress.last?.line;
     await batches.begin();
-    const onBytes = flags.json ? () => {} : bar.add;
-    const rows = isText
-      ? rowsOf(textOf(path, flags.encoding, onBytes), flags, warn)
-      : rowsOfDatabase(path, flags, { copy: `${file.path}-database`, warn, onBytes });
+    const rows = rowsFor(file, flags.json ? () => {} : bar.add);
     const rowsMax = Math.min(flags.batch, schema.maxItems ?? Infinity);
     const empty = await feed(rows, columns, batches, rowsMax, io.signal).finally(() => bar.end());
+    if (flags.query !== undefined) file.write({ ...batches.progress, finishedQuery: hashOf(flags.query) });
     if (empty > 0) warn(`skipped ${rowsText(empty)} without any value`);
     const { imported } = batches;
     const before =
@@ -107,6 +112,34 @@ const progressPathOf = (path: string, command: string, { progress, table }: Impo
   const names =
     table === undefined ? [command] : [table.replace(/[A-Z]/g, (each) => each.toLowerCase()), command];
   return progress ?? `${source}.${names.map(encodeURIComponent).join('.')}.progress`;
+};
+
+const hashOf = (query: string): string => createHash('sha256').update(query).digest('hex');
+
+/**
+ * Opens the progress file of this import. Queries share one, so that a user can correct a query and go on. But once a
+ * query is finished, a query with other rows gets the next file.
+ */
+const openProgress = async (
+  path: string,
+  { query, progress }: ImportFlags,
+  rowsFor: (file: ProgressFile) => AsyncIterable<Iterable<Row>>,
+): Promise<ProgressFile> => {
+  if (query === undefined || progress !== undefined) return new ProgressFile(path);
+  for (let number = 1; ; number++) {
+    const file = new ProgressFile(number === 1 ? path : path.replace(/progress$/, `${number}.progress`));
+    let isOwn = false;
+    try {
+      const earlier = file.read();
+      isOwn =
+        earlier?.finishedQuery === undefined ||
+        earlier.finishedQuery === hashOf(query) ||
+        (await beginWith(rowsFor(file), earlier));
+      if (isOwn) return file;
+    } finally {
+      if (!isOwn) file.close();
+    }
+  }
 };
 
 const findCommand = async (

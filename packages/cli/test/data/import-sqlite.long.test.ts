@@ -157,3 +157,16 @@ test('a file that cannot be used is named as what it is', async () => {
   writeFileSync(path, 'id\n1');
   expect(await load('items', '--table', 'items')).toEqual(failure(/is not a SQLite database/, 2));
 });
+
+test('after a finished query, other rows are a new import, and no query repeats a row', async () => {
+  create(WAL).close();
+  const importing = async (ids) => {
+    const query = `SELECT value AS id FROM json_each('[${ids}]')`;
+    expect(await run('import', 'Rows', 'items', path, '--query', query)).toMatchObject({ code: 0 });
+    return (await taken()).map(({ id }) => id);
+  };
+  expect(await importing('1, 2')).toEqual([1, 2]);
+  expect(await importing('7')).toEqual([7]);
+  expect(await importing('7, 8')).toEqual([8]);
+  expect([await importing('1, 2'), await importing('7, 8')]).toEqual([[], []]);
+});
