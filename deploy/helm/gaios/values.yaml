@@ -59,6 +59,8 @@ backups:
 s3:
   # A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
   existingSecret: ''
+  # aws-sdk: use the role of the service account in place of a Secret. See docs/backups.md, "Without keys".
+  credentials: ''
   region: ''
   # Default: Amazon S3 in the region.
   endpoint: ''

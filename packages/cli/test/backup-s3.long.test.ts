@@ -156,11 +156,11 @@ needs('weed')(
     );
     expect(resumed).toMatchObject({ code: 0, err: expect.stringMatching(/was interrupted.*; trying again/) });
     const cut = await withProxy(
-      ({ headers }, response) => headers.range !== undefined && response.destroy(),
+      ({ headers }, response) => headers.range !== undefined && response.writeHead(403).end(),
       (env) => run(args, env),
       1_000_000,
     );
-    expect(cut).toMatchObject({ code: 1, err: expect.stringMatching(/S3_FAILED.*cannot reach/) });
+    expect(cut).toMatchObject({ code: 1, err: expect.stringMatching(/S3_FAILED.*status 403/) });
     const seen: string[] = [];
     const redirect = (incoming, response) =>
       seen.push(incoming.url) && response.writeHead(307, { location: '/elsewhere' }).end();

@@ -75,6 +75,10 @@ env:
   - name: GAIOS_S3_ENDPOINT
     value: {{ quote . }}
   {{- end }}
+  {{- with $s3.credentials }}
+  - name: GAIOS_S3_CREDENTIALS
+    value: {{ quote . }}
+  {{- end }}
   {{- with $s3.region }}
   - name: GAIOS_S3_REGION
     value: {{ quote . }}

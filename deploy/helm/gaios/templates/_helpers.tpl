@@ -52,8 +52,8 @@ timeoutSeconds: 5
 {{- define "gaios.checkPlace" -}}
 {{- if hasPrefix "s3://" .place -}}
 {{- $s3 := .Values.s3 | default dict -}}
-{{- if not (and $s3.existingSecret (or $s3.region $s3.endpoint)) -}}
-{{- fail (printf "%s is in S3. Set s3.existingSecret, and s3.region or s3.endpoint" .name) -}}
+{{- if not (and (or $s3.existingSecret $s3.credentials) (or $s3.region $s3.endpoint)) -}}
+{{- fail (printf "%s is in S3. Set s3.existingSecret or s3.credentials, and s3.region or s3.endpoint" .name) -}}
 {{- end -}}
 {{- else if .place -}}
 {{- $isMounted := false -}}

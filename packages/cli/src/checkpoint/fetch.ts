@@ -58,6 +58,7 @@ export const fetchBackup = async (
 
 export const portsOf = ({ json }: FetchFlags, io: CliIo): S3Ports => ({
   signal: io.signal,
+  isPatient: true,
   onS3Retry: json ? undefined : ({ message }): void => io.err(`${printable(message)}; trying again\n`),
 });
 

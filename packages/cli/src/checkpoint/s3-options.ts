@@ -10,6 +10,7 @@ import type { CliIo } from '../io.ts';
 export interface S3Flags {
   readonly s3Endpoint?: string;
   readonly s3Region?: string;
+  readonly s3Credentials?: string;
   readonly s3AccessKeyId?: string;
   readonly s3SecretAccessKeyFile?: string;
 }
@@ -18,6 +19,7 @@ export const withS3 = (command: Command): Command =>
   command
     .option('--s3-endpoint <url>', 'URL of the S3 storage (or AWS_ENDPOINT_URL; default: Amazon S3)')
     .option('--s3-region <name>', 'S3 region (or AWS_REGION)')
+    .option('--s3-credentials <source>', 'aws-sdk: get S3 credentials as the AWS SDK does, in place of keys')
     .option('--s3-access-key-id <id>', 'S3 access key id (or AWS_ACCESS_KEY_ID)')
     .option(
       '--s3-secret-access-key-file <file>',
@@ -27,6 +29,7 @@ export const withS3 = (command: Command): Command =>
 const FLAGS: Readonly<Record<string, string>> = {
   's3.endpoint': '--s3-endpoint',
   's3.region': '--s3-region',
+  's3.credentials': '--s3-credentials',
   's3.accessKeyId': '--s3-access-key-id',
   's3.secretAccessKey': '--s3-secret-access-key-file',
   's3.sessionToken': 'AWS_SESSION_TOKEN',
@@ -41,13 +44,14 @@ export const s3Of = (location: string, flags: S3Flags, { env }: CliIo): S3Option
   const given = Object.entries({
     endpoint: setting(flags.s3Endpoint, 'ENDPOINT'),
     region: setting(flags.s3Region, 'REGION'),
+    credentials: setting(flags.s3Credentials, 'CREDENTIALS'),
     accessKeyId: setting(flags.s3AccessKeyId, 'ACCESS_KEY_ID'),
     secretAccessKey: file === undefined ? undefined : secretIn(file),
   });
   const s3 = withVariables(Object.fromEntries(given.filter(([, value]) => value !== undefined)), env);
   const problems = s3Violations(s3).map(({ option, problem }) => `${FLAGS[option]} ${problem}`);
   if (problems.length > 0) throw usageError(problems.join('\n'));
-  return s3 as S3Options;
+  return s3;
 };
 
 const secretIn = (file: string): string => {

@@ -3,9 +3,13 @@
 import { GaiosError, printable, type Clock } from '@gaios/sm-base';
 import { AwsV4Signer } from 'aws4fetch';
 import type { S3Options } from '../api/backup-types.ts';
+import { providerOf, type CredentialProvider, type Credentials } from './s3-credentials.ts';
+import { textsOf } from './s3-xml.ts';
 
 /** After a lost connection, a silence, or an answer that says to try again. */
 const RETRY_AFTER_MS = [200, 1_000, 5_000];
+/** How often a patient caller repeats a request, mostly after the longest wait: for about five minutes. */
+const PATIENT_RETRIES = 60;
 /** How long S3 may take to begin an answer, and then to send each piece of it. */
 const SILENCE_MS = 20_000;
 /** For giving up an upload, which also happens while a node closes. */
@@ -22,7 +26,9 @@ const TEMPORARY_CODES: ReadonlySet<unknown> = new Set([
   'IncompleteBody',
 ]);
 
-const RENEW = 'get new credentials; a server reads them only when it starts';
+const EXPIRED_CODES: ReadonlySet<unknown> = new Set(['ExpiredToken', 'TokenRefreshRequired']);
+
+const RENEW = 'get new credentials; a server renews them only with the option s3.credentials';
 
 const ADVICE: Readonly<Record<string, string>> = {
   AccessDenied: 'check the credentials, and their permissions for the bucket',
@@ -46,6 +52,11 @@ const waitingClock: Pick<Clock, 'setTimer'> = {
 export interface S3Ports {
   readonly signal: AbortSignal;
   readonly clock?: Pick<Clock, 'setTimer'> | undefined;
+  /**
+   * Whether to wait out an outage of some minutes, for a caller that would otherwise have to begin anew. A server that
+   * has never answered is not waited for, since its address may be wrong.
+   */
+  readonly isPatient?: boolean;
   /** A request has failed, and will be sent again. */
   readonly onS3Retry?: ((error: GaiosError) => void) | undefined;
 }
@@ -58,8 +69,8 @@ export interface Call {
   readonly headers?: Readonly<Record<string, string>>;
   /** Statuses that are answers, besides those of success. */
   readonly also?: readonly number[];
-  /** S3 may report a failure in an answer of status 200, so the answer must have this element. */
-  readonly element?: string;
+  /** Whether the text is the whole answer. One of status 200 may report a failure, or break off. */
+  readonly isWhole?: (xml: string) => boolean;
   /** Further time before the answer begins, for a request that is large or slow. */
   readonly extraMs?: number;
 }
@@ -81,6 +92,9 @@ export class Requests {
   readonly #options: S3Options;
   readonly #ports: S3Ports;
   readonly #clock: Pick<Clock, 'setTimer'>;
+  #provider: CredentialProvider | undefined;
+  #lastCredentials: Credentials | undefined;
+  #hasAnswered = false;
 
   constructor(name: string, options: S3Options, ports: S3Ports) {
     this.#name = name;
@@ -136,7 +150,8 @@ export class Requests {
 
   /** For cleaning up: it ignores the signal, is not repeated, and never rejects. */
   async sendLast(call: Call): Promise<void> {
-    const sent = this.#fetch(call, AbortSignal.timeout(LAST_REQUEST_MS));
+    if (this.#lastCredentials === undefined) return;
+    const sent = this.#fetch(call, this.#lastCredentials, AbortSignal.timeout(LAST_REQUEST_MS));
     await sent.then(({ body }) => body?.cancel()).catch(() => {});
   }
 
@@ -147,10 +162,10 @@ export class Requests {
       const { ok, status, headers } = response;
       const xml = await this.#text(call, response);
       const isAnswer = ok || call.also?.includes(status) === true;
-      if (isAnswer && (call.element === undefined || xml.includes(`<${call.element}`)))
-        return { ok, status, headers, xml };
+      if (isAnswer && call.isWhole?.(xml) !== false) return { ok, status, headers, xml };
       // While S3 completes an upload, it sends the head of a document and then spaces.
-      if (ok && /^\s*(<\?xml[^>]*>\s*)?$/.test(xml)) throw this.#failure(call.key, 'the answer was empty');
+      if (ok && !/<Code>.*<\/Code>|<html/is.test(xml))
+        throw this.#failure(call.key, 'the answer was incomplete');
       throw this.#refusal(call, status, xml);
     } finally {
       stop.abort();
@@ -159,12 +174,17 @@ export class Requests {
 
   /** Throws the error if it is final. */
   async #waitToRetry(error: unknown, failures: number): Promise<void> {
-    const { signal, onS3Retry } = this.#ports;
+    const { signal, onS3Retry, isPatient = false } = this.#ports;
     signal.throwIfAborted();
-    const waitMs = RETRY_AFTER_MS[failures];
-    if (waitMs === undefined || !(error instanceof GaiosError) || !isTemporary(error.facts)) throw error;
+    if (!(error instanceof GaiosError)) throw error;
+    const mayRenew = this.#options.credentials !== undefined && EXPIRED_CODES.has(error.facts['s3Code']);
+    // A new provider has no credentials to remember.
+    if (mayRenew) this.#provider = undefined;
+    const isOutage = isTemporary(error.facts);
+    const retries = isOutage && isPatient && this.#hasAnswered ? PATIENT_RETRIES : RETRY_AFTER_MS.length;
+    if (failures >= retries || !(isOutage || mayRenew)) throw error;
     onS3Retry?.(error);
-    await this.#pause(waitMs);
+    await this.#pause(RETRY_AFTER_MS[Math.min(failures, RETRY_AFTER_MS.length - 1)]!);
   }
 
   async #pause(waitMs: number): Promise<void> {
@@ -172,12 +192,25 @@ export class Requests {
   }
 
   async #begin(call: Call, stop: AbortSignal): Promise<Response> {
+    const credentials = await this.#credentials(call);
     try {
       this.#ports.signal.throwIfAborted();
-      return await this.#within(SILENCE_MS + (call.extraMs ?? 0), this.#fetch(call, stop));
+      const sent = this.#fetch(call, credentials, stop);
+      const response = await this.#within(SILENCE_MS + (call.extraMs ?? 0), sent);
+      this.#hasAnswered = true;
+      return response;
     } catch (cause) {
       const { origin } = new URL(bucketUrl(this.#name, this.#options));
       throw this.#failure(call.key, `cannot reach ${origin}: ${whyOf(cause)}`, { cause });
+    }
+  }
+
+  async #credentials({ key }: Call): Promise<Credentials> {
+    try {
+      this.#provider ??= providerOf(this.#options);
+      return (this.#lastCredentials = await this.#within(SILENCE_MS, this.#provider()));
+    } catch (cause) {
+      throw this.#failure(key, `the AWS SDK has no credentials: ${printable(whyOf(cause))}`, { cause });
     }
   }
 
@@ -220,9 +253,10 @@ export class Requests {
 
   async #fetch(
     { method, key, query = {}, body, headers = {} }: Call,
+    { accessKeyId, secretAccessKey, sessionToken }: Credentials,
     signal: AbortSignal,
   ): Promise<Response> {
-    const { accessKeyId, secretAccessKey, sessionToken, region = 'us-east-1' } = this.#options;
+    const { region = 'us-east-1' } = this.#options;
     const search = Object.entries(query).map(([name, value]) => `${name}=${encode(value)}`);
     const path = key.split('/').map(encode).join('/');
     const url = `${bucketUrl(this.#name, this.#options)}/${path}${search.length > 0 ? '?' : ''}${search.join('&')}`;
@@ -270,16 +304,6 @@ const encode = (text: string): string =>
   encodeURIComponent(text).replaceAll(
     /[!'()*]/g,
     (each) => `%${each.charCodeAt(0).toString(16).toUpperCase()}`,
-  );
-
-const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
-
-/** The elements that are read here contain only text. */
-export const textsOf = (xml: string, element: string): string[] =>
-  [...xml.matchAll(new RegExp(`<${element}>([^<]*)</${element}>`, 'g'))].map(([, text = '']) =>
-    text.replaceAll(/&(amp|lt|gt|quot|apos|#\d{1,5}|#x[\da-fA-F]{1,4});/g, (_, name: string) =>
-      name.startsWith('#') ? String.fromCodePoint(Number(`0${name.slice(1)}`)) : ENTITIES[name]!,
-    ),
   );
 
 /** `fetch` says only "fetch failed", and has the reason as its cause. */

@@ -3,7 +3,8 @@
 import { createHash } from 'node:crypto';
 import { GaiosError } from '@gaios/sm-base';
 import type { S3Options } from '../api/backup-types.ts';
-import { Requests, textsOf, type Answer, type S3Ports } from './s3-requests.ts';
+import { Requests, type Answer, type S3Ports } from './s3-requests.ts';
+import { hasWhole, parsePage, textsOf } from './s3-xml.ts';
 
 /** S3 takes at most 10,000 parts, of at least 5 MiB. Some servers want them all of one size. */
 const PART_BYTES_MIN = 8 * 1024 * 1024;
@@ -45,15 +46,13 @@ export class Bucket {
         method: 'GET',
         key: '',
         query,
-        element: 'ListBucketResult',
+        isWhole: (text) => parsePage(text) !== undefined,
       });
-      names.push(...textsOf(xml, 'Key').map((key) => key.slice(key.lastIndexOf('/') + 1)));
-      // The answer also repeats the prefix that was asked for.
-      const below =
-        folders === true ? textsOf(xml, 'Prefix').map((each) => each.slice(prefix.length, -1)) : [];
+      const { keys, prefixes, token } = parsePage(xml)!;
+      names.push(...keys.map((key) => key.slice(key.lastIndexOf('/') + 1)));
+      const below = folders === true ? prefixes.map((each) => each.slice(prefix.length, -1)) : [];
       names.push(...below.filter((name) => name !== ''));
-      const [token] = textsOf(xml, 'NextContinuationToken');
-      if (token === undefined || textsOf(xml, 'IsTruncated')[0] !== 'true') return names;
+      if (token === undefined) return names;
       next = { 'continuation-token': token };
     }
   }
@@ -87,7 +86,7 @@ export class Bucket {
       key,
       query: { uploads: '' },
       headers: { 'content-type': 'application/x-tar' },
-      element: 'UploadId',
+      isWhole: (text) => hasWhole(text, 'UploadId'),
     });
     const [uploadId = ''] = textsOf(xml, 'UploadId');
     const sent: SentPart[] = [];
@@ -125,7 +124,7 @@ export class Bucket {
         query: { uploadId },
         body: new TextEncoder().encode(`<CompleteMultipartUpload>${list.join('')}</CompleteMultipartUpload>`),
         headers: { 'content-type': 'application/xml' },
-        element: 'CompleteMultipartUploadResult',
+        isWhole: (text) => hasWhole(text, 'CompleteMultipartUploadResult'),
         extraMs: parts.length * JOIN_MS_PER_PART,
       });
     } catch (error) {

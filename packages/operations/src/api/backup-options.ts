@@ -1,5 +1,6 @@
 /** Checks the option `backups` and the options of `node.backup`. No violation shows a credential. */
 
+import { createRequire } from 'node:module';
 import { isAbsolute, relative, resolve } from 'node:path';
 import { GaiosError } from '@gaios/sm-base';
 import { parseUrl } from '@gaios/services/internal';
@@ -43,6 +44,9 @@ const backupRows: Rows<BackupOptions> = { ...sharedRows, signal: {} };
 export const s3Rows: Rows<S3Options> = {
   endpoint: { flag: ['text', 'URL of the S3 storage; default: AWS_ENDPOINT_URL, or Amazon S3'] },
   region: { flag: ['text', 'S3 region; default: AWS_REGION'] },
+  credentials: {
+    flag: ['text', 'aws-sdk: get and renew S3 credentials as the AWS SDK does, in place of keys'],
+  },
   accessKeyId: { flag: ['text', 'S3 access key id; default: AWS_ACCESS_KEY_ID'] },
   secretAccessKey: { flag: ['token', 'file with the S3 secret access key; default: AWS_SECRET_ACCESS_KEY'] },
   sessionToken: {},
@@ -140,7 +144,27 @@ const checkS3 = (s3: Partial<S3Options>, add: Report): void => {
     add('s3.endpoint', undefined, 'must be a URL such as https://s3.example.com, without credentials');
   if (region !== undefined && (typeof region !== 'string' || !/^[\w-]{1,64}$/.test(region)))
     add('s3.region', region, 'must be a name such as eu-central-1');
-  for (const name of ['accessKeyId', 'secretAccessKey', 'sessionToken'] as const) {
+  if (s3.credentials === undefined) checkKeys(s3, add);
+  else checkAwsSdk(s3, add);
+};
+
+const KEYS = ['accessKeyId', 'secretAccessKey', 'sessionToken'] as const;
+const AWS_SDK = '@aws-sdk/credential-provider-node';
+
+const checkAwsSdk = (s3: S3Options, add: Report): void => {
+  // The value is not shown, since it may be a key in the wrong place.
+  if (s3.credentials !== 'aws-sdk') return add('s3.credentials', undefined, 'must be aws-sdk');
+  for (const name of KEYS.filter((each) => s3[each] !== undefined))
+    add(`s3.${name}`, undefined, 'cannot be combined with the credentials of the AWS SDK');
+  try {
+    createRequire(import.meta.url).resolve(AWS_SDK);
+  } catch {
+    add('s3.credentials', undefined, `needs the package ${AWS_SDK}: install it beside gaios`);
+  }
+};
+
+const checkKeys = (s3: S3Options, add: Report): void => {
+  for (const name of KEYS) {
     const value = s3[name];
     if (value === undefined && name !== 'sessionToken')
       add(`s3.${name}`, undefined, `is required; the gaios command also reads it from ${VARIABLES[name]}`);
@@ -163,13 +187,15 @@ const s3OfVariables = (env: Readonly<Record<string, string | undefined>>): Parti
   return Object.fromEntries(Object.entries(found).filter(([, value]) => value !== undefined));
 };
 
-/** Credentials belong together, so the variables do not complete a different access key. */
+/** Credentials belong together, so the variables do not complete a different access key. The AWS SDK reads them itself. */
 export const withVariables = (
   given: Partial<S3Options>,
   env: Readonly<Record<string, string | undefined>>,
 ): Partial<S3Options> => {
   const { endpoint, region, ...credentials } = s3OfVariables(env);
-  const isOther = given.accessKeyId !== undefined && given.accessKeyId !== credentials.accessKeyId;
+  const isOther =
+    given.credentials !== undefined ||
+    (given.accessKeyId !== undefined && given.accessKeyId !== credentials.accessKeyId);
   return {
     ...(endpoint && { endpoint }),
     ...(region && { region }),

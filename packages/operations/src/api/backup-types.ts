@@ -2,14 +2,19 @@
 
 import type { Writable } from 'node:stream';
 
-/** Gaios uses these credentials and no others. It asks no metadata service. */
+/** Give either the keys or `credentials`. With keys, Gaios uses no others, and asks no metadata service. */
 export interface S3Options {
   /** Such as `https://s3.example.com`. Default: Amazon S3 in `region`. */
   readonly endpoint?: string | undefined;
   /** The region of the bucket. With `endpoint`, the default is `us-east-1`. */
   readonly region?: string | undefined;
-  readonly accessKeyId: string;
-  readonly secretAccessKey: string;
+  /**
+   * `'aws-sdk'`: gets temporary credentials as the AWS SDK does, such as those of a role on EKS, ECS or EC2, and renews
+   * them. Needs the package `@aws-sdk/credential-provider-node`.
+   */
+  readonly credentials?: 'aws-sdk' | undefined;
+  readonly accessKeyId?: string | undefined;
+  readonly secretAccessKey?: string | undefined;
   readonly sessionToken?: string | undefined;
 }
 

@@ -15,6 +15,7 @@ const OBJECT = randomBytes(600);
 
 let server: Server;
 let bucket: Bucket;
+let patient: Bucket;
 let stop: AbortController;
 /** Each takes the place of one sound reply. */
 let faults: Partial<Record<Step, Reply[]>>;
@@ -72,11 +73,11 @@ beforeEach(async () => {
     else setImmediate(callback);
     return { cancel: () => void silences.delete(callback) };
   };
-  bucket = new Bucket(
-    'bucket',
-    { endpoint, accessKeyId: 'id', secretAccessKey: 'key' },
-    { signal: stop.signal, clock: { setTimer }, onS3Retry: ({ message }) => void retries.push(message) },
-  );
+  const options = { endpoint, accessKeyId: 'id', secretAccessKey: 'key' };
+  const onS3Retry = ({ message }) => void retries.push(message);
+  const ports = { signal: stop.signal, clock: { setTimer }, onS3Retry };
+  bucket = new Bucket('bucket', options, ports);
+  patient = new Bucket('bucket', options, { ...ports, isPatient: true });
 });
 
 afterEach(() => server.close().closeAllConnections());
@@ -138,6 +139,25 @@ test.each([
 test('a listing that breaks off is not taken for the whole', async () => {
   faults.list = [breakAfter('<ListBucketResult><Key>b</Key>')];
   expect(await bucket.list('')).toEqual(['a']);
+});
+
+test.each([
+  '<ListBucketRes',
+  '<ListBucketResult><IsTruncated>false</IsTruncated><Key>b</Key>',
+  '<ListBucketResult><IsTruncated>true</IsTruncated><Key>b</Key></ListBucketResult>',
+])('the listing %s is repeated, although its answer has ended in order', async (text) => {
+  faults.list = [(response) => response.end(text)];
+  expect(await bucket.list('')).toEqual(['a']);
+});
+
+test('a patient caller waits out an outage, but not for ever, and not for a server that has never answered', async () => {
+  faults.list = always((response) => response.destroy());
+  await expect(patient.list('')).rejects.toThrow('cannot reach');
+  expect(seen.splice(0)).toHaveLength(4);
+  faults.list = always(refuse(503, 'SlowDown')).slice(0, 20);
+  expect(await patient.list('')).toEqual(['a']);
+  faults.list = always(refuse(503, 'SlowDown'));
+  await expect(patient.list('')).rejects.toThrow('SlowDown');
 });
 
 test('an expired token is named, although the answer to HEAD has no body', async () => {

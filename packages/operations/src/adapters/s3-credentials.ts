@@ -1,0 +1,25 @@
+/** The credentials that sign requests to S3: the keys in the options, or temporary ones from the AWS SDK. */
+
+import { createRequire } from 'node:module';
+import type { S3Options } from '../api/backup-types.ts';
+
+export interface Credentials {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  readonly sessionToken?: string | undefined;
+}
+
+/** Ask it before each request. It keeps temporary credentials, and renews them before they expire. */
+export type CredentialProvider = () => Promise<Credentials>;
+
+/** The part of the SDK that is used. It is an optional dependency, so its own types may be absent. */
+interface AwsSdk {
+  defaultProvider(options: { parentClientConfig: { region: string | undefined } }): CredentialProvider;
+}
+
+export const providerOf = ({ credentials, region, ...keys }: S3Options): CredentialProvider => {
+  if (credentials === undefined) return () => Promise.resolve(keys as Credentials);
+  const sdk = createRequire(import.meta.url)('@aws-sdk/credential-provider-node') as AwsSdk;
+  // The region selects the endpoint of STS.
+  return sdk.defaultProvider({ parentClientConfig: { region } });
+};
