@@ -11,6 +11,7 @@ import {
   type Slices,
   type StateMachine,
 } from '@gaios/sm-base';
+import { whileReadable } from '@gaios/sm-base/internal';
 import { checkStateHash } from '../api/machine-results.ts';
 import type { HashRow } from './comparison-values.ts';
 import { DATABASE, RELEASE, STATE, type Round } from './round.ts';
@@ -134,7 +135,7 @@ export class ComparedMachine {
       const contents = this.#contents;
       if (contents !== undefined)
         return contents.inBackground?.(slices) ?? inSlices(contents.present(), slices);
-      const bytes = await this.#machine.stateHash?.(groupIdx, slices);
+      const bytes = await whileReadable(this.#machine, () => this.#machine.stateHash?.(groupIdx, slices));
       return short(checkStateHash(bytes, { groupIdx, smId: this.smId }));
     };
     return this.#row(STATE, `${this.scheme}/whole`, () => executor.inSlices(hash));

@@ -7,6 +7,7 @@
 import { createHash, type Hash } from 'node:crypto';
 import { AUDIT_SM_ID, EXECUTED_BEFORE, GaiosError, RESERVED_SM_ID, type StateMachine } from '@gaios/sm-base';
 import { appended, NONE, votersOf, withoutFirst } from '@gaios/core';
+import { whileReadable } from '@gaios/sm-base/internal';
 import { checkStateHash } from '../api/machine-results.ts';
 import { encodeResult } from '../execution/result-bytes.ts';
 import { keepLatest } from '../util/lists.ts';
@@ -214,7 +215,9 @@ export class GroupAudit implements AuditHooks {
     const states: Record<string, string> = {};
     for (const machine of machines) {
       try {
-        const hash = await group.executor.inSlices((slices) => machine.stateHash?.(groupIdx, slices));
+        const hash = await group.executor.inSlices((slices) =>
+          whileReadable(machine, () => machine.stateHash?.(groupIdx, slices)),
+        );
         if (hash === undefined) continue;
         const bytes = checkStateHash(hash, { groupIdx, smId: machine.smId });
         states[machine.smId] = createHash('sha256').update(bytes).digest('hex');

@@ -1,6 +1,7 @@
 /** The reads of one group that are ready to run. The executor runs them when no instance is half executed. */
 
 import type { QueryContext, SMFac } from '@gaios/sm-base';
+import { whileReadable } from '@gaios/sm-base/internal';
 import { isOnThread } from '../api/machine-results.ts';
 import { QueryWindow } from './query-window.ts';
 import type { StallPoint } from './stalls.ts';
@@ -80,7 +81,7 @@ export class Queries {
     const machine = this.#machines.get(query.smId);
     let result: unknown;
     try {
-      result = machine?.query?.(query.query, at);
+      result = machine && whileReadable(machine, () => machine.query?.(query.query, at));
     } catch (error) {
       return query.fail(error);
     }

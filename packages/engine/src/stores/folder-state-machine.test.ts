@@ -11,6 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, test } from '@jest/globals';
 import { CLOSE_GROUP, EXECUTED_BEFORE, OPEN_GROUP, type Slices } from '@gaios/sm-base';
+import { whileReadable } from '@gaios/sm-base/internal';
 import { stateMachineConformance } from '@gaios/testkit';
 import { FolderStateMachine } from './folder-state-machine.ts';
 
@@ -90,6 +91,24 @@ test('a batch that was stored although it threw is not applied again', async () 
   const machine = await opened(Unlucky);
   expect(() => add(machine, 1)).toThrow('too late');
   expect([await add(machine, 1), await add(machine, 2)]).toEqual([EXECUTED_BEFORE, 2]);
+});
+
+test("the machine's own calls of `query` do not wait for a checkpoint, but those of a node do", async () => {
+  const seen: unknown[] = [];
+  class Asking extends Sum {
+    protected override applyBatch(db: Db, operations: readonly { value: Uint8Array }[], position: string) {
+      seen.push(this.query());
+      return super.applyBatch(db, operations, position);
+    }
+  }
+  const machine = await opened(Asking);
+  await add(machine, 1);
+  const locked = machine.lockCheckpointState(0, 2);
+  const answer = whileReadable(machine, () => machine.query());
+  expect(answer).toBeInstanceOf(Promise);
+  await locked;
+  expect([await answer, seen]).toEqual([1, [0, 0, 1]]);
+  await machine[CLOSE_GROUP]();
 });
 
 test('a class that does not store its position is refused', async () => {

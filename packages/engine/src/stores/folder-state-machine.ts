@@ -11,7 +11,7 @@ import {
   type ExecutedBefore,
   type Slices,
 } from '@gaios/sm-base';
-import { KEEP_STORE_IN } from '@gaios/sm-base/internal';
+import { KEEP_STORE_IN, WHILE_READABLE } from '@gaios/sm-base/internal';
 import { wrongAnswer } from '../api/machine-results.ts';
 import { whatIs } from '../api/option-rows.ts';
 import { isThenable } from '../util/thenable.ts';
@@ -47,7 +47,6 @@ export abstract class FolderStateMachine<Store, R = unknown, C = unknown> extend
   #isInDoubt = false;
   #reopening: Promise<void> | undefined;
   readonly #lock = new StoreLock();
-  #readsTakeLock = false;
   #copy: Copy | undefined;
   /** The end of all work on the folder of the copy. */
   #copying: Promise<void> = Promise.resolve();
@@ -113,7 +112,6 @@ export abstract class FolderStateMachine<Store, R = unknown, C = unknown> extend
     }
     const folder = (this.#folder = new StoreFolder(this.#directory, groupIdx, this.smId));
     this.#groupIdx = groupIdx;
-    this.#lockReads();
     try {
       await this.#open(folder);
       await folder.removeLeftovers();
@@ -268,6 +266,14 @@ export abstract class FolderStateMachine<Store, R = unknown, C = unknown> extend
     this.#directory = directory;
   }
 
+  /**
+   * A node lets its reads overlap with a checkpoint, during which the store may be closed. So they wait for the copy. The
+   * machine's own calls of `query` do not pass here, since their callers have the store already.
+   */
+  private [WHILE_READABLE]<T>(read: () => T): T | Promise<T> {
+    return this.#use(read);
+  }
+
   readonly #isImmutable = (file: string): boolean => this.isImmutable?.(file) === true;
 
   get #facts(): { readonly groupIdx: number; readonly smId: number } {
@@ -282,17 +288,6 @@ export abstract class FolderStateMachine<Store, R = unknown, C = unknown> extend
   #closedError(): GaiosError {
     const detail = `the store of state machine ${this.smId} is not open`;
     return new GaiosError('STORAGE_CLOSED', detail, { facts: this.#facts });
-  }
-
-  /** A node lets queries overlap with a checkpoint, during which the store may be closed. So they wait for the copy. */
-  #lockReads(): void {
-    if (this.#readsTakeLock) return;
-    this.#readsTakeLock = true;
-    for (const name of ['query', 'stateHash']) {
-      const read = Reflect.get(this, name) as ((...given: unknown[]) => unknown) | undefined;
-      if (read === undefined) continue;
-      Reflect.set(this, name, (...given: unknown[]) => this.#use(() => read.apply(this, given)));
-    }
   }
 
   #use<T>(work: () => T | Promise<T>): T | Promise<T> {

@@ -12,6 +12,7 @@ import {
   type SnapshotStateMachine,
   type StateMachine,
 } from '@gaios/sm-base';
+import { whileReadable } from '@gaios/sm-base/internal';
 import { systemClock } from '../adapters/system-ports.ts';
 import { checkpointInstanceOf, checkResults } from '../api/machine-results.ts';
 import { isThenable } from '../util/thenable.ts';
@@ -88,8 +89,9 @@ export class WorkerSide {
       case 'setAsideGroup':
         return positioned(call(method, ...given, this.#slices(loan)));
       case 'stateHash':
-        return call(method, groupIdx, this.#slices(loan));
+        return whileReadable(machine, () => call(method, groupIdx, this.#slices(loan)));
       case 'query':
+        return whileReadable(machine, () => call(method, ...given));
       case 'executeForCheckpoint':
       case 'executeBatchForCheckpoint':
       case 'pinCheckpointState':

@@ -18,6 +18,7 @@ import {
   type ExecuteContext,
   type StateMachine,
 } from '@gaios/sm-base';
+import { whileReadable } from '@gaios/sm-base/internal';
 import { checkDeterminism, contextAt } from './determinism.ts';
 import type { TestFramework } from './storage.ts';
 
@@ -132,7 +133,8 @@ class Suite {
   }
 }
 
-const hashOf = async (machine: StateMachine): Promise<unknown> => machine.stateHash?.(GROUP);
+const hashOf = async (machine: StateMachine): Promise<unknown> =>
+  whileReadable(machine, () => machine.stateHash?.(GROUP));
 
 /** Everything that is visible of a state from outside. */
 interface Look {
@@ -144,7 +146,8 @@ const lookAt = async (machine: StateMachine, fixture: StateMachineFixture): Prom
   const answers: unknown[] = [];
   const at = { groupIdx: GROUP, instanceId: fixture.operations.length };
   if (machine.query !== undefined) {
-    for (const query of fixture.queries ?? []) answers.push(await machine.query(query, at));
+    for (const query of fixture.queries ?? [])
+      answers.push(await whileReadable(machine, () => machine.query?.(query, at)));
   }
   return { hash: await hashOf(machine), answers };
 };

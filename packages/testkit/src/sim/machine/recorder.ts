@@ -11,7 +11,7 @@ import {
   type ExecuteContext,
   type Slices,
 } from '@gaios/sm-base';
-import { EXAMINER, examinerOf } from '@gaios/sm-base/internal';
+import { EXAMINER, examinerOf, WHILE_READABLE, whileReadable } from '@gaios/sm-base/internal';
 import { hashOf } from '../checkers/trace.ts';
 
 export interface RecordedExecution {
@@ -89,6 +89,9 @@ export class Recorder extends StateMachine {
     if (replica !== undefined) Object.defineProperty(this, REPLICA, { value: () => replica });
     Object.defineProperty(this, CONTENTS, { value: (groupIdx: number) => contentsOf(inner, groupIdx) });
     Object.defineProperty(this, EXAMINER, { value: (groupIdx: number) => examinerOf(inner, groupIdx) });
+    Object.defineProperty(this, WHILE_READABLE, {
+      value: (read: () => unknown) => whileReadable(inner, read),
+    });
     if (inner.executeBatch !== undefined) {
       this.executeBatch = (values, contexts) => this.#late(this.#executeBatch(values, contexts));
     }
@@ -151,7 +154,11 @@ export class Recorder extends StateMachine {
 
   /** Hash of the present state. Empty if there is none, or if it is computed asynchronously. */
   state(groupIdx: number): string {
-    const hash = this.#isOpen && this.#hashesAtOnce ? this.inner.stateHash?.(groupIdx) : undefined;
+    const { inner } = this;
+    const hash =
+      this.#isOpen && this.#hashesAtOnce && inner.stateHash !== undefined
+        ? whileReadable(inner, () => inner.stateHash?.(groupIdx))
+        : undefined;
     if (!isPromise(hash)) return hash === undefined ? '' : String(hashOf(hash));
     this.#hashesAtOnce = false;
     hash.catch(() => {});
