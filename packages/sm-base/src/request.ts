@@ -31,6 +31,8 @@ const CONDITION_FLAG = 2 ** 30;
 const CONFIRM_FLAG = 2 ** 29;
 const CONDITION_BYTES = 8;
 const CLIENT_BYTES_MAX = 64;
+/** Most ids are ASCII, which is much faster to convert. */
+const ASCII_END = 0x80;
 /** The maximum length of all headers together, in bytes. */
 export const REQUEST_ID_BYTES_MAX = 1 + CLIENT_BYTES_MAX + 8 + CONDITION_BYTES;
 
@@ -149,7 +151,10 @@ const numberAt = ({ buffer, byteOffset, byteLength }: Uint8Array, at: number): n
 /**
  * Encodes without `TextEncoder`, which this package has no types for (`types: []`). Empty if `text` is not well-formed.
  */
-const utf8Bytes = (text: string): Uint8Array => {
+const utf8Bytes = (text: string): ArrayLike<number> => {
+  const codes: number[] = [];
+  for (let i = 0; text.charCodeAt(i) < ASCII_END; i++) codes.push(text.charCodeAt(i));
+  if (codes.length === text.length) return codes;
   let escaped: string;
   try {
     escaped = encodeURIComponent(text);
@@ -170,6 +175,8 @@ const utf8Bytes = (text: string): Uint8Array => {
 
 /** Invalid UTF-8 is returned as escaped bytes: the text only has to be the same on all replicas. */
 const utf8Text = (bytes: Uint8Array): string => {
+  if (bytes.every((byte) => byte < ASCII_END))
+    return Reflect.apply(String.fromCharCode, undefined, bytes) as string;
   const hex = [...bytes].map((byte) => `%${byte.toString(16).padStart(2, '0')}`).join('');
   try {
     return decodeURIComponent(hex);

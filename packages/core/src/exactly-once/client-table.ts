@@ -62,6 +62,21 @@ export class ClientTable<R = unknown> {
     return number <= row.forgottenUpTo ? 'expired' : undefined;
   }
 
+  /**
+   * Returns a test for the requests of a batch, which are recorded only after all have run. Call it for each request in
+   * order. It is true only if `find` would not find the request, even with those before it recorded.
+   */
+  newInTurn(): (request: ClientRequest) => boolean {
+    const lastNumbers = new Map<string, number>();
+    return (request) => {
+      const { clientId, number } = request;
+      // Recording a number lets the table forget none that is higher.
+      if (number <= (lastNumbers.get(clientId) ?? -Infinity)) return false;
+      lastNumbers.set(clientId, number);
+      return this.find(request) === undefined;
+    };
+  }
+
   /** Records the result of a request that was executed. */
   record(clientId: string, result: ClientResult<R | undefined>): void {
     const row = this.#rows.get(clientId);

@@ -9,6 +9,7 @@ import { appended, NONE, votersOf, type Configuration } from '@gaios/core';
 import { limited } from '../util/with-timeout.ts';
 import type { Proposals, ProposeCall } from '../requests/proposals.ts';
 import type { Operation } from '../execution/replay-state.ts';
+import { COMPARED_BYTES_MAX, COMPARED_DEPTH_MAX } from '../execution/result-bytes.ts';
 import { Confirmation } from '../requests/confirmation.ts';
 import type { GotResult, GotResults } from './values.ts';
 import { isMajority } from './verdict.ts';
@@ -22,6 +23,8 @@ const WAITED_FOR_MS = 10 * 60_000;
 const WAITED_FOR_COUNT = 1_000;
 /** Enough to tell apart results that differ by accident. */
 const DIGEST_BYTES = 12;
+
+const NOT_COMPARABLE = `the operation was executed, but its result cannot be compared: it must be plain data of at most ${COMPARED_BYTES_MAX >> 20} MiB and ${COMPARED_DEPTH_MAX} levels`;
 
 interface Open {
   readonly confirmation: Confirmation;
@@ -86,11 +89,12 @@ export class Confirmations {
   /** An operation with `confirm` was executed. `result`: as bytes (execution/result-bytes.ts), if it has any. */
   executed(operation: Operation, result: Uint8Array | undefined | typeof EXECUTED_BEFORE): void {
     const { instanceId, batchIndex, ownSeq } = operation;
-    const digest = result === EXECUTED_BEFORE ? '' : digestOf(result);
+    const digest = result === EXECUTED_BEFORE || result === undefined ? '' : digestOf(result);
     const confirmation = ownSeq === 0 ? undefined : this.#group.proposals.confirmationOf(ownSeq);
     if (confirmation !== undefined) {
       const place = `${instanceId}/${batchIndex}`;
       confirmation.places.push(place);
+      if (result === undefined) return this.#notComparable(confirmation, place);
       this.#open.set(place, { confirmation, mine: digest, voters: this.#voters, others: new Map() });
       this.#judge(place);
     } else if (ownSeq === 0 && this.#votes && this.#isWaitedFor(operation)) {
@@ -126,6 +130,13 @@ export class Confirmations {
     const { groupIdx } = this.#group;
     const error = new GaiosError(code, undefined, { facts: { groupIdx }, cause });
     for (const confirmation of this.#underWay) confirmation.fail(error);
+  }
+
+  /** The only voter is a majority by itself, and has nothing to compare. */
+  #notComparable(confirmation: Confirmation, place: string): void {
+    const facts = { groupIdx: this.#group.groupIdx, place };
+    if (this.#voters.every((nodeId) => nodeId === this.#nodeId)) confirmation.confirmed();
+    else confirmation.fail(new GaiosError('NOT_CONFIRMED', NOT_COMPARABLE, { facts }));
   }
 
   #passedOver(): GaiosError {
@@ -166,9 +177,8 @@ export class Confirmations {
   }
 }
 
-/** Results that have no bytes cannot be compared, and count as equal. */
-const digestOf = (result: Uint8Array | undefined): string => {
-  const hash = createHash('sha256').update(result ?? '');
+const digestOf = (result: Uint8Array): string => {
+  const hash = createHash('sha256').update(result);
   return hash.digest().subarray(0, DIGEST_BYTES).toString('base64url');
 };
 

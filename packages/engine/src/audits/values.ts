@@ -26,7 +26,7 @@ export interface Report extends Finding {
   readonly instanceId: number;
 }
 
-/** `digest` '': the operation was executed, but this node does not know the result any more. */
+/** `digest` '': the operation was executed, but this node does not know the result any more, or cannot compare it. */
 export type GotResult = readonly [instanceId: number, batchIndex: number, digest: string];
 
 /** The results of a voter for operations with `confirm`. */

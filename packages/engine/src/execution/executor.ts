@@ -28,7 +28,7 @@ import { MachineRecords } from './machine-records.ts';
 import { OwnProposals, type Remembered } from './own-proposals.ts';
 import { Queries, type Query } from './queries.ts';
 import { withFreshValues, type OpenInstance, type Operation } from './replay-state.ts';
-import { decodeResult, encodeResult } from './result-bytes.ts';
+import { decodeResult, encodeResult, encodeToCompare } from './result-bytes.ts';
 import { SlicedWork } from './sliced-work.ts';
 import { ExecutionBarriers } from './barriers.ts';
 import { Stalls, type LongLoad, type StallPoint, type Stall, type WaitsFor } from './stalls.ts';
@@ -470,11 +470,10 @@ export class Executor {
     return this.#await(results, first, ended);
   }
 
-  /** Consecutive operations of one machine, also across instances. */
+  /** Consecutive operations of one machine, also across instances. They end before a request that may be a repeat. */
   #sameMachine(first: Operation, countMax: number): Operation[] {
     const found: Operation[] = [];
-    // A request with an id runs alone, because an operation before it in the batch might be the same request.
-    if (first.requestId !== undefined) return [first];
+    let isNew: ((requestId: RequestId) => boolean) | undefined;
     const { heldUpTo } = this.#records.of(first.smId);
     for (let at = 0; found.length < countMax; at++) {
       // Queries start only between two instances, and a batch that goes on might end within an instance again and
@@ -486,7 +485,10 @@ export class Executor {
         const operation = instance.operations[i];
         if (operation === undefined || operation.smId !== first.smId || operation.instanceId <= heldUpTo)
           return found;
-        if (operation.requestId !== undefined || this.#isFenced(operation)) return found;
+        if (this.#isFenced(operation)) return found;
+        const { requestId } = operation;
+        if (requestId !== undefined && !(isNew ??= this.#parts.state.clients.newInTurn())(requestId))
+          return found;
         if (found.push(operation) >= countMax) return found;
       }
     }
@@ -573,7 +575,7 @@ export class Executor {
   #toConfirm(operation: Operation, result: unknown, answered?: Remembered): void {
     if (answered === 'expired') return;
     const got =
-      answered === undefined && result !== EXECUTED_BEFORE ? encodeResult(result) : answered?.result;
+      answered === undefined && result !== EXECUTED_BEFORE ? encodeToCompare(result) : answered?.result;
     const isLost = got === undefined && (answered !== undefined || result === EXECUTED_BEFORE);
     this.#parts.audit?.confirmations.executed(operation, isLost ? EXECUTED_BEFORE : got);
   }

@@ -14,6 +14,9 @@ import { GaiosError } from '@gaios/sm-base';
 export const RESULT_BYTES_MAX = 1 << 20;
 /** Levels of nested arrays and objects. Also ends the encoding of a value that contains itself. */
 const DEPTH_MAX = 32;
+/** The same two limits for a result that is only compared. */
+export const COMPARED_BYTES_MAX = 64 << 20;
+export const COMPARED_DEPTH_MAX = 256;
 /** Every NaN is written as this one. Which NaN `0 / 0` yields depends on whether V8 has compiled the code yet. */
 const NAN_BITS = 0x7ff8_0000_0000_0000n;
 
@@ -33,8 +36,17 @@ const tags = {
 } as const;
 
 /** Returns undefined if the result cannot be remembered. */
-export const encodeResult = (result: unknown): Uint8Array | undefined => {
-  const writer = new Writer();
+export const encodeResult = (result: unknown): Uint8Array | undefined =>
+  encoded(result, new Writer(RESULT_BYTES_MAX, DEPTH_MAX));
+
+/**
+ * The same bytes as those of `encodeResult`, but also for a result that is too large or too deep to be remembered. Returns
+ * undefined if the result cannot be compared.
+ */
+export const encodeToCompare = (result: unknown): Uint8Array | undefined =>
+  encoded(result, new Writer(COMPARED_BYTES_MAX, COMPARED_DEPTH_MAX));
+
+const encoded = (result: unknown, writer: Writer): Uint8Array | undefined => {
   try {
     return writer.value(result, 0) ? writer.bytes() : undefined;
   } catch {
@@ -63,8 +75,15 @@ const isPlain = (value: object): boolean => {
 };
 
 class Writer {
+  readonly #bytesMax: number;
+  readonly #depthMax: number;
   #bytes = Buffer.allocUnsafe(64);
   #used = 0;
+
+  constructor(bytesMax: number, depthMax: number) {
+    this.#bytesMax = bytesMax;
+    this.#depthMax = depthMax;
+  }
 
   bytes(): Uint8Array {
     return new Uint8Array(this.#bytes.subarray(0, this.#used));
@@ -72,7 +91,7 @@ class Writer {
 
   /** Returns false if the value cannot be encoded. */
   value(value: unknown, depth: number): boolean {
-    if (depth > DEPTH_MAX || this.#used > RESULT_BYTES_MAX) return false;
+    if (depth > this.#depthMax || this.#used > this.#bytesMax) return false;
     if (value === null) return this.#tag(tags.null);
     if (value === undefined) return this.#tag(tags.undefined);
     if (typeof value === 'boolean') return this.#tag(value ? tags.true : tags.false);
@@ -126,7 +145,7 @@ class Writer {
   }
 
   #part(part: Uint8Array): boolean {
-    if (this.#used + part.length > RESULT_BYTES_MAX) return false;
+    if (this.#used + part.length > this.#bytesMax) return false;
     this.#count(part.length);
     this.#reserve(part.length);
     this.#bytes.set(part, this.#used);
