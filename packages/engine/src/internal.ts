@@ -129,4 +129,6 @@ export { sleep } from './util/sleep.ts';
 export { FolderStateMachine } from './stores/folder-state-machine.ts';
 export { importMachines, moduleUrl, type MakeMachines } from './threads/machine-module.ts';
 export { ThreadPool } from './threads/pool.ts';
-export { WorkerSide } from './threads/worker-side.ts';
+export type { WorkerData } from './threads/messages.ts';
+export { warnOfSwitch } from './threads/switch.ts';
+export { WorkerSide, type LoadedModule } from './threads/worker-side.ts';

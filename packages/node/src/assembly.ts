@@ -20,6 +20,7 @@ import {
   Telemetry,
   ThreadPool,
   userCallbacks,
+  warnOfSwitch,
   type Readiness,
   type ReadinessOptions,
   type RuntimePorts,
@@ -44,6 +45,7 @@ import {
 import { changedBuiltIns, warningsOf } from '@gaios/releases/internal';
 import {
   ClientPort,
+  isDebugged,
   machineGauges,
   MachineServices,
   openLedger,
@@ -212,11 +214,17 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       releasedMachines(release, options, this.telemetry, (...added) => this.addStateMachine(...added));
     const callbacks = userCallbacks(options, this.telemetry);
     const { threads, dataDir } = options;
-    this.#threads = threads && new ThreadPool({ threads, dataDir, telemetry: this.telemetry, startWorker });
+    const limitMs = (): number => (isDebugged() ? 0 : checked.handlerLimitMs);
+    this.#threads =
+      threads && new ThreadPool({ threads, dataDir, telemetry: this.telemetry, limitMs, startWorker });
     if (this.#threads !== undefined) await this.#threads.start();
     this.#watchdog = openWatchdog(options, checked, ports, this.telemetry);
     const watchdog = options.ports?.watchdog ?? this.#watchdog;
     const ends = new Map([...stored].map(([groupIdx, replica]) => [groupIdx, endOf(replica)]));
+    if (this.#watchdog !== undefined && dataDir !== undefined) {
+      const hasLog = [...ends.values()].some((end) => end > 0);
+      await warnOfSwitch(dataDir, { hasThreads: threads !== undefined, hasLog }, this.telemetry);
+    }
     const start = { unfinished: watchdog?.unfinished, endOf: (groupIdx: number) => ends.get(groupIdx) ?? 0 };
     const skips = { watchdog, ...(await openLedger(dataFolderOf(options), { ...identity, ...start })) };
     const isRealTime = ports.clock === systemClock;
@@ -234,7 +242,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
         if (!Array.isArray(given)) return given;
         const machines = [
           ...(given as StateMachine[]),
-          ...(this.#threads?.machinesFor(groupIdx, life) ?? []),
+          ...(this.#threads?.machinesFor(groupIdx, kind, life) ?? []),
         ];
         return released?.beside(machines, groupIdx, life) ?? machines;
       },
@@ -343,6 +351,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       ...(this.clients?.notices ?? []),
       ...(this.backups.schedule?.notices ?? []),
       ...this.purges.notices,
+      ...(this.#threads?.notices ?? []),
       ...(this.#headroom?.notices ?? []),
     ];
     const backups = this.backups.schedule?.status;

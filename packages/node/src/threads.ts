@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import { invalidOptions } from '@gaios/engine/internal';
+import { invalidOptions, type WorkerData } from '@gaios/engine/internal';
 
 /**
  * The file that a worker thread runs. Undefined in a bundle, where `import.meta` is the bundle's: the name is unknown
@@ -18,16 +18,16 @@ const findProgram = (): URL | undefined => {
 };
 
 /** @throws GaiosError INVALID_OPTIONS */
-export const startWorker = (moduleUrl: string): Worker => {
+export const startWorker = (workerData: WorkerData): Worker => {
   const program = findProgram();
   if (program === undefined) {
     const problem = 'needs a file that a bundle lacks: keep gaios out of the bundle (--packages=external)';
-    throw invalidOptions([{ option: 'threads', value: moduleUrl, problem }]);
+    throw invalidOptions([{ option: 'threads', value: workerData.url, problem }]);
   }
   // Under the source condition, the program is a few lines that first register a TypeScript loader.
   if (program.pathname.endsWith('.mjs'))
-    return new Worker(program, { workerData: moduleUrl, execArgv: ['--conditions=@gaios/source'] });
+    return new Worker(program, { workerData, execArgv: ['--conditions=@gaios/source'] });
   // A worker inherits the flags of its process, but could not load a file under this one.
   const isEvaluated = process.execArgv.some((flag) => flag.startsWith('--input-type'));
-  return new Worker(program, { workerData: moduleUrl, ...(isEvaluated && { execArgv: [] }) });
+  return new Worker(program, { workerData, ...(isEvaluated && { execArgv: [] }) });
 };

@@ -7,10 +7,20 @@ import { threadId } from 'node:worker_threads';
 import { FolderStateMachine } from '@gaios/engine/internal';
 import { SnapshotStateMachine, type ExecuteContext, type Slices } from '@gaios/sm-base';
 
+/** A worker can serialize this, but the main thread cannot read it. */
+const deep = () => JSON.parse(`${'{"a":'.repeat(3000)}1${'}'.repeat(3000)}`);
+
 export class Memory extends SnapshotStateMachine {
   readonly smId = 1;
   #count = 0;
   #hasThrown = 0;
+  #hadBuffer = false;
+  readonly #given: { kind: string; options: unknown };
+
+  constructor(given: { kind: string; options: unknown }) {
+    super();
+    this.#given = given;
+  }
 
   execute(value: Uint8Array, { smCtx }: ExecuteContext<{ before?: number }>): unknown {
     const [command, file = ''] = Buffer.from(value).toString().split(' ');
@@ -23,6 +33,8 @@ export class Memory extends SnapshotStateMachine {
       while (!existsSync(file)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
     if (smCtx?.ctx) smCtx.ctx.before = this.#count;
     this.#count++;
+    this.#hadBuffer = Buffer.isBuffer(value);
+    if (command === 'deep') return deep();
     return command === 'function' ? () => {} : this.#count;
   }
 
@@ -33,6 +45,9 @@ export class Memory extends SnapshotStateMachine {
       setImmediate(() => {
         throw new Error('uncaught');
       });
+    if (query === 'deep') return deep();
+    if (query === 'deep error') throw Object.assign(new Error('deep'), { deep: deep() });
+    if (query === 'given') return [this.#given.kind, this.#given.options, this.#hadBuffer];
     if (query === 'bytes') return Buffer.from('text');
     return query === 'thread' ? threadId : this.#count;
   }

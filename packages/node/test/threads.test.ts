@@ -37,7 +37,7 @@ const run = (threads: NodeOptions['threads'], name = 'data') =>
 
 describe('a node with two threads', () => {
   let node: Node;
-  beforeAll(async () => void (node = await run({ module, count: 2 })), 120_000);
+  beforeAll(async () => void (node = await run({ module, count: 2, options: { size: 1 } })), 120_000);
   afterAll(() => node.close());
 
   const propose = async (groupIdx: number, command: string, smId: number | SMCtx = MEMORY) =>
@@ -94,6 +94,19 @@ describe('a node with two threads', () => {
       cause: { message: 'why' },
       stack: expect.stringContaining('thread-machines.ts'),
     });
+  });
+
+  test('what is too deep for the main thread fails only its own call', async () => {
+    const [deep, next] = await Promise.allSettled([propose(1, 'deep'), propose(1, 'add')]);
+    expect([deep, next]).toMatchObject([{ reason: { code: 'RESULT_LOST' } }, { value: 10 }]);
+    for (const query of ['deep', 'deep error'])
+      await expect(read(1, query)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
+  });
+
+  test('a class gets the options and the kind of its group', async () => {
+    await node.createGroup({ groupIdx: 5, members: [1], kind: 'special' });
+    await propose(5, 'add');
+    expect(await read(5, 'given')).toEqual(['special', { size: 1 }, true]);
   });
 
   test('the groups of a thread that ends recover from checkpoint and log', async () => {
@@ -155,5 +168,7 @@ test('TestCluster runs the same module without threads', async () => {
   const node = await cluster.restart(2);
   expect((await cluster.complete(node.read(0, STORED, 'count'))).result).toBe(1);
   expect((await cluster.complete(node.read(0, MEMORY, 'thread'))).result).toBe(0);
+  await cluster.complete(node.propose(0, Uint8Array.of(1), MEMORY));
+  expect((await cluster.complete(node.read(0, MEMORY, 'given'))).result).toEqual(['', undefined, true]);
   await cluster.close();
 });

@@ -67,3 +67,4 @@ export type { SkipRecord } from './skips/ledger.ts';
 export { typedMachines } from './typed-machines.ts';
 export { tagOf } from './util/tagged-json.ts';
 export { ProcessWatchdog } from './adapters/process-watchdog.ts';
+export { isDebugged } from './adapters/debugger.ts';

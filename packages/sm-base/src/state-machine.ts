@@ -214,6 +214,22 @@ export abstract class StateMachine<R = unknown> {
   stateHash?(groupIdx: number, slices?: Slices): Uint8Array | Promise<Uint8Array>;
 }
 
+/** The key of the method with which a `FolderStateMachine` makes a read wait while its store is copied or replaced. */
+export const WHILE_READABLE: unique symbol = Symbol.for('gaios.whileReadable');
+
+interface Guarded {
+  [WHILE_READABLE]?<T>(read: () => T): T | Promise<Awaited<T>>;
+}
+
+/**
+ * How Gaios calls `query` and `stateHash`: `read` runs as soon as the machine's state can be read. For most machines that is
+ * at once, and without a promise.
+ */
+export const whileReadable = <T>(machine: object, read: () => T): T | Promise<Awaited<T>> => {
+  const guarded: Guarded = machine;
+  return guarded[WHILE_READABLE] === undefined ? read() : guarded[WHILE_READABLE](read);
+};
+
 /** Converts operations to bytes and back, for `TypedStateMachine`. */
 export interface OperationCodec<Op> {
   encode(operation: Op): Uint8Array;

@@ -260,7 +260,8 @@ export class TestCluster {
       ...own
     } = { ...(this.#deployed.get(nodeId) ?? this.#deployedToAll), ...more };
     const code = machines === undefined ? {} : { machines: await this.#build(machines) };
-    const ofThreads = threads && (await this.#files.hold(importMachines(moduleUrl(threads.module))));
+    const ofThreads =
+      threads && (await this.#files.hold(importMachines(moduleUrl(threads.module), threads.options)));
     const storage = await MemoryLogStorage.open(this.disk(nodeId), {
       nodeId,
       clock: life.clock,
@@ -276,7 +277,10 @@ export class TestCluster {
         const given = stateMachines(groupIdx, nodeId, kind, nth);
         // The node explains a result that is no array.
         if (!Array.isArray(given)) return given;
-        const all = [...given, ...(ofThreads?.(join(this.#folderOf(nodeId), `${groupIdx}-${nth}`)) ?? [])];
+        const all = [
+          ...given,
+          ...(ofThreads?.(join(this.#folderOf(nodeId), `${groupIdx}-${nth}`), kind) ?? []),
+        ];
         return ports?.files === undefined ? all.map((machine) => this.#adapted(machine, life)) : all;
       },
       onMasterChange: (...change) => onMasterChange?.(nodeId, ...change),

@@ -43,11 +43,24 @@ const isTls = (value: unknown): boolean => {
   return files.every(isPath) && texts.every((pem) => pem === undefined);
 };
 
+const canBeCopied = (value: unknown): boolean => {
+  try {
+    return structuredClone([value]).length > 0;
+  } catch {
+    return false;
+  }
+};
+
 const isThreads = (value: unknown): boolean => {
   if (!isObject(value)) return false;
-  const { module, count = 1, ...others } = value;
+  const { module, count = 1, options, ...others } = value;
   const isModule = isPath(module) || Object.prototype.toString.call(module) === '[object URL]';
-  return isModule && must.beInteger(1, THREADS_MAX).is(count) && Object.keys(others).length === 0;
+  return (
+    isModule &&
+    must.beInteger(1, THREADS_MAX).is(count) &&
+    canBeCopied(options) &&
+    Object.keys(others).length === 0
+  );
 };
 
 class EngineRows {
@@ -120,11 +133,16 @@ class EngineRows {
   /**
    * Runs state machines on worker threads (docs/threads.md). Each group gets one object of every `StateMachine` class
    * that `module` exports, beside those of `stateMachines`. `count` is the number of threads, by default that of the cores.
+   * Each constructor gets a copy of `options`.
    */
-  threads: Row<{ readonly module: URL | string; readonly count?: number | undefined }> = {
+  threads: Row<{
+    readonly module: URL | string;
+    readonly count?: number | undefined;
+    readonly options?: unknown;
+  }> = {
     shape: must.satisfy(
       isThreads,
-      `must be { module, count }: a URL or a path, and optionally an integer from 1 to ${THREADS_MAX}`,
+      `must be { module, count, options }: a URL or a path, optionally an integer from 1 to ${THREADS_MAX}, and optionally plain data`,
     ),
   };
   /**

@@ -57,6 +57,16 @@ export const isOnThread = (machine: object | undefined): boolean =>
 export const watchLoss = (machine: object, onLoss: () => void): void =>
   (machine as { [WATCH_LOSS]?: (onLoss: () => void) => void })[WATCH_LOSS]?.(onLoss);
 
+/** The key under which a machine on a thread has the `static groups` of the user's class. */
+export const STATIC_GROUPS: unique symbol = Symbol('staticGroups');
+
+/** The number of groups over which the keys of a machine on bytes are spread: its `static groups`, or 0. */
+export const keyGroupsOf = (machine: StateMachine): number => {
+  const { constructor } = Object.getPrototypeOf(machine) as object;
+  const groups: unknown = Reflect.get(machine, STATIC_GROUPS) ?? Reflect.get(constructor, 'groups');
+  return Number.isInteger(groups) ? Math.max(0, groups as number) : 0;
+};
+
 /** @throws GaiosError INVALID_ARGUMENT */
 export const checkResults = (results: unknown, count: number, asked: Asked): readonly unknown[] => {
   if (Array.isArray(results) && results.length === count) return results;

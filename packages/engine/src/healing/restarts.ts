@@ -3,7 +3,7 @@
  * checkpoint if its own state is older, and executes the log from there. The replica goes on voting meanwhile.
  */
 
-import { GaiosError, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';
+import { CLOSE_GROUP, GaiosError, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';
 import { checkpointInstanceOf, watchLoss } from '../api/machine-results.ts';
 import type { GroupCheckpoints } from '../checkpoints/group-checkpoints.ts';
 import type { CheckpointedGroup } from '../checkpoints/types.ts';
@@ -12,7 +12,7 @@ import type { LocalCheckpoint } from '../execution/installation.ts';
 import { delay } from '../util/deadlines.ts';
 import { rebuild } from './rebuild.ts';
 
-/** The pause before each attempt. It doubles while an operation keeps ending the thread. */
+/** The pause before each attempt. It doubles while the group gets no further. */
 const PAUSE_MIN_MS = 100;
 const PAUSE_MAX_MS = 5_000;
 
@@ -79,13 +79,31 @@ export class MachineRestarts {
       try {
         if (!this.#isOver) await this.#restart(machine);
       } catch (error) {
-        // If the thread has ended again, the machine refuses all calls until the next attempt.
-        if (!this.#lost.has(machine) && !this.#isOver) group.stop(error);
+        await this.#failed(machine, error);
         return undefined;
       }
     }
     node.telemetry.log('info', 'the machines of a group run again', { groupIdx: group.groupIdx });
     return undefined;
+  }
+
+  /** The machine may be half rebuilt. Once it is closed, it refuses all calls, and the next attempt begins with a new object. */
+  async #failed(machine: StateMachine, error: unknown): Promise<void> {
+    const { node, group } = this.#parts;
+    const facts = { groupIdx: group.groupIdx, smId: machine.smId };
+    if (this.#isOver) return;
+    // No attempt would find the values that the log lacks.
+    if (error instanceof GaiosError && error.code === 'STORAGE_DAMAGED') return group.stop(error);
+    this.#lost.add(machine);
+    node.telemetry.log('error', 'a machine could not be started again; the node keeps trying', {
+      error,
+      ...facts,
+    });
+    try {
+      await machine[CLOSE_GROUP]?.(group.groupIdx);
+    } catch (cause) {
+      node.telemetry.log('error', 'a state machine could not be closed', { error: cause, ...facts });
+    }
   }
 
   async #restart(machine: StateMachine): Promise<void> {

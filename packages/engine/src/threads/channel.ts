@@ -9,11 +9,12 @@ import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import { reasonOf } from '../util/errors.ts';
 
 export interface Port {
-  postMessage(message: Uint8Array): void;
-  on(event: 'message', listener: (message: Uint8Array) => void): unknown;
+  postMessage(message: Message): void;
+  on(event: 'message', listener: (message: Message) => void): unknown;
 }
 
-type Message = readonly [kind: 'call' | 'return' | 'throw', id: number, body: unknown];
+/** The body is serialized apart, so that a body which cannot be read fails only its own call. */
+type Message = readonly [kind: 'call' | 'return' | 'throw' | 'uncaught', id: number, body: Uint8Array];
 
 /** A result that knows a substitute, in case it cannot be copied. */
 export class Salvageable {
@@ -26,12 +27,29 @@ export class Salvageable {
   }
 }
 
-export const canCross = (value: unknown): boolean => {
+/** Undefined if the value cannot be copied. */
+export const packed = (value: unknown): Uint8Array | undefined => {
   try {
-    return serialize(value).length > 0;
+    return serialize(value);
   } catch {
-    return false;
+    return undefined;
   }
+};
+
+/** Undefined if the value is too deep for this thread. The stack of the main thread is smaller than that of a worker. */
+export const unpacked = (bytes: Uint8Array): { readonly value: unknown } | undefined => {
+  try {
+    return { value: deserialize(bytes) };
+  } catch {
+    return undefined;
+  }
+};
+
+export const canCross = (value: unknown): boolean => packed(value) !== undefined;
+
+const notPlain = (cause: unknown): GaiosError => {
+  const detail = `only plain data can pass to and from a machine on a thread: ${reasonOf(cause)}`;
+  return new GaiosError('INVALID_ARGUMENT', detail, { cause });
 };
 
 /** Whether `copy` is what would arrive if `value` crossed. */
@@ -44,6 +62,10 @@ export const isCopyOf = (value: unknown, copy: unknown): boolean => {
 };
 
 export class Channel<Outgoing, Incoming> {
+  /** How many messages have arrived. */
+  received = 0;
+  /** The error with which the other side has said that it ends. */
+  uncaught: unknown;
   readonly #port: Port;
   readonly #serve: (request: Incoming) => unknown;
   readonly #waiting = new Map<number, { resolve(value: unknown): void; reject(error: unknown): void }>();
@@ -53,18 +75,22 @@ export class Channel<Outgoing, Incoming> {
   constructor(port: Port, serve: (request: Incoming) => unknown) {
     this.#port = port;
     this.#serve = serve;
-    port.on('message', (bytes) => this.#receive(deserialize(bytes) as Message));
+    port.on('message', (message) => this.#receive(message));
   }
 
   get hasEnded(): boolean {
     return this.#ended !== undefined;
   }
 
+  get isWaiting(): boolean {
+    return this.#waiting.size > 0;
+  }
+
   /** Calls are served in order. Rejects with what the other side throws, or with INVALID_ARGUMENT. */
   call<T>(request: Outgoing): Promise<T> {
     return new Promise((resolve, reject) => {
       if (this.#ended !== undefined) throw this.#ended;
-      this.#send(['call', ++this.#lastId, request]);
+      this.#send('call', ++this.#lastId, request);
       this.#waiting.set(this.#lastId, { resolve, reject });
     });
   }
@@ -76,35 +102,57 @@ export class Channel<Outgoing, Incoming> {
     this.#waiting.clear();
   }
 
-  #send(message: Message): void {
+  /** Tells the other side why this one is about to end. */
+  report(uncaught: unknown): void {
+    this.#sendError('uncaught', 0, uncaught);
+  }
+
+  #send(kind: Message[0], id: number, body: unknown): void {
     try {
       // oxlint-disable-next-line unicorn/require-post-message-target-origin -- this is no window
-      this.#port.postMessage(serialize(message));
+      this.#port.postMessage([kind, id, serialize(body)]);
     } catch (cause) {
-      const detail = `only plain data can pass to and from a machine on a thread: ${reasonOf(cause)}`;
-      throw new GaiosError('INVALID_ARGUMENT', detail, { cause });
+      throw notPlain(cause);
     }
   }
 
-  #receive([kind, id, body]: Message): void {
-    if (kind === 'call') return void this.#answer(id, body as Incoming);
-    const waiting = this.#waiting.get(id);
-    this.#waiting.delete(id);
-    if (kind === 'return') waiting?.resolve(body);
-    else waiting?.reject(fromThrown(body as Thrown));
+  #sendError(kind: Message[0], id: number, error: unknown): void {
+    try {
+      this.#send(kind, id, toThrown(error));
+    } catch {
+      this.#send(kind, id, { value: reasonOf(error) });
+    }
   }
 
-  async #answer(id: number, request: Incoming): Promise<void> {
+  /** Never throws, since that would end the process. */
+  #receive([kind, id, bytes]: Message): void {
+    this.received++;
+    if (kind === 'call') return void this.#answer(id, bytes);
+    const waiting = this.#waiting.get(id);
+    this.#waiting.delete(id);
+    let error: unknown;
     try {
-      const result = await this.#serve(request);
-      if (!(result instanceof Salvageable)) return this.#send(['return', id, result]);
+      const body: unknown = deserialize(bytes);
+      if (kind === 'return') return waiting?.resolve(body);
+      error = fromThrown(body as Thrown);
+    } catch (cause) {
+      error = notPlain(cause);
+    }
+    if (kind === 'uncaught') this.uncaught = error;
+    else waiting?.reject(error);
+  }
+
+  async #answer(id: number, request: Uint8Array): Promise<void> {
+    try {
+      const result = await this.#serve(deserialize(request) as Incoming);
+      if (!(result instanceof Salvageable)) return this.#send('return', id, result);
       try {
-        this.#send(['return', id, result.value]);
+        this.#send('return', id, result.value);
       } catch {
-        this.#send(['return', id, result.salvage()]);
+        this.#send('return', id, result.salvage());
       }
     } catch (error) {
-      this.#send(['throw', id, toThrown(error)]);
+      this.#sendError('throw', id, error);
     }
   }
 }

@@ -5,13 +5,19 @@ import { pathToFileURL } from 'node:url';
 import { SMFac, StateMachine, type GaiosError } from '@gaios/sm-base';
 import { invalidOptions } from '../api/options.ts';
 
-type MachineClass = new (options: { readonly directory: string }) => StateMachine;
+interface Given {
+  readonly directory: string;
+  readonly kind: string;
+  readonly options: unknown;
+}
+
+type MachineClass = new (given: Given) => StateMachine;
 
 /** The machine classes have this method. Their services read the state on the main thread. */
 const REPLICA = Symbol.for('gaios.replica');
 
 /** Makes the machines of one group. */
-export type MakeMachines = (directory: string) => StateMachine[];
+export type MakeMachines = (directory: string, kind: string) => StateMachine[];
 
 export const moduleUrl = (module: URL | string): string =>
   typeof module !== 'string' || module.startsWith('file:')
@@ -25,8 +31,26 @@ const isMachineClass = (value: unknown): value is MachineClass => {
   return base?.name === StateMachine.name || isMachineClass(base);
 };
 
+const asBuffers = (value: unknown): unknown => {
+  if (Array.isArray(value)) return value.map(asBuffers);
+  if (!ArrayBuffer.isView(value) || Buffer.isBuffer(value)) return value;
+  return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+};
+
+/** A machine of this module gets its values as Buffers wherever it runs: on a thread, in a test, or in a replay of the log. */
+const takingBuffers = (machine: StateMachine): StateMachine => {
+  for (const name of ['execute', 'executeBatch', 'executeForCheckpoint', 'executeBatchForCheckpoint']) {
+    const own = Reflect.get(machine, name) as ((...given: unknown[]) => unknown) | undefined;
+    if (own === undefined) continue;
+    const value = (values: unknown, ...rest: unknown[]): unknown =>
+      own.call(machine, asBuffers(values), ...rest);
+    Reflect.defineProperty(machine, name, { value, configurable: true, writable: true });
+  }
+  return machine;
+};
+
 /** Rejects with what the module throws, or with INVALID_OPTIONS. The returned function throws INVALID_OPTIONS, and what a constructor throws. */
-export const importMachines = async (url: string): Promise<MakeMachines> => {
+export const importMachines = async (url: string, options: unknown): Promise<MakeMachines> => {
   const refusal = (problem: string): GaiosError =>
     invalidOptions([{ option: 'threads.module', value: url, problem }]);
   const exported = (await import(url).catch((error: unknown) => {
@@ -36,19 +60,19 @@ export const importMachines = async (url: string): Promise<MakeMachines> => {
     throw Object.assign(refusal(problem), { cause: error });
   })) as object;
   const classes = [...new Set(Object.values(exported))].filter(isMachineClass);
-  const make = (Class: MachineClass, directory: string): StateMachine[] => {
+  const make = (Class: MachineClass, directory: string, kind: string): StateMachine[] => {
     if (REPLICA in Class.prototype)
       throw refusal(`exports ${Class.name}, but only a state machine on bytes can run on a thread`);
-    const machine = new Class({ directory });
+    const machine = new Class({ directory, kind, options });
     if (machine.needCallBeforePropose)
       throw refusal(`exports ${Class.name}, but beforePropose cannot be called on a thread`);
-    if ((machine.smId as number | undefined) !== undefined) return [machine];
+    if ((machine.smId as number | undefined) !== undefined) return [takingBuffers(machine)];
     // A class without an id that other exported classes extend is their abstract base.
     if (classes.some((other) => other.prototype instanceof Class)) return [];
     throw refusal(`exports ${Class.name}, which has no smId: give its objects one, or do not export it`);
   };
-  return (directory) => {
-    const machines = classes.flatMap((Class) => make(Class, directory));
+  return (directory, kind) => {
+    const machines = classes.flatMap((Class) => make(Class, directory, kind));
     if (machines.length === 0) throw refusal('must export a subclass of StateMachine');
     return new SMFac(0, machines).users();
   };

@@ -2,6 +2,22 @@
 
 import { SMCtx, type ExecuteContext } from '@gaios/sm-base';
 
+/** What a worker is started with. */
+export interface WorkerData<Code = unknown> {
+  /** That of the user's module. */
+  readonly url: string;
+  readonly options: unknown;
+  /** What the first worker has loaded. Undefined for that worker. */
+  readonly code: Code | undefined;
+  /** The cells of its `Activity`. */
+  readonly activity: Int32Array;
+  /** Whether the node has `handlerLimitMs`. */
+  readonly hasLimit: boolean;
+}
+
+/** A request that a worker answers as soon as its event loop runs. */
+export const PING = 'ping';
+
 /** The optional methods that a machine on a thread has only if the user's class has them. */
 export const OPTIONAL = [
   'query',
@@ -24,11 +40,20 @@ export type OptionalMethod = (typeof OPTIONAL)[number];
 export interface Shape {
   readonly smId: number;
   readonly methods: readonly OptionalMethod[];
+  /** The `static groups` of its class, or 0. */
+  readonly groups: number;
+}
+
+/** The answer to `describe`. */
+export interface Description {
+  readonly shapes: readonly Shape[];
+  readonly code: unknown;
 }
 
 /** One incarnation of a group on this node. */
 export interface Place {
   readonly groupIdx: number;
+  readonly kind: string;
   readonly life: number;
   readonly directory: string;
 }
@@ -81,12 +106,13 @@ export interface PackedBatch {
   readonly ctxs: ReadonlyMap<number, unknown>;
 }
 
+/** What may be deep is serialized by itself, so that the rest arrives even if the main thread cannot read it. */
 export interface BatchResults {
   /** The results of the first operations of the batch. There is at least one. */
   readonly results: unknown[];
-  /** The places whose result is `EXECUTED_BEFORE`. */
-  readonly lost: readonly number[];
-  readonly ctxs: ReadonlyMap<number, unknown>;
+  /** The results that are not in `results`, by their places. Undefined: the result is lost. */
+  readonly apart: ReadonlyMap<number, Uint8Array | undefined>;
+  readonly ctxs: ReadonlyMap<number, Uint8Array>;
 }
 
 const NUMBERS = 4;

@@ -16,13 +16,14 @@ test('close() waits for a worker that does not end, and says so', async () => {
     threads: { module: 'machines.mjs' },
     dataDir: undefined,
     telemetry: { log } as never,
+    limitMs: () => 0,
     startWorker: () => worker as never,
   });
   const started = pool.start();
   const closed = pool.close();
   await expect(started).rejects.toMatchObject({ code: 'CLOSED' });
 
-  setTimer.mock.calls[0][1]();
+  setTimer.mock.lastCall![1]();
   expect(log).toHaveBeenCalledWith('warn', expect.stringContaining('native code'), { thread: 0 });
   expect(cancel).not.toHaveBeenCalled();
   end();

@@ -8,19 +8,28 @@ import { systemClock } from '../adapters/system-ports.ts';
 import type { EngineOptions } from '../api/engine-options.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { moduleUrl } from './machine-module.ts';
-import type { Place, Shape } from './messages.ts';
+import type { Description, Place, WorkerData } from './messages.ts';
 import { ThreadMachine } from './thread-machine.ts';
 import { Thread } from './thread.ts';
 
 /** A worker that runs JavaScript ends well within this time. */
 const SLOW_END_MS = 5000;
 
+/** The most threads for groups that have ended another one. Further such groups share these threads. */
+const APART_MAX = 8;
+
+const ENDED = 'a thread has ended; the machines of its groups are started again';
+const BLOCKED =
+  'the code of this group blocks its thread, and the other groups of that thread wait; handlerLimitMs ends a thread that an operation or a query blocks';
+
 export interface ThreadPoolParts {
   readonly threads: NonNullable<EngineOptions['threads']>;
   readonly dataDir: string | undefined;
   readonly telemetry: Telemetry;
-  /** Starts a worker that runs a `WorkerSide` for the module at this URL. */
-  readonly startWorker: (url: string) => Worker;
+  /** The option `handlerLimitMs`, or 0 while no limit applies. */
+  readonly limitMs: () => number;
+  /** Starts a worker that runs a `WorkerSide`. */
+  readonly startWorker: (data: WorkerData) => Worker;
 }
 
 export class ThreadPool {
@@ -29,7 +38,9 @@ export class ThreadPool {
   readonly #count: number;
   /** A thread is started when a group first needs it. */
   readonly #threads = new Map<number, Thread>();
-  #shapes: readonly Shape[] = [];
+  /** The groups that have ended a thread, with the numbers of the threads on which they run since. */
+  readonly #apart = new Map<number, number>();
+  #description: Description = { shapes: [], code: undefined };
   #hasWarned = false;
   #isClosed = false;
 
@@ -44,15 +55,24 @@ export class ThreadPool {
    * with INVALID_OPTIONS, or with what the module or a constructor throws.
    */
   async start(): Promise<void> {
-    const request = { place: this.#placeOf(0, 0), smId: 0, method: 'describe', given: [] } as const;
-    this.#shapes = await this.#threadOf(0).call(request);
+    const request = { place: this.#placeOf(0, '', 0), smId: 0, method: 'describe', given: [] } as const;
+    this.#description = await this.#threadOf(0).call(request);
   }
 
-  machinesFor(groupIdx: number, life: number): StateMachine[] {
-    const place = this.#placeOf(groupIdx, life);
+  /** Lines for the status. */
+  get notices(): readonly string[] {
+    return Array.from(
+      this.#apart.keys(),
+      (groupIdx) =>
+        `group ${groupIdx}: its code has ended a worker thread, so it runs apart from the other groups until this node restarts. The log has the error`,
+    );
+  }
+
+  machinesFor(groupIdx: number, kind: string, life: number): StateMachine[] {
+    const place = this.#placeOf(groupIdx, kind, life);
     const thread = (): Thread => this.#threadOf(groupIdx);
     const ctxLeftOut = (): void => this.#warnOfCtx();
-    return this.#shapes.map((shape) => new ThreadMachine({ place, shape, thread, ctxLeftOut }));
+    return this.#description.shapes.map((shape) => new ThreadMachine({ place, shape, thread, ctxLeftOut }));
   }
 
   /** Ends all workers. Nothing can interrupt native code, so this waits for it. */
@@ -69,21 +89,38 @@ export class ThreadPool {
     await thread.close().finally(() => timer.cancel());
   }
 
-  #placeOf(groupIdx: number, life: number): Place {
+  #placeOf(groupIdx: number, kind: string, life: number): Place {
     const { dataDir } = this.#parts;
     const directory = dataDir === undefined ? '' : join(resolve(dataDir), 'machines', `${groupIdx}-${life}`);
-    return { groupIdx, life, directory };
+    return { groupIdx, kind, life, directory };
   }
 
   #threadOf(groupIdx: number): Thread {
     if (this.#isClosed) throw new GaiosError('CLOSED');
-    const number = groupIdx % this.#count;
+    const number = this.#apart.get(groupIdx) ?? groupIdx % this.#count;
     const running = this.#threads.get(number);
     if (running?.hasEnded === false) return running;
-    const thread = new Thread(this.#parts.startWorker(this.#url));
-    const detail = 'a thread has ended; the machines of its groups are started again';
-    thread.onEnd.add((error) => this.#parts.telemetry.log('error', detail, { thread: number, error }));
+    const thread = this.#start(number);
     this.#threads.set(number, thread);
+    return thread;
+  }
+
+  #start(number: number): Thread {
+    const { threads, telemetry, limitMs, startWorker } = this.#parts;
+    const { code } = this.#description;
+    const data = { url: this.#url, options: threads.options, code, hasLimit: limitMs() > 0 };
+    const thread = new Thread({
+      start: ({ cells }) => startWorker({ activity: cells, ...data }),
+      isApart: number >= this.#count,
+      limitMs,
+      blocked: (groupIdx) => telemetry.log('warn', BLOCKED, { thread: number, groupIdx }),
+    });
+    thread.onEnd.add((error) => {
+      const groupIdx = thread.end?.culprit;
+      if (groupIdx !== undefined && !this.#apart.has(groupIdx))
+        this.#apart.set(groupIdx, this.#count + (this.#apart.size % APART_MAX));
+      telemetry.log('error', ENDED, { thread: number, groupIdx, error });
+    });
     return thread;
   }
 

@@ -3,15 +3,16 @@
 import {
   CLOSE_GROUP,
   EXECUTED_BEFORE,
-  InvariantViolation,
+  GaiosError,
   OPEN_GROUP,
   StateMachine,
   type ExecuteContext,
   type Slices,
+  type SMCtx,
   type Snapshot,
 } from '@gaios/sm-base';
-import { asPrefix, WATCH_LOSS } from '../api/machine-results.ts';
-import { canCross, isCopyOf } from './channel.ts';
+import { asPrefix, STATIC_GROUPS, WATCH_LOSS } from '../api/machine-results.ts';
+import { canCross, isCopyOf, unpacked } from './channel.ts';
 import {
   packBatch,
   type BatchResults,
@@ -34,20 +35,32 @@ export interface ThreadMachineParts {
   readonly ctxLeftOut: () => void;
 }
 
+const LOST = { value: EXECUTED_BEFORE };
+
 const nothing = (): void => {};
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
-/** An object that the machine has not changed stays the caller's own, with its class. */
-const assignChanges = (ctx: object, copy: object): void => {
-  for (const [key, value] of Object.entries(copy))
-    if (!isObject(value) || !isCopyOf(Reflect.get(ctx, key), value)) Reflect.set(ctx, key, value);
+/**
+ * Gives the caller's `SMCtx` what the machine has changed in its copy. An object that the machine has not changed stays the
+ * caller's own, with its class. Never throws, since the batch would then be executed again.
+ */
+const handBack = (smCtx: SMCtx, copy: unknown): void => {
+  try {
+    const { ctx } = smCtx;
+    if (!isObject(ctx) || !isObject(copy)) return void Reflect.set(smCtx, 'ctx', copy);
+    for (const [key, value] of Object.entries(copy))
+      if (!isObject(value) || !isCopyOf(Reflect.get(ctx, key), value)) Reflect.set(ctx, key, value);
+  } catch {
+    // A getter or setter of the caller threw.
+  }
 };
 
 export class ThreadMachine extends StateMachine {
   readonly smId: number;
+  readonly [STATIC_GROUPS]: number;
   readonly #parts: ThreadMachineParts;
-  /** The thread that has the state. If it ends, all calls fail until the node has opened this machine again. */
+  /** The thread that has the state. If it ends, or the machine is closed, all calls fail until the node has opened this machine again. */
   #thread: Thread | undefined;
   /** The last thread on which the user's machine was opened. */
   #opening: { readonly thread: Thread; readonly done: Promise<unknown> } | undefined;
@@ -58,6 +71,7 @@ export class ThreadMachine extends StateMachine {
   constructor(parts: ThreadMachineParts) {
     super();
     this.smId = parts.shape.smId;
+    this[STATIC_GROUPS] = parts.shape.groups;
     this.#parts = parts;
     const methods = this.#optionalMethods();
     for (const name of parts.shape.methods) Reflect.set(this, name, methods[name]);
@@ -68,11 +82,14 @@ export class ThreadMachine extends StateMachine {
   }
 
   override async [OPEN_GROUP](): Promise<void> {
-    this.#thread = await this.#opened();
+    const thread = await this.#opened();
+    this.#thread = thread;
+    thread.onEnd.add(this.#lost);
   }
 
   override async [CLOSE_GROUP](): Promise<void> {
     const thread = this.#opening?.thread;
+    this.#opening = this.#thread = undefined;
     thread?.onEnd.delete(this.#lost);
     if (thread?.hasEnded === false) await this.#call('close', [], { thread });
   }
@@ -99,15 +116,13 @@ export class ThreadMachine extends StateMachine {
       if (smCtx.ctx === undefined || canCross(smCtx.ctx)) sent.set(at, smCtx.ctx);
       else this.#parts.ctxLeftOut();
     }
-    const { results, lost, ctxs } = await this.#call<BatchResults>('executeBatch', [
+    const { results, apart, ctxs } = await this.#call<BatchResults>('executeBatch', [
       packBatch(values, contexts, sent),
     ]);
-    for (const at of lost) results[at] = EXECUTED_BEFORE;
-    for (const [at, ctx] of ctxs) {
-      const smCtx = contexts[at]!.smCtx!;
-      // `Reflect.set` does not throw for a frozen object, which would have the batch executed again.
-      if (!isObject(smCtx.ctx) || !isObject(ctx)) Reflect.set(smCtx, 'ctx', ctx);
-      else assignChanges(smCtx.ctx, ctx);
+    for (const [at, bytes] of apart) results[at] = ((bytes && unpacked(bytes)) ?? LOST).value;
+    for (const [at, bytes] of ctxs) {
+      const copy = unpacked(bytes);
+      if (copy !== undefined) handBack(contexts[at]!.smCtx!, copy.value);
     }
     return asPrefix(results);
   }
@@ -128,7 +143,8 @@ export class ThreadMachine extends StateMachine {
         this.#move('lockCheckpointState', [groupIdx, executedUpTo], { slices }),
       getCheckpointState: (_groupIdx: number, slices?: Slices) =>
         this.#move('getCheckpointState', [], { slices }),
-      setAsideGroup: (groupIdx: number) => this.#move('setAsideGroup', [groupIdx]),
+      setAsideGroup: async (groupIdx: number) =>
+        this.#move('setAsideGroup', [groupIdx], { thread: await this.#opened() }),
       beginSnapshot: (_groupIdx: number, slices?: Slices) => this.#beginSnapshot(slices),
       // A load needs no earlier state. So if its thread ends, the next attempt takes a new one.
       loadCheckpointState: async (
@@ -164,20 +180,31 @@ export class ThreadMachine extends StateMachine {
     };
   }
 
+  /** Only a call that was under way when its thread ended gets the error that names the culprit as a fact. */
   get #present(): Thread {
-    if (this.#thread === undefined)
-      throw new InvariantViolation('a machine is called only after it was opened');
-    return this.#thread;
+    const thread = this.#thread;
+    if (thread !== undefined && thread.end === undefined) return thread;
+    const { message = 'the machine is being started again', cause } = thread?.end?.error ?? {};
+    throw new GaiosError('UNAVAILABLE', message, { cause });
   }
 
+  /** If another group ends the thread meanwhile, this begins again. It fails if this group does so on a thread apart. */
   async #opened(): Promise<Thread> {
-    const thread = this.#parts.thread();
-    if (this.#opening?.thread !== thread) {
-      this.#opening = { thread, done: this.#move('open', [], { thread }) };
-      thread.onEnd.add(this.#lost);
+    for (;;) {
+      const thread = this.#parts.thread();
+      if (this.#opening?.thread !== thread)
+        this.#opening = { thread, done: this.#move('open', [], { thread }) };
+      const opening = this.#opening;
+      try {
+        await opening.done;
+        if (thread.end !== undefined) throw thread.end.error;
+        return thread;
+      } catch (error) {
+        if (this.#opening === opening) this.#opening = undefined;
+        const culprit = thread.end?.culprit;
+        if (culprit === undefined || (culprit === this.#parts.place.groupIdx && thread.isApart)) throw error;
+      }
     }
-    await this.#opening.done;
-    return thread;
   }
 
   async #call<T>(method: Request['method'], given: readonly unknown[], using: Using = {}): Promise<T> {

@@ -1,5 +1,6 @@
 /** What a worker does: it keeps the user's machines of its groups, and calls them for the main thread. */
 
+import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 import {
   CLOSE_GROUP,
   CONTENTS,
@@ -14,26 +15,43 @@ import {
 } from '@gaios/sm-base';
 import { whileReadable } from '@gaios/sm-base/internal';
 import { systemClock } from '../adapters/system-ports.ts';
-import { checkpointInstanceOf, checkResults } from '../api/machine-results.ts';
+import { checkpointInstanceOf, checkResults, keyGroupsOf } from '../api/machine-results.ts';
 import { isThenable } from '../util/thenable.ts';
-import { canCross, Channel, Salvageable, type Port } from './channel.ts';
+import { Activity, type Work } from './activity.ts';
+import { Channel, packed, Salvageable, type Port } from './channel.ts';
 import type { MakeMachines } from './machine-module.ts';
 import {
   OPTIONAL,
+  PING,
   unpackBatch,
   type BatchResults,
+  type Description,
   type LoanRequest,
   type PackedBatch,
   type Positioned,
   type Request,
   type Shape,
   type SnapshotPiece,
+  type WorkerData,
 } from './messages.ts';
 
 /** How long one machine works before the other groups of its thread get a turn, and the node hears of it. */
 const SLICE_MS = 20;
 /** How much of a snapshot crosses at a time. */
 const PIECE_BYTES = 256 * 1024;
+
+/** A result with no more values than this is not deep. */
+const SMALL_VALUES = 64;
+
+/** The work of code that belongs to no call. */
+const OF_THE_MODULE: Work = { groupIdx: undefined, isLimited: true };
+
+export interface LoadedModule {
+  /** May throw, which fails the call that needs a machine. */
+  readonly make: MakeMachines;
+  /** What later workers need to load the same code. */
+  readonly code?: unknown;
+}
 
 interface OpenSnapshot {
   readonly snapshot: Snapshot;
@@ -42,27 +60,53 @@ interface OpenSnapshot {
 }
 
 export class WorkerSide {
-  readonly #channel: Channel<LoanRequest, Request>;
-  readonly #make: MakeMachines;
+  readonly #channel: Channel<LoanRequest, Request | typeof PING>;
+  readonly #module: LoadedModule;
+  readonly #activity: Activity;
+  /** The work to which the running code belongs, also in the timers and promises that a call has left behind. */
+  readonly #work = new AsyncLocalStorage<Work>();
   /** The machines of this thread, by group, incarnation and `smId`. */
   readonly #machines = new Map<string, StateMachine>();
+  /** An object is opened only once. If its machine is opened again, it gets a new object. */
+  readonly #opened = new WeakSet<StateMachine>();
   /** The snapshots that are being read, by their loans. */
   readonly #snapshots = new Map<number, OpenSnapshot>();
 
-  /** `make` may throw, which fails the call that needs a machine. */
-  constructor(port: Port, make: MakeMachines) {
-    this.#make = make;
-    this.#channel = new Channel(port, (request) => this.#serve(request));
+  constructor(port: Port, module: LoadedModule, { activity, hasLimit }: WorkerData) {
+    this.#module = module;
+    this.#activity = new Activity(activity);
+    this.#channel = new Channel(port, (request) => request === PING || this.#begin(request));
+    // This finds a loop that begins after an `await`. It slows every promise down, so only a limit pays for it.
+    const before = (): void => void (this.#activity.work = this.#work.getStore() ?? OF_THE_MODULE);
+    if (hasLimit) createHook({ before }).enable();
+  }
+
+  /** Tells the main thread why this thread ends, and for which group. Node.js would copy an error of any depth. */
+  watch(process: NodeJS.Process): void {
+    process.on('exit', () => (this.#activity.work = this.#work.getStore() ?? this.#activity.work));
+    process.on('uncaughtException', (error) => {
+      // The user's module may handle such errors itself.
+      if (process.listenerCount('uncaughtException') > 1) return;
+      this.#channel.report(error);
+      process.exit(1);
+    });
+  }
+
+  #begin(request: Request): unknown {
+    const { place, method } = request;
+    const work = { groupIdx: place.groupIdx, isLimited: method === 'executeBatch' || method === 'query' };
+    this.#activity.work = work;
+    return this.#work.run(work, () => this.#serve(request));
   }
 
   #serve(request: Request): unknown {
     const { place, smId, method, given, loan = 0 } = request;
     const { groupIdx } = place;
-    if (method === 'describe') return this.#makeAll(request).map(shapeOf);
+    if (method === 'describe')
+      return { shapes: this.#makeAll(request).map(shapeOf), code: this.#module.code } satisfies Description;
     if (method === 'readSnapshot') return this.#readSnapshot(loan);
     if (method === 'abortSnapshot') return this.#abortSnapshot(loan);
-    if (!this.#machines.has(keyOf(request))) this.#makeAll(request);
-    const machine = this.#machines.get(keyOf(request)) as StateMachine;
+    const machine = this.#machineFor(request);
     const call = (name: PropertyKey, ...all: readonly unknown[]): unknown =>
       (Reflect.get(machine, name) as ((...all: unknown[]) => unknown) | undefined)?.call(machine, ...all);
     const positioned = async (result: unknown): Promise<Positioned> => ({
@@ -101,8 +145,23 @@ export class WorkerSide {
     return call(method, ...given);
   }
 
+  #machineFor(request: Request): StateMachine {
+    const { place, smId, method } = request;
+    const key = keyOf(request);
+    if (method === 'open' && this.#opened.has(this.#machines.get(key) as StateMachine))
+      this.#machines.delete(key);
+    if (!this.#machines.has(key)) this.#makeAll(request);
+    const machine = this.#machines.get(key);
+    if (machine === undefined) {
+      const detail = `threads.module has no state machine ${smId} for group ${place.groupIdx}: a class must have the same smId in every group`;
+      throw new GaiosError('INVALID_OPTIONS', detail);
+    }
+    if (method === 'open') this.#opened.add(machine);
+    return machine;
+  }
+
   #makeAll({ place }: Request): StateMachine[] {
-    const machines = this.#make(place.directory);
+    const machines = this.#module.make(place.directory, place.kind);
     for (const machine of machines) {
       const key = keyOf({ place, smId: machine.smId });
       if (!this.#machines.has(key)) this.#machines.set(key, machine);
@@ -175,6 +234,7 @@ const keyOf = ({ place, smId }: Pick<Request, 'place' | 'smId'>): string =>
 const shapeOf = (machine: StateMachine): Shape => ({
   smId: machine.smId,
   methods: OPTIONAL.filter((name) => typeof Reflect.get(machine, name) === 'function'),
+  groups: keyGroupsOf(machine),
 });
 
 /** The node cannot look into a database on a thread, and its files may differ although its rows are equal. */
@@ -196,23 +256,37 @@ const executeBatch = async (
     if (machine.executeBatch !== undefined) checkResults(results, values.length, asked);
   } catch {
     // The state has changed, so the batch must not be tried again. The node stops the group for a wrong number of results.
-    return new Salvageable({ results: [], lost: [], ctxs: new Map() }, () => {});
+    return new Salvageable({ results: [], apart: new Map(), ctxs: new Map() }, () => {});
   }
   // The operations were executed, so what cannot be copied is lost, and no reason to try again.
-  const packed = (crosses: (value: unknown) => boolean): BatchResults => {
-    const lost: number[] = [];
-    const ctxs = new Map<number, unknown>();
+  const answer = (isInline: (result: unknown) => boolean): BatchResults => {
+    const apart = new Map<number, Uint8Array | undefined>();
+    const ctxs = new Map<number, Uint8Array>();
     const sent = results.map((result, at) => {
       const { smCtx } = contexts[at]!;
-      if (smCtx !== undefined && crosses(smCtx.ctx)) ctxs.set(at, smCtx.ctx);
-      return result === EXECUTED_BEFORE || !crosses(result) ? void lost.push(at) : result;
+      const ctx = smCtx && packed(smCtx.ctx);
+      if (ctx !== undefined) ctxs.set(at, ctx);
+      if (result === EXECUTED_BEFORE) return void apart.set(at, undefined);
+      return isInline(result) ? result : void apart.set(at, packed(result));
     });
-    return { results: sent, lost, ctxs };
+    return { results: sent, apart, ctxs };
   };
-  return new Salvageable(
-    packed(() => true),
-    () => packed(canCross),
-  );
+  return new Salvageable(answer(isSmall), () => answer(() => false));
+};
+
+/** Whether a result consists of a few plain objects at most. Such results are faster to copy together. */
+const isSmall = (result: unknown): boolean => {
+  const values = [result];
+  try {
+    for (const value of values) {
+      if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) continue;
+      if (!Array.isArray(value) && Object.getPrototypeOf(value) !== Object.prototype) return false;
+      for (const key in value) if (values.push(Reflect.get(value, key)) > SMALL_VALUES) return false;
+    }
+    return true;
+  } catch {
+    return false;
+  }
 };
 
 /** Ends early when the slice is over, or before an operation that throws. The node then sends the rest again. */

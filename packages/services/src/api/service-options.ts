@@ -70,7 +70,7 @@ class ServiceRows {
   development = booleanRow(false, 'check handlers for mistakes, and tell clients why a command failed');
   /**
    * Ends the whole process when one handler or another function of yours has run for this long, so that its supervisor starts it
-   * again (docs/failures.md). Default 0, which means never. Under a release, `gaios serve` sets 10,000.
+   * again (docs/failures.md). For a machine of `threads`, it ends only the thread. Default 0, which means never. Under a release, `gaios serve` sets 10,000.
    */
   handlerLimitMs: RowWithDefault<number> = {
     default: 0,

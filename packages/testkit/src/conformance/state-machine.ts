@@ -68,6 +68,7 @@ export function stateMachineConformance(
     });
     test('gives the same results and state in batches as one by one', batchesAreAlike);
     test('replays to the same results and the same state', replayIsAlike);
+    test('warns if a Buffer gives other results than a Uint8Array', buffersAreAlike);
     test('returns plain data that later operations do not change', resultsAreKept);
     test('answers queries without changing anything', queriesChangeNothing);
     test('builds a checkpoint by replay without touching the active state', checkpointReplayIsApart);
@@ -204,6 +205,28 @@ async function replayIsAlike(suite: Suite): Promise<void> {
   assert.deepEqual(await suite.execute(second), results, 'the results differ');
   await assertAlike(second, first, suite);
   assert.deepEqual(await hashOf(first), await hashOf(first), 'a second hash of one state differs');
+}
+
+/** Only a warning, since such a machine is right as long as all nodes run it with threads, or all without. */
+async function buffersAreAlike(suite: Suite): Promise<void> {
+  const [plain, threaded] = [await suite.make(), await suite.make()];
+  const expected = await suite.execute(plain);
+  const seen = await lookAt(plain, suite.fixture);
+  try {
+    const results: unknown[] = [];
+    for (const at of expected.keys())
+      results.push(await threaded.execute(Buffer.from(suite.valueAt(at)), contextAt(at)));
+    const { encodeResult } = await import('gaios');
+    // As bytes, a Buffer within a result is equal to a Uint8Array.
+    assert.deepEqual(
+      encodeResult([results, await lookAt(threaded, suite.fixture)]),
+      encodeResult([expected, seen]),
+    );
+  } catch {
+    process.emitWarning(
+      `${plain.constructor.name} behaves differently if its value is a Buffer, as it is on a thread. Use Buffer.from(value) before you turn threads on or off (docs/threads.md)`,
+    );
+  }
 }
 
 async function resultsAreKept(suite: Suite): Promise<void> {
