@@ -20,6 +20,7 @@ import { BY_PROGRESS, type TlsSource } from '@gaios/engine/internal';
 import type { NodeOptions } from '../api/node-types.ts';
 import { failure } from './answer.ts';
 import { onlyFields, parseBody, readBody } from './body.ts';
+import { Connections, REQUESTS_MAX } from './access/connections.ts';
 import { answerConsole, isForConsole } from './console.ts';
 import { Download } from './download.ts';
 import { Gate, type GateOptions } from './access/gate.ts';
@@ -60,9 +61,10 @@ const CHECK_MS = 1_000;
 const ANSWER_MS = 30_000;
 /** The same after an invalid request. */
 const REFUSAL_MS = 1_000;
-/** Enough for probes and people. */
-const CONNECTIONS_MAX = 64;
 const HEADERS_MAX = 64;
+/** These are answered at once, however busy the port is. */
+const PROBES: ReadonlySet<string> = new Set(['/live', '/ready']);
+const BUSY = `the admin port is already working on ${REQUESTS_MAX} requests; try again later`;
 const BAD_REQUEST = 'HTTP/1.1 400 Bad Request\r\nconnection: close\r\ncontent-type: application/json\r\n\r\n';
 
 export class AdminServer {
@@ -70,6 +72,7 @@ export class AdminServer {
   readonly #ports: AdminPorts;
   readonly #gate: Gate;
   readonly #server: Server;
+  readonly #connections = new Connections();
   readonly #valuesNeed: ReadingRules['valuesNeed'];
 
   private constructor(source: AdminSource, options: AdminOptions, ports: AdminPorts) {
@@ -84,7 +87,7 @@ export class AdminServer {
       ports.random,
     );
     this.#server = makeServer({ secret, tls }, (request, response) => void this.#respond(request, response));
-    this.#server.maxConnections = CONNECTIONS_MAX;
+    this.#server.prependListener('connection', (socket: Socket) => this.#connections.add(socket));
     this.#server.maxHeadersCount = HEADERS_MAX;
     this.#server.on('clientError', (error, socket) => {
       refuse(socket as Socket, error);
@@ -177,6 +180,8 @@ export class AdminServer {
     if (method !== 'GET' && method !== 'HEAD')
       return reply.answer(failure(405, 'this path accepts only GET and HEAD'));
     if (route === undefined || 'post' in route) return reply.answer(notFound());
+    if (!PROBES.has(path) && !this.#connections.keep(request, response))
+      return reply.answer(failure(503, BUSY));
     const isOfOtherSite = ['cross-site', 'same-site'].includes(String(request.headers['sec-fetch-site']));
     reply.answer(
       await route.get(this.#source, query, this.#ports, { signal: goneSignal(response), isOfOtherSite }),
@@ -200,6 +205,7 @@ export class AdminServer {
     const body = await readBody(request);
     const refusal = this.#gate.refusesChange(request, body);
     if (refusal !== undefined) return reply.answer(refusal);
+    if (!this.#connections.keep(request, response)) return reply.answer(failure(503, BUSY));
     const fields = parseBody(body);
     onlyFields(fields, action.fields, action.what);
     const wanted = request.headers[PROGRESS_HEADER];
