@@ -38,6 +38,7 @@ import { prepareIncoming, type Received } from './checkpoints/installing.ts';
 import type { MachineDatabase, ReadDatabase } from './base/machine-database.ts';
 import { Pin } from './checkpoints/pin.ts';
 import { DatabaseFile } from './database/database-file.ts';
+import { shareCache } from './database/page-caches.ts';
 import type { Position } from './database/position.ts';
 import type { Transactions } from './database/transactions.ts';
 import { rebuild, shrinksQuickly } from './purge/shrinking.ts';
@@ -512,6 +513,7 @@ export class GroupState {
 
   #open(path: string, options: ConnectionOptions): Connection {
     const connection = openConnection(path, options, options.isShared);
+    if (options.settings.sharesCache === true) shareCache(connection.raw);
     connection.statements.onError = this.#noteError;
     connection.writes.transactions.aroundCommit = (commit) => {
       this.#file.committing(this.#gate?.hasReaders === true);

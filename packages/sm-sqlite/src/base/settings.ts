@@ -24,7 +24,8 @@ export const settingRows = {
     default: 8 * 2 ** 20,
     min: 64 * 1024,
     max: 64 * 2 ** 30,
-    reason: 'the page cache of each group; a state machine often serves many groups',
+    reason:
+      'the page cache of each group; unless it is set, the caches of more than 32 databases share 256 MiB',
   },
   backupSliceBytes: {
     default: 256 * 1024,
@@ -73,6 +74,8 @@ export interface Settings extends Readonly<Record<SettingName, number>> {
   readonly directory: string;
   readonly safeIntegers: boolean;
   readonly databaseBytesMax: number | undefined;
+  /** `cacheBytes` was not set, so the cache is smaller if the process has many databases. */
+  readonly sharesCache?: boolean;
 }
 
 /** The same size as a block in transfers of checkpoints, so that one changed page is one changed block. */
@@ -117,5 +120,6 @@ export const toSettings = (options: Partial<SqliteMachineOptions> = {}): Setting
     directory: resolve(directory),
     safeIntegers: options.safeIntegers ?? false,
     databaseBytesMax,
+    sharesCache: options.cacheBytes === undefined,
   };
 };
