@@ -282,6 +282,25 @@ tests:
                 The lines "a proposal was slow" in the log of the node say where they wait. With OVERLOADED,
                 send less, or spread the load over more groups and nodes.
 
+  - name: GaiosOverloaded
+    interval: 1m
+    input_series:
+      - series: gaios_overload_refusals_total{instance="bad",place="handles"}
+        values: 0+600x90
+      - series: gaios_overload_refusals_total{instance="good",place="proposals"}
+        values: 0x27 5000x60
+    alert_rule_test:
+      - { eval_time: 270s, alertname: GaiosOverloaded, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosOverloaded
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad }
+            exp_annotations:
+              summary: 'bad or its clients keep refusing calls as overloaded.'
+              description: >-
+                `gaios top` shows who causes the load. Send less, make the handlers faster, or spread the load
+                over more groups and nodes.
+
   - name: GaiosSlowProposals
     interval: 1m
     input_series:

@@ -150,6 +150,16 @@ groups:
             The lines "a proposal was slow" in the log of the node say where they wait. With OVERLOADED, send
             less, or spread the load over more groups and nodes.
 
+      - alert: GaiosOverloaded
+        expr: sum without (place) (rate(gaios_overload_refusals_total[2m])) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} or its clients keep refusing calls as overloaded.'
+          description: >-
+            `gaios top` shows who causes the load. Send less, make the handlers faster, or spread the load
+            over more groups and nodes.
+
       - alert: GaiosSlowProposals
         expr: histogram_quantile(0.99, rate(gaios_propose_seconds_bucket[5m])) > 1
         for: 10m

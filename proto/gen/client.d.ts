@@ -38,6 +38,9 @@ export namespace gaios {
                 /** ClientFrame ping. */
                 ping: boolean;
 
+                /** ClientFrame refusedCalls. */
+                refusedCalls: number;
+
                 /**
                  * Encodes the specified ClientFrame message. Does not implicitly {@link gaios.client.v1.ClientFrame.verify|verify} messages.
                  * @param message ClientFrame message or plain object to encode
@@ -70,6 +73,9 @@ export namespace gaios {
 
                     /** ClientFrame ping */
                     ping?: boolean;
+
+                    /** ClientFrame refusedCalls */
+                    refusedCalls?: number;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

@@ -43,6 +43,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {gaios.client.v1.Hello.$Properties} [hello] ClientFrame hello
                  * @property {Array.<gaios.client.v1.Request.$Properties>} [requests] ClientFrame requests
                  * @property {boolean} [ping] ClientFrame ping
+                 * @property {number} [refusedCalls] ClientFrame refusedCalls
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -100,6 +101,14 @@ export const gaios = $root.gaios = (() => {
                 ClientFrame.prototype.ping = false;
 
                 /**
+                 * ClientFrame refusedCalls.
+                 * @member {number} refusedCalls
+                 * @memberof gaios.client.v1.ClientFrame
+                 * @instance
+                 */
+                ClientFrame.prototype.refusedCalls = 0;
+
+                /**
                  * Encodes the specified ClientFrame message. Does not implicitly {@link gaios.client.v1.ClientFrame.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.ClientFrame
@@ -122,6 +131,8 @@ export const gaios = $root.gaios = (() => {
                             $root.gaios.client.v1.Request.encode(message.requests[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                     if (message.ping != null && $Object.hasOwnProperty.call(message, "ping") && message.ping !== false)
                         writer.uint32(/* id 3, wireType 0 =*/24).bool(message.ping);
+                    if (message.refusedCalls != null && $Object.hasOwnProperty.call(message, "refusedCalls") && message.refusedCalls !== 0)
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.refusedCalls);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -187,6 +198,15 @@ export const gaios = $root.gaios = (() => {
                                     message.ping = value;
                                 else
                                     delete message.ping;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.refusedCalls = value;
+                                else
+                                    delete message.refusedCalls;
                                 continue;
                             }
                         }

@@ -3,6 +3,7 @@
  * imports only folders above it. ARCHITECTURE.md names their jobs.
  */
 export const folders: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
+  'packages/sm-base/src': { queues: [], '.': ['queues'] },
   'packages/engine/src': {
     util: [],
     api: ['util'],
@@ -327,9 +328,11 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     checkpoint: ['harness', 'bank'],
     threads: ['harness'],
     parts: ['harness'],
+    overload: ['harness', 'cluster', 'http', 'threads'],
     report: ['harness'],
     '.': [
       'harness',
+      'overload',
       'threads',
       'report',
       'peers',

@@ -20,7 +20,7 @@ jest.setTimeout(180_000);
 const IDS = [1, 2, 3];
 /** These depend on the machine that runs the test. */
 const OF_THE_HOST =
-  'GaiosSlow.*|GaiosEventLoopBlocked|GaiosDiskFillsUp|GaiosHeapTooSmall|GaiosFrequentElections|GaiosProposalsFail';
+  'GaiosSlow.*|GaiosEventLoopBlocked|GaiosDiskFillsUp|GaiosHeapTooSmall|GaiosFrequentElections|GaiosProposalsFail|GaiosOverloaded';
 
 const folder = mkdtempSync(join(tmpdir(), 'gaios-alerts-'));
 const address = async () => `127.0.0.1:${await freePort()}`;

@@ -1,15 +1,16 @@
 import { expect, test } from '@jest/globals';
-import { bodyOf } from './connection.ts';
-
-test('an answer has a body only once all of it has arrived', () => {
-  const answer = 'HTTP/1.1 200 OK\r\nContent-Length: 12\r\ndate: today\r\n\r\n{"result":1}';
-  for (let end = 0; end < answer.length; end++) expect(bodyOf(answer.slice(0, end))).toBeUndefined();
-  expect(bodyOf(answer)).toBe('{"result":1}');
-});
+import { answerOf } from './connection.ts';
 
 test.each([
-  'HTTP/1.1 503 Service Unavailable\r\ncontent-length: 4\r\n\r\nbusy',
-  'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n1\r\n1\r\n0\r\n\r\n',
-])('%j is an error', (answer) => {
-  expect(() => bodyOf(answer)).toThrow(JSON.stringify(answer));
+  [200, '{"result":1}'],
+  [503, 'busy'],
+])('an answer with the status %d is there only once all of it has arrived', (status, body) => {
+  const text = `HTTP/1.1 ${status} Any\r\nContent-Length: ${body.length}\r\ndate: today\r\n\r\n${body}`;
+  for (let end = 0; end < text.length; end++) expect(answerOf(text.slice(0, end))).toBeUndefined();
+  expect(answerOf(text)).toEqual({ status, body });
+});
+
+test('an answer without a length is an error', () => {
+  const text = 'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n1\r\n1\r\n0\r\n\r\n';
+  expect(() => answerOf(text)).toThrow(JSON.stringify(text));
 });

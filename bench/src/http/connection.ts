@@ -5,21 +5,26 @@
 
 import { connect, type Socket } from 'node:net';
 
-/** The body of an answer, or undefined while a part is missing. Throws unless it has the status 200 and a length. */
-export const bodyOf = (answer: string): string | undefined => {
-  const bodyAt = answer.indexOf('\r\n\r\n') + 4;
+export interface HttpAnswer {
+  readonly status: number;
+  readonly body: string;
+}
+
+/** Undefined while a part is missing. Throws unless the answer has a length. */
+export const answerOf = (text: string): HttpAnswer | undefined => {
+  const bodyAt = text.indexOf('\r\n\r\n') + 4;
   if (bodyAt < 4) return undefined;
-  const length = /\r\ncontent-length: *(\d+)\r\n/i.exec(answer.slice(0, bodyAt))?.[1];
-  if (answer.length < bodyAt + Number(length)) return undefined;
-  if (length !== undefined && answer.startsWith('HTTP/1.1 200 ')) return answer.slice(bodyAt);
-  throw new Error(`the answer is ${JSON.stringify(answer)}`);
+  const length = /\r\ncontent-length: *(\d+)\r\n/i.exec(text.slice(0, bodyAt))?.[1];
+  if (length === undefined) throw new Error(`the answer is ${JSON.stringify(text)}`);
+  if (text.length < bodyAt + Number(length)) return undefined;
+  return { status: Number(text.slice(9, 12)), body: text.slice(bodyAt) };
 };
 
 export class HttpConnection {
   readonly #address: string;
   readonly #socket: Socket;
   #received = '';
-  #waiting: { resolve: (body: string) => void; reject: (error: unknown) => void } | undefined;
+  #waiting: { resolve: (answer: HttpAnswer) => void; reject: (error: unknown) => void } | undefined;
 
   /** `address`: host:port. */
   constructor(address: string) {
@@ -32,8 +37,18 @@ export class HttpConnection {
     this.#socket.on('close', () => this.#waiting?.reject(new Error('the connection has closed')));
   }
 
-  /** `json` consists of ASCII. Resolves with the body of the answer. */
-  post(path: string, json: string): Promise<string> {
+  /** `json` consists of ASCII. Resolves with the body of the answer, and rejects unless its status is 200. */
+  async post(path: string, json: string): Promise<string> {
+    const { status, body } = await this.request(path, json);
+    if (status !== 200) throw new Error(`the answer is ${status} ${body}`);
+    return body;
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+
+  request(path: string, json: string): Promise<HttpAnswer> {
     return new Promise((resolve, reject) => {
       if (!this.#socket.writable) throw new Error('the connection has closed');
       this.#waiting = { resolve, reject };
@@ -47,8 +62,8 @@ export class HttpConnection {
 
   #receive(text: string): void {
     try {
-      const body = bodyOf((this.#received += text));
-      if (body !== undefined) this.#waiting?.resolve(body);
+      const answer = answerOf((this.#received += text));
+      if (answer !== undefined) this.#waiting?.resolve(answer);
     } catch (error) {
       this.#waiting?.reject(error);
     }

@@ -2,17 +2,12 @@
 
 import { performance } from 'node:perf_hooks';
 import { StateMachine } from 'gaios/engine';
+import { spin } from '../harness/spin.ts';
 
 export const BUSY = 1;
 const STEPS_TIMED = 5_000_000;
 
-const spin = (steps: number): number => {
-  let state = 1;
-  for (let step = 0; step < steps; step++) state = Math.imul(state, 1_664_525) ^ step;
-  return state;
-};
-
-/** How many steps take a millisecond of CPU time. A loop that watched the clock would end in time even without a core. */
+/** How many steps take a millisecond of CPU time. */
 export const stepsPerMs = (): number => {
   const times = Array.from({ length: 10 }, () => {
     const beganMs = performance.now();

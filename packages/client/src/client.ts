@@ -116,6 +116,7 @@ export const connectOn = async (
     groupsOf,
     derivesKeys: (smId) => service.derivingKeys.has(smId),
     isOfNode: false,
+    refused: () => service.countRefusal(),
     tracing: options.tracing,
   });
   let closing: Promise<void> | undefined;

@@ -17,6 +17,8 @@ export interface ConnectionListener {
   learned(connection: Connection, nodes: readonly NodeUrl[]): void;
   routed(connection: Connection, route: Route): void;
   reportedDown(connection: Connection, nodeId: number): void;
+  /** How many calls the handles have refused since this was last asked. */
+  takeRefusals(): number;
   /** Called before the attempt ends, and may end it otherwise. */
   answered(connection: Connection, attempt: Attempt, error: GaiosError | undefined): void;
 }
@@ -138,7 +140,7 @@ export class Connection {
     if (this.state !== 'open' || this.#askedMs !== undefined) return;
     this.#askedMs = this.#ports.clock.monotonicMs();
     this.#pings++;
-    this.#socket?.send(encodeClientFrame({ ping: true }));
+    this.#socket?.send(encodeClientFrame({ ping: true, refusedCalls: this.#listener.takeRefusals() }));
   }
 
   /**

@@ -71,6 +71,7 @@ export class RemoteService implements MachineService, ConnectionListener {
   #isDebugged = false;
   #probeEveryMs = Infinity;
   #silences = 0;
+  #refusals = 0;
   #closed: GaiosError | undefined;
 
   constructor(urls: readonly string[], tokens: Tokens, ports: ClientPorts) {
@@ -111,6 +112,11 @@ export class RemoteService implements MachineService, ConnectionListener {
     return attempt.promise as Promise<MachineAnswer<K>>;
   }
 
+  /** A handle has refused a call. The next ping tells a node, so that the cluster's metrics show the overload. */
+  countRefusal(): void {
+    this.#refusals++;
+  }
+
   close(reason: GaiosError): void {
     this.#closed = reason;
     this.#timer?.cancel();
@@ -119,6 +125,12 @@ export class RemoteService implements MachineService, ConnectionListener {
   }
 
   // What connections report
+
+  takeRefusals(): number {
+    const count = this.#refusals;
+    this.#refusals = 0;
+    return count;
+  }
 
   welcomed(connection: Connection, welcome: Welcome): void {
     if (this.#pool.isNeedless(connection, welcome.nodeId))

@@ -122,6 +122,7 @@ export { OwnCertificate } from './tls/certificates.ts';
 export { TlsReloader } from './tls/tls-files.ts';
 export { delay, type Due } from './util/deadlines.ts';
 export { notExecuted, reasonOf } from './util/errors.ts';
+export { keepLatest } from './util/lists.ts';
 export { andThen, isThenable } from './util/thenable.ts';
 export { amountText, bytesText, type Progress } from './api/progress.ts';
 export { BY_PROGRESS, isByProgress, limited, timeLeft, type TimeLeft } from './util/with-timeout.ts';

@@ -744,8 +744,8 @@ export class Node extends GuardedEmitter implements NodeApi {
   }
 
   /**
-   * Sets the threshold for overload, ms. While even the shortest wait is longer, a share of new proposals is refused.
-   * 0, or -1 as in phxpaxos, turns this off.
+   * Sets the threshold for overload, ms. A proposal is refused if it would wait longer, or longer than its timeout allows.
+   * 0, or -1 as in phxpaxos, turns both off.
    */
   setProposeWaitTimeThresholdMs(groupIdx: number, thresholdMs: number): void {
     const value = thresholdMs === -1 ? 0 : thresholdMs;

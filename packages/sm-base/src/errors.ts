@@ -112,7 +112,8 @@ export const errorCodes = {
    */
   FOREIGN_SESSION: 'the session does not belong to this group',
   /**
-   * Too many calls are waiting on this node or client, or the client has too many watchers.
+   * Too many calls are waiting on this node or client, or the client has too many watchers. With the fact
+   * `expectedWaitMs`, the call would have waited that long, and its timeout is too short for that.
    *
    * What to do: Try again after a pause, and keep fewer calls or watchers open at once. With `waitForRoom`, `propose`
    * waits instead of failing.
@@ -852,6 +853,17 @@ export class GaiosError extends Error {
     if (options.outcome !== undefined) this.outcome = options.outcome;
   }
 }
+
+/** The refusal of a call that would wait this long. */
+export const tooLate = (expectedWaitMs: number, facts?: Readonly<Record<string, unknown>>): GaiosError =>
+  new GaiosError(
+    'OVERLOADED',
+    `the call was refused, because it would wait about ${expectedWaitMs} ms behind earlier calls; call less often, or allow more time`,
+    { facts: { expectedWaitMs, ...facts }, outcome: 'not-executed' },
+  );
+
+export const isTooLate = ({ code, facts }: GaiosError): boolean =>
+  code === 'OVERLOADED' && facts['expectedWaitMs'] !== undefined;
 
 /** An invariant does not hold: a bug in Gaios or in something that it relies on. The group stops. */
 export class InvariantViolation extends Error {

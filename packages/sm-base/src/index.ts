@@ -11,7 +11,7 @@ export {
   type Outcome,
 } from './errors.ts';
 export type { FileStat, FileSystem, OpenFile, OpenMode } from './file-system.ts';
-export { Heap, type HeapItem } from './heap.ts';
+export { Heap, type HeapItem } from './queues/heap.ts';
 export type {
   Channel,
   ChosenValue,

@@ -18,3 +18,7 @@ export const MATCHED_LOG_LINES = {
   handlerFailed: 'a handler of a machine failed',
   nodeFailed: 'the node has failed',
 } as const;
+
+export { proposalCountOf } from './value.ts';
+export { isTooLate, tooLate } from './errors.ts';
+export { WaitEstimate } from './queues/wait-estimate.ts';

@@ -12,8 +12,8 @@ export const executionBugs = {
     change: [
       {
         file: engine('execution/execution-queue'),
-        find: 'if (isNext && this.#bytes < this.#bytesMax)',
-        replace: 'if ((isNext || this.#bytes === 0) && this.#bytes < this.#bytesMax)',
+        find: 'if (isNext && this.#hasRoom)',
+        replace: 'if ((isNext || this.#bytes === 0) && this.#hasRoom)',
       },
     ],
     // Little memory and slow reads of the log.

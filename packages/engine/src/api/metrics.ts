@@ -38,6 +38,11 @@ export const engineMetricRows = {
     labels: ['end'],
   },
   gaios_read_seconds: { type: 'histogram', help: 'Time from read to its result', buckets: secondsBuckets },
+  gaios_overload_refusals_total: {
+    type: 'counter',
+    help: 'Calls refused with OVERLOADED, by place: proposals, reads, client_port, or the handles of this node and its clients',
+    labels: ['place'],
+  },
   gaios_commits_total: { type: 'counter', help: 'Transactions written, one fsync each' },
   gaios_commit_seconds: {
     type: 'histogram',

@@ -15,6 +15,7 @@ export interface Reason {
     | 'GROUP_NOT_RUNNING'
     | 'NO_LEADER'
     | 'MACHINE_LAGS'
+    | 'DISK_SLOW'
     | 'PEER_DOWN'
     | 'PEER_BEHIND'
     | 'PEER_DIFFERS'
@@ -92,6 +93,8 @@ export interface NodeFacts {
   readonly nodeId: number;
   readonly state: EngineStatus['state'];
   readonly groups: readonly GroupFacts[];
+  /** Says that the log's disk is too slow for calls to succeed, if it is. */
+  readonly slowDisk?: string | undefined;
   /** How long the TLS certificates of this node and of its connected peers are still valid. */
   readonly certificates: readonly { readonly nodeId: number; readonly leftMs: number }[];
 }
@@ -117,9 +120,9 @@ class Reasons {
 }
 
 /** Why this node would not serve calls now. Empty: it would. */
-export const whyNotServing = ({ state, groups }: NodeFacts): Reason[] => {
+export const whyNotServing = ({ state, groups, slowDisk }: NodeFacts): Reason[] => {
   const reasons = new Reasons();
-  addNodeState(reasons, state);
+  addNodeState(reasons, state, slowDisk);
   for (const group of groups) {
     if (!addGroupState(reasons, group)) continue;
     addNotServing(reasons, group);
@@ -129,9 +132,9 @@ export const whyNotServing = ({ state, groups }: NodeFacts): Reason[] => {
 };
 
 /** Why calls should go to other nodes. Empty: no node is known to serve better, so a deployment may go on, too. */
-export const whyNoTraffic = ({ state, groups }: NodeFacts): Reason[] => {
+export const whyNoTraffic = ({ state, groups, slowDisk }: NodeFacts): Reason[] => {
   const reasons = new Reasons();
-  addNodeState(reasons, state);
+  addNodeState(reasons, state, slowDisk);
   // Every node is a member of group 0. So a node that reaches its quorum is not the one that is cut off.
   const isConnected = groups.some(({ groupIdx, hasQuorum }) => groupIdx === 0 && hasQuorum);
   for (const group of groups) {
@@ -171,8 +174,9 @@ export const whyNotRestart = (facts: NodeFacts): Reason[] => {
   return reasons.all;
 };
 
-const addNodeState = (reasons: Reasons, state: EngineStatus['state']): void => {
+const addNodeState = (reasons: Reasons, state: EngineStatus['state'], slowDisk?: string): void => {
   if (state !== 'running') reasons.add({ code: 'NODE_NOT_RUNNING', text: `this node is ${state}` });
+  else if (slowDisk !== undefined) reasons.add({ code: 'DISK_SLOW', text: slowDisk });
 };
 
 /** A replica that has learned nothing yet does not know the quorum. It can only tell that nobody is there to learn from. */

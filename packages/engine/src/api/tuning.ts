@@ -73,7 +73,8 @@ export const optionRows = {
     large: 256 * MiB,
     min: KiB,
     max: 4096 * MiB,
-    reason: 'Like `maxPending`, for the total size of these proposals.',
+    reason:
+      'Like `maxPending`, for the total size of these proposals. All groups of a node together may have four times as much.',
   },
   maxWaitingForRoom: {
     unit: 'count',
@@ -91,12 +92,13 @@ export const optionRows = {
   },
   proposeWaitTimeThresholdMs: {
     unit: 'ms',
-    default: 2_000,
-    large: 30_000,
+    default: hour,
     min: 0,
     max: hour,
     reason:
-      'If proposals keep waiting longer than this, the group counts as overloaded and refuses some new ones. 0 turns this off.',
+      'A group refuses a proposal that would wait longer than this, or than its own timeout allows. With 0, it refuses none for its wait.',
+    whenToChange:
+      'Lower it if callers with long timeouts must not make the others wait. Those callers then get `OVERLOADED` sooner.',
   },
   overloadIntervalMs: {
     unit: 'ms',
@@ -105,7 +107,7 @@ export const optionRows = {
     min: 10,
     max: 60_000,
     reason:
-      'How long the waits must stay above `proposeWaitTimeThresholdMs` before the group counts as overloaded. Shorter bursts do not count.',
+      'How long a group measures its rate of proposals for one sample. It refuses none before it has two samples.',
   },
   closeDrainMs: {
     unit: 'ms',
@@ -373,7 +375,8 @@ export const optionRows = {
     large: 64 * MiB,
     min: KiB,
     max: 1024 * MiB,
-    reason: 'The most bytes of log that are sent to a node that catches up before it acknowledges them.',
+    reason:
+      'The most bytes of log that are sent to a node that catches up before it acknowledges them. All groups together may send it four times as much.',
   },
   // Sending, executing and reading
   payloadBytesMax: {
@@ -406,7 +409,7 @@ export const optionRows = {
     min: 1,
     max: 1024 * MiB,
     reason:
-      'The most bytes of chosen values that wait in memory to be executed. Further values are read from the log again.',
+      'The most bytes of chosen values that wait in memory to be executed. All groups of a node together may have four times as much. Further values are read from the log again.',
   },
   executePageBytes: {
     unit: 'bytes',

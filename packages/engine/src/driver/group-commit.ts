@@ -6,6 +6,7 @@
 import type { Clock, GroupMeta, GroupWrite, LogRecord, LogStorage } from '@gaios/sm-base';
 import type { Write, WriteSeq } from '@gaios/core';
 import type { Telemetry } from '../api/telemetry.ts';
+import type { Tuning } from '../api/tuning.ts';
 
 /** A group, which is told when its writes are durable. */
 export interface Committer {
@@ -31,6 +32,9 @@ interface UnderWay {
   readonly sinceMs: number;
   readonly done: readonly (() => void)[];
 }
+
+/** A write that takes this long is too slow, however patient the callers are. */
+const SLOW_MAX_MS = 10_000;
 
 const NO_DROPS: readonly [groupIdx: number, done: () => void][] = [];
 
@@ -61,6 +65,7 @@ export class GroupCommit {
   readonly #drops = new Map<number, () => void>();
   /** In the order in which they were started. */
   readonly #underWay: UnderWay[] = [];
+  readonly #last = { tookMs: 0, endedMs: 0 };
   #failed = false;
   #whenIdle: (() => void)[] = [];
 
@@ -71,6 +76,22 @@ export class GroupCommit {
   /** When the oldest commit that is under way was started. */
   get underWaySinceMs(): number | undefined {
     return this.#underWay[0]?.sinceMs;
+  }
+
+  /**
+   * Says so if the disk is too slow for calls, each of which may have to wait for two writes. A slow write that has ended
+   * counts for as long again, since an idle node learns nothing newer.
+   */
+  whyTooSlow({
+    timeoutMs,
+    electionTimeoutMs,
+  }: Pick<Tuning, 'timeoutMs' | 'electionTimeoutMs'>): string | undefined {
+    const nowMs = this.#parts.clock.monotonicMs();
+    const { tookMs, endedMs } = this.#last;
+    const lastMs = nowMs - endedMs < Math.min(tookMs, SLOW_MAX_MS) ? tookMs : 0;
+    const writeMs = Math.max(nowMs - (this.underWaySinceMs ?? nowMs), lastMs);
+    if (writeMs <= Math.max(electionTimeoutMs, Math.min(timeoutMs / 2, SLOW_MAX_MS))) return undefined;
+    return `a write to this node's log has taken ${Math.round(writeMs / 1000)} s, so its calls time out; check its disk`;
   }
 
   /** Whether the end of the turn will write something for a group. */
@@ -201,9 +222,10 @@ export class GroupCommit {
 
   #measure({ gathered, sinceMs }: UnderWay): void {
     const { telemetry, clock, timed } = this.#parts;
-    timed?.(sinceMs, clock.monotonicMs());
+    const endedMs = (this.#last.endedMs = clock.monotonicMs());
+    const durationMs = (this.#last.tookMs = endedMs - sinceMs);
+    timed?.(sinceMs, endedMs);
     if (!telemetry.measures && !telemetry.wants('commit')) return;
-    const durationMs = clock.monotonicMs() - sinceMs;
     let count = 0;
     let bytes = 0;
     for (const { records } of gathered) {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { ByteBudget } from '../util/byte-budget.ts';
 import { ExecutionQueue } from './execution-queue.ts';
 
 const value = (bytes: number): Uint8Array => new Uint8Array(bytes);
@@ -54,4 +55,15 @@ describe('execution queue', () => {
     expect(() => queue.page([])).toThrow('instance 1 is missing');
     expect(() => queue.page([record(1), record(3)])).toThrow('instance 2 is missing');
   });
+});
+
+test('the queues of all groups share a budget, beyond which each holds one value', () => {
+  const budget = new ByteBudget(100);
+  const queues = Array.from({ length: 10 }, () => new ExecutionQueue(100, 0, 0, budget));
+  for (const queue of queues)
+    for (let id = 1; id <= 20; id++) queue.add({ instanceId: id, ballot: 1, value: value(10) });
+  expect(queues.map(({ bytes }) => bytes)).toEqual([100, 100, 100, 100, 10, 10, 10, 10, 10, 10]);
+  queues[0].restore(20);
+  for (const queue of queues) drain(queue);
+  expect(budget.used).toBe(0);
 });

@@ -5,6 +5,7 @@
  */
 
 import { GaiosError, type LogRecord } from '@gaios/sm-base';
+import { ByteBudget } from '../util/byte-budget.ts';
 import { Queue } from '../util/queue.ts';
 
 export interface QueuedValue {
@@ -18,6 +19,7 @@ export interface QueuedValue {
 
 export class ExecutionQueue {
   readonly #bytesMax: number;
+  readonly #budget: ByteBudget;
   readonly #values = new Queue<QueuedValue>();
   #bytes = 0;
   /** Every instance up to this one was put into memory, or is executed. */
@@ -25,8 +27,14 @@ export class ExecutionQueue {
   /** Every instance up to this one is chosen and on disk. */
   #availableUpTo: number;
 
-  constructor(bytesMax: number, executedUpTo: number, availableUpTo: number) {
+  constructor(
+    bytesMax: number,
+    executedUpTo: number,
+    availableUpTo: number,
+    budget: ByteBudget = new ByteBudget(bytesMax),
+  ) {
     this.#bytesMax = bytesMax;
+    this.#budget = budget;
     this.#queuedUpTo = executedUpTo;
     this.#availableUpTo = availableUpTo;
   }
@@ -46,12 +54,12 @@ export class ExecutionQueue {
     const isNext = instanceId === this.#queuedUpTo + 1;
     this.#availableUpTo = instanceId;
     // Otherwise the value is read from the log in its turn, because memory is full or lacks an earlier instance.
-    if (isNext && this.#bytes < this.#bytesMax) this.#push(value);
+    if (isNext && this.#hasRoom) this.#push(value);
   }
 
   take(): QueuedValue | undefined {
     const next = this.#values.shift();
-    if (next !== undefined) this.#bytes -= next.value.length;
+    if (next !== undefined) this.#count(-next.value.length);
     return next;
   }
 
@@ -82,15 +90,25 @@ export class ExecutionQueue {
     const kept = this.#values.takeAll().filter(({ instanceId }) => instanceId > executedUpTo);
     // The values in memory are consecutive. If they do not begin right here, all of them are read from the log.
     const goesOn = kept[0]?.instanceId === executedUpTo + 1;
-    this.#bytes = 0;
+    this.#count(-this.#bytes);
     this.#queuedUpTo = executedUpTo;
     this.#availableUpTo = Math.max(this.#availableUpTo, executedUpTo);
     if (goesOn) for (const value of kept) this.#push(value);
   }
 
+  /** An empty queue takes one value in any case, so that a group which keeps up never has to read its log. */
+  get #hasRoom(): boolean {
+    return this.#bytes === 0 || (this.#bytes < this.#bytesMax && !this.#budget.isUsedUp);
+  }
+
+  #count(bytes: number): void {
+    this.#bytes += bytes;
+    this.#budget.used += bytes;
+  }
+
   #push(value: QueuedValue): void {
     this.#values.push(value);
-    this.#bytes += value.value.length;
+    this.#count(value.value.length);
     this.#queuedUpTo = value.instanceId;
   }
 }

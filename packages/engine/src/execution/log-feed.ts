@@ -5,9 +5,15 @@
 
 import type { LogRecord } from '@gaios/sm-base';
 import { repairableOf } from '../recovery/log-repair.ts';
+import type { ByteBudget } from '../util/byte-budget.ts';
 import { ExecutionQueue, type QueuedValue } from './execution-queue.ts';
 
+/** The size of a page while the node's budget is used up. */
+const SMALL_PAGE_BYTES = 64 * 1024;
+
 export interface LogFeedHost {
+  /** What the feeds of all groups may hold. */
+  readonly budget?: ByteBudget;
   /** Reads the log, and repairs what is damaged. */
   readonly logRepair: {
     read(range: {
@@ -38,7 +44,7 @@ export class LogFeed {
   constructor(host: LogFeedHost, limits: LogFeedLimits, chosenUpTo: number) {
     this.#host = host;
     this.#limits = limits;
-    this.#queue = new ExecutionQueue(limits.executeQueueBytes, 0, chosenUpTo);
+    this.#queue = new ExecutionQueue(limits.executeQueueBytes, 0, chosenUpTo, host.budget);
   }
 
   /** The last instance that is chosen and on this node's disk. */
@@ -47,7 +53,7 @@ export class LogFeed {
   }
 
   add(value: QueuedValue): void {
-    this.#queue.add(value);
+    if (!this.#stopped) this.#queue.add(value);
   }
 
   /** A restore is about to follow, so the page that is being read is of no use. */
@@ -75,13 +81,15 @@ export class LogFeed {
 
   stop(): void {
     this.#stopped = true;
+    // Gives its share of the budget back.
+    while (this.#queue.take() !== undefined);
   }
 
   async #fetch(missing: { readonly from: number; readonly to: number }): Promise<void> {
     this.#fetching = true;
     const restores = this.#restores;
     try {
-      const page = await this.#host.logRepair.read({ ...missing, bytesMax: this.#limits.executePageBytes });
+      const page = await this.#read(missing);
       if (this.#isOver(restores)) return;
       this.#fetching = false;
       this.#queue.page(page);
@@ -92,6 +100,18 @@ export class LogFeed {
       // No peer could repair the damaged value yet. The next `take` tries again.
       if (repairableOf(error) === undefined) this.#host.stop(error);
       else this.#host.wake();
+    }
+  }
+
+  /** The page counts while it is being read, since all groups read at once after a start. */
+  async #read(missing: { readonly from: number; readonly to: number }): Promise<readonly LogRecord[]> {
+    const { logRepair, budget = { used: 0, isUsedUp: false } } = this.#host;
+    const bytesMax = Math.min(this.#limits.executePageBytes, budget.isUsedUp ? SMALL_PAGE_BYTES : Infinity);
+    budget.used += bytesMax;
+    try {
+      return await logRepair.read({ ...missing, bytesMax });
+    } finally {
+      budget.used -= bytesMax;
     }
   }
 

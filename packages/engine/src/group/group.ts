@@ -24,6 +24,7 @@ import type { ExecutorHost } from '../execution/types.ts';
 import { Executor } from '../execution/executor.ts';
 import { ReplicaCondition } from '../execution/replica-condition.ts';
 import { GuardedReplica } from '../driver/guarded-replica.ts';
+import type { ByteBudget } from '../util/byte-budget.ts';
 import { reasonOf } from '../util/errors.ts';
 import type { EndCode, GroupParts, GroupShared } from './types.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
@@ -112,7 +113,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
   readonly #foundsNothing: boolean;
 
   constructor({ groupIdx, shared, bootstrap, tuning, machines, stored }: GroupParts) {
-    const { deadlines, telemetry, clock, random, self, driver, liveness, leaseClock, options } = shared;
+    const { deadlines, telemetry, clock, self, driver, liveness, leaseClock, options } = shared;
     this.groupIdx = groupIdx;
     this.bootstrap = bootstrap;
     this.tuning = tuning;
@@ -163,7 +164,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
     this.#others = new OtherVoters(self, replica, liveness);
     this.quorum = new GroupQuorum(this, shared, this.#others, () => this.#mayPropose);
     this.gate = new DurabilityGate(this);
-    const overload = new Overload(tuning, random, (ratePercent) =>
+    const overload = new Overload(tuning, (ratePercent) =>
       telemetry.emit('overload', { groupIdx, ratePercent }),
     );
     // Without spreads, because V8 keeps what comes from a spread in a second object.
@@ -172,6 +173,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
       replica,
       driver,
       gate: shared.proposalGate,
+      budget: shared.budgets.proposals,
       limits: tuning,
       deadlines,
       telemetry,
@@ -325,6 +327,14 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
     return this.#isRemoved;
   }
 
+  get whyBehind(): string | undefined {
+    if (this.leads || !this.leadership.isKnown) return undefined;
+    const { executor, view } = this;
+    const needsState = executor.lacksLog || executor.isRestoring || view.needsFrom > 0 || this.lacksState;
+    if (needsState || !this.hasReplayed) return `it is still joining group ${this.groupIdx}`;
+    return this.#shared.driver.commits.whyTooSlow(this.tuning);
+  }
+
   get whyNoLeader(): WhyNoLeader {
     const beginning = { isInitial: this.bootstrap.life === 0, foundsNothing: this.#foundsNothing };
     return whyNoLeader(this.#others.facts, beginning);
@@ -363,6 +373,8 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
     if (this.#stopped !== undefined) return this.#sender.answerStopped(from, message, this.view);
     const asksForLog = message.kind === 'AskForLearn' || message.kind === 'ConfirmAskForLearn';
     if (asksForLog && this.servesLogTo?.(from) === false) return;
+    if (message.kind === 'SendLearnValueAck')
+      this.#shared.budgets.learning.acknowledged(this.groupIdx, from.nodeId, message.upTo);
     this.replica.receive(from, message, gid);
     if (message.kind === 'SendNewValue') this.membership.proposedBy(from);
   }
@@ -490,10 +502,17 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
 
   load(load: Load): void {
     const { from, to, bytesMax } = load;
-    this.logRepair.serve({ from, to, bytesMax }).then(
-      (records) => this.replica.loaded(load, records),
-      (error: unknown) => this.#readFailed(error),
-    );
+    this.#shared.budgets.learning.load(this.groupIdx, load, async () => {
+      if (this.#stopped !== undefined) return [];
+      try {
+        const records = await this.logRepair.serve({ from, to, bytesMax });
+        this.replica.loaded(load, records);
+        return records;
+      } catch (error) {
+        this.#readFailed(error);
+        return [];
+      }
+    });
   }
 
   query(query: Query): void {
@@ -503,6 +522,10 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
   }
 
   // ---------------------------------------------------------------- the executor's host
+
+  get budget(): ByteBudget {
+    return this.#shared.budgets.execution;
+  }
 
   progressed(
     upTo: number,

@@ -36,6 +36,8 @@ export interface ServedGroup {
   readonly master: Pick<GroupMaster, 'isUsed' | 'check' | 'isMine' | 'known'>;
   /** The explanation for a call that found no leader. */
   readonly whyNoLeader: WhyNoLeader;
+  /** Why a call would wait long at this replica, while the node that leads could serve it. */
+  readonly whyBehind: string | undefined;
   readonly timestamps: Pick<Timestamps, 'next'>;
 
   readonly isStopped: boolean;
@@ -44,7 +46,7 @@ export interface ServedGroup {
   readonly stall: GaiosError | undefined;
   /** The error with which every call would fail now, if any. Check it before you propose or read. */
   refusal(forProposal: boolean): GaiosError | undefined;
-  readonly proposals: Pick<Proposals, 'propose' | 'onExecuted'>;
+  readonly proposals: Pick<Proposals, 'propose' | 'start' | 'onExecuted'>;
   /** Queries a machine. Without `smId` and `query`, it is a read barrier. */
   read(options: ReadOptions, smId?: number, query?: unknown): Promise<ReadResult>;
   /** Call when a view runs. It may change the state by mistake, so the state will be checked. */

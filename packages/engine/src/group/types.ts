@@ -9,6 +9,7 @@ import type { Balanced } from '../leadership/balancer.ts';
 import type { ClockWarnings } from '../peers/clock-warnings.ts';
 import type { Coalescing } from '../driver/coalescing.ts';
 import type { Driver } from '../driver/driver.ts';
+import type { Budgets } from './budgets.ts';
 import type { Candidate } from '../leadership/elections.ts';
 import type { MachineLag } from '../leadership/machine-lag.ts';
 import type { FrameworkMachine } from '../execution/framework-state.ts';
@@ -54,6 +55,7 @@ export interface GroupShared extends NodeContext {
   readonly driver: Driver;
   readonly coalescing: Coalescing;
   readonly proposalGate: ProposalGate;
+  readonly budgets: Budgets;
   /** Times the proposals. It is undefined if there is neither a logger nor metrics. */
   readonly slowProposals: SlowProposals | undefined;
   /** How many groups run on this node. */

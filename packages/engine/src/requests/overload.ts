@@ -1,70 +1,78 @@
 /**
- * Adaptive overload protection. As in phxpaxos, a growing share of new proposals is refused while earlier ones wait too
- * long. phxpaxos uses the mean wait; this class uses the shortest wait of an interval, as CoDel does. A standing queue
- * is overload. A burst, or one election that made everybody wait once, is not.
+ * Refuses the proposals of one group that would time out anyway (docs/overload.md). What is proposed must be executed,
+ * also if its caller has left. So without this, a backlog would grow until no call ends in time.
  */
 
-import type { Random } from '@gaios/sm-base';
+import { WaitEstimate } from '@gaios/sm-base/internal';
+import { ChosenBacklog, type ExecutionPosition } from './chosen-backlog.ts';
 
-/** The cap of phxpaxos. Some proposals must get through, or nothing would be measured any more. */
-const RATE_MAX_PERCENT = 98;
+/** The share of its time that a call may be expected to wait. The rest is for errors of the estimate. */
+export const PATIENCE_SHARE = 0.8;
+/** The share of refusals is reported at most once in so many intervals. */
+const REPORT_INTERVALS = 4;
 const RATE_STEP_PERCENT = 5;
-/** An interval without overload multiplies the rate by this. */
-const RATE_DECAY = 0.7;
 
 export interface OverloadLimits {
   proposeWaitTimeThresholdMs: number;
   readonly overloadIntervalMs: number;
 }
 
+interface Proposed {
+  readonly dueMs: number;
+  /** With a signal, its caller may leave before it is due. */
+  readonly signal: AbortSignal | undefined;
+  /** The threshold does not apply to it. */
+  readonly waitsForRoom: boolean;
+}
+
 export class Overload {
+  /** This node's proposals by seq, wherever they wait: for the leader, the disks or the machines. */
+  readonly own: WaitEstimate;
+  readonly all: ChosenBacklog;
   readonly #limits: OverloadLimits;
-  readonly #random: Random;
   readonly #onChange: (ratePercent: number) => void;
   #startMs = 0;
-  #shortestMs = Infinity;
+  #asked = 0;
+  #refused = 0;
   #ratePercent = 0;
 
-  constructor(limits: OverloadLimits, random: Random, onChange: (ratePercent: number) => void) {
+  constructor(limits: OverloadLimits, onChange: (ratePercent: number) => void) {
+    this.own = new WaitEstimate(limits.overloadIntervalMs);
+    this.all = new ChosenBacklog(limits.overloadIntervalMs);
     this.#limits = limits;
-    this.#random = random;
     this.#onChange = onChange;
   }
 
+  /** The share of recent proposals that were refused. */
   get ratePercent(): number {
     return this.#ratePercent;
   }
 
-  /** Records that a proposal was executed after this wait. */
-  sample(waitMs: number, nowMs: number): void {
-    // Ends the old interval first. The first sample after an outage belongs to a new interval and must not be one on
-    // its own.
-    this.#roll(nowMs);
-    if (waitMs < this.#shortestMs) this.#shortestMs = waitMs;
+  /** The wait that a proposal must expect, if it is too long; otherwise 0. */
+  excessiveMs({ dueMs, signal, waitsForRoom }: Proposed, executor: ExecutionPosition, nowMs: number): number {
+    const leftMs = dueMs - nowMs;
+    const thresholdMs = this.#limits.proposeWaitTimeThresholdMs;
+    const patienceMs = PATIENCE_SHARE * (signal ? this.own.observedPatienceMs(leftMs, nowMs) : leftMs);
+    const limitMs = waitsForRoom ? patienceMs : Math.min(patienceMs, thresholdMs);
+    const waitMs =
+      thresholdMs === 0
+        ? 0
+        : this.all.excessiveMs(limitMs, executor, nowMs) || this.own.excessiveMs(limitMs, nowMs);
+    this.#report(nowMs);
+    this.#asked++;
+    if (waitMs > 0) this.#refused++;
+    return waitMs;
   }
 
-  /** Whether to refuse a new proposal. */
-  refuses(nowMs: number): boolean {
-    if (this.#ratePercent === 0) return false;
-    this.#roll(nowMs);
-    return this.#random.next() * 100 < this.#ratePercent;
-  }
-
-  #roll(nowMs: number): void {
-    const { overloadIntervalMs, proposeWaitTimeThresholdMs } = this.#limits;
-    const intervals = Math.floor((nowMs - this.#startMs) / overloadIntervalMs);
-    if (intervals < 1) return;
-    const measured = this.#shortestMs < Infinity;
-    const overloaded =
-      measured && proposeWaitTimeThresholdMs > 0 && this.#shortestMs > proposeWaitTimeThresholdMs;
-    this.#startMs = nowMs;
-    this.#shortestMs = Infinity;
+  #report(nowMs: number): void {
+    const periods = (nowMs - this.#startMs) / (REPORT_INTERVALS * this.#limits.overloadIntervalMs);
+    if (periods < 1) return;
+    // After a whole period without proposals, the counts are history.
+    const percent = periods < 2 && this.#refused > 0 ? (100 * this.#refused) / this.#asked : 0;
     const before = this.#ratePercent;
-    const raised = overloaded ? Math.min(RATE_MAX_PERCENT, before + RATE_STEP_PERCENT) : before;
-    // The other intervals that have passed had no samples, so they count as free of overload. A call after a long pause
-    // is not refused because of what happened before it.
-    const without = overloaded ? intervals - 1 : intervals;
-    this.#ratePercent = Math.floor(raised * RATE_DECAY ** without);
+    this.#ratePercent = RATE_STEP_PERCENT * Math.ceil(percent / RATE_STEP_PERCENT);
+    this.#startMs = nowMs;
+    this.#asked = this.#refused = 0;
     if (this.#ratePercent !== before) this.#onChange(this.#ratePercent);
   }
 }

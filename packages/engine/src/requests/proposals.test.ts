@@ -2,10 +2,11 @@
 
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { EventEmitter } from 'eventemitter3';
-import { SeededRandom, VirtualClock } from '@gaios/testkit';
+import { VirtualClock } from '@gaios/testkit';
 import { SMCtx } from '@gaios/sm-base';
 import type { ProposalRequest } from '@gaios/core';
 import type { EngineEvents, ProposeOptions } from '../api/types.ts';
+import { ByteBudget } from '../util/byte-budget.ts';
 import { Deadlines } from '../util/deadlines.ts';
 import { Overload } from './overload.ts';
 import { ProposalGate } from './proposal-gate.ts';
@@ -48,19 +49,17 @@ beforeEach(() => {
   };
   group = {
     groupIdx: 0,
+    executor: { executedUpTo: 0, executedOfNext: 0 },
     leadership: { isKnown: true },
     whyNoLeader: { detail: 'no leader', facts: { isFounded: true, down: [], unbound: [], silent: [] } },
     stall: undefined,
   };
-  const overload = new Overload(
-    { proposeWaitTimeThresholdMs: 0, overloadIntervalMs: 100 },
-    new SeededRandom(1),
-    () => {},
-  );
+  const overload = new Overload({ proposeWaitTimeThresholdMs: 0, overloadIntervalMs: 100 }, () => {});
   const telemetry = new Telemetry(new EventEmitter<EngineEvents>(), clock);
   const deadlines = new Deadlines(clock);
   proposals = new Proposals({
     gate: new ProposalGate({ clock, deadlines, tuning: { announceDelayMs: 5 } }),
+    budget: new ByteBudget(1e6),
     group,
     replica,
     driver,

@@ -13,9 +13,11 @@ import {
   type Outcome,
   type SMCtx,
 } from '@gaios/sm-base';
+import { tooLate } from '@gaios/sm-base/internal';
 import { appended, NONE, indexOfSeq, type ChosenInstance, type ProposalRequest } from '@gaios/core';
 import type { ProposeOptions, ProposeResult } from '../api/types.ts';
 import type { Confirmation } from './confirmation.ts';
+import type { ByteBudget } from '../util/byte-budget.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
 import { withoutEnded } from '../util/lists.ts';
 import type { Skip, WaitingProposals } from '../execution/types.ts';
@@ -41,6 +43,7 @@ export interface ProposalsParts {
   readonly replica: Pick<GuardedReplica, 'propose' | 'giveUp' | 'isQueued'>;
   readonly driver: Pick<Driver, 'begin' | 'nowMs'>;
   readonly gate: ProposalGate;
+  readonly budget: ByteBudget;
   readonly limits: ProposalLimits;
   readonly deadlines: Deadlines;
   readonly overload: Overload;
@@ -68,6 +71,8 @@ export class PendingProposal {
   readonly signal: AbortSignal | undefined;
   readonly confirmation: Confirmation | undefined;
   readonly isBackground: boolean;
+  readonly isOwnWork: boolean;
+  readonly waitsForRoom: boolean;
   /** It has `ifMasterVersion`, so it would fail if a later handover overtook it. */
   readonly isFenced: boolean;
   resolve!: (results: unknown) => void;
@@ -88,6 +93,8 @@ export class PendingProposal {
     this.signal = call.options.signal;
     this.confirmation = call.confirmation;
     this.isBackground = call.isBackground === true;
+    this.isOwnWork = call.isOwnWork === true;
+    this.waitsForRoom = call.options.waitForRoom === true;
     this.isFenced = call.options.ifMasterVersion !== undefined;
   }
 
@@ -117,6 +124,8 @@ export interface ProposeCall {
    * An internal proposal that tells the other nodes something. Neither `close` nor the end of the group waits for it.
    */
   readonly isBackground?: boolean;
+  /** Gaios needs it for its own work, which must go on under overload. */
+  readonly isOwnWork?: boolean;
 }
 
 export class Proposals implements Due, WaitingProposals {
@@ -132,6 +141,8 @@ export class Proposals implements Due, WaitingProposals {
   #gated: PendingProposal[] = [];
   #pending = 0;
   readonly #waiting = new Set<PendingProposal>();
+  /** Calls with `waitForRoom` that would time out in the log. They time out here, without being executed. */
+  #late: Set<PendingProposal> | undefined;
   #count = 0;
   /** Calls with `isBackground`, which nobody waits for. */
   #background = 0;
@@ -152,31 +163,38 @@ export class Proposals implements Due, WaitingProposals {
 
   /** Calls that have not ended, including those that wait for room. */
   get calls(): number {
-    return this.#count + this.#waiting.size - this.#background;
+    return this.#count + this.#withoutRoom - this.#background;
   }
 
-  /** Proposes one value, without an `SMCtx`. */
+  /** Proposes one value for Gaios's own work, without an `SMCtx`. */
   propose<R>(
     request: ProposalRequest,
     options: ProposeOptions,
     isBackground = false,
   ): Promise<ProposeResult<R>> {
-    const call = { requests: [request], contexts: NONE, single: true, options, isBackground };
+    const call = {
+      requests: [request],
+      contexts: NONE,
+      single: true,
+      options,
+      isBackground,
+      isOwnWork: true,
+    };
     return this.start(call) as Promise<ProposeResult<R>>;
   }
 
   /** Resolves with one `ProposeResult` if `call.single`, else with `ProposeResult[]`. */
   start(call: ProposeCall): Promise<unknown> {
     const { limits } = this.#parts;
-    const { signal, timeoutMs = limits.timeoutMs, waitForRoom = false } = call.options;
+    const { signal, timeoutMs = limits.timeoutMs } = call.options;
     const nowMs = this.#turnMs();
-    if (signal?.aborted === true) return this.#refuse('ABORTED', { cause: signal.reason });
+    if (signal?.aborted === true)
+      return this.#refuse(this.#error('ABORTED', 'not-executed', { cause: signal.reason }));
     const pending = new PendingProposal(this, call, nowMs, timeoutMs);
-    const hasRoom =
-      this.#waiting.size === 0 && this.#hasRoom(pending) && !this.#parts.overload.refuses(nowMs);
-    if (!hasRoom && (!waitForRoom || this.#waiting.size >= limits.maxWaitingForRoom)) {
-      return this.#refuse('OVERLOADED', { facts: this.#loadFacts() });
-    }
+    const excessiveMs = this.#excessiveMs(pending, nowMs);
+    const hasRoom = excessiveMs === 0 && this.#waiting.size === 0 && this.#hasRoom(pending);
+    if (!hasRoom && (!pending.waitsForRoom || this.#withoutRoom >= limits.maxWaitingForRoom))
+      return this.#overloaded(pending, excessiveMs);
     const promise = new Promise<unknown>((resolve, reject) => {
       pending.resolve = resolve;
       pending.reject = reject;
@@ -185,12 +203,8 @@ export class Proposals implements Due, WaitingProposals {
     if (this.heapIndex < 0 || pending.dueMs < this.dueMs) this.#parts.deadlines.set(this, pending.dueMs);
     signal?.addEventListener('abort', pending, { once: true });
     if (hasRoom) this.#admit(pending);
-    else {
-      this.#waiting.add(pending);
-      // The overload rate refused the call although there is room. With no other call under way, nothing else would
-      // admit it.
-      if (this.#count === 0) this.#admitWaiting();
-    }
+    else if (excessiveMs > 0) (this.#late ??= new Set()).add(pending);
+    else this.#waiting.add(pending);
     return promise;
   }
 
@@ -229,8 +243,9 @@ export class Proposals implements Due, WaitingProposals {
 
   /** These instances can be executed now. */
   chosen(instances: readonly ChosenInstance[]): void {
-    const { group, clock, gate } = this.#parts;
+    const { group, clock, gate, overload } = this.#parts;
     gate.chosen(group.groupIdx);
+    overload.all.chosen(instances, group.executor, this.#turnMs());
     if (!this.#isTiming) return;
     this.#chosenTimes ??= new ChosenTimes();
     this.#chosenTimes.chosen(
@@ -242,6 +257,7 @@ export class Proposals implements Due, WaitingProposals {
 
   /** This process's proposal `seq` was executed. */
   executed(seq: number, instanceId: number, batchIndex: number, result: unknown): void {
+    this.#parts.overload.own.served(seq, this.#turnMs());
     const pending = this.#find(seq);
     if (pending === undefined) return;
     const index = seq - pending.firstSeq;
@@ -251,9 +267,6 @@ export class Proposals implements Due, WaitingProposals {
     if (pending.results !== undefined) pending.results[index] = own;
     this.#pending--;
     if (--pending.left > 0) return;
-    const { overload } = this.#parts;
-    const nowMs = this.#turnMs();
-    overload.sample(pending.waitedMs(nowMs), nowMs);
     this.#measure(pending, 'ok');
     this.onExecuted?.(result, this.#timelineOf(pending, this.#parts.clock.monotonicMs()));
     this.#end(pending);
@@ -263,6 +276,7 @@ export class Proposals implements Due, WaitingProposals {
 
   /** This process's proposal `seq` is in the log and is not executed there. */
   skipped(seq: number, why: Skip): void {
+    this.#parts.overload.own.served(seq, this.#turnMs());
     const pending = this.#find(seq);
     if (pending === undefined) return;
     // The call still waits, so its seq was not given up. Its row is ahead because a checkpoint was installed: the
@@ -284,7 +298,7 @@ export class Proposals implements Due, WaitingProposals {
 
   onDue(nowMs: number): void {
     let nextMs = Infinity;
-    for (const pending of [...this.#waiting, ...this.#admitted()]) {
+    for (const pending of [...(this.#late ?? NONE), ...this.#waiting, ...this.#admitted()]) {
       if (pending.dueMs <= nowMs) this.#expire(pending);
       else nextMs = Math.min(nextMs, pending.dueMs);
     }
@@ -293,13 +307,15 @@ export class Proposals implements Due, WaitingProposals {
 
   /** @internal */
   abort(pending: PendingProposal): void {
+    const nowMs = this.#turnMs();
+    this.#parts.overload.own.left(pending.waitedMs(nowMs), nowMs);
     this.#giveUp(pending, 'ABORTED', {}, pending.signal?.reason);
   }
 
   /** Ends every call, because the node closes or the group has stopped. */
   endAll(code: ErrorCode, cause?: unknown): void {
     this.#ended = true;
-    for (const pending of this.#waiting) this.#giveUp(pending, code, {}, cause);
+    for (const pending of [...(this.#late ?? NONE), ...this.#waiting]) this.#giveUp(pending, code, {}, cause);
     for (const pending of this.#admitted()) this.#giveUp(pending, code, {}, cause);
     this.#parts.deadlines.remove(this);
   }
@@ -316,17 +332,29 @@ export class Proposals implements Due, WaitingProposals {
     return driver.nowMs;
   }
 
+  get #withoutRoom(): number {
+    return this.#waiting.size + (this.#late?.size ?? 0);
+  }
+
+  #excessiveMs(pending: PendingProposal, nowMs: number): number {
+    const { overload, group } = this.#parts;
+    return pending.isOwnWork ? 0 : overload.excessiveMs(pending, group.executor, nowMs);
+  }
+
   #hasRoom(pending: PendingProposal): boolean {
     const { maxPending, pendingBytesMax } = this.#parts.limits;
     if (this.#count === 0) return true;
     const count = this.#pending + pending.requests.length;
-    return count <= maxPending && this.#bytes + pending.bytes <= pendingBytesMax;
+    return (
+      count <= maxPending && this.#bytes + pending.bytes <= pendingBytesMax && !this.#parts.budget.isUsedUp
+    );
   }
 
   #admit(pending: PendingProposal): void {
     const { gate, limits } = this.#parts;
     this.#count++;
     this.#bytes += pending.bytes;
+    this.#parts.budget.used += pending.bytes;
     this.#pending += pending.left;
     // With a delay, the group gathers its own batches, and shares no messages.
     const waits = gate.isClosed && !pending.isFenced && limits.batchDelayMs === 0;
@@ -343,10 +371,11 @@ export class Proposals implements Due, WaitingProposals {
   };
 
   #hand(pending: PendingProposal): void {
-    const { replica, group, gate, limits } = this.#parts;
+    const { replica, group, gate, limits, overload, driver } = this.#parts;
     const firstSeq = replica.propose(pending.requests);
     if (firstSeq === 0) return this.#stopped(pending);
     pending.firstSeq = firstSeq;
+    overload.own.add(driver.nowMs, pending.requests.length);
     this.#handed = appended(this.#handed, pending);
     if (limits.batchDelayMs === 0) gate.proposed(group.groupIdx);
   }
@@ -373,7 +402,8 @@ export class Proposals implements Due, WaitingProposals {
     for (const pending of this.#waiting) {
       if (!this.#hasRoom(pending)) return;
       this.#waiting.delete(pending);
-      this.#admit(pending);
+      if (this.#excessiveMs(pending, this.#turnMs()) === 0) this.#admit(pending);
+      else (this.#late ??= new Set()).add(pending);
     }
   }
 
@@ -402,8 +432,10 @@ export class Proposals implements Due, WaitingProposals {
     cause?: unknown,
     whyNoLeader?: WhyNoLeader,
   ): void {
-    if (this.#verdict(pending) !== 'never-sent') this.#fail(pending, code, 'unknown', { facts, cause });
-    else if (whyNoLeader === undefined) this.#fail(pending, code, 'not-executed', { facts, cause });
+    if (this.#verdict(pending) !== 'never-sent')
+      return this.#fail(pending, code, 'unknown', { facts, cause });
+    this.#parts.overload.own.dropped(pending.firstSeq);
+    if (whyNoLeader === undefined) this.#fail(pending, code, 'not-executed', { facts, cause });
     else {
       const { detail } = whyNoLeader;
       const more = { detail, facts: { ...facts, ...whyNoLeader.facts } };
@@ -453,16 +485,27 @@ export class Proposals implements Due, WaitingProposals {
     pending.signal?.removeEventListener('abort', pending);
     if (pending.isBackground) this.#background--;
     if (this.#waiting.size > 0 && this.#waiting.delete(pending)) return;
+    if (pending.firstSeq === 0 && this.#late?.delete(pending) === true) return;
     this.#count--;
     this.#bytes -= pending.bytes;
+    this.#parts.budget.used -= pending.bytes;
     this.#pending -= pending.left;
     pending.left = 0;
     this.#handed = withoutEnded(this.#handed, this.#count, isLive);
   }
 
-  #refuse(code: ErrorCode, more: ErrorDetails): Promise<never> {
-    this.#parts.telemetry.count('gaios_proposals_total', 1, { end: code });
-    return Promise.reject(this.#error(code, 'not-executed', more));
+  #overloaded({ left }: PendingProposal, excessiveMs: number): Promise<never> {
+    const { telemetry, group } = this.#parts;
+    const facts = { groupIdx: group.groupIdx, ...this.#loadFacts() };
+    telemetry.count('gaios_overload_refusals_total', left, { place: 'proposals' });
+    return this.#refuse(
+      excessiveMs > 0 ? tooLate(excessiveMs, facts) : this.#error('OVERLOADED', 'not-executed', { facts }),
+    );
+  }
+
+  #refuse(error: GaiosError): Promise<never> {
+    this.#parts.telemetry.count('gaios_proposals_total', 1, { end: error.code });
+    return Promise.reject(error);
   }
 
   #error(code: ErrorCode, outcome: Outcome, { detail, facts, cause }: ErrorDetails): GaiosError {

@@ -5,6 +5,7 @@
  */
 
 import { GaiosError, type Clock, type ErrorCode } from '@gaios/sm-base';
+import { tooLate, WaitEstimate } from '@gaios/sm-base/internal';
 import { appended, NONE } from '@gaios/core';
 import { SLEEP_SLACK_MS } from '../api/limits.ts';
 import type { Consistency, ReadOptions, ReadResult } from '../api/types.ts';
@@ -12,6 +13,7 @@ import type { Deadlines, Due } from '../util/deadlines.ts';
 import { withoutEnded } from '../util/lists.ts';
 import type { GuardedReplica } from '../driver/guarded-replica.ts';
 import type { GroupView } from './group-view.ts';
+import { PATIENCE_SHARE } from './overload.ts';
 import type { LeaseClock, Moment } from '../peers/lease-clock.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
 import type { Query } from '../execution/queries.ts';
@@ -51,6 +53,8 @@ class PendingRead implements Due, Query {
   done = false;
   /** The read index; 0: not known yet. */
   index = 0;
+  /** Its place among the queries that were ready to run; 0: it is not ready, or has no query. */
+  position = 0;
   /** The `gid` at which the read must be answered; 0: any. */
   readonly gid: number;
   round: Round | undefined;
@@ -70,6 +74,10 @@ class PendingRead implements Due, Query {
     this.gid = typeof consistency === 'object' && consistency.level === 'session' ? consistency.gid : 0;
     this.timeoutMs = timeoutMs;
     this.signal = options.signal;
+  }
+
+  waitedMs(nowMs: number): number {
+    return nowMs - this.dueMs + this.timeoutMs;
   }
 
   onDue(): void {
@@ -117,6 +125,8 @@ export class Reads implements Due {
   #wantsToLearn = false;
   /** After a failed round, no index is requested before this time. */
   #notBeforeMs = 0;
+  /** Of the queries that are ready to run. Undefined until there is one. */
+  #backlog: WaitEstimate | undefined;
 
   constructor(parts: ReadsParts) {
     this.#parts = parts;
@@ -131,6 +141,7 @@ export class Reads implements Due {
     const { signal, timeoutMs = limits.timeoutMs } = call.options;
     if (signal?.aborted === true) return Promise.reject(this.#error('ABORTED', {}, signal.reason));
     if (this.#pending >= limits.maxPendingReads) {
+      this.#countRefusal();
       return Promise.reject(this.#error('OVERLOADED', { pending: this.#pending }));
     }
     leaseClock.arrived();
@@ -150,7 +161,7 @@ export class Reads implements Due {
 
   #admit(read: PendingRead, consistency: Consistency): void {
     const { group } = this.#parts;
-    if (consistency === 'local') return group.query(read);
+    if (consistency === 'local') return this.#run(read);
     if (consistency === 'lease') return this.#serveByLease(read);
     if (consistency === 'linearizable') return this.#ask(read);
     if (consistency.level === 'session') {
@@ -200,7 +211,27 @@ export class Reads implements Due {
   #query(read: PendingRead): void {
     const { group } = this.#parts;
     if (read.gid !== 0 && read.gid !== group.view.gid) this.fail(read, this.#error('FOREIGN_SESSION', {}));
-    else group.query(read);
+    else this.#run(read);
+  }
+
+  /** Passes the query to the executor, unless it would time out behind the others. */
+  #run(read: PendingRead): void {
+    const { group, clock } = this.#parts;
+    if (read.smId === 0 || read.done) return group.query(read);
+    const backlog = (this.#backlog ??= new WaitEstimate());
+    const nowMs = clock.monotonicMs();
+    const timeoutMs = read.signal ? backlog.observedPatienceMs(read.timeoutMs, nowMs) : read.timeoutMs;
+    const excessiveMs = backlog.excessiveMs(PATIENCE_SHARE * (timeoutMs - read.waitedMs(nowMs)), nowMs);
+    if (excessiveMs > 0) {
+      this.#countRefusal();
+      return this.fail(read, tooLate(excessiveMs, { groupIdx: group.groupIdx }));
+    }
+    read.position = backlog.add(nowMs);
+    group.query(read);
+  }
+
+  #countRefusal(): void {
+    this.#parts.telemetry.count('gaios_overload_refusals_total', 1, { place: 'reads' });
   }
 
   /**
@@ -292,15 +323,18 @@ export class Reads implements Due {
 
   /** @internal */
   abort(read: PendingRead): void {
+    const nowMs = this.#parts.clock.monotonicMs();
+    this.#backlog?.left(read.waitedMs(nowMs), nowMs);
     this.fail(read, this.#error('ABORTED', {}, read.signal?.reason));
   }
 
   /** @internal */
   answer(read: PendingRead, result: ReadResult): void {
-    if (read.done) return;
     const { clock, telemetry } = this.#parts;
-    if (telemetry.measures)
-      telemetry.observe('gaios_read_seconds', (clock.monotonicMs() - read.dueMs + read.timeoutMs) / 1000);
+    const nowMs = clock.monotonicMs();
+    if (read.position > 0) this.#backlog?.served(read.position, nowMs);
+    if (read.done) return;
+    if (telemetry.measures) telemetry.observe('gaios_read_seconds', read.waitedMs(nowMs) / 1000);
     this.#end(read, 'ok');
     read.resolve(result);
   }

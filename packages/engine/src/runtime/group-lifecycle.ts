@@ -9,6 +9,7 @@ import { invalidOptions } from '../api/options.ts';
 import type { GroupInfo } from '../api/types.ts';
 import { CheckpointMarker } from '../checkpoints/marker.ts';
 import type { GroupHost } from '../directory/context.ts';
+import { budgetsOf } from '../group/budgets.ts';
 import { Group } from '../group/group.ts';
 import type { GroupListener, GroupShared } from '../group/types.ts';
 import type { Balanced } from '../leadership/balancer.ts';
@@ -76,6 +77,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
       driver,
       coalescing,
       proposalGate,
+      budgets: budgetsOf(node),
       slowProposals,
       liveness: peers.liveness,
       sender: peers.sender,

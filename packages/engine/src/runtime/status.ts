@@ -55,7 +55,7 @@ export const groupStatus = <Machines>(
 
 /** `certificateExpiresMs`: of this node; undefined without TLS. */
 export const readinessOf = (
-  { node, groups, stalls, lag, directory }: Components,
+  { node, groups, stalls, lag, directory, driver }: Components,
   state: EngineStatus['state'],
   certificateExpiresMs: number | undefined,
   { forRestart, forTraffic }: ReadinessOptions,
@@ -64,6 +64,7 @@ export const readinessOf = (
   const facts = {
     nodeId: node.nodeId,
     state,
+    slowDisk: driver.commits.whyTooSlow(node.options.tuning),
     groups: groups.all
       .filter((group) => !directory.isIncoming(group) && !directory.isUnfounded(group.groupIdx))
       .map((group) => ({

@@ -214,7 +214,7 @@ describe('admission', () => {
       await cluster.advance(5);
     }
     expect(refused).toBeGreaterThan(20);
-    expect(rates.length).toBeGreaterThan(3);
+    expect(rates[0].ratePercent).toBeGreaterThan(0);
     node.setProposeWaitTimeThresholdMs(0, -1);
     for (let i = 0; i < 50; i++) {
       await cluster.advance(50);

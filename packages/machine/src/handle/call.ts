@@ -2,6 +2,7 @@
 
 import { decodeValue } from '@gaios/codec';
 import { errorCodes, GaiosError, printable, type Clock, type ErrorCode, type Timer } from '@gaios/sm-base';
+import type { WaitEstimate } from '@gaios/sm-base/internal';
 import { Rejection } from '../protocol/rejection.ts';
 import type { AttemptOptions, FailureCause, Reply } from '../protocol/service.ts';
 import { CallError } from './errors.ts';
@@ -37,11 +38,13 @@ export class Call {
   isOfPerformer = false;
   /** Only of a command: the live views that must hear when it returns. */
   watching: WatchingCallers | undefined;
-  /** Its place among the commands for its machine, from 1. */
+  /** Its place in the queue in which it is, from 1. */
   position = 0;
+  /** The backlog of that queue. */
+  backlog: Pick<WaitEstimate, 'dropped'> | undefined;
   readonly promise: Promise<unknown>;
+  readonly startMs: number;
   readonly #clock: CallerClock;
-  readonly #startMs: number;
   readonly #ended: () => void;
   #resolve!: (result: unknown) => void;
   #reject!: (error: CallError) => void;
@@ -55,7 +58,7 @@ export class Call {
   constructor(name: string, clock: CallerClock, timeoutMs: number, ended: () => void) {
     this.name = name;
     this.#clock = clock;
-    this.#startMs = clock.monotonicMs();
+    this.startMs = clock.monotonicMs();
     this.timeoutMs = timeoutMs;
     this.#ended = ended;
     this.promise = new Promise((resolve, reject) => {
@@ -65,7 +68,7 @@ export class Call {
   }
 
   get leftMs(): number {
-    return Math.ceil(this.#startMs + this.timeoutMs - this.#clock.monotonicMs());
+    return Math.ceil(this.startMs + this.timeoutMs - this.#clock.monotonicMs());
   }
 
   /** Why the last attempt failed, to explain a timeout. An attempt that began just before the deadline explains nothing. */
@@ -138,7 +141,15 @@ export class Call {
   }
 
   fail(error: unknown): void {
-    if (this.#end()) this.#reject(new CallError(error, this.isUnaccounted ? 'unknown' : 'not-executed'));
+    if (!this.isOver) this.refuse(new CallError(error, this.isUnaccounted ? 'unknown' : 'not-executed'));
+  }
+
+  /** Fails the call with an error that others may share. */
+  refuse(error: CallError): void {
+    if (!this.#end()) return;
+    // A node does not hear that a caller has left, and keeps its call.
+    if (error.code !== 'ABORTED') this.backlog?.dropped(this.position);
+    this.#reject(error);
   }
 
   #giveUp(error: GaiosError): void {

@@ -36,6 +36,8 @@ export interface HandlesParts {
   readonly isOfNode: boolean;
   /** Whether the code that makes a call belongs to a performer. Only a node has it. */
   readonly isPerforming?: () => boolean;
+  /** Counts a call that a handle has refused with OVERLOADED, and that no node has seen. */
+  readonly refused?: () => void;
   readonly tracing?: OpenTelemetryApi | undefined;
 }
 
@@ -191,11 +193,13 @@ export class Handles {
 
   readonly #began = (): void => {
     if (this.#closed !== undefined) throw this.#closed;
-    if (this.#calls >= CALLS_MAX)
+    if (this.#calls >= CALLS_MAX) {
+      this.#parts.refused?.();
       throw new GaiosError(
         'OVERLOADED',
         `the limit of ${CALLS_MAX} unfinished calls has been reached; wait for some to finish`,
       );
+    }
     this.#calls++;
   };
 

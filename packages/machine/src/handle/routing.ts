@@ -4,16 +4,16 @@
  */
 
 import type { MachineRequest, MachineService, Routed } from '../protocol/service.ts';
+import { Admission, type AdmissionParts } from './admission.ts';
 import { CallQueue } from './call-queue.ts';
-import { backoffMs, type Call, type CallerClock } from './call.ts';
+import { backoffMs, type Call } from './call.ts';
 import { isTransient } from './errors.ts';
 
 /** The most commands that ask for their group at once, or wait for one that does. */
 const WINDOW = 256;
 
-export interface RoutingParts<C extends Call> {
+export interface RoutingParts<C extends Call> extends AdmissionParts {
   readonly service: MachineService;
-  readonly clock: CallerClock;
   readonly smId: number;
   /** Hands a call over to its group. */
   readonly pass: (call: C, kind: 'command' | 'view', groupIdx: number) => void;
@@ -26,6 +26,7 @@ interface Turn<C> {
 
 export class Routing<C extends Call> {
   readonly #parts: RoutingParts<C>;
+  readonly #admission: Admission;
   /** Commands beyond the window. */
   readonly #queue: CallQueue<C>;
   /** Commands within the window, in call order. The answers may come in any order. */
@@ -34,11 +35,13 @@ export class Routing<C extends Call> {
 
   constructor(parts: RoutingParts<C>) {
     this.#parts = parts;
+    this.#admission = new Admission(parts);
     this.#queue = new CallQueue(parts.clock);
   }
 
   add(call: C, kind: 'command' | 'view'): void {
     if (kind === 'view') return this.#ask(call, kind, (groupIdx) => this.#parts.pass(call, kind, groupIdx));
+    if (!this.#admission.admit(call)) return;
     if (this.#queue.first === undefined && this.#turns.length < WINDOW) this.#begin(call);
     else this.#queue.push(call);
   }
@@ -54,6 +57,7 @@ export class Routing<C extends Call> {
     this.#turns.push(turn);
     this.#ask(call, 'command', (groupIdx) => {
       turn.groupIdx = groupIdx;
+      this.#admission.served(call.position);
       if (this.#turns[0] !== turn) call.wait();
       this.#advance();
     });

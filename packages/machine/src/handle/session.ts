@@ -7,6 +7,7 @@
 import { GaiosError, InvariantViolation, type Timer } from '@gaios/sm-base';
 import { SESSION_WINDOW, WIDE_WINDOW, WIDE_WINDOW_BYTES } from '../protocol/service.ts';
 import type { MachineService, MachineTarget, Reply, SessionId } from '../protocol/service.ts';
+import { Admission } from './admission.ts';
 import { CallQueue } from './call-queue.ts';
 import { backoffMs, type Call, type CallerClock } from './call.ts';
 import { isTransient } from './errors.ts';
@@ -21,6 +22,7 @@ export class Session {
   readonly #service: MachineService;
   readonly #clock: CallerClock;
   readonly #target: MachineTarget;
+  readonly #admission: Admission;
   /** Calls without a number. */
   readonly #queue: CallQueue;
   /** Calls with a number, in its order. Some may be over. */
@@ -30,8 +32,7 @@ export class Session {
   #id: SessionId | undefined;
   #window = SESSION_WINDOW;
   #nextNumber = 1;
-  /** How many calls were added, and the position of the last one that got a number in this session. */
-  #added = 0;
+  /** The position of the last call that got a number in this session. */
   #lastNumbered = 0;
   #isOpening = false;
   #underWay = 0;
@@ -43,7 +44,8 @@ export class Session {
   /** Why the machine no longer knows this session. */
   #ended: GaiosError | undefined;
 
-  constructor(service: MachineService, clock: CallerClock, target: MachineTarget) {
+  constructor(service: MachineService, clock: CallerClock, target: MachineTarget, refused?: () => void) {
+    this.#admission = new Admission({ clock, refused });
     this.#service = service;
     this.#clock = clock;
     this.#target = target;
@@ -51,7 +53,7 @@ export class Session {
   }
 
   add(call: Call): void {
-    call.position = ++this.#added;
+    if (!this.#admission.admit(call)) return;
     if (this.#queue.first === undefined && this.#hasRoom()) return this.#begin(call);
     this.#queue.push(call);
     this.#advance();
@@ -96,7 +98,7 @@ export class Session {
       if (this.#id === undefined) return void this.#open();
       if (!this.#hasRoom()) return;
       this.#queue.shift();
-      this.#begin(call);
+      if (!this.#admission.drops(call, this.#underWay)) this.#begin(call);
     }
   };
 
@@ -202,6 +204,7 @@ export class Session {
     if (reply.status === 'expired') this.#ended = new GaiosError('SESSION_EXPIRED');
     else if (reply.status !== 'early') {
       this.#failures = 0;
+      this.#admission.served(call.position);
       call.answer(reply);
     }
   }
@@ -212,5 +215,10 @@ export class Session {
     call.failure = error;
     if (known?.code === 'FOREIGN_SESSION') this.#ended = known;
     else if (!isTransient(error)) call.fail(error);
+    else if (this.#admission.heeds(call, error)) {
+      call.fail(error);
+      // Later commands would be early until the floor has passed this number, and would only fill the log.
+      this.#mustRepeat = true;
+    }
   }
 }

@@ -9,6 +9,7 @@ import type { AttemptOptions, EventPage, MachineService, MachineTarget } from '.
 import type { MachineRequest, MemberDescription } from '../protocol/service.ts';
 import { FEED_ARGUMENT_BYTES_MAX } from '../protocol/service.ts';
 import { isSilence, needsBound, notRepeated } from '../protocol/silences.ts';
+import { Admission } from './admission.ts';
 import { CallQueue } from './call-queue.ts';
 import { backoffMs, Call, type CallerClock } from './call.ts';
 import { CallError, isTransient } from './errors.ts';
@@ -34,6 +35,7 @@ export interface StubParts {
   readonly timeoutMs: () => number;
   readonly isOfNode: boolean;
   readonly isPerforming?: () => boolean;
+  readonly refused?: () => void;
   readonly groupCounts: GroupCounts;
   /** Why watchers must end, once the node or client is closing and its last call is over. */
   readonly closed: () => GaiosError | undefined;
@@ -93,6 +95,8 @@ export class Stub {
   #members: ReadonlyMap<string, MemberDescription> | undefined;
   #isDescribing = false;
   #isConfirming = false;
+  /** By view, since a quick one does not wait for one that runs in a reader. */
+  readonly #views = new Map<string, Admission>();
   readonly #polls = new SharedPolls();
   readonly #watching: WatchingCallers;
   #watchersMade = 0;
@@ -102,15 +106,16 @@ export class Stub {
 
   constructor(parts: StubParts) {
     this.#parts = parts;
-    this.#session = new Session(parts.service, parts.clock, parts.target);
+    this.#session = new Session(parts.service, parts.clock, parts.target, parts.refused);
     this.#queue = new CallQueue(parts.clock);
     this.#watching = new WatchingCallers(parts.clock);
-    const { service, clock, target, stubIn } = parts;
+    const { service, clock, target, stubIn, refused } = parts;
     this.#routing =
       stubIn &&
       new Routing({
         service,
         clock,
+        refused,
         smId: target.smId,
         pass: (call, kind, groupIdx) => stubIn(groupIdx).#take(call, kind),
       });
@@ -369,7 +374,10 @@ export class Stub {
   }
 
   #send(call: NamedCall, kind: 'command' | 'view'): void {
-    if (kind === 'view') return this.#view(call, 0);
+    if (kind === 'view') {
+      if (!this.#views.has(call.name)) this.#views.set(call.name, new Admission(this.#parts));
+      return this.#views.get(call.name)!.admit(call) ? this.#view(call, 0) : undefined;
+    }
     call.watching = this.#watching;
     this.#session.add(call);
   }
@@ -413,11 +421,14 @@ export class Stub {
       traceparent,
     } as const;
     service.request(request, call.attempt()).then(
-      (reply) => call.answer(reply),
+      (reply) => {
+        this.#views.get(name)?.served(call.position);
+        return call.answer(reply);
+      },
       (error: unknown) => {
         if (needsBound(request) && error instanceof GaiosError && error.code === 'NOT_DEPLOYED')
           return call.fail(notRepeated(name, error));
-        if (!isTransient(error)) return call.fail(error);
+        if (!isTransient(error) || this.#views.get(name)!.heeds(call, error)) return call.fail(error);
         call.failure = error;
         call.wait();
         const again = (): void =>

@@ -37,6 +37,7 @@ export class NodeMetrics {
     this.port = registry && users ? both(registry, users) : (registry ?? users);
     registry?.count('gaios_proposals_total', 0, { end: 'ok' });
     registry?.count('gaios_reads_total', 0, { end: 'ok' });
+    registry?.count('gaios_overload_refusals_total', 0, { place: 'proposals' });
   }
 
   start(node: Measured): void {

@@ -112,7 +112,12 @@ export class Backend {
   /** Counts a call until `release`, unless the node or the client's subject has too many. */
   admit({ caller }: Admitted, bytes: number): GaiosError | undefined {
     if (this.#callBytes.take(caller?.subject, bytes)) return undefined;
+    this.countRefusals('client_port');
     return overloaded('too many client calls are waiting on this node');
+  }
+
+  countRefusals(place: 'client_port' | 'handles', count = 1): void {
+    this.#runtime.telemetry.count('gaios_overload_refusals_total', count, { place });
   }
 
   release({ caller }: Admitted, bytes: number): void {
@@ -179,7 +184,21 @@ export class Backend {
   }
 
   /** Why a call would only wait here, while another node might serve it. */
-  withoutLeader(groupIdx: number): GaiosError | undefined {
+  obstacle(groupIdx: number): GaiosError | undefined {
+    const { groups, options } = this.#runtime;
+    const group = groups.at(groupIdx);
+    // A replica that is not bound yet passes its calls on.
+    const why =
+      group?.view.bound === true && group.refusal(false) === undefined ? group.whyBehind : undefined;
+    if (why === undefined) return this.#withoutLeader(groupIdx);
+    const facts = { groupIdx, nodeId: options.nodeId };
+    return new GaiosError('UNAVAILABLE', `node ${options.nodeId}: ${why}`, {
+      facts,
+      outcome: 'not-executed',
+    });
+  }
+
+  #withoutLeader(groupIdx: number): GaiosError | undefined {
     const group = this.#runtime.groups.at(groupIdx);
     if (group === undefined || group.leadership.isKnown || group.refusal(false) !== undefined)
       return undefined;
@@ -191,7 +210,7 @@ export class Backend {
     const { groups, services, options } = this.#runtime;
     const { leader, nodeIds: members } = services.locate(groupIdx);
     // Commands that were under way when the replica stalled would wait here until their time is over.
-    const error = groups.at(groupIdx)?.stall ?? this.withoutLeader(groupIdx);
+    const error = groups.at(groupIdx)?.stall ?? this.obstacle(groupIdx);
     const obstacle = error === undefined ? '' : this.#textOf(error);
     return { groupIdx, leader, members: members.includes(options.nodeId) ? [] : [...members], obstacle };
   }
@@ -237,6 +256,6 @@ export class Backend {
     if (code !== 'UNKNOWN_GROUP') return OF_THIS_NODE.has(code) || code.startsWith('STORAGE_');
     if (facts['state'] !== undefined) return facts['state'] !== 'destroyed';
     // A node that is cut off may not have heard of the group.
-    return this.withoutLeader(0) !== undefined;
+    return this.#withoutLeader(0) !== undefined;
   }
 }

@@ -112,6 +112,7 @@ export class ClientConnection implements FrameHandlers {
       return this.#refuse(new GaiosError('CONNECTION_REFUSED', 'a client must wait for its welcome'));
     if (this.#parts.hooks.hasExpired(client)) return this.#expire();
     for (const request of frame.requests) if (!this.#isClosed) this.#take(request, client);
+    if (frame.refusedCalls > 0) this.#parts.backend.countRefusals('handles', frame.refusedCalls);
     if (frame.ping) this.#pong();
   }
 
@@ -237,7 +238,9 @@ export class ClientConnection implements FrameHandlers {
       return this.#fail(id, error as GaiosError);
     }
     const call = { id, request, timeoutMs, bytes: bytesOf(request) };
-    const refusal = this.#whyFull(call) ?? this.#parts.backend.admit(client, call.bytes);
+    const full = this.#whyFull(call);
+    if (full !== undefined) this.#parts.backend.countRefusals('client_port');
+    const refusal = full ?? this.#parts.backend.admit(client, call.bytes);
     if (refusal !== undefined) return this.#fail(id, refusal);
     this.#count(call, 1);
     this.#start(call, client);
@@ -276,7 +279,7 @@ export class ClientConnection implements FrameHandlers {
     const refusal =
       request.kind === 'describe' || request.kind === 'route'
         ? undefined
-        : backend.withoutLeader(request.groupIdx);
+        : backend.obstacle(request.groupIdx);
     if (refusal !== undefined) {
       this.#count(call, -1);
       return this.#fail(id, refusal);

@@ -13,6 +13,7 @@ import type {
   ClientsOptions,
 } from '../api/client-types.ts';
 import type { Input } from '../machines/hangs/async-runs.ts';
+import type { OtherRun } from '../api/watchdog.ts';
 import type { UserCode } from '../machines/hangs/user-code.ts';
 import { causesOf, expiryIn, isOutage } from './hook-errors.ts';
 import { AUTHENTICATE_MS, AUTHORIZE_MS, TOKEN_RENEWAL_MS } from './limits.ts';
@@ -48,6 +49,8 @@ export const unauthenticated = (detail: string): GaiosError =>
 
 /** A new token may be on its way. */
 export const hasJustExpired = ({ facts }: GaiosError): boolean => facts['reason'] === TOKEN_EXPIRED;
+
+const runOf = (name: string): OtherRun => ({ groupIdx: 0, smId: 0, kind: 'hook', name });
 
 export class Hooks {
   readonly #authorize: ClientsOptions['authorize'];
@@ -135,7 +138,9 @@ export class Hooks {
     ];
     let answer: unknown;
     try {
-      answer = this.#run('authorize', input, () => authorize(callOf(client, facts, checked)));
+      answer = this.#userCode.batched(runOf('authorize'), () =>
+        this.#run('authorize', input, () => authorize(callOf(client, facts, checked))),
+      );
     } catch (error) {
       return failed(error);
     }
@@ -145,7 +150,7 @@ export class Hooks {
   }
 
   #run<T>(name: 'authenticate' | 'authorize', input: Input, body: () => T): T {
-    return this.#userCode.runAsync({ groupIdx: 0, smId: 0, kind: 'hook', name }, input, body);
+    return this.#userCode.runAsync(runOf(name), input, body);
   }
 
   /** `thrown` is undefined if `authenticate` has returned nothing. */

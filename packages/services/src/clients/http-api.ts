@@ -21,6 +21,7 @@ import type { Access } from './access.ts';
 import { bytesOf, overloaded, type Backend } from './backend.ts';
 import type { Buffers } from './buffers.ts';
 import { unauthenticated, type Admitted, type Hooks } from './hooks.ts';
+import { HttpAdmission } from './http-admission.ts';
 import { HttpExchange } from './http-exchange.ts';
 import { targetOf, tokenInQuery, type HttpTarget } from './http-target.ts';
 import { parseArgument, toJson } from './json.ts';
@@ -35,7 +36,7 @@ export interface HttpApiParts {
   readonly openApi: OpenApiOptions;
   readonly buffers: Buffers;
   readonly sockets: Sockets;
-  readonly clock: Pick<Clock, 'setTimer'>;
+  readonly clock: Pick<Clock, 'setTimer' | 'monotonicMs'>;
   /** For requests that name none. */
   readonly timeoutMs: number;
 }
@@ -58,9 +59,11 @@ export class HttpApi {
   readonly #parts: HttpApiParts;
   /** The response that is being worked on, for each connection. */
   readonly #latest = new WeakMap<Socket, ServerResponse>();
+  readonly #admission: HttpAdmission;
 
   constructor(parts: HttpApiParts) {
     this.#parts = parts;
+    this.#admission = new HttpAdmission(parts.clock, () => parts.backend.countRefusals('client_port'));
   }
 
   /** `url` is what follows the path of the port. Never rejects. */
@@ -137,7 +140,7 @@ export class HttpApi {
       return watch(exchange, target, isStrict, (after) =>
         ask({ kind: 'feed', ...routed, name, argument, after }),
       );
-    const { status, value } = await ask({
+    const call = {
       kind: member.kind,
       ...routed,
       name,
@@ -147,7 +150,9 @@ export class HttpApi {
       idempotencyKey,
       key,
       traceparent: request.headers['traceparent'] as string | undefined,
-    });
+    };
+    const queue = member.kind === 'view' ? `${groupIdx}/${machine.smId}/${name}` : `${groupIdx}`;
+    const { status, value } = await this.#admission.run(queue, exchange, () => ask(call));
     exchange.answer(status === 'rejected' ? 422 : 200, bodyOf(resultOf(name, status, value), isStrict));
   }
 

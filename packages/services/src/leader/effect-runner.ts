@@ -222,8 +222,14 @@ export class EffectRunner implements Due {
         ),
       );
     const tracked = this.#machine.backlog.wasFull ? performerCalls.track(perform) : undefined;
+    const begin = (): unknown => {
+      // The performers before it in a batch may have outlasted the lease.
+      this.#currentTerm();
+      signal.throwIfAborted();
+      return (tracked?.run ?? perform)();
+    };
     try {
-      const value = await Promise.race([aborted, (tracked?.run ?? perform)()]);
+      const value = await Promise.race([aborted, this.#machine.batched('performer', effect.name, begin)]);
       signal.throwIfAborted();
       return value instanceof GiveUp
         ? { status: 'unknown', reason: value.reason }

@@ -5,6 +5,7 @@ import type { AttemptOptions, Reply } from '@gaios/machine/caller';
 import { entryVersionOf } from '@gaios/machine/internal';
 import { EXECUTED_BEFORE, GaiosError, type ErrorCode } from '@gaios/sm-base';
 import {
+  isThenable,
   type ServedGroup,
   notExecuted,
   type ProposeOptions,
@@ -55,6 +56,8 @@ export const LACKS_CLASS: ReadonlySet<ErrorCode> = new Set([
   'RELEASE_DAMAGED',
   'INVALID_RELEASE',
 ]);
+
+const NO_CONTEXTS: readonly undefined[] = [];
 
 export class LocalMachine {
   readonly group: ServedGroup;
@@ -120,6 +123,17 @@ export class LocalMachine {
     return this.shared.userCode.run(run, body, of?.release?.hash);
   }
 
+  /** See `UserCode.batched`. */
+  batched<T>(
+    kind: 'schema' | 'performer',
+    name: string,
+    body: () => T,
+    of?: Definition,
+  ): T | Promise<Awaited<T>> {
+    const run = { groupIdx: this.group.groupIdx, smId: this.replica.smId, kind, name };
+    return this.shared.userCode.batched(run, body, of?.release?.hash);
+  }
+
   /** See `UserCode.runAsync`. */
   runAsyncCode<T>(
     kind: 'schema' | 'performer',
@@ -139,19 +153,19 @@ export class LocalMachine {
     name: string,
     argument: Uint8Array,
   ): Uint8Array | Promise<Uint8Array> {
-    try {
-      const input: Input = () => [definition.release?.hash, argument];
-      return this.runAsyncCode(
-        'schema',
-        name,
-        input,
-        () => definition.check(kind, name, argument),
-        definition,
-      );
-    } catch (error) {
+    const input: Input = () => [definition.release?.hash, argument];
+    const check = (): Uint8Array | Promise<Uint8Array> =>
+      this.runAsyncCode('schema', name, input, () => definition.check(kind, name, argument), definition);
+    const failed = (error: unknown): never => {
       if (!(error instanceof Stopped)) throw error;
       const detail = `the schema of ${definition.name}.${name} has not checked the argument: ${error.message}`;
       throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { name, reason: 'TIME_LIMIT' } });
+    };
+    try {
+      const output = this.batched('schema', name, check, definition);
+      return isThenable(output) ? output.catch(failed) : output;
+    } catch (error) {
+      return failed(error);
     }
   }
 
@@ -180,11 +194,15 @@ export class LocalMachine {
 
   /** May also throw. `isBackground`: no caller waits for it, so a node that closes does not either. */
   propose(value: Uint8Array, options: ProposeOptions, isBackground = false): Promise<Reply> {
-    const { group } = this;
-    const refusal = group.refusal(true);
-    if (refusal !== undefined) throw refusal;
-    const request = requestOf(group, value, this.replica.smId, options);
-    return group.proposals.propose<Reply>(request, options, isBackground).then(replyOf);
+    const request = this.#requestOf(value, options);
+    return this.group.proposals.propose<Reply>(request, options, isBackground).then(replyOf);
+  }
+
+  /** Like `propose`, for the commands of callers. Only these are refused if they would time out. */
+  proposeCommands(entry: Entry, options: AttemptOptions): Promise<Reply> {
+    const requests = [this.#requestOf(this.encode(entry), options)];
+    const result = this.group.proposals.start({ requests, contexts: NO_CONTEXTS, single: true, options });
+    return (result as Promise<ProposeResult<Reply>>).then(replyOf);
   }
 
   /** A linearizable read; without a query, a barrier. May also throw. */
@@ -230,6 +248,12 @@ export class LocalMachine {
 
   wakeWatchers(): void {
     for (const wake of this.#watchers) wake();
+  }
+
+  #requestOf(value: Uint8Array, options: ProposeOptions): ReturnType<typeof requestOf> {
+    const refusal = this.group.refusal(true);
+    if (refusal !== undefined) throw refusal;
+    return requestOf(this.group, value, this.replica.smId, options);
   }
 
   #countEvents(): number {

@@ -216,6 +216,7 @@ export class MachineServices implements Services {
   handles(timeoutMs: () => number): Handles {
     const {
       clock,
+      telemetry,
       performerCalls: { isPerforming },
     } = this.#shared;
     return (this.#handles ??= new Handles({
@@ -226,6 +227,7 @@ export class MachineServices implements Services {
       groupsOf: (smId) => this.staticGroups.get(smId) ?? 0,
       derivesKeys: (smId) => this.derivingKeys.has(smId),
       isOfNode: true,
+      refused: () => telemetry.count('gaios_overload_refusals_total', 1, { place: 'handles' }),
       tracing: this.options.tracing,
     }));
   }

@@ -174,7 +174,7 @@ export class CommandBatches {
   }
 
   #propose(entry: Entry, options: AttemptOptions): Promise<Reply> {
-    return this.#machine.propose(this.#machine.encode(entry), options);
+    return this.#machine.proposeCommands(entry, options);
   }
 }
 

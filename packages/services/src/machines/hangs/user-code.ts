@@ -10,6 +10,7 @@ import type { Hang, OtherRun } from '../../api/watchdog.ts';
 import { SparseLog } from '../../util/sparse-log.ts';
 import type { MachinesContext } from '../context.ts';
 import { AsyncRuns, isSame, type Input } from './async-runs.ts';
+import { LimitedBatches } from './limited-batches.ts';
 
 /** Peers and clients wait twice as long for a silent node. */
 const LIMIT_MS = 500;
@@ -36,6 +37,9 @@ export class UserCode {
    */
   readonly #guesses: boolean;
   readonly #log: SparseLog;
+  readonly #batches: LimitedBatches;
+  /** The next function that is run is within the limit of its batch. */
+  #isInBatch = false;
   #timeLimit: TimeLimit | undefined;
   #peerDownMs = -Infinity;
   #runsLeft = 0;
@@ -51,6 +55,7 @@ export class UserCode {
     this.#guesses = isReleased && context.isRealTime === true;
     this.asyncRuns = new AsyncRuns(context);
     this.#log = new SparseLog(context);
+    this.#batches = new LimitedBatches(context.clock);
   }
 
   /** Whether the code may stop at a breakpoint while the time goes on. */
@@ -76,6 +81,33 @@ export class UserCode {
     return this.#hangOf(run, release)?.isUnstoppable === true;
   }
 
+  /**
+   * Calls `body`, which runs that function once. While all code is suspect, it does so a little later, together with the
+   * other calls of that function. Rejects with Stopped then.
+   */
+  batched<T>(run: OtherRun, body: () => T, release?: string): T | Promise<Awaited<T>> {
+    if (this.#runsLeft === 0 || this.#hangOf(run, release) !== undefined) return body();
+    const inBatch = (): T => {
+      this.#isInBatch = true;
+      try {
+        return body();
+      } finally {
+        this.#isInBatch = false;
+      }
+    };
+    const limit = (some: () => void): void => {
+      try {
+        this.#watched(run, some, true);
+      } finally {
+        this.#isInBatch = false;
+      }
+    };
+    // Performers begin together. Calls over HTTP arrive one by one, within a turn of the event loop.
+    const later = (flush: () => void): void =>
+      run.kind === 'performer' ? void Promise.resolve().then(flush) : this.#context.clock.defer(flush);
+    return this.#batches.add(`${run.kind}/${run.smId}/${run.name}`, inBatch, limit, later);
+  }
+
   /** Like `run`, for a function that may go on after it has returned. */
   runAsync<T>(run: OtherRun, input: Input, body: () => T, release?: string): T {
     if (this.asyncRuns.hasEndedProcess(run, input)) {
@@ -97,29 +129,37 @@ export class UserCode {
    * @throws Stopped, and what `body` throws
    */
   run<T>(run: OtherRun, body: () => T, release?: string): T {
-    const { watchdog } = this.#context;
     const hang = this.#hangOf(run, release);
     // Without its hooks, the node would serve nobody.
     if (hang?.isUnstoppable === true && run.kind !== 'hook')
       throw new Stopped('it has ended an earlier process, and no time limit can stop it; deploy a fix');
     if (this.#runsLeft > 0) this.#runsLeft = this.hasLostPeer ? this.#runsLeft - 1 : 0;
+    if (this.#isInBatch) {
+      this.#isInBatch = false;
+      return body();
+    }
     const isLimited =
       hang !== undefined ||
       run.kind === 'key function' ||
       this.#runsLeft > 0 ||
       (run.kind === 'feed' && this.#limitsFeed(run));
-    watchdog?.beganOther?.(run, isLimited);
-    try {
-      return isLimited ? this.#limited(run, body) : body();
-    } finally {
-      if (watchdog?.beganOther !== undefined) watchdog.ended();
-    }
+    return this.#watched(run, body, isLimited);
   }
 
   /** Stops `body` when the time is over, and returns undefined then. */
   within<T>(timeoutMs: number, body: () => T): { readonly result: T } | undefined {
     const result = (this.#timeLimit ??= new TimeLimit()).run(timeoutMs, body);
     return result === TIMED_OUT ? undefined : { result };
+  }
+
+  #watched<T>(run: OtherRun, body: () => T, isLimited: boolean): T {
+    const { watchdog } = this.#context;
+    watchdog?.beganOther?.(run, isLimited);
+    try {
+      return isLimited ? this.#limited(run, body) : body();
+    } finally {
+      if (watchdog?.beganOther !== undefined) watchdog.ended();
+    }
   }
 
   #hangOf(run: Omit<OtherRun, 'groupIdx'>, release = ''): Hang | undefined {

@@ -1,0 +1,110 @@
+/** `pnpm bench overload`: offers three times the capacity and then half of it, and prints a table. */
+
+import { tmpdir } from 'node:os';
+import { parseArgs } from 'node:util';
+import { Cluster } from '../cluster/cluster.ts';
+import { Child } from '../harness/child.ts';
+import { stepsPerMs } from '../threads/machines.ts';
+import { RECOVERY_MS, type Offered } from './offer.ts';
+
+const SHARE_MIN = 0.6;
+const SHARE_AIM = 0.9;
+const MEASURE_MS = 4_000;
+/** This limit only detects hangs. */
+const ASK_MS = 120_000;
+
+/** `callers`: enough to saturate it. */
+const targets = [
+  { name: 'memory/clients', smId: 1, via: 'clients', callers: 1_000 },
+  { name: 'memory/http', smId: 1, via: 'http', callers: 500 },
+  { name: 'sqlite/clients', smId: 2, via: 'clients', callers: 1_000 },
+  { name: 'sqlite/http', smId: 2, via: 'http', callers: 500 },
+  { name: 'bytes/main', smId: 3, via: 'node', callers: 1_000 },
+  { name: 'bytes/threads', smId: 4, via: 'node', callers: 1_000 },
+] as const;
+
+const habits = [
+  { habit: 'give-up', attempts: 1 },
+  { habit: 'repeat', attempts: 3 },
+] as const;
+
+const print = (...cells: readonly (string | number)[]): void =>
+  void process.stdout.write(`| ${cells.join(' | ')} |\n`);
+
+const verdictOf = ({ succeeded, lateFailures }: Offered): string => {
+  if (succeeded < SHARE_MIN || lateFailures > 0) return 'BROKEN';
+  return succeeded < SHARE_AIM ? 'missed' : '';
+};
+
+const parse = (
+  args: readonly string[],
+): Record<'only' | 'dir', string> & Record<'workMs' | 'burstMs' | 'calmMs', number> => {
+  const { values } = parseArgs({
+    args: [...args],
+    options: {
+      only: { type: 'string', default: '' },
+      work: { type: 'string', default: '0.5' },
+      burst: { type: 'string', default: '20' },
+      calm: { type: 'string', default: '10' },
+      dir: { type: 'string', default: tmpdir() },
+    },
+  });
+  const [workMs, burstMs, calmMs] = [
+    Number(values.work),
+    1000 * Number(values.burst),
+    1000 * Number(values.calm),
+  ];
+  if (!(workMs >= 0)) throw new RangeError('--work takes the milliseconds of one call, such as 0.5');
+  if (!(burstMs > 0)) throw new RangeError('--burst takes seconds, such as 20');
+  if (!(calmMs > RECOVERY_MS)) throw new RangeError(`--calm takes more than ${RECOVERY_MS / 1000} seconds`);
+  return { only: values.only, dir: values.dir, workMs, burstMs, calmMs };
+};
+
+/** Resolves with the exit code. @throws TypeError or RangeError if the arguments are invalid */
+export const runOverload = async (args: readonly string[]): Promise<number> => {
+  const { only, dir, workMs, burstMs, calmMs } = parse(args);
+  const habitsOf = (name: string): (typeof habits)[number][] =>
+    habits.filter(({ habit }) => `${name}/${habit}`.includes(only));
+  const chosen = targets.filter(({ name }) => habitsOf(name).length > 0);
+  if (chosen.length === 0)
+    throw new RangeError('--only takes a part of the name of a row, such as sqlite/http/repeat');
+  const steps = Math.round(workMs * stepsPerMs());
+  print(
+    'row',
+    'capacity (calls/s)',
+    'offered',
+    'succeeded',
+    'failed after the recovery',
+    'failed attempts',
+    'verdict',
+  );
+  print(...Array.from({ length: 7 }, () => '---'));
+  let isBroken = false;
+  for (const target of chosen) {
+    const nodeChild = new URL('node-child.js', import.meta.url);
+    const cluster = await Cluster.start({ parentFolder: dir, groups: 1, leader: 1, nodeChild });
+    const callers =
+      target.via === 'node' ? cluster : new Child(new URL('caller-child.js', import.meta.url), 'callers');
+    const ask = <T>(name: string, more: object): Promise<T> =>
+      callers.ask(
+        name,
+        { ...target, steps, address: `127.0.0.1:${cluster.port}`, ...more },
+        burstMs + calmMs + ASK_MS,
+      );
+    try {
+      for (const { habit, attempts } of habitsOf(target.name)) {
+        const capacity = await ask<number>('saturate', { measureMs: MEASURE_MS });
+        const result = await ask<Offered>('offer', { capacity, attempts, burstMs, calmMs });
+        const { offered, succeeded, lateFailures, lateCalls, failures } = result;
+        const ends = Object.entries(failures).map(([code, count]) => `${code}: ${count}`);
+        const shares = [offered.toFixed(2), succeeded.toFixed(2), `${lateFailures} of ${lateCalls}`];
+        print(`${target.name}/${habit}`, Math.round(capacity), ...shares, ends.join(', '), verdictOf(result));
+        isBroken ||= verdictOf(result) === 'BROKEN';
+      }
+    } finally {
+      await callers.stop();
+      if (callers !== cluster) await cluster.stop();
+    }
+  }
+  return isBroken ? 1 : 0;
+};

@@ -1,0 +1,20 @@
+/** The memory that all groups of a node share (docs/overload.md, "Memory"). */
+
+import type { NodeContext } from '../context/node-context.ts';
+import { LearnBudget } from '../driver/learn-budget.ts';
+import { ByteBudget } from '../util/byte-budget.ts';
+
+export interface Budgets {
+  /** Proposals of this node that are under way. */
+  readonly proposals: ByteBudget;
+  /** Chosen values that wait for the machines. */
+  readonly execution: ByteBudget;
+  /** Log on its way to peers that catch up. */
+  readonly learning: LearnBudget;
+}
+
+export const budgetsOf = ({ clock, deadlines, options: { tuning } }: NodeContext): Budgets => ({
+  proposals: new ByteBudget(tuning.pendingBytesMax),
+  execution: new ByteBudget(tuning.executeQueueBytes),
+  learning: new LearnBudget({ clock, deadlines, tuning }),
+});

@@ -1,0 +1,212 @@
+/** Three times the capacity for 20 s, and then half of it, in virtual time. Callers wait for 2 s. */
+
+import { afterEach, describe, expect, test } from '@jest/globals';
+import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
+import { HttpAdmission } from '../../services/src/clients/http-admission.ts';
+import { StateMachine, StrictMachine } from '../src/index.ts';
+
+const CAPACITY = 40;
+const PATIENCE_MS = 2000;
+const [BURST_FROM, BURST_TO, END] = [2, 22, 32];
+const VALUE = Buffer.from('x');
+
+let cluster: TestCluster;
+let refusals: Record<string, number>;
+afterEach(() => cluster.close());
+
+const sleep = (ms: number) => new Promise<void>((resolve) => cluster.clock.setTimer(ms, resolve));
+
+class Store extends StateMachine {
+  smId = 1;
+  executed = 0;
+  async execute() {
+    await sleep(1000 / CAPACITY);
+    this.executed++;
+  }
+}
+
+class Counter extends StrictMachine {
+  static smId = 1;
+  state = { count: 0 };
+  add = this.command(() => ++this.state.count);
+  count = this.view(() => this.state.count);
+}
+
+const start = async (options: TestClusterOptions) => {
+  refusals = {};
+  const count = (name, by, labels) => {
+    if (name === 'gaios_overload_refusals_total') refusals[labels.place] = (refusals[labels.place] ?? 0) + by;
+  };
+  const metrics = { count, observe() {}, gauge() {} };
+  cluster = await TestCluster.start({ clients: {}, ...options, node: { metrics, ...options.node } });
+};
+
+const startStore = async () => {
+  const stores: Store[] = [];
+  await start({ stateMachines: () => [stores[stores.push(new Store()) - 1]] });
+  return stores[0];
+};
+
+/** A handler takes no virtual time. So the disk limits this machine: each command needs a commit of its own. */
+const startCounter = () =>
+  start({
+    stateMachines: () => [new Counter()],
+    diskMs: [1000 / CAPACITY - 1, 1000 / CAPACITY - 1],
+    node: { tuning: { windowInstances: 1, batchCount: 1, valueBytesMax: 100_000 } },
+  });
+
+/** Callers that only have a signal do not tell how long they wait. */
+const signalled = () => {
+  const controller = new AbortController();
+  cluster.clock.setTimer(PATIENCE_MS, () => controller.abort());
+  return { signal: controller.signal };
+};
+const timed = () => ({ timeoutMs: PATIENCE_MS });
+
+/** Returns the share of the capacity that succeeded during the burst, and what became of the calls. */
+const offer = async (call: (number: number) => Promise<unknown>, attempts = 1) => {
+  const seen = { inBurst: 0, succeeded: 0, failedLate: 0, refused: 0, others: 0, refusedLate: 0 };
+  const beganMs = cluster.clock.monotonicMs();
+  const second = () => (cluster.clock.monotonicMs() - beganMs) / 1000;
+  const one = async (number: number) => {
+    const made = second();
+    for (let attempt = 0; attempt < attempts; attempt++) {
+      const from = second();
+      const error = await call(number).then(
+        () => undefined,
+        (thrown) => thrown,
+      );
+      if (error === undefined) {
+        seen.succeeded++;
+        if (second() >= BURST_FROM && second() < BURST_TO) seen.inBurst++;
+        return;
+      }
+      if (error.code === 'OVERLOADED' && error.outcome === 'not-executed') {
+        seen.refused++;
+        if (second() - from > 0.1) seen.refusedLate++;
+      } else seen.others++;
+      await sleep(100);
+    }
+    if (made >= BURST_TO + 5) seen.failedLate++;
+  };
+  const calls: Promise<void>[] = [];
+  while (second() < END) {
+    calls.push(one(calls.length));
+    const load = second() >= BURST_FROM && second() < BURST_TO ? 3 : 0.5;
+    await cluster.advance(1000 / (load * CAPACITY));
+  }
+  await cluster.complete(Promise.all(calls));
+  return { ...seen, share: seen.inBurst / (CAPACITY * (BURST_TO - BURST_FROM)) };
+};
+
+describe.each([
+  ['give up', 1],
+  ['repeat', 3],
+])('with callers that %s', (_, attempts) => {
+  test.each([
+    ['one node', 1, {}],
+    ['all nodes', 3, {}],
+    ['one node, with waitForRoom', 1, { waitForRoom: true }],
+  ])('a state machine that is called on %s does its capacity, and recovers', async (_on, nodes, more) => {
+    const store = await startStore();
+    const { share, failedLate, succeeded } = await offer(
+      (number) => cluster.node(1 + (number % nodes)).propose(0, VALUE, 1, { ...timed(), ...more }),
+      attempts,
+    );
+    expect(share).toBeGreaterThan(0.9);
+    expect(failedLate).toBe(0);
+    expect(store.executed - succeeded).toBeLessThan(2 * CAPACITY);
+  });
+
+  test.each([1, 8, 40])(
+    'a strict machine behind %d clients does its capacity, and recovers',
+    async (count) => {
+      await startCounter();
+      const clients = await Promise.all(Array.from({ length: count }, () => cluster.connect()));
+      const handles = clients.map((client) => client.machine<Counter>(1));
+      await cluster.complete(Promise.all(handles.map((handle) => handle.add())));
+      const { share, failedLate, refused, refusedLate, others, succeeded } = await offer(
+        (number) => handles[number % count].add(timed()),
+        attempts,
+      );
+      expect(share).toBeGreaterThan(0.9);
+      expect(failedLate).toBe(0);
+      expect(others + refusedLate).toBeLessThan(refused / 10);
+      // No refused command was executed, and the nodes know of the refusals.
+      expect((await cluster.complete(handles[0].count())) - count - succeeded).toBeLessThanOrEqual(others);
+      expect((refusals.handles ?? 0) + (refusals.proposals ?? 0)).toBeGreaterThan(0.9 * refused);
+    },
+  );
+});
+
+describe('callers that leave without having named a timeout do not take the capacity', () => {
+  test('of a state machine', async () => {
+    await startStore();
+    const { share, failedLate } = await offer(() => cluster.node(1).propose(0, VALUE, 1, signalled()));
+    expect(share).toBeGreaterThan(0.6);
+    expect(failedLate).toBe(0);
+  });
+
+  test('of a client', async () => {
+    await startCounter();
+    const handle = (await cluster.connect()).machine<Counter>(1);
+    const { share, failedLate } = await offer(() => handle.add(signalled()));
+    expect(share).toBeGreaterThan(0.6);
+    expect(failedLate).toBe(0);
+  });
+
+  test('over HTTP', async () => {
+    await startStore();
+    const admission = new HttpAdmission(cluster.clock, () => {});
+    const { share, failedLate } = await offer(() => {
+      const exchange = { isOver: false };
+      const closed = sleep(PATIENCE_MS).then(() => {
+        exchange.isOver = true;
+        throw new Error('closed');
+      });
+      return Promise.race([admission.run('0', exchange, () => cluster.node(1).propose(0, VALUE, 1)), closed]);
+    });
+    expect(share).toBeGreaterThan(0.6);
+    expect(failedLate).toBe(0);
+  });
+});
+
+test('reads that would time out are refused, and the others are answered', async () => {
+  let busy = Promise.resolve();
+  class Reader extends Store {
+    override query() {
+      return (busy = busy.then(() => sleep(1000 / CAPACITY)));
+    }
+  }
+  await start({ stateMachines: () => [new Reader()] });
+  const { share, failedLate } = await offer(() => cluster.node(1).read(0, 1, undefined, timed()));
+  expect(share).toBeGreaterThan(0.9);
+  expect([failedLate, refusals.reads > 0]).toEqual([0, true]);
+});
+
+test('a burst whose callers have the patience succeeds whole', async () => {
+  await startStore();
+  const options = { timeoutMs: 60_000 };
+  expect(await offer(() => cluster.node(1).propose(0, VALUE, 1, options))).toMatchObject({
+    refused: 0,
+    others: 0,
+  });
+  expect(refusals).toEqual({});
+});
+
+test('100,000 calls that are made at once all succeed', async () => {
+  await start({ voters: 1, stateMachines: () => [new Counter()] });
+  const handle = cluster.node(1).machine(Counter);
+  const calls = Array.from({ length: 100_000 }, () => handle.add({ timeoutMs: 60_000 }));
+  expect((await cluster.complete(Promise.all(calls))).at(-1)).toBe(100_000);
+}, 120_000);
+
+test('an election makes calls wait, but refuses none', async () => {
+  await start({ stateMachines: () => [new Counter()] });
+  const { nodeId } = cluster.leaderOf(0)!;
+  const handle = cluster.node((nodeId % 3) + 1).machine(Counter);
+  cluster.clock.setTimer(10_000, () =>
+    cluster.partition([[nodeId], cluster.nodeIds.filter((id) => id !== nodeId)], { silent: true }),
+  );
+  expect(await offer(() => handle.add(timed()))).toMatchObject({ refused: 0, others: 0 });
+});
