@@ -247,7 +247,11 @@ them. \`onMasterChange\` and \`onMembershipChange\` are [options](options.md). $
           'getMyNodeId setTimeoutMs setMaxPending setProposeWaitTimeThresholdMs setBatchCount setBatchDelayMs',
         ),
       },
-      { heading: 'For a transport of your own', from: 'gaios/engine', names: ['Introduction'] },
+      {
+        heading: 'For a transport of your own',
+        from: 'gaios/engine',
+        names: ['Introduction', 'Meeting', 'Verdict'],
+      },
     ],
   },
 ];

@@ -56,6 +56,8 @@ export {
   type HostPort,
   type Identity,
   type Introduction,
+  type Meeting,
+  type Verdict,
   type LinkState,
   type Logger,
   type LogLevel,

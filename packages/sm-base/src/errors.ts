@@ -661,6 +661,14 @@ export const errorCodes = {
    * "Moving a data folder").
    */
   STORAGE_MOVED: 'the data folder was moved or copied',
+  /**
+   * Another member has seen a later state of this node's disk, which is therefore an old snapshot or a clone. It has
+   * forgotten votes, so the node neither votes nor serves on it, also after a restart.
+   *
+   * What to do: Stop a clone for good. Otherwise start the node with its newest folder. If that is gone, the node
+   * rebuilds once the others have a quorum (docs/recovery.md, "A disk that was rolled back").
+   */
+  DISK_ROLLED_BACK: 'the disk of this node was rolled back',
 
   // Adopting a data folder
   /**

@@ -20,6 +20,8 @@ export type {
   GroupWrite,
   Identity,
   Introduction,
+  Meeting,
+  Verdict,
   LinkState,
   Logger,
   LogLevel,

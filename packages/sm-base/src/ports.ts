@@ -109,6 +109,11 @@ export interface LogStorage {
    * meanwhile. Resolves with the paths of the disks that were set aside, which it leaves alone.
    */
   purge?(): Promise<readonly string[]>;
+  /**
+   * Gives up this disk: the next opening keeps its contents elsewhere, begins with an empty disk, and reports the old
+   * one as `replaced`. A node whose disk was rolled back rebuilds only if the store has this method.
+   */
+  setAside?(why: string): void;
   /** Measures the space that the store takes, for the metrics. Called about twice a minute. */
   usage?(): Promise<StorageUsage>;
   /** Waits for the commits in progress, then closes the store and unlocks the folder. Idempotent. */
@@ -163,6 +168,25 @@ export interface Introduction {
   readonly groups: readonly { readonly groupIdx: number; readonly storageId: string }[];
 }
 
+/** What a handshake has shown of a peer, once the peer has proved who it is. */
+export interface Meeting {
+  readonly peer: Identity;
+  /** What the peer's handlers have returned from `commits`, `greet` and `introduce`. */
+  readonly commits: number;
+  readonly greeting: string | undefined;
+  readonly introduction: Introduction | undefined;
+  /** This node has dialled, so the peer answers at the address that this node has for it. */
+  readonly hasDialled: boolean;
+  /** The peer has refused this node, so there will be no connection, whatever the verdict. */
+  readonly isRefused: boolean;
+}
+
+/**
+ * Whether a peer may connect. A disk with a higher `rank` takes the place of another disk of the same node. `reason`
+ * has at most 123 ASCII characters.
+ */
+export type Verdict = { readonly rank: number } | { readonly kind: RefusalKind; readonly reason: string };
+
 export interface TransportHandlers {
   /** Receives a payload from an authenticated peer. The receiver owns the bytes and may keep views of them. */
   onMessage(from: Identity, payload: Uint8Array, channel: Channel): void;
@@ -190,10 +214,18 @@ export interface TransportHandlers {
   admits?(peer: Identity, introduction: Introduction | undefined): boolean;
   /** A node that `admits` has accepted is authenticated. It connects only if it is among the peers after this call. */
   onAuthenticated?(peer: Identity, introduction: Introduction | undefined): void;
+  /** Returns a text of a few KiB at most, to be sent to that node with the identity. Only the node reads it. */
+  greet?(nodeId: number): string;
+  /**
+   * Judges a peer that has proved who it is, before `admits` decides. Call it on both sides, even if one of them
+   * refuses. Without it, a node cannot tell its own cluster from another, or learn that its disk was rolled back.
+   */
+  meets?(meeting: Meeting): Verdict;
 }
 
 /** Why a peer refuses a node, for programs. */
-export type RefusalKind = 'restored-copy' | 'second-process' | 'not-a-peer' | 'other';
+export type RefusalKind =
+  'restored-copy' | 'second-process' | 'not-a-peer' | 'other-cluster' | 'other-address' | 'other';
 
 /**
  * Sends payloads between nodes. It may lose payloads, but never delivers one twice or altered. Payloads of one channel

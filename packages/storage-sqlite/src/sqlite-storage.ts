@@ -28,6 +28,7 @@ import { checkDataDir, toStorageError } from './base/errors.ts';
 import { folderPaths } from './folder/files.ts';
 import { readFolderIdentity } from './folder/identity.ts';
 import type { ReplacedDisk } from './folder/identity.ts';
+import { quarantine } from './folder/quarantine.ts';
 import { asidePaths, setAsideFolders } from './folder/set-aside.ts';
 import { groupMax, instanceMax } from './tables/schema.ts';
 import { isShortage, shortageRetryMs } from './base/shortage.ts';
@@ -195,6 +196,10 @@ export class SqliteLogStorage implements LogStorage {
     if (progress === 'done') return setAsideFolders(folderPaths(this.#folder));
     const detail = 'a value of the log is damaged, so its file cannot be replaced: purge the whole log';
     throw new GaiosError('STORAGE_DAMAGED', detail, { facts: { folder: this.#folder } });
+  }
+
+  setAside(why: string): void {
+    quarantine(folderPaths(this.#folder), { synchronous: 'full' }, this.identity.storageId, { message: why });
   }
 
   usage(): Promise<StorageUsage> {

@@ -22,6 +22,10 @@ export const closeCodes = {
   boot: 4105,
   secondProcess: 4106,
   notLoopback: 4107,
+  /** The node has refused the peer (`TransportHandlers.meets`). */
+  otherCluster: 4108,
+  otherAddress: 4109,
+  refused: 4110,
 } as const;
 
 export type CloseName = keyof typeof closeCodes;
@@ -42,15 +46,18 @@ export function isRefusal(code: number): boolean {
   return code >= refusalsFrom && code < refusalsBelow;
 }
 
-const kinds: { readonly [K in CloseName]?: RefusalKind } = {
-  boot: 'restored-copy',
-  secondProcess: 'second-process',
-  unknownNode: 'not-a-peer',
+export const closeNames: { readonly [K in RefusalKind]: CloseName } = {
+  'restored-copy': 'boot',
+  'second-process': 'secondProcess',
+  'not-a-peer': 'unknownNode',
+  'other-cluster': 'otherCluster',
+  'other-address': 'otherAddress',
+  other: 'refused',
 };
 
 /** The kind of a refusal, for programs. */
 export function kindOf(name: CloseName | 'other' | undefined): RefusalKind {
-  return (name !== undefined && name !== 'other' && kinds[name]) || 'other';
+  return (Object.keys(closeNames) as RefusalKind[]).find((kind) => closeNames[kind] === name) ?? 'other';
 }
 
 /** For metric labels. Unknown codes must not create new labels. */

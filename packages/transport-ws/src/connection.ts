@@ -265,11 +265,10 @@ export class Connection {
 
   #handshakeStep(data: Buffer): void {
     const step = this.#parts.handshake.receive(data);
-    if (step.kind === 'refuse') {
-      this.close(step.refusal.code, step.refusal.reason);
-      return;
-    }
+    // The node may have ended this connection while it judged the peer.
+    if (this.#closed) return;
     if (step.message) this.#write(step.message);
+    if (step.kind === 'refuse') this.close(step.refusal.code, step.refusal.reason);
     if (step.kind === 'done') this.#begin(step.result);
   }
 

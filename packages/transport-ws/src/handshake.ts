@@ -15,6 +15,9 @@
  * directions are derived from the same secret and hellos. Without a secret, the same messages are exchanged with an
  * empty one and prove nothing. Then TLS authenticates the peers, or all of them are on loopback.
  *
+ * An acceptor that does not admit a dialler still proves its hello, with `3 | proof`, if both hellos have a greeting.
+ * So the dialler can rely on what it was told, for example that its disk is an old copy.
+ *
  * The acceptor may know several secrets. It goes on with the one that the dialler's proof was made with.
  */
 
@@ -28,8 +31,8 @@ export interface HandshakeOptions {
   readonly own: Omit<Hello, 'channel' | 'to'>;
   /** What the dialler wants. The acceptor learns it from the dialler's hello. */
   readonly target?: Pick<Hello, 'channel' | 'to'>;
-  /** Gives the `introduction` of the own hello. */
-  readonly introduce?: (to: number) => Hello['introduction'];
+  /** Gives the parts of the own hello that depend on its receiver. */
+  readonly introduce?: (to: number) => Pick<Hello, 'introduction' | 'greeting'>;
   readonly secret?: KeyObject | undefined;
   /** Further secrets that the acceptor takes. */
   readonly otherSecrets?: readonly KeyObject[];
@@ -40,6 +43,8 @@ export interface HandshakeOptions {
   readonly judge: (peer: Hello) => Refusal | undefined;
   /** Decides after the peer has proved itself. Only here may anything about the peer be remembered. */
   readonly admit: (peer: Hello) => Refusal | undefined;
+  /** Called in place of `admit` if the acceptor has proved its hello, but refuses this side. */
+  readonly refusedBy?: (peer: Hello) => void;
 }
 
 export interface HandshakeResult {
@@ -52,17 +57,20 @@ export interface HandshakeResult {
 export type HandshakeStep =
   | { readonly kind: 'send'; readonly message: Buffer }
   | { readonly kind: 'done'; readonly message?: Buffer; readonly result: HandshakeResult }
-  | { readonly kind: 'refuse'; readonly refusal: Refusal };
+  | { readonly kind: 'refuse'; readonly message?: Buffer; readonly refusal: Refusal }
+  /** The peer is about to close the connection, with its reason. */
+  | { readonly kind: 'refused'; readonly message?: undefined };
 
 type Secret = KeyObject | Buffer | '';
 
-const messageTypes = { hello: 1, proof: 2 } as const;
+const messageTypes = { hello: 1, proof: 2, refusal: 3 } as const;
 
 export class Handshake {
   readonly #options: HandshakeOptions;
   readonly role: Role;
   #ownHello: Buffer | undefined;
   #peer: Hello | undefined;
+  #greets = false;
   #version = 0;
   #transcript: Buffer | undefined;
   #secret: Secret;
@@ -90,12 +98,16 @@ export class Handshake {
     if (bytes.length > this.#options.messageBytesMax) return malformed('a handshake message is too long');
     if (bytes[0] === messageTypes.hello && !this.#peer) return this.#hello(body);
     if (bytes[0] === messageTypes.proof && this.#peer) return this.#proof(body, this.#peer);
+    if (bytes[0] === messageTypes.refusal && this.#peer?.role === 'acceptor')
+      return this.#refusal(body, this.#peer);
     return malformed('unexpected handshake message');
   }
 
   #helloTo(target: Pick<Hello, 'channel' | 'to'>): Buffer {
     const { own, introduce } = this.#options;
-    return encodeHello({ ...own, ...target, introduction: introduce?.(target.to) });
+    const hello = { ...own, ...target, ...introduce?.(target.to) };
+    this.#greets = hello.greeting !== undefined;
+    return encodeHello(hello);
   }
 
   #hello(body: Buffer): HandshakeStep {
@@ -126,17 +138,33 @@ export class Handshake {
   }
 
   #proof(body: Buffer, peer: Hello): HandshakeStep {
-    const secret = this.#acceptedSecrets().find((each) => {
-      const expected = this.#derive('proof', peer.role, each);
-      return body.length === expected.length && timingSafeEqual(body, expected);
-    });
+    const secret = this.#acceptedSecrets().find((each) =>
+      isEqual(body, this.#derive('proof', peer.role, each)),
+    );
     if (secret === undefined) return refuse('auth', 'the shared secrets differ');
     this.#secret = secret;
     const refusal = this.#options.admit(peer);
-    if (refusal) return { kind: 'refuse', refusal };
+    if (refusal) return this.#notAdmitted(peer, refusal);
     const result = { peer, version: this.#version, ...this.#frameKeys(peer.role) };
     if (this.role === 'dialler') return { kind: 'done', result };
     return { kind: 'done', message: message(messageTypes.proof, this.#derive('proof', 'acceptor')), result };
+  }
+
+  #notAdmitted(peer: Hello, refusal: Refusal): HandshakeStep {
+    if (this.role === 'dialler' || !this.#greets || peer.greeting === undefined)
+      return { kind: 'refuse', refusal };
+    return {
+      kind: 'refuse',
+      refusal,
+      message: message(messageTypes.refusal, this.#derive('refusal', 'acceptor')),
+    };
+  }
+
+  #refusal(body: Buffer, peer: Hello): HandshakeStep {
+    if (!isEqual(body, this.#derive('refusal', 'acceptor')))
+      return refuse('auth', 'the shared secrets differ');
+    this.#options.refusedBy?.(peer);
+    return { kind: 'refused' };
   }
 
   #acceptedSecrets(): Secret[] {
@@ -166,7 +194,7 @@ export class Handshake {
     };
   }
 
-  #derive(purpose: 'proof' | 'frames', role: Role, secret = this.#secret): Buffer {
+  #derive(purpose: 'proof' | 'refusal' | 'frames', role: Role, secret = this.#secret): Buffer {
     return createHmac('sha256', secret)
       .update(`gaios ${this.#version} ${purpose} ${role}\n`)
       .update(this.#transcript!)
@@ -185,6 +213,10 @@ function savedOtherwise(secret: KeyObject): Buffer[] {
       Buffer.concat([Buffer.from(start), trimmed, Buffer.from(end)]),
     ),
   );
+}
+
+function isEqual(proof: Buffer, expected: Buffer): boolean {
+  return proof.length === expected.length && timingSafeEqual(proof, expected);
 }
 
 function message(type: number, body: Uint8Array): Buffer {

@@ -30,6 +30,8 @@ export interface Hello {
   readonly replaces?: string;
   /** Introduces the sender to a peer that may not know it yet. Older releases ignore this. */
   readonly introduction?: Introduction | undefined;
+  /** What the sender's node tells the receiver's node (`TransportHandlers.greet`). Releases up to 0.6.0 have none. */
+  readonly greeting?: string | undefined;
 }
 
 export type Role = 'dialler' | 'acceptor';
@@ -85,6 +87,7 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
     nonce,
     ...(text(fields.replaces) && nonceText.test(fields.replaces) && { replaces: fields.replaces }),
     ...(introduction && { introduction }),
+    ...(text(fields.greeting) && { greeting: fields.greeting }),
   };
 }
 

@@ -119,6 +119,13 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
     if (!this.#active && !this.#settling) this.#dialAfter(this.#staggerMs());
   }
 
+  /** Dials the peer's first address after the shortest backoff. Later backoffs stay as they are. */
+  dialOnce(): void {
+    if (this.#active || this.#dial || this.#settling) return;
+    this.#triesOther = false;
+    this.#dialAfter(this.#parts.tuning.backoffMinMs);
+  }
+
   /** The connection that is to be replaced, as long as nothing arrives on it. */
   get silent(): Connection | undefined {
     const { connection, heardMs } = this.#silent ?? {};

@@ -1,6 +1,7 @@
 /**
  * The state of one peer, and the final decision on which process may act as the peer. Its disk must not be an older
- * copy of one seen before (docs/recovery.md), and only one process may run as the peer.
+ * copy of one seen before (docs/recovery.md), and only one process may run as the peer: the one whose disk the node
+ * ranks highest, or else the one that came first.
  */
 
 import { isSameAddress, type PeerStatus } from '@gaios/sm-base';
@@ -20,6 +21,13 @@ export interface PeerParts extends Omit<LinkParts, 'channel'> {
   readonly hasOtherDisk: (hello: Hello) => boolean;
 }
 
+/** The last process that was admitted on a disk. */
+interface Admitted {
+  readonly boot: number;
+  readonly runId: string;
+  readonly rank: number;
+}
+
 export class Peer {
   readonly nodeId: number;
   readonly consensus: Link;
@@ -28,7 +36,7 @@ export class Peer {
   isIntroduced = false;
   readonly #parts: PeerParts;
   /** For each storageId the highest boot seen, and the process that had it. Least recently seen first. */
-  readonly #boots = new Map<string, { readonly boot: number; readonly runId: string }>();
+  readonly #boots = new Map<string, Admitted>();
   /** The processes that came while another one was connected and alive. */
   readonly #secondRunIds = new Set<string>();
   /** The process because of which the connected one is being probed. */
@@ -65,7 +73,8 @@ export class Peer {
     if (!isSameAddress(address, this.#address) && this.#parts.hasOtherDisk(hello)) {
       return { code: 'wrongNode', reason: `another node ${this.nodeId} answers at ${address}` };
     }
-    return this.restoredCopy(hello);
+    // A peer with a greeting refuses a connection by itself once it has the proof that it is a copy.
+    return hello.greeting === undefined ? this.restoredCopy(hello) : undefined;
   }
 
   get links(): readonly Link[] {
@@ -123,15 +132,24 @@ export class Peer {
     if (bulk.silent || (isSuspect && bulk.active.isSilent(nowMs))) bulk.redial();
   }
 
-  /** Decides whether to admit a peer that has proved its hello. `replaces` is that of the dialler's hello. */
-  admit(hello: Hello, dialledBySelf: boolean, replaces: string | undefined): Refusal | undefined {
+  /**
+   * Decides whether to admit a peer that has proved its hello. `replaces` is that of the dialler's hello, and `rank`
+   * that of the node's verdict.
+   */
+  admit(hello: Hello, dialledBySelf: boolean, replaces: string | undefined, rank = 0): Refusal | undefined {
     const others = this.links.flatMap(({ active }) =>
       active && active.runId !== hello.session ? active : [],
     );
-    const refusal = this.#secondProcess(hello, others) ?? this.#olderBoot(hello) ?? this.restoredCopy(hello);
+    const isOutranked = ({ peer: { storageId } }: Connection): boolean =>
+      storageId !== hello.storageId && (this.#boots.get(storageId)?.rank ?? 0) < rank;
+    const outranked = others.filter(isOutranked);
+    const rivals = others.filter((each) => !isOutranked(each));
+    const refusal = this.#secondProcess(hello, rivals) ?? this.#olderBoot(hello) ?? this.restoredCopy(hello);
     if (refusal) return refusal;
-    this.#remember(hello);
-    this.#closeSilent(others);
+    this.#remember(hello, rank);
+    for (const connection of outranked)
+      connection.close('secondProcess', `another disk has the place of node ${this.nodeId}`);
+    this.#closeSilent(rivals);
     const link = this[hello.channel];
     if (link.wants(dialledBySelf, replaces)) return undefined;
     // The peer dials although it seems to be connected. Perhaps it lost that connection, and this side has not noticed
@@ -191,9 +209,9 @@ export class Peer {
     return reason === undefined ? undefined : { code: 'boot', reason };
   }
 
-  #remember({ storageId, boot, session: runId }: Hello): void {
+  #remember({ storageId, boot, session: runId }: Hello, rank: number): void {
     this.#boots.delete(storageId);
-    this.#boots.set(storageId, { boot, runId });
+    this.#boots.set(storageId, { boot, runId, rank });
     const [oldest] = this.#boots.keys();
     if (this.#boots.size > this.#parts.tuning.bootsRememberedMax && oldest !== undefined)
       this.#boots.delete(oldest);

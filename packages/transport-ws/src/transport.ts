@@ -17,10 +17,11 @@ import {
   type Identity,
   type Logger,
   type Metrics,
+  type Verdict,
 } from '@gaios/sm-base';
 import type { PeerAddress, PeerStatus, Random, Timer, Transport, TransportHandlers } from '@gaios/sm-base';
 import type { WebSocket } from 'ws';
-import { duplicate, kindOf, type Refusal } from './close-codes.ts';
+import { closeNames, duplicate, kindOf, type Refusal } from './close-codes.ts';
 import { Connection, type Closed, type ConnectionOwner } from './connection.ts';
 import { authOf, Credentials, type Credential } from './credentials.ts';
 import { Dial } from './dial.ts';
@@ -363,21 +364,40 @@ export class WebSocketTransport implements Transport {
     return new Handshake({
       own,
       ...(dialled && { target: { to: dialled.link.peerId, channel: dialled.link.channel } }),
-      introduce: (to) => this.#introduce(to),
+      introduce: (to) => ({ introduction: this.#introduce(to), greeting: this.#handlers?.greet?.(to) }),
       ...secrets,
       authenticateFrames: secrets.secret !== undefined && !tls,
       messageBytesMax: this.#tuning.handshakeBytesMax,
       judge: (peer) => this.#judge(peer, socket) ?? (dialled && this.#judgeDialled(peer, dialled)),
-      admit: (peer) => {
-        const { replaces } = dialled ? own : peer;
-        // The peers may have changed since the hello.
-        const refusal = this.#whyNotAdmitted(peer, socket);
-        if (refusal) return refusal;
-        this.#tell((handlers) => handlers.onAuthenticated?.(peer, peer.introduction));
-        const known = this.#peers.get(peer.nodeId);
-        return known ? known.admit(peer, role === 'dialler', replaces) : this.#unknown(peer);
-      },
+      admit: (peer) => this.#admit(peer, socket, (dialled ? own : peer).replaces),
+      refusedBy: (peer) => void this.#meet(peer, true),
     });
+  }
+
+  #admit(peer: Hello, socket: Socket, replaces: string | undefined): Refusal | undefined {
+    const verdict = this.#meet(peer, false);
+    if ('kind' in verdict) {
+      // The peer may be at its address after all, under another name. Only a dial can show that.
+      if (verdict.kind === 'other-address')
+        for (const link of this.#peers.get(peer.nodeId)?.links ?? []) link.dialOnce();
+      return { code: closeNames[verdict.kind], reason: verdict.reason };
+    }
+    // The peers may have changed since the hello.
+    const refusal = this.#whyNotAdmitted(peer, socket);
+    if (refusal) return refusal;
+    this.#tell((handlers) => handlers.onAuthenticated?.(peer, peer.introduction));
+    const known = this.#peers.get(peer.nodeId);
+    return known ? known.admit(peer, peer.role === 'acceptor', replaces, verdict.rank) : this.#unknown(peer);
+  }
+
+  #meet(hello: Hello, isRefused: boolean): Verdict {
+    const { nodeId, storageId, boot, commits, greeting, introduction, role } = hello;
+    const peer = { nodeId, storageId, boot };
+    const meeting = { peer, commits, greeting, introduction, hasDialled: role === 'acceptor', isRefused };
+    let verdict: Verdict | undefined;
+    this.#tell((handlers) => (verdict = handlers.meets?.(meeting) ?? { rank: 0 }));
+    if (verdict !== undefined || this.#handlers === undefined) return verdict ?? { rank: 0 };
+    return { kind: 'other', reason: `node ${this.#self!.nodeId} has failed to judge this node` };
   }
 
   #judgeDialled(peer: Hello, { link, address, present }: Dialled): Refusal | undefined {
@@ -399,7 +419,10 @@ export class WebSocketTransport implements Transport {
       };
     }
     const reason = whyNotNode(socket, this.#onRecord(peer.nodeId));
-    return reason === undefined ? this.#whyNotAdmitted(peer, socket) : { code: 'auth', reason };
+    if (reason !== undefined) return { code: 'auth', reason };
+    // What an unknown dialler says in its greeting matters to the node, so it gets the chance to prove it.
+    const isMet = peer.role === 'dialler' && peer.greeting !== undefined;
+    return isMet ? undefined : this.#whyNotAdmitted(peer, socket);
   }
 
   #whyNotAdmitted(peer: Hello, socket: Socket): Refusal | undefined {

@@ -388,9 +388,9 @@ export class Engine {
   /** Records which file the database is and, when closing, that the store was closed in order. */
   #recordIdentity(closedBoot: number, closedCommit: number): void {
     const { identity: path, database } = folderPaths(this.#options.dataDir);
-    const { replaced } = readFolderIdentity(path) ?? emptyFolderIdentity;
+    const { replaced, leaving: marked = this.#leaving } = readFolderIdentity(path) ?? emptyFolderIdentity;
     const { storageId } = this.identity;
-    const leaving = this.#leaving === undefined ? {} : { leaving: this.#leaving };
+    const leaving = marked === undefined ? {} : { leaving: marked };
     const about = replaced === undefined ? leaving : { replaced, ...leaving };
     const mark = measure(database);
     writeFolderIdentity(path, { storageId, mark, closedBoot, closedCommit, ...about }, this.#isDurable);

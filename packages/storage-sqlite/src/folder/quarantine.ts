@@ -47,12 +47,12 @@ export function setAsideDamaged(paths: FolderPaths, options: QuarantineOptions, 
 /** Marks the folder to be set aside at its next opening. */
 export function quarantine(
   paths: FolderPaths,
-  { synchronous }: QuarantineOptions,
+  { synchronous }: Pick<QuarantineOptions, 'synchronous'>,
   storageId: string,
-  error: GaiosError,
+  { message }: Pick<GaiosError, 'message'>,
 ): ReplacedDisk {
   const recorded = readFolderIdentity(paths.identity) ?? { ...emptyFolderIdentity, storageId };
-  const why = `${whyDamaged}: ${error.message}`;
+  const why = `${whyDamaged}: ${message}`;
   const leaving = recorded.leaving ?? { storageId, why, keptIn: asideName(paths.folder, storageId) };
   writeFolderIdentity(paths.identity, { ...recorded, leaving }, synchronous !== 'off');
   return leaving;

@@ -7,6 +7,7 @@
 import type {
   Channel,
   Identity,
+  Meeting,
   PeerAddress,
   PeerStatus,
   Transport,
@@ -276,7 +277,8 @@ export class MemoryNetwork {
       const [left, right] = [this.#attached.get(Math.min(a, b)), this.#attached.get(Math.max(a, b))];
       if (!left || !right || this.#disconnected.has(pair(a, b)) || this.isUp(a, b)) return;
       if (!left.transport.isPeer(right.self.nodeId) && !right.transport.isPeer(left.self.nodeId)) return;
-      if (!admits(left, right) || !admits(right, left)) return this.#dialLater(left, right);
+      if (!meet(left, right) || !admits(left, right) || !admits(right, left))
+        return this.#dialLater(left, right);
       authenticated(left, right);
       authenticated(right, left);
       if (!this.#areAcquainted(a, b)) return;
@@ -405,6 +407,28 @@ export class MemoryTransport implements Transport {
     const progress = (bytes: number): void => void (counts.inFlightBytes += bytes);
     if (!this.#network.carry(this, to, { channel, payload, lane, progress })) counts.dropped++;
   }
+}
+
+/** Lets each side judge the other, and tells a side that is refused why. Returns whether both agree to connect. */
+function meet(left: Attached, right: Attached): boolean {
+  const [byLeft, byRight] = [meetingOf(left, right), meetingOf(right, left)];
+  const first = left.handlers.meets?.(byLeft) ?? { rank: 0 };
+  const second = right.handlers.meets?.({ ...byRight, isRefused: 'kind' in first }) ?? { rank: 0 };
+  if ('kind' in first) right.handlers.onPeerRefused?.(left.self.nodeId, first.reason, first.kind);
+  if ('kind' in second) left.handlers.onPeerRefused?.(right.self.nodeId, second.reason, second.kind);
+  return 'rank' in first && 'rank' in second;
+}
+
+/** This network has no addresses: a node reaches each of its peers by its id. */
+function meetingOf({ self, transport }: Attached, { self: peer, handlers }: Attached): Meeting {
+  return {
+    peer,
+    commits: handlers.commits?.() ?? 0,
+    greeting: handlers.greet?.(self.nodeId),
+    introduction: handlers.introduce?.(self.nodeId),
+    hasDialled: transport.isPeer(peer.nodeId),
+    isRefused: false,
+  };
 }
 
 function admits({ self, handlers, transport }: Attached, other: Attached): boolean {

@@ -54,6 +54,8 @@ export class SimTransport implements Transport {
       // Handshakes are answered at once, even if the process is paused.
       commits: () => handlers.commits?.() ?? 0,
       introduce: (nodeId) => handlers.introduce?.(nodeId),
+      greet: (nodeId) => handlers.greet?.(nodeId) ?? '',
+      meets: (meeting) => (process.isDead ? undefined : handlers.meets?.(meeting)) ?? { rank: 0 },
       admits: (peer, introduction) => handlers.admits?.(peer, introduction) ?? true,
       onAuthenticated: (peer, introduction) => {
         if (!process.isDead) handlers.onAuthenticated?.(peer, introduction);
