@@ -3,6 +3,7 @@
 import {
   checkpointInstanceOf,
   dataFolderOf,
+  decodeRecord,
   endOf,
   groupStatus,
   guardLogger,
@@ -13,7 +14,6 @@ import {
   readableLog,
   readGauges,
   readinessOf,
-  readNodeRecord,
   readStored,
   Runtime,
   systemClock,
@@ -207,7 +207,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       throw new GaiosError('STORAGE_WRONG_NODE', undefined, { facts });
     }
     const stored = await readStored(ports.storage);
-    const nodeRecord = await readNodeRecord(ports.storage);
+    const nodeRecord = decodeRecord(await ports.storage.nodeRecord());
     const checkpoints = await openCheckpoints(options, checked.tuning.checkpointKeep, this.telemetry);
     const released =
       release &&

@@ -137,9 +137,15 @@ export const membershipBugs = {
     does: 'peers accept an old copy of a disk, which has forgotten votes and votes again',
     change: [
       {
-        file: engine('peers/rollback-detector'),
-        find: 'if (seen !== undefined && (peer.boot < seen.boot || commits < seen.commits)) {',
-        replace: 'if (seen !== undefined && peer.boot < 0) {',
+        file: engine('identity/rollback-detector'),
+        find: 'const seen = this.#keeper.disks.get(peer.storageId);\n    if (seen === undefined) return undefined;',
+        replace:
+          'const seen = this.#keeper.disks.get(peer.storageId);\n    if (seen === undefined || commits >= 0) return undefined;',
+      },
+      {
+        file: engine('identity/own-disk'),
+        find: 'seen.storageId === self.storageId &&',
+        replace: "seen.storageId === '' &&",
       },
     ],
     detectors: [rolledBack],

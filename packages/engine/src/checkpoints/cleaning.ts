@@ -342,7 +342,7 @@ export class GroupCleaning {
   /**
    * Whether this node reaches none of the nodes that it needs. It deletes no log then. The log does not grow anyway,
    * and the others may be refusing this node because its disk is an old copy. If such a copy gained commits of its own,
-   * the others would no longer recognise it (peers/rollback-detector.ts).
+   * the others would no longer recognise it (identity/rollback-detector.ts).
    */
   get #isAlone(): boolean {
     const { members, replica } = this.#group;

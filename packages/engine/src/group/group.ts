@@ -54,6 +54,8 @@ import { LogRepair } from '../recovery/log-repair.ts';
 import { Timestamps } from '../peers/timestamps.ts';
 import { Waiters } from '../requests/waiters.ts';
 
+const ASKS_FOR_VOTE: ReadonlySet<Message['kind']> = new Set(['PrepareDryRun', 'Prepare', 'Accept']);
+
 export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
   dueMs = Infinity;
   heapIndex = -1;
@@ -110,7 +112,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
   #boundAt = 0;
   #isRemoved = false;
   #onReplayed: (() => void) | undefined;
-  readonly #foundsNothing: boolean;
+  readonly #hadLog: boolean;
 
   constructor({ groupIdx, shared, bootstrap, tuning, machines, stored }: GroupParts) {
     const { deadlines, telemetry, clock, self, driver, liveness, leaseClock, options } = shared;
@@ -119,7 +121,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
     this.tuning = tuning;
     this.#shared = shared;
     this.#sender = new GroupSender(groupIdx, bootstrap.life, shared);
-    this.#foundsNothing = stored.hadLog === true;
+    this.#hadLog = stored.hadLog === true;
     const replayTo = stored.stored?.meta.chosenUpTo ?? 0;
     this.#replayTo = replayTo;
     this.leadership = new GroupLeadership(this, shared);
@@ -371,6 +373,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
   receive(from: Speaker, message: Message, gid: number): void {
     this.#others.hear(from.nodeId);
     if (this.#stopped !== undefined) return this.#sender.answerStopped(from, message, this.view);
+    if (gid === 0 && ASKS_FOR_VOTE.has(message.kind) && this.#isFoundedElsewhere) return;
     const asksForLog = message.kind === 'AskForLearn' || message.kind === 'ConfirmAskForLearn';
     if (asksForLog && this.servesLogTo?.(from) === false) return;
     if (message.kind === 'SendLearnValueAck')
@@ -613,6 +616,15 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
   }
 
   // ---------------------------------------------------------------- inside
+
+  /** An initial group of a cluster that exists. Founding it takes all voters, so one that ignores the attempt stops it. */
+  get #isFoundedElsewhere(): boolean {
+    return this.view.gid === 0 && this.bootstrap.life === 0 && this.#shared.mayNotFound();
+  }
+
+  get #foundsNothing(): boolean {
+    return this.#hadLog || this.#isFoundedElsewhere;
+  }
 
   /** Damaged values in the log could not be repaired yet. */
   #repairDelayed(): void {

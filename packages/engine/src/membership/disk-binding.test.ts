@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Configuration } from '@gaios/core';
 import { DiskBinding, type DiskSight } from './disk-binding.ts';
-import { Refusals, whyRemoved } from '../peers/notices.ts';
+import { Refusals, whyRemoved } from '../identity/notices.ts';
 
 const self = { nodeId: 2, storageId: 'b'.repeat(32), boot: 1 };
 const member = (nodeId: number, storageId: string): Configuration['members'][number] => ({

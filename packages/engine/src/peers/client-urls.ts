@@ -16,7 +16,8 @@ export class ClientUrls implements Due {
   readonly #liveness: PeerLiveness;
   readonly #sender: PeerSender;
   readonly #urls = new Map<number, string>();
-  /** Another array after each change. */
+  #clusterId = 0;
+  /** Another array after each change. Empty until this node knows its cluster, by which clients check each address. */
   all: readonly NodeUrl[] = [];
 
   constructor(node: NodeContext, liveness: PeerLiveness, sender: PeerSender) {
@@ -47,6 +48,12 @@ export class ClientUrls implements Due {
     if (this.#urls.size !== this.all.length) this.#changed();
   }
 
+  setCluster(clusterId: number): void {
+    if (clusterId === this.#clusterId) return;
+    this.#clusterId = clusterId;
+    this.#changed();
+  }
+
   onDue(): void {
     const { deadlines, clock } = this.#node;
     for (const nodeId of this.#liveness.nodeIds) if (this.#liveness.isUp(nodeId)) this.peerUp(nodeId);
@@ -54,6 +61,7 @@ export class ClientUrls implements Due {
   }
 
   #changed(): void {
-    this.all = Array.from(this.#urls, ([nodeId, url]) => ({ nodeId, url }));
+    const clusterId = this.#clusterId;
+    if (clusterId !== 0) this.all = Array.from(this.#urls, ([nodeId, url]) => ({ nodeId, url, clusterId }));
   }
 }

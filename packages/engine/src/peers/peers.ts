@@ -1,23 +1,28 @@
 /** The other nodes: who they are, which of them are let in and are up, and how to send to them. */
 
 import { votersOf, type Configuration } from '@gaios/core';
-import type { NodeRecord } from '@gaios/master';
 import type { Channel, Identity, PeerAddress } from '@gaios/sm-base';
 import type { NodeContext } from '../context/node-context.ts';
 import { AddressBook } from './address-book.ts';
 import { Admission, type AdmissionHost } from './admission.ts';
 import { ClientUrls } from './client-urls.ts';
+import { ClusterIdentity } from '../identity/cluster-identity.ts';
+import { FirstDials } from '../identity/first-dials.ts';
+import { Handshakes, type HandshakesHost } from '../identity/handshakes.ts';
 import { LeaseClock, type Moment } from './lease-clock.ts';
 import { PeerLiveness } from './liveness.ts';
-import { Refusals, Strangers } from './notices.ts';
+import { NodeRecordKeeper, type StoredRecord } from '../identity/node-record.ts';
+import { foreignGroupLine, Refusals, TurnedAway } from '../identity/notices.ts';
+import { OwnDisk, type OwnDiskHost } from '../identity/own-disk.ts';
 import type { Side } from './peer-clocks.ts';
 import { PeerSender } from './peer-sender.ts';
-import { RollbackDetector } from './rollback-detector.ts';
+import { RollbackDetector } from '../identity/rollback-detector.ts';
+
+/** The least time for which a refused process is reported. A node that looks for a leader tries every few seconds. */
+const REPORTED_MS = 15_000;
 
 /** The rest of the node. */
-export interface PeersHost extends AdmissionHost {
-  /** The configurations of all groups that run here. */
-  readonly configurations: readonly Configuration[];
+export interface PeersHost extends AdmissionHost, HandshakesHost, OwnDiskHost {
   receive(from: Identity, payload: Uint8Array, channel: Channel): void;
   peerUp(peer: Identity): void;
   peerDown(nodeId: number): void;
@@ -38,19 +43,23 @@ export class Peers {
   readonly liveness: PeerLiveness;
   readonly leaseClock: LeaseClock;
   readonly clientUrls: ClientUrls;
-  readonly strangers: Strangers;
+  readonly cluster: ClusterIdentity;
+  readonly record: NodeRecordKeeper;
   readonly rollbackDetector: RollbackDetector;
   readonly #node: NodeContext;
   readonly #host: PeersHost;
   readonly #addressBook: AddressBook;
   readonly #admission: Admission;
   readonly #refusals: Refusals;
+  readonly #turnedAway: TurnedAway;
+  readonly #ownDisk: OwnDisk;
+  readonly #handshakes: Handshakes;
+  readonly #firstDials: FirstDials;
   /** The voters of all groups. Undefined: they may have changed. */
   #voters: Side | undefined;
   #started = false;
 
-  /** `record` is what the disk holds about the support that was granted in the past, and about peers' disks. */
-  constructor(node: NodeContext, record: NodeRecord, disk: NodeDisk, host: PeersHost) {
+  constructor(node: NodeContext, record: StoredRecord, disk: NodeDisk, host: PeersHost) {
     const { self, clock, deadlines, transport, telemetry } = node;
     this.#node = node;
     this.#host = host;
@@ -58,8 +67,12 @@ export class Peers {
     this.#refusals = new Refusals(node.nodeId, (nodeId, reason, kind) =>
       telemetry.emit('peerRefused', { nodeId, reason, kind }),
     );
-    this.strangers = new Strangers(() => clock.monotonicMs());
-    this.rollbackDetector = new RollbackDetector(telemetry, record, (...write) => disk.storeRecord(...write));
+    const reportedMs = Math.max(REPORTED_MS, 1.5 * node.options.tuning.transportRefusedRetryMs);
+    this.#turnedAway = new TurnedAway(() => clock.monotonicMs(), reportedMs);
+    this.record = new NodeRecordKeeper(record, (...write) => disk.storeRecord(...write));
+    this.rollbackDetector = new RollbackDetector(this.record);
+    this.cluster = new ClusterIdentity(self, this.record, () => host.group0);
+    this.#ownDisk = new OwnDisk(node, this.record, host);
     this.liveness = new PeerLiveness({
       self,
       clock,
@@ -68,9 +81,10 @@ export class Peers {
       telemetry,
       limits: node.options.tuning,
       record,
-      store: (bytes, stored) => this.rollbackDetector.store(bytes, stored),
+      store: (bytes, stored) => this.record.writeSupport(bytes, stored),
       commits: () => node.storage.commits,
-      heartbeat: (peer, message) => this.rollbackDetector.heard(peer, message),
+      heartbeat: (peer, message) =>
+        this.rollbackDetector.heard(peer, message, this.#handshakes.startOf(peer.nodeId)),
       voters: () => (this.#voters ??= votersOfAll(host.configurations)),
       writingSinceMs: () => disk.commits.underWaySinceMs,
       up: (peer) => host.peerUp(peer),
@@ -88,11 +102,23 @@ export class Peers {
     this.#addressBook = new AddressBook(node, () => this.#changed());
     this.#admission = new Admission(node, this.#addressBook, host, () => this.#changed());
     this.clientUrls = new ClientUrls(node, this.liveness, this.sender);
+    this.#firstDials = new FirstDials(node, (peer) => this.liveness.connected(peer));
+    this.#handshakes = new Handshakes(node, {
+      host,
+      cluster: this.cluster,
+      ownDisk: this.#ownDisk,
+      detector: this.rollbackDetector,
+      admits: ({ peer, introduction }) => this.#admission.admits(peer, introduction),
+      turnedAway: this.#turnedAway,
+      addressOf: (nodeId) => this.#dialled.find((peer) => peer.nodeId === nodeId)?.address,
+      isUp: (nodeId) => this.liveness.isUp(nodeId),
+      reconnect: (nodeIds) => this.#reconnect(nodeIds),
+    });
   }
 
-  /** Messages for people about the peers that are refused. */
+  /** Messages for people about this node's place in its cluster, and about connections that are refused. */
   get lines(): readonly string[] {
-    return [...this.#refusals.lines, ...this.strangers.lines, ...this.rollbackDetector.lines];
+    return [this.#ownDisk, this.cluster, this.#refusals, this.#turnedAway].flatMap(({ lines }) => lines);
   }
 
   has(nodeId: number): boolean {
@@ -102,10 +128,15 @@ export class Peers {
   /** What is wrong with a node that is there but does not answer, and what to do. Its name goes before the text. */
   whyUnreached(nodeId: number): string | undefined {
     const advice = `A new node needs an empty data folder, this cluster's credentials, and this cluster's members in its \`nodes\` option. If the address is wrong, run \`gaios member remove ${nodeId}\``;
-    if (this.strangers.has(nodeId)) return `belongs to a different cluster. ${advice}`;
+    if (this.#turnedAway.has(nodeId, 'other-cluster')) return `belongs to a different cluster. ${advice}`;
     const link = this.#node.transport.peers().find((peer) => peer.nodeId === nodeId);
     if (link?.state !== 'refused') return undefined;
     return `is not connected, because the connection to ${link.address} is refused (${link.reason}). The node at that address may belong to a different cluster. ${advice}`;
+  }
+
+  /** A connected peer has sent a message of another cluster's group. */
+  strangerMet(nodeId: number, groupIdx: number): void {
+    this.#turnedAway.add(nodeId, 'other-cluster', foreignGroupLine(nodeId, groupIdx));
   }
 
   /** The processes that are up. */
@@ -118,27 +149,43 @@ export class Peers {
     if (members === undefined) this.#addressBook.delete(groupIdx);
     else this.#addressBook.set(groupIdx, members);
     this.#voters = undefined;
+    if (groupIdx === 0) this.#group0Changed();
   }
 
   /** Starts the transport, which knows no peers until `start`. */
   listen(): Promise<void> {
     const { transport, storage, self } = this.#node;
+    this.#ownDisk.start(this.cluster.affiliation);
     return transport.start(self, {
-      onMessage: (from, payload, channel) => this.#host.receive(from, payload, channel),
+      onMessage: (from, payload, channel) => {
+        if (this.#firstDials.isOver) this.#host.receive(from, payload, channel);
+      },
       onPeerUp: (peer) => {
         // A user's transport may know nothing of introductions.
         this.#admission.authenticated(peer, undefined);
         this.#refusals.connected(peer.nodeId);
-        this.liveness.connected(peer);
+        this.#handshakes.connected(peer);
+        this.#firstDials.connected(peer);
+        this.#group0Changed();
       },
-      onPeerRefused: (nodeId, reason, kind) => this.#refusals.refused(nodeId, reason, kind),
+      onPeerRefused: (nodeId, reason, kind) => {
+        // A restored copy refuses this node in turn, which says nothing about this node.
+        if (kind !== 'other' || !this.#turnedAway.has(nodeId, 'restored-copy'))
+          this.#refusals.refused(nodeId, reason, kind, this.#ownDisk.isRolledBack);
+      },
       commits: () => storage.commits,
-      refuses: (peer, commits) => this.rollbackDetector.refuses(peer, commits),
+      refuses: (peer, commits) => this.#handshakes.refuses(peer, commits),
       hasOtherDisk: (peer) => this.#hasOtherDisk(peer),
       introduce: (nodeId) => this.#admission.introduce(nodeId),
+      greet: (nodeId) => this.#handshakes.greet(nodeId),
+      meets: (meeting) => this.#handshakes.meets(meeting),
       admits: (peer, introduction) => this.#admission.admits(peer, introduction),
       onAuthenticated: (peer, introduction) => this.#admission.authenticated(peer, introduction),
-      onPeerDown: (nodeId, reason) => this.liveness.disconnected(nodeId, reason),
+      onPeerDown: (nodeId, reason) => {
+        this.#handshakes.disconnected(nodeId);
+        this.#firstDials.disconnected(nodeId);
+        this.liveness.disconnected(nodeId, reason);
+      },
     });
   }
 
@@ -147,20 +194,50 @@ export class Peers {
     this.#started = true;
     this.#changed();
     this.liveness.start();
+    this.#firstDials.start();
+  }
+
+  /** Ends all connections. The peers go on dialling, and are told why they are refused. */
+  disconnectAll(): void {
+    this.liveness.silence();
+    if (!this.#started) return;
+    this.#reconnect(
+      this.#node.transport.peers().flatMap(({ nodeId, state }) => (state === 'up' ? nodeId : [])),
+    );
+  }
+
+  get #dialled(): PeerAddress[] {
+    return [...this.#addressBook.peers, ...this.#admission.sought];
+  }
+
+  /** The identity of the cluster, or the addresses of its members, may have changed. */
+  #group0Changed(): void {
+    this.clientUrls.setCluster(this.cluster.affiliation.clusterId);
+    this.#handshakes.review();
   }
 
   #changed(): void {
     if (!this.#started) return;
     this.#admission.watch();
-    const { peers } = this.#addressBook;
-    const dialled = [...peers, ...this.#admission.sought];
-    const nodeIds = peers.map(({ nodeId }) => nodeId);
+    const dialled = this.#dialled;
+    const dialledIds = dialled.map(({ nodeId }) => nodeId);
+    const nodeIds = this.#addressBook.peers.map(({ nodeId }) => nodeId);
     this.liveness.setPeers(nodeIds);
-    this.#refusals.setPeers(dialled.map(({ nodeId }) => nodeId));
+    this.#refusals.setPeers(dialledIds);
+    this.#handshakes.setPeers(dialledIds);
     this.clientUrls.setPeers(nodeIds);
-    this.rollbackDetector.setPeers(nodeIds);
+    this.#dial(dialled);
+  }
+
+  /** A transport disconnects the nodes that are taken from its peers. */
+  #reconnect(nodeIds: readonly number[]): void {
+    this.#dial(this.#dialled.filter(({ nodeId }) => !nodeIds.includes(nodeId)));
+    this.#dial(this.#dialled);
+  }
+
+  #dial(peers: readonly PeerAddress[]): void {
     try {
-      this.#node.transport.setPeers(dialled);
+      this.#node.transport.setPeers(peers);
     } catch (error) {
       // Usually the caller who proposes such an address gets an error before it is in a log. A node of an older version
       // may still have let it in.

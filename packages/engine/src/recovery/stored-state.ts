@@ -1,9 +1,8 @@
 /** Reads what a node has on disk: for each group, its metadata and the log above `chosenUpTo`. */
 
-import { GaiosError, isSameAddress, type LogRecord, type LogStorage, type StoredGroup } from '@gaios/sm-base';
+import { isSameAddress, type LogRecord, type LogStorage, type StoredGroup } from '@gaios/sm-base';
 import type { Member, StoredReplica } from '@gaios/core';
 import { decodeConcluded } from '@gaios/core';
-import { decodeNodeRecord, type NodeRecord } from '@gaios/master';
 import { INSTANCE_MAX } from '../api/limits.ts';
 
 /** Bytes of one page of the tail. What a replica accepts ahead limits the tail itself. */
@@ -16,15 +15,6 @@ export const readStored = async (storage: LogStorage): Promise<Map<number, Store
     stored.set(row.groupIdx, { stored: row, tail: await readTail(storage, row) });
   }
   return stored;
-};
-
-/**
- * The record of the support that this node granted in the past. Rejects with STORAGE_DAMAGED if it cannot be decoded.
- */
-export const readNodeRecord = async (storage: LogStorage): Promise<NodeRecord> => {
-  const record = decodeNodeRecord(await storage.nodeRecord());
-  if (record === undefined) throw new GaiosError('STORAGE_DAMAGED', 'the record of the node cannot be read');
-  return record;
 };
 
 const readTail = async (storage: LogStorage, { groupIdx, meta }: StoredGroup): Promise<LogRecord[]> => {

@@ -88,6 +88,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
       typedMachines: user.typedMachines,
       groupCount: () => groups.size,
       checkMembers: (groupIdx, members) => components.directory.checkMembers(groupIdx, members),
+      mayNotFound: () => peers.cluster.mayNotFound,
       whyUnreached: (nodeId) => peers.whyUnreached(nodeId),
       builtIn: (groupIdx) => [
         ...components.directory.builtIn(groupIdx),
@@ -217,7 +218,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
   }
 
   strangerMet(nodeId: number, groupIdx: number): void {
-    this.#components.peers.strangers.met(nodeId, groupIdx);
+    this.#components.peers.strangerMet(nodeId, groupIdx);
   }
 
   rowsGone(groupIdx: number): void {

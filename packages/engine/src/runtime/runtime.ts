@@ -1,7 +1,6 @@
 /** Creates and connects the components of a node, starts them, and closes them. `Node` is the public class around it. */
 
 import type { Configuration, StoredReplica } from '@gaios/core';
-import type { NodeRecord } from '@gaios/master';
 import { GaiosError, type Channel, type Identity, type LogStorage } from '@gaios/sm-base';
 import type { CheckedOptions } from '../api/options.ts';
 import type { Telemetry } from '../api/telemetry.ts';
@@ -20,7 +19,8 @@ import { MachineLag } from '../leadership/machine-lag.ts';
 import { skewLines } from '../peers/clock-warnings.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
 import { HealingManager } from '../healing/manager.ts';
-import { movedLines, replacedLine, whyRemoved } from '../peers/notices.ts';
+import { movedLines, replacedLine, whyRemoved } from '../identity/notices.ts';
+import type { StoredRecord } from '../identity/node-record.ts';
 import { Peers, type PeersHost } from '../peers/peers.ts';
 import type { StallStatus } from '../api/stall-types.ts';
 import type { OperatedGroup } from '../group/operated-group.ts';
@@ -34,6 +34,7 @@ import { Changes } from './changes.ts';
 import type { Components } from './components.ts';
 import { GroupLifecycle, type GroupCallbacks, type StoredGroups } from './group-lifecycle.ts';
 import { Inbound } from './inbound.ts';
+import { haveQuorumsWithout } from './quorums.ts';
 import type { Services, ServicesContext } from './services.ts';
 import { Shutdown } from './shutdown.ts';
 
@@ -41,8 +42,7 @@ export interface RuntimeParts<S extends Services> extends GroupCallbacks, Stored
   readonly options: CheckedOptions;
   readonly ports: RuntimePorts;
   readonly telemetry: Telemetry;
-  /** The stored record of the support that was granted in the past, and of peers' disks. */
-  readonly nodeRecord: NodeRecord;
+  readonly nodeRecord: StoredRecord;
   readonly services: (context: ServicesContext<ControlledGroup>) => S;
 }
 
@@ -52,7 +52,7 @@ export interface ServedRuntime<S extends Services> extends Pick<
   'services' | 'options' | 'ports' | 'telemetry' | 'liveness'
 > {
   readonly groups: ServicesContext['groups'];
-  readonly peers: Pick<Peers, 'clientUrls'>;
+  readonly peers: Pick<Peers, 'clientUrls' | 'cluster'>;
   readonly directory: Pick<DirectoryManager, 'machine'>;
 }
 
@@ -118,7 +118,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       clock,
       telemetry,
       timed: slow && ((fromMs, toMs) => slow.wrote(fromMs, toMs)),
-      alongside: () => this.peers.rollbackDetector.takeDue(),
+      alongside: () => this.peers.record.takeDue(),
       done: () => this.driver.flush(),
       failed: (error) => this.storageFailed(error),
     });
@@ -211,6 +211,11 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     return whyRemoved(this.configurations, peer);
   }
 
+  get group0(): Configuration | undefined {
+    return this.groups.at(0)?.view.configuration;
+  }
+
+  /** Of all groups that run here. */
   get configurations(): readonly Configuration[] {
     return this.groups.all.map(({ view }) => view.configuration);
   }
@@ -275,6 +280,17 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   }
 
   // ---------------------------------------------------------------- what the peers report
+
+  hasQuorumWithout(nodeId: number): boolean {
+    return haveQuorumsWithout(this, nodeId);
+  }
+
+  /** The disk has forgotten votes. The node keeps running, so that it can say so, and hear when it may rebuild. */
+  rolledBack(error: GaiosError): void {
+    for (const group of this.groups.all) group.stop(error);
+    this.directory.end('GROUP_STOPPED', error);
+    this.peers.disconnectAll();
+  }
 
   receive(from: Identity, payload: Uint8Array, channel: Channel): void {
     if (this.#storageError !== undefined) return;

@@ -159,7 +159,7 @@ test(
     await one.addLearner(0, 4, at(4).address, CALL);
     await until('node 4 refuses', () => peerOf(one, 4)?.state === 'refused');
     await expect(one.addMember(0, 4, at(4).address, { timeoutMs: 2_000 })).rejects.toThrow(
-      /node 1 is not among the peers of node 4\). The node at that address may belong to a different cluster/,
+      /node 4 belongs to a different cluster: \d+, not \d+\). The node at that address may belong to a different cluster/,
     );
   },
   LONG_MS,

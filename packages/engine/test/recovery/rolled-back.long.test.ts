@@ -120,7 +120,8 @@ test('a rolled-back disk stays refused over any number of restarts, even if it l
     await cluster.complete(cluster.stop(3));
     await cluster.complete(cluster.boot(3));
   }
-  expect(copy.written).toBe(written);
+  // The only commit records that the disk was rolled back.
+  expect(copy.written).toBe(written + 1);
 });
 
 test('a node that is killed again and again is never taken for a copy of itself', async () => {

@@ -413,6 +413,8 @@ export class SimNode {
 
   #groupStopped(process: Process, error: unknown): void {
     const code = error instanceof GaiosError ? error.code : '';
+    // The fault that has rolled the disk back also replaces it.
+    if (code === 'DISK_ROLLED_BACK' && this.#parts.watcher.copies.has(this.disk.storageId)) return;
     if (code.startsWith('STORAGE_')) this.#operate(process, error);
     else if (process === this.process) this.#parts.watcher.broke(this, error);
   }

@@ -3,6 +3,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import type { Identity } from '@gaios/sm-base';
 import { decodeNodeRecord, encodeNodeRecord, type NodeRecord } from '@gaios/master';
+import { decodeRecord, NodeRecordKeeper } from './node-record.ts';
 import { RollbackDetector } from './rollback-detector.ts';
 
 const empty: NodeRecord = { longestMs: 0, cleanBoot: 0 };
@@ -13,16 +14,14 @@ const peer = (boot: number, nodeId = 2): Identity => ({
 });
 
 let written: NodeRecord[];
-let refused: string[];
+let keeper: NodeRecordKeeper;
 let disks: RollbackDetector;
 let lastSeq: number;
 
-const open = (record: NodeRecord = empty): RollbackDetector =>
-  new RollbackDetector(
-    { emit: (_event, { reason }) => void refused.push(reason) },
-    record,
-    (bytes) => void written.push(decodeNodeRecord(bytes) ?? empty),
-  );
+const open = (record: NodeRecord = empty): RollbackDetector => {
+  keeper = new NodeRecordKeeper(record, (bytes) => void written.push(decodeRecord(bytes)));
+  return new RollbackDetector(keeper);
+};
 
 /** Receives the next heartbeat, or the one with `seq`. */
 const heard = (from: Identity, commits: number, seq = ++lastSeq): void => disks.heard(from, { seq, commits });
@@ -30,7 +29,6 @@ const heard = (from: Identity, commits: number, seq = ++lastSeq): void => disks.
 beforeEach(() => {
   lastSeq = 0;
   written = [];
-  refused = [];
   disks = open();
 });
 
@@ -38,19 +36,19 @@ test('a new boot is written at once; commits are written with other commits, or 
   heard(peer(3), 100);
   expect(written.map((record) => record.disks)).toEqual([[{ ...peer(3), commits: 100 }]]);
   heard(peer(3), 355);
-  expect([written.length, disks.takeDue()]).toEqual([1, undefined]);
+  expect([written.length, keeper.takeDue()]).toEqual([1, undefined]);
   disks.gone(7);
-  expect(disks.takeDue()).toBeUndefined();
+  expect(keeper.takeDue()).toBeUndefined();
   disks.gone(2);
-  expect(decodeNodeRecord(disks.takeDue() ?? new Uint8Array(0))?.disks?.[0]).toMatchObject({ commits: 355 });
+  expect(decodeNodeRecord(keeper.takeDue() ?? new Uint8Array(0))?.disks?.[0]).toMatchObject({ commits: 355 });
   disks.gone(2);
-  expect(disks.takeDue()).toBeUndefined();
+  expect(keeper.takeDue()).toBeUndefined();
   heard(peer(3), 355 + 256);
-  expect(disks.takeDue()).toBeDefined();
-  expect([written.length, disks.takeDue()]).toEqual([1, undefined]);
+  expect(keeper.takeDue()).toBeDefined();
+  expect([written.length, keeper.takeDue()]).toEqual([1, undefined]);
 });
 
-test('a disk with less than was seen is refused, also by the next process, and reported once per reason', () => {
+test('a disk with less than was seen is refused, also by the next process', () => {
   heard(peer(3), 100);
   heard(peer(3), 120);
   expect(disks.refuses(peer(3), 120)).toBeUndefined();
@@ -58,23 +56,39 @@ test('a disk with less than was seen is refused, also by the next process, and r
   const reason = 'a restored copy? boot 4, 119 commits; seen before: boot 3, 120';
   expect(disks.refuses(peer(4), 119)).toBe(reason);
   expect(disks.refuses(peer(2), 500)).toContain('boot 2, 500 commits');
-  expect([disks.refuses(peer(2), 500)?.length, refused.length]).toEqual([refused[1]?.length, 2]);
-  expect(disks.lines[0]).toContain('node 2 is refused here: a restored copy?');
-  disks.store(encodeNodeRecord({ longestMs: 50, cleanBoot: 1 }), () => {});
+  keeper.writeSupport(encodeNodeRecord({ longestMs: 50, cleanBoot: 1 }), () => {});
   expect(written.at(-1)).toMatchObject({ longestMs: 50, cleanBoot: 1 });
   expect(open(written.at(-1)).refuses(peer(4), 119)).toBe(reason);
   expect(disks.refuses(peer(4), 120)).toBeUndefined();
-  expect(disks.lines).toEqual([]);
 });
 
-test('the refusal of a node that is no longer a peer is not reported any more', () => {
-  heard(peer(3), 100);
-  heard(peer(3, 4), 100);
-  disks.refuses(peer(3), 99);
-  disks.refuses(peer(3, 4), 99);
-  disks.setPeers([2, 3]);
-  expect(disks.lines).toEqual([expect.stringContaining('node 2 is refused here')]);
+test('a disk that tells its history is refused however far its counters have run on', () => {
+  disks.heard(peer(3), { seq: 1, commits: 100 }, 5_000);
+  const next = open(written.at(-1));
+  const run = (boot: number, startedMs: number, commits: number) => ({ boot, startedMs, commits });
+  expect(next.refuses(peer(3), 0, [run(3, 5_000, 10)])).toBeUndefined();
+  expect(next.refuses(peer(4), 900, [run(3, 5_000, 10), run(4, 6_000, 100)])).toBeUndefined();
+  // Boot 3 has made no commit, or is forgotten.
+  expect(next.refuses(peer(9), 900, [run(9, 6_000, 100)])).toBeUndefined();
+  expect(next.refuses(peer(4), 900, [run(3, 5_000, 10), run(4, 6_000, 99)])).toBeDefined();
+  expect(next.refuses(peer(3), 900, [run(3, 5_001, 10)])).toBeDefined();
+  expect(next.refuses(peer(4), 900, [run(3, 5_001, 10), run(4, 6_000, 500)])).toBeDefined();
+  expect(next.refuses(peer(2), 900, [run(2, 1_000, 0)])).toBeDefined();
 });
+
+test.each([0, 2])(
+  '0.6.0 reads a record with %i disks and a past, and this release reads its records',
+  (count) => {
+    for (let nodeId = 2; nodeId < 2 + count; nodeId++) heard(peer(3, nodeId), 100);
+    keeper.change({ clusterId: 7 });
+    const bytes = keeper.takeDue() ?? new Uint8Array(0);
+    expect(decodeRecord(bytes).past).toEqual({ clusterId: 7 });
+    const old = decodeNodeRecord(bytes) ?? empty;
+    expect(old.disks ?? []).toHaveLength(count);
+    expect(decodeRecord(encodeNodeRecord(old))).toEqual(old);
+    expect(() => decodeRecord(bytes.subarray(0, -1))).toThrow('the record of the node cannot be read');
+  },
+);
 
 test('a new disk of the same node is not compared with the old one; a late heartbeat changes nothing', () => {
   heard(peer(3), 100);
@@ -95,13 +109,13 @@ test('the reason fits into a close frame; the disk that connected longest ago is
 test('a number that was too high is corrected when the same process reports less, also on disk', () => {
   heard(peer(3), 100);
   heard(peer(3), 1_000_000);
-  expect(decodeNodeRecord(disks.takeDue() ?? new Uint8Array(0))?.disks?.[0]?.commits).toBe(1_000_000);
+  expect(decodeNodeRecord(keeper.takeDue() ?? new Uint8Array(0))?.disks?.[0]?.commits).toBe(1_000_000);
   heard(peer(3), 102);
   // This heartbeat was sent before the previous one.
   heard(peer(3), 101, lastSeq - 1);
   expect(disks.refuses(peer(4), 102)).toBeUndefined();
   expect(disks.refuses(peer(4), 101)).toBeDefined();
-  expect(decodeNodeRecord(disks.takeDue() ?? new Uint8Array(0))?.disks?.[0]?.commits).toBe(102);
+  expect(decodeNodeRecord(keeper.takeDue() ?? new Uint8Array(0))?.disks?.[0]?.commits).toBe(102);
 });
 
 test('after a restart, the stored numbers are the minimum, since the order of heartbeats is not known', () => {

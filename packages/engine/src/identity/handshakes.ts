@@ -1,0 +1,271 @@
+/**
+ * What this node says in a handshake, and its verdict on the process at the other end (docs/internals/protocol.md, "Who
+ * may connect"). Credentials do not tell clusters apart, since copies of a cluster share them, and its node ids, too.
+ *
+ * A peer without a greeting runs a release up to 0.6.0. Only its disk is judged.
+ */
+
+import { isSameAddress, type Identity, type Meeting, type RefusalKind, type Verdict } from '@gaios/sm-base';
+import type { NodeContext } from '../context/node-context.ts';
+import { areFellows, areStrangers, isBeforeRepair, type ClusterIdentity } from './cluster-identity.ts';
+import { rankOf, UNKNOWN, type KnownConfigurations } from './disk-rank.ts';
+import { decodeGreeting, encodeGreeting, type Greeting } from './greeting.ts';
+import {
+  copyLine,
+  elsewhereLine,
+  secondProcessLine,
+  strangerLine,
+  whyRemoved,
+  type TurnedAway,
+} from './notices.ts';
+import type { OwnDisk } from './own-disk.ts';
+import type { RollbackDetector } from './rollback-detector.ts';
+
+export interface HandshakesHost extends KnownConfigurations {
+  /** Whether every group of the cluster has a quorum of voters that are up, without this node. */
+  hasQuorumWithout(nodeId: number): boolean;
+}
+
+export interface HandshakesParts {
+  readonly host: HandshakesHost;
+  readonly cluster: ClusterIdentity;
+  readonly ownDisk: OwnDisk;
+  readonly detector: RollbackDetector;
+  /** Whether the node id may connect at all. */
+  readonly admits: (meeting: Meeting) => boolean;
+  readonly turnedAway: TurnedAway;
+  /** Where the node is dialled: at its address in the log, or else in the options. */
+  readonly addressOf: (nodeId: number) => string | undefined;
+  readonly isUp: (nodeId: number) => boolean;
+  /** Ends the connections to these nodes, so that they are judged anew. */
+  readonly reconnect: (nodeIds: readonly number[]) => void;
+}
+
+/** A process of a peer, with its greeting. */
+interface Greeted {
+  readonly peer: Identity;
+  readonly greeting: Greeting;
+}
+
+type Refusal = Exclude<Verdict, { readonly rank: number }>;
+
+const refusal = (kind: RefusalKind, reason: string): Refusal => ({ kind, reason });
+
+const startOf = ({ runs }: Greeting): number | undefined => runs.at(-1)?.startedMs;
+
+const isSameBoot = (a: Identity, b: Identity): boolean => a.storageId === b.storageId && a.boot === b.boot;
+
+const isSameProcess = (a: Greeted, b: Greeted): boolean =>
+  isSameBoot(a.peer, b.peer) && startOf(a.greeting) === startOf(b.greeting);
+
+export class Handshakes {
+  readonly #node: NodeContext;
+  readonly #parts: HandshakesParts;
+  /** By node: the process that has answered the last dial, and where. */
+  readonly #reached = new Map<number, Greeted & { readonly address: string | undefined }>();
+  /** By node: the last process that has passed, which may still lose to one that is connected. */
+  readonly #passed = new Map<number, Greeted>();
+  readonly #connected = new Map<number, Greeted>();
+
+  constructor(node: NodeContext, parts: HandshakesParts) {
+    this.#node = node;
+    this.#parts = parts;
+  }
+
+  greet(nodeId: number): string {
+    const { cluster, ownDisk, detector, turnedAway, host, isUp } = this.#parts;
+    const { options, nodeId: self } = this.#node;
+    return encodeGreeting({
+      ...cluster.affiliation,
+      address: options.nodes.find((node) => node.nodeId === self)?.address ?? '',
+      runs: ownDisk.runs,
+      isRolledBack: ownDisk.isRolledBack,
+      sightings: detector.sightingsOf(nodeId),
+      mayRebuild: turnedAway.has(nodeId, 'restored-copy') && !isUp(nodeId) && host.hasQuorumWithout(nodeId),
+    });
+  }
+
+  meets(meeting: Meeting): Verdict {
+    const { peer, hasDialled } = meeting;
+    const { host, ownDisk, addressOf } = this.#parts;
+    const greeting = decodeGreeting(meeting.greeting);
+    if (greeting === undefined) return ownDisk.isRolledBack ? this.#ownCopy : { rank: rankOf(peer, 0, host) };
+    const greeted = { peer, greeting };
+    if (hasDialled) this.#reached.set(peer.nodeId, { ...greeted, address: addressOf(peer.nodeId) });
+    // The peer's log has an address for this node that leads here, wherever the peer itself is.
+    if (!hasDialled) this.#noteClaim(meeting, greeting);
+    const refused =
+      this.#stranger(meeting, greeted) ?? this.#copies(meeting, greeted) ?? this.#elsewhere(greeted);
+    if (refused !== undefined) return refused;
+    if (!meeting.isRefused && this.#parts.admits(meeting)) this.#pass(meeting, greeted);
+    return { rank: this.#rank(greeted) };
+  }
+
+  /** Judges a peer by its counters alone. Returns why it is refused as a restored copy, if it is. */
+  refuses(peer: Identity, commits: number): string | undefined {
+    const reason = this.#parts.detector.refuses(peer, commits);
+    if (reason !== undefined) this.#reportCopy(peer, reason);
+    return reason;
+  }
+
+  connected(peer: Identity): void {
+    const passed = this.#passed.get(peer.nodeId);
+    if (passed !== undefined && isSameBoot(passed.peer, peer)) this.#connected.set(peer.nodeId, passed);
+    else this.#connected.delete(peer.nodeId);
+    this.#parts.turnedAway.forget(peer.nodeId);
+  }
+
+  disconnected(nodeId: number): void {
+    this.#connected.delete(nodeId);
+  }
+
+  /** When the connected process of that node has started, by its own clock. */
+  startOf(nodeId: number): number | undefined {
+    const connected = this.#connected.get(nodeId);
+    return connected && startOf(connected.greeting);
+  }
+
+  /** Forgets the nodes that are not dialled any more. */
+  setPeers(nodeIds: readonly number[]): void {
+    for (const byNode of [this.#reached, this.#passed])
+      for (const nodeId of byNode.keys()) if (!nodeIds.includes(nodeId)) byNode.delete(nodeId);
+  }
+
+  /** Ends the connections that would not be made now. Call it when the log has told more of the members. */
+  review(): void {
+    const own = this.#parts.cluster.affiliation;
+    this.#reconnect((each) => areStrangers(own, each.greeting) || this.#isElsewhere(each));
+  }
+
+  #reconnect(mustGo: (connected: Greeted) => boolean): void {
+    const nodeIds = [...this.#connected.values()].filter(mustGo).map(({ peer }) => peer.nodeId);
+    if (nodeIds.length > 0) this.#parts.reconnect(nodeIds);
+  }
+
+  #pass(meeting: Meeting, greeted: Greeted): void {
+    const { cluster, turnedAway, isUp } = this.#parts;
+    const { peer, greeting } = greeted;
+    const { nodeId } = peer;
+    this.#noteClaim(meeting, greeting);
+    // A peer that had no cluster when it connected may have joined another one since.
+    if (cluster.join(greeting)) this.#reconnect((each) => each.peer.nodeId !== nodeId);
+    this.#passed.set(nodeId, greeted);
+    const first = this.#connected.get(nodeId);
+    if (first === undefined || isSameProcess(first, greeted)) return;
+    // The first process may have ended unnoticed. Then it is down within an election timeout.
+    const { clock, options } = this.#node;
+    const sureAtMs = clock.monotonicMs() + 2 * options.tuning.electionTimeoutMs;
+    const isShown = (): boolean => clock.monotonicMs() >= sureAtMs && isUp(nodeId);
+    turnedAway.add(nodeId, 'second-process', secondProcessLine(nodeId, greeting.address), isShown);
+  }
+
+  #noteClaim({ peer, introduction }: Meeting, { hasLog }: Greeting): void {
+    if (!hasLog || introduction === undefined) return;
+    // A disk that the peer's log binds is a founder, which may have to finish the founding.
+    if (introduction.groups.some(({ storageId }) => storageId === this.#node.self.storageId)) return;
+    this.#parts.cluster.claimed({ nodeId: peer.nodeId, address: introduction.address });
+  }
+
+  #stranger({ isRefused }: Meeting, greeted: Greeted): Refusal | undefined {
+    const { cluster, turnedAway, host, addressOf } = this.#parts;
+    const { peer, greeting } = greeted;
+    const own = cluster.affiliation;
+    // A repair may also have made a second cluster from copies of the folders. That one runs at other addresses.
+    const isRepairedCopy = isBeforeRepair(own, greeting) && !this.#isWhereExpected(greeted);
+    if (!areStrangers(own, greeting) && !isRepairedCopy) return undefined;
+    // The peer's refusal has a line of its own.
+    if (!isRefused) turnedAway.add(peer.nodeId, 'other-cluster', strangerLine(peer.nodeId, greeting.address));
+    const isLeftOut = own.formerIds.includes(greeting.clusterId) && addressOf(peer.nodeId) === undefined;
+    const removed = isLeftOut ? whyRemoved(host.configurations, peer) : undefined;
+    if (removed !== undefined) return refusal('not-a-peer', removed);
+    const reason = `node ${this.#node.nodeId} belongs to a different cluster: ${own.clusterId}, not ${greeting.clusterId}`;
+    return refusal('other-cluster', reason);
+  }
+
+  /** Refuses the peer if either disk lacks what the other node has seen of it. */
+  #copies({ commits, hasDialled }: Meeting, greeted: Greeted): Refusal | undefined {
+    const { ownDisk, detector, cluster } = this.#parts;
+    const { peer, greeting } = greeted;
+    const known = greeting.isRolledBack ? 'a restored copy, as it says itself' : undefined;
+    const reason = detector.refuses(peer, commits, greeting.runs) ?? known;
+    const evidence = ownDisk.evidenceIn(greeting.sightings);
+    if (reason === undefined && this.#isWitness(greeted)) {
+      if (evidence !== undefined) ownDisk.shown(peer.nodeId, evidence, cluster.affiliation);
+      // A clone must not take the place of its original, so only the process that the member reaches may rebuild.
+      if (greeting.mayRebuild && !hasDialled) ownDisk.rebuild();
+    }
+    if (reason === undefined)
+      return evidence !== undefined || ownDisk.isRolledBack ? this.#ownCopy : undefined;
+    this.#reportCopy(peer, reason);
+    return refusal('restored-copy', reason);
+  }
+
+  get #ownCopy(): Refusal {
+    return refusal('other', `node ${this.#node.nodeId} lacks a part of what was seen of its disk`);
+  }
+
+  /**
+   * Whether this node believes what the peer has seen of its disk. The clones of a whole cluster have its identity and
+   * its disks, and have met each other's later boots. They must not be able to stop the original.
+   */
+  #isWitness(greeted: Greeted): boolean {
+    const { nodeId } = greeted.peer;
+    const first = this.#parts.isUp(nodeId) ? this.#connected.get(nodeId) : undefined;
+    const isSecond = first !== undefined && !isSameProcess(first, greeted);
+    return this.#isWhereExpected(greeted) && this.#rank(greeted) > UNKNOWN && !isSecond;
+  }
+
+  /** Whether the peer is where the log or the options have it. The options are newer if all nodes have moved at once. */
+  #isWhereExpected(greeted: Greeted): boolean {
+    const inOptions = this.#node.options.nodes.find(({ nodeId }) => nodeId === greeted.peer.nodeId);
+    return this.#isAtAddress(greeted) || isSameAddress(inOptions?.address, greeted.greeting.address);
+  }
+
+  #reportCopy({ nodeId, storageId, boot }: Identity, reason: string): void {
+    const { turnedAway, host, isUp } = this.#parts;
+    const isNeeded = !isUp(nodeId) && !host.hasQuorumWithout(nodeId);
+    if (turnedAway.add(nodeId, 'restored-copy', copyLine(nodeId, reason, isNeeded)))
+      this.#node.telemetry.emit('copyRefused', { peer: { nodeId, storageId, boot }, reason });
+  }
+
+  #elsewhere(greeted: Greeted): Refusal | undefined {
+    if (!this.#isElsewhere(greeted)) return undefined;
+    const { cluster, turnedAway, addressOf, isUp } = this.#parts;
+    const { nodeId } = greeted.peer;
+    const { hasLog } = cluster.affiliation;
+    const [claimed, known] = [greeted.greeting.address, addressOf(nodeId) ?? ''];
+    // Nobody should be advised to move a member that is running.
+    if (hasLog && isUp(nodeId)) {
+      turnedAway.add(nodeId, 'second-process', secondProcessLine(nodeId, claimed));
+      return refusal(
+        'second-process',
+        `two processes use this id: node ${nodeId} is already connected from ${known}`,
+      );
+    }
+    turnedAway.add(nodeId, 'other-address', elsewhereLine(nodeId, { claimed, known }, hasLog));
+    const reason = hasLog
+      ? `node ${nodeId} has an unknown disk, and is not at ${known}`
+      : `the options of node ${this.#node.nodeId} have another address for this node`;
+    return refusal('other-address', reason);
+  }
+
+  /** Whether nothing but its node id says that the peer is a member. A node without an address here is not admitted. */
+  #isElsewhere(greeted: Greeted): boolean {
+    const isMember = this.#parts.addressOf(greeted.peer.nodeId) !== undefined;
+    return isMember && !this.#isAtAddress(greeted) && this.#rank(greeted) === UNKNOWN;
+  }
+
+  #isAtAddress(greeted: Greeted): boolean {
+    const { nodeId } = greeted.peer;
+    const address = this.#parts.addressOf(nodeId);
+    if (address === undefined) return false;
+    const reached = this.#reached.get(nodeId);
+    const isReached = reached?.address === address && isSameProcess(reached, greeted);
+    return isReached || isSameAddress(address, greeted.greeting.address);
+  }
+
+  #rank({ peer, greeting }: Greeted): number {
+    const { cluster, host } = this.#parts;
+    return rankOf(peer, areFellows(cluster.affiliation, greeting) ? greeting.boundAt : 0, host);
+  }
+}

@@ -1,0 +1,200 @@
+/**
+ * Messages about disks and nodes that are not accepted: which peers refuse this node, whom this node refuses, replaced
+ * disks, and removed nodes. A message may appear on a clone or on a node of another cluster. So if it advises a step
+ * that makes a process a member, it says so.
+ */
+
+import { isSameAddress, printable, type LogStorage, type RefusalKind } from '@gaios/sm-base';
+import { memberOf, type Configuration } from '@gaios/core';
+import type { NodeAddress } from '../api/types.ts';
+import { emptyFolderAdvice } from '../util/advice.ts';
+import type { Past } from './node-record.ts';
+
+type Tell = (nodeId: number, reason: string, kind: RefusalKind) => void;
+
+/** Says what `gaios member move` does, which is all that stands between another cluster's node and this cluster's data. */
+const moveAdvice = (nodeId: number, address: string): string =>
+  `If node ${nodeId} has moved, run \`gaios member move ${nodeId} ${address}\`. That makes the process at this address a member, and gives it the cluster's data`;
+
+const copyAdvice = (nodeId: number): string =>
+  `If this node is a clone, stop it for good. If it is the real node ${nodeId}, start it with its newest folder`;
+
+/** What to do if a peer refuses this node. */
+const ADVICE: { readonly [K in RefusalKind]?: (nodeId: number) => string } = {
+  'restored-copy': (nodeId) =>
+    `${copyAdvice(nodeId)}. If that is gone, ${emptyFolderAdvice(nodeId)}; it then takes the place of node ${nodeId}`,
+  'other-address': (nodeId) =>
+    `That node may belong to another cluster, so check this node's \`nodes\` option. ${moveAdvice(nodeId, 'ADDRESS')}`,
+};
+
+export class Refusals {
+  readonly #nodeId: number;
+  readonly #tell: Tell;
+  readonly #reasons = new Map<number, string>();
+
+  constructor(nodeId: number, tell: Tell) {
+    this.#nodeId = nodeId;
+    this.#tell = tell;
+  }
+
+  /**
+   * Reports each reason once, although the connection is tried again and again. `isAdvised`: another line says what to
+   * do.
+   */
+  refused(nodeId: number, reason: string, kind: RefusalKind, isAdvised = false): void {
+    const advice = isAdvised ? undefined : ADVICE[kind]?.(this.#nodeId);
+    const line = advice === undefined ? reason : `${reason} (${advice})`;
+    if (this.#reasons.get(nodeId) === line) return;
+    this.#reasons.set(nodeId, line);
+    this.#tell(nodeId, line, kind);
+  }
+
+  connected(nodeId: number): void {
+    this.#reasons.delete(nodeId);
+  }
+
+  /** Forgets the refusals of nodes that are no longer peers, for example because another node has their address now. */
+  setPeers(nodeIds: readonly number[]): void {
+    for (const nodeId of this.#reasons.keys()) if (!nodeIds.includes(nodeId)) this.#reasons.delete(nodeId);
+  }
+
+  /** A line for people about each peer that refuses this node. */
+  get lines(): readonly string[] {
+    return [...this.#reasons].map(([nodeId, reason]) => `node ${nodeId} refuses this node: ${reason}`);
+  }
+}
+
+/** The most processes that are reported at a time. */
+const TURNED_AWAY_MAX = 32;
+
+interface Report {
+  readonly nodeId: number;
+  readonly line: string;
+  readonly isShown: () => boolean;
+  untilMs: number;
+}
+
+/** The processes that this node refuses, for as long as they keep trying. */
+export class TurnedAway {
+  readonly #nowMs: () => number;
+  readonly #lastsMs: number;
+  /** By node and kind. */
+  readonly #reports = new Map<string, Report>();
+
+  /** `lastsMs` is longer than a refused node waits before it tries again. */
+  constructor(nowMs: () => number, lastsMs: number) {
+    this.#nowMs = nowMs;
+    this.#lastsMs = lastsMs;
+  }
+
+  /** Returns whether the line is new. */
+  add(nodeId: number, kind: RefusalKind, line: string, isShown = (): boolean => true): boolean {
+    const nowMs = this.#nowMs();
+    for (const [key, { untilMs }] of this.#reports) if (untilMs <= nowMs) this.#reports.delete(key);
+    const known = this.#reports.get(`${nodeId} ${kind}`);
+    const untilMs = nowMs + this.#lastsMs;
+    if (known?.line === line) known.untilMs = untilMs;
+    else if (known !== undefined || this.#reports.size < TURNED_AWAY_MAX)
+      this.#reports.set(`${nodeId} ${kind}`, { nodeId, line, isShown, untilMs });
+    return known?.line !== line;
+  }
+
+  has(nodeId: number, kind: RefusalKind): boolean {
+    return (this.#reports.get(`${nodeId} ${kind}`)?.untilMs ?? -Infinity) > this.#nowMs();
+  }
+
+  /** Some process of the node has connected. Any other is reported again at its next try. */
+  forget(nodeId: number): void {
+    for (const [key, report] of this.#reports) if (report.nodeId === nodeId) this.#reports.delete(key);
+  }
+
+  get lines(): readonly string[] {
+    const nowMs = this.#nowMs();
+    return [...this.#reports.values()].flatMap(({ line, untilMs, isShown }) =>
+      untilMs > nowMs && isShown() ? printable(line) : [],
+    );
+  }
+}
+
+export const strangerLine = (nodeId: number, address: string): string =>
+  `node ${nodeId} belongs to a different cluster, and is refused. Its options name the address ${address}. Either one cluster has an address of the other, or a node is running on the wrong data folder`;
+
+/** For a peer that has passed the handshake, as a release up to 0.6.0 does. Each ignores what the other says. */
+export const foreignGroupLine = (nodeId: number, groupIdx: number): string =>
+  `node ${nodeId} belongs to a different cluster (group ${groupIdx}): either that node or this node is running on the wrong data folder`;
+
+export const secondProcessLine = (nodeId: number, address: string): string =>
+  `a second process, whose options name ${address}, tries to connect as node ${nodeId}, and is refused. It may be a clone or a replaced computer, or it may belong to another cluster. Stop it, or correct its \`nodes\` option`;
+
+/** `hasLog`: the address that this node knows is from the log, and not from its options. */
+export const elsewhereLine = (
+  nodeId: number,
+  { claimed, known }: { readonly claimed: string; readonly known: string },
+  hasLog: boolean,
+): string =>
+  hasLog
+    ? `a process at ${claimed} with an unknown disk tries to connect as node ${nodeId}, whose address is ${known}. It is refused, since it may belong to another cluster. ${moveAdvice(nodeId, claimed)}`
+    : `a process at ${claimed} tries to connect as node ${nodeId}, for which the \`nodes\` option has ${known}. It is refused, since it may belong to another cluster. If this node is meant to join that node's cluster, correct the option`;
+
+const REPAIR_ADVICE =
+  'stop all nodes, and run `gaios repair plan` on the folders that were not rolled back (docs/recovery.md, "A disk that was rolled back")';
+
+/** `isNeeded`: some group has no quorum without that node. */
+export const copyLine = (nodeId: number, reason: string, isNeeded: boolean): string =>
+  `node ${nodeId} is refused here: ${reason}${isNeeded ? `. A group has no quorum without it. If neither its newest folder nor another voter can come back, ${REPAIR_ADVICE}` : ''}`;
+
+/** `mayRebuild`: the storage can give up its disk. */
+export const rolledBackLine = (
+  self: number,
+  { nodeId }: NonNullable<Past['rolledBack']>,
+  mayRebuild: boolean,
+): string => {
+  const rebuild = mayRebuild
+    ? 'it rebuilds from the others as soon as they have a quorum'
+    : `${emptyFolderAdvice(self)}; it then takes the place of node ${self}`;
+  return `this node neither votes nor serves, because its disk is a restored copy: node ${nodeId} has seen a later state of it. ${copyAdvice(self)}. If that is gone, ${rebuild}. If the others cannot get a quorum, ${REPAIR_ADVICE}`;
+};
+
+export const SET_ASIDE_LINE =
+  'the disk of this node is a restored copy, and the other nodes have a quorum. Restart this node: it then sets its data aside, and rebuilds from the others';
+
+export const claimedLine = ({ nodeId, address }: NonNullable<Past['claimedBy']>): string =>
+  printable(
+    `this node has no data, and founds no cluster, because node ${nodeId} has it as a member of a cluster that exists. To join that cluster and get its data, add ${nodeId}=${address} to the \`nodes\` option, and restart this node. To begin a new cluster on purpose, stop all nodes of the old one, and start this node on a new folder`,
+  );
+
+/**
+ * Reports that the data folder was found to be a copy, or to have been moved, at the start (docs/internals/protocol.md,
+ * "Restored copies of a disk").
+ */
+export const replacedLine = (
+  nodeId: number,
+  { storageId, why, keptIn }: NonNullable<LogStorage['replaced']>,
+): string =>
+  `disk ${storageId} counts as lost: ${why}; its contents are kept in ${keptIn}. Do not delete them until \`gaios disk check ${nodeId}\` passes. If no other node has the data, restore a backup (docs/recovery.md)`;
+
+/** The other nodes first dial the address on record in the log. An outdated one delays them, and misleads new nodes. */
+export const movedLines = (
+  { nodeId, address }: NodeAddress,
+  configurations: readonly Configuration[],
+): readonly string[] => {
+  const onRecord = new Set(configurations.flatMap((each) => memberOf(each, nodeId)?.address ?? []));
+  return [...onRecord]
+    .filter((other) => !isSameAddress(other, address))
+    .map(
+      (other) =>
+        `the options of this node name ${address} as its address, but its groups have ${other} on record. If this node is a clone, stop it. ${moveAdvice(nodeId, address)}`,
+    );
+};
+
+/**
+ * What a node is told that is a member of no group here. If its disk was bound once, a change or a repair has removed
+ * the node. Must be shorter than 123 bytes, which is the limit for the reason of a closed connection.
+ */
+export const whyRemoved = (
+  configurations: readonly Configuration[],
+  { nodeId, storageId }: { readonly nodeId: number; readonly storageId: string },
+): string | undefined =>
+  configurations.some(({ formerDisks = [] }) => formerDisks.includes(storageId))
+    ? `node ${nodeId} is removed. To add it again, ${emptyFolderAdvice(nodeId)}`
+    : undefined;
