@@ -31,6 +31,8 @@ export interface Survivor {
   readonly moved?: string;
   /** Set if a node has replaced the disk in this folder by a new one: where it keeps the old disk. */
   readonly setAside?: string;
+  /** Set if a member has shown that the disk was rolled back. It has forgotten votes, so it is part of no quorum. */
+  readonly isRolledBack?: true;
   readonly groups: ReadonlyMap<number, GroupSight>;
 }
 

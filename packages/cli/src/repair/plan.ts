@@ -100,7 +100,7 @@ const planGroup = (
   );
   if (isInitial(current)) return untouched(whyUnfounded(survivors));
   const votes = votesIn(current, kept);
-  if (isAlive(atCertain, current, kept)) {
+  if (!survivors.some(({ isRolledBack }) => isRolledBack) && isAlive(atCertain, current, kept)) {
     const isWhole = votes.size === votersOf(current).length;
     return untouched(
       isWhole

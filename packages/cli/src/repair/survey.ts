@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { isCheckpointId } from '@gaios/checkpoint';
 import { GaiosError, type LogRecord, type StoredGroup } from '@gaios/sm-base';
 import { decodeConcluded, type ConcludedConfiguration } from '@gaios/core';
+import { decodeRecord } from '@gaios/engine/internal';
 import { OfflineFolder } from '@gaios/storage-sqlite';
 import { chainChecksum } from 'gaios';
 import { INSTANCE_MAX } from '../parse.ts';
@@ -23,6 +24,7 @@ export const withSurvivors = <T>(
   try {
     for (const folder of folders) open.push(OfflineFolder.open(folder));
     checkNodes(open);
+    checkRollbacks(open);
     return use(survey(open));
   } finally {
     for (const each of open) each.close();
@@ -43,6 +45,25 @@ const checkNodes = (open: readonly OfflineFolder[]): void => {
   }
 };
 
+const rollbackOf = (folder: OfflineFolder): { readonly clusterId: number } | undefined =>
+  decodeRecord(folder.nodeRecord()).past?.rolledBack;
+
+/** A repair of group 0 ends that. The node removes the mark at its next start. */
+const isRolledBack = (folder: OfflineFolder, groups: readonly StoredGroup[]): boolean => {
+  const rollback = rollbackOf(folder);
+  const zero = groups.find(({ groupIdx }) => groupIdx === 0);
+  const { formerEras = [] } = (zero && concludedOf(folder, zero)?.configuration) ?? {};
+  return rollback !== undefined && formerEras.every(({ gid }) => gid !== rollback.clusterId);
+};
+
+/** A folder that was rolled back may have gone on with another history. It is used only if no other is left. */
+const checkRollbacks = (open: readonly OfflineFolder[]): void => {
+  const folders = open.filter((each) => rollbackOf(each) !== undefined).map(({ folder }) => folder);
+  if (folders.length === 0 || folders.length === open.length) return;
+  const detail = `another node has shown that the disk in ${folders.join(' and in ')} was rolled back. Keep such a folder, but plan the repair without it`;
+  throw new GaiosError('REPAIR_FOLDERS', detail, { facts: { folders } });
+};
+
 const survey = (open: readonly OfflineFolder[]): Survivor[] => {
   const stored = open.map((folder) => ({ folder, groups: folder.groups() }));
   const ends = endsOf(stored.flatMap(({ groups }) => groups));
@@ -51,6 +72,7 @@ const survey = (open: readonly OfflineFolder[]): Survivor[] => {
     identity: folder.identity,
     ...(folder.moved === undefined ? {} : { moved: folder.moved }),
     ...setAsideIn(folder),
+    ...(isRolledBack(folder, groups) && { isRolledBack: true as const }),
     groups: new Map(groups.map((each) => [each.groupIdx, sightOf(folder, each, ends.get(each.groupIdx)!)])),
   }));
 };
