@@ -464,6 +464,9 @@ export namespace gaios {
                 /** NodeUrl url. */
                 url: string;
 
+                /** NodeUrl clusterId. */
+                clusterId: number;
+
                 /**
                  * Encodes the specified NodeUrl message. Does not implicitly {@link gaios.client.v1.NodeUrl.verify|verify} messages.
                  * @param message NodeUrl message or plain object to encode
@@ -493,6 +496,9 @@ export namespace gaios {
 
                     /** NodeUrl url */
                     url?: string;
+
+                    /** NodeUrl clusterId */
+                    clusterId?: number;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

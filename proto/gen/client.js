@@ -1204,6 +1204,7 @@ export const gaios = $root.gaios = (() => {
                  * @typedef {Object} gaios.client.v1.NodeUrl.$Properties
                  * @property {number} [nodeId] NodeUrl nodeId
                  * @property {string} [url] NodeUrl url
+                 * @property {number} [clusterId] NodeUrl clusterId
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -1252,6 +1253,14 @@ export const gaios = $root.gaios = (() => {
                 NodeUrl.prototype.url = "";
 
                 /**
+                 * NodeUrl clusterId.
+                 * @member {number} clusterId
+                 * @memberof gaios.client.v1.NodeUrl
+                 * @instance
+                 */
+                NodeUrl.prototype.clusterId = 0;
+
+                /**
                  * Encodes the specified NodeUrl message. Does not implicitly {@link gaios.client.v1.NodeUrl.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.NodeUrl
@@ -1271,6 +1280,8 @@ export const gaios = $root.gaios = (() => {
                         writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.nodeId);
                     if (message.url != null && $Object.hasOwnProperty.call(message, "url") && message.url !== "")
                         writer.uint32(/* id 2, wireType 2 =*/18).string(message.url);
+                    if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && !$Object.is(message.clusterId, 0))
+                        writer.uint32(/* id 3, wireType 1 =*/25).double(message.clusterId);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -1331,6 +1342,15 @@ export const gaios = $root.gaios = (() => {
                                     message.url = value;
                                 else
                                     delete message.url;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.clusterId = value;
+                                else
+                                    delete message.clusterId;
                                 continue;
                             }
                         }

@@ -26,6 +26,8 @@ export type Route = gaios.client.v1.Route;
 export interface NodeUrl {
   readonly nodeId: number;
   readonly url: string;
+  /** The cluster that advertises the address; 0 if a release up to 0.6.0 does. */
+  readonly clusterId?: number;
 }
 
 /** One end of a connection that carries whole frames, in order. Its methods never throw, and call no handler. */

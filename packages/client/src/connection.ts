@@ -11,7 +11,7 @@ import type { ClientPorts } from './types.ts';
 
 export interface ConnectionListener {
   /** @throws GaiosError to refuse the node */
-  welcomed(connection: Connection, welcome: Welcome): void;
+  welcomed(connection: Connection, welcome: Welcome, nodes: readonly NodeUrl[]): void;
   opened(connection: Connection): void;
   closed(connection: Connection, wasOpen: boolean): void;
   learned(connection: Connection, nodes: readonly NodeUrl[]): void;
@@ -247,7 +247,7 @@ export class Connection {
       const { welcome, refusal, answers, routes, nodes } = frame;
       if (refusal) throw failureFromWire(refusal);
       const isFirst = this.state === 'dialling';
-      if (isFirst) this.#welcome(welcome);
+      if (isFirst) this.#welcome(welcome, nodes);
       if (nodes.length > 0) this.#listener.learned(this, nodes);
       if (isFirst) this.#listener.opened(this);
       for (const answer of answers) this.#answer(answer);
@@ -262,13 +262,13 @@ export class Connection {
     if (this.#unsent.length > 0) this.#flushSoon();
   }
 
-  #welcome(welcome: Welcome | null | undefined): void {
+  #welcome(welcome: Welcome | null | undefined, nodes: readonly NodeUrl[]): void {
     if (!welcome) throw new Error("it did not answer the client's hello");
     if (welcome.version !== CLIENT_VERSION) {
       const detail = `the node speaks version ${welcome.version} of the client protocol, and this client speaks version ${CLIENT_VERSION}`;
       throw new GaiosError('CONNECTION_REFUSED', detail);
     }
-    this.#listener.welcomed(this, welcome);
+    this.#listener.welcomed(this, welcome, nodes);
     this.#tokens.accepted(this.#tokenText, welcome.expiresMs || Infinity);
     this.nodeId = welcome.nodeId;
     this.state = 'open';

@@ -83,6 +83,7 @@ export class RemoteService implements MachineService, ConnectionListener {
   /** A service with connections of its own, to the same cluster and for the same subject. */
   another(): RemoteService {
     const other = this.#another([...new Set([...this.#pool.open, ...this.#pool.all].map(({ url }) => url))]);
+    other.#pool.inherit(this.#pool);
     other.#welcome = this.#welcome;
     other.#subject = this.#subject;
     return other;
@@ -132,7 +133,9 @@ export class RemoteService implements MachineService, ConnectionListener {
     return count;
   }
 
-  welcomed(connection: Connection, welcome: Welcome): void {
+  welcomed(connection: Connection, welcome: Welcome, nodes: readonly NodeUrl[]): void {
+    if (this.#pool.leadsElsewhere(connection, nodes))
+      throw new GaiosError('UNAVAILABLE', 'this address was advertised by another cluster than it leads to');
     if (this.#pool.isNeedless(connection, welcome.nodeId))
       throw new GaiosError('UNAVAILABLE', `the client is already connected to node ${welcome.nodeId}`);
     const { clusterName } = (this.#welcome ??= welcome);
