@@ -13,6 +13,7 @@ import {
 } from '@gaios/testkit/sim';
 import { drawCallersScenario, runCallers } from '../callers/workload.ts';
 import { drawRecipesScenario, runRecipes } from '../clients/workload.ts';
+import { runIdentity } from '../identity/workload.ts';
 import { attackLeases } from '../leases/attack.ts';
 import { drawDamageScenario, runDamage } from '../damage/workload.ts';
 import { drawForkScenario, runFork } from '../forks/workload.ts';
@@ -29,6 +30,7 @@ import type {
   ByDamage,
   ByForks,
   BySkips,
+  ByIdentity,
   ByJournal,
   ByLaboratory,
   ByLeases,
@@ -79,6 +81,8 @@ export const hunt = (detector: Detector, limits: HuntLimits): Promise<Find | und
 
 /** If this many seeds do not reveal a bug, the detector cannot find it. */
 const SEEDS = 300;
+/** A run of one mistake has few variants. */
+const IDENTITY_SEEDS = 25;
 
 const usedSeconds = (): number => {
   const { user, system } = process.cpuUsage();
@@ -176,6 +180,12 @@ const hunters = {
   forks: byWorkload<ByForks>(drawForkScenario, (scenario) => runFork(scenario)),
   damage: byWorkload<ByDamage>(drawDamageScenario, (scenario) => runDamage(scenario)),
   skips: byWorkload<BySkips>(drawSkipScenario, (scenario) => runSkip('skip', scenario)),
+  identity: ({ mistake }: ByIdentity, limits: HuntLimits) =>
+    bySeeds(
+      IDENTITY_SEEDS,
+      limits,
+      async (seed) => (await runIdentity({ seed }, { only: mistake })).failure?.message,
+    ),
 
   probe: ({ name }: ByProbe, limits: HuntLimits) => bySeeds(1, limits, () => rejectionOf(probes[name])),
 

@@ -36,6 +36,7 @@ const effort = ({ detector, after }: Found): string => {
     forks: 'seed',
     damage: 'seed',
     skips: 'seed',
+    identity: 'seed',
     probe: 'run',
   };
   return `${count(after)} ${units[detector.by]}${after === 1 ? '' : 's'}`;

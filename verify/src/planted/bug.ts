@@ -4,6 +4,7 @@
 
 import type { ChaosOptions } from '@gaios/testkit';
 import type { Fault, ScenarioOptions } from '@gaios/testkit/sim';
+import type { Mistake } from '../identity/workload.ts';
 import type { NemesisName } from '../leases/nemeses.ts';
 import type { ChangeName, PlainOptions } from '../model/scenarios.ts';
 import type { SkipScenarioName } from '../model/skips.ts';
@@ -140,6 +141,12 @@ export interface BySkips extends Omit<ByJournal, 'by'> {
   readonly by: 'skips';
 }
 
+/** Simulation of one mistake of an operator: `pnpm sim --workload identity`. */
+export interface ByIdentity {
+  readonly by: 'identity';
+  readonly mistake: Mistake;
+}
+
 /** A fixed schedule of one machine or a cluster (../probes.ts). */
 export interface ByProbe {
   readonly by: 'probe';
@@ -158,6 +165,7 @@ export type Detector =
   | ByForks
   | ByDamage
   | BySkips
+  | ByIdentity
   | ByProbe
   | BySimulator
   | ByLaboratory
@@ -212,6 +220,7 @@ export type Rule =
   | 'keys'
   | 'purges'
   | 'archive'
+  | 'identity'
   | 'locks'
   | 'recipes';
 

@@ -8,6 +8,7 @@ import { damageBugs } from './bugs-damage.ts';
 import { durabilityBugs } from './bugs-durability.ts';
 import { executionBugs } from './bugs-execution.ts';
 import { forkBugs } from './bugs-forks.ts';
+import { identityBugs } from './engine/bugs-identity.ts';
 import { leaseBugs, masterBugs } from './bugs-leases.ts';
 import { machineBugs } from './bugs-machines.ts';
 import { membershipBugs } from './bugs-membership.ts';
@@ -47,6 +48,7 @@ export const plantedBugs = {
   ...callerBugs,
   ...purgeBugs,
   ...archiveBugs,
+  ...identityBugs,
 } as const;
 
 export type BugName = keyof typeof plantedBugs;

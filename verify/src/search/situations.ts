@@ -1,6 +1,7 @@
 /** The rare situations that runs should reach. A search that has never reached one proves nothing about it. */
 
 import type { SimulationReport } from '@gaios/testkit/sim';
+import { mistakeNames } from '../identity/workload.ts';
 import type { WorkloadName } from './workloads.ts';
 
 /** The situations of the cluster, each with how often a run has reached it. */
@@ -43,6 +44,7 @@ const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = 
   'purge-callers': ['purged', 'PURGE_INCOMPLETE', 'tombstone in a session', 'tombstone of a key'],
   'purge-messages': ['purged', 'empty delivery'],
   archive: ['sibling', 'gap', 'extra backup', 'removed'],
+  identity: mistakeNames,
   'archive-skip': ['archived skip'],
   releases: [
     ['adoption', 'added machine', 'rollback', 'void switch', 'migration failed', 'confirmation'],

@@ -7,6 +7,7 @@ import { drawCallersScenario, runCallers } from '../callers/workload.ts';
 import { drawRecipesScenario, runRecipes } from '../clients/workload.ts';
 import { drawDamageScenario, runDamage } from '../damage/workload.ts';
 import { drawForkScenario, runFork } from '../forks/workload.ts';
+import { drawIdentityScenario, runIdentity } from '../identity/workload.ts';
 import { drawJournalScenario, runJournal } from '../machines/workload.ts';
 import { drawBankScenario, runBank } from '../messages/workload.ts';
 import { withPurges } from '../purges/operator.ts';
@@ -77,6 +78,7 @@ export const workloads = {
     run: (scenario, options) => runSkip('skip', scenario, { ...options, beside: archiving(scenario) }),
     needsCheckpoints: true,
   } as Workload,
+  identity: { draw: drawIdentityScenario, run: runIdentity } as Workload,
 } satisfies Record<string, Workload>;
 
 export type WorkloadName = keyof typeof workloads;

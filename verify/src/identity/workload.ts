@@ -1,0 +1,99 @@
+/**
+ * The workload `identity`: an operator makes mistakes with addresses, snapshots and old computers, while production serves
+ * (docs/internals/invariants.md, "Identity"). It has a network of its own, on which processes have addresses. Everything
+ * follows from the seed, so the faults and operations of a scenario do not apply.
+ */
+
+import { drawScenario, type RunOptions, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
+import { Tally, type WorkloadReport } from '../harness/run.ts';
+import { Estate } from './estate.ts';
+import {
+  copyThatRunsOn,
+  returningComputer,
+  rolledBackMajority,
+  rolledBackNode,
+  wipedFounders,
+} from './old-disks.ts';
+import {
+  clonedCluster,
+  newCluster,
+  partlyRestored,
+  restoredCluster,
+  reusedAddress,
+} from './second-clusters.ts';
+
+/** In the order in which a run makes them. The last two change the members, which the others take for the founders. */
+const mistakes = {
+  'new cluster': newCluster,
+  'restored cluster': restoredCluster,
+  'partly restored': partlyRestored,
+  'reused address': reusedAddress,
+  'cloned cluster': clonedCluster,
+  'rolled-back node': rolledBackNode,
+  'rolled-back majority': rolledBackMajority,
+  'copy that runs on': copyThatRunsOn,
+  'returning computer': returningComputer,
+  'wiped founders': wipedFounders,
+} satisfies Record<string, (estate: Estate) => Promise<void>>;
+
+export type Mistake = keyof typeof mistakes;
+
+export const mistakeNames = Object.keys(mistakes) as Mistake[];
+
+export const drawIdentityScenario = (options: ScenarioOptions): Scenario => ({
+  ...drawScenario(options),
+  faults: [],
+  operations: [],
+});
+
+const drawMistakes = ({ random }: Estate): Mistake[] => {
+  const [plain, changing] = [mistakeNames.slice(0, -2), mistakeNames.slice(-2)];
+  return [random.pick(plain), random.pick(random.chance(0.4) ? changing : plain)];
+};
+
+export const runIdentity = async (
+  { seed }: Pick<Scenario, 'seed'>,
+  { print, only }: Pick<RunOptions, 'print'> & { readonly only?: Mistake } = {},
+): Promise<WorkloadReport> => {
+  const estate = new Estate(seed, print);
+  const { happened, count } = new Tally();
+  const startMs = estate.clock.monotonicMs();
+  try {
+    await estate.begin();
+    for (const name of only === undefined ? drawMistakes(estate) : [only]) {
+      estate.tell(`the operator's mistake: ${name}`);
+      await mistakes[name](estate);
+      await estate.settle();
+      count(name);
+    }
+  } catch (error) {
+    const { check = 'error', message, stack } = error as Error & { readonly check?: string };
+    estate.fail(check, check === 'error' ? (stack ?? message) : message.replace(`${check}: `, ''));
+  }
+  estate.end();
+  const { failure, traceHash, calls, ledger, clock } = estate;
+  return {
+    ...NOTHING_ELSE,
+    seed,
+    failure,
+    traceHash,
+    simulatedMs: clock.monotonicMs() - startMs,
+    executed: ledger.size,
+    clients: { ...NOTHING_ELSE.clients, proposals: calls, acknowledged: ledger.size },
+    happened,
+  };
+};
+
+/** What the other workloads count. */
+const NOTHING_ELSE = {
+  steps: 0,
+  clients: { proposals: 0, acknowledged: 0, notExecuted: 0, unknown: 0, reads: 0, skipped: 0 },
+  changes: { asked: 0, done: 0, failed: {} },
+  configurations: 0,
+  readmissions: 0,
+  checkpoints: { made: 0, sent: 0, installed: 0, failed: 0, cleanings: 0 },
+  leaseChanges: 0,
+  leaderlessMs: 0,
+  answers: { linearizable: 0, lease: 0, bounded: 0, session: 0, local: 0 },
+  faults: {},
+};

@@ -1,0 +1,96 @@
+/** Bugs in how a node tells its cluster from another, and its own disk from a copy. */
+
+import type { Mistake } from '../../identity/workload.ts';
+import { bug, engine, type PlantedBug } from '../bug.ts';
+
+const by = (mistake: Mistake, does: string, file: string, find: string, replace: string): PlantedBug =>
+  bug('identity', does, { by: 'identity', mistake }, { file, find, replace });
+
+const handshakes = engine('identity/handshakes');
+
+export const identityBugs = {
+  'other-cluster-admitted': by(
+    'partly restored',
+    'a node of another cluster takes the place of a member that is down',
+    engine('identity/cluster-identity'),
+    'a.clusterId !== 0 && b.clusterId !== 0 && !areFellows(a, b)',
+    'a.clusterId < 0 && b.clusterId < 0',
+  ),
+  'client-led-elsewhere': by(
+    'reused address',
+    'a client follows an address that it has learned into another cluster',
+    'packages/client/src/pool.ts',
+    'return expected !== 0 && clusterId !== expected;',
+    'return false;',
+  ),
+  'empty-disk-from-anywhere': by(
+    'new cluster',
+    "an empty disk takes a member's place from any address",
+    handshakes,
+    'return isMember && !this.#isAtAddress(greeted) &&',
+    'return false && !this.#isAtAddress(greeted) &&',
+  ),
+  'second-founding': by(
+    'wiped founders',
+    'empty nodes found a cluster, although a member of theirs has dialled them',
+    engine('group/group'),
+    'if (gid === 0 && ASKS_FOR_VOTE.has(message.kind) && this.#isFoundedElsewhere) return;',
+    '',
+  ),
+  'existing-cluster-forgotten': by(
+    'wiped founders',
+    'an empty node forgets at a restart that its cluster exists',
+    engine('identity/cluster-identity'),
+    'this.#keeper.change({ claimedBy: by });\n    this.#keeper.write();',
+    'this.#keeper.change({ claimedBy: by });',
+  ),
+  'rolled-back-node-votes': by(
+    'rolled-back majority',
+    'a node that was shown its rollback goes on with the peers that do not know',
+    handshakes,
+    'if (evidence !== undefined) ownDisk.shown(peer.nodeId, evidence, cluster.affiliation);',
+    '',
+  ),
+  'rollback-forgotten': by(
+    'rolled-back majority',
+    'a node forgets at a restart that its disk was rolled back',
+    engine('identity/node-record'),
+    'this.#past = record.past ?? {};',
+    'this.#past = { ...record.past, rolledBack: undefined };',
+  ),
+  'copies-serve-before-they-are-told': by(
+    'rolled-back majority',
+    'nodes that start work with each other before they have tried to reach the rest',
+    engine('identity/first-dials'),
+    'node.storage.created ? undefined : new Map()',
+    'undefined',
+  ),
+  'copy-outruns-the-evidence': by(
+    'copy that runs on',
+    'a copy is let in once its counters have passed those of the original',
+    engine('identity/disk-history'),
+    'return isAnother || ',
+    'return ',
+  ),
+  'rebuild-without-quorum': by(
+    'rolled-back majority',
+    'a node gives up its rolled-back disk although the others have no quorum',
+    handshakes,
+    '!isUp(nodeId) && host.hasQuorumWithout(nodeId),',
+    '!isUp(nodeId),',
+  ),
+  'clone-stops-its-original': by(
+    'cloned cluster',
+    "a node believes what any process has seen of its disk, even a peer's clone",
+    handshakes,
+    'if (reason === undefined && this.#isWitness(greeted)) {',
+    'if (greeting.hasLog) {',
+  ),
+  'first-disk-keeps-its-place': by(
+    'returning computer',
+    'a former disk that has connected first keeps the bound one out',
+    handshakes,
+    'return { rank: this.#rank(greeted) };',
+    'return { rank: 0 };',
+  ),
+} satisfies Record<string, PlantedBug>;
