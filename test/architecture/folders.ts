@@ -294,7 +294,8 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     model: ['.'],
     leases: [],
     mutation: ['model'],
-    planted: ['.', 'mutation', 'model', 'leases', 'releases', 'identity'],
+    planted: ['.', 'mutation', 'model', 'leases', 'releases', 'identity', 'planted/engine'],
+    'planted/engine': ['planted', 'identity'],
     hunt: [
       'identity',
       '.',
