@@ -221,13 +221,13 @@ them. \`onMasterChange\` and \`onMembershipChange\` are [options](options.md). $
               'constructor openStore closeStore applyBatch readPosition copyStore isImmutable store',
             ),
           },
-          ...words('Slices SMCtx SmId'),
+          ...words('Slices SMCtx SmId StateMachineHandle'),
           { name: 'SMFac', members: words('constructor add get users all') },
         ],
       },
       {
         heading: 'Proposing and reading',
-        nodeMembers: words('propose batchPropose outcome read flush addStateMachine'),
+        nodeMembers: words('stateMachine propose batchPropose outcome read flush addStateMachine'),
       },
       {
         heading: 'The master',

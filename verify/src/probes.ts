@@ -1,5 +1,6 @@
 /** All probes. A probe throws if its rule is broken. To add some, spread another table into this one. */
 
+import { byteProbes } from './bytes/probes.ts';
 import { keyProbes } from './callers/key-probes.ts';
 import { clientProbes } from './clients/probes.ts';
 import { twinProbes } from './clients/twins.ts';
@@ -28,6 +29,7 @@ export const probes = {
   ...clientProbes,
   ...twinProbes,
   ...keyProbes,
+  ...byteProbes,
 } as const;
 
 export type ProbeName = keyof typeof probes;

@@ -17,12 +17,13 @@ export type {
   MachineCallOptions,
   Rejection,
   RejectionErrorOf,
+  StateMachineHandle,
   ThrowingHandle,
   Timing,
   WatchedEvent,
   WatchOptions,
 } from '@gaios/machine/caller';
-export { GaiosError } from '@gaios/sm-base';
+export { GaiosError, type SmId } from '@gaios/sm-base';
 export type { Addresses, Client } from './client.ts';
 export type { ClientPorts, ClientTls, ConnectOptions } from './types.ts';
 

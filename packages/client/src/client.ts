@@ -2,7 +2,7 @@
 
 import { Handles } from '@gaios/machine/caller';
 import type { AnyMachine, CleanUp, Handle, HandleOptions, HandleOptionsOf } from '@gaios/machine/caller';
-import type { MachineClass, StrictClass, Timing } from '@gaios/machine/caller';
+import type { MachineClass, StateMachineHandle, StrictClass, Timing } from '@gaios/machine/caller';
 import type {
   AllGroupsHandle,
   AllGroupsOptionsOf,
@@ -10,6 +10,7 @@ import type {
   KeylessOptionsOf,
 } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
+import type { TypedSmId } from '@gaios/sm-base/internal';
 import { checkOptions, urlsOf } from './options.ts';
 import { RemoteService } from './remote-service.ts';
 import { Tokens } from './tokens.ts';
@@ -66,6 +67,15 @@ export interface Client {
     machine: number | Class,
     ...options: AllGroupsOptionsOf<Class, 'client'>
   ): AllGroupsHandle<Class['prototype']>;
+  /**
+   * Returns a handle for a state machine on bytes, which the nodes must list in `clients.expose`. An `SmId` gives the handle
+   * the types of its class. A class with `static groups` needs a `key` or a `groupIdx`.
+   * @throws GaiosError INVALID_ARGUMENT
+   */
+  stateMachine<R = unknown, Q = unknown, A = unknown>(
+    smId: TypedSmId<R, never, Q, A>,
+    options?: HandleOptions,
+  ): StateMachineHandle<R, Q, A>;
   /**
    * Registers a function that `close` calls first and waits for. Calls still work meanwhile, so the function can release
    * what the client holds. Its errors are ignored. Returns a function that unregisters it.
@@ -125,6 +135,7 @@ export const connectOn = async (
     timing: { clock, random, maxClockSkewMs, maxClockDriftPpm },
     machine: (machine: number | MachineClass, where?: object) => handles.handle(machine, where) as never,
     allGroups: (machine: number | MachineClass, given?: object) => handles.allGroups(machine, given) as never,
+    stateMachine: (smId: number, where?: object) => handles.handle(smId, where) as never,
     onClose: (cleanUp) => handles.onClose(cleanUp),
     close,
     [dispose]: close,

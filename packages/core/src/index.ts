@@ -11,9 +11,11 @@ export {
 } from './protocol/ballot.ts';
 export {
   CLIENT_RESULTS,
+  clientIdSince,
   CLIENTS_MAX,
   ClientTable,
   RESULTS_BYTES_MAX,
+  sinceOf,
   type ClientRequest,
   type ClientResult,
   type ClientRow,

@@ -22,6 +22,7 @@ export type {
   MachineCallOptions,
   NodeHandleOptions,
   NodeHandleOptionsOf,
+  StateMachineHandle,
   ViewsOf,
   WatchedEvent,
   WatchOptions,

@@ -46,3 +46,4 @@ export { processHeap } from './memory/heap-room.ts';
 export { noteQuery, watchingQueries } from './strict/unrun-queries.ts';
 export { labelLateWork, lateWorkLabel } from './strict/late-work.ts';
 export { setTestClock, withTestClock } from './determinism/test-clock.ts';
+export { commandReply } from './replica/replies.ts';

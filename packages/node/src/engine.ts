@@ -151,6 +151,7 @@ export {
   type PromClientLike,
   promMetrics,
 } from '@gaios/operations/internal';
+export { CallError, type StateMachineHandle } from '@gaios/machine/caller';
 export { decodeValue, encodeValue } from '@gaios/codec';
 export { Node } from './node.ts';
 export { version } from './version.ts';

@@ -83,6 +83,7 @@ export {
   type EffectsOf,
   type FeedOptions,
   type AllGroupsHandle,
+  type StateMachineHandle,
   type GroupResult,
   type KeylessMachine,
   type LiveOptions,

@@ -39,11 +39,13 @@ import type {
   EffectResultOf,
   EffectsOf,
   Handle,
+  HandleOptions,
   KeylessMachine,
   KeylessOptionsOf,
   MachineClass,
   NodeHandleOptions,
   NodeHandleOptionsOf,
+  StateMachineHandle,
   StrictClass,
   Timing,
 } from '@gaios/machine/caller';
@@ -232,6 +234,19 @@ export class Node extends GuardedEmitter implements NodeApi {
   }
 
   // Proposals and reads
+
+  /**
+   * Returns a handle for a state machine on bytes. Unlike `propose` and `read`, it reaches a group that runs on other nodes,
+   * and repeats a call safely. An `SmId` gives the handle the types of its class. A class with `static groups` needs a `key`
+   * or a `groupIdx`.
+   * @throws GaiosError INVALID_ARGUMENT
+   */
+  stateMachine<R = unknown, Q = unknown, A = unknown>(
+    smId: TypedSmId<R, never, Q, A>,
+    options?: HandleOptions,
+  ): StateMachineHandle<R, Q, A> {
+    return this.#runtime.services.handles(() => this.#calls.timeoutMs).handle(smId, options) as never;
+  }
 
   /**
    * Appends a value to the log of a group, and resolves with what `execute` returned on this node. With 0 as

@@ -50,7 +50,7 @@ export interface TestClusterOptions {
   /** Range of the time that a commit takes, ms. Default: 0.2 to 1. */
   readonly diskMs?: readonly [number, number];
   /** Opens the client port of every node, in memory, for `connect`. `{}` is enough. */
-  readonly clients?: Pick<ClientsOptions, 'token' | 'authenticate' | 'authorize'>;
+  readonly clients?: Pick<ClientsOptions, 'token' | 'authenticate' | 'authorize' | 'expose'>;
   /** Further options for every node. */
   readonly node?: Partial<
     Pick<

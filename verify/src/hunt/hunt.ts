@@ -11,6 +11,7 @@ import {
   runScenario,
   type Workload,
 } from '@gaios/testkit/sim';
+import { drawBytesScenario, runBytes } from '../bytes/workload.ts';
 import { drawCallersScenario, runCallers } from '../callers/workload.ts';
 import { drawRecipesScenario, runRecipes } from '../clients/workload.ts';
 import { runIdentity } from '../identity/workload.ts';
@@ -26,6 +27,7 @@ import { errorText } from '../error-text.ts';
 import type {
   ByArchive,
   ByBank,
+  ByBytes,
   ByCallers,
   ByDamage,
   ByForks,
@@ -169,6 +171,7 @@ const hunters = {
   ),
   recipes: byWorkload<ByRecipes>(drawRecipesScenario, (scenario) => runRecipes(scenario)),
   callers: byWorkload(drawCallersScenario, (scenario, { name }: ByCallers) => runCallers(name, scenario)),
+  bytes: byWorkload<ByBytes>(drawBytesScenario, (scenario) => runBytes(scenario)),
   purges: (by: ByPurges, limits: HuntLimits) => {
     const { draw, run } = workloads[by.name];
     return byWorkload<ByPurges>(draw, (scenario) => run(scenario))(by, limits);

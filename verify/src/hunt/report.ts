@@ -31,6 +31,7 @@ const effort = ({ detector, after }: Found): string => {
     releases: 'seed',
     recipes: 'seed',
     callers: 'seed',
+    bytes: 'seed',
     purges: 'seed',
     archive: 'seed',
     forks: 'seed',

@@ -114,6 +114,11 @@ export interface ByCallers extends Omit<ByJournal, 'by'> {
   readonly name: 'callers' | 'sqlite-callers';
 }
 
+/** Simulation of handles for machines on bytes: `pnpm sim --workload bytes`. */
+export interface ByBytes extends Omit<ByJournal, 'by'> {
+  readonly by: 'bytes';
+}
+
 /** Simulation of callers or of messages, with purges: `pnpm sim --workload purge-callers`. */
 export interface ByPurges extends Omit<ByJournal, 'by'> {
   readonly by: 'purges';
@@ -160,6 +165,7 @@ export type Detector =
   | ByReleases
   | ByRecipes
   | ByCallers
+  | ByBytes
   | ByPurges
   | ByArchive
   | ByForks

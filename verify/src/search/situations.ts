@@ -29,6 +29,7 @@ const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = 
     ['ephemeral', 'conflict', 'cancelled'],
   ].flat(),
   callers: ['compacted', 'IDEMPOTENCY_KEY_REUSED', 'IDEMPOTENCY_KEYS_FULL', 'shared entry', 'wrong hint'],
+  bytes: ['unknown', 'not-executed'],
   fork: ['minority reloads', 'minority serves', 'resolved', 'refused'],
   'sqlite-damage': ['flipped bit', 'garbage', 'unchecked', 'damaged'],
   skip: [

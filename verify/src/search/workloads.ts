@@ -3,6 +3,7 @@
 import { drawScenario, runScenario } from '@gaios/testkit/sim';
 import type { RunOptions, Scenario, ScenarioOptions, SimulationReport } from '@gaios/testkit/sim';
 import { archiving, drawArchiveScenario } from '../archive/workload.ts';
+import { drawBytesScenario, runBytes } from '../bytes/workload.ts';
 import { drawCallersScenario, runCallers } from '../callers/workload.ts';
 import { drawRecipesScenario, runRecipes } from '../clients/workload.ts';
 import { drawDamageScenario, runDamage } from '../damage/workload.ts';
@@ -79,6 +80,7 @@ export const workloads = {
     needsCheckpoints: true,
   } as Workload,
   identity: { draw: drawIdentityScenario, run: runIdentity } as Workload,
+  bytes: { draw: drawBytesScenario, run: runBytes } as Workload,
 } satisfies Record<string, Workload>;
 
 export type WorkloadName = keyof typeof workloads;

@@ -5,7 +5,7 @@
  */
 
 import { GaiosError, unwrapRequest, type Slices, type SMFac, type StateMachine } from '@gaios/sm-base';
-import type { CheckpointBase, ProposalRequest } from '@gaios/core';
+import { sinceOf, type CheckpointBase, type ProposalRequest } from '@gaios/core';
 import { previewFramework, restoreFramework, type FrameworkMachine } from './framework-state.ts';
 import type { MachineRecords } from './machine-records.ts';
 import type { Operation, ReplayState } from './replay-state.ts';
@@ -85,6 +85,8 @@ export const fateOf = (state: ReplayState, seq: number, request: ProposalRequest
 const fateInTurn = (state: ReplayState, request: ProposalRequest): Fate => {
   const { smId, requestId, ifMasterVersion } = unwrapRequest(request);
   const known = requestId === undefined ? undefined : state.clients.find(requestId);
+  // A handle takes `expired` to mean that this copy was not executed, which a checkpoint cannot tell.
+  if (known === 'expired' && sinceOf(requestId?.clientId ?? '') < Infinity) return COVERED;
   if (known === 'expired') return { kind: 'over', why: 'expired' };
   if (known !== undefined) {
     const { result, instanceId, batchIndex } = known;

@@ -198,6 +198,10 @@ export const resultOf = (
     );
   const [reason, path] = decodeValue(value) as [string, string];
   if (reason === 'PURGED') throw new CallError(purgedResult(name, path), 'executed');
+  if (reason === 'FORGOTTEN') {
+    const lost = 'the value was executed, but no replica that is up has its result; read the state instead';
+    throw new CallError(new GaiosError('RESULT_LOST', lost, { facts: { name, reason } }), 'executed');
+  }
   const why = reason === 'NOT_ENCODABLE' ? 'cannot be encoded' : 'is too large or too deep';
   const detail = `${printable(name)} was executed, but ${path} ${why}`;
   throw new CallError(new GaiosError('RESULT_LOST', detail, { facts: { name, reason, path } }), 'executed');

@@ -129,6 +129,23 @@ export type AllGroupsHandle<M extends AnyMachine> = {
     : never;
 };
 
+/**
+ * What `stateMachine` returns: a handle for a state machine on bytes. It finds the group wherever it runs, and repeats a call
+ * through crashes and elections. Every failure is a `CallError`. `R` is a result, `Q` a query, and `A` its answer.
+ *
+ * ```ts
+ * const shard = client.stateMachine(SHARD, { key: 'color' });
+ * await shard.propose(encode({ key: 'color', value: 'red' }));
+ * console.log(await shard.read('color'));
+ * ```
+ */
+export interface StateMachineHandle<R = unknown, Q = unknown, A = unknown> {
+  /** Executes the value once, and resolves with what `execute` has returned. Calls that overlap may run in any order. */
+  propose(value: Uint8Array, options?: Omit<MachineCallOptions, 'idempotencyKey'>): Promise<R>;
+  /** Resolves with what `query` returns. The read is linearizable. */
+  read(query: Q, options?: Omit<MachineCallOptions, 'idempotencyKey'>): Promise<A>;
+}
+
 export interface WatchOptions {
   /** Where to begin: the cursor of the last event that you have seen, or a cursor from a view. Default: now. */
   readonly after?: string | undefined;

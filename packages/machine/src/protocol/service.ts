@@ -50,7 +50,8 @@ export interface OpenedSession extends SessionId {
  * - `result`: `value` is what the handler returned.
  * - `rejected`: `value` is `[code, details]`.
  * - `lost`: the handler ran, but what it returned cannot be encoded. `value` is `[error code, path]`. After a purge
- *   it is `['PURGED']`, followed by the code if the reply was a rejection.
+ *   it is `['PURGED']`, followed by the code if the reply was a rejection. It is `['FORGOTTEN']` if no replica
+ *   of a machine on bytes has the result.
  * - `backlog-full`: the handler did not run, or was undone.
  * - `failed`: the handler of a strict machine failed and was undone, or the idempotency key was refused. `value` is
  *   `[error code, name of the member]`.
@@ -139,6 +140,8 @@ export interface Origin {
   readonly caller?: Uint8Array | undefined;
   /** The subject to whom the session belongs. A node's own sessions have none, whichever callers it acts for. */
   readonly owner?: string | undefined;
+  /** The request may reach a state machine on bytes: it is a node's own, or `clients.expose` has the machine. */
+  readonly reachesBytes?: true;
 }
 
 /** What a command or view tells the node that serves it, only to be observed. It never enters the log. */

@@ -1,6 +1,6 @@
 /** Checks the option `clients`. No violation shows a token or a key. */
 
-import { parseAddress } from '@gaios/sm-base';
+import { parseAddress, RESERVED_SM_ID } from '@gaios/sm-base';
 import { isLoopbackIp } from '@gaios/transport-ws';
 import {
   checkFields,
@@ -18,6 +18,9 @@ const URL_LENGTH_MAX = 512;
 
 const isPath = (path: unknown): boolean =>
   typeof path === 'string' && /^(\/[\w.~-]+)*\/?$/.test(path) && path.length <= 200;
+
+const areSmIds = (smIds: unknown): boolean =>
+  Array.isArray(smIds) && smIds.every((smId) => must.beInteger(1, RESERVED_SM_ID - 1).is(smId));
 
 const isDialable = (advertise: unknown): boolean => advertisedUrl(advertise, 'ws', '') !== undefined;
 
@@ -61,6 +64,7 @@ export const clientRows: Rows<ClientsOptions> = {
     },
   },
   origins: { flag: ['texts', 'origins of other sites whose pages may connect'] },
+  expose: { shape: must.satisfy(areSmIds, `must be a list of smIds, each from 1 to ${RESERVED_SM_ID - 1}`) },
   authenticate: { shape: must.beFunctionOf('the credentials') },
   authorize: { shape: must.beFunctionOf('the call') },
 };

@@ -55,7 +55,7 @@ class ServiceRows {
   performEffects = booleanRow(true, 'whether to run performers, whileMaster tasks and the jobs of queues');
   /**
    * The port for clients outside the cluster (docs/clients.md): `address` or your own `server` and `path`, and
-   * `advertise`, `token`, `tls`, `origins` and `authorize`. Default: no client port.
+   * `advertise`, `token`, `tls`, `origins`, `expose` and `authorize`. Default: no client port.
    */
   clients: Row<ClientsOptions> = { shape: must.beObject(), fields: clientRows };
   /**

@@ -64,9 +64,17 @@ export class Backend {
   readonly #runtime: ServedRuntime<MachineServices>;
   readonly #hooks: Hooks;
   readonly #log: SparseLog;
+  /** The option `clients.expose`. */
+  readonly #exposed: ReadonlySet<number>;
   readonly #callBytes = new Shares(ALL_CALL_BYTES_MAX);
 
-  constructor(runtime: ServedRuntime<MachineServices>, hooks: Hooks, log: SparseLog) {
+  constructor(
+    runtime: ServedRuntime<MachineServices>,
+    hooks: Hooks,
+    log: SparseLog,
+    exposed: readonly number[] = [],
+  ) {
+    this.#exposed = new Set(exposed);
     this.#log = log;
     this.#runtime = runtime;
     this.#hooks = hooks;
@@ -177,7 +185,8 @@ export class Backend {
     if (this.isClosing)
       return Promise.reject(new GaiosError('CLOSED', undefined, { outcome: 'not-executed' }));
     const options = { timeoutMs: Math.min(Math.max(1, timeoutMs), ATTEMPT_MS_MAX), guard };
-    const answer = this.#runtime.services.service.request(request, options);
+    const asked = this.#exposed.has(request.smId) ? ({ reachesBytes: true, ...request } as const) : request;
+    const answer = this.#runtime.services.service.request(asked, options);
     return this.#runtime.services.options.development && request.kind === 'command'
       ? answer.then(withCause)
       : answer;

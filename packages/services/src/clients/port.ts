@@ -44,7 +44,7 @@ export class ClientPort {
     this.#parts = {
       clock,
       hooks,
-      backend: new Backend(runtime, hooks, log),
+      backend: new Backend(runtime, hooks, log, options.expose),
       access: new Access(options, hooks),
       // The end of the turn may lie behind the next fsync.
       gather: clock === systemClock ? afterPromises : (callback) => clock.defer(callback),

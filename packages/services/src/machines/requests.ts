@@ -8,10 +8,10 @@ import type {
   MessageInDoubt,
   Receipt,
 } from '@gaios/machine';
-import type { AttemptOptions, MachineAnswer, MachineRequest } from '@gaios/machine/caller';
+import type { AttemptOptions, MachineAnswer, MachineRequest, Reply } from '@gaios/machine/caller';
 import type { MachineTarget, RequestKind } from '@gaios/machine/caller';
 import type { SqlValue, SwitchTrial } from '@gaios/machine/internal';
-import type { GaiosError } from '@gaios/sm-base';
+import type { GaiosError, RequestId } from '@gaios/sm-base';
 import type { SkipChoices, SkipResult } from '../api/skip-types.ts';
 import type { Listing } from '../catalog/catalog.ts';
 
@@ -126,6 +126,14 @@ const nodeRows = {
     'reads',
     ({ name, idempotency, version }) =>
       typeof name === 'string' && Array.isArray(idempotency) && Number.isInteger(version),
+  ),
+  /** The result that a replica of a machine on bytes has for a request. Without `requestId`, it only shows that the node knows this kind. */
+  remembered: row<{ readonly requestId: RequestId | undefined }, Reply | undefined>(
+    'reads',
+    ({ requestId }) => {
+      const { clientId, number } = fieldsOf(requestId);
+      return requestId === undefined || (typeof clientId === 'string' && typeof number === 'number');
+    },
   ),
   /** Gaios 0.2.0 does not know it, so it fails with NOT_DEPLOYED. */
   code: row<unknown, Code>('reads'),

@@ -13,6 +13,7 @@ import {
 import { resultOf, type AttemptOptions, type MachineTarget } from '@gaios/machine/caller';
 import { invalid, refusedNames } from '@gaios/machine/internal';
 import { notExecuted } from '@gaios/engine/internal';
+import type { ByteMachine } from '../bytes/byte-machine.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { checkForPeer, command, view } from './calls.ts';
 import { CommandOrder } from '../machines/commands/order.ts';
@@ -27,6 +28,9 @@ import type { MachineEndpoint } from './endpoint.ts';
 
 /** @throws GaiosError UNKNOWN_GROUP, NOT_A_MEMBER, UNKNOWN_STATE_MACHINE, CLOSED */
 type MachineAt = (target: MachineTarget) => MachineEndpoint;
+
+/** Returns undefined unless the request is for a machine on bytes, and may reach it. */
+type ByteMachineFor = (request: NodeRequest) => ByteMachine | undefined;
 
 type Handler<K extends NodeKind> = (
   machine: MachineEndpoint,
@@ -43,9 +47,11 @@ const IN_DOUBT_MAX = 1_000_000;
 export class LocalService implements NodeService {
   readonly #catalog: Catalog;
   readonly #machineAt: MachineAt;
+  readonly #byteMachineFor: ByteMachineFor;
   readonly #order = new CommandOrder();
 
-  constructor(catalog: Catalog, machineAt: MachineAt) {
+  constructor(catalog: Catalog, machineAt: MachineAt, byteMachineFor: ByteMachineFor) {
+    this.#byteMachineFor = byteMachineFor;
     this.#catalog = catalog;
     this.#machineAt = machineAt;
   }
@@ -60,6 +66,8 @@ export class LocalService implements NodeService {
       if (asked.kind === 'list') return Promise.resolve(catalog.list(asked.groupIdx) as NodeAnswer<K>);
       if (asked.kind === 'named')
         return Promise.resolve(catalog.smIdIn(asked.groupIdx, asked.smName) as NodeAnswer<K>);
+      const onBytes = this.#byteMachineFor(asked);
+      if (onBytes !== undefined) return onBytes.request(asked, options) as Promise<NodeAnswer<K>>;
       const handler = (handlers as Partial<Record<NodeKind, unknown>>)[request.kind] as Handler<K>;
       const machine = this.#machineAt(request);
       return machine.shared.userCode.asyncRuns.withoutUserContext(() => {
@@ -106,6 +114,8 @@ const handlers: { readonly [K in Exclude<NodeKind, 'named' | 'list'>]: Handler<K
   route,
 
   hasAnswer,
+
+  remembered: () => Promise.resolve(undefined),
 
   code: ({ replica, shared }) => Promise.resolve(shared.peerCode.own(replica)),
 

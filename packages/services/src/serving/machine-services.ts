@@ -4,10 +4,11 @@ import { replicaOf, type MachineReplica, type MachineStatus } from '@gaios/machi
 import { Handles, type AttemptOptions, type MachineService, type MachineTarget } from '@gaios/machine/caller';
 import { allowReaders, delayCommits, setTestClock, invalid } from '@gaios/machine/internal';
 import type { ForwardMessage } from '@gaios/proto';
-import { GaiosError, type SMCtx, type StateMachine } from '@gaios/sm-base';
-import { type ControlledGroup, noMachine, type Services } from '@gaios/engine/internal';
+import { GaiosError, RESERVED_SM_ID, type SMCtx, type StateMachine } from '@gaios/sm-base';
+import { type ControlledGroup, keyGroupsOf, noMachine, type Services } from '@gaios/engine/internal';
 import type { MasterTask, Performer, PerformOptions } from '../api/machine-types.ts';
 import type { MachinesStatus } from '../api/service-types.ts';
+import { ByteMachine } from '../bytes/byte-machine.ts';
 import { Catalog } from '../catalog/catalog.ts';
 import { smNameOf } from '../catalog/names.ts';
 import { Linger } from '../machines/commands/linger.ts';
@@ -38,7 +39,7 @@ import { PeerCode } from '../machines/peer-code.ts';
 import { PerformerCalls } from '../machines/performer-calls.ts';
 import type { MachinePurge } from '../machines/purge/machine-purge.ts';
 import type { MessagePause } from '../machines/message-inbox.ts';
-import type { NodeService, PeerHandler } from '../machines/requests.ts';
+import type { NodeRequest, NodeService, PeerHandler } from '../machines/requests.ts';
 import { MachineEndpoint } from './endpoint.ts';
 import { Stopwatch } from '../leader/stopwatch.ts';
 import { Ticker } from '../leader/ticker.ts';
@@ -102,13 +103,19 @@ export class MachineServices implements Services {
   readonly #tasks = new Map<number, Set<Task>>();
   /** The registered performers, by `smId/name`. */
   readonly #registrations = new Map<string, Registration>();
+  /** The smIds of the machine classes that this node has run. */
+  readonly #ofClasses = new Set<number>();
   #handles: Handles | undefined;
   #isClosed = false;
 
   constructor(context: MachinesContext<ControlledGroup>, skips: SkipsParts, released?: ReleasedMachines) {
     this.options = context.options;
     this.#context = context;
-    const local = new LocalService(this.catalog, (target) => this.#machineAt(target));
+    const local = new LocalService(
+      this.catalog,
+      (target) => this.#machineAt(target),
+      (request) => this.#byteMachineFor(request),
+    );
     this.#locator = new Locator(context);
     this.#router = new Router(context, local, this.#locator, (request, guard) => {
       // Every node runs group 0, which has all machines of its release.
@@ -220,7 +227,14 @@ export class MachineServices implements Services {
       performerCalls: { isPerforming },
     } = this.#shared;
     return (this.#handles ??= new Handles({
-      service: this.service,
+      // The node's own handles may call any machine on bytes. The calls of a known class are spared the copy.
+      service: {
+        request: (request, options) =>
+          this.service.request(
+            this.#ofClasses.has(request.smId) ? request : { reachesBytes: true, ...request },
+            options,
+          ),
+      },
       clock,
       timeoutMs,
       isPerforming,
@@ -359,7 +373,7 @@ export class MachineServices implements Services {
 
   added(group: ControlledGroup, stateMachine: StateMachine): void {
     const replica = replicaOf(stateMachine);
-    if (replica === undefined) return;
+    if (replica === undefined) return this.#noteKeyGroups(group, stateMachine);
     this.#noteGroups(replica);
     const machine = new MachineEndpoint(group, replica, this.#shared, this.#views, this.skips, this.targets);
     const effects = new EffectRunner(machine, (name) => this.#registrations.get(`${replica.smId}/${name}`));
@@ -455,13 +469,30 @@ export class MachineServices implements Services {
   };
 
   #noteGroups({ smId, definition: { groups, keyFunctions } }: MachineReplica): void {
+    this.#ofClasses.add(smId);
     if (keyFunctions.size > 0) this.derivingKeys.add(smId);
     if (groups > 0) this.staticGroups.set(smId, groups);
+  }
+
+  #noteKeyGroups({ groupIdx }: ControlledGroup, onBytes: StateMachine): void {
+    const groups = groupIdx === 0 ? keyGroupsOf(onBytes) : 0;
+    if (groups > 0) this.staticGroups.set(onBytes.smId, groups);
   }
 
   #stopWork(groupIdx: number): void {
     for (const { runner } of this.#tasks.get(groupIdx) ?? []) runner?.stop();
     for (const each of this.#running.get(groupIdx) ?? []) stop(each);
+  }
+
+  /** Only nodes ask `check` and `remembered`, and neither calls the machine. */
+  #byteMachineFor(request: NodeRequest): ByteMachine | undefined {
+    const { kind, groupIdx, smId } = request;
+    const mayReach = 'reachesBytes' in request || kind === 'check' || kind === 'remembered';
+    const group =
+      mayReach && smId < RESERVED_SM_ID && !this.#isClosed ? this.#context.groups.at(groupIdx) : undefined;
+    const machine = group?.machines.get(smId);
+    if (group === undefined || machine === undefined || replicaOf(machine) !== undefined) return undefined;
+    return new ByteMachine(this.#context, this.#router, group, machine);
   }
 
   #machineAt({ groupIdx, smId }: MachineTarget): MachineEndpoint {
@@ -471,7 +502,7 @@ export class MachineServices implements Services {
     const group = this.#context.groups.at(groupIdx);
     if (group === undefined) throw this.#context.directory.absence(groupIdx);
     if (group.machines.get(smId) === undefined) throw noMachine(groupIdx, smId);
-    const detail = `state machine ${smId} is not a Machine: call it with propose and read`;
+    const detail = `state machine ${smId} is not a Machine: call it with propose and read. A client can do so only if clients.expose lists it`;
     throw new GaiosError('UNKNOWN_STATE_MACHINE', detail, { facts: { groupIdx, smId } });
   }
 }

@@ -1,0 +1,189 @@
+/**
+ * Serves a state machine on bytes to handles. To them, it is a machine with the command `propose` and the view `read`, so
+ * forwarding, the client port and its rules need nothing of their own for it.
+ */
+
+import { decodeValue, encodePooled, encodeValue } from '@gaios/codec';
+import { isSequence } from '@gaios/machine';
+import type { AttemptOptions, MemberDescription, OpenedSession, Reply } from '@gaios/machine/caller';
+import { commandReply, invalid } from '@gaios/machine/internal';
+import { GaiosError, NO_BYTES, printable, type RequestId, type StateMachine } from '@gaios/sm-base';
+import { keyGroupsOf, notExecuted, reasonOf, requestOf, timeLeft } from '@gaios/engine/internal';
+import type { ProposeResult, ServedGroup, TimeLeft } from '@gaios/engine/internal';
+import type { MachinesContext } from '../machines/context.ts';
+import type { CallRequest, NodeRequest, RequestOptions } from '../machines/requests.ts';
+import type { Router } from '../machines/router.ts';
+import { newSessionId, requestIdOf } from './sessions.ts';
+
+const PROPOSE: MemberDescription = { name: 'propose', kind: 'command', takesArgument: true };
+const READ: MemberDescription = { name: 'read', kind: 'view', takesArgument: true };
+
+const EXPIRED: Reply = { status: 'expired', value: NO_BYTES };
+const FORGOTTEN: Reply = { status: 'lost', value: encodeValue(['FORGOTTEN']) };
+const NO_CONTEXTS: readonly undefined[] = [];
+
+/** How long the opening of a session waits for a member that is up, but silent, ms. */
+const ASK_MS = 500;
+
+export class ByteMachine {
+  readonly #context: MachinesContext;
+  readonly #router: Pick<Router, 'ask'>;
+  readonly #group: ServedGroup;
+  readonly #machine: StateMachine;
+
+  constructor(
+    context: MachinesContext,
+    router: Pick<Router, 'ask'>,
+    group: ServedGroup,
+    machine: StateMachine,
+  ) {
+    this.#context = context;
+    this.#router = router;
+    this.#group = group;
+    this.#machine = machine;
+  }
+
+  /** May also throw, if nothing was proposed. */
+  request(request: NodeRequest, options: RequestOptions): Promise<unknown> {
+    if (request.kind === 'command') return this.#propose(request, options);
+    return this.#answer(request, options).catch((error: unknown) => {
+      throw notExecuted(error);
+    });
+  }
+
+  async #answer(request: NodeRequest, options: RequestOptions): Promise<unknown> {
+    const { kind } = request;
+    if (kind === 'view') return this.#read(request, options);
+    if (kind === 'describe') return this.#members;
+    if (kind === 'open') return this.#open(options);
+    if (kind === 'close') return undefined;
+    if (kind === 'check') return { argument: request.argument, checkedBy: 0 };
+    if (kind === 'remembered') return request.requestId && this.#remembered(request.requestId, options);
+    if (kind === 'groups' && keyGroupsOf(this.#machine) > 0) return keyGroupsOf(this.#machine);
+    const lack =
+      kind === 'groups' ? 'needs `static groups` to be called with a key' : 'has only propose and read';
+    throw invalid(`machine ${this.#machine.smId} is a state machine on bytes, which ${lack}`);
+  }
+
+  get #members(): readonly MemberDescription[] {
+    return this.#machine.query === undefined ? [PROPOSE] : [PROPOSE, READ];
+  }
+
+  get #target(): { readonly groupIdx: number; readonly smId: number } {
+    return { groupIdx: this.#group.groupIdx, smId: this.#machine.smId };
+  }
+
+  /** A member of an older release would execute a repeat that the others refuse, once the group has forgotten the session. */
+  async #open(options: AttemptOptions): Promise<OpenedSession> {
+    const group = this.#group;
+    const asked = this.#askMembers(undefined, { timeoutMs: Math.min(ASK_MS, options.timeoutMs / 2) });
+    const [answers] = await Promise.all([Promise.allSettled(asked), this.#barrier(options)]);
+    for (const answer of answers)
+      if (answer.status === 'rejected' && (answer.reason as GaiosError).facts?.['isTooOld'] === true)
+        throw answer.reason;
+    return { gid: group.gid, id: newSessionId(group.executor.executedUpTo, this.#context.random) };
+  }
+
+  #propose(request: CallRequest<'command'>, options: RequestOptions): Promise<Reply> {
+    const { sequence, argument } = request;
+    const { guard } = options;
+    this.#checkName(request);
+    if (request.idempotencyKey !== undefined)
+      throw invalid('a state machine on bytes takes no idempotency key: put the key into the value');
+    if (sequence !== undefined && !isSequence(sequence.session.id, sequence.number, sequence.floor))
+      throw invalid('the session, number or floor of the command is invalid');
+    const left = timeLeft(this.#context.clock, options);
+    const isOwn = (): boolean => sequence === undefined || sequence.session.gid === this.#group.gid;
+    if (guard === undefined && isOwn()) return this.#submit(request, left);
+    const admitted = async (): Promise<Reply> => {
+      await guard?.(argument);
+      // The gids may differ only because this node lags.
+      if (!isOwn()) await this.#barrier(left());
+      if (!isOwn()) throw new GaiosError('FOREIGN_SESSION', undefined, { facts: this.#target });
+      return this.#submit(request, left);
+    };
+    // Every error of a proposal has its outcome already.
+    return admitted().catch((error: unknown) => {
+      throw notExecuted(error);
+    });
+  }
+
+  #submit({ argument, sequence, owner }: CallRequest<'command'>, left: TimeLeft): Promise<Reply> {
+    const group = this.#group;
+    const refusal = group.refusal(true);
+    if (refusal !== undefined) throw refusal;
+    const requestId = sequence && requestIdOf(sequence, owner);
+    const requests = [
+      requestOf(group, decodeValue(argument) as Uint8Array, this.#machine.smId, { requestId }),
+    ];
+    const proposed = group.proposals.start({
+      requests,
+      contexts: NO_CONTEXTS,
+      single: true,
+      options: left(),
+    });
+    return (proposed as Promise<ProposeResult>).then(
+      ({ result }) => commandReply(result),
+      (error: GaiosError) => {
+        if (error.code === 'REQUEST_EXPIRED') return EXPIRED;
+        if (error.code !== 'RESULT_LOST') throw error;
+        if (requestId === undefined) return FORGOTTEN;
+        return Promise.any(this.#askMembers(requestId, left())).catch(() => FORGOTTEN);
+      },
+    );
+  }
+
+  /** Asks each other member that is up for the result of a request. A promise rejects if that member lacks it. */
+  #askMembers(requestId: RequestId | undefined, options: AttemptOptions): Promise<Reply>[] {
+    const { nodeId: self, peers } = this.#context;
+    return this.#group.members
+      .filter(({ nodeId }) => nodeId !== self && peers.liveness.isUp(nodeId))
+      .map(async ({ nodeId }) => {
+        const reply = await this.#router.ask(
+          nodeId,
+          { kind: 'remembered', requestId, ...this.#target },
+          options,
+        );
+        if (reply === undefined) throw new GaiosError('RESULT_LOST');
+        return reply;
+      });
+  }
+
+  async #remembered(requestId: RequestId, options: AttemptOptions): Promise<Reply | undefined> {
+    await this.#barrier(options);
+    const known = this.#group.executor.answerTo(requestId);
+    return typeof known === 'object' && known.isLost !== true ? commandReply(known.result) : undefined;
+  }
+
+  async #read(request: CallRequest<'view'>, options: RequestOptions): Promise<Reply> {
+    const left = timeLeft(this.#context.clock, options);
+    this.#checkName(request);
+    if (options.guard !== undefined) await options.guard(request.argument);
+    this.#checkGroup();
+    const query = decodeValue(request.argument);
+    const { result } = await this.#group.read(left(), this.#machine.smId, query).catch(this.#queryFailed);
+    return { status: 'result', value: encodePooled(result, { name: 'result', exact: true }) };
+  }
+
+  /** A query that may have ended its thread is not repeated either, since it would end the thread of each replica. */
+  readonly #queryFailed = (error: unknown): never => {
+    if (error instanceof GaiosError && error.facts['culprit'] !== this.#group.groupIdx) throw error;
+    throw new GaiosError('MACHINE_QUERY_FAILED', reasonOf(error), { facts: this.#target, cause: error });
+  };
+
+  async #barrier({ timeoutMs, signal }: AttemptOptions): Promise<void> {
+    this.#checkGroup();
+    await this.#group.read({ timeoutMs, signal });
+  }
+
+  #checkGroup(): void {
+    const refusal = this.#group.refusal(false);
+    if (refusal !== undefined) throw refusal;
+  }
+
+  #checkName({ kind, name }: CallRequest): void {
+    if (this.#members.some((each) => each.kind === kind && each.name === name)) return;
+    const detail = `machine ${this.#machine.smId} has no ${kind} "${printable(name.slice(0, 80))}"`;
+    throw new GaiosError('UNKNOWN_NAME', detail);
+  }
+}

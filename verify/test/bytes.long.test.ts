@@ -1,0 +1,14 @@
+/** A handle executes each value of a machine on bytes once, under every fault (`pnpm sim --workload bytes`). */
+
+import { expect, test } from '@jest/globals';
+import { share } from '../../test/support/share.ts';
+import { drawBytesScenario, runBytes } from '../src/bytes/workload.ts';
+
+test('under the faults of nodes and of clients, while replicas move', async () => {
+  for (let seed = 1; seed <= share(2, 20); seed++) {
+    const moves = seed % 2 === 0;
+    const { failure } = await runBytes(drawBytesScenario({ seed, moves }));
+    const replay = `pnpm sim --workload bytes --seed ${seed}${moves ? ' --moves' : ''}`;
+    expect(failure && { ...failure, replay }).toBeUndefined();
+  }
+}, 600_000);
