@@ -5,7 +5,7 @@ export type Exports = Readonly<Record<string, unknown>>;
 type Refusal = (why: string) => Error;
 
 export const HOOKS = ['authenticate', 'authorize'] as const;
-const OTHERS = ['machines', 'stateMachines', 'start', 'performers'] as const;
+const OTHERS = ['machines', 'stateMachines', 'start', 'performers', 'threads'] as const;
 
 const holdsProperties = (value: unknown): value is Exports =>
   (typeof value === 'object' && value !== null) || typeof value === 'function';
@@ -38,7 +38,7 @@ const hookOf = (layers: readonly Exports[], key: (typeof HOOKS)[number], refusal
 
 export interface ModuleExports {
   /** The exports that Gaios knows by name. Their types are not checked. */
-  readonly named: Readonly<Record<(typeof HOOKS | typeof OTHERS)[number], unknown>>;
+  readonly named: Readonly<Record<(typeof HOOKS | typeof OTHERS)[number] | 'expose', unknown>>;
   /** All exports, each once. */
   readonly values: readonly unknown[];
 }
@@ -46,13 +46,14 @@ export interface ModuleExports {
 /** For the module of a server, and for a release. */
 export const exportsOf = (namespace: unknown, refusal: Refusal): ModuleExports => {
   const layers = layersOf(namespace);
-  // With `Node.run`, the hooks are fields of `clients`.
+  // With `Node.run`, the hooks and `expose` are fields of `clients`.
   const withClients = [...layers, ...layers.map((layer) => read(layer, 'clients')).filter(holdsProperties)];
-  const first = (key: string): unknown =>
-    layers.find((layer) => Object.keys(layer).includes(key) && layer[key] !== undefined)?.[key];
+  const first = (key: string, among = layers): unknown =>
+    among.find((layer) => Object.keys(layer).includes(key) && layer[key] !== undefined)?.[key];
   const named = Object.fromEntries([
     ...HOOKS.map((key) => [key, hookOf(withClients, key, refusal)]),
     ...OTHERS.map((key) => [key, first(key)]),
+    ['expose', first('expose', withClients)],
   ]) as ModuleExports['named'];
   return { named, values: [...new Set(layers.flatMap((layer) => Object.values(layer)))] };
 };

@@ -59,7 +59,11 @@ export const registerServe: Register = (parent, io) => {
       throw usageError(`--label names a release, but ${module.name} does not export \`machines\``);
     const options = optionsOf({
       ...sources,
-      defaults: { ...sources.defaults, ...(module.built && RELEASE_DEFAULTS) },
+      defaults: {
+        ...sources.defaults,
+        ...(module.built && RELEASE_DEFAULTS),
+        ...(module.threads && { groupCount: module.groupCount }),
+      },
       clients: module.clients,
       writeLog: (line) => io.out(line),
     });

@@ -67,8 +67,8 @@ export class DevOutput {
 
   /** The same module. Its machines are looked at as they are made. */
   observing(module: MachinesModule): MachinesModule {
-    const open: MachinesModule['open'] = (directory) => {
-      const opened = module.open(directory);
+    const open: MachinesModule['open'] = (...given) => {
+      const opened = module.open(...given);
       const stateMachines: typeof opened.stateMachines = (...group) => {
         const machines = opened.stateMachines(...group);
         if (Array.isArray(machines)) for (const machine of machines as unknown[]) this.#advise(machine);

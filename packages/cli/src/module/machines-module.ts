@@ -2,7 +2,8 @@
 
 import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { importMachines, moduleUrl } from '@gaios/engine/internal';
 import { REPLICA, STRICT } from '@gaios/machine';
 import type { LoadRelease } from '@gaios/machine/internal';
 import * as recipes from '@gaios/recipes';
@@ -32,10 +33,15 @@ export interface MachinesModule {
   readonly isAbsent?: boolean;
   /** The bytes of `built`. */
   readonly release: Uint8Array | undefined;
-  /** The machines of one node, except those of the release. They keep their files under `directory`. */
-  open(directory: string): OpenMachines;
-  /** The module's hooks for the client port. */
-  readonly clients: Pick<ClientsOptions, 'authenticate' | 'authorize'>;
+  /**
+   * The machines of one node, except those of the release. They keep their files under `directory`. A node makes the
+   * machines of `threads` itself, so it asks for `withoutThreads`.
+   */
+  open(directory: string, which?: 'withoutThreads'): OpenMachines;
+  /** The module's export `threads`, as the option of a node. */
+  readonly threads?: NodeOptions['threads'];
+  /** The module's rules for the client port. */
+  readonly clients: Pick<ClientsOptions, 'authenticate' | 'authorize' | 'expose'>;
   readonly performers: NodeOptions['performers'];
   /** What the module wants to do once its node runs. */
   readonly start: ((node: Node) => unknown) | undefined;
@@ -56,7 +62,25 @@ export const loadMachines = async (
   const name = printable(path ?? 'the recipes');
   const exports = exportsOf(await namespaceOf(path), (why) => usageError(`${name}: ${why}`));
   const source = releaseNamedBy(exports.named.machines, path ?? '');
-  return moduleOf(exports, source === undefined ? undefined : await builtRelease(source, options), name);
+  const built = source === undefined ? undefined : await builtRelease(source, options);
+  return moduleOf(exports, { built, threaded: await threadedBy(exports.named.threads, path ?? '') }, name);
+};
+
+/** The module that the export `threads` names. Commands that run no node make its machines on their own thread. */
+interface Threaded {
+  readonly threads: NonNullable<NodeOptions['threads']>;
+  readonly classes: readonly MachineClass[];
+  readonly make: Awaited<ReturnType<typeof importMachines>>;
+}
+
+/** Older modules may use that name for something else. A path is relative to the module in `file`. */
+const threadedBy = async (exported: unknown, file: string): Promise<Threaded | undefined> => {
+  const given = (exported instanceof URL ? { module: exported } : Object(exported)) as Threaded['threads'];
+  const module = releaseNamedBy(given.module, file);
+  if (module === undefined) return undefined;
+  const url = moduleUrl(module);
+  const classes = Object.values(await importFile(fileURLToPath(url))).filter(isMachineClass);
+  return { threads: { ...given, module: url }, classes, make: await importMachines(url, given.options) };
 };
 
 /**
@@ -116,7 +140,7 @@ const whyNotLoaded = (error: unknown): string => {
 
 const moduleOf = (
   { named: exports, values }: ModuleExports,
-  built: BuiltRelease | undefined,
+  { built, threaded }: { readonly built: BuiltRelease | undefined; readonly threaded: Threaded | undefined },
   name: string,
 ): MachinesModule => {
   const [given, start, authenticate, authorize] = (
@@ -135,26 +159,46 @@ const moduleOf = (
     name,
     built,
     release: built?.bytes,
-    clients: { authenticate, authorize },
+    clients: {
+      authenticate,
+      authorize,
+      ...(Array.isArray(exports.expose) && { expose: exports.expose as number[] }),
+    },
+    threads: threaded?.threads,
     performers,
     start,
   };
   const released = [...(built?.classes.values() ?? [])];
+  const onThreads = threaded?.classes ?? [];
+  const opening =
+    (own: (directory: string) => MakeMachines): MachinesModule['open'] =>
+    (directory, which) =>
+      closable((groupIdx, kind, life) => {
+        const machines = own(directory)(groupIdx, kind, life);
+        if (threaded === undefined || which !== undefined || !Array.isArray(machines)) return machines;
+        return [...machines, ...threaded.make(join(directory, `${groupIdx}-${life}`), kind)];
+      });
   if (given !== undefined)
-    return { ...common, names: [], groupCount: groupCountOf(released), open: () => closable(given) };
-  const classes = withoutReleased(classesOf(values), built, name);
-  const all = [...released, ...classes];
+    return {
+      ...common,
+      names: [],
+      groupCount: groupCountOf([...released, ...onThreads]),
+      open: opening(() => given),
+    };
+  const classes = withoutReleased(classesOf(values), built, name).filter((each) => !onThreads.includes(each));
+  const all = [...released, ...classes, ...onThreads];
   if (all.length === 0)
     throw usageError(
-      `${name} exports neither a subclass of StateMachine nor a function \`stateMachines\`, nor the URL of a module as \`machines\``,
+      `${name} exports neither a subclass of StateMachine nor a function \`stateMachines\`, nor the URL of a module as \`machines\` or \`threads\``,
     );
   return {
     ...common,
     names: all.map((each) => each.name),
     unreleased: classes.filter(couldBeReleased).map((each) => each.name),
     groupCount: groupCountOf(all),
-    open: (directory) =>
-      closable((groupIdx, _kind, life) => instancesOf(classes, join(directory, `${groupIdx}-${life}`))),
+    open: opening(
+      (directory) => (groupIdx, _kind, life) => instancesOf(classes, join(directory, `${groupIdx}-${life}`)),
+    ),
   };
 };
 

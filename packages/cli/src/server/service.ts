@@ -20,10 +20,14 @@ export interface ServiceHooks {
 const START_GRACE_MS = 5_000;
 
 /** The options with which the node of a module runs, except for `stateMachines`. */
-export const withModule = (options: NodeOptions, { release, performers }: MachinesModule): NodeOptions => ({
+export const withModule = (
+  options: NodeOptions,
+  { release, performers, threads }: MachinesModule,
+): NodeOptions => ({
   ...options,
   ...(release && { machines: release }),
   ...(performers && { performers }),
+  ...(threads && { threads }),
 });
 
 /** Resolves after a clean stop. Rejects if the node cannot start, or its storage or the module's `start` fails. */
@@ -35,7 +39,7 @@ export const runService = async (
   if (signal.aborted) return;
   const { logger, dataDir = '' } = options;
   const stopped = whenAborted(signal).then(() => logger?.log('info', 'stopping', {}));
-  const machines = module.open(join(dataDir, 'machines'));
+  const machines = module.open(join(dataDir, 'machines'), 'withoutThreads');
   try {
     const starting = Node.run({ ...withModule(options, module), stateMachines: machines.stateMachines });
     const node = await Promise.race([starting, stopped.then(() => within(START_GRACE_MS, starting))]);

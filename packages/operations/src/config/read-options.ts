@@ -31,7 +31,7 @@ export interface OptionSources {
   /** With the setting `logLevel`, this gets each line of JSON. Default: it goes to the standard output. */
   readonly writeLog?: ((line: string) => void) | undefined;
   /** Added to `clients`, if a setting opens that port. With `authenticate`, it needs no token. */
-  readonly clients?: Pick<ClientsOptions, 'authenticate' | 'authorize'> | undefined;
+  readonly clients?: Pick<ClientsOptions, 'authenticate' | 'authorize' | 'expose'> | undefined;
 }
 
 /** More than a cluster may have. `checkOptions` knows the real bound. */
