@@ -332,6 +332,9 @@ importers:
 
   examples/store:
     dependencies:
+      '@gaios/client':
+        specifier: workspace:*
+        version: link:../../packages/client
       gaios:
         specifier: workspace:*
         version: link:../../packages/node

@@ -1,8 +1,11 @@
 /** The programs on `gaios/engine` in the README and in docs/engine.md print what these pages say. */
 
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { afterAll, expect, test } from '@jest/globals';
 import { codeBlocks, freePorts, Project, root } from './install/project.ts';
 
@@ -35,4 +38,26 @@ test('a fourth node joins the warehouse by a checkpoint, and both callbacks repo
       new RegExp(`node 1, group ${groupIdx}: 3 members[^]*node 1, group ${groupIdx}: 4 members`),
     );
   }
+}, 120_000);
+
+test('`gaios dev` serves the warehouse on threads, and the client calls it', async () => {
+  await save('docs/engine.md');
+  const command = [join(root, 'packages/cli/dist/main.js'), 'dev', 'server.mjs', '--port', '0', '--json'];
+  const dev = spawn(process.execPath, command, { cwd: folder, stdio: ['ignore', 'pipe', 'inherit'] });
+  const closed = once(dev, 'close');
+  try {
+    let nodes;
+    for await (const line of createInterface({ input: dev.stdout }))
+      if (({ nodes } = JSON.parse(line)).nodes) break;
+    dev.stdout.resume();
+    await save('docs/engine.md', (text) =>
+      text
+        .replace('gaios/client', join(root, 'packages/client/dist/index.js'))
+        .replace(/connect\('.*'\)/, `connect('${nodes[0].clients}')`),
+    );
+    expect(await project.run('node client.mjs')).toBe(codeBlocks('docs/engine.md', 'text')[1]);
+  } finally {
+    dev.kill('SIGINT');
+  }
+  expect(await closed).toEqual([0, null]);
 }, 120_000);

@@ -137,7 +137,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'examples/election': impure('election', 'gaios/engine'),
   'examples/jobs': impure('jobs', 'gaios', '@gaios/client', '@gaios/recipes', '@gaios/recipes/client'),
   'examples/kv': impure('kv', '@gaios/sm-sqlite', 'gaios/engine'),
-  'examples/store': impure('store', 'gaios/engine'),
+  'examples/store': impure('store', 'gaios/engine', '@gaios/client'),
   verify: impure(
     '@gaios/verify',
     '@gaios/services',

@@ -63,6 +63,7 @@ export const targets: readonly Target[] = [
   aim('threads/empty', '>=', 0.7, 'x rate without threads'),
   aim('threads/slow/elections', '<=', 0, 'elections'),
   aim('threads/slow/delay', '<=', 500, 'ms for the longest call of another group'),
+  aim('threads/handle', '>=', 1, 'x rate of a strict machine'),
   aim('cluster/learner-stopped', '<=', 1.1, 'x p50 without a learner'),
   bound('cluster/memory', '<=', 1.1, 'x RSS of minute 2'),
   aim('start/version', '<=', 2, 'x time of node -e 0'),

@@ -1,11 +1,13 @@
-/** `bench threads`: a state machine on worker threads, against the same machine on the main thread. */
+/** `bench threads`: a state machine on worker threads, against the same machine on the main thread; and its handle. */
 
 import { join } from 'node:path';
+import { startGaiosServers } from '../clients/gaios-servers.ts';
 import { Child, profiled } from '../harness/child.ts';
 import type { Plan } from '../harness/plan.ts';
 import { noFigures, type Samples } from '../harness/samples.ts';
 import { freePorts, makeFolder, removeFolder } from '../harness/work-dir.ts';
 import type { Load, Measured, StartOptions } from './child.ts';
+import type { HandleLoad } from './handle-child.ts';
 import { stepsPerMs } from './machines.ts';
 
 interface Found {
@@ -87,10 +89,38 @@ const slow = async (plan: Plan): Promise<Found> => {
   };
 };
 
+/** Both machines run on the same three servers. The run on bytes is between two of the strict machine. */
+const handle = async (plan: Plan): Promise<Found> => {
+  const build = { name: 'Gaios', cpuProfiles: plan.cpuProfiles };
+  const { servers, address } = await startGaiosServers(
+    build,
+    plan.folder,
+    new URL('handle-server.js', import.meta.url),
+  );
+  const callers = new Child(
+    new URL('handle-child.js', import.meta.url),
+    'callers',
+    profiled(plan.cpuProfiles),
+  );
+  const rate = (of: HandleLoad['of']): Promise<number> =>
+    callers.ask('load', { of, measureMs: plan.quick ? 300 : 5_000 } satisfies HandleLoad, ASK_MS);
+  try {
+    await callers.ask('start', address, ASK_MS);
+    const [before, bytes, after] = [await rate('strict'), await rate('bytes'), await rate('strict')];
+    const strict = (before + after) / 2;
+    const note = `${Math.round(bytes)} calls a second on bytes, and ${Math.round(strict)} of a strict machine`;
+    return { values: { 'threads/handle': bytes / strict }, note };
+  } finally {
+    await callers.stop();
+    await servers.stop();
+  }
+};
+
 const blocks: readonly (readonly [rows: readonly string[], run: (plan: Plan) => Promise<Found>])[] = [
   [['threads/busy'], (plan) => rates(plan, 'threads/busy', 1)],
   [['threads/empty'], (plan) => rates(plan, 'threads/empty', 0)],
   [['threads/slow/elections', 'threads/slow/delay'], slow],
+  [['threads/handle'], handle],
 ];
 
 export const runThreads = async (plan: Plan, samples: Samples): Promise<void> => {

@@ -1,8 +1,4 @@
-/** What callers and shards agree on: the operations, their results, and the group of each key. */
-
-import { createHash } from 'node:crypto';
-
-export const GROUPS = 8;
+/** What clients and shards agree on: the operations, and their results. */
 
 /**
  * An operation that sets a key, or deletes it if there is no `value`. With `ifVersion`, it takes effect only if the key
@@ -22,9 +18,6 @@ export interface Entry {
   readonly version: number;
   readonly value?: string;
 }
-
-export const groupOf = (key: string): number =>
-  createHash('sha256').update(key).digest().readUInt32BE() % GROUPS;
 
 /** LMDB throws for a long key, and a throw would stall the group. */
 export const isKey = (key: unknown): key is string =>

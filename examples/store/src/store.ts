@@ -8,6 +8,7 @@ import { decode, isKey, type Entry, type Written } from './operations.ts';
 type Database = RootDatabase<Entry | string, string>;
 
 export class Shard extends FolderStateMachine<Database, Written> {
+  static readonly groups = 8;
   readonly smId = 1;
 
   protected openStore(folder: string): Database {

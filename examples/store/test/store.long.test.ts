@@ -1,34 +1,61 @@
-/** Runs the built example as processes, and kills them at random moments, during a copy, and during a load. */
+/** Runs the built example under `gaios serve`, and kills nodes while groups move, during a copy, and during a load. */
 
-import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes, randomInt } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync, watch } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { afterAll, expect, test } from '@jest/globals';
+import { connect, type CallError } from '@gaios/client';
 import { freePorts } from '../../../test/support/ports.ts';
 import { share } from '../../../test/support/share.ts';
-import { groupOf, GROUPS } from '../src/operations.ts';
+import { encode } from '../src/operations.ts';
+import { SHARD } from '../src/server.ts';
+import { Shard } from '../src/store.ts';
 
-const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
+const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));
+const [GAIOS, SERVER, CLIENT] = [
+  '../../../packages/cli/dist/main.js',
+  '../dist/server.js',
+  '../dist/client.js',
+].map(pathOf);
+const NODE_IDS = [1, 2, 3, 4, 5];
+const GROUPS = Array.from({ length: Shard.groups }, (_, groupIdx) => groupIdx);
 const root = mkdtempSync(join(tmpdir(), 'gaios-store-'));
-const basePort = await freePorts(5);
+const basePort = await freePorts(3 * NODE_IDS.length);
+const [peers, admins, ports] = [0, 1, 2].map((kind) =>
+  NODE_IDS.map((_, at) => `127.0.0.1:${basePort + 5 * kind + at}`),
+);
+const env = { ...process.env, GAIOS_SECRET_FILE: join(root, 'secret') };
+writeFileSync(env.GAIOS_SECRET_FILE, randomBytes(16).toString('hex'), { mode: 0o600 });
 
-interface Answer {
-  readonly error?: string;
-  readonly version?: number;
-  readonly value?: string;
-}
+const run = async (...args: string[]) => {
+  const all = { ...env, GAIOS_ADMIN: admins.join(), GAIOS_CLIENTS: ports.join() };
+  return (await promisify(execFile)(process.execPath, args, { env: all, timeout: 120_000 })).stdout;
+};
+
+/** As an operator would, repeats a command that a dead node has interrupted. */
+const insist = async (...args: string[]): Promise<string> => {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await run(GAIOS, ...args);
+    } catch (error) {
+      const ended = nodes.find((node) => node.hasFailed);
+      if (ended !== undefined) throw new Error(ended.log.slice(-2_000), { cause: error });
+      if (attempt === 10) throw new Error(`${error.message}${error.stdout}`, { cause: error });
+      await sleep(1_000);
+    }
+  }
+};
 
 class StoreNode {
-  stderr = '';
+  log = '';
   readonly nodeId: number;
-  #child!: ChildProcessWithoutNullStreams;
-  #waiting: ((answer: Answer) => void)[] = [];
+  #child!: ChildProcess;
   #closed!: Promise<unknown>;
 
   constructor(nodeId: number) {
@@ -37,129 +64,103 @@ class StoreNode {
   }
 
   start() {
-    const child = spawn(process.execPath, [
-      MAIN,
-      `${this.nodeId}`,
-      join(root, `${this.nodeId}`),
-      `${basePort}`,
-    ]);
-    const waiting: ((answer: Answer) => void)[] = [];
-    [this.#child, this.#waiting, this.#closed] = [child, waiting, once(child, 'close')];
-    child.stdin.on('error', () => {});
-    child.stderr.on('data', (text) => (this.stderr += text));
-    createInterface({ input: child.stdout }).on('line', (line) => waiting.shift()?.(JSON.parse(line)));
+    const flags = {
+      'node-id': this.nodeId,
+      nodes: peers.map((address, at) => `${at + 1}=${address}`).join(),
+      'data-dir': join(root, `${this.nodeId}`),
+      'admin-address': admins[this.nodeId - 1],
+      'clients-address': ports[this.nodeId - 1],
+      // Old log is deleted at once, so that a replica that moves needs a checkpoint.
+      'tuning-hold-log-count': 0,
+      'tuning-hold-log-bytes': 0,
+      'tuning-clean-settle-ms': 0,
+    };
+    const args = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, `${value}`]);
+    const child = (this.#child = spawn(process.execPath, [GAIOS, 'serve', SERVER, ...args], { env }));
+    this.#closed = once(child, 'close');
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (this.log += text));
   }
 
-  ask(line: string): Promise<Answer> {
-    this.#child.stdin.write(`${line}\n`);
-    const answered = new Promise<Answer>((resolve) => this.#waiting.push(resolve));
-    return Promise.race([answered, this.#closed.then(() => ({ error: 'the process has ended' }))]);
+  /** Whether a store of this node is being copied, or a checkpoint is being loaded into one. */
+  has(name: 'copy' | 'incoming') {
+    const folderOf = (groupIdx: number) =>
+      join(root, `${this.nodeId}/machines/${groupIdx}-0/group-${groupIdx}-sm-1`);
+    return GROUPS.some((groupIdx) => existsSync(join(folderOf(groupIdx), name)));
   }
 
-  async insist(line: string): Promise<Answer> {
-    for (let attempt = 1; ; attempt++) {
-      const answer = await this.ask(line);
-      if (answer.error === undefined) return answer;
-      if (attempt === 20)
-        throw new Error(`node ${this.nodeId}, ${line.slice(0, 40)}: ${answer.error}\n${this.stderr}`);
-      await sleep(500);
-    }
+  get hasFailed() {
+    return this.#child.exitCode !== null;
   }
 
-  async kill() {
-    this.#child.kill('SIGKILL');
-    await this.#closed;
-  }
-
-  /** Kills the process as soon as this folder appears beside a store. Returns whether the folder was still there then. */
-  async killAt(name: 'copy' | 'incoming', cause: () => unknown): Promise<boolean> {
-    const folders = Array.from({ length: GROUPS }, (_, groupIdx) =>
-      join(root, `${this.nodeId}`, 'machines', `${groupIdx}-0`, `group-${groupIdx}-sm-1`),
-    );
-    while (!folders.every((folder) => existsSync(folder))) await sleep(20);
-    const isThere = () => folders.some((folder) => existsSync(join(folder, name)));
-    const watchers = folders.map((folder) => watch(folder, () => isThere() && this.#child.kill('SIGKILL')));
-    cause();
-    await this.#closed;
-    for (const watcher of watchers) watcher.close();
-    return isThere();
-  }
-
-  async stop() {
-    this.#child.stdin.end();
+  async stop(signal: NodeJS.Signals) {
+    this.#child.kill(signal);
     await this.#closed;
     return this.#child.exitCode;
   }
 }
 
 const nodes: StoreNode[] = [];
+const writing = new AbortController();
 afterAll(async () => {
-  await Promise.all(nodes.map((node) => node.kill()));
+  writing.abort();
+  await Promise.all(nodes.map((node) => node.stop('SIGKILL')));
   rmSync(root, { recursive: true, force: true });
 });
 
-test('every write is applied once, through kills and a join by checkpoint', async () => {
-  nodes.push(...[1, 2, 3].map((nodeId) => new StoreNode(nodeId)));
-  const [first, second] = nodes as [StoreNode, StoreNode];
-  const keys = Array.from({ length: 48 }, (_, number) => `key-${number}`);
-  expect(new Set(keys.map(groupOf)).size).toBe(GROUPS);
-  for (const key of keys) await first.insist(`get ${key}`);
-  expect(await first.ask('put color red')).toEqual({ status: 'ok', version: 1 });
-  expect(await second.insist('put color blue 0')).toEqual({ status: 'conflict', version: 1 });
+/** Runs a command. Kills the first node that is seen with this folder meanwhile, or else any node, and starts it again. */
+const killDuring = async (name: 'copy' | 'incoming', ...command: string[]) => {
+  const done = insist(...command);
+  let victim: StoreNode | undefined;
+  while (victim === undefined) {
+    const isDone = await Promise.race([done.then(() => true), sleep(5, false)]);
+    victim = isDone ? nodes[randomInt(nodes.length)] : nodes.find((node) => node.has(name));
+  }
+  await victim.stop('SIGKILL');
+  victim.start();
+  await done;
+  await insist('ready', '--wait', '30');
+};
 
-  // A version counts the writes to its key, so a write that is lost or repeated shows in it.
-  const counts = new Map(keys.map((key) => [key, { acknowledged: 0, sent: 0 }]));
-  const put = async (node: StoreNode, key: string) => {
-    const count = counts.get(key)!;
-    count.sent++;
-    const { error } = await node.ask(`put ${key} ${randomBytes(30_000).toString('hex')}`);
-    if (error === undefined) count.acknowledged++;
-    else await sleep(200);
+test('every write is applied once, while nodes are killed and groups move', async () => {
+  nodes.push(...NODE_IDS.map((nodeId) => new StoreNode(nodeId)));
+  await insist('ready', '--wait', '30');
+  expect(await run(CLIENT, 'put', 'color', 'red')).toBe('{"status":"ok","version":1}\n');
+  expect(await run(CLIENT, 'put', 'color', 'blue', '0')).toBe('{"status":"conflict","version":1}\n');
+  await insist('rebalance', '--replicas', '3');
+
+  // Each key has one writer, and its version counts the writes. So a write that is lost or repeated shows at once.
+  const client = await connect(ports, { timeoutMs: 120_000 });
+  const write = async (key: string) => {
+    const shard = client.stateMachine(SHARD, { key });
+    let version = 0;
+    for (; !writing.signal.aborted; await sleep(250)) {
+      const value = randomBytes(1_000).toString('hex');
+      const expected = { status: 'ok', version: ++version };
+      const written = await shard.propose(encode({ key, value })).catch((error: CallError) => {
+        // All replicas that had the result may have been killed.
+        if (error.code !== 'RESULT_LOST' || error.outcome !== 'executed') throw error;
+        return expected;
+      });
+      expect([written, await shard.read(key)]).toEqual([expected, { version, value }]);
+    }
+    return version;
   };
-  for (const key of keys) await put(first, key);
-  const writing = new AbortController();
-  const writers = nodes.map(async (node) => {
-    while (!writing.signal.aborted) await put(node, keys[randomInt(keys.length)]).then(() => sleep(20));
-  });
-  const restart = async (node: StoreNode) => {
-    node.start();
-    await node.insist('get color');
+  const written = Promise.all(Array.from({ length: 16 }, (_, number) => write(`key-${number}`)));
+  const trouble = async () => {
+    for (let round = 0; round < share(1, 5); round++) {
+      await killDuring('copy', 'checkpoint', 'create');
+      await killDuring('incoming', 'drain', `${NODE_IDS[round]}`);
+      await killDuring('incoming', 'rebalance', '--replicas', '3');
+    }
+    writing.abort();
   };
+  const [versions] = await Promise.all([written, trouble()]);
+  await client.close();
 
-  for (let round = 0; round < share(2, 10); round++) {
-    await sleep(randomInt(700));
-    const node = nodes[randomInt(3)];
-    await node.kill();
-    await restart(node);
-  }
-  for (let wasCopying = false; !wasCopying;) {
-    wasCopying = await second.killAt('copy', () => first.insist('checkpoint').catch(() => {}));
-    await restart(second);
-  }
-  writing.abort();
-  await Promise.all(writers);
-
-  await first.insist('checkpoint');
-  await sleep(2_000);
-  const fourth = new StoreNode(4);
-  nodes.push(fourth);
-  // The folder `incoming` shows that the node joins by checkpoint. Its output need not say so: the next process may
-  // finish the loads before `Node.run` resolves, and so before the example listens for events.
-  let added: Promise<Answer> | undefined;
-  for (let wasLoading = false; !wasLoading;) {
-    wasLoading = await fourth.killAt('incoming', () => (added ??= first.insist('add 4')));
-    fourth.start();
-  }
-  await added;
-  await first.insist('checkpoint');
-
-  for (const [key, { acknowledged, sent }] of counts) {
-    const [one, ...others] = await Promise.all(nodes.map((node) => node.insist(`get ${key}`)));
-    expect(one.version).toBeGreaterThanOrEqual(acknowledged);
-    expect(one.version).toBeLessThanOrEqual(sent);
-    for (const other of others) expect(other).toEqual(one);
-  }
-  expect(first.stderr).toMatch(/group 7: master \d[^]*group 7: 4 members/);
-  for (const node of nodes) expect(node.stderr).not.toMatch(/differ/);
-  expect(await Promise.all(nodes.map((node) => node.stop()))).toEqual([0, 0, 0, 0]);
-}, 300_000);
+  expect(Math.min(...versions)).toBeGreaterThan(5);
+  expect(await run(CLIENT, 'get', 'color')).toBe('{"version":1,"value":"red"}\n');
+  // The replicas compare their stores at this checkpoint.
+  await insist('checkpoint', 'create');
+  for (const node of nodes) expect(node.log).not.toMatch(/"level":"error".*differ/);
+  expect(await Promise.all(nodes.map((node) => node.stop('SIGTERM')))).toEqual([0, 0, 0, 0, 0]);
+}, 600_000);

@@ -3,7 +3,18 @@
  * docs/internals/protocol.md, "Exactly once").
  */
 
-import { core, engine, scheduled, simulator, threeVoters, type PlantedBug } from './bug.ts';
+import {
+  bug,
+  core,
+  engine,
+  oneVoter,
+  probe,
+  scheduled,
+  services,
+  simulator,
+  threeVoters,
+  type PlantedBug,
+} from './bug.ts';
 
 export const executionBugs = {
   'executed-out-of-order': {
@@ -219,4 +230,25 @@ export const executionBugs = {
       { by: 'laboratory', given: { steps: 900, learners: [4], weights: { cut: 5, heal: 3, campaign: 3 } } },
     ],
   },
+  // The handles for machines on bytes: B1 and B3.
+  'bytes-repeated-under-new-id': bug(
+    'once',
+    'a handle repeats a value without its request id',
+    { by: 'bytes', given: oneVoter },
+    {
+      file: services('bytes/byte-machine'),
+      find: 'this.#machine.smId, { requestId })',
+      replace: 'this.#machine.smId, {})',
+    },
+  ),
+  'forgotten-session-repeats': bug(
+    'once',
+    'the repeat of a forgotten session is executed',
+    probe('forgottenSession'),
+    {
+      file: core('exactly-once/client-table'),
+      find: 'if (this.#rows.size < CLIENTS_MAX) return undefined;',
+      replace: 'if (this.#rows.size <= CLIENTS_MAX) return undefined;',
+    },
+  ),
 } as const satisfies Readonly<Record<string, PlantedBug>>;

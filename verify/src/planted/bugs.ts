@@ -1,6 +1,5 @@
 /** The list of all planted bugs, for `pnpm planted`. Those in the core are also available to `pnpm model --plant`. */
 
-import { byteBugs } from './bugs-bytes.ts';
 import { callerBugs } from './bugs-callers.ts';
 import { archiveBugs, checkpointBugs, purgeBugs } from './bugs-checkpoints.ts';
 import { choiceBugs } from './bugs-choice.ts';
@@ -47,7 +46,6 @@ export const plantedBugs = {
   ...skipBugs,
   ...clientBugs,
   ...callerBugs,
-  ...byteBugs,
   ...purgeBugs,
   ...archiveBugs,
   ...identityBugs,
