@@ -471,6 +471,8 @@ describe('a group', () => {
     const joint = configuration(voters(1, 2, 4), [...voters(1, 2, 3), member(4, 'learner')]);
     const world = new World({ ...calm, configuration: joint });
     world.wipe(2);
+    // Otherwise the leader could leave the joint configuration before it can bind the disk.
+    world.nodes.get(2).executedUpTo = world.end;
     for (let i = 0; i < 40; i++) world.step();
     expect(world.history[1]).toMatchObject({
       members: [member(1), member(2, 'voter', disk(2, 1)), member(4)],

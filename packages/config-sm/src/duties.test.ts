@@ -95,9 +95,9 @@ describe('a leader', () => {
   test.each([
     [998, undefined],
     [999, 'bind'],
-  ])('of a placed group at version 999 finds a new disk at %d, and has the duty %s', (chosenUpTo, kind) => {
+  ])('at version 999 finds a new disk at %d, and has the duty %s', (chosenUpTo, kind) => {
     const facts = factsOf([1, 2, 3], { 2: { ...fresh, chosenUpTo } });
-    expect(decideDuty(1, { ...three, version: 999 }, facts, { isPlaced: true })?.kind).toBe(kind);
+    expect(decideDuty(1, { ...three, version: 999 }, facts)?.kind).toBe(kind);
   });
 });
 

@@ -51,12 +51,10 @@ export const decideDuty = (
   self: number,
   configuration: Configuration,
   facts: GroupFacts,
-  { isPlaced = false }: Pick<DutyOptions, 'isPlaced'> = {},
+  _options?: Pick<DutyOptions, 'isPlaced'>,
 ): Duty | undefined => {
   if (configuration.version === 0) return undefined;
-  return (
-    binding(configuration, facts, isPlaced ? configuration.version : 0) ?? leaving(self, configuration, facts)
-  );
+  return binding(configuration, facts) ?? leaving(self, configuration, facts);
 };
 
 /** The members that answer with a disk that is not bound to them. */
@@ -70,13 +68,17 @@ const strangers = (configuration: Configuration, facts: GroupFacts): { member: M
 const isFormer = ({ formerDisks = [] }: Configuration, storageId: string): boolean =>
   formerDisks.includes(storageId);
 
-/** Binds one disk per change, once its node has nearly all chosen instances, and all up to `least`. */
-const binding = (configuration: Configuration, facts: GroupFacts, least: number): Duty | undefined => {
+/**
+ * Binds one disk per change, once its node has nearly all chosen instances, and holds the present configuration (M9).
+ * However few instances it lacks before that, they may be in a checkpoint that takes long to send, and it cannot vote
+ * without them. Old news that its node is no member could also make it delete a replica that counts.
+ */
+const binding = (configuration: Configuration, facts: GroupFacts): Duty | undefined => {
   for (const { member, present: to } of strangers(configuration, facts)) {
     const { nodeId, storageId: from } = member;
     const { behind } = report(member, facts);
     if (isFormer(configuration, to) || behind > CAUGHT_UP_LAG_INSTANCES) continue;
-    if ((facts.nodes.get(nodeId)?.chosenUpTo ?? 0) < least) continue;
+    if ((facts.nodes.get(nodeId)?.chosenUpTo ?? 0) < configuration.version) continue;
     return { kind: 'bind', nodeId, from, to, change: rebindingOf(configuration, nodeId, to) };
   }
   return undefined;
@@ -118,10 +120,7 @@ export interface DutyOptions {
   readonly retryMs: number;
   /** Whether the leader would keep its lease with this change. The change is not proposed before. */
   readonly covers: (change: ConfigurationChange) => boolean;
-  /**
-   * The directory may take the group from a node. Then a disk is bound only when it holds the present configuration.
-   * Before that, old news that its node is no member could make it delete a replica that votes (M9).
-   */
+  /** @deprecated Has no effect. In every group, a disk is bound only when it holds the present configuration. */
   readonly isPlaced?: boolean;
 }
 
@@ -172,7 +171,7 @@ export class LeaderDuties {
     if (!this.#leads || this.#configuration === undefined) return;
     this.#sayDisks(this.#configuration, facts);
     if (this.#retryAtMs !== Infinity) return;
-    this.#duty = decideDuty(this.#options.self, this.#configuration, facts, this.#options);
+    this.#duty = decideDuty(this.#options.self, this.#configuration, facts);
     if (this.#duty !== undefined) this.#retryAtMs = this.#nowMs + this.#options.retryMs;
   }
 

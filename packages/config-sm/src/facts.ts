@@ -44,7 +44,7 @@ export interface NodeReport {
   readonly answers: boolean;
   /** Whether the node answers with the disk that the configuration binds to it. */
   readonly bound: boolean;
-  /** How many instances the node lacks; Infinity: nothing is known of it. */
+  /** How many instances the node lacks, or has yet to execute before it may vote; Infinity: nothing is known of it. */
   readonly behind: number;
   readonly missing: readonly Missing[];
 }
@@ -64,6 +64,22 @@ export const report = (
   if (!bound) missing.push(formerDisks.includes(facts.storageId) ? 'newDisk' : 'disk');
   if (behind > CAUGHT_UP_LAG_INSTANCES) missing.push('log');
   return { nodeId, answers: facts.answers, bound, behind, missing };
+};
+
+/**
+ * The same for a member that is to get a vote. It must also have executed the present configuration, and so its own
+ * addition (M4). However short the log is, the state may be large.
+ */
+export const reportForVote = (
+  member: Member,
+  facts: GroupFacts,
+  { version, formerDisks }: Configuration,
+): NodeReport => {
+  const known = report(member, facts, formerDisks);
+  const { executedUpTo = version } = facts.nodes.get(member.nodeId) ?? {};
+  if (executedUpTo >= version) return known;
+  const behind = Math.max(known.behind, version - executedUpTo);
+  return { ...known, behind, missing: [...new Set([...known.missing, 'log' as const])] };
 };
 
 /** The members that would count as voters now: they answer with the bound disk, and have caught up. */

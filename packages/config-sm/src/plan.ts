@@ -5,7 +5,7 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import type { Configuration, Member } from '@gaios/core';
-import { readyAmong, report, type GroupFacts, type NodeReport } from './facts.ts';
+import { readyAmong, report, reportForVote, type GroupFacts, type NodeReport } from './facts.ts';
 import { everybody, voterIds, type Sides, type Target } from './members.ts';
 import { targetOf, type MembershipOperation } from './operations.ts';
 import { isMet, sidesOf, type SideQuorum } from './quorums.ts';
@@ -49,7 +49,11 @@ export const planMembership = (
   const steps =
     operation.kind === 'takeBack' ? takingBack(target) : stepsTo(configuration, target, facts.leader);
   const stages = stagesOf(configuration, steps, facts);
-  const nodes = everybody(configuration).map((member) => report(member, facts, configuration.formerDisks));
+  const nodes = everybody(configuration).map((member) =>
+    steps.some(({ ready }) => ready.includes(member.nodeId))
+      ? reportForVote(member, facts, configuration)
+      : report(member, facts, configuration.formerDisks),
+  );
   const refusals = [...promotionRefusal(operation, nodes, steps), ...quorumRefusals(stages, steps)];
   return { fromVersion: configuration.version, target, steps, stages, nodes, refusals };
 };
@@ -116,7 +120,7 @@ export const unmetOf = (
 ): Unmet | undefined => {
   const members = everybody(configuration);
   const ready = members.filter(({ nodeId }) => step.ready.includes(nodeId));
-  const reported = (member: Member): NodeReport => report(member, facts, configuration.formerDisks);
+  const reported = (member: Member): NodeReport => reportForVote(member, facts, configuration);
   if (force) {
     const nodes = ready.filter((member) => !couldVote(member, facts)).map(reported);
     return nodes.length === 0 ? undefined : { nodes, sides: [] };

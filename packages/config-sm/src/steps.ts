@@ -31,7 +31,7 @@ export type StepKind =
 
 export interface Step extends Sides {
   readonly kind: StepKind;
-  /** The nodes that begin to vote with this step. They must be bound, have caught up and answer. */
+  /** The nodes that begin to vote with this step. They must be bound, answer, and have caught up (`reportForVote`). */
   readonly ready: readonly number[];
 }
 

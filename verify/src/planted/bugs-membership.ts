@@ -39,6 +39,17 @@ const rolledBack: BySimulator = {
   },
 };
 
+/** Node 4 is added as a voter, and its machine executes slowly. */
+const slowJoin = scheduled(
+  [
+    { kind: 'addMember', atMs: 1_000, durationMs: 1_000, nodes: [1], amount: 7 },
+    ...[1_002, 1_010, 1_030].map(
+      (atMs) => ({ kind: 'laggingMachine', atMs, durationMs: 900, nodes: [4], amount: 20 }) as const,
+    ),
+  ],
+  { spares: 1 },
+);
+
 const lostDisks: ByLaboratory = {
   by: 'laboratory',
   given: { steps: 1200, spares: [4, 5], weights: { reconfigure: 1.5, campaign: 2, wipe: 0.3 } },
@@ -161,6 +172,18 @@ export const membershipBugs = {
       },
     ],
     detectors: [churn],
+  },
+  'vote-before-execution': {
+    rule: '7',
+    does: 'a new member gets its vote when it has the log, although it has not executed its own addition',
+    change: [
+      {
+        file: configSm('facts'),
+        find: 'if (executedUpTo >= version) return known;',
+        replace: 'if (executedUpTo >= 0) return known;',
+      },
+    ],
+    detectors: [slowJoin],
   },
   'counted-in-next-configuration': {
     rule: '4',
@@ -304,7 +327,7 @@ export const membershipBugs = {
         [
           { kind: 'hungDisk', atMs: 2_000, durationMs: 200, nodes: [2], amount: 0 },
           { kind: 'hungDisk', atMs: 2_000, durationMs: 200, nodes: [3], amount: 0 },
-          { kind: 'addLearner', atMs: 2_001, durationMs: 100, nodes: [1], amount: 1 },
+          { kind: 'addLearner', atMs: 2_001, durationMs: 100, nodes: [1], amount: 7 },
         ],
         { voters: 3, learners: 0, spares: 1, groups: 1, simulatedMs: 2_500, operationsPerSecond: 5 },
       ),

@@ -201,8 +201,8 @@ export const readmissionBugs = {
     change: [
       {
         file: configSm('duties'),
-        find: 'isPlaced ? configuration.version : 0',
-        replace: 'isPlaced ? 0 : 0',
+        find: '?? 0) < configuration.version) continue;',
+        replace: '?? 0) < 0) continue;',
       },
     ],
     detectors: [returning(fault('wipedDisk', 1_450, 1, [3]))],

@@ -127,7 +127,6 @@ export class GroupMembership implements Due, MemberProbeHost {
       self: shared.self.nodeId,
       retryMs: this.#intervalMs,
       covers: (change) => this.#isCovered(change),
-      isPlaced: this.#isPlaced,
     });
     this.#probe = new MemberProbe(this, this.#intervalMs);
     this.#notices = new RemovalNotices(this, (nodeId) => this.#tell(nodeId, 0));
@@ -249,7 +248,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     const lacked = (this.answerOf(from.nodeId, -Infinity)?.chosenUpTo ?? 0) < version;
     this.#probe.answered(from, message);
     // Its disk may be bound now (`#askForBinding`). Any other answer must not begin a round, which brings more answers.
-    if (this.#isPlaced && lacked && message.chosenUpTo >= version && !this.#probe.isAsking) this.#check();
+    if (lacked && message.chosenUpTo >= version && !this.#probe.isAsking) this.#check();
     const { configuration: told } = this.#probe.facts();
     // Asks the other members which instances they know to be chosen.
     if (told !== undefined && isRemoval(this.machine.configuration, told, this.self.nodeId))
@@ -379,7 +378,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     const { executedUpTo, availableUpTo } = executor;
     const { gid, leader } = view;
     // A disk is bound for what it holds, which a crash must not undo (M9).
-    const chosenUpTo = this.#isPlaced && !view.bound ? availableUpTo : view.chosenUpTo;
+    const chosenUpTo = view.bound ? view.chosenUpTo : availableUpTo;
     const fortifiers = leads ? this.#fortifiers() : [];
     return {
       kind: 'Facts',
@@ -425,16 +424,10 @@ export class GroupMembership implements Due, MemberProbeHost {
     this.#work();
   }
 
-  /** The directory may take every group but its own from a node. */
-  get #isPlaced(): boolean {
-    return this.#group.groupIdx !== 0;
-  }
-
   /** The leader waits until this disk holds the present configuration (M9), and would ask again only after a while. */
   #askForBinding(configuration: Configuration): void {
     const { leader, bound } = this.#group.view;
-    if (!this.#isPlaced || bound || leader === 0 || memberOf(configuration, this.self.nodeId) === undefined)
-      return;
+    if (bound || leader === 0 || memberOf(configuration, this.self.nodeId) === undefined) return;
     this.#tell(leader, configuration.version);
   }
 

@@ -57,9 +57,10 @@ test('it gets a checkpoint from a new member that cannot lead without it', async
   // Its new disk is bound, but it does not learn that, and so it gives nobody its vote.
   const versionAt = (nodeId: number): number => cluster.node(nodeId).showMembership(0).version;
   const before = versionAt(1);
+  const { chosenUpTo } = cluster.node(1).status().groups[0];
   cluster.loseDisk(3);
   cluster.network.filter = ({ to, payload }) =>
-    to !== 3 || !decodePayload(payload).messages?.some(({ message }) => message.chosenUpTo > 2);
+    to !== 3 || !decodePayload(payload).messages?.some(({ message }) => message.chosenUpTo > chosenUpTo);
   await world.boot(3);
   await cluster.until('the disk is bound', () => versionAt(1) > before);
   expect(versionAt(3)).toBeLessThanOrEqual(before);

@@ -12,6 +12,7 @@ import type { Member } from '@gaios/core';
 import type { GroupStatus, Node, NodeEvents, NodeStatus } from 'gaios';
 import type { UnderWay } from '../../ports/memory-disk.ts';
 import { Calls } from '../checkers/calls.ts';
+import { Joins } from '../checkers/joins.ts';
 import { LogChecker } from '../checkers/log.ts';
 import { Masters } from '../checkers/masters.ts';
 import { NO_RESULT, Operations } from '../checkers/operations.ts';
@@ -84,6 +85,7 @@ export class Watcher {
   readonly masters = new Masters();
   readonly memberships: Memberships;
   readonly changes: Changes;
+  readonly joins: Joins;
   readonly readmissions: Readmissions;
   readonly shipping: Shipping;
   readonly checkpoints: CheckpointWatcher;
@@ -109,6 +111,7 @@ export class Watcher {
     );
     this.memberships = new Memberships(this.logs);
     this.changes = new Changes(this.logs);
+    this.joins = new Joins(this.logs);
     this.readmissions = new Readmissions(this.logs);
     this.shipping = new Shipping(options);
     this.checkpoints = new CheckpointWatcher(this);
@@ -172,6 +175,9 @@ export class Watcher {
       this.tell(node.nodeId, `group ${groupIdx}: members ${version}: ${textOfMembers(members)}`);
       this.check(() => this.memberships.told(node, groupIdx, version, members));
     });
+    for (const { groupIdx, executedUpTo } of running.status().groups)
+      this.joins.executed(node, groupIdx, executedUpTo);
+    running.on('executed', ({ groupIdx, executedUpTo }) => this.joins.executed(node, groupIdx, executedUpTo));
     this.checkpoints.started(node, running);
     running.on('membershipProgress', (event) => {
       this.tell(node.nodeId, `group ${event.groupIdx}: change ${textOfProgress(event)}`);
@@ -264,6 +270,10 @@ export class Watcher {
         if (message.kind === 'TakeCheckpoint') this.checkpoints.takes(node, to, message.groupIdx);
         this.shipping.sent(node, to, message);
       }
+      // Nobody can listen to the events of a node that is still starting.
+      const facts = decoded.kind === 'facts' ? decoded.message : undefined;
+      if (facts?.kind === 'Facts' && node.status(facts.groupIdx) === undefined)
+        this.joins.executed(node, facts.groupIdx, facts.executedUpTo);
       for (const { groupIdx, message } of groupMessagesIn(decoded)) {
         this.logs[groupIdx]?.sent(node.nodeId, node.disk.storageId, message);
         this.readmissions.sent(node, groupIdx, message);
@@ -286,6 +296,7 @@ export class Watcher {
         const chosenBefore = log?.chosenUpTo(node.nodeId, node.disk.storageId);
         // The log comes first, since the same write may store the removal of a node for which log was kept.
         log?.written(node.nodeId, node.disk.storageId, write);
+        this.joins.written(write.groupIdx);
         if (write.deleteBelow !== undefined && !this.#isLeaving(node, write.groupIdx))
           this.checkpoints.cleaning(node, write, chosenBefore);
       }

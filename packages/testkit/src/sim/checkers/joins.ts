@@ -1,0 +1,72 @@
+/**
+ * Checks how nodes join a group (invariants M4, M9 and O21). A disk is bound only when it holds the configuration, and a
+ * member gets its vote only when it has executed its own addition.
+ */
+
+import { boundStorage, isInitial, membersOf, votersOf } from '@gaios/core';
+import type { AppliedChange, LogChecker } from './log.ts';
+import type { OpenDisk } from './readmissions.ts';
+import { violated } from './violation.ts';
+
+interface Joiner {
+  readonly nodeId: number;
+  readonly disk: { readonly storageId: string };
+}
+
+export class Joins {
+  readonly #logs: readonly LogChecker[];
+  /** By disk and group: the highest instance that the disk has ever executed. */
+  readonly #executed = new Map<string, number>();
+  /** The processes that were asked for a forced change, with its group. */
+  readonly #forced = new Set<string>();
+  /** By group: how many of its changes are checked. */
+  readonly #checked: number[] = [];
+
+  constructor(logs: readonly LogChecker[]) {
+    this.#logs = logs;
+  }
+
+  executed({ disk }: Joiner, groupIdx: number, upTo: number): void {
+    const key = `${disk.storageId}/${groupIdx}`;
+    this.#executed.set(key, Math.max(upTo, this.#executed.get(key) ?? 0));
+  }
+
+  /** A process is asked for a forced change, which waits for nobody. */
+  forced({ storageId, boot }: OpenDisk, groupIdx: number): void {
+    this.#forced.add(`${storageId}.${boot}/${groupIdx}`);
+  }
+
+  /** Called after each write of a group, which may show that a change is chosen. */
+  written(groupIdx: number): void {
+    const log = this.#logs[groupIdx];
+    const checked = this.#checked[groupIdx] ?? 0;
+    if (log === undefined || log.applied.length === checked) return;
+    this.#checked[groupIdx] = log.applied.length;
+    for (const change of log.applied.slice(checked))
+      if (!isInitial(change.before)) this.#check(log, groupIdx, change);
+  }
+
+  #check(log: LogChecker, groupIdx: number, { before, after, by }: AppliedChange): void {
+    const isForced = this.#forced.has(`${by.storageId}.${by.boot}/${groupIdx}`);
+    for (const nodeId of membersOf(after)) {
+      const disk = boundStorage(after, nodeId);
+      const executed = this.#executed.get(`${disk}/${groupIdx}`) ?? 0;
+      const name = `version ${after.version} of group ${groupIdx}`;
+      const isNewDisk = disk !== '' && disk !== boundStorage(before, nodeId);
+      if (isNewDisk && executed < before.version && !log.held(nodeId, disk, before.version))
+        violated('join', `${name} binds a disk of node ${nodeId} that lacks version ${before.version}`);
+      if (isForced || votersOf(before).includes(nodeId) || !votersOf(after).includes(nodeId)) continue;
+      const added = additionOf(log, nodeId, before.version);
+      if (executed < added)
+        violated(
+          'join',
+          `${name} gives node ${nodeId} a vote. It was added at ${added}, but has executed ${executed}`,
+        );
+    }
+  }
+}
+
+/** The version that has last added the node, up to `version`. That of a founder is 1. */
+const additionOf = ({ applied }: LogChecker, nodeId: number, version: number): number =>
+  applied.findLast(({ before, after }) => after.version <= version && !membersOf(before).includes(nodeId))
+    ?.after.version ?? 1;
