@@ -39,10 +39,13 @@ const rolledBack: BySimulator = {
   },
 };
 
-/** Node 4 is added as a voter, and its machine executes slowly. */
+/** Node 4 starts, and is added to group 0 as a voter. */
+const addition = { kind: 'addMember', atMs: 1_000, durationMs: 1_000, nodes: [1], amount: 7 } as const;
+
+/** The machine of the new node executes slowly. */
 const slowJoin = scheduled(
   [
-    { kind: 'addMember', atMs: 1_000, durationMs: 1_000, nodes: [1], amount: 7 },
+    addition,
     ...[1_002, 1_010, 1_030].map(
       (atMs) => ({ kind: 'laggingMachine', atMs, durationMs: 900, nodes: [4], amount: 20 }) as const,
     ),
@@ -184,6 +187,18 @@ export const membershipBugs = {
       },
     ],
     detectors: [slowJoin],
+  },
+  'stranger-fetches-groups': {
+    rule: '7',
+    does: 'a new node fetches every initial group, also those of which it is not a member',
+    change: [
+      {
+        file: engine('membership/membership'),
+        find: 'return gid === 0 && promised === 0;',
+        replace: 'return gid === 0 && promised < 0;',
+      },
+    ],
+    detectors: [scheduled([addition], { spares: 1, groups: 2 })],
   },
   'counted-in-next-configuration': {
     rule: '4',

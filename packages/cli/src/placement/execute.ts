@@ -72,7 +72,7 @@ class Execution {
       .filter(({ changesMembers }) => changesMembers)
       .toSorted((a, b) => lacksQuorum(a) - lacksQuorum(b));
     await this.#foundDirectory();
-    // A new node runs all initial groups until the directory tells it otherwise. It is to join them afresh.
+    // A new node has a replica of each initial group until the directory tells it otherwise. It is to join them afresh.
     if (moves.length > 0) await this.#withoutLeftovers();
     await this.#forEach(moves, async (group) => {
       await this.#moveMembers(group);

@@ -205,10 +205,9 @@ export class DirectoryManager {
     const { table } = this.#context;
     const entries = this.machine.entries;
     if (entries.length > 0) return entries.map((entry) => this.info(entry));
-    return table.all.map(({ groupIdx, view, bootstrap, members }) => {
-      const { gid, configuration } = view;
+    return table.all.map(({ groupIdx, view, bootstrap, members, membership }) => {
+      const { gid, version } = membership.without ?? view.configuration;
       const { life, kind } = bootstrap;
-      const { version } = configuration;
       return {
         groupIdx,
         gid,

@@ -126,7 +126,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
     this.#replayTo = replayTo;
     this.leadership = new GroupLeadership(this, shared);
     this.master = new GroupMaster(shared, this.leadership, replayTo);
-    this.membership = new GroupMembership(this, shared, replayTo);
+    this.membership = new GroupMembership(this, shared, stored);
     this.disk = new DiskBinding(self, (step, line) => telemetry.emit('diskStep', { groupIdx, step, line }), {
       groupIdx,
       isPlaced: stored.joinsAt !== undefined,
@@ -229,7 +229,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
   }
 
   get members(): readonly Member[] {
-    const { members, outgoing = [] } = this.view.configuration;
+    const { members, outgoing = [] } = this.membership.without ?? this.view.configuration;
     const leaving = outgoing.filter((old) => !members.some(({ nodeId }) => nodeId === old.nodeId));
     return [...members, ...leaving];
   }
@@ -298,7 +298,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
     }
     if (this.draining) return new GaiosError('GROUP_DRAINING', undefined, { facts: { groupIdx } });
     if (this.stall !== undefined) return this.stall;
-    return forProposal && !this.#mayPropose
+    return (forProposal && !this.#mayPropose) || this.membership.without !== undefined
       ? new GaiosError('NOT_A_MEMBER', undefined, { facts: { groupIdx } })
       : undefined;
   }
@@ -316,7 +316,9 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
       draining,
       stopReason,
       replayTo,
-      lacksState: this.lacksState,
+      // The replica knows that its disk is bound a moment before this group does.
+      lacksState: this.lacksState || !this.#mayPropose,
+      isOutside: this.membership.without !== undefined,
       notVoting,
       groupIdx: this.groupIdx,
       isPlaced,
@@ -368,6 +370,10 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
   entering(): void {
     this.#hasEntered = true;
     if (!this.#inTurn) this.#shared.driver.mark(this);
+  }
+
+  heardFrom(nodeId: number): void {
+    this.#others.hear(nodeId);
   }
 
   receive(from: Speaker, message: Message, gid: number): void {
@@ -485,6 +491,8 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
   send({ to, gid, message }: Send): void {
     const { self } = this.#shared;
     if (to === self.nodeId) this.receive(self, message, gid);
+    else if (message.kind === 'AskForLearn' && this.membership.awaitsAddition)
+      this.membership.askForMembers(to);
     else this.#sender.add(to, gid, message);
   }
 

@@ -12,7 +12,10 @@ export interface OperatedGroup extends Readonly<Pick<Group, Facts>> {
   readonly machines: Pick<Group['machines'], 'get'>;
   readonly executor: Readonly<Pick<Group['executor'], Progress | 'isStalled'>>;
   readonly leadership: Pick<Group['leadership'], 'isKnown'>;
-  readonly membership: Pick<Group['membership'], 'steps' | 'own' | 'askHowFar' | 'answerOf' | 'newest'>;
+  readonly membership: Pick<
+    Group['membership'],
+    'steps' | 'own' | 'askHowFar' | 'answerOf' | 'newest' | 'awaitsAddition'
+  >;
   readonly disk: Pick<Group['disk'], 'lines'>;
   readonly audit: { readonly forks: Pick<Group['audit']['forks'], 'status'> };
   readonly logRepair: Pick<Group['logRepair'], 'read'>;

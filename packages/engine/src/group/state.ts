@@ -5,7 +5,7 @@ import type { ReplicaView } from '@gaios/core';
 import type { GroupState } from '../api/types.ts';
 import type { Condition } from '../execution/condition.ts';
 import type { LongLoad, Stall } from '../execution/stalls.ts';
-import { LEARNS_ONLY, silentLine } from '../requests/no-leader.ts';
+import { LEARNS_ONLY, outsideLine, silentLine } from '../requests/no-leader.ts';
 import { unboundReason } from '../membership/disk-binding.ts';
 import { reasonOf } from '../util/errors.ts';
 
@@ -37,6 +37,8 @@ export interface StateFacts {
   readonly silent: readonly number[];
   /** This node does not take part in founding the group. */
   readonly foundsNothing: boolean;
+  /** The peers say that this node is not a member, so it has fetched nothing. */
+  readonly isOutside: boolean;
   /** The directory has made this node start the group. */
   readonly isPlaced: boolean;
 }
@@ -68,6 +70,7 @@ export const describeState = (facts: StateFacts): StateAndReason => {
   }
   if (executedUpTo < replayTo) return { state: 'joining', reason: `replaying up to ${replayTo}` };
   const { gid, bound, configuration } = view;
+  if (facts.isOutside) return { state: 'joining', reason: outsideLine(self.nodeId) };
   if (gid === 0) {
     const reason = foundsNothing ? LEARNS_ONLY : unfoundedReason(silent);
     return { state: 'joining', reason: notVoting ?? reason };

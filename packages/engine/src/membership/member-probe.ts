@@ -50,6 +50,11 @@ export class MemberProbe {
     return this.#roundEndsMs;
   }
 
+  /** The newest configuration that a peer has sent. */
+  get told(): Configuration | undefined {
+    return this.#configuration;
+  }
+
   get isAsking(): boolean {
     return this.#waitingFor !== undefined;
   }
@@ -64,15 +69,18 @@ export class MemberProbe {
     return asked;
   }
 
-  answered({ nodeId, storageId }: Identity, facts: FactMessageOf<'Facts'>): void {
+  /** Returns the configuration in the answer, if it has one. */
+  answered({ nodeId, storageId }: Identity, facts: FactMessageOf<'Facts'>): Configuration | undefined {
     this.#answers.set(nodeId, { storageId, atMs: this.#host.nowMs(), facts });
     this.#waitingFor?.delete(nodeId);
-    if (facts.configuration.length === 0) return;
+    if (facts.configuration.length === 0) return undefined;
     try {
       const told = decodeMembership(facts.configuration);
       if (told.version > (this.#configuration?.version ?? 0)) this.#configuration = told;
+      return told;
     } catch {
       // The configuration is unusable. The other facts still count.
+      return undefined;
     }
   }
 

@@ -38,6 +38,7 @@ import {
   type ConfigurationChange,
   type ReplicaView,
   type Speaker,
+  type StoredReplica,
 } from '@gaios/core';
 import type { ChangeOptions, EngineEvents } from '../api/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
@@ -64,6 +65,7 @@ interface MembershipGroup {
     fortifiersCover(configuration: Configuration): boolean;
   };
   refusal(forProposal: boolean): GaiosError | undefined;
+  heardFrom(nodeId: number): void;
 }
 
 interface MembershipShared extends NodeContext {
@@ -107,6 +109,8 @@ export class GroupMembership implements Due, MemberProbeHost {
   readonly #probe: MemberProbe;
   readonly #notices: RemovalNotices;
   readonly #intervalMs: number;
+  /** The directory, the option `followNodeId` or a peer has said that this node is to have the group. */
+  #isPlaced: boolean;
   #leads = false;
   #call: Call | undefined;
   #onCallEnded: (() => void) | undefined;
@@ -117,9 +121,10 @@ export class GroupMembership implements Due, MemberProbeHost {
   #again = false;
   #ended = false;
 
-  /** `replayTo` is the last instance that is replayed from the log on disk at the start. */
-  constructor(group: MembershipGroup, shared: MembershipShared, replayTo: number) {
+  constructor(group: MembershipGroup, shared: MembershipShared, { stored, joinsAt }: StoredReplica) {
     const { bootstrap } = group;
+    const isListed = group.groupIdx === 0 || bootstrap.life > 0 || joinsAt !== undefined;
+    this.#isPlaced = isListed || shared.options.followNodeId !== undefined;
     this.#group = group;
     this.#shared = shared;
     this.#intervalMs = group.tuning.heartbeatIntervalMs;
@@ -135,7 +140,7 @@ export class GroupMembership implements Due, MemberProbeHost {
       initialMembers: bootstrap.members,
       life: bootstrap.life,
       rules,
-      replayedUpTo: replayTo,
+      replayedUpTo: stored?.meta.chosenUpTo ?? 0,
       onMembershipChange: (groupIdx, members, version, configuration, isLoaded = false) => {
         shared.listener.membershipChanged({ groupIdx, members, version });
         this.#configured(configuration, isLoaded);
@@ -157,8 +162,8 @@ export class GroupMembership implements Due, MemberProbeHost {
     const { groupIdx, tuning } = this.#group;
     const { signal, force = false, version, timeoutMs = tuning.timeoutMs } = options;
     // A node that was removed may still confirm its removal.
-    const proposes = !continues || restOf(this.machine.configuration, operation) !== undefined;
-    const refusal = this.#group.refusal(proposes) ?? this.#stranger();
+    const proposes = !continues || restOf(this.known, operation) !== undefined;
+    const refusal = this.#refusal(proposes) ?? this.#stranger();
     if (refusal !== undefined) return Promise.reject(refusal);
     if (signal?.aborted === true) return Promise.reject(this.#error('ABORTED', signal.reason));
     if (this.#call !== undefined) {
@@ -190,7 +195,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     return new Promise((resolve, reject) => {
       const joins = new JoinProgress(changer, this.#shared.longOperations);
       this.#call = { changer, force, joins, byProgress: isByProgress(options), resolve, reject, release };
-      changer.configured(this.machine.configuration);
+      changer.configured(this.known);
       this.#work();
     });
   }
@@ -203,22 +208,27 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   /** What a change would do, according to a new round of answers from the members. */
   async plan(operation: MembershipOperation): Promise<Plan> {
-    const refusal = this.#group.refusal(false);
+    const refusal = this.#refusal(false);
     if (refusal !== undefined) throw refusal;
     await new Promise<void>((resolve) => {
       this.#planners.push(resolve);
       this.#ask();
       this.#work();
     });
-    const { configuration } = this.machine;
+    const configuration = this.known;
     const plan = planMembership(configuration, operation, this.#probe.facts());
     this.#shared.transport.checkPeers?.(newAddresses(configuration, plan.target));
     return plan;
   }
 
+  /** A replica that is kept waiting refuses every call, but knows enough to plan a change, or to confirm that it is done. */
+  #refusal(proposes: boolean): GaiosError | undefined {
+    return this.without === undefined || proposes || this.#ended ? this.#group.refusal(proposes) : undefined;
+  }
+
   /** The error for a node that has learned nothing of the group yet and is not one of its founders. */
   #stranger(): GaiosError | undefined {
-    const { version, members } = this.machine.configuration;
+    const { version, members } = this.known;
     const own = members.find(({ nodeId }) => nodeId === this.self.nodeId);
     if (version > 0 || own?.role === 'voter') return undefined;
     return new GaiosError('NOT_A_MEMBER', undefined, { facts: { groupIdx: this.#group.groupIdx } });
@@ -232,6 +242,42 @@ export class GroupMembership implements Due, MemberProbeHost {
     this.#shared.deadlines.remove(this);
   }
 
+  // ---------------------------------------------------------------- joining
+
+  /**
+   * Whether this replica is empty, and must not fetch the log yet. The options of a new node name all initial groups, but
+   * it may be meant for only some of them, and the others need not fit on its disk (O21). A disk that has promised
+   * anything takes part already.
+   */
+  get awaitsAddition(): boolean {
+    if (this.#isPlaced) return false;
+    const { gid, promised } = this.#group.view;
+    return gid === 0 && promised === 0;
+  }
+
+  /** The configuration according to the peers, while it keeps this node waiting for its addition. */
+  get without(): Configuration | undefined {
+    return this.awaitsAddition ? this.#probe.told : undefined;
+  }
+
+  /** The configuration that this node has executed or, if it is kept waiting, has been told. */
+  get known(): Configuration {
+    return this.without ?? this.machine.configuration;
+  }
+
+  /** What a replica that awaits its addition asks in place of the log. */
+  askForMembers(nodeId: number): void {
+    const { groupIdx } = this.#group;
+    this.#shared.sender.facts(nodeId, { kind: 'AskForFacts', groupIdx, gid: 0, version: 0 });
+  }
+
+  /** A peer knows this node as a member, so the replica asks for the log. */
+  #added(): void {
+    if (!this.awaitsAddition) return;
+    this.#isPlaced = true;
+    this.#group.replica.campaign(false);
+  }
+
   // ---------------------------------------------------------------- what comes in
 
   receive(from: Identity, message: FactMessage): void {
@@ -240,13 +286,20 @@ export class GroupMembership implements Due, MemberProbeHost {
     // it is to be founded with decides.
     const gid = view.gid || bootstrap.gid;
     if (message.gid !== 0 && gid !== 0 && message.gid !== gid) return;
+    this.#group.heardFrom(from.nodeId);
     if (message.kind === 'AskForFacts') {
+      // A peer that has the log asks only members.
+      if (message.gid !== 0) this.#added();
       leadership.askedBy(from.nodeId);
       return this.#tell(from.nodeId, message.version);
     }
     const { version } = this.machine.configuration;
     const lacked = (this.answerOf(from.nodeId, -Infinity)?.chosenUpTo ?? 0) < version;
-    this.#probe.answered(from, message);
+    const sent = this.#probe.answered(from, message);
+    if (this.awaitsAddition) {
+      if (sent !== undefined && memberOf(sent, this.self.nodeId) !== undefined) this.#added();
+      return this.#work();
+    }
     // Its disk may be bound now (`#askForBinding`). Any other answer must not begin a round, which brings more answers.
     if (lacked && message.chosenUpTo >= version && !this.#probe.isAsking) this.#check();
     const { configuration: told } = this.#probe.facts();
@@ -328,6 +381,7 @@ export class GroupMembership implements Due, MemberProbeHost {
    * node asks the members, and a later call has their answer.
    */
   newest(): Configuration {
+    if (this.awaitsAddition) return this.known;
     const { configuration } = this.machine;
     if (membersOf(configuration).includes(this.self.nodeId)) return configuration;
     // Each answer may lead to another call.

@@ -49,6 +49,9 @@ export const whyNoLeader = (facts: LeaderlessFacts, { isInitial, foundsNothing }
 export const LEARNS_ONLY =
   'this node has no data of the group and may not found it, so it is waiting for a node that has the log';
 
+export const outsideLine = (nodeId: number): string =>
+  `node ${nodeId} is not a member of the group, and fetches it only once it has been added`;
+
 export const silentLine = (silent: readonly number[]): string =>
   `nothing was heard about this group from node ${silent.join(', ')}`;
 

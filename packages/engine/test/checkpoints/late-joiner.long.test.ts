@@ -11,7 +11,7 @@ let world: CheckpointCluster;
 
 /** Node 1 founded the group and was replaced by node 2. Node 3 has learned a part of the log. */
 beforeEach(async () => {
-  const tuning = { checkpointEveryInstances: 0, checkpointKeep: 1 };
+  const tuning = { checkpointEveryInstances: 0, checkpointKeep: 1, learnWindowBytes: 1024 * 1024 };
   world = await CheckpointCluster.start({ voters: 1, diskMs: [20, 20], node: { tuning } });
   const { cluster } = world;
   for (let i = 0; i < 250; i++)

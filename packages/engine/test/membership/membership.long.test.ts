@@ -183,10 +183,7 @@ describe('membership', () => {
     await cluster.addNode(4);
     await cluster.complete(leader().addLearner(0, 4, cluster.addressOf(4)));
     const learner = cluster.node(4);
-    await cluster.until(
-      'the learner is bound',
-      () => learner.showMembership(0).members[3]?.storageId === learner.status().storageId,
-    );
+    await cluster.until('the learner is bound', () => learner.status().groups[0]?.state === 'running');
     const { instanceId } = await cluster.complete(learner.propose(0, text('a'), COUNTER));
     const { gid } = learner.showMembership(0);
     for (const consistency of ['local', bounded(100), session(gid, 0, instanceId), 'linearizable'] as const) {

@@ -63,12 +63,14 @@ export class PurgeMember {
       !directory.isUnfounded(groupIdx);
     return {
       storageId: node.self.storageId,
-      groups: groups.all.filter(hasData).map((group) => ({
-        groupIdx: group.groupIdx,
-        life: group.bootstrap.life,
-        serves: group.view.bound && group.refusal(true) === undefined,
-        nodeIds: newestMembersOf(group),
-      })),
+      groups: groups.all
+        .filter((group) => hasData(group) && !group.membership.awaitsAddition)
+        .map((group) => ({
+          groupIdx: group.groupIdx,
+          life: group.bootstrap.life,
+          serves: group.view.bound && group.refusal(true) === undefined,
+          nodeIds: newestMembersOf(group),
+        })),
       all: directory
         .show()
         .filter(hasData)

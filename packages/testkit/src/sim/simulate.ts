@@ -429,6 +429,7 @@ class Simulation {
     watcher.check(() => checks.check());
     watcher.check(() => watcher.calls.finish());
     watcher.check(() => watcher.changes.finish());
+    watcher.check(() => watcher.joins.finish());
     watcher.check(() => watcher.readmissions.finish());
     this.#clients.settle();
     watcher.check(() =>

@@ -58,7 +58,8 @@ export class AllGroups {
     const all = [...listed, ...running].flatMap(({ members }) => members);
     const voters = [
       ...all.filter(({ role }) => role === 'voter').map(({ nodeId }) => nodeId),
-      ...running.flatMap(({ view }) => votersOf(view.configuration)),
+      // An empty replica has its configuration from the options, which may name nodes that are gone.
+      ...running.flatMap(({ gid, view }) => (gid === 0 ? [] : votersOf(view.configuration))),
     ];
     return { members: sorted([...voters, ...all.map(({ nodeId }) => nodeId)]), voters: sorted(voters) };
   }

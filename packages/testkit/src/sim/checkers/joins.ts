@@ -1,9 +1,9 @@
 /**
  * Checks how nodes join a group (invariants M4, M9 and O21). A disk is bound only when it holds the configuration, and a
- * member gets its vote only when it has executed its own addition.
+ * member gets its vote only when it has executed its own addition. A node that has never been a member fetches nothing.
  */
 
-import { boundStorage, isInitial, membersOf, votersOf } from '@gaios/core';
+import { boundStorage, isInitial, membersOf, votersOf, type Message } from '@gaios/core';
 import type { AppliedChange, LogChecker } from './log.ts';
 import type { OpenDisk } from './readmissions.ts';
 import { violated } from './violation.ts';
@@ -19,6 +19,10 @@ export class Joins {
   readonly #executed = new Map<string, number>();
   /** The processes that were asked for a forced change, with its group. */
   readonly #forced = new Set<string>();
+  /** By group: the highest instance that any node has executed. */
+  readonly #executedByAny: number[] = [];
+  /** By node and group: how far any node had executed the group when the node first asked for its log. */
+  readonly #asked = new Map<string, { nodeId: number; groupIdx: number; executed: number }>();
   /** By group: how many of its changes are checked. */
   readonly #checked: number[] = [];
 
@@ -29,6 +33,16 @@ export class Joins {
   executed({ disk }: Joiner, groupIdx: number, upTo: number): void {
     const key = `${disk.storageId}/${groupIdx}`;
     this.#executed.set(key, Math.max(upTo, this.#executed.get(key) ?? 0));
+    this.#executedByAny[groupIdx] = Math.max(upTo, this.#executedByAny[groupIdx] ?? 0);
+  }
+
+  /** Called when a message leaves a node. Every node needs group 0. */
+  sent({ nodeId }: Joiner, groupIdx: number, { kind }: Message): void {
+    const log = this.#logs[groupIdx];
+    if (kind !== 'AskForLearn' || groupIdx === 0 || log === undefined) return;
+    const key = `${nodeId}/${groupIdx}`;
+    const executed = Math.max(log.length, this.#executedByAny[groupIdx] ?? 0);
+    if (!this.#asked.has(key)) this.#asked.set(key, { nodeId, groupIdx, executed });
   }
 
   /** A process is asked for a forced change, which waits for nobody. */
@@ -44,6 +58,17 @@ export class Joins {
     this.#checked[groupIdx] = log.applied.length;
     for (const change of log.applied.slice(checked))
       if (!isInitial(change.before)) this.#check(log, groupIdx, change);
+  }
+
+  /** Called at the end of a run, when the logs are complete. */
+  finish(): void {
+    for (const { nodeId, groupIdx, executed } of this.#asked.values()) {
+      const { applied = [] } = this.#logs[groupIdx] ?? {};
+      const hasNamed = ({ after }: AppliedChange, at: number): boolean =>
+        (at === 0 || after.version <= executed) && membersOf(after).includes(nodeId);
+      if (applied.length > 0 && !applied.some(hasNamed))
+        violated('join', `node ${nodeId} asks for the log of group ${groupIdx} before it is a member`);
+    }
   }
 
   #check(log: LogChecker, groupIdx: number, { before, after, by }: AppliedChange): void {

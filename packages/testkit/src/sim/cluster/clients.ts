@@ -217,9 +217,10 @@ export class Clients {
       call.refused = true;
       const { code } = failureOf(error);
       watcher.tell(nodeId, `client: #${id} ${code}`);
-      // The disk has nothing of the group yet. The node has to learn about the group from its directory.
+      // The disk has nothing of the group yet. The node has to learn from its directory or its peers that it is a member.
       const isNew =
-        code === 'UNKNOWN_GROUP' && watcher.logs[groupIdx]?.chosenUpTo(nodeId, disk.storageId) === 0;
+        (code === 'UNKNOWN_GROUP' || (code === 'NOT_A_MEMBER' && groupIdx !== 0)) &&
+        watcher.logs[groupIdx]?.chosenUpTo(nodeId, disk.storageId) === 0;
       // The directory has taken the group from this node, or is just giving it back.
       const isMoved =
         ['NOT_A_MEMBER', 'UNKNOWN_GROUP'].includes(code) &&

@@ -276,6 +276,7 @@ export class Watcher {
         this.joins.executed(node, facts.groupIdx, facts.executedUpTo);
       for (const { groupIdx, message } of groupMessagesIn(decoded)) {
         this.logs[groupIdx]?.sent(node.nodeId, node.disk.storageId, message);
+        this.joins.sent(node, groupIdx, message);
         this.readmissions.sent(node, groupIdx, message);
       }
     });
