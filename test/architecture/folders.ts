@@ -26,6 +26,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'api',
       'adapters',
       'context',
+      'driver',
       'peers',
       'recovery',
       'execution',
@@ -379,10 +380,10 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
   'packages/checkpoint/src': {
     base: [],
     adapters: ['base'],
-    store: ['base'],
-    creation: ['base', 'store'],
     retention: ['base'],
-    transfer: ['base', 'store'],
+    store: ['base', 'retention'],
+    creation: ['base', 'store'],
+    transfer: ['base', 'retention', 'store'],
     '.': ['base', 'adapters', 'store', 'creation', 'retention', 'transfer'],
   },
   'packages/sm-sqlite/src': {

@@ -38,7 +38,12 @@ const PROMISES = 'core does not mention promises';
 const PORTS = 'the runtime uses time and randomness only through its ports';
 const FILES = 'checkpoints use files, time and randomness only through ports';
 
+const GATE = 'data is deleted only through the gate';
+
 const broken: readonly (readonly [string, Sources])[] = [
+  [GATE, runtime(`class X { a() { mayDelete(); } #b() { this.#group.replica.truncate(1); } }`)],
+  [GATE, checkpoint(`const x = () => store.files.remove(path);`)],
+  [GATE, { 'packages/sm-sqlite/src/x.ts': 'rmSync(path);' }],
   [OPERATED, { 'packages/operations/src/x.ts': 'let group: Group;' }],
   [COMMANDS, { 'packages/cli/src/log/x.ts': "parent.command('log').description('');" }],
   [PLACE, { 'packages/novel/src/x.ts': '' }],

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { isBuiltin } from 'node:module';
+import { deletionsPassTheGate } from './deletions.ts';
 import { folders } from './folders.ts';
 import type { SourceFile } from './source-file.ts';
 
@@ -444,4 +445,5 @@ export const rules: Readonly<Record<string, Rule>> = {
   'core does not mention promises': coreKnowsNoPromises,
   'the runtime uses time and randomness only through its ports': runtimeUsesItsPorts,
   'checkpoints use files, time and randomness only through ports': checkpointsUseTheirPorts,
+  'data is deleted only through the gate': deletionsPassTheGate,
 };

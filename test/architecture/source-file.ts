@@ -19,10 +19,14 @@ export interface SourceFile {
   readonly path: string;
   readonly imports: readonly Import[];
   /**
-   * Identifiers and `object.property` pairs that are used as values; `.method()` for calls; `async` and `await`; `type X`
+   * Identifiers and `object.property` pairs that are used as values; `.method()` and `name()` for calls; `async` and `await`; `type X`
    * for types.
    */
   readonly uses: ReadonlySet<string>;
+  /** What each method uses, by its name. */
+  readonly methods: ReadonlyMap<string, ReadonlySet<string>>;
+  /** What is used outside of all methods. */
+  readonly outside: ReadonlySet<string>;
   readonly forms: ReadonlySet<'default export' | 'enum' | 'namespace'>;
 }
 
@@ -31,13 +35,15 @@ type Syntax = Readonly<Record<string, unknown>>;
 interface Facts {
   readonly imports: Import[];
   readonly uses: Set<string>;
+  readonly methods: Map<string, Set<string>>;
   readonly forms: Set<'default export' | 'enum' | 'namespace'>;
 }
 
 export const parseSource = (path: string, text: string): SourceFile => {
-  const facts: Facts = { imports: [], uses: new Set(), forms: new Set() };
+  const facts: Facts = { imports: [], uses: new Set(), methods: new Map(), forms: new Set() };
   visit(parseSync(text, { syntax: 'typescript', tsx: path.endsWith('.tsx'), target: 'es2022' }), facts);
-  return { path, ...facts };
+  const uses = new Set([facts.uses, ...facts.methods.values()].flatMap((each) => [...each]));
+  return { path, ...facts, outside: facts.uses, uses };
 };
 
 const isSyntax = (value: unknown): value is Syntax => typeof value === 'object' && value !== null;
@@ -47,8 +53,17 @@ const visit = (value: unknown, facts: Facts): void => {
   else if (isSyntax(value)) visitNode(value, facts);
 };
 
-const visitNode = (node: Syntax, facts: Facts): void => {
+/** The facts that a method notes its uses in. */
+const inMethod = ({ key }: Syntax, facts: Facts): Facts => {
+  const name = isSyntax(key) && key['type'] === 'PrivateName' ? `#${nameOf(key['id'] ?? key)}` : nameOf(key);
+  const uses = facts.methods.get(name) ?? new Set();
+  facts.methods.set(name, uses);
+  return { ...facts, uses };
+};
+
+const visitNode = (node: Syntax, outer: Facts): void => {
   const type = String(node['type']);
+  const facts = type === 'ClassMethod' || type === 'PrivateMethod' ? inMethod(node, outer) : outer;
   note[type]?.(node, facts);
   if (node['async'] === true) facts.uses.add('async');
   const names = unvisited[type] ?? [];
@@ -96,6 +111,10 @@ const isTypeOnly = (node: Syntax): boolean => {
 const noteMember = (node: Syntax, facts: Facts): void => {
   if (isSyntax(node['object']) && node['object']['type'] === 'Identifier') {
     facts.uses.add(`${nameOf(node['object'])}.${nameOf(node['property'])}`);
+  } else if (isSyntax(node['object']) && node['object']['type'] === 'MemberExpression') {
+    // Also `a.object.property`, but only for calls that delete. `a.process.x` is no use of the global.
+    const pair = `${nameOf(node['object']['property'])}.${nameOf(node['property'])}`;
+    if (/\.(remove|drop|truncate|install|start)$/.test(pair)) facts.uses.add(pair);
   }
 };
 
@@ -103,6 +122,7 @@ const noteCall = (node: Syntax, facts: Facts): void => {
   const { callee } = node;
   if (!isSyntax(callee)) return;
   if (callee['type'] === 'MemberExpression') facts.uses.add(`.${nameOf(callee['property'])}()`);
+  if (callee['type'] === 'Identifier') facts.uses.add(`${nameOf(callee)}()`);
   if (callee['type'] !== 'Import') return;
   const [first] = node['arguments'] as Syntax[];
   facts.imports.push({ specifier: nameOf(first?.['expression']), typeOnly: false });

@@ -4,6 +4,7 @@ import { byteProbes } from './bytes/probes.ts';
 import { keyProbes } from './callers/key-probes.ts';
 import { clientProbes } from './clients/probes.ts';
 import { twinProbes } from './clients/twins.ts';
+import { deletionProbes } from './damage/deletion-probes.ts';
 import { damageProbes } from './damage/probes.ts';
 import { forkProbes } from './forks/probes.ts';
 import { linkProbes } from './machines/link-probes.ts';
@@ -25,6 +26,7 @@ export const probes = {
   ...releaseProbes,
   ...forkProbes,
   ...damageProbes,
+  ...deletionProbes,
   ...skipProbes,
   ...clientProbes,
   ...twinProbes,

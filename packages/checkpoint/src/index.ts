@@ -20,7 +20,7 @@ export {
   RECEIVE_QUEUE_CHUNKS,
   SIZE_MAX,
 } from './base/limits.ts';
-export { chooseSender, helps, type Offer, type Wanted } from './transfer/sender-choice.ts';
+export { chooseSender, helps, type Offer, type Wanted } from './transfer/policy.ts';
 export { chunkCrc, hashesCrc } from './transfer/message-checksums.ts';
 export { Cleaner, CLEANER_DEFAULTS, type CleanerFacts, type CleanerOptions } from './retention/cleaner.ts';
 export type { Compression } from './base/compression.ts';

@@ -65,3 +65,21 @@ test('a file that cannot be linked is copied', async () => {
   const make = await maker({ ...nodeFiles, link: () => Promise.resolve(false) });
   expect(await make()).toEqual({ linked: [], hasReadTable: true });
 });
+
+test.each([TABLE_BYTES, 5])(
+  'a linked file that has changed to %d other bytes gets no new hash, even after a restart',
+  async (bytes) => {
+    const make = await maker();
+    await make();
+    writeFileSync(join(root, 'db/1.sst'), Buffer.alloc(bytes, 2));
+    const store = await CheckpointStore.open(
+      { files: nodeFiles, codec: manifestCodec },
+      { root: join(root, 'checkpoints') },
+    );
+    for (const each of store.list(frozen.groupIdx)) await store.removeIfDamaged(each);
+    await expect((await maker())()).rejects.toMatchObject({
+      code: 'CHECKPOINT_DAMAGED',
+      facts: { smId: 2, path: '1.sst' },
+    });
+  },
+);

@@ -1,4 +1,4 @@
-/** The removal of old checkpoints for a purge. */
+/** The removal of old checkpoints, mostly for a purge. */
 
 import { expect, jest, test } from '@jest/globals';
 import { MemoryVolume } from '@gaios/testkit';
@@ -31,4 +31,14 @@ test('it also removes a checkpoint that is reserved for a backup', async () => {
   store.reserve(old.groupIdx, old.id);
   expect(await store.removeBefore(made)).toBe(true);
   expect(store.list(made.groupIdx)).toEqual([made]);
+});
+
+test('a damaged checkpoint that could not be renamed goes with the next sound one', async () => {
+  const store = await openStore(new MemoryVolume());
+  const { groupIdx, id } = await make(store, 100);
+  jest.spyOn(store.files, 'rename').mockRejectedValueOnce(new Error('the disk fails'));
+  await expect(store.setAside(groupIdx, id)).rejects.toThrow('the disk fails');
+  const sound = await make(store, 200);
+  await store.removeDamaged(sound);
+  expect(await store.files.list(store.groupFolder(groupIdx))).toEqual([sound.id]);
 });

@@ -599,7 +599,7 @@ describe('the sender', () => {
     expect([world.node(3).failures(), world.node(3).installed.length]).toEqual([[], 1]);
   });
 
-  test('refuses a checkpoint that only the transfer to a receiver that is down has kept', async () => {
+  test('still has an offered checkpoint that only the transfer to a receiver that is down has kept', async () => {
     const world = new World(1, { rateBytesPerSecond: 100_000, transfersMax: 1 });
     await pair(world);
     await world.add(3);
@@ -610,8 +610,36 @@ describe('the sender', () => {
     await world.clock.advance(100);
     for (const instanceId of [1100, 1200]) await writeCheckpoint(world.node(2).store, instanceId, state);
     await world.clock.runUntil(() => world.node(3).count('installed') > 0, 600_000);
-    expect(world.node(3).failures()).toEqual(['gone']);
-    expect(world.node(3).installed.map(({ manifest }) => manifest.instanceId)).toEqual([1200]);
+    expect(world.node(3).failures()).toEqual([]);
+    expect(world.node(3).installed.map(({ manifest }) => manifest.instanceId)).toEqual([1000]);
+  });
+
+  test('gives the place of a receiver that is up and makes no progress to another one', async () => {
+    const world = new World(1, { rateBytesPerSecond: 100_000, transfersMax: 1, retryMaxMs: 1_000 });
+    await pair(world);
+    await world.add(3);
+    world.node(1).exchange.fetcher.need();
+    await world.clock.runUntil(isReceiving(world, 200_000), 10_000);
+    world.node(1).volume.options.delayMs = () => 3_600_000;
+    world.node(1).volume.options.clock = world.clock;
+    world.node(3).exchange.fetcher.need();
+    await world.clock.advance(2 * world.options.silenceMs);
+    expect([world.node(1).installed.length, world.node(3).installed.length]).toEqual([0, 1]);
+  });
+
+  test('holds an offered checkpoint only briefly', async () => {
+    const world = new World();
+    await pair(world);
+    const { store } = world.node(2);
+    const instances = () => store.list(GROUP).map(({ manifest }) => manifest.instanceId);
+    world.watch = (_from, _to, { kind }) => kind === 'AskForCheckpoint';
+    world.node(1).exchange.fetcher.need();
+    await world.clock.advance(100);
+    world.node(1).kill();
+    for (const instanceId of [1100, 1200]) await writeCheckpoint(store, instanceId, []);
+    expect(instances()).toEqual([1000, 1100, 1200]);
+    await world.clock.advance(5_000);
+    expect([instances(), store.holds(GROUP).all]).toEqual([[1100, 1200], []]);
   });
 
   test('removes a damaged checkpoint, and the receiver gets another one', async () => {

@@ -336,8 +336,10 @@ export class Replica implements ReplicaInputs {
     return this.#truncation.truncate(below);
   }
 
-  flush(): void {
-    if (this.state.stopped === undefined && this.#out.hasLazyMeta) this.#out.meta(true);
+  flush(): number {
+    return this.state.stopped === undefined && this.#out.hasLazyMeta
+      ? this.#out.meta(true)
+      : this.state.writeSeq;
   }
 
   install(checkpoint: CheckpointBase): InstallVerdict {

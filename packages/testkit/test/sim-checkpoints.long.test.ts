@@ -95,7 +95,7 @@ describe('every kind', () => {
     nodeId: 1 + (each.nodeId % 3),
   }));
   // These faults come last, because the other nodes must have what the node loses.
-  const afterwards: readonly FaultKind[] = ['damagedFile', 'lostFiles'];
+  const afterwards: readonly FaultKind[] = ['damagedFile', 'lostFiles', 'lostLog', 'lostStates'];
   // In each run, one node falls behind the logs of the others.
   const behind: Fault = { kind: 'leftBehind', atMs: 1_000, durationMs: 2_500, nodes: [3], amount: 0 };
   const withFaults = (...faults: Fault[]): Scenario => ({
@@ -122,7 +122,8 @@ describe('every kind', () => {
       ...drawn,
       durationMs: 1_500,
     };
-    const report = await runScenario(withFaults(fault));
+    // A new log is bound by a change of the members, which only runs with spares have.
+    const report = await runScenario({ ...withFaults(fault), spares: kind === 'lostLog' ? 1 : 0 });
     expect(report.failure).toBeUndefined();
     expect(report.faults[kind]).toBe(kind === 'leftBehind' ? 2 : 1);
     expect(report.traceHash).not.toBe(without.traceHash);

@@ -220,9 +220,9 @@ export const checkpointBugs = {
     does: 'a sender deletes the log that its receiver needs behind the checkpoint',
     change: [
       {
-        file: checkpoint('transfer/provider'),
-        find: 'return [...this.#holds.values()].map(({ from }) => from);',
-        replace: 'return [];',
+        file: checkpoint('retention/holds'),
+        find: '({ logFrom = Infinity }) => logFrom',
+        replace: "({ holder, logFrom = Infinity }) => (holder === 'receiver' ? Infinity : logFrom)",
       },
     ],
     detectors: [shipping],
@@ -306,8 +306,8 @@ export const purgeBugs = {
   // P3
   'purge-cuts-beyond-checkpoint': bug('purges', 'a purge cuts all the log that has been executed', busyBank, {
     file: engine('checkpoints/cleaning'),
-    find: '...holds) && this.#truncate(below)',
-    replace: '...holds) && this.#truncate(this.#group.executor.executedUpTo + 1)',
+    find: 'if (!replica.truncate(below)) return;',
+    replace: 'if (!replica.truncate(this.#group.executor.executedUpTo + 1)) return;',
   }),
 
   // P4

@@ -14,7 +14,50 @@ const quiet: ByDamage = {
   },
 };
 
+const GATE = checkpoint('retention/gate');
+
 export const damageBugs = {
+  // The gate for deletions
+  'foreign-checkpoint-deleted': bug(
+    'damage',
+    'a node deletes the checkpoints of a log that it has lost',
+    probe('lostLog'),
+    {
+      file: checkpoint('store/store'),
+      find: 'await (isThere ? ',
+      replace: 'await (isThere || id ? ',
+    },
+  ),
+  'young-folder-purged': bug(
+    'damage',
+    'a purge deletes a set-aside folder that is younger than its age',
+    probe('lostLog'),
+    {
+      file: GATE,
+      find: ' && data.ageMs >= proof.olderThanMs',
+      replace: '',
+    },
+  ),
+  'held-checkpoint-deleted': bug(
+    'damage',
+    'the gate ignores the holds of checkpoints',
+    probe('fallbackAfterRestart'),
+    {
+      file: GATE,
+      find: 'checkpoint === data.id',
+      replace: "checkpoint === ''",
+    },
+  ),
+  'only-checkpoint-deleted': bug(
+    'damage',
+    'a checkpoint counts as its own successor',
+    { by: 'simulator', given: { mix: 'checkpoints', voters: 1, learners: 0, spares: 0, faults: false } },
+    {
+      file: checkpoint('store/store'),
+      find: '.slice(0, -this.keep)',
+      replace: '.filter(() => this.list(groupIdx).length > 1)',
+    },
+  ),
   // B1
   'unchecked-checkpoint-sent': bug(
     'damage',
@@ -36,20 +79,17 @@ export const damageBugs = {
     'damage',
     'the only voter replaces its log by a checkpoint of its own that is not checked',
     probe('damagedCheckpointAboveLog'),
-    {
-      file: engine('checkpoints/group-start'),
-      find: 'if (await this.#isDamagedOnlyCopy(checkpoint)) return false;',
-      replace: '',
-    },
+    { file: engine('checkpoints/group-start'), find: ' && !hasLog && ', replace: ' && ' },
+    { file: engine('checkpoints/group-start'), find: 'await this.#isChecked(checkpoint)', replace: 'true' },
   ),
   'log-cut-before-check': bug(
     'damage',
     'the log is deleted up to a checkpoint that is not checked',
     probe('uncheckedCheckpoint'),
     {
-      file: engine('checkpoints/cleaning'),
-      find: 'Math.min(wanted, this.#checkedUpTo + 1)',
-      replace: 'wanted',
+      file: GATE,
+      find: '  if (!proof.isChecked) return false;\n',
+      replace: '',
     },
   ),
   // B2

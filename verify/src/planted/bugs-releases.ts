@@ -345,7 +345,11 @@ export const releaseBugs = {
     'releases',
     'an adoption waits for a receiver of a checkpoint that will never report',
     probe('silentReceiver'),
-    { file: engine('checkpoints/cleaning'), find: '    this.#releaseUpgraded();\n', replace: '' },
+    {
+      file: engine('checkpoints/cleaning'),
+      find: '    this.#holds.advance(identity.nodeId, chosenUpTo);\n',
+      replace: '',
+    },
   ),
 
   // W11

@@ -318,14 +318,19 @@ export const releaseProbes = {
 
   /** A node deletes no log in the first 30 seconds after its start. */
   hastyEdit: () =>
-    onCluster({ voters: 1, stateMachines: () => [asClass()] }, async (cluster) => {
-      await add(cluster);
-      await cluster.deploy(tillWith(), { stateMachines: () => [] });
-      await cluster.waitForRelease();
-      await cluster.deploy(tillWith('sum = this.view(() => this.state.cents);'), { stateMachines: () => [] });
-      expectEqual('a release during the adoption', await progressOf(cluster, 2_000), [2, 'adoption']);
-      await cluster.waitForRelease(120_000);
-    }),
+    onCluster(
+      { voters: 1, stateMachines: () => [asClass()], node: { tuning: SLOW_CLEANING } },
+      async (cluster) => {
+        await add(cluster);
+        await cluster.deploy(tillWith(), { stateMachines: () => [] });
+        await cluster.waitForRelease();
+        await cluster.deploy(tillWith('sum = this.view(() => this.state.cents);'), {
+          stateMachines: () => [],
+        });
+        expectEqual('a release during the adoption', await progressOf(cluster, 2_000), [2, 'adoption']);
+        await cluster.waitForRelease(120_000);
+      },
+    ),
 
   /** Node 2 hears of its removal from group 1, and of nothing after that. */
   removedReplica: () =>
@@ -396,5 +401,8 @@ export const releaseProbes = {
     });
   },
 } as const;
+
+/** An adoption lasts until the old log is deleted. */
+const SLOW_CLEANING = { cleanRowsPerTurn: 1, cleanIntervalMs: 2_000 };
 
 const asClass = (): StateMachine => Reflect.construct(newTill().constructor, []) as StateMachine;

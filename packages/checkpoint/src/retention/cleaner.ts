@@ -1,10 +1,10 @@
 /**
- * Decides which part of a group's log can be deleted. It keeps the instances that the newest checkpoint does not
- * contain, those that a checkpoint transfer in progress needs, and those that a live peer still has to learn. Peers
- * that are very far behind are sent a checkpoint instead. The cleaner computes a bound from facts and does no I/O.
+ * Decides which part of a group's log can be deleted, and how fast. It turns the facts about a group into the holds that
+ * they imply, and does no I/O. Peers that are very far behind hold no log, and are sent a checkpoint instead.
  */
 
 import { GaiosError } from '@gaios/sm-base';
+import { heldFrom, type Hold } from './holds.ts';
 
 export interface CleanerOptions {
   /** How many instances before the checkpoint are kept, so that peers a little behind do not need a checkpoint. */
@@ -44,6 +44,24 @@ export interface CleanerFacts {
   readonly lagFrom?: number;
   /** The other members. */
   readonly peers: readonly { readonly chosenUpTo: number; readonly isLive: boolean }[];
+}
+
+/** What a node knows besides. */
+export interface LogFacts extends CleanerFacts {
+  readonly peers: readonly (CleanerFacts['peers'][number] & { readonly nodeId?: number })[];
+  /** The instances of the older checkpoints, oldest first. */
+  readonly older?: readonly number[];
+  /** The log up to here is from before an upgrade, and of no use as a reserve. */
+  readonly releasedUpTo?: number;
+  /** The first instance that the log archive lacks. */
+  readonly archiveFrom?: number;
+  /** No peer could replace a damaged checkpoint, so the older one has to. */
+  readonly needsOlder?: boolean;
+  /**
+   * The instance of the checkpoint with which this process began, while it has only just started. Nodes that seem to be down
+   * may be about to connect.
+   */
+  readonly startedAt?: number | undefined;
 }
 
 export class Cleaner {
@@ -104,17 +122,34 @@ export class Cleaner {
 
   /** The first instance that must be kept, regardless of the pace of deletion. */
   limit(facts: CleanerFacts): number {
-    const { checkpointInstanceId, holds, lostUpTo, peers, holdFrom = 1, lagFrom = 1 } = facts;
-    const { holdCount, lagCountMax } = this.#options;
-    if (checkpointInstanceId === 0) return 1;
+    return Math.min(facts.checkpointInstanceId + 1, heldFrom(this.implied(facts)), ...facts.holds);
+  }
+
+  /** The holds that follow from the facts. */
+  implied(facts: LogFacts): Hold[] {
+    const { checkpointInstanceId, lostUpTo, peers, older = [], holdFrom = 1, archiveFrom = Infinity } = facts;
     const next = checkpointInstanceId + 1;
-    const needed = peers
-      .filter(({ chosenUpTo, isLive }) => isLive && checkpointInstanceId - chosenUpTo <= lagCountMax)
-      .map(({ chosenUpTo }) => chosenUpTo + 1)
-      .filter((from) => from >= lagFrom);
-    const wanted = Math.min(Math.max(next - holdCount, holdFrom), ...needed);
+    const past = (instanceId = 0): number => (instanceId < next ? instanceId + 1 : 1);
+    const released = past(facts.releasedUpTo);
+    const lagFrom = Math.max(next - this.#options.lagCountMax, facts.lagFrom ?? 1);
+    const holds: Hold[] = [];
     // Peers that still have to learn a lost value get a checkpoint instead.
-    const useless = lostUpTo < next ? lostUpTo + 1 : 1;
-    return Math.max(1, Math.min(Math.max(wanted, useless), ...holds));
+    const hold = (holder: Hold['holder'], from: number, nodeId?: number): void => {
+      const logFrom = Math.max(from, past(lostUpTo));
+      if (logFrom < next) holds.push({ holder, logFrom, ...(nodeId !== undefined && { nodeId }) });
+    };
+    hold('reserve', Math.max(next - this.#options.holdCount, holdFrom, released));
+    if (facts.needsOlder === true) hold('only voter', Math.max(past(older.at(-1)), released));
+    if (archiveFrom >= lagFrom) hold('archive', archiveFrom);
+    // An earlier process may have been sending one of its checkpoints. What a start holds is bounded, however often it comes.
+    const { startedAt } = facts;
+    const startFrom =
+      startedAt === undefined ? next : Math.min(lagFrom, (older[0] ?? checkpointInstanceId) + 1);
+    if (startedAt !== undefined) hold('start', startedAt + 1);
+    for (const { nodeId, chosenUpTo, isLive } of peers) {
+      if (isLive && chosenUpTo + 1 >= lagFrom) hold('peer', chosenUpTo + 1, nodeId);
+      else hold('start', Math.max(chosenUpTo + 1, startFrom), nodeId);
+    }
+    return holds;
   }
 }

@@ -49,6 +49,11 @@ export class CheckpointPolicy {
     return { instanceId: this.#instanceId, sinceMs: this.#sinceMs };
   }
 
+  /** The time for `everyMs` began before this policy did, for example in an earlier process. */
+  backdate(sinceMs: number): void {
+    this.#sinceMs = Math.min(this.#sinceMs, sinceMs);
+  }
+
   /** Adds to the amount of log that was executed since the last checkpoint. */
   executed(bytes: number): void {
     this.#bytes += bytes;

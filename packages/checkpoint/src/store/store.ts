@@ -10,6 +10,7 @@
  *   <root>/<groupIdx>/damaged-<id>/…           a damaged checkpoint, which is not used any more
  *   <root>/<groupIdx>/differs-<instanceId>     an empty folder: this replica's state differs up to this instance
  *   <root>/<groupIdx>/forks.json               how this replica differs from others (fork-note.ts)
+ *   <root>/set-aside-gid-<gid>/<groupIdx>/<id> a checkpoint that belongs to no log of this node
  *
  * A folder has the name of a checkpoint only while it is complete. It gets the name by a rename after everything in it
  * is durable, and loses it by a rename before anything is removed. The next `open` removes what a crash has left.
@@ -27,6 +28,7 @@ import {
 import {
   DAMAGED,
   DIFFERS,
+  FOREIGN,
   FRAMEWORK_SM_ID,
   GONE,
   isCheckpointId,
@@ -38,7 +40,8 @@ import {
   RECEIVING,
 } from '../base/names.ts';
 import { FORK_NOTE, readForkNote, writeForkNote, type ForkNote } from './fork-note.ts';
-import { Pins } from './pins.ts';
+import { mayDelete, type Proof } from '../retention/gate.ts';
+import { Holds, type Cause, type Hold } from '../retention/holds.ts';
 
 /** A complete checkpoint of this node. */
 export interface StoredCheckpoint extends IdentifiedManifest {
@@ -77,9 +80,7 @@ interface Group {
   /** The instance at which this replica was found to differ from the others, or 0. */
   differsAt: number;
   forkNote?: ForkNote | undefined;
-  readonly pins: Pins<StoredCheckpoint>;
-  /** The id that `reserve` has named. */
-  reserved?: string | undefined;
+  readonly holds: Holds;
   /** The last removal of the side folder of a transfer. Never rejects. */
   clearing?: Promise<void>;
 }
@@ -87,6 +88,8 @@ interface Group {
 const KEEP_DEFAULT = 2;
 
 export class CheckpointStore {
+  /** The folders with checkpoints that belong to no log of this node. Whoever deletes one takes it out. */
+  readonly foreign = new Set<string>();
   readonly #bytesRead = new WeakMap<StoredCheckpoint, number>();
   readonly files: FileSystem;
   readonly codec: ManifestCodec;
@@ -102,6 +105,8 @@ export class CheckpointStore {
    * id.
    */
   #adopting: Promise<unknown> = Promise.resolve();
+  /** The id that is being adopted. Its folder has its name before it is listed. */
+  #arriving: string | undefined;
 
   private constructor(ports: StorePorts, options: StoreOptions) {
     this.#ports = ports;
@@ -122,6 +127,7 @@ export class CheckpointStore {
     await ports.files.syncFolder(parentOf(options.root));
     for (const name of await ports.files.list(options.root)) {
       if (/^\d{1,5}$/.test(name)) await store.#scan(Number(name));
+      else if (name.startsWith(FOREIGN)) store.foreign.add(join(options.root, name));
     }
     return store;
   }
@@ -148,14 +154,18 @@ export class CheckpointStore {
       .map(([groupIdx]) => groupIdx);
   }
 
-  /** @throws GaiosError CHECKPOINT_NOT_FOUND */
-  pin(groupIdx: number, id: string): Pin {
+  /** The group's table of holds. */
+  holds(groupIdx: number): Holds {
+    return this.#group(groupIdx).holds;
+  }
+
+  /** Holds a checkpoint. @throws GaiosError CHECKPOINT_NOT_FOUND */
+  pin(groupIdx: number, id: string, by: Pick<Hold, 'holder' | 'nodeId'> = { holder: 'reader' }): Pin {
     const checkpoint = this.get(groupIdx, id);
     if (checkpoint === undefined) {
       throw new GaiosError('CHECKPOINT_NOT_FOUND', undefined, { facts: { groupIdx, id } });
     }
-    // Errors are ignored here. The next removal tries again.
-    return this.#group(groupIdx).pins.add(checkpoint, () => void this.retain(groupIdx).catch(() => {}));
+    return { checkpoint, release: this.holds(groupIdx).take({ ...by, checkpoint: id }) };
   }
 
   /**
@@ -200,11 +210,24 @@ export class CheckpointStore {
 
   /** Takes a damaged checkpoint out of use, even if it is pinned. Its files stay until `removeDamaged`. */
   setAside(groupIdx: number, id: string): Promise<void> {
-    if (this.get(groupIdx, id) === undefined) return this.#removing;
-    const group = this.#group(groupIdx);
-    group.checkpoints = group.checkpoints.filter((each) => each.id !== id);
-    group.damaged.add(id);
+    if (!this.#unlist(groupIdx, id)) return this.#removing;
+    this.#group(groupIdx).damaged.add(id);
     return this.#afterRemovals(() => this.#moveAside(groupIdx, id));
+  }
+
+  /** Takes a checkpoint out of use that belongs to no log of this node. It may be the last copy of another cluster's data. */
+  setAsideForeign({ groupIdx, id, folder, manifest }: StoredCheckpoint): Promise<void> {
+    if (!this.#unlist(groupIdx, id)) return this.#removing;
+    const aside = join(this.#root, `${FOREIGN}${manifest.gid}`);
+    return this.#afterRemovals(async () => {
+      const parent = join(aside, String(groupIdx));
+      await makeDurableFolder(this.files, parent);
+      this.foreign.add(aside);
+      // A copy that was set aside before has the same content.
+      const isThere = (await this.files.stat(join(parent, id))) !== undefined;
+      await (isThere ? this.#removeFolder(folder) : this.files.rename(folder, join(parent, id)));
+      await this.files.syncFolder(parent);
+    });
   }
 
   /** The folders of the checkpoints that are set aside. */
@@ -213,15 +236,31 @@ export class CheckpointStore {
   }
 
   /** Removes the damaged checkpoints that this sound one makes needless. */
-  async removeDamaged({ groupIdx, manifest }: StoredCheckpoint): Promise<void> {
+  async removeDamaged(sound: StoredCheckpoint): Promise<void> {
+    const { groupIdx } = sound;
     const damaged = this.#groups.get(groupIdx)?.damaged ?? new Set();
-    for (const id of [...damaged].filter((each) => Number.parseInt(each) <= manifest.instanceId)) {
+    for (const id of damaged) {
+      const instanceId = Number.parseInt(id);
+      if (!mayDelete({ kind: 'damaged checkpoint', id, instanceId }, successor(sound, true))) continue;
       await this.#afterRemovals(async () => {
         await this.files.remove(this.#asideFolder(groupIdx, id));
-        await this.files.syncFolder(this.groupFolder(groupIdx));
+        await this.#sweep(sound);
         damaged.delete(id);
       });
     }
+  }
+
+  /** Removes what a failed removal or renaming has left of the checkpoints up to this one. */
+  async #sweep(sound: StoredCheckpoint): Promise<void> {
+    const { groupIdx } = sound;
+    const folder = this.groupFolder(groupIdx);
+    for (const id of await this.files.list(folder)) {
+      const isUnlisted = isCheckpointId(id) && this.get(groupIdx, id) === undefined && id !== this.#arriving;
+      const data = { kind: 'damaged checkpoint', id, instanceId: Number.parseInt(id) } as const;
+      if (isUnlisted && mayDelete(data, successor(sound, true))) await this.#removeFolder(join(folder, id));
+      else if (id.startsWith(GONE)) await this.files.remove(join(folder, id));
+    }
+    await this.files.syncFolder(folder);
   }
 
   #asideFolder(groupIdx: number, id: string): string {
@@ -277,7 +316,7 @@ export class CheckpointStore {
    */
   adopt(groupIdx: number, side: string, identified: IdentifiedManifest): Promise<Pin> {
     const adopted = this.#adopting.then(() => this.#adopt(groupIdx, side, identified));
-    this.#adopting = adopted.catch(() => {});
+    this.#adopting = adopted.catch(() => {}).then(() => (this.#arriving = undefined));
     return adopted;
   }
 
@@ -292,6 +331,7 @@ export class CheckpointStore {
       return pin;
     }
     const folder = join(this.groupFolder(groupIdx), id);
+    this.#arriving = id;
     // A checkpoint with this id may be being removed.
     await this.#removing;
     // That removal may also have failed, and left the folder behind.
@@ -313,26 +353,18 @@ export class CheckpointStore {
     return pin;
   }
 
-  /**
-   * Keeps one checkpoint of the group for a reader that is yet to come, in place of the one reserved before. Newer
-   * checkpoints do not displace it. Unlike a pin, it does not hold up `removeBefore`. Returns a function that releases it.
-   */
+  /** Holds a checkpoint for a backup that is yet to read it. Unlike a pin, that does not hold up `removeBefore`. */
   reserve(groupIdx: number, id: string): () => void {
-    const group = this.#group(groupIdx);
-    group.reserved = id;
-    return () => {
-      if (group.reserved !== id) return;
-      group.reserved = undefined;
-      this.retain(groupIdx).catch(() => {});
-    };
+    const holds = this.holds(groupIdx);
+    holds.end(({ holder, nodeId }) => holder === 'backup' && nodeId === undefined);
+    return holds.take({ holder: 'backup', checkpoint: id });
   }
 
-  /** Removes the oldest checkpoints beyond `keep`, except pinned and reserved ones. */
-  retain(groupIdx: number): Promise<void> {
-    const { checkpoints, pins, reserved } = this.#group(groupIdx);
-    const tooMany = checkpoints.slice(0, Math.max(0, checkpoints.length - this.keep));
-    const free = tooMany.filter(({ id }) => !pins.has(id) && id !== reserved);
-    return this.#removeAll(groupIdx, free);
+  /** Removes the oldest checkpoints beyond `keep`, except those that are held. */
+  async retain(groupIdx: number): Promise<void> {
+    const newest = this.newest(groupIdx);
+    if (newest !== undefined)
+      await this.#replace(this.list(groupIdx).slice(0, -this.keep), newest, 'retention');
   }
 
   /**
@@ -341,29 +373,20 @@ export class CheckpointStore {
    */
   async removeBefore(checkpoint: StoredCheckpoint): Promise<boolean> {
     const { groupIdx, id, manifest } = checkpoint;
-    const { checkpoints, pins } = this.#group(groupIdx);
+    const checkpoints = this.list(groupIdx);
     const older = checkpoints.filter(
       (each) => each.id !== id && each.manifest.instanceId <= manifest.instanceId,
     );
     // This one may be gone: in favour of later ones, or because it was damaged.
     if (older.length === checkpoints.length)
       throw new GaiosError('CHECKPOINT_NOT_FOUND', undefined, { facts: { groupIdx, id } });
-    const free = older.filter((each) => !pins.has(each.id));
-    const folder = this.groupFolder(groupIdx);
     // This comes first, since a transfer may begin while the rest is being removed.
-    const clearing = this.files.remove(join(folder, RECEIVING));
+    const clearing = this.files.remove(join(this.groupFolder(groupIdx), RECEIVING));
     this.#group(groupIdx).clearing = clearing.catch(() => {});
-    await Promise.all([clearing, this.#removeAll(groupIdx, free)]);
+    const [, areGone] = await Promise.all([clearing, this.#replace(older, checkpoint, 'purge')]);
     await this.removeDamaged(checkpoint);
-    await this.#afterRemovals(async () => {
-      for (const name of await this.files.list(folder)) {
-        const isUnlisted = isCheckpointId(name) && name < id && this.get(groupIdx, name) === undefined;
-        if (isUnlisted) await this.#removeFolder(join(folder, name));
-        else if (name.startsWith(GONE)) await this.files.remove(join(folder, name));
-      }
-      await this.files.syncFolder(folder);
-    });
-    return free.length === older.length;
+    await this.#afterRemovals(() => this.#sweep(checkpoint));
+    return areGone;
   }
 
   /** Resolves when `removeBefore` no longer touches the folder into which a checkpoint is received. */
@@ -371,12 +394,10 @@ export class CheckpointStore {
     await this.#groups.get(groupIdx)?.clearing;
   }
 
-  /** Removes a checkpoint, even if it is pinned. */
+  /** Removes a checkpoint, even if it is held. It does not ask the gate. */
   remove(groupIdx: number, id: string): Promise<void> {
-    return this.#removeAll(
-      groupIdx,
-      this.list(groupIdx).filter((each) => each.id === id),
-    );
+    if (!this.#unlist(groupIdx, id)) return this.#removing;
+    return this.#afterRemovals(() => this.#removeFolder(join(this.groupFolder(groupIdx), id)));
   }
 
   /**
@@ -436,7 +457,9 @@ export class CheckpointStore {
   #group(groupIdx: number): Group {
     let group = this.#groups.get(groupIdx);
     if (group === undefined) {
-      group = { checkpoints: [], damaged: new Set(), differsAt: 0, pins: new Pins() };
+      // Errors are ignored here. The next removal tries again.
+      const holds = new Holds(({ checkpoint }) => void (checkpoint && this.retain(groupIdx).catch(() => {})));
+      group = { checkpoints: [], damaged: new Set(), differsAt: 0, holds };
       this.#groups.set(groupIdx, group);
     }
     return group;
@@ -448,14 +471,21 @@ export class CheckpointStore {
     group.checkpoints = [...group.checkpoints, stored].toSorted(order);
   }
 
-  /** Removes the checkpoints from the list at once, and then from the disk. */
-  #removeAll(groupIdx: number, checkpoints: readonly StoredCheckpoint[]): Promise<void> {
-    if (checkpoints.length === 0) return this.#removing;
-    const group = this.#group(groupIdx);
-    group.checkpoints = group.checkpoints.filter((each) => !checkpoints.includes(each));
-    return this.#afterRemovals(async () => {
-      for (const { folder } of checkpoints) await this.#removeFolder(folder);
-    });
+  /** Returns false if the checkpoint was not listed. */
+  #unlist(groupIdx: number, id: string): boolean {
+    if (this.get(groupIdx, id) === undefined) return false;
+    this.#group(groupIdx).checkpoints = this.list(groupIdx).filter((each) => each.id !== id);
+    return true;
+  }
+
+  /** Removes those that the gate lets go: from the list at once, and then from the disk. Resolves with false if one stays. */
+  async #replace(old: readonly StoredCheckpoint[], by: StoredCheckpoint, cause: Cause): Promise<boolean> {
+    const holds = this.holds(by.groupIdx).taken;
+    const free = old.filter(({ id, manifest: { instanceId } }) =>
+      mayDelete({ kind: 'checkpoint', id, instanceId }, successor(by, false), holds, cause),
+    );
+    await Promise.all([this.#removing, ...free.map(({ groupIdx, id }) => this.remove(groupIdx, id))]);
+    return free.length === old.length;
   }
 
   async #removeFolder(folder: string): Promise<void> {
@@ -492,9 +522,7 @@ export class CheckpointStore {
   async #load(groupIdx: number, id: string): Promise<void> {
     const folder = join(this.groupFolder(groupIdx), id);
     try {
-      await checkIsFile(this.files, folder, MANIFEST_NAME);
-      const sealed = await readFile(this.files, join(folder, MANIFEST_NAME), MANIFEST_BYTES_MAX);
-      const identified = unsealManifest(this.codec, sealed);
+      const identified = await this.readManifest(folder);
       const stored: StoredCheckpoint = { ...identified, groupIdx, folder };
       if (identified.id !== id || identified.manifest.groupIdx !== groupIdx) {
         throw new GaiosError('CHECKPOINT_DAMAGED', 'the name of the folder does not match its manifest', {
@@ -511,6 +539,14 @@ export class CheckpointStore {
     }
   }
 
+  async readManifest(folder: string): Promise<IdentifiedManifest> {
+    await checkIsFile(this.files, folder, MANIFEST_NAME);
+    return unsealManifest(
+      this.codec,
+      await readFile(this.files, join(folder, MANIFEST_NAME), MANIFEST_BYTES_MAX),
+    );
+  }
+
   /** The quick part of `verify`: each file is there, and has its size. */
   async checkSizes(checkpoint: StoredCheckpoint): Promise<void> {
     for (const file of checkpoint.manifest.files) await this.#checkSize(checkpoint, file);
@@ -524,6 +560,12 @@ export class CheckpointStore {
   }
 }
 
+const successor = ({ manifest: { instanceId } }: StoredCheckpoint, isChecked: boolean): Proof => ({
+  kind: 'successor',
+  instanceId,
+  isChecked,
+});
+
 /** Whether the disk is full or has failed. Such an error does not mean that the checkpoint is damaged. */
-const isOfDisk = (error: unknown): boolean =>
+export const isOfDisk = (error: unknown): boolean =>
   error instanceof GaiosError && (error.code === 'STORAGE_IO' || error.code === 'STORAGE_FULL');

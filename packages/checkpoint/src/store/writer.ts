@@ -19,7 +19,7 @@ import {
   MANIFEST_NAME,
   parentOf,
 } from '../base/names.ts';
-import type { CheckpointStore, StoredCheckpoint } from './store.ts';
+import { isOfDisk, type CheckpointStore, type StoredCheckpoint } from './store.ts';
 
 /** The contents of a manifest that are not derived from the files. */
 export interface CheckpointFacts {
@@ -36,6 +36,15 @@ export interface WriterOptions {
   readonly pace?: (bytes: number) => Promise<void>;
   /** A file is synced after this many bytes, so that syncs of the log do not wait for a gigabyte. Default 16 MiB. */
   readonly syncEveryBytes?: number;
+  /** The checkpoint gets its name only when this has resolved, and fails if this rejects. */
+  readonly ready?: Promise<void>;
+}
+
+/** A file of an earlier checkpoint. */
+interface Recorded {
+  readonly file: ManifestFile;
+  readonly path: string;
+  readonly isSuspect: boolean;
 }
 
 const SYNC_EVERY_BYTES = 16 * 1024 * 1024;
@@ -49,8 +58,7 @@ export class CheckpointWriter {
   readonly #folders = new Set<string>();
   readonly #machines: ManifestMachine[] = [];
   readonly #written: ManifestFile[] = [];
-  /** The files of the newest checkpoint, by their paths within it. */
-  readonly #earlier = new Map<string, { readonly file: ManifestFile; readonly path: string }>();
+  #recorded: Promise<ReadonlyMap<string, readonly Recorded[]>> | undefined;
   #bytesWritten = 0;
   #aborted = false;
   #finished = false;
@@ -61,13 +69,6 @@ export class CheckpointWriter {
     this.#groupIdx = groupIdx;
     this.#side = join(store.groupFolder(groupIdx), MAKING);
     this.#options = options;
-    const newest = store.newest(groupIdx);
-    if (newest === undefined) return;
-    for (const file of newest.manifest.files)
-      this.#earlier.set(join(machineFolder(file.smId), file.path), {
-        file,
-        path: store.pathOf(newest, file),
-      });
   }
 
   /** A group can have one writer at a time. Rejects with STORAGE_IO, STORAGE_FULL. */
@@ -127,23 +128,50 @@ export class CheckpointWriter {
   }
 
   /**
-   * Adds a file that never changes by a hard link. Resolves with false if the file system cannot link it. If the newest
-   * checkpoint has that very file, its hash is kept, and the file is not read. A name and a size would not prove that, since
-   * the stores of two replicas use the same names.
+   * Adds a file that never changes by a hard link. Resolves with false if the file system cannot link it. If an earlier
+   * checkpoint has that very file, its hash is kept. A name and a size would not prove that, since the stores of two
+   * replicas use the same names. Rejects with CHECKPOINT_DAMAGED (`facts.smId`) if the file has changed after all.
    */
   async linkFile(smId: number, path: string, source: string): Promise<boolean> {
     const { files } = this.#store;
     const target = await this.#place(smId, path);
     if ((await files.link?.(source, target)) !== true) return false;
-    const known = this.#earlier.get(join(machineFolder(smId), path));
-    const isKnown = known !== undefined && (await files.isSameFile?.(known.path, target)) === true;
+    let known: Recorded | undefined;
+    for (const each of (await (this.#recorded ??= this.#readRecorded())).get(`${smId}/${path}`) ?? [])
+      if (known === undefined && (await files.isSameFile?.(each.path, target)) === true) known = each;
     const { size, sha256 } = await withFile(files.open(target, 'read'), async (file) => {
       // The store may not have synced it, and its new name counts as a change of the file.
       await file.sync();
-      return isKnown && (await file.size()) === known.file.size ? known.file : this.#measure(file);
+      return known?.isSuspect === false && (await file.size()) === known.file.size
+        ? known.file
+        : this.#measure(file);
     });
+    if (known !== undefined && known.file.sha256 !== sha256) {
+      const detail = `${path} of machine ${smId} is listed as immutable, and no longer matches its hash`;
+      throw new GaiosError('CHECKPOINT_DAMAGED', detail, { facts: { groupIdx: this.#groupIdx, smId, path } });
+    }
     this.#written.push({ smId, path, size, sha256 });
     return true;
+  }
+
+  /** The files of the earlier checkpoints, by machine and path. Those of damaged checkpoints come first. */
+  async #readRecorded(): Promise<ReadonlyMap<string, readonly Recorded[]>> {
+    const store = this.#store;
+    const recorded = new Map<string, Recorded[]>();
+    const add = (folder: string, manifest: Manifest | undefined, isSuspect: boolean): void => {
+      for (const file of manifest?.files ?? []) {
+        const [key, path] = [`${file.smId}/${file.path}`, store.pathOf({ folder }, file)];
+        recorded.set(key, [{ file, path, isSuspect }, ...(recorded.get(key) ?? [])]);
+      }
+    };
+    for (const { folder, manifest } of store.list(this.#groupIdx)) add(folder, manifest, false);
+    for (const folder of store.damaged(this.#groupIdx)) {
+      const found = await store.readManifest(folder).catch((error: unknown) => {
+        if (isOfDisk(error)) throw error;
+      });
+      add(folder, found?.manifest, true);
+    }
+    return recorded;
   }
 
   /** Makes the folders of a file, and returns its path. */
@@ -166,6 +194,7 @@ export class CheckpointWriter {
     for (const folder of [...this.#folders].toSorted().toReversed())
       await files.syncFolder(join(this.#side, folder));
     await files.syncFolder(this.#side);
+    await this.#options.ready;
     if (this.#aborted) throw new GaiosError('ABORTED');
     this.#finished = true;
     const pin = await this.#store.adopt(this.#groupIdx, this.#side, identified);

@@ -1,16 +1,16 @@
 /**
- * Fetches a checkpoint for a group when its peers no longer have the log that it needs. It asks all peers, chooses one
- * sender, receives the checkpoint and has it installed. Then it reports its progress to the sender, which keeps its log
- * until this node has caught up. It never asks while it is receiving.
+ * Fetches a checkpoint for a group when its peers no longer have the log that it needs. It takes the steps that policy.ts
+ * decides on, and has the checkpoint installed. Then it reports its progress to the sender, which keeps its log until this
+ * node has caught up.
  *
  *   idle ── need ──▶ asking ──▶ receiving ──▶ installing ──▶ catching up ──▶ idle
- *                      ▲  │ none       │ failed, silent
+ *                      ▲  │ none       │ failed, abandoned
  *                      └──┴── waiting ◀┘
  *                               └── not needed any more ──▶ idle
  */
 
-import { GaiosError, type Random } from '@gaios/sm-base';
-import { chooseSender, helps, type Offer } from './sender-choice.ts';
+import { GaiosError, InvariantViolation, type Random } from '@gaios/sm-base';
+import { helps, nextStep, type Offer, type Situation } from './policy.ts';
 import type { CheckpointMessageOf } from './messages.ts';
 import type { TransferOptions } from '../base/options.ts';
 import { Receiver, type ReceiverEnd, type ReceiverPorts } from './receiver.ts';
@@ -30,6 +30,8 @@ export interface FetcherPorts extends ReceiverPorts {
   chosenUpTo(): number;
   /** Whether this node still cannot learn the missing log from its peers. If absent, this is assumed. */
   isNeeded?(): boolean;
+  /** Whether the node has a place for this transfer. If not, the fetcher goes idle until the next `need`. */
+  admits?(offer: Offer): boolean;
   /** Whether this node no longer depends on the log that the sender keeps for it. */
   isCaughtUp(): boolean;
   /** Replaces the group's state by the checkpoint. If this rejects, the error is reported and the call is repeated. */
@@ -43,14 +45,15 @@ export class Fetcher {
   readonly #options: TransferOptions;
   readonly #alarm: Alarm;
   readonly #offers = new Map<number, Offer>();
-  /** Peers whose transfers failed, and until when others are preferred to them. */
-  readonly #failed = new Map<number, number>();
+  /** When each peer was first asked without answering. */
+  readonly #unanswered = new Map<number, number>();
+  readonly #failures = new Map<number, number>();
   #state: FetcherState = 'idle';
   #round = 0;
-  #attempt = 0;
-  #takes = 0;
-  /** Whether the last transfer was refused because its offer had gone stale. */
-  #wasStale = false;
+  #askedMs = -Infinity;
+  /** The pause after the last attempt. It doubles with each one. */
+  #restMs = 0;
+  #attempts = 0;
   #receiver: Receiver | undefined;
   #folder: ReceivingFolder | undefined;
   #looked = false;
@@ -79,28 +82,17 @@ export class Fetcher {
   /** The group needs a checkpoint. Further calls have no effect until it is installed. */
   need(): void {
     if (this.#stopped || (this.#state !== 'idle' && this.#state !== 'catching-up')) return;
-    this.#attempt = 0;
-    this.#state = 'waiting';
-    void this.#resumeOrAsk();
+    this.#attempts = 0;
+    void this.#ask();
   }
 
   offered(from: number, message: CheckpointMessageOf<'CheckpointOffer'>): void {
-    if (this.#state !== 'asking' || message.round !== this.#round) return;
     const gid = this.#ports.gid();
-    if (gid !== 0 && message.gid !== gid) return;
+    this.#unanswered.delete(from);
+    if (message.round !== this.#round || (gid !== 0 && message.gid !== gid)) return;
     const { id, instanceId, minChosen, bytes, load, isLeader } = message;
     this.#offers.set(from, { from, id, instanceId, minChosen, bytes, load, isLeader });
-    const peers = this.#ports.peers();
-    const answered = peers.filter((peer) => this.#offers.has(peer)).length;
-    if (answered === peers.length) return this.#choose();
-    // The next offer would go stale in the same way, for example behind a peer that is up and does not answer.
-    if (this.#wasStale && this.#best(false) !== undefined) return this.#choose();
-    // Only the first round waits for peers that are down, since they may be about to connect. Offers go stale meanwhile.
-    const isAwaited = (peer: number): boolean =>
-      !this.#offers.has(peer) && this.#ports.isUp?.(peer) !== false;
-    if (this.#round > 1 && !peers.some(isAwaited) && this.#best(false) !== undefined) return this.#choose();
-    // A majority has answered, and at least one offer is suitable.
-    if (2 * answered > peers.length && this.#best(true) !== undefined) this.#choose();
+    if (this.#isChoosing) this.#decide();
   }
 
   /** Handles a message from a sender. If it belongs to another transfer, the answer makes the sender stop. */
@@ -125,9 +117,8 @@ export class Fetcher {
   }
 
   reconnected(peer: number): void {
-    this.#failed.delete(peer);
     if (this.#receiver?.from === peer) this.#receiver.reconnected();
-    else if (this.#state === 'asking' && this.#ports.peers().includes(peer)) this.#askPeer(peer);
+    else if (this.#isChoosing && this.#ports.peers().includes(peer)) this.#askPeer(peer);
     else if (this.#state === 'catching-up' && this.#source?.from === peer) this.#report();
   }
 
@@ -147,111 +138,108 @@ export class Fetcher {
     this.#letGo();
   }
 
+  get #isChoosing(): boolean {
+    const isFree = !this.#stopped && !this.#isLooking && this.#ready === undefined;
+    return isFree && (this.#state === 'asking' || this.#state === 'waiting');
+  }
+
   #onAlarm(): void {
-    if (this.#state === 'asking') this.#choose();
-    else if (this.#state === 'waiting') void this.#resumeOrAsk();
-    else if (this.#state === 'receiving') this.#leaveLossySender();
-    else if (this.#state === 'installing') this.#hold();
+    if (this.#state === 'installing') this.#hold();
     else if (this.#state === 'catching-up') this.#report();
+    else if (this.#ready !== undefined) void this.#install(this.#ready.checkpoint);
+    else this.#decide();
   }
 
-  /**
-   * Ends a transfer over a lossy link if a peer with a better link has made an offer, too. It does that only in the
-   * first attempt, since another sender may have to start from the beginning.
-   */
-  #leaveLossySender(): void {
-    const receiver = this.#receiver;
-    if (receiver === undefined || this.#attempt > 0) return;
-    if (this.#ports.isLossy?.(receiver.from) === true && this.#best(true) !== undefined) void receiver.stop();
-    else this.#alarm.in(this.#options.offersMs);
+  #decide(): void {
+    const step = nextStep(this.#situation, this.#options);
+    this.#alarm.cancel();
+    if (step.kind === 'wait') {
+      if (this.#receiver === undefined) this.#state = step.isForOffers ? 'asking' : 'waiting';
+      this.#alarm.in(Math.ceil(step.forMs));
+    } else if (step.kind !== 'take') void (step.kind === 'ask' ? this.#ask() : this.#receiver?.stop());
+    else if (this.#ports.admits?.(step.offer) === false) this.#state = 'idle';
+    else this.#receive(step.offer, 1);
   }
 
-  /**
-   * First uses what is already here: a checkpoint whose installation failed, or one that an earlier process received in
-   * part.
-   */
-  async #resumeOrAsk(): Promise<void> {
-    if (this.#ready !== undefined) return this.#install(this.#ready.checkpoint);
-    // A peer had the log after all.
-    if (this.#ports.isNeeded?.() === false) {
-      await this.#removePartial();
-      return void (this.#state = 'idle');
-    }
-    if (!this.#looked) {
-      this.#looked = true;
-      this.#isLooking = true;
-      this.#folder = await ReceivingFolder.resume(this.#ports.store, this.#ports.groupIdx).catch(
-        () => undefined,
-      );
-      this.#isLooking = false;
-    }
+  get #situation(): Situation {
+    const ports = this.#ports;
+    const nowMs = ports.time.nowMs();
+    const transfer = this.#receiver && { from: this.#receiver.from, ...this.#receiver.times };
+    const peers = [...new Set([...ports.peers(), ...(transfer ? [transfer.from] : [])])].map((nodeId) => {
+      const sinceMs = this.#unanswered.get(nodeId);
+      return {
+        nodeId,
+        isUp: ports.isUp?.(nodeId) !== false,
+        isLossy: ports.isLossy?.(nodeId) === true,
+        offer: this.#offers.get(nodeId),
+        unansweredMs: sinceMs === undefined ? undefined : nowMs - sinceMs,
+        failures: this.#failures.get(nodeId) ?? 0,
+      };
+    });
+    const wanted = { chosenUpTo: ports.chosenUpTo(), resumeId: this.#folder?.id ?? '' };
+    return { peers, transfer, askedMs: nowMs - this.#askedMs, restMs: this.#restMs, ...wanted };
+  }
+
+  /** First looks at what an earlier process has received in part. */
+  async #ask(): Promise<void> {
+    const { groupIdx, store, time } = this.#ports;
+    // A peer may have had the log after all.
+    const isNeeded = this.#ports.isNeeded?.() !== false;
+    this.#alarm.cancel();
+    [this.#state, this.#isLooking] = ['waiting', true];
+    if (!isNeeded) await this.#removePartial();
+    else if (!this.#looked)
+      this.#folder = await ReceivingFolder.resume(store, groupIdx).catch(() => undefined);
+    this.#looked ||= isNeeded;
+    this.#isLooking = false;
     if (this.#stopped) return this.#folder?.close();
-    this.#ask();
+    if (!isNeeded) return void (this.#state = 'idle');
+    this.#offers.clear();
+    [this.#askedMs, this.#restMs] = [time.nowMs(), this.#nextRestMs()];
+    this.#ports.event({ kind: 'asking', groupIdx, round: ++this.#round });
+    for (const peer of this.#ports.peers()) this.#askPeer(peer);
+    this.#decide();
   }
 
-  #ask(): void {
-    const { groupIdx } = this.#ports;
-    this.#state = 'asking';
-    this.#offers.clear();
-    const round = ++this.#round;
-    this.#ports.event({ kind: 'asking', groupIdx, round });
-    this.#alarm.in(this.#options.offersMs);
-    for (const peer of this.#ports.peers()) this.#askPeer(peer);
+  #nextRestMs(): number {
+    const { retryMinMs, retryMaxMs } = this.#options;
+    const restMs = Math.min(retryMaxMs, retryMinMs * 2 ** Math.min(this.#attempts++, 20));
+    return Math.max(1, restMs * (0.5 + this.#ports.random.next() / 2));
   }
 
   #askPeer(peer: number): void {
     const { groupIdx } = this.#ports;
     const gid = this.#ports.gid();
     const chosenUpTo = this.#ports.chosenUpTo();
+    if (!this.#unanswered.has(peer)) this.#unanswered.set(peer, this.#ports.time.nowMs());
     this.#ports.send(peer, { kind: 'AskForCheckpoint', groupIdx, gid, round: this.#round, chosenUpTo });
   }
 
-  /** The offer to take. `fresh` excludes peers whose transfers failed recently, and those behind a lossy link. */
-  #best(fresh: boolean): Offer | undefined {
-    const nowMs = this.#ports.time.nowMs();
-    const peers = this.#ports.peers();
-    const offers = [...this.#offers.values()].filter(
-      ({ from }) =>
-        peers.includes(from) &&
-        this.#ports.isUp?.(from) !== false &&
-        (!fresh || ((this.#failed.get(from) ?? 0) <= nowMs && this.#ports.isLossy?.(from) !== true)),
-    );
-    const wanted = { chosenUpTo: this.#ports.chosenUpTo(), resumeId: this.#folder?.id ?? '' };
-    return chooseSender(offers, wanted);
-  }
-
-  #choose(): void {
-    const offer = this.#best(true) ?? this.#best(false);
-    if (offer === undefined) return this.#retry();
-    this.#takes = 0;
-    this.#receive(offer);
-  }
-
-  #receive(offer: Offer): void {
+  /** `takes`: how often this offer has been taken, including this time. */
+  #receive(offer: Offer, takes: number): void {
     const { groupIdx, random, store } = this.#ports;
     const { from, id } = offer;
-    this.#alarm.cancel();
+    if (this.#receiver !== undefined) throw new InvariantViolation('one transfer at a time', { groupIdx });
     this.#state = 'receiving';
-    this.#takes++;
     const transfer = random.nextInteger();
     const folder = this.#folder?.id === id ? this.#folder : undefined;
-    const task = { groupIdx, gid: this.#ports.gid(), from, transfer, id, folder, base: this.#base(id) };
-    if (store.get(groupIdx, id) !== undefined) {
-      task.base?.release();
+    if (store.get(groupIdx, id) !== undefined)
       return void this.#takeOwn(offer, transfer, store.pin(groupIdx, id));
-    }
+    const newest = this.#useBase ? store.newest(groupIdx) : undefined;
+    const base = newest && store.pin(groupIdx, newest.id, { holder: 'transfer', nodeId: from });
+    const task = { groupIdx, gid: this.#ports.gid(), from, transfer, id, folder, base };
     // The partial folder of another checkpoint is useless now. It is removed when the new transfer begins.
     if (folder === undefined) void this.#folder?.close();
     this.#folder = undefined;
     this.#ports.event({ kind: 'receiving', groupIdx, from, id });
-    const usedBase = task.base !== undefined;
-    const receiver = new Receiver(this.#ports, this.#options, task, (end) => {
+    this.#receiver = new Receiver(this.#ports, this.#options, task, (end) => {
       this.#receiver = undefined;
-      this.#ended(offer, transfer, end, usedBase);
+      this.#alarm.cancel();
+      if ('received' in end) this.#received(offer, transfer, end.received);
+      else this.#ended(offer, takes, end, base !== undefined);
     });
-    this.#receiver = receiver;
     this.#alarm.in(this.#options.offersMs);
-    receiver.start();
+    this.#receiver.start();
   }
 
   /**
@@ -268,12 +256,12 @@ export class Fetcher {
       own.release();
       if (this.#stopped) return;
       this.#tellFailed(offer, 'hash', damage);
-      this.#receive(offer);
+      this.#receive(offer, 1);
     } catch (error) {
       own.release();
       if (this.#stopped) return;
       this.#tellFailed(offer, 'io', error);
-      this.#retry();
+      this.#turnFrom(offer.from);
     }
   }
 
@@ -283,48 +271,33 @@ export class Fetcher {
     this.#folder = undefined;
   }
 
-  #base(id: string): Pin | undefined {
-    const { groupIdx, store } = this.#ports;
-    const newest = this.#useBase ? store.newest(groupIdx) : undefined;
-    return newest === undefined || newest.id === id ? undefined : store.pin(groupIdx, newest.id);
-  }
-
-  #ended(offer: Offer, transfer: number, end: ReceiverEnd, usedBase: boolean): void {
-    this.#wasStale = 'reason' in end && end.reason === 'gone';
-    if ('received' in end) return this.#received(offer, transfer, end.received);
+  #ended(offer: Offer, takes: number, end: Exclude<ReceiverEnd, { received: Pin }>, usedBase: boolean): void {
+    const { reason, error } = end;
     this.#folder = end.folder;
     if (this.#stopped) return;
-    const { reason, error } = end;
     this.#tellFailed(offer, reason, error);
-    // The base may be damaged: try again with the same sender, but without a base.
-    if (reason === 'hash' && usedBase) {
-      this.#useBase = false;
-      return this.#receive(offer);
-    }
-    const again = reason === 'silence' || reason === 'unknown-transfer';
-    const stillHelps = helps(offer, { chosenUpTo: this.#ports.chosenUpTo(), resumeId: '' });
-    if (again && this.#takes < this.#options.takesMax && stillHelps) return this.#receive(offer);
+    // The base may be damaged.
+    const isOfBase = reason === 'hash' && usedBase;
+    if (isOfBase) this.#useBase = false;
+    // After a restart, the sender may offer a newer checkpoint, and still have the one that can be continued.
+    const isInterrupted =
+      (reason === 'silence' || reason === 'unknown-transfer') && takes < this.#options.takesMax;
+    if ((isOfBase || isInterrupted) && helps(offer, this.#situation)) this.#receive(offer, takes + 1);
     // Errors of the own disk are not the sender's fault.
-    if (reason !== 'full' && reason !== 'io') {
-      this.#failed.set(offer.from, this.#ports.time.nowMs() + this.#options.retryMaxMs);
-    }
-    if (reason !== 'gone' || this.#attempt > 0) return this.#retry();
-    // The offer has gone stale while others were awaited. Its sender usually has a newer checkpoint.
-    this.#attempt++;
-    this.#ask();
+    else this.#turnFrom(offer.from, reason === 'full' || reason === 'io' ? 0 : 1);
+  }
+
+  /** Chooses again after a failure. The offers of the other peers still count if they are recent. */
+  #turnFrom(peer: number, failures = 0): void {
+    this.#failures.set(peer, (this.#failures.get(peer) ?? 0) + failures);
+    if (this.#ports.time.nowMs() - this.#askedMs >= this.#options.offersMs) this.#offers.clear();
+    this.#offers.delete(peer);
+    this.#decide();
   }
 
   #tellFailed({ from: peer, id }: Pick<Offer, 'from' | 'id'>, reason: string, error: unknown): void {
     const { groupIdx } = this.#ports;
     this.#ports.event({ kind: 'failed', side: 'receiver', groupIdx, peer, id, reason, error });
-  }
-
-  #retry(): void {
-    const { retryMinMs, retryMaxMs } = this.#options;
-    const delayMs = Math.min(retryMaxMs, retryMinMs * 2 ** Math.min(this.#attempt, 20));
-    this.#attempt++;
-    this.#state = 'waiting';
-    this.#alarm.in(delayMs * (0.5 + this.#ports.random.next() / 2));
   }
 
   #received({ from, id }: Offer, transfer: number, received: Pin): void {
@@ -349,16 +322,16 @@ export class Fetcher {
       // The group has stopped and needs no checkpoint.
       if (this.#stopped || (error instanceof GaiosError && error.code === 'CLOSED')) return;
       this.#tellFailed({ from, id }, 'install', error);
+      this.#state = 'waiting';
+      if (!(error instanceof GaiosError && error.code.startsWith('CHECKPOINT_')))
+        return this.#alarm.in(this.#nextRestMs());
       // The checkpoint itself is bad or gone. Fetch it again, or another one.
-      if (error instanceof GaiosError && error.code.startsWith('CHECKPOINT_')) {
-        this.#letGo();
-        this.#failed.set(from, this.#ports.time.nowMs() + this.#options.retryMaxMs);
-      }
-      return this.#retry();
+      this.#letGo();
+      return this.#turnFrom(from, 1);
     }
     this.#letGo();
     if (this.#stopped) return;
-    this.#attempt = 0;
+    this.#failures.clear();
     // Set this first: the event `installed` frees the slot for receiving, so that another group can take it.
     this.#state = 'catching-up';
     this.#ports.event({ kind: 'installed', groupIdx, from, id });

@@ -4,18 +4,21 @@
  */
 
 import { BLOCK_BYTES } from '../base/limits.ts';
+import { TIMEOUTS } from '../base/timeouts.ts';
+import type { Hold, Holds } from '../retention/holds.ts';
+import { displaced, hasPlace, isLarge } from './policy.ts';
 import type { Manifest } from '../store/manifest.ts';
 import type { CheckpointMessageOf, FailReason } from './messages.ts';
 import type { TransferOptions } from '../base/options.ts';
 import { Sender, type SenderPorts } from './sender.ts';
 import type { Position } from './staging.ts';
-import type { StoredCheckpoint } from '../store/store.ts';
+import type { Pin, StoredCheckpoint } from '../store/store.ts';
 
 /** The number of transfers in progress. Shared by all groups of a node. */
 export interface SharedLoad {
   transfers: number;
   /** The senders of those transfers. The providers keep this set. */
-  senders?: Set<{ readonly isGone: boolean; stop(): void }>;
+  senders?: Set<Pick<Sender, 'isGone' | 'stop'> & Partial<Pick<Sender, 'isLarge' | 'stalledMs'>>>;
 }
 
 export interface ProviderPorts extends SenderPorts {
@@ -36,40 +39,30 @@ export interface ProviderPorts extends SenderPorts {
   wanted?(above: number): void;
 }
 
-interface Hold {
-  /** The first instance that the receiver still needs. */
-  readonly from: number;
-  readonly heardMs: number;
-}
+const isOfReceiver = ({ holder }: Hold): boolean => holder === 'receiver' || holder === 'offer';
 
 export class Provider {
   readonly #ports: ProviderPorts;
   readonly #options: TransferOptions;
   readonly #senders = new Map<number, Sender>();
-  readonly #holds = new Map<number, Hold>();
+  readonly #holds: Holds;
   #stopped = false;
 
   constructor(ports: ProviderPorts, options: TransferOptions) {
     this.#ports = ports;
     this.#options = options;
+    this.#holds = ports.store.holds(ports.groupIdx);
   }
 
-  /**
-   * Returns the first instance that each receiver still needs. Forgets receivers that have been silent for `holdMs`.
-   */
+  /** The first instance that each receiver still needs. */
   holds(): readonly number[] {
-    const nowMs = this.#ports.time.nowMs();
-    for (const [peer, { heardMs }] of this.#holds) {
-      if (!this.#senders.has(peer) && nowMs - heardMs > this.#options.holdMs) this.#holds.delete(peer);
-    }
-    return [...this.#holds.values()].map(({ from }) => from);
+    return this.#holds.taken.flatMap(({ holder, logFrom = 0 }) => (holder === 'receiver' ? logFrom : []));
   }
 
   /** Keeps no log any more for the receivers that need instances below this one, and returns them. */
   releaseBelow(instanceId: number): readonly number[] {
-    const peers = [...this.#holds].filter(([, { from }]) => from < instanceId).map(([peer]) => peer);
-    for (const peer of peers) this.#holds.delete(peer);
-    return peers;
+    const ended = this.#holds.end(({ holder, logFrom = 0 }) => holder === 'receiver' && logFrom < instanceId);
+    return ended.map(({ nodeId = 0 }) => nodeId);
   }
 
   get transfers(): number {
@@ -77,12 +70,21 @@ export class Provider {
   }
 
   ask(from: number, { gid: asked, round, chosenUpTo }: CheckpointMessageOf<'AskForCheckpoint'>): void {
-    const { groupIdx, store, load } = this.#ports;
+    const { groupIdx, store, load, time } = this.#ports;
     if (this.#stopped || !this.#isOurs(asked)) return;
     const gid = this.#ports.gid();
     const stored = this.#isSound ? store.list(groupIdx) : [];
     const offered = stored.findLast((each) => this.#isChecked(each));
     const manifest = offered?.manifest;
+    if (offered !== undefined && offered.manifest.instanceId > chosenUpTo) {
+      const held = { checkpoint: offered.id, logFrom: offered.manifest.instanceId + 1 };
+      this.#holds.lease(
+        `offer ${from}`,
+        { holder: 'offer', nodeId: from, ...held },
+        time,
+        TIMEOUTS.offerHoldMs,
+      );
+    }
     this.#ports.send(from, {
       kind: 'CheckpointOffer',
       groupIdx,
@@ -106,10 +108,15 @@ export class Provider {
     const before = this.#senders.get(from);
     // A duplicate.
     if (before?.transfer === message.transfer) return;
+    const { groupIdx, store } = this.#ports;
+    const checkpoint = store.get(groupIdx, message.id);
+    const pin = checkpoint && store.pin(groupIdx, checkpoint.id, { holder: 'transfer', nodeId: from });
     before?.stop();
-    const refused = this.#whyNot(message);
-    if (refused !== undefined) return this.#refuse(from, message.transfer, refused);
-    this.#send(from, message);
+    this.#holds.end(({ holder, nodeId }) => holder === 'offer' && nodeId === from);
+    const refused = pin === undefined ? 'gone' : this.#whyNot(message, pin.checkpoint);
+    if (pin !== undefined && refused === undefined) return this.#send(from, message, pin);
+    pin?.release();
+    this.#refuse(from, message.transfer, refused ?? 'gone');
   }
 
   /** Handles a message from a receiver. If the transfer is unknown, the answer makes the receiver stop waiting. */
@@ -118,19 +125,16 @@ export class Provider {
     message: CheckpointMessageOf<'SendFileAck'> | CheckpointMessageOf<'BlockHashes'>,
   ): void {
     const sender = this.#senders.get(from);
-    if (sender?.transfer === message.transfer) {
-      this.#heard(from);
-      sender.received(message);
-    } else if (message.kind === 'BlockHashes' || message.verdict === 'ok') {
+    if (sender?.transfer === message.transfer) sender.received(message);
+    else if (message.kind === 'BlockHashes' || message.verdict === 'ok')
       this.#refuse(from, message.transfer, 'unknown-transfer');
-    }
   }
 
   installed(from: number, { gid, chosenUpTo, caughtUp }: CheckpointMessageOf<'InstalledCheckpoint'>): void {
     if (this.#stopped || !this.#isOurs(gid)) return;
-    if (caughtUp) this.#holds.delete(from);
+    if (caughtUp) this.#holds.end(({ holder, nodeId }) => holder === 'receiver' && nodeId === from);
     // The transfer may have been sent by an earlier process. The log that is still here is kept.
-    else this.#holds.set(from, { from: chosenUpTo + 1, heardMs: this.#ports.time.nowMs() });
+    else this.#holdLog(from, chosenUpTo + 1);
   }
 
   reconnected(peer: number): void {
@@ -148,12 +152,13 @@ export class Provider {
   /** The peer is no longer a member: ends its transfer, and keeps no log for it. */
   forget(peer: number): void {
     this.#senders.get(peer)?.stop();
-    this.#holds.delete(peer);
+    this.#holds.end((hold) => isOfReceiver(hold) && hold.nodeId === peer);
   }
 
   stop(): void {
     this.#stopped = true;
     for (const sender of this.#senders.values()) sender.stop();
+    this.#holds.end(isOfReceiver);
   }
 
   get #isSound(): boolean {
@@ -172,43 +177,44 @@ export class Provider {
     return gid === 0 || gid === this.#ports.gid();
   }
 
-  #whyNot(message: CheckpointMessageOf<'TakeCheckpoint'>): FailReason | undefined {
-    const { groupIdx, store, load } = this.#ports;
-    // A transfer to a node that is down gives up its place, since a quorum may depend on the node that asks. This comes
-    // first, because the wanted checkpoint may go with that transfer's pin.
-    if (load.transfers >= this.#options.transfersMax)
-      [...(load.senders ?? [])].find((sender) => sender.isGone)?.stop();
-    const checkpoint = store.get(groupIdx, message.id);
-    if (checkpoint === undefined || !this.#isSound || !this.#isChecked(checkpoint)) return 'gone';
+  /** Frees a place for the transfer if it can. */
+  #whyNot(position: Position, checkpoint: StoredCheckpoint): FailReason | undefined {
+    const { manifest } = checkpoint;
+    if (!this.#isSound || !this.#isChecked(checkpoint)) return 'gone';
     // The log after the checkpoint was deleted since the offer, so the receiver would need a second checkpoint.
-    if (this.#ports.minChosen() > checkpoint.manifest.instanceId + 1) return 'gone';
-    if (load.transfers >= this.#options.transfersMax) return 'busy';
-    return isPosition(message, checkpoint.manifest) ? undefined : 'chunk';
+    if (this.#ports.minChosen() > manifest.instanceId + 1) return 'gone';
+    if (!isPosition(position, manifest)) return 'chunk';
+    const wanted = { isLarge: isLarge(manifest.bytesTotal, this.#options) };
+    const underWay = [...(this.#ports.load.senders ?? [])];
+    if (hasPlace(wanted, underWay, this.#options.transfersMax)) return undefined;
+    const stalled = displaced(wanted, underWay, this.#options);
+    stalled?.stop();
+    return stalled === undefined ? 'busy' : undefined;
   }
 
-  #send(from: number, message: CheckpointMessageOf<'TakeCheckpoint'>): void {
-    const { groupIdx, store, load } = this.#ports;
-    const { transfer, id, fileIdx, offset, hasBase } = message;
-    const pin = store.pin(groupIdx, id);
-    const { checkpoint } = pin;
-    this.#holds.set(from, { from: checkpoint.manifest.instanceId + 1, heardMs: this.#ports.time.nowMs() });
-    const task = { groupIdx, to: from, transfer, pin, from: { fileIdx, offset }, hasBase };
+  #send(to: number, message: CheckpointMessageOf<'TakeCheckpoint'>, pin: Pin): void {
+    const { groupIdx, load } = this.#ports;
+    const { transfer, fileIdx, offset, hasBase } = message;
+    const task = { groupIdx, to, transfer, pin, from: { fileIdx, offset }, hasBase };
     const sender = new Sender(this.#ports, this.#options, task, (reason) => {
       load.transfers--;
       load.senders?.delete(sender);
-      if (this.#senders.get(from) === sender) this.#senders.delete(from);
-      this.#heard(from);
-      if (reason === 'damaged' || reason === 'hash') void this.#suspect(checkpoint);
+      this.#senders.delete(to);
+      const held = this.#holds.taken.find(({ holder, nodeId }) => holder === 'receiver' && nodeId === to);
+      if (held?.logFrom !== undefined) this.#holdLog(to, held.logFrom);
+      if (reason === 'damaged' || reason === 'hash') void this.#suspect(pin.checkpoint);
     });
     load.transfers++;
     (load.senders ??= new Set()).add(sender);
-    this.#senders.set(from, sender);
+    this.#senders.set(to, sender);
+    this.#holdLog(to, pin.checkpoint.manifest.instanceId + 1);
     sender.start();
   }
 
-  #heard(peer: number): void {
-    const hold = this.#holds.get(peer);
-    if (hold !== undefined) this.#holds.set(peer, { ...hold, heardMs: this.#ports.time.nowMs() });
+  /** The hold outlasts the receiver's process, since its next process continues the transfer. */
+  #holdLog(nodeId: number, logFrom: number): void {
+    const forMs = this.#senders.has(nodeId) ? Infinity : this.#options.holdMs;
+    this.#holds.lease(`receiver ${nodeId}`, { holder: 'receiver', nodeId, logFrom }, this.#ports.time, forMs);
   }
 
   #refuse(to: number, transfer: number, reason: FailReason): void {

@@ -127,6 +127,12 @@ export class Receiver {
     return this.#task.from;
   }
 
+  /** For how long the sender has been silent, and how long it took to get this far. */
+  get times(): { readonly silentMs: number; readonly spentMs: number } {
+    const silentMs = this.#working === undefined ? this.#ports.time.nowMs() - this.#heardMs : 0;
+    return { silentMs, spentMs: this.#heardMs - this.#beganMs };
+  }
+
   start(): void {
     this.#heard();
     this.#ask();
@@ -178,11 +184,8 @@ export class Receiver {
   #late(): void {
     if (this.#working !== undefined) return this.#heard();
     const { resendMs, silenceMs } = this.#options;
-    const silentMs = this.#ports.time.nowMs() - this.#heardMs;
-    // A sender that is down may come back. It is awaited for as long as starting again with another one would take.
-    const spentMs = this.#heardMs - this.#beganMs;
+    const { silentMs } = this.times;
     if (silentMs >= silenceMs) return void this.#end({ reason: 'silence' });
-    if (silentMs >= spentMs && this.#ports.isUp?.(this.from) === false) return void this.stop();
     this.#silence.in(Math.min(resendMs, Math.ceil(silenceMs - silentMs)));
     // The request, or its refusal, may be lost. Once the sender has begun, it repeats its own messages.
     if (this.#expected === 0) this.#ask();

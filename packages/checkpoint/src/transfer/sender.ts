@@ -12,6 +12,7 @@ import { chunkCrc, hashesCrc } from './message-checksums.ts';
 import { Chunks, type Chunk, type ChunkBody, type PageName } from './chunk-reader.ts';
 import type { CheckpointMessage, CheckpointMessageOf, FailReason } from './messages.ts';
 import type { TransferEvent, TransferOptions } from '../base/options.ts';
+import { isLarge } from './policy.ts';
 import type { Position } from './staging.ts';
 import type { CheckpointStore, Pin } from '../store/store.ts';
 import { Alarm, type Time } from '../base/time.ts';
@@ -71,6 +72,10 @@ export class Sender {
   #pumping = false;
   #askedPage: PageName | undefined;
   #heardMs: number;
+  /** When the receiver last got further, or began to owe an answer. */
+  #progressMs: number;
+  /** What may be sent before the next wait for the rate. Transfers take turns by bytes, however small their messages. */
+  #turnBytes = 0;
   /** The value of `#nextSeq` at the last repetition. */
   #resentBelow = 0;
   #resendMs: number;
@@ -94,13 +99,22 @@ export class Sender {
       { ...task.from, hasBase: task.hasBase, chunkBytes, windowBytes },
     );
     this.#resendMs = options.resendMs;
-    this.#heardMs = ports.time.nowMs();
+    this.#heardMs = this.#progressMs = ports.time.nowMs();
     this.#resendAlarm = new Alarm(ports.time, (nowMs) => this.#late(nowMs));
     this.#rateAlarm = new Alarm(ports.time, () => void this.#pump());
   }
 
   get transfer(): number {
     return this.#task.transfer;
+  }
+
+  get isLarge(): boolean {
+    return isLarge(this.#task.pin.checkpoint.manifest.bytesTotal, this.#options);
+  }
+
+  /** For how long the receiver has owed an answer without getting further. */
+  get stalledMs(): number {
+    return this.#awaitsAnswer ? this.#ports.time.nowMs() - this.#progressMs : 0;
   }
 
   start(): void {
@@ -198,10 +212,11 @@ export class Sender {
       if (this.#askedPage === undefined) this.#ask(page);
       return false;
     }
+    if (this.#turnBytes > 0) return true;
     const waitMs = this.#ports.bucket.waitMs();
-    if (waitMs === 0) return true;
-    this.#rateAlarm.in(waitMs);
-    return false;
+    if (waitMs === 0) this.#turnBytes = this.#options.chunkBytes;
+    else this.#rateAlarm.in(waitMs);
+    return waitMs === 0;
   }
 
   async #sendNext(): Promise<void> {
@@ -224,6 +239,7 @@ export class Sender {
       ...body,
     };
     const message: SendFile = { ...plain, crc: chunkCrc(plain) };
+    if (!this.#awaitsAnswer) this.#progressMs = this.#ports.time.nowMs();
     this.#unacked.push({ message, free });
     this.#unackedBytes += costOf(message);
     this.#transmit(message);
@@ -232,6 +248,7 @@ export class Sender {
   #transmit(message: SendFile): void {
     const cost = costOf(message);
     this.#bytesSent += cost;
+    this.#turnBytes -= cost;
     this.#ports.bucket.take(cost);
     this.#ports.send(this.#task.to, message);
   }
@@ -257,6 +274,7 @@ export class Sender {
   #progress(): void {
     const { groupIdx, to: peer, pin } = this.#task;
     const { id, manifest } = pin.checkpoint;
+    this.#progressMs = this.#ports.time.nowMs();
     const first = this.#unacked.find(({ message }) => message.flag === 'ing')?.message;
     const { fileIdx, offset } = first ?? this.#chunks.position;
     let bytesDone = offset;

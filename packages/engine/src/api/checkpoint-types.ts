@@ -28,6 +28,20 @@ export interface CheckpointProgress {
   readonly bytesTotal: number;
 }
 
+/** Something that keeps a part of a group's log, or a checkpoint, from being deleted (docs/checkpoints.md, "Holds"). */
+interface HoldStatus {
+  /** Such as `peer`, `backup` or `reserve`. Later releases may add others. */
+  readonly holder: string;
+  /** The node for which it is held. */
+  readonly nodeId?: number;
+  /** The first instance of the log that is held. */
+  readonly logFrom?: number;
+  /** The id of the checkpoint that is held. */
+  readonly checkpoint?: string;
+  /** What ends the hold, in words. */
+  readonly until: string;
+}
+
 export interface CheckpointStatus {
   /** The checkpoints on disk, oldest first. */
   readonly stored: readonly CheckpointInfo[];
@@ -49,6 +63,8 @@ export interface CheckpointStatus {
   readonly receiving: 'idle' | 'asking' | 'waiting' | 'receiving' | 'installing' | 'catching-up';
   /** The number of nodes to which a checkpoint is being sent. */
   readonly sending: number;
+  /** What keeps old log and checkpoints on the disk. Absent if nothing does. */
+  readonly holds?: readonly HoldStatus[];
   readonly holdLogCount: number;
   readonly cleanerPaused: boolean;
   /** How far the replayer is. Absent if no machine builds its checkpoints by replay. */
@@ -92,8 +108,8 @@ export interface CheckpointEvents {
   /** This node has caught up. The sender need not keep log for it any more. */
   checkpointCaughtUp: [event: { groupIdx: number; from: number; id: string }];
   /**
-   * The checkpoint is not used any more. A damaged one stays on disk until a later one is sound. One that is of no use to
-   * this group, for example from another incarnation of it, is deleted.
+   * The checkpoint is not used any more. A damaged one stays on disk until a later one is sound. One that belongs to
+   * another cluster or incarnation of the group is set aside.
    */
   checkpointRemoved: [event: { groupIdx: number; id: string; error: unknown }];
   /** Two nodes made different checkpoints of the same instance (`node.checkpoint`). SQLite databases differ only if their rows do. */
@@ -103,8 +119,8 @@ export interface CheckpointEvents {
   /** Some machines offer no checkpoints. Emitted once per process. */
   checkpointNotOffered: [event: { groupIdx: number; smIds: readonly number[] }];
   /**
-   * At the start, a machine held instances that the log of this node lacks. `keptIn`: where the machine has put its
-   * state.
+   * A machine has put its state aside, in `keptIn`. Either it held instances at the start that the log of this node lacks, or
+   * it differed from the other replicas and is about to get their state.
    */
   machineSetAside: [event: { groupIdx: number; smId: number; instanceId: number; keptIn: string }];
   /**

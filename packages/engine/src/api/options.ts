@@ -17,6 +17,7 @@ export interface CheckedOptions extends Omit<Defaulted<typeof engineRows>, 'mast
   readonly nodeId: number;
   readonly nodes: readonly (NodeAddress & { readonly role: 'voter' | 'learner' })[];
   readonly zone: string | undefined;
+  readonly dataDir: string | undefined;
   readonly groupKinds: readonly string[] | undefined;
   readonly masterPriority: (groupIdx: number) => number;
   readonly followNodeId: number | undefined;
@@ -69,6 +70,7 @@ export const checkEngineOptions = <Options extends EngineOptions>(
     nodes: options.nodes.map((node) => ({ ...node, role: node.role ?? 'voter' })),
     // A name that was read from a file must be the same zone as one that was typed.
     zone: options.zone?.trim(),
+    dataDir: options.dataDir,
     groupKinds: options.groupKinds,
     masterPriority: (groupIdx) => priorities[groupIdx] ?? laterPriority(options, priorities, groupIdx),
     followNodeId: options.followNodeId,

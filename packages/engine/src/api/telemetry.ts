@@ -94,7 +94,7 @@ const eventRows: EventRows<EngineEvents> = {
     level: 'info',
   },
   machineSetAside: {
-    message: "a machine's files are newer than the log, and were moved aside",
+    message: "a machine's files do not match the log or the other replicas, and were moved aside",
     level: 'error',
   },
   machineDamaged: { message: "a machine's files are damaged, and were set aside", level: 'error' },

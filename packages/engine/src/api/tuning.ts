@@ -583,14 +583,15 @@ export const optionRows = {
     min: 1,
     max: 1_000,
     reason:
-      'The most checkpoints that a node sends at the same time. They share the rate `checkpointSendBytes`.',
+      'The most large checkpoints that a node sends at the same time, and the most small ones (up to 4 MiB). They share the rate `checkpointSendBytes`.',
   },
   checkpointReceivesMax: {
     unit: 'count',
     default: 4,
     min: 1,
     max: 1_000,
-    reason: 'The most groups that receive a checkpoint at the same time. The other groups wait.',
+    reason:
+      'The most groups that receive a large checkpoint at the same time, and the most that receive a small one (up to 4 MiB). The other groups wait.',
   },
   checkpointHoldMs: {
     unit: 'ms',
@@ -662,7 +663,7 @@ export const optionRows = {
     min: 0,
     max: hour,
     reason:
-      'How long after its start a node deletes no log, so that its peers have time to say what they still need.',
+      'How long after its start a node keeps the log after the checkpoint with which it started, and log that a member may lack.',
   },
 
   // Connections between nodes

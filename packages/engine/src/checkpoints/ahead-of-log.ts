@@ -10,12 +10,12 @@
  * on this disk.
  */
 
+import { existsSync } from 'node:fs';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import type { StoredReplica } from '@gaios/core';
 import type { StoredCheckpoint } from '@gaios/checkpoint';
 import { checkpointInstanceOf, wrongAnswer } from '../api/machine-results.ts';
-import type { Telemetry } from '../api/telemetry.ts';
-import type { CheckpointedGroup } from './types.ts';
+import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 type Machines = Pick<CheckpointedGroup, 'groupIdx' | 'machines' | 'executor'>;
 
@@ -76,7 +76,7 @@ export const machinesAhead = (
 export const setAsideAhead = async (
   { groupIdx, executor }: Machines,
   ahead: readonly StateMachine[],
-  telemetry: Telemetry,
+  { telemetry, setAside }: Pick<CheckpointShared, 'telemetry' | 'setAside'>,
 ): Promise<void> => {
   for (const machine of ahead) {
     const { smId } = machine;
@@ -87,6 +87,21 @@ export const setAsideAhead = async (
     const left = checkpointInstanceOf(machine, groupIdx);
     if (left !== 0) throw aheadOfLog(groupIdx, smId, left);
     executor.machineAdded(machine);
+    if (keptIn !== '') setAside.set(`${groupIdx}/${smId}`, keptIn);
     telemetry.emit('machineSetAside', { groupIdx, smId, instanceId, keptIn });
   }
+};
+
+/**
+ * Lets a machine put its state away before that of the majority replaces it. A replica that is outvoted again and again
+ * would fill its disk, so it does that only if the last such state is gone.
+ */
+export const setAsideOutvoted = async (
+  shared: CheckpointShared,
+  group: Machines,
+  machine: StateMachine,
+): Promise<void> => {
+  const isKept = existsSync(shared.setAside.get(`${group.groupIdx}/${machine.smId}`) ?? '');
+  if (machine.setAsideGroup !== undefined && !isKept && checkpointInstanceOf(machine, group.groupIdx) > 0)
+    await setAsideAhead(group, [machine], shared);
 };

@@ -7,12 +7,11 @@
  */
 
 import type { FactMessageOf } from '@gaios/config-sm';
+import { senderPatienceMs } from '@gaios/checkpoint/internal';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 /** A group that lacks no more instances than this has caught up, and learns the rest from the log. */
 const CAUGHT_UP_WITHIN = 1_000;
-/** The longest wait for the sender's log after a load, while no other peer has that log. */
-const SENDER_PATIENCE_MS = 5_000;
 
 export class CatchingUp {
   readonly #shared: CheckpointShared;
@@ -33,17 +32,12 @@ export class CatchingUp {
     this.#loadTookMs = this.#loadedMs - loadBeganMs;
   }
 
-  /**
-   * How much longer to wait for the sender, once all peers that are known to be ahead have said that they lack the log.
-   * The group may need this node for its quorum. So a sender that is down, perhaps only because of a long load, or that
-   * has nothing more, gets no more time than a second load would take.
-   */
+  /** How much longer to wait for the sender, once all peers that are known to be ahead have said that they lack the log. */
   get patienceLeftMs(): number {
     const { view, replica } = this.#group;
     if ((replica.peersAt().get(this.#sender) ?? 0) > view.chosenUpTo) return 0;
     const mayHaveLog = this.#shared.isUp(this.#sender) && this.#senderUpTo > view.chosenUpTo;
-    const patienceMs = Math.min(SENDER_PATIENCE_MS, mayHaveLog ? Infinity : this.#loadTookMs);
-    return this.#loadedMs + patienceMs - this.#shared.time.nowMs();
+    return this.#loadedMs + senderPatienceMs(mayHaveLog, this.#loadTookMs) - this.#shared.time.nowMs();
   }
 
   get isDone(): boolean {

@@ -6,14 +6,12 @@
  */
 
 import { join, machineFolder, type Pin, type StoredCheckpoint } from '@gaios/checkpoint';
+import { TIMEOUTS } from '@gaios/checkpoint/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { examinerOf, type Examiner } from '@gaios/sm-base/internal';
 import { reasonOf } from '../util/errors.ts';
 import { sleep, waitUntil } from '../util/sleep.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
-
-/** The time after which a check that could not be made is tried again. */
-const RETRY_MS = 5_000;
 
 export interface ChecksListener {
   checked(checkpoint: StoredCheckpoint): void;
@@ -75,7 +73,7 @@ export class CheckpointChecks {
     if (this.#examiners(checkpoint).length === 0 || store.get(groupIdx, id) === undefined) return;
     if (before !== undefined && before.checkpoint.manifest.instanceId > checkpoint.manifest.instanceId)
       return;
-    this.#fallback = store.pin(groupIdx, id);
+    this.#fallback = store.pin(groupIdx, id, { holder: 'check' });
     before?.release();
   }
 
@@ -124,7 +122,7 @@ export class CheckpointChecks {
       if (error instanceof GaiosError && error.code.startsWith('CHECKPOINT_')) return reasonOf(error);
       if (!this.#stopped)
         telemetry.log('warn', 'a checkpoint could not be examined', { groupIdx, id, error });
-      void sleep(clock, RETRY_MS).then(() => this.#begun.delete(checkpoint));
+      void sleep(clock, TIMEOUTS.retryMs).then(() => this.#begun.delete(checkpoint));
       throw error;
     } finally {
       pin.release();

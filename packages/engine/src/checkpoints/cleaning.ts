@@ -1,43 +1,30 @@
 /**
- * Deletes a group's log up to its newest checked checkpoint, at a limited rate, as far as no node needs it. The only voter
- * of a group keeps the log back to its older checkpoint, since no peer could replace a damaged one. Idle groups have no
- * timer.
+ * Deletes a group's log up to its newest checked checkpoint, at a limited rate, as far as the table of holds and the gate
+ * allow. It gathers the facts that `Cleaner` decides on. Idle groups have no timer.
  */
 
 import type { Identity } from '@gaios/sm-base';
 import type { FactMessageOf } from '@gaios/config-sm';
-import { isStateOf, votersOf } from '@gaios/core';
-import { Alarm, Cleaner, sleep, type CleanerFacts, type StoredCheckpoint } from '@gaios/checkpoint';
+import { isStateOf } from '@gaios/core';
+import { Alarm, Cleaner, sleep, type StoredCheckpoint } from '@gaios/checkpoint';
+import { binding, heldFrom, mayDelete, TIMEOUTS } from '@gaios/checkpoint/internal';
+import type { Cause, Hold, Holds, LogFacts } from '@gaios/checkpoint/internal';
 import type { CheckpointChecks } from './checks.ts';
 import { LogSizes } from './log-sizes.ts';
+import type { GroupReplay } from './replay.ts';
 import { optionRows } from '../api/tuning.ts';
-import type { CheckpointedGroup, CheckpointShared } from './types.ts';
-
-/** How often to check whether the nodes that need the log have got further. */
-const BLOCKED_CHECK_MS = 1_000;
-/** How often to ask these nodes. A thousand groups may wait for the same slow node. */
-const ASK_MS = 10_000;
+import { isOnlyVoter, type CheckpointedGroup, type CheckpointShared } from './types.ts';
 
 /** Sizes of the log are known to this share of the smallest bound, but within these limits. */
 const GRAIN = { share: 1 / 64, bytesMin: 256, bytesMax: 1024 * 1024 };
 
-/** The transfers and the replay that need the log from a certain instance on. */
-export interface Holders {
-  /** The first instances that receivers of a checkpoint, or this node's own replay, still need. */
-  readonly holds: () => readonly number[];
-  /** Gives up the receivers that need instances below this one, and returns them. */
-  readonly releaseBelow: (instanceId: number) => readonly number[];
-}
-
-interface GroupFacts extends CleanerFacts {
-  readonly holdFrom: number;
-  readonly peers: readonly (CleanerFacts['peers'][number] & { readonly nodeId: number })[];
-}
-
 export class GroupCleaning {
   readonly #shared: CheckpointShared;
   readonly #group: CheckpointedGroup;
-  readonly #holders: Holders;
+  readonly #holds: Holds;
+  readonly #replay: GroupReplay;
+  readonly #settledMs: number;
+  readonly #startedAt: number;
   readonly #checks: CheckpointChecks;
   readonly #cleaner: Cleaner;
   readonly #alarm: Alarm;
@@ -60,14 +47,19 @@ export class GroupCleaning {
   constructor(
     shared: CheckpointShared,
     group: CheckpointedGroup,
-    holders: Holders,
+    replay: GroupReplay,
     checks: CheckpointChecks,
   ) {
     this.#checks = checks;
     this.#shared = shared;
     this.#group = group;
-    this.#holders = holders;
-    this.#cleaner = new Cleaner(shared.cleaner, shared.time.nowMs());
+    this.#replay = replay;
+    this.#holds = shared.store.holds(group.groupIdx);
+    this.#holds.implied = () => this.#implied;
+    // A start holds only a part of the log, so that a node that restarts often still deletes the rest.
+    this.#startedAt = shared.store.newest(group.groupIdx)?.manifest.instanceId ?? 0;
+    this.#settledMs = shared.time.nowMs() + shared.cleaner.settleMs;
+    this.#cleaner = new Cleaner({ ...shared.cleaner, settleMs: 0 }, shared.time.nowMs());
     this.#alarm = new Alarm(shared.time, () => this.check());
   }
 
@@ -132,6 +124,8 @@ export class GroupCleaning {
   heard(identity: Identity, { gid, chosenUpTo }: FactMessageOf<'Facts'>): void {
     if (this.#stopped || gid !== this.#group.view.gid || !this.#isMember(identity.nodeId)) return;
     this.#told.set(identity.nodeId, { identity, chosenUpTo });
+    // A receiver that has restarted never reports that it has caught up.
+    this.#holds.advance(identity.nodeId, chosenUpTo);
     if (this.#alarm.isSet) this.check();
   }
 
@@ -143,52 +137,48 @@ export class GroupCleaning {
   /** Call when more log may have become useless, or when it is time. */
   check(): void {
     if (this.#stopped || this.#group.isStopped || this.isPaused) return;
-    this.#releaseUpgraded();
+    if (this.#releasedUpTo >= this.#group.view.minChosen) this.#releaseStrangers();
     this.#releaseReceivers();
-    const below = this.#cleaner.next(this.#facts(), this.#shared.time.nowMs());
-    if (below !== undefined) this.#truncateChecked(Math.min(below, this.#keptFrom));
-    this.#arm();
+    const facts = this.#facts;
+    const holds = this.#holds.all;
+    const below = this.#cleaner.next({ ...facts, holds: [heldFrom(holds)] }, this.#shared.time.nowMs());
+    if (below !== undefined) this.#truncate(below, 'retention');
+    this.#arm(facts, holds);
     if (this.#measuring === 'due') void this.#measure();
   }
 
-  /** Deletes the log below this instance at once, also if peers lag. False if no checkpoint covers it, or it is held. */
+  /** Deletes the log below this instance for a purge. Returns false if no checkpoint covers it, or it is held. */
   cut(below: number): boolean {
-    if (this.#holders.holds().some((from) => from < below)) this.#releaseIfAllHave(below);
-    const { minChosen, holds } = this.#facts();
-    if (below <= minChosen) return true;
-    return below <= Math.min(this.#checkedUpTo + 1, ...holds) && this.#truncate(below);
+    this.#releaseStrangers();
+    const holds = binding(this.#holds.all, 'purge').filter(({ logFrom = below }) => logFrom < below);
+    if (holds.length > 0) this.#ask(holds);
+    else this.#truncate(below, 'purge');
+    return below <= this.#group.view.minChosen;
   }
 
-  /**
-   * A receiver that has restarted never reports that it has caught up, so its hold would last `checkpointHoldMs`. A
-   * receiver that is not a member may then need another checkpoint.
-   */
-  #releaseIfAllHave(below: number): void {
-    const facts = this.#facts();
-    const having = facts.peers.filter(({ chosenUpTo }) => chosenUpTo + 1 >= below);
-    const has = ({ nodeId }: { readonly nodeId: number }): boolean =>
-      nodeId === this.#shared.self.nodeId || having.some((peer) => peer.nodeId === nodeId);
-    if (this.#group.members.every(has)) this.#holders.releaseBelow(below);
-    else this.#ask(facts, below);
-  }
-
-  /** An unchecked checkpoint may turn out damaged. Then the log is needed to rebuild the machine from an older one. */
-  #truncateChecked(wanted: number): void {
-    const below = Math.min(wanted, this.#checkedUpTo + 1);
-    if (below < wanted && wanted > this.#group.view.minChosen)
-      this.#checks.begin(this.#loaded.at(-1) as StoredCheckpoint);
-    if (below > this.#group.view.minChosen) this.#truncate(below);
-  }
-
-  #truncate(below: number): boolean {
+  /** Deletes as much as the gate allows. An unchecked checkpoint may be damaged, and would need the log for a rebuild. */
+  #truncate(wanted: number, cause: Cause): void {
     const { telemetry } = this.#shared;
     const { groupIdx, view, replica } = this.#group;
     const before = view.minChosen;
-    if (!replica.truncate(below)) return false;
-    this.#sizes?.truncated(below);
-    telemetry.count('gaios_cleaned_instances_total', below - before);
-    telemetry.emit('logCleaned', { groupIdx, minChosen: below });
-    return true;
+    for (const [at, checkpoint] of this.#loaded.toReversed().entries()) {
+      const { instanceId } = checkpoint.manifest;
+      const below = Math.min(wanted, instanceId + 1);
+      const proof = { kind: 'successor', instanceId, isChecked: this.#checks.isChecked(checkpoint) } as const;
+      if (below <= before) return;
+      if (mayDelete({ kind: 'log', below }, proof, this.#holds.all, cause)) {
+        if (!replica.truncate(below)) return;
+        this.#sizes?.truncated(below);
+        telemetry.count('gaios_cleaned_instances_total', below - before);
+        return telemetry.emit('logCleaned', { groupIdx, minChosen: below });
+      }
+      if (at === 0) this.#checks.begin(checkpoint);
+    }
+  }
+
+  /** Purges and upgrades wait for the old log to go. A receiver that is no member may never say that it has that log. */
+  #releaseStrangers(): void {
+    this.#holds.end(({ holder, nodeId = 0 }) => holder === 'receiver' && !this.#isMember(nodeId));
   }
 
   /** The log that is written during a transfer grows with the checkpoint, so the bound does, too. */
@@ -196,21 +186,13 @@ export class GroupCleaning {
     const newest = this.#loaded.at(-1)?.manifest;
     if (newest === undefined) return;
     const { logBytes, telemetry } = this.#shared;
-    const bytesMax = logBytes.transfer + newest.bytesTotal;
-    for (const peer of this.#holders.releaseBelow(
-      this.#sizes?.firstWithin(newest.instanceId, bytesMax) ?? 1,
-    )) {
+    const from = this.#firstWithin(newest.instanceId, logBytes.transfer + newest.bytesTotal);
+    const isTooFar = ({ holder, logFrom = from }: Hold): boolean => holder === 'receiver' && logFrom < from;
+    for (const { nodeId: peer } of this.#holds.end(isTooFar)) {
       const message =
         'a node that is receiving a checkpoint has fallen behind by more than checkpointHoldBytes of log, and will need another checkpoint';
       telemetry.log('warn', message, { groupIdx: this.#group.groupIdx, peer });
     }
-  }
-
-  /** The next release waits until the log from before an upgrade is deleted, so a receiver that is silent must not hold it. */
-  #releaseUpgraded(): void {
-    const below = this.#releasedUpTo + 1;
-    const isHeld = below > this.#group.view.minChosen && this.#holders.holds().some((from) => from < below);
-    if (isHeld) this.#releaseIfAllHave(below);
   }
 
   /** Reads log from before the start, at the pace of deletion, for as long as it is kept only for lack of its size. */
@@ -233,11 +215,14 @@ export class GroupCleaning {
   /** The first instance that is kept, if the log from there on is not measured and may exceed its bound. */
   get #unmeasuredFrom(): number | undefined {
     if (this.#stopped || this.#group.isStopped || this.#sizes === undefined) return undefined;
-    const facts = this.#facts();
-    const isUnbounded = this.#holdBytes === Infinity;
-    const holdFrom = isUnbounded ? facts.checkpointInstanceId + 1 : facts.holdFrom;
-    const from = Math.max(facts.minChosen, this.#cleaner.limit({ ...facts, holdFrom, holds: [] }));
-    return facts.checkpointInstanceId > 0 && from <= this.#sizes.unmeasuredUpTo ? from : undefined;
+    const facts = this.#facts;
+    const { holdFrom = 1, checkpointInstanceId, minChosen } = facts;
+    const bounded = {
+      ...facts,
+      holdFrom: this.#holdBytes === Infinity ? checkpointInstanceId + 1 : holdFrom,
+    };
+    const from = Math.max(minChosen, this.#cleaner.limit({ ...bounded, needsOlder: false } as LogFacts));
+    return checkpointInstanceId > 0 && from <= this.#sizes.unmeasuredUpTo ? from : undefined;
   }
 
   /** Whoever has raised the count wants that log, for example to read it, and has not asked for a bound. */
@@ -247,29 +232,30 @@ export class GroupCleaning {
     return this.holdLogCount > holdLogCount.default && hold === holdLogBytes.default ? Infinity : hold;
   }
 
-  #arm(): void {
-    const facts = this.#facts();
-    const limit = Math.min(this.#keptFrom, this.#cleaner.limit(facts));
-    const unheld = Math.max(limit, facts.holdFrom, facts.checkpointInstanceId + 1 - this.holdLogCount);
-    const wanted = Math.min(this.#keptFrom, unheld);
-    if (facts.checkpointInstanceId === 0 || wanted <= facts.minChosen) return this.#alarm.cancel();
-    const { time, cleaner } = this.#shared;
-    const restMs = limit > facts.minChosen ? cleaner.intervalMs : BLOCKED_CHECK_MS;
-    this.#alarm.in(Math.max(restMs, this.#cleaner.dueMs - time.nowMs()));
-    if (limit < wanted) this.#ask(facts, wanted);
+  /** Looks again for as long as there is log that only the pace, or a hold that ends by itself, keeps. */
+  #arm({ checkpointInstanceId }: LogFacts, holds: readonly Hold[]): void {
+    const lasting = holds.filter(({ holder }) => holder === 'reserve' || holder === 'only voter');
+    const wanted = Math.min(checkpointInstanceId + 1, heldFrom(lasting));
+    const { minChosen } = this.#group.view;
+    if (wanted <= minChosen) return this.#alarm.cancel();
+    this.#alarm.in(heldFrom(holds) > minChosen ? this.#shared.cleaner.intervalMs : TIMEOUTS.pollMs);
+    this.#ask(holds.filter(({ logFrom = wanted }) => logFrom < wanted));
   }
 
-  /** Asks the nodes that may need log which could otherwise be deleted. */
-  #ask({ peers }: GroupFacts, wanted: number): void {
-    const nowMs = this.#shared.time.nowMs();
-    if (nowMs < this.#askedMs + ASK_MS) return;
-    this.#askedMs = nowMs;
+  /** Asks the nodes of these holds how far they are. */
+  #ask(holds: readonly Hold[]): void {
+    const { time, isUp, sendFacts } = this.#shared;
+    const nodeIds = new Set(holds.flatMap(({ nodeId = 0 }) => (isUp(nodeId) ? nodeId : [])));
     const { groupIdx, view } = this.#group;
-    const { gid, configuration } = view;
-    const question = { kind: 'AskForFacts', groupIdx, gid, version: configuration.version } as const;
-    for (const { nodeId, chosenUpTo } of peers) {
-      if (nodeId !== 0 && chosenUpTo + 1 < wanted) this.#shared.sendFacts(nodeId, question);
-    }
+    const question = {
+      kind: 'AskForFacts',
+      groupIdx,
+      gid: view.gid,
+      version: view.configuration.version,
+    } as const;
+    if (nodeIds.size === 0 || time.nowMs() < this.#askedMs + TIMEOUTS.askPeersMs) return;
+    this.#askedMs = time.nowMs();
+    for (const nodeId of nodeIds) sendFacts(nodeId, question);
   }
 
   /** The checkpoints that count, oldest first. A received one counts only when its state is loaded. */
@@ -283,48 +269,53 @@ export class GroupCleaning {
       );
   }
 
-  /** The first instance that the only voter keeps for its older checkpoint. Log that was released is of no use to it. */
-  get #keptFrom(): number {
-    if (!this.#isOnlyVoter || this.#shared.store.keep === 1) return Infinity;
-    const instances = this.#loaded.map(({ manifest }) => manifest.instanceId);
-    const released = this.#releasedUpTo <= (instances.at(-1) ?? 0) ? this.#releasedUpTo : 0;
-    return Math.max(released, instances.at(-2) ?? 0) + 1;
+  get #implied(): Hold[] {
+    const { view, condition, members, replica } = this.#group;
+    const { replayer } = this.#replay;
+    // A node that reaches nobody may be refused because its disk is an old copy. If such a copy gained commits of its own,
+    // the others would no longer recognise it (identity/rollback-detector.ts). Its log does not grow anyway.
+    const isAlone =
+      members.length > 1 && !isOnlyVoter(this.#shared, this.#group) && replica.peersAt().size === 0;
+    const facts = this.#facts;
+    const holds = this.#cleaner.implied(facts);
+    const logFrom = view.minChosen;
+    if (this.isPaused) holds.push({ holder: 'operator', logFrom });
+    if (isAlone && facts.checkpointInstanceId > 0) holds.push({ holder: 'isolation', logFrom });
+    if (condition.now.kind === 'damaged') holds.push({ holder: 'rebuild', logFrom });
+    if (replayer !== undefined) holds.push({ holder: 'replayer', logFrom: replayer.instanceId + 1 });
+    return holds;
   }
 
-  get #checkedUpTo(): number {
-    return this.#loaded.findLast((each) => this.#checks.isChecked(each))?.manifest.instanceId ?? 0;
-  }
-
-  #facts(): GroupFacts {
-    const { view } = this.#group;
-    const checkpointInstanceId = this.#loaded.at(-1)?.manifest.instanceId ?? 0;
-    const holds = this.#holders.holds();
-    const released = this.#releasedUpTo <= checkpointInstanceId ? this.#releasedUpTo : 0;
+  get #facts(): LogFacts {
+    const { groupIdx, view, members, replica, bootstrap, logRepair } = this.#group;
+    const { self, store, time, logBytes, holdOf } = this.#shared;
+    const older = this.#loaded.map(({ manifest }) => manifest.instanceId);
+    const newest = older.pop() ?? 0;
+    const heard = replica.peersAt();
+    const archive = holdOf(groupIdx, bootstrap.life);
+    const archiveFrom = Math.max((archive?.copiedUpTo ?? Infinity) + 1, view.minChosen);
+    const isWithinShare = archiveFrom >= this.#firstWithin(newest, logBytes.lag * (archive?.share ?? 1));
     return {
       minChosen: view.minChosen,
-      checkpointInstanceId,
-      holdFrom: Math.max(released + 1, this.#sizes?.firstWithin(checkpointInstanceId, this.#holdBytes) ?? 1),
-      lagFrom: this.#sizes?.firstWithin(checkpointInstanceId, this.#shared.logBytes.lag) ?? 1,
-      lostUpTo: this.#group.logRepair.lostUpTo,
-      holds: this.#isAlone ? [view.minChosen, ...holds] : holds,
-      peers: [...this.#group.replica.peersAt()]
-        .filter(([peer]) => this.#isMember(peer))
-        .map(([nodeId, heard]) => {
-          const chosenUpTo = Math.max(heard, this.#toldBy(nodeId));
-          return { nodeId, chosenUpTo, isLive: true };
-        })
-        .concat(this.#copier(checkpointInstanceId)),
+      checkpointInstanceId: newest,
+      older,
+      releasedUpTo: this.#releasedUpTo,
+      holdFrom: this.#firstWithin(newest, this.#holdBytes),
+      lagFrom: this.#firstWithin(newest, logBytes.lag),
+      archiveFrom: isWithinShare ? archiveFrom : Infinity,
+      lostUpTo: logRepair.lostUpTo,
+      needsOlder: store.keep > 1 && isOnlyVoter(this.#shared, this.#group),
+      startedAt: time.nowMs() < this.#settledMs ? this.#startedAt : undefined,
+      holds: [],
+      peers: members.flatMap(({ nodeId }) => {
+        const chosenUpTo = Math.max(heard.get(nodeId) ?? 0, this.#toldBy(nodeId));
+        return nodeId === self.nodeId ? [] : { nodeId, chosenUpTo, isLive: heard.has(nodeId) };
+      }),
     };
   }
 
-  /** Whoever copies the log counts as one more peer, with the id 0. */
-  #copier(checkpointInstanceId: number): GroupFacts['peers'] {
-    const { groupIdx, bootstrap, view } = this.#group;
-    const hold = this.#shared.holdOf(groupIdx, bootstrap.life);
-    if (hold === undefined) return [];
-    const chosenUpTo = Math.max(hold.copiedUpTo, view.minChosen - 1);
-    const from = this.#sizes?.firstWithin(checkpointInstanceId, this.#shared.logBytes.lag * hold.share) ?? 1;
-    return chosenUpTo + 1 < from ? [] : [{ nodeId: 0, chosenUpTo, isLive: true }];
+  #firstWithin(upTo: number, bytesMax: number): number {
+    return this.#sizes?.firstWithin(upTo, bytesMax) ?? 1;
   }
 
   /** A report counts only for the process that runs there now. Another process may have lost some of the log. */
@@ -337,19 +328,5 @@ export class GroupCleaning {
 
   #isMember(nodeId: number): boolean {
     return this.#group.members.some((member) => member.nodeId === nodeId);
-  }
-
-  /**
-   * Whether this node reaches none of the nodes that it needs. It deletes no log then. The log does not grow anyway,
-   * and the others may be refusing this node because its disk is an old copy. If such a copy gained commits of its own,
-   * the others would no longer recognise it (identity/rollback-detector.ts).
-   */
-  get #isAlone(): boolean {
-    const { members, replica } = this.#group;
-    return members.length > 1 && !this.#isOnlyVoter && replica.peersAt().size === 0;
-  }
-
-  get #isOnlyVoter(): boolean {
-    return votersOf(this.#group.view.configuration).every((nodeId) => nodeId === this.#shared.self.nodeId);
   }
 }

@@ -11,18 +11,18 @@ import {
   type FrozenGroup,
   type StoredCheckpoint,
 } from '@gaios/checkpoint';
+import { TIMEOUTS } from '@gaios/checkpoint/internal';
 import { frameworkPieces, type FrameworkState } from '@gaios/proto';
 import type { MadeReport } from '../audits/checkpoint-rounds.ts';
 import { comparablePieces } from '../execution/framework-state.ts';
 import type { SlicedWork } from '../execution/sliced-work.ts';
-import { withoutFrames } from '../util/errors.ts';
+import { reasonOf, withoutFrames } from '../util/errors.ts';
 import { keepLatest } from '../util/lists.ts';
 import type { GroupReplay } from './replay.ts';
-import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
+import { timeFrom } from './log-sizes.ts';
+import { infoOf, isOnlyVoter, type CheckpointedGroup, type CheckpointShared } from './types.ts';
 import { markerOf, type MarkerValue } from './marker.ts';
 
-/** How often the policy is asked while a checkpoint is owed. Nothing else may happen in the group. */
-const RETRY_CHECK_MS = 5_000;
 /** Markers whose results are remembered. */
 const MARKERS_MAX = 16;
 
@@ -40,6 +40,8 @@ interface Frozen {
 }
 
 export class CheckpointCreation {
+  /** Called when a file that a machine shares with its checkpoints is found damaged. */
+  onDamaged: (smId: number, damage: string) => void = nothing;
   readonly #shared: CheckpointShared;
   readonly #group: CheckpointedGroup;
   readonly #replay: GroupReplay;
@@ -58,6 +60,8 @@ export class CheckpointCreation {
   #running: Making | undefined;
   /** The end of the last write, without its error, which would keep that write and all before it alive. */
   #last: Promise<void> = Promise.resolve();
+  /** Ends the wait of that one for the log. */
+  #endWait = nothing;
   #saidWithout = false;
   #stopped = false;
   readonly #markers = new Map<number, Promise<StoredCheckpoint>>();
@@ -101,6 +105,18 @@ export class CheckpointCreation {
     this.#bytes = this.#group.executor.openedBytes;
   }
 
+  /** Call at the start. The time for `checkpointEveryMs` counts from the first entry after the checkpoint. */
+  async countTimeFrom(instanceId: number): Promise<void> {
+    const { policy, clock } = this.#shared;
+    const { logRepair, view } = this.#group;
+    if (policy.everyMs === 0) return;
+    const timeMs = await timeFrom(logRepair, instanceId + 1, view.chosenUpTo).catch(() => 0);
+    if (timeMs === 0 || this.#policy?.last.instanceId !== instanceId) return;
+    this.#policy.backdate(clock.monotonicMs() - (clock.wallMs() - timeMs));
+    this.#alarm.cancel();
+    this.#check();
+  }
+
   /**
    * Another node needs a checkpoint above this instance, and there is none. In a quiet group the policy would not make
    * one.
@@ -119,7 +135,7 @@ export class CheckpointCreation {
     this.#policy?.owe(left?.manifest.instanceId ?? 0);
     this.#isOwed = true;
     // An alarm that was set before may come too late.
-    this.#alarm.in(RETRY_CHECK_MS);
+    this.#alarm.in(TIMEOUTS.retryMs);
     this.#check();
   }
 
@@ -176,6 +192,7 @@ export class CheckpointCreation {
   /** What is being written is of no use any more. */
   abort(): void {
     this.#underWay?.abort();
+    this.#endWait();
   }
 
   /** Gives up what is being made. If a machine is locked, returns a promise for the moment when it no longer is. */
@@ -202,7 +219,8 @@ export class CheckpointCreation {
     if (this.#stopped || this.#isDue || this.isUnderWay || this.#policy === undefined) return;
     if (!this.#policy.isDue(executedUpTo, time.nowMs())) {
       const { everyMs } = this.#shared.policy;
-      const checkMs = this.#isOwed ? RETRY_CHECK_MS : everyMs;
+      const leftMs = Math.ceil(this.#policy.last.sinceMs + everyMs - time.nowMs());
+      const checkMs = this.#isOwed ? TIMEOUTS.retryMs : leftMs > 0 ? leftMs : everyMs;
       if (checkMs > 0 && !this.#alarm.isSet) this.#alarm.in(checkMs);
       return;
     }
@@ -212,7 +230,7 @@ export class CheckpointCreation {
       !mayBegin ||
       (this.without.length === 0 && this.#group.audit.comparison.schedule.postponesCheckpoint(this.#isOwed))
     ) {
-      if (!this.#alarm.isSet) this.#alarm.in(RETRY_CHECK_MS);
+      if (!this.#alarm.isSet) this.#alarm.in(TIMEOUTS.retryMs);
       return;
     }
     // A machine that offers no checkpoints stays in the group, so this is checked less and less often.
@@ -274,7 +292,9 @@ export class CheckpointCreation {
     const { groupIdx } = this.#group;
     this.#isOwed = true;
     this.#policy?.failed(this.#shared.time.nowMs());
-    this.#alarm.in(RETRY_CHECK_MS);
+    this.#alarm.in(TIMEOUTS.retryMs);
+    const { smId } = error instanceof GaiosError && error.code === 'CHECKPOINT_DAMAGED' ? error.facts : {};
+    if (typeof smId === 'number') this.onDamaged(smId, reasonOf(error));
     const reason = error instanceof Error ? error.message : String(error);
     this.#shared.telemetry.emit('checkpointFailed', {
       groupIdx,
@@ -331,7 +351,12 @@ export class CheckpointCreation {
       await before;
       this.#running = making;
       // A start that finds a checkpoint above the stored `chosenUpTo` installs it, and so deletes log that peers may need.
-      this.#group.replica.flush();
+      // The only voter need not wait, since its votes tell what is chosen (group-start.ts).
+      const after = this.#group.replica.flush();
+      const ready = new Promise<void>((done) => {
+        this.#endWait = done;
+        this.#group.gate.wait({ after: isOnlyVoter(this.#shared, this.#group) ? 0 : after, done });
+      });
       const { replayer } = this.#replay;
       const pace = (bytes: number): Promise<void> =>
         work.isHolding ? Promise.resolve() : writing.pace(bytes);
@@ -340,7 +365,10 @@ export class CheckpointCreation {
       // An operation that is under way may have changed the machine's files already.
       const lastOperationOf = (smId: number): number =>
         executor.idle ? (executor.lastOperations.get(smId) ?? 0) : executor.executedUpTo + 1;
-      return making.run({ store, chosenUpTo, lastOperationOf, ...(replayer && { replayer }) }, { pace });
+      return making.run(
+        { store, chosenUpTo, lastOperationOf, ...(replayer && { replayer }) },
+        { pace, ready },
+      );
     };
     const written = writes();
     this.#last = written.then(nothing, nothing);

@@ -4,7 +4,7 @@
  */
 
 import type { ForkNote, StoredCheckpoint } from '@gaios/checkpoint';
-import { removeCheckpoint } from './startup.ts';
+import { setAsideCheckpoint } from './startup.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 export class GroupDistrust {
@@ -40,13 +40,15 @@ export class GroupDistrust {
   }
 
   /** The machines have the state of this checkpoint, from that node or (0) from this disk. Removes the suspect ones. */
-  replacedBy({ manifest }: StoredCheckpoint, from = 0): void {
+  replacedBy(checkpoint: StoredCheckpoint, from = 0): void {
+    const { manifest } = checkpoint;
     const { groupIdx, audit } = this.#group;
     const { differsAt } = this;
     if (manifest.instanceId < differsAt) return;
     const suspect = this.#shared.store.list(groupIdx).filter((each) => each.manifest.instanceId < differsAt);
     for (const each of suspect)
-      void removeCheckpoint(this.#shared, each, new Error('this replica differed from the others'));
+      void setAsideCheckpoint(this.#shared, each, new Error('this replica differed from the others'));
+    if (suspect.length > 0) this.#shared.store.removeDamaged(checkpoint).catch(() => {});
     this.record(0);
     if (differsAt > 0 || from > 0) audit.replaced();
   }

@@ -14,6 +14,7 @@ import {
   type ForkNote,
   type StoredCheckpoint,
 } from '@gaios/checkpoint';
+import { HOLDERS, TIMEOUTS } from '@gaios/checkpoint/internal';
 import type { AuditedCheckpoints } from '../audits/types.ts';
 import { isSuspect } from '../execution/condition.ts';
 import type { LocalCheckpoint } from '../execution/installation.ts';
@@ -32,9 +33,6 @@ import { GroupReplay } from './replay.ts';
 import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
 import { CheckpointTransfer } from './transfer.ts';
 import { followLoads, followReplay } from './load-progress.ts';
-
-/** Time until the replay tries again to read a checkpoint. */
-const REPLAY_RETRY_MS = 10_000;
 
 export class GroupCheckpoints implements AuditedCheckpoints {
   /** Called when the files of a machine in one of its checkpoints are found damaged. */
@@ -78,6 +76,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     }));
     const installation = new GroupInstallation(shared, group, {
       replay,
+      withdraw: () => this.transfer.withdraw(),
       isLost: () => this.isLost,
       installed: (checkpoint, from) => this.#installed(checkpoint, from),
     });
@@ -98,11 +97,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
       checks.begin(made);
       this.cleaning.made();
     });
-    const holders = {
-      holds: () => [...this.transfer.holds(), ...this.#ownHolds],
-      releaseBelow: (instanceId: number) => this.transfer.releaseBelow(instanceId),
-    };
-    this.cleaning = new GroupCleaning(shared, group, holders, checks);
+    this.cleaning = new GroupCleaning(shared, group, replay, checks);
     group.condition.onStop = (instanceId, distrusts) => this.#replicaStopped(instanceId, distrusts);
     const marker = group.machines.get(CHECKPOINT_SM_ID) as CheckpointMarker;
     marker.onTake = (instanceId) => {
@@ -150,12 +145,16 @@ export class GroupCheckpoints implements AuditedCheckpoints {
   get status(): CheckpointStatus {
     const { replayer } = this.replay;
     const comparison = this.audit.comparison.checkpointRounds.status;
+    const holds = this.#shared.store
+      .holds(this.groupIdx)
+      .all.map((hold) => ({ ...hold, until: HOLDERS[hold.holder][1] }));
     return {
       stored: this.#shared.store.list(this.groupIdx).map(infoOf),
       making: this.creation.isUnderWay,
       ...(comparison && { comparison }),
       receiving: this.transfer.state,
       sending: this.transfer.sending,
+      ...(holds.length > 0 && { holds }),
       holdLogCount: this.cleaning.holdLogCount,
       cleanerPaused: this.cleaning.isPaused,
       ...(replayer === undefined
@@ -203,10 +202,10 @@ export class GroupCheckpoints implements AuditedCheckpoints {
   /** Log is not kept for nodes that have left. */
   membersChanged(): void {
     const now = this.#group.members.map(({ nodeId }) => nodeId);
-    this.transfer.forget((nodeId) => now.includes(nodeId), this.#members);
+    for (const nodeId of this.#members) if (!now.includes(nodeId)) this.transfer.forget(nodeId);
     this.#members = now;
     this.cleaning.membersChanged();
-    void this.#start.removeForeign();
+    void this.#start.setAsideForeign();
   }
 
   /** Resolves when nothing is being written any more. */
@@ -236,14 +235,6 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     const { differsAt } = this.#distrust;
     const haltedAt = executor.awaitsCheckpoint ? (executor.stall?.instanceId ?? 0) : 0;
     return Math.max(executor.executedUpTo, view.minChosen - 2, differsAt - 1, haltedAt - 1);
-  }
-
-  /** The first instances that the replay for checkpoints, and the rebuild of a damaged machine, still need. */
-  get #ownHolds(): readonly number[] {
-    const { replayer } = this.replay;
-    const { condition, view } = this.#group;
-    const ofRebuild = condition.now.kind === 'damaged' ? [view.minChosen] : [];
-    return replayer === undefined ? ofRebuild : [...ofRebuild, replayer.instanceId + 1];
   }
 
   // ---------------------------------------------------------------- damage
@@ -370,6 +361,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     this.#beginReplay();
     followReplay(this.#shared, this.#group, this.#replayTo);
     this.creation.begin(this.#newest);
+    void this.creation.countTimeFrom(this.#newest);
     this.cleaning.begin();
     // This process does not know which checkpoints were checked. The later ones may all be copies of a damaged file.
     const oldest = candidates(this.#shared.store.list(this.groupIdx), this.#group.view).usable.at(-1);
@@ -427,7 +419,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     } catch (error) {
       if (this.#stopped) return;
       this.#shared.telemetry.log('warn', 'the checkpoint replayer cannot start', { groupIdx, error });
-      this.#replayAgain.in(REPLAY_RETRY_MS);
+      this.#replayAgain.in(TIMEOUTS.retryMs);
     }
   }
 

@@ -1,14 +1,18 @@
 /** Replaces the state of a running group by a checkpoint that it has received from another node. */
 
 import type { StoredCheckpoint } from '@gaios/checkpoint';
+import { mayDelete } from '@gaios/checkpoint/internal';
 import { GaiosError } from '@gaios/sm-base';
+import { waitUntil } from '../util/sleep.ts';
 import { followLoads } from './load-progress.ts';
 import type { GroupReplay } from './replay.ts';
-import { localCheckpoint, removeCheckpoint, setAsideCheckpoint } from './startup.ts';
+import { localCheckpoint, setAsideCheckpoint } from './startup.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 interface InstallationParts {
   readonly replay: GroupReplay;
+  /** Ends this node's transfers to others. */
+  readonly withdraw: () => void;
   /** Whether the group needs a checkpoint although it has the log. */
   readonly isLost: () => boolean;
   /** Execution continues behind the checkpoint. `from`: its sender, or 0 if it was on this disk. */
@@ -43,15 +47,20 @@ export class GroupInstallation {
       ),
       onDamaged: (error: GaiosError): void => this.giveUp(checkpoint, (damage = error)),
     };
+    // The sender has checked it.
+    const mayBegin = (): boolean => this.#group.isStopped || this.mayReplaceLog(checkpoint, true);
+    if (!mayBegin()) await waitUntil(this.#shared.clock, mayBegin, Infinity);
     if (instanceId <= view.chosenUpTo) {
       if (!isLost()) return;
       // The log has everything above the checkpoint. Only the executed state is missing.
       await installations.begin(local);
     } else {
+      // They would find no log after their checkpoint.
+      this.#parts.withdraw();
       const verdict = await installations.install(local);
       if (verdict === 'stopped') throw new GaiosError('CLOSED');
       if (verdict === 'unfit') {
-        await removeCheckpoint(this.#shared, checkpoint, new Error('it does not fit this log'));
+        await setAsideCheckpoint(this.#shared, checkpoint, new Error('it does not fit this log'));
         throw new GaiosError('CHECKPOINT_DAMAGED', 'it does not fit this log', { facts });
       }
       if (verdict === 'known') return;
@@ -63,11 +72,30 @@ export class GroupInstallation {
     this.ended(checkpoint, from);
   }
 
+  /** An installation deletes the whole log. */
+  mayReplaceLog({ groupIdx, manifest: { instanceId } }: StoredCheckpoint, isChecked: boolean): boolean {
+    const { all } = this.#shared.store.holds(groupIdx);
+    return mayDelete(
+      { kind: 'log', below: instanceId + 1 },
+      { kind: 'successor', instanceId, isChecked },
+      all,
+      'installation',
+    );
+  }
+
   /** A machine has found the checkpoint damaged. It may have replaced the log already, so only another one helps. */
   giveUp(checkpoint: StoredCheckpoint, error: GaiosError): void {
-    const { condition, executor } = this.#group;
+    const { condition, executor, machines, groupIdx } = this.#group;
+    // An outvoted machine may have set its state aside for this checkpoint.
+    const isLost =
+      this.#shared.store.differsAt(groupIdx) > 0 &&
+      machines.users().some((each) => each.setAsideGroup !== undefined);
     void setAsideCheckpoint(this.#shared, checkpoint, error);
-    condition.stop({ kind: 'stop', next: 'loading', disk: 'sound' }, executor.executedUpTo + 1, error);
+    condition.stop(
+      { kind: 'stop', next: 'loading', disk: isLost ? 'lost' : 'sound' },
+      executor.executedUpTo + 1,
+      error,
+    );
   }
 
   /** Call when an installation is over. The node may have closed before the state was loaded. */

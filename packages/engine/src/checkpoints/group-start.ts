@@ -1,17 +1,19 @@
 /** Gives a group the state with which it begins: that of its newest sound checkpoint from which the log continues. */
 
 import type { Pin, StoredCheckpoint } from '@gaios/checkpoint';
-import { votersOf, type StoredReplica } from '@gaios/core';
+import { TIMEOUTS } from '@gaios/checkpoint/internal';
+import type { StoredReplica } from '@gaios/core';
 import type { GaiosError, StateMachine } from '@gaios/sm-base';
 import type { LocalCheckpoint } from '../execution/installation.ts';
-import { machinesAhead, setAsideAhead } from './ahead-of-log.ts';
+import { sleep } from '../util/sleep.ts';
+import { endOf, machinesAhead, setAsideAhead } from './ahead-of-log.ts';
 import type { CheckpointChecks } from './checks.ts';
 import type { GroupDistrust } from './distrust.ts';
 import type { GroupInstallation } from './group-installation.ts';
 import { followLoads, followReading } from './load-progress.ts';
 import type { GroupReplay } from './replay.ts';
-import { candidates, isUnusable, removeCheckpoint, setAsideCheckpoint, verifiedForStart } from './startup.ts';
-import type { CheckpointedGroup, CheckpointShared } from './types.ts';
+import { candidates, isUnusable, setAsideCheckpoint, verifiedForStart } from './startup.ts';
+import { isOnlyVoter, type CheckpointedGroup, type CheckpointShared } from './types.ts';
 
 interface StartParts {
   readonly replay: GroupReplay;
@@ -28,6 +30,8 @@ export class GroupStart {
   readonly #parts: StartParts;
   /** The checkpoint that is being loaded. A machine may take long for that, and newer ones may be made meanwhile. */
   #pin: Pin | undefined;
+  /** The last instance of which the disk had anything at the start. */
+  #end = 0;
 
   constructor(shared: CheckpointShared, group: CheckpointedGroup, parts: StartParts) {
     this.#shared = shared;
@@ -42,6 +46,7 @@ export class GroupStart {
   begin(stored: StoredReplica, opened: Promise<void> | undefined, begun: () => void): void {
     const { groupIdx, view } = this.#group;
     const checkpoints = this.#shared.store.list(groupIdx);
+    this.#end = endOf(stored);
     const { above, usable } = candidates(checkpoints, view);
     const findAhead = (): StateMachine[] =>
       machinesAhead(this.#group, stored, above === undefined ? usable : [...usable, above]);
@@ -63,29 +68,35 @@ export class GroupStart {
     this.#release();
   }
 
-  /** Removes the checkpoints of other incarnations of the group. */
-  async removeForeign(): Promise<void> {
+  /** Sets aside the checkpoints of other clusters and incarnations, once the log tells which these are. */
+  async setAsideForeign(): Promise<void> {
     const { groupIdx, view } = this.#group;
-    for (const checkpoint of candidates(this.#shared.store.list(groupIdx), view).foreign)
-      await removeCheckpoint(
-        this.#shared,
-        checkpoint,
-        new Error('it belongs to another incarnation of the group'),
-      );
+    const { store, telemetry } = this.#shared;
+    const moved = candidates(store.list(groupIdx), view).foreign.map((checkpoint) => {
+      const error = new Error('it belongs to another cluster or incarnation of the group, and is set aside');
+      telemetry.emit('checkpointRemoved', { groupIdx, id: checkpoint.id, error });
+      return store.setAsideForeign(checkpoint);
+    });
+    if (view.configuration.gid !== 0) store.holds(groupIdx).end(({ holder }) => holder === 'lost log');
+    await Promise.allSettled(moved);
   }
 
   /** `tryAnother` is called if the machines then find the checkpoint damaged. */
   async #find(ahead: Ahead, tryAnother: () => void): Promise<LocalCheckpoint | undefined> {
     const { groupIdx, view, audit } = this.#group;
     const { distrust, replay } = this.#parts;
-    await setAsideAhead(this.#group, await ahead, this.#shared.telemetry);
-    await this.removeForeign();
+    await setAsideAhead(this.#group, await ahead, this.#shared);
+    await this.setAsideForeign();
     const { differsAt } = distrust;
     const sound = this.#shared.store
       .list(groupIdx)
       .filter(({ manifest }) => manifest.instanceId >= differsAt);
     const { above, usable } = candidates(sound, view);
-    if (above !== undefined && (await this.#finish(above))) return undefined;
+    // What the only voter has accepted is chosen. If that reaches the checkpoint, the log need not be replaced.
+    const hasLog = isOnlyVoter(this.#shared, this.#group) && this.#end >= (above?.manifest.instanceId ?? 0);
+    if (above !== undefined && !hasLog && (await this.#finish(above))) return undefined;
+    // The log will soon rely on it.
+    if (above !== undefined && hasLog) await this.#verified(above);
     for (const checkpoint of usable) {
       const local = await this.#verified(checkpoint);
       if (local === undefined) continue;
@@ -97,6 +108,8 @@ export class GroupStart {
       };
       return { ...local, onDamaged };
     }
+    const needsIt = hasLog && (view.minChosen > 1 || differsAt > 0);
+    if (above !== undefined && needsIt && (await this.#finish(above))) return undefined;
     if (differsAt > 0) audit.beginStopped(differsAt);
     return undefined;
   }
@@ -107,13 +120,13 @@ export class GroupStart {
    */
   async #finish(checkpoint: StoredCheckpoint): Promise<boolean> {
     const { installation, replay } = this.#parts;
-    if (await this.#isDamagedOnlyCopy(checkpoint)) return false;
+    if (!installation.mayReplaceLog(checkpoint, await this.#isChecked(checkpoint))) return false;
     const local = await this.#verified(checkpoint);
     if (local === undefined) return false;
     const onDamaged = (error: GaiosError): void => installation.giveUp(checkpoint, error);
     const { verdict, finished } = this.#group.installations.start({ ...local, onDamaged });
     if (verdict === 'unfit')
-      await removeCheckpoint(this.#shared, checkpoint, new Error('it does not fit this log'));
+      await setAsideCheckpoint(this.#shared, checkpoint, new Error('it does not fit this log'));
     if (verdict !== 'installed') return verdict === 'stopped';
     replay.begin(local);
     const pin = this.#pin;
@@ -124,13 +137,23 @@ export class GroupStart {
   }
 
   /**
-   * The only voter may have made this checkpoint from a damaged file just before a crash. It would have nothing to rebuild
-   * from if the installation deleted its log. If the check cannot be made, the start goes on.
+   * The only voter may have made this checkpoint from a damaged file just before a crash, and no peer could mend that. So
+   * its start waits for as long as the check cannot be made.
    */
-  async #isDamagedOnlyCopy(checkpoint: StoredCheckpoint): Promise<boolean> {
-    const { nodeId } = this.#shared.self;
-    if (!votersOf(this.#group.view.configuration).every((voter) => voter === nodeId)) return false;
-    return this.#parts.checks.check(checkpoint).then(() => false, isUnusable);
+  async #isChecked(checkpoint: StoredCheckpoint): Promise<boolean> {
+    if (!isOnlyVoter(this.#shared, this.#group)) return true;
+    for (const { store, clock } = this.#shared; !this.#group.isStopped; await sleep(clock, TIMEOUTS.pollMs)) {
+      if (
+        await this.#parts.checks.check(checkpoint).then(
+          () => true,
+          () => false,
+        )
+      )
+        return true;
+      // It was found damaged.
+      if (store.get(checkpoint.groupIdx, checkpoint.id) === undefined) break;
+    }
+    return false;
   }
 
   /**

@@ -3,7 +3,7 @@
  * what this process executes is counted on the way, and older log is read, backwards, when its size matters.
  */
 
-import type { LogRecord } from '@gaios/sm-base';
+import { decodeBatch, type LogRecord } from '@gaios/sm-base';
 
 /** `bytes` counts the log up to and including the instance, from an arbitrary origin. */
 interface Mark {
@@ -16,6 +16,17 @@ const PAGE_BYTES = 4 * 1024 * 1024;
 const PAGE_INSTANCES = 2_000;
 
 type Read = (range: { from: number; to: number; bytesMax: number }) => Promise<readonly LogRecord[]>;
+
+/** The time of an instance. A no-op has none, so it gets that of the next value. What is deleted counts as old. */
+export const timeFrom = async (log: { read: Read }, instanceId: number, upTo: number): Promise<number> => {
+  for (let at = instanceId; at <= upTo; at++) {
+    const [record] = await log.read({ from: at, to: at, bytesMax: 0 });
+    if (record === undefined) return 0;
+    const { timeMs } = decodeBatch(record.value);
+    if (timeMs > 0) return timeMs;
+  }
+  return Infinity;
+};
 
 export class LogSizes {
   readonly #grainBytes: number;

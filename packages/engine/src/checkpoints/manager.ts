@@ -1,5 +1,7 @@
 /** The checkpoints of a node: its store, what all groups share, and one `GroupCheckpoints` for each running group. */
 
+import { existsSync } from 'node:fs';
+import { readdir, rmdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { GaiosError, type FileSystem, type Identity, type StateMachine } from '@gaios/sm-base';
 import type { FactMessageOf } from '@gaios/config-sm';
@@ -16,6 +18,8 @@ import {
   type CheckpointMessage,
   type Time,
 } from '@gaios/checkpoint';
+import { hasPlace, TIMEOUTS } from '@gaios/checkpoint/internal';
+import { storedIncarnation } from '../recovery/bootstrap.ts';
 import { manifestCodec } from '@gaios/proto';
 import { systemClock } from '../adapters/system-ports.ts';
 import { type EngineOptions, engineRows } from '../api/engine-options.ts';
@@ -35,13 +39,6 @@ import type { NodeContext } from '../context/node-context.ts';
 import type { Peers } from '../peers/peers.ts';
 import { AdaptiveBucket } from './send-rate.ts';
 
-/** How often groups that wait for their turn to ask check whether there is room. */
-const WAITING_CHECK_MS = 1_000;
-const DELETE_RETRY_MS = 1_000;
-/** How long the deletion of a group waits for what it is still writing, ms. */
-const LAST_WORK_MS = 2_000;
-/** How long the start of a node waits for a shortage to pass. Later work waits until the node stops. */
-const OPENING_PATIENCE_MS = 10_000;
 /** What may be written or sent at once after a pause: a few chunks, and no more than in a quarter of a second. */
 const BURST_BYTES_MAX = 1024 * 1024;
 const BURST_PER_SECOND = 4;
@@ -80,7 +77,7 @@ export const openCheckpoints = async (
   if (!checkpoints || folder === undefined) return undefined;
   const files = new PatientFiles(folder.files, {
     clock: ports.clock ?? systemClock,
-    patienceMs: OPENING_PATIENCE_MS,
+    patienceMs: TIMEOUTS.openingMs,
     warn: (error) =>
       telemetry.log('warn', 'checkpoints are postponed until resources are available again', { error }),
   });
@@ -98,7 +95,13 @@ const noCheckpoint = (): undefined => undefined;
 export class CheckpointManager {
   /** Set by whoever copies the log elsewhere. */
   holdLog: CheckpointShared['holdOf'] | undefined;
+  /** See `CheckpointShared.setAside`. */
+  readonly setAside = new Map<string, string>();
+  /** The folders of damaged machines that this process has set aside. The notices of the healing name them. */
+  readonly damagedFolders = new Set<string>();
   readonly #node: NodeContext;
+  /** The folder with a subfolder for the machines of each group. Undefined: the node has no real files. */
+  readonly #machinesFolder: string | undefined;
   readonly #peers: Peers;
   readonly #store: CheckpointStore | undefined;
   readonly #machinesOf: (groupIdx: number) => readonly StateMachine[];
@@ -122,7 +125,12 @@ export class CheckpointManager {
   constructor(
     node: NodeContext,
     peers: Peers,
-    { checkpoints: store, filesAreGiven, version }: CheckpointFiles,
+    {
+      checkpoints: store,
+      filesAreGiven,
+      version,
+      stored,
+    }: CheckpointFiles & { readonly stored: ReadonlyMap<number, StoredReplica> },
     machinesOf: (groupIdx: number) => readonly StateMachine[],
   ) {
     this.#node = node;
@@ -134,10 +142,23 @@ export class CheckpointManager {
     const compression = filesAreGiven ? directCompression : threadCompression;
     this.#shared = store && this.#share({ store, time, version, compression });
     this.#setPatience(Infinity);
+    const { dataDir } = node.options;
+    this.#machinesFolder = filesAreGiven || dataDir === undefined ? undefined : resolve(dataDir, 'machines');
+    for (const groupIdx of store?.groups() ?? []) {
+      if (storedIncarnation(stored.get(groupIdx) ?? { stored: undefined, tail: [] }).gid !== 0) continue;
+      for (const { id } of this.store.list(groupIdx)) this.store.pin(groupIdx, id, { holder: 'lost log' });
+    }
   }
 
   get isOn(): boolean {
     return this.#shared !== undefined;
+  }
+
+  /** The folders with checkpoints that belong to no log of this node. The operator may have deleted some. */
+  get foreign(): string[] {
+    return [...(this.#store?.foreign ?? [])].filter(
+      (path) => this.#machinesFolder === undefined || existsSync(path),
+    );
   }
 
   get store(): CheckpointStore {
@@ -162,7 +183,9 @@ export class CheckpointManager {
     }
     const setAside = (): Promise<void> | undefined => {
       const ahead = machinesAhead(group, stored, []);
-      return ahead.length === 0 ? undefined : setAsideAhead(group, ahead, telemetry);
+      return ahead.length === 0
+        ? undefined
+        : setAsideAhead(group, ahead, { telemetry, setAside: this.setAside });
     };
     const prepared = opened === undefined ? setAside() : opened.then(setAside);
     prepared?.catch((error: unknown) => group.stop(error));
@@ -242,15 +265,27 @@ export class CheckpointManager {
     // must have ended.
     const group = this.#ending.get(groupIdx);
     const ended = group?.stop() ?? Promise.resolve();
-    await limited(this.#node.clock, ended, { timeoutMs: LAST_WORK_MS, facts: { groupIdx } }).catch(() => {});
+    await limited(this.#node.clock, ended, { timeoutMs: TIMEOUTS.lastWorkMs, facts: { groupIdx } }).catch(
+      () => {},
+    );
     await group?.replay.stop();
-    await this.#deleting(groupIdx, () => this.#store?.removeGroup(groupIdx));
+    await this.#deleting(groupIdx, () => this.#removeCheckpoints(groupIdx));
     const own = this.#begun.get(groupIdx)?.lifecycle.group;
     // If the group has not run since the start, an earlier process had begun to delete it. Machines that are still at work
     // get their call afterwards.
     if (![...this.#closing.keys()].some((each) => each.group.groupIdx === groupIdx))
       await this.removeStates(groupIdx, () => own?.machines.users() ?? this.#machinesOf(groupIdx));
     this.#begun.delete(groupIdx);
+  }
+
+  /** The end of a group proves nothing about checkpoints that no log on this node has claimed. */
+  async #removeCheckpoints(groupIdx: number): Promise<void> {
+    const store = this.#store;
+    for (const { holder, checkpoint = '' } of store?.holds(groupIdx).taken ?? []) {
+      const unclaimed = holder === 'lost log' ? store?.get(groupIdx, checkpoint) : undefined;
+      if (unclaimed !== undefined) await store?.setAsideForeign(unclaimed);
+    }
+    await store?.removeGroup(groupIdx);
   }
 
   /** Whether the disk has any checkpoint of the group, or a part of one. Rejects with STORAGE_IO. */
@@ -264,6 +299,10 @@ export class CheckpointManager {
     return this.#deleting(groupIdx, async () => {
       for (const machine of machinesOf())
         await this.#deleting(groupIdx, () => machine.removeGroup?.(groupIdx));
+      const folder = this.#machinesFolder;
+      // Only empty folders go.
+      for (const name of folder === undefined ? [] : await readdir(folder).catch(() => []))
+        if (name.startsWith(`${groupIdx}-`)) await rmdir(`${folder}/${name}`).catch(() => {});
     });
   }
 
@@ -282,7 +321,7 @@ export class CheckpointManager {
           this.#node.telemetry.log('error', detail, { groupIdx, error, triesAgain });
         if (!triesAgain) return;
       }
-      await delay(this.#node, DELETE_RETRY_MS);
+      await delay(this.#node, TIMEOUTS.pollMs);
     }
   }
 
@@ -441,15 +480,26 @@ export class CheckpointManager {
   /** Lets waiting groups ask for a checkpoint, as far as there is room. They share memory and disk. */
   #admit(): void {
     const { checkpointReceivesMax } = this.#node.options.tuning;
-    let busy = this.all.filter(({ transfer }) => transfer.isBusy).length;
+    if (this.#waiting.size === 0) return;
+    const busy = this.all.flatMap(({ transfer }) => (transfer.isBusy ? transfer : []));
     for (const groupIdx of this.#waiting) {
-      if (busy >= checkpointReceivesMax) break;
-      this.#waiting.delete(groupIdx);
       const transfer = this.#groups.get(groupIdx)?.transfer;
+      if (transfer !== undefined && !hasPlace(transfer, busy, checkpointReceivesMax)) continue;
+      this.#waiting.delete(groupIdx);
       transfer?.need();
-      if (transfer?.isBusy === true) busy++;
+      if (transfer?.isBusy === true) busy.push(transfer);
     }
-    if (this.#waiting.size > 0) this.#alarm.in(WAITING_CHECK_MS);
+    if (this.#waiting.size > 0) this.#alarm.in(TIMEOUTS.pollMs);
+  }
+
+  /** A group has learned the size of its checkpoint, and may need a place of another kind than that in which it has asked. */
+  #admits(groupIdx: number): boolean {
+    const own = this.#groups.get(groupIdx)?.transfer;
+    const others = this.all.flatMap(({ transfer }) => (transfer !== own && transfer.isBusy ? transfer : []));
+    const has = own === undefined || hasPlace(own, others, this.#node.options.tuning.checkpointReceivesMax);
+    if (!has) this.#waiting.add(groupIdx);
+    if (this.#waiting.size > 0) this.#alarm.in(0);
+    return has;
   }
 
   #share(given: Pick<CheckpointShared, 'store' | 'time' | 'version' | 'compression'>): CheckpointShared {
@@ -516,6 +566,8 @@ export class CheckpointManager {
       sendFacts: (to, message) => sender.facts(to, message),
       release: (groupIdx) => (this.#groups.get(groupIdx) ?? this.#ending.get(groupIdx))?.creation.release(),
       needs: (groupIdx) => this.#need(groupIdx),
+      admits: (groupIdx) => this.#admits(groupIdx),
+      setAside: this.setAside,
       received: () => this.#admit(),
     };
   }

@@ -1,11 +1,12 @@
 /** The engine's part of a purge in one group: a new checkpoint takes the place of all others, and of the old log. */
 
 import type { StoredCheckpoint } from '@gaios/checkpoint';
-import { decodeBatch, GaiosError } from '@gaios/sm-base';
+import { GaiosError } from '@gaios/sm-base';
 import { isSuspect } from '../execution/condition.ts';
 import type { CheckpointChecks } from './checks.ts';
 import type { GroupCleaning } from './cleaning.ts';
 import type { CheckpointCreation } from './creation.ts';
+import { timeFrom } from './log-sizes.ts';
 import type { CheckpointTransfer } from './transfer.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
@@ -71,21 +72,10 @@ export class GroupPurge {
     let [from, to] = [this.#group.view.minChosen, upTo + 1];
     while (from < to) {
       const middle = Math.floor((from + to) / 2);
-      if ((await this.#timeFrom(middle, to - 1)) > timeMs) to = middle;
+      if ((await timeFrom(this.#group.logRepair, middle, to - 1)) > timeMs) to = middle;
       else from = middle + 1;
     }
     return from;
-  }
-
-  /** A no-op has no time, so it gets that of the next value. What is deleted meanwhile counts as old. */
-  async #timeFrom(instanceId: number, upTo: number): Promise<number> {
-    for (let at = instanceId; at <= upTo; at++) {
-      const [record] = await this.#group.logRepair.read({ from: at, to: at, bytesMax: 0 });
-      if (record === undefined) return 0;
-      const { timeMs } = decodeBatch(record.value);
-      if (timeMs > 0) return timeMs;
-    }
-    return Infinity;
   }
 }
 

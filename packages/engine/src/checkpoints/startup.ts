@@ -6,6 +6,8 @@
 import { CONTENTS, GaiosError, isSnapshotMachine, type Slices, type StateMachine } from '@gaios/sm-base';
 import { decodeConcluded, isStateOf, type CheckpointBase, type ReplicaView } from '@gaios/core';
 import { loadMachine, machinesToLoad, type StoredCheckpoint } from '@gaios/checkpoint';
+import { mayDelete } from '@gaios/checkpoint/internal';
+import { setAsideOutvoted } from './ahead-of-log.ts';
 import { decodeFramework } from '../execution/framework-state.ts';
 import type { LocalCheckpoint } from '../execution/installation.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
@@ -15,13 +17,15 @@ import type { CheckpointedGroup, CheckpointShared } from './types.ts';
  * if the framework's part does not match its hash, or is not a state of this group.
  */
 export const localCheckpoint = async (
-  { store, release }: Pick<CheckpointShared, 'store' | 'release'>,
-  group: Pick<CheckpointedGroup, 'machines'>,
+  shared: CheckpointShared,
+  group: CheckpointedGroup,
   checkpoint: StoredCheckpoint,
   ready?: () => Promise<void>,
   snapshots?: ReadonlyMap<number, Uint8Array[]>,
 ): Promise<LocalCheckpoint> => {
+  const { store, release } = shared;
   const base = baseOf(checkpoint);
+  const isOutvoted = store.differsAt(checkpoint.groupIdx) > 0;
   const state = await store.framework(checkpoint);
   decodeFramework(state, base);
   const loads = checkpoint.manifest.machines.map(({ smId, instanceId }) => ({
@@ -32,7 +36,11 @@ export const localCheckpoint = async (
       // The pause throws if the group has stopped meanwhile.
       await release(checkpoint.groupIdx)?.then(() => slices?.pause());
       const machine = group.machines.get(smId);
-      if (machine !== undefined) await loadMachine(store, checkpoint, machine, slices, snapshots?.get(smId));
+      if (machine === undefined) return;
+      // The load verifies the checkpoint before it replaces anything.
+      if (!mayDelete({ kind: 'state', isOutvoted }, { kind: 'successor', instanceId, isChecked: true }))
+        await setAsideOutvoted(shared, group, machine);
+      await loadMachine(store, checkpoint, machine, slices, snapshots?.get(smId));
     },
   }));
   return { base, state, loads: [...loads, ...newcomers(group.machines.users(), checkpoint)] };
@@ -83,8 +91,8 @@ export const candidates = (
 
 /** Verifies the parts of a checkpoint that a start needs, and then returns it as `localCheckpoint` does. */
 export const verifiedForStart = async (
-  shared: Pick<CheckpointShared, 'store' | 'release'>,
-  group: Pick<CheckpointedGroup, 'machines'>,
+  shared: CheckpointShared,
+  group: CheckpointedGroup,
   checkpoint: StoredCheckpoint,
 ): Promise<LocalCheckpoint> => {
   const snapshots = new Map<number, Uint8Array[]>();
@@ -101,17 +109,7 @@ export const isUnusable = (error: unknown): boolean =>
   error instanceof GaiosError &&
   ['CHECKPOINT_DAMAGED', 'CHECKPOINT_NOT_A_FILE', 'STORAGE_DAMAGED'].includes(error.code);
 
-/** Deletes a checkpoint that is of no use to its group. */
-export const removeCheckpoint = async (
-  { store, telemetry }: CheckpointShared,
-  { groupIdx, id }: StoredCheckpoint,
-  error: unknown,
-): Promise<void> => {
-  telemetry.emit('checkpointRemoved', { groupIdx, id, error });
-  await store.remove(groupIdx, id).catch(() => {});
-};
-
-/** Takes a damaged checkpoint out of use. Its files stay, since they may be the only copy of some data. */
+/** Takes a checkpoint out of use that is damaged or wrong. Its files stay until the gate lets a sound one replace it. */
 export const setAsideCheckpoint = async (
   { store, telemetry }: CheckpointShared,
   { groupIdx, id }: StoredCheckpoint,

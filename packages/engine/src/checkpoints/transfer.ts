@@ -5,9 +5,11 @@ import {
   CheckpointExchange,
   type CheckpointMessage,
   type FetcherState,
+  type Offer,
   type StoredCheckpoint,
   type TransferEvent,
 } from '@gaios/checkpoint';
+import { isLarge } from '@gaios/checkpoint/internal';
 import type { FactMessageOf } from '@gaios/config-sm';
 import { isStateOf } from '@gaios/core';
 import { CatchingUp } from './catch-up.ts';
@@ -38,6 +40,8 @@ export interface CheckpointTransferParts {
 }
 
 export class CheckpointTransfer {
+  /** Whether the offer that the group last wanted to take was large. That tells which kind of place it needs. */
+  isLarge = false;
   readonly #parts: CheckpointTransferParts;
   #exchange: CheckpointExchange | undefined;
   #toldMs = -Infinity;
@@ -78,14 +82,6 @@ export class CheckpointTransfer {
     return this.#exchange?.provider.transfers ?? 0;
   }
 
-  holds(): readonly number[] {
-    return this.#exchange?.provider.holds() ?? [];
-  }
-
-  releaseBelow(instanceId: number): readonly number[] {
-    return this.#exchange?.provider.releaseBelow(instanceId) ?? [];
-  }
-
   /** Call when a peer reports how far it is. */
   heard(nodeId: number, facts: FactMessageOf<'Facts'>): void {
     if (this.state !== 'catching-up') return;
@@ -123,8 +119,8 @@ export class CheckpointTransfer {
     this.#exchange?.reconnected(peer);
   }
 
-  forget(isMember: (nodeId: number) => boolean, known: readonly number[]): void {
-    for (const nodeId of known) if (!isMember(nodeId)) this.#exchange?.provider.forget(nodeId);
+  forget(nodeId: number): void {
+    this.#exchange?.provider.forget(nodeId);
   }
 
   async stop(): Promise<void> {
@@ -172,6 +168,10 @@ export class CheckpointTransfer {
       // No checkpoint is needed if the log reaches back to what was executed, and nobody has more.
       isNeeded: () =>
         group.condition.now.kind === 'loading' || has() < group.view.chosenUpTo || group.view.isBehind,
+      admits: ({ bytes }: Offer) => {
+        this.isLarge = isLarge(bytes, transfer);
+        return shared.admits(groupIdx);
+      },
       isCaughtUp: () => this.#isCaughtUp(),
       install: (checkpoint: StoredCheckpoint) => {
         this.#loadBeganMs = shared.time.nowMs();

@@ -2,7 +2,7 @@
 
 import type { Clock, Identity, Random, SMFac } from '@gaios/sm-base';
 import type { FactMessage } from '@gaios/config-sm';
-import type { Member, ReplicaView } from '@gaios/core';
+import { votersOf, type Member, type ReplicaView } from '@gaios/core';
 import type {
   CheckpointMessage,
   CheckpointStore,
@@ -15,6 +15,7 @@ import type {
   TokenBucket,
   TransferOptions,
 } from '@gaios/checkpoint';
+import type { DurabilityGate } from '../driver/durability-gate.ts';
 import type { GroupState } from '../api/types.ts';
 import type { GroupAudit } from '../audits/group-audit.ts';
 import type { Executor } from '../execution/executor.ts';
@@ -38,6 +39,8 @@ export interface CheckpointShared {
   readonly holdOf: (groupIdx: number, life: number) => LogHold | undefined;
   /** Gives up the checkpoint that a group is making. Returns a promise if a machine has yet to be unlocked. */
   readonly release: (groupIdx: number) => Promise<void> | undefined;
+  /** The folder that each machine has last set aside in this process, by group and machine. */
+  readonly setAside: Map<string, string>;
   readonly self: Identity;
   /** The version of Gaios. */
   readonly version: string;
@@ -74,6 +77,8 @@ export interface CheckpointShared {
   readonly sendFacts: (to: number, message: FactMessage) => void;
   /** A group lacks log that cannot be learned. */
   readonly needs: (groupIdx: number) => void;
+  /** Whether the group has a place to receive a checkpoint. If not, it waits for one. */
+  readonly admits: (groupIdx: number) => boolean;
   /** A group has stopped asking or receiving, so another one may begin. */
   readonly received: () => void;
 }
@@ -91,6 +96,7 @@ export interface CheckpointedGroup {
   readonly condition: ReplicaCondition;
   readonly audit: GroupAudit;
   readonly installations: Installations;
+  readonly gate: Pick<DurabilityGate, 'wait'>;
   readonly proposals: Pick<Proposals, 'propose'>;
   readonly state: { readonly state: GroupState };
   readonly isStopped: boolean;
@@ -101,7 +107,7 @@ export interface CheckpointedGroup {
   readonly leads: boolean;
   readonly replica: {
     truncate(below: number): boolean;
-    flush(): void;
+    flush(): number;
     peersAt(): ReadonlyMap<number, number>;
   };
   refusal(forProposal: boolean): Error | undefined;
@@ -110,6 +116,10 @@ export interface CheckpointedGroup {
   stop(error: unknown): void;
   readonly logRepair: Pick<LogRepair, 'lostUpTo' | 'read'>;
 }
+
+/** Whether no other node can be relied on for the state of this group. */
+export const isOnlyVoter = ({ self }: CheckpointShared, { view }: CheckpointedGroup): boolean =>
+  votersOf(view.configuration).every((nodeId) => nodeId === self.nodeId);
 
 export const infoOf = ({ id, manifest }: StoredCheckpoint): CheckpointInfo => ({
   id,

@@ -8,6 +8,7 @@
  * node has not executed the directory that far yet.
  */
 
+import { mayDelete, type Proof } from '@gaios/checkpoint/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { Configuration, Numbers, StoredReplica } from '@gaios/core';
 import { GROUP_IDX_MAX, type GroupDirectory, type GroupEntry } from '@gaios/config-sm';
@@ -50,6 +51,9 @@ export interface GroupReconcilerParts {
 }
 
 const NOTHING: StoredReplica = { stored: undefined, tail: [] };
+
+/** The directory has recorded the end of the group or of this node's membership, or a quorum of the group has. */
+const SETTLED: Proof = { kind: 'removal', isSettled: true };
 
 /** SQLite does not say why it cannot open a file. */
 const SHORTAGES: readonly unknown[] = ['EMFILE', 'ENFILE', 'ENOMEM', 'SQLITE_CANTOPEN', 'SQLITE_NOMEM'];
@@ -184,7 +188,8 @@ export class GroupReconciler {
   #leave(group: Group, entry: GroupEntry): void {
     const { groupIdx, membership } = group;
     const { configuration } = group.view;
-    if (this.#isRemovalUnreported(entry, configuration) && !membership.isSettled(configuration)) {
+    const isSettled = !this.#isRemovalUnreported(entry, configuration) || membership.isSettled(configuration);
+    if (!mayDelete({ kind: 'replica' }, { kind: 'removal', isSettled })) {
       membership.askHowFar();
       return this.#parts.reconcileLater(groupIdx);
     }
@@ -237,7 +242,7 @@ export class GroupReconciler {
     const { directory, table } = this.#parts;
     const entry = directory.get(groupIdx);
     if (entry === undefined || table.at(groupIdx) !== undefined || this.holds(groupIdx, Infinity)) return;
-    if (this.isOver(groupIdx, entry.life)) this.#drop(groupIdx);
+    if (this.isOver(groupIdx, entry.life)) this.#drop(groupIdx, SETTLED);
   }
 
   /** Why a group does not run here. */
@@ -264,10 +269,12 @@ export class GroupReconciler {
     const disk = stored === undefined ? undefined : storedIncarnation(stored);
     const isOld = disk !== undefined && !isSameIncarnation(disk, entry);
     if (isOld && disk.life > entry.life) return;
-    if (isOld || (disk !== undefined && entry.state === 'destroyed')) return this.#drop(groupIdx);
+    if (isOld || (disk !== undefined && entry.state === 'destroyed'))
+      return void this.#drop(groupIdx, SETTLED);
     if (entry.state === 'destroyed') return void this.#failed.delete(groupIdx);
     if (disk !== undefined && hasLeft(entry, this.#parts.nodeId, disk.configuration)) {
-      if (!this.#isRemovalUnreported(entry, disk.configuration)) return this.#drop(groupIdx);
+      const isSettled = !this.#isRemovalUnreported(entry, disk.configuration);
+      if (this.#drop(groupIdx, { kind: 'removal', isSettled })) return;
       // Only a group that runs can ask the members.
       this.#parts.reconcileLater(groupIdx);
     }
@@ -352,18 +359,20 @@ export class GroupReconciler {
   async #delete(group: Group): Promise<void> {
     const { groupIdx } = group;
     const { host, telemetry } = this.#parts;
-    if (await host.idle(group)) return this.#drop(groupIdx);
+    if (await host.idle(group)) return void this.#drop(groupIdx, SETTLED);
     this.#lingering.add(groupIdx);
     const detail =
       'a state machine is still busy for a group that has ended: the next group with this index has to wait';
     telemetry.log('warn', detail, { groupIdx });
-    await new Promise<void>((resolve) => this.#drop(groupIdx, resolve));
+    await new Promise<void>((resolve) => void this.#drop(groupIdx, SETTLED, resolve));
     await host.outlast(group);
     this.#lingering.delete(groupIdx);
     this.reconcile(groupIdx);
   }
 
-  #drop(groupIdx: number, dropped?: () => void): void {
+  /** Returns false if the gate refuses. */
+  #drop(groupIdx: number, proof: Proof, dropped?: () => void): boolean {
+    if (!mayDelete({ kind: 'replica' }, proof)) return false;
     this.#leaving.add(groupIdx);
     void this.#parts.host.drop(groupIdx, () => {
       this.#onDisk.delete(groupIdx);
@@ -372,6 +381,7 @@ export class GroupReconciler {
       this.#parts.changed(groupIdx);
       dropped?.();
     });
+    return true;
   }
 }
 

@@ -30,6 +30,11 @@ interface HeldChosen {
   readonly instances: readonly ChosenInstance[];
 }
 
+interface Waiting {
+  readonly after: WriteSeq;
+  readonly done: () => void;
+}
+
 export class DurabilityGate {
   readonly #to: GateTarget;
   #durable: WriteSeq = 0;
@@ -37,6 +42,7 @@ export class DurabilityGate {
   #loads: readonly Load[] = NONE;
   #chosen: readonly HeldChosen[] = NONE;
   #installed: readonly InstalledCheckpoint[] = NONE;
+  #waiting: readonly Waiting[] = NONE;
 
   constructor(to: GateTarget) {
     this.#to = to;
@@ -64,6 +70,12 @@ export class DurabilityGate {
     else this.#installed = appended(this.#installed, installed);
   }
 
+  /** Calls `done` when the write is durable, and never if the group stops before. */
+  wait(waiting: Waiting): void {
+    if (waiting.after <= this.#durable) waiting.done();
+    else this.#waiting = appended(this.#waiting, waiting);
+  }
+
   /** The group's writes up to `upTo` are durable. */
   persisted(upTo: WriteSeq): void {
     this.#durable = upTo;
@@ -76,6 +88,9 @@ export class DurabilityGate {
     const installed = this.#installed;
     this.#installed = NONE;
     for (const each of installed) this.installed(each);
+    const waiting = this.#waiting;
+    this.#waiting = NONE;
+    for (const each of waiting) this.wait(each);
     for (let first = this.#chosen[0]; first !== undefined && first.after <= upTo; first = this.#chosen[0]) {
       this.#chosen = withoutFirst(this.#chosen);
       this.#to.chosen(first.instances);
@@ -88,5 +103,6 @@ export class DurabilityGate {
     this.#loads = NONE;
     this.#chosen = NONE;
     this.#installed = NONE;
+    this.#waiting = NONE;
   }
 }

@@ -195,8 +195,8 @@ export class GuardedReplica {
     return this.#input(() => this.#replica.truncate(below)) ?? false;
   }
 
-  flush(): void {
-    this.#input(() => this.#replica.flush());
+  flush(): number {
+    return this.#input(() => this.#replica.flush()) ?? 0;
   }
 
   install(base: CheckpointBase): InstallVerdict {

@@ -5,6 +5,7 @@
  * the state of another node.
  */
 
+import { TIMEOUTS } from '@gaios/checkpoint/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import { examinerOf, type SetAside } from '@gaios/sm-base/internal';
 import type { GroupCheckpoints } from '../checkpoints/group-checkpoints.ts';
@@ -18,7 +19,7 @@ import { reasonOf } from '../util/errors.ts';
 import { rebuild } from './rebuild.ts';
 
 /** The time between two attempts while the disk fails, and the shortest rest after a false alarm. */
-const RETRY_MS = 1_000;
+const RETRY_MS = TIMEOUTS.pollMs;
 /** The user's SQL can raise false alarms all the time. The rest after each doubles, up to this many examinations' time. */
 const REST_FACTOR_MAX = 64;
 /** The codes of errors that may pass. */
@@ -36,6 +37,8 @@ export class GroupHealing {
   readonly #parts: HealingParts;
   /** The machines that have shown a sign since their last examination began. */
   readonly #suspects = new Set<StateMachine>();
+  /** Damage that needs no examination, since a hash has shown it. */
+  readonly #proven = new Map<StateMachine, string>();
   #isWorking = false;
   #falseAlarms = 0;
   #restsUntilMs = -Infinity;
@@ -46,8 +49,9 @@ export class GroupHealing {
   constructor(parts: HealingParts) {
     this.#parts = parts;
     for (const machine of parts.group.machines.users()) this.watch(machine);
-    if (parts.checkpoints !== undefined)
-      parts.checkpoints.onDamaged = (smId) => this.#checkpointDamaged(smId);
+    if (parts.checkpoints === undefined) return;
+    parts.checkpoints.onDamaged = (smId) => this.#checkpointDamaged(smId);
+    parts.checkpoints.creation.onDamaged = (smId, damage) => this.#checkpointDamaged(smId, damage);
   }
 
   get notice(): string | undefined {
@@ -65,10 +69,12 @@ export class GroupHealing {
   }
 
   /** A checkpoint of this machine is damaged, so the machine probably is, too. */
-  #checkpointDamaged(smId: number): void {
+  #checkpointDamaged(smId: number, proven?: string): void {
     const machine = this.#parts.group.machines.get(smId);
     this.#restsUntilMs = -Infinity;
-    if (machine !== undefined) this.#suspect(machine);
+    if (machine === undefined) return;
+    if (proven !== undefined) this.#proven.set(machine, proven);
+    this.#suspect(machine);
   }
 
   stop(): void {
@@ -96,15 +102,17 @@ export class GroupHealing {
       while (!this.#isOver && (group.executor.isRestoring || node.clock.monotonicMs() < this.#restsUntilMs))
         await delay(node, RETRY_MS / 10);
       this.#suspects.delete(machine);
+      const proven = this.#proven.get(machine);
+      this.#proven.delete(machine);
       // A replica that has stopped is about to get another state. If it keeps this one, the sign will come again.
       if (this.#isOver || !serves(group.condition.now)) continue;
-      const damage = await this.#examine(machine);
+      const damage = await this.#examine(machine, proven);
       if (damage !== undefined) await this.#heal(machine, damage);
     }
     this.#isWorking = false;
   }
 
-  async #examine(machine: StateMachine): Promise<string | undefined> {
+  async #examine(machine: StateMachine, proven: string | undefined): Promise<string | undefined> {
     const { node, group } = this.#parts;
     const { condition, groupIdx } = group;
     const beganMs = node.clock.monotonicMs();
@@ -112,7 +120,7 @@ export class GroupHealing {
     const damage = await this.#patiently(
       `machine ${machine.smId} may be damaged, but cannot be examined`,
       'unchecked',
-      async () => examinerOf(machine, groupIdx)?.examine(),
+      async () => proven ?? examinerOf(machine, groupIdx)?.examine(),
     ).catch(() => undefined);
     if (damage !== undefined) return damage;
     condition.handle({ kind: 'examined', isDamaged: false });
@@ -154,6 +162,7 @@ export class GroupHealing {
     try {
       await this.#parts.checkpoints?.creation.release();
       if (this.#isOver) return;
+      if (machine.setAsideGroup === undefined) throw new Error('the machine has no setAsideGroup');
       await this.#patiently(`machine ${smId} is damaged, and cannot be rebuilt yet`, 'damaged', async () => {
         if (!isSetAside) setAside(smId, { damage, keptIn: (await machine.setAsideGroup?.(groupIdx)) ?? '' });
         isSetAside = true;
@@ -163,6 +172,7 @@ export class GroupHealing {
       // The outcomes of the replay belong to rounds that are over.
       audit.comparison.restored();
       this.#suspects.delete(machine);
+      this.#proven.delete(machine);
       condition.handle({ kind: 'rebuilt', succeeded: true });
       node.telemetry.log('info', 'a damaged machine was rebuilt', { groupIdx, smId });
     } catch (cause) {

@@ -93,6 +93,7 @@ export class HealingManager {
 
   #report(groupIdx: number, smId: number, { damage, keptIn }: SetAside): void {
     const found = { groupIdx, smId, damage, keptIn };
+    this.#checkpoints.damagedFolders.add(keptIn);
     this.#found.set(`${groupIdx}/${smId}`, found);
     this.#node.telemetry.emit('machineDamaged', { ...found });
   }

@@ -44,7 +44,8 @@ test('large values are kept up to holdLogBytes, and small ones up to holdLogCoun
 });
 
 test('log from before a restart counts with its real size', async () => {
-  await start(1, { holdLogBytes: 105_000, cleanSettleMs: 5_000 });
+  await start(1, { holdLogBytes: 105_000 });
+  world.cluster.node(1).pauseLogCleaner();
   await write(50, 10_000);
   await world.cluster.complete(world.cluster.node(1).checkpoint(0));
   await world.cluster.stop(1);

@@ -1,8 +1,6 @@
 /** The steps of a purge on one node. It stores nothing of them: a step that is repeated does its work again. */
 
 import { membersOf } from '@gaios/core';
-import { dirname } from 'node:path';
-import { nodeFiles } from '@gaios/checkpoint';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import { delay, limited, reasonOf, timeLeft } from '@gaios/engine/internal';
 import type { OperatedGroup, OperatedRuntime, TimeLeft } from '@gaios/engine/internal';
@@ -11,6 +9,7 @@ import { eachAtOnce } from '../util/at-once.ts';
 import { groupsText } from '../util/lists.ts';
 import type { GroupPlan, Problem, PurgedBackups, PurgeRequest, Step } from './requests.ts';
 import type { StepRequest, StepResult, Survey } from './requests.ts';
+import { SetAsideFolders } from './set-aside.ts';
 
 /** How long an answer waits for its step to end. Short requests show soon whether a message was lost. */
 export const STEP_WAIT_MS = 1_000;
@@ -36,6 +35,7 @@ const TRANSIENT: ReadonlySet<ErrorCode> = new Set([
 export class PurgeMember {
   /** See `Survey`. */
   purgedMs = 0;
+  readonly setAside: SetAsideFolders;
   readonly #runtime: OperatedRuntime<MachineServices>;
   readonly #backups: PurgedBackups;
   /** The steps that this node was asked to take, by id. Each is kept until its time is up. */
@@ -47,6 +47,7 @@ export class PurgeMember {
   constructor(runtime: OperatedRuntime<MachineServices>, backups: PurgedBackups) {
     this.#runtime = runtime;
     this.#backups = backups;
+    this.setAside = new SetAsideFolders(runtime);
   }
 
   async answer(request: PurgeRequest): Promise<unknown> {
@@ -157,7 +158,7 @@ export class PurgeMember {
         return plan;
       }),
 
-    cut: async ({ groups, beforeMs, hasNoProblems }, left) => {
+    cut: async ({ groups, ageMs, beforeMs, hasNoProblems }, left) => {
       const starts = new Map<number, number>();
       const flushed = this.#backups.flush();
       if (flushed !== undefined) await flushed;
@@ -173,7 +174,7 @@ export class PurgeMember {
         await this.#repeating(left, () => this.#checkStored(starts));
         // Otherwise they may be the last copy of their group.
         if (hasNoProblems) await this.#repeating(left, () => this.#dropRemains());
-        await this.#purgeFolders(hasNoProblems);
+        await this.#purgeFolders(ageMs, hasNoProblems);
         return cut;
       } catch (error) {
         return { groups: [], problems: [...cut.problems, { reason: reasonOf(error) }] };
@@ -208,29 +209,20 @@ export class PurgeMember {
       throw new GaiosError('UNAVAILABLE', `the checkpoints of ${groupsText(left)} are not deleted yet`);
   }
 
-  async #purgeFolders(hasNoProblems: boolean): Promise<void> {
-    const { ports, groups, services, directory } = this.#runtime;
-    const ofLog = (await ports.storage.purge?.()) ?? [];
-    const ofMachines = groups.all
-      .flatMap(({ groupIdx }) => services.purging(groupIdx))
-      .flatMap((each) => each.setAside);
-    const setAside = new Set([...ofLog, ...ofMachines]);
+  async #purgeFolders(ageMs: number, hasNoProblems: boolean): Promise<void> {
+    const { groups, directory } = this.#runtime;
     const unbound = groups.all.flatMap(({ groupIdx, view }) =>
       view.bound || directory.isUnfounded(groupIdx) ? [] : groupIdx,
     );
     // Until the new disk has taken the place of the old one, the old one may be needed to recover the cluster.
     // A new disk does not even know of a group whose other members are gone, but the purge has a problem there.
-    if (setAside.size > 0 && (unbound.length > 0 || !hasNoProblems)) {
-      const until =
-        unbound.length > 0
-          ? `the new disk is bound in ${groupsText(unbound)}`
-          : 'the rest of the purge succeeds';
-      throw new GaiosError('UNAVAILABLE', `${[...setAside].join(', ')} must stay until ${until}`);
-    }
-    for (const path of setAside) {
-      await nodeFiles.remove(path);
-      await nodeFiles.syncFolder(dirname(path));
-    }
+    const staying = await this.setAside.purge(ageMs, unbound.length === 0 && hasNoProblems);
+    if (staying.length === 0) return;
+    const until =
+      unbound.length > 0
+        ? `the new disk is bound in ${groupsText(unbound)}`
+        : 'the rest of the purge succeeds';
+    throw new GaiosError('UNAVAILABLE', `${staying.join(', ')} must stay until ${until}`);
   }
 
   async #inEach(

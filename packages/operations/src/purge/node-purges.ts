@@ -54,10 +54,11 @@ export class NodePurges {
     });
   }
 
-  /** Why the last purge has failed, for the node's status. Empty once a later purge has succeeded. */
+  /** Why the last purge has failed, until a later one has succeeded, and the folders that wait for a purge. */
   get notices(): readonly string[] {
     const failure = this.#failure;
-    return failure === undefined || failure.begunMs <= this.#member.purgedMs ? [] : [failure.reason];
+    const isOver = failure === undefined || failure.begunMs <= this.#member.purgedMs;
+    return [...(isOver ? [] : [failure.reason]), ...this.#member.setAside.notices];
   }
 
   async purge(options: PurgeOptions): Promise<PurgeResult> {

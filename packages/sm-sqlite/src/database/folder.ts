@@ -13,6 +13,7 @@ import {
   readdirSync,
   renameSync,
   rmSync,
+  utimesSync,
 } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -92,6 +93,8 @@ export const setAsideGroupFolder = (directory: string, owner: Owner): string => 
   let number = 1;
   while (existsSync(`${path}-set-aside-${number}`)) number++;
   const kept = `${path}-set-aside-${number}`;
+  // A purge counts the folder's age from this time.
+  utimesSync(path, new Date(), new Date());
   // At once, since the next read of the machine opens whatever has the old name.
   renameSync(path, kept);
   syncFolderNow(dirname(path));
@@ -100,7 +103,7 @@ export const setAsideGroupFolder = (directory: string, owner: Owner): string => 
 
 /** The paths that `setAsideGroupFolder` has returned for this machine, in any group. */
 export const setAsideFolders = (directory: string, smId: number): string[] =>
-  readdirSync(directory)
+  (existsSync(directory) ? readdirSync(directory) : [])
     .filter((name) => /^group-\d+-sm-(\d+)-set-aside-\d+$/.exec(name)?.[1] === `${smId}`)
     .map((name) => join(directory, name));
 

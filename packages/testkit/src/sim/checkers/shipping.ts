@@ -101,6 +101,17 @@ export class Shipping {
     else if (message.kind === 'RefuseCheckpoint') this.#ended(key, message.transfer);
   }
 
+  /** A node tells a process that it has the log up to this instance, so it no longer needs that. */
+  told(
+    { life }: Shipper,
+    from: number,
+    { groupIdx, chosenUpTo }: Readonly<Record<'groupIdx' | 'chosenUpTo', number>>,
+  ): void {
+    const holds = this.#holds.get(`${life}/${groupIdx}`);
+    const hold = holds?.get(from);
+    if (hold !== undefined) holds?.set(from, { ...hold, from: Math.max(hold.from, chosenUpTo + 1) });
+  }
+
   /** A process has learned about a new membership. It keeps no log for nodes that are no longer members. */
   members(life: string, groupIdx: number, nodeIds: readonly number[]): void {
     const holds = this.#holds.get(`${life}/${groupIdx}`);
@@ -177,7 +188,8 @@ export class Shipping {
     const hold = this.#holds.get(key)?.get(from);
     if (hold === undefined) return;
     if (message.caughtUp) return this.#letsGo(key, from);
-    this.#holds.get(key)?.set(from, { ...hold, from: message.chosenUpTo + 1 });
+    // What the node has `told` later may have come first, on the other channel.
+    this.#holds.get(key)?.set(from, { ...hold, from: Math.max(hold.from, message.chosenUpTo + 1) });
   }
 
   #heard(key: string, from: number): void {

@@ -6,6 +6,7 @@
 import { GaiosError, type GroupWrite, type Logger } from '@gaios/sm-base';
 import { MATCHED_LOG_LINES } from '@gaios/sm-base/internal';
 import type { Node, NodeEvents } from 'gaios';
+import { checkLastCopy, type CopyDisk } from '../checkers/last-copy.ts';
 import type { LogChecker } from '../checkers/log.ts';
 import type { Shipping, Shipper } from '../checkers/shipping.ts';
 import { SimViolation, violated } from '../checkers/violation.ts';
@@ -17,7 +18,7 @@ type CheckpointFailure = NodeEvents['checkpointFailed'][0];
 /** A node, its life and its disk. */
 type SeenNode = Shipper & {
   readonly disk: Pick<SimDisk, 'storageId' | 'checkpoints' | 'isDamaged'> &
-    Partial<Pick<SimDisk, 'damagedPaths'>>;
+    Partial<Pick<SimDisk, 'damagedPaths' | 'onDeleted'>>;
 };
 
 export interface CheckpointWatcherParts {
@@ -56,6 +57,8 @@ export class CheckpointWatcher {
   isOn = false;
   readonly excuses = new ExpectedFailures();
   readonly #parts: CheckpointWatcherParts;
+  /** The nodes that have booted. */
+  readonly #nodes = new Set<SeenNode>();
   /** The node of each disk that has run, by its storage id. */
   readonly #disks = new Map<string, number>();
   /** The disk that has last taken a checkpoint, by sender, group and receiver. */
@@ -107,6 +110,8 @@ export class CheckpointWatcher {
   /** Call when a process boots. Logs what happens at its start, before anybody can listen to events. */
   loggerOf(node: SeenNode): Logger {
     this.#damagedAtBoot.set(node.nodeId, node.disk.damagedPaths);
+    this.#nodes.add(node);
+    node.disk.onDeleted = (groupIdx, instanceId) => this.#deleted(node, groupIdx, instanceId);
     return {
       log: (_level, message, facts) => {
         if (message !== MATCHED_LOG_LINES.checkpointRemoved) return;
@@ -120,6 +125,17 @@ export class CheckpointWatcher {
         );
       },
     };
+  }
+
+  #deleted({ nodeId }: SeenNode, groupIdx: number, instanceId: number): void {
+    try {
+      checkLastCopy(
+        { nodeId, groupIdx, instanceId },
+        [...this.#nodes].map(({ disk }) => disk as SeenNode['disk'] & CopyDisk),
+      );
+    } catch (error) {
+      this.#parts.fail(error);
+    }
   }
 
   /** Called when a node asks a sender to begin a transfer. */

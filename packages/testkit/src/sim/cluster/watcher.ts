@@ -29,7 +29,6 @@ import { Memberships, textOfMembers } from '../checkers/memberships.ts';
 import type { SimDisk } from '../machine/disk.ts';
 import type { RolledBackDisk } from '../machine/rolled-back-disk.ts';
 import { groupMessagesIn } from '../machine/group-messages.ts';
-import { checkpointMessageOf } from '../machine/transfer-noise.ts';
 import type { Trace } from '../checkers/trace.ts';
 import { Recorder, type Loaded, type RecordedExecution } from '../machine/recorder.ts';
 
@@ -284,8 +283,10 @@ export class Watcher {
 
   received(node: WatchedNode, from: number, payload: Uint8Array): void {
     this.#options.trace.payload(node.nodeId, payload, () => `<- n${from} ${textOfPayload(payload)}`);
-    const message = this.checkpoints.isOn ? checkpointMessageOf(payload) : undefined;
-    if (message !== undefined) this.shipping.received(node, from, message);
+    const decoded = this.checkpoints.isOn ? decodePayload(payload) : undefined;
+    if (decoded?.kind === 'checkpoint') this.shipping.received(node, from, decoded.message);
+    if (decoded?.kind === 'facts' && decoded.message.kind === 'Facts')
+      this.shipping.told(node, from, decoded.message);
   }
 
   written(node: WatchedNode, writes: readonly GroupWrite[]): void {
@@ -358,7 +359,8 @@ export class Watcher {
 
   #loaded({ nodeId }: WatchedNode, life: string, loaded: Loaded): void {
     const { groupIdx, smId, instanceId } = loaded;
-    this.loaded.push({ life, ...loaded });
+    // A machine that has set its state aside holds nothing.
+    if (instanceId > 0) this.loaded.push({ life, ...loaded });
     this.tell(nodeId, `machine ${smId} of group ${groupIdx} holds everything up to ${instanceId}`);
     this.check(() => this.operations.loaded(`${life}/${groupIdx}`, groupIdx, loaded));
   }

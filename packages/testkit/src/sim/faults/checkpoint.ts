@@ -283,6 +283,45 @@ export const checkpointFaults = {
       return () => restart(node, 'lost');
     },
   },
+  lostLog: {
+    does: 'the log is lost, and the checkpoints and the states of the machines are not; the node starts again at the end',
+    weight: 2,
+    draw: (random, shape) => onOne(random, shape, random.between(1, 2_000), 0),
+    begin: (world, { nodes: [nodeId = 0] }) => {
+      const node = world.node(nodeId);
+      const isWhole = !node.off && !node.isAway && !node.disk.hasDamagedFiles;
+      if (!world.changes || !isWhole || !world.roster.mayLose(nodeId)) return undefined;
+      world.roster.forgot(nodeId);
+      node.crash('lost');
+      const former = node.mount();
+      node.formerDisks.push(former);
+      const { disk } = node;
+      // The skips are stored with the log.
+      if (disk.volume !== undefined) former.volume?.copyTo(disk.volume, 'skips.json');
+      for (const [name, file] of former.kept) disk.kept.set(name, file.copy());
+      for (const [name, folder] of former.databases) disk.databases.set(name, folder.copy());
+      node.off = true;
+      return () => {
+        if (!node.off || node.disk !== disk) return;
+        node.members = world.roster.joining(nodeId);
+        node.off = false;
+        node.boot();
+      };
+    },
+  },
+  lostStates: {
+    does: 'the folders of the machines are lost while the process is down, and log and checkpoints are not; it restarts at the end',
+    weight: 2,
+    draw: (random, shape) => onOne(random, shape, random.between(1, 2_000), 0),
+    begin: (world, { nodes: [nodeId = 0] }) => {
+      const node = world.node(nodeId);
+      if (!mayBeImpaired(world, node)) return undefined;
+      node.crash('kept');
+      node.disk.kept.clear();
+      node.disk.databases.clear();
+      return () => restart(node, 'lost');
+    },
+  },
   failingMachines: {
     does: 'machines cannot provide checkpoints until the fault ends',
     weight: 2,

@@ -31,6 +31,8 @@ export class SimDisk extends MemoryDisk {
   readonly kept = new Map<string, KvFile>();
   /** The same for machines on SQLite. */
   readonly databases = new Map<string, DatabaseFolder>();
+  /** Called when a process has deleted a checkpoint, under whatever name. */
+  onDeleted: (groupIdx: number, instanceId: number) => void = () => {};
   readonly #random: SeededRandom;
   readonly #written: (writes: readonly GroupWrite[]) => void;
 

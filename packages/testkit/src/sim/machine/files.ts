@@ -64,7 +64,14 @@ export class SimFiles implements FileSystem {
   }
 
   remove(path: string): Promise<void> {
-    return this.run(() => this.#parts.inner.remove(path));
+    const [, groupIdx, instanceId] =
+      /^\/checkpoints\/(\d+)\/(?:\.gone-|damaged-)?(\d+)-\w+$/.exec(path) ?? [];
+    return this.run(async () => {
+      const { inner, disk } = this.#parts;
+      const isWhole = groupIdx !== undefined && disk.volume?.find(`${path}/manifest`) !== undefined;
+      await inner.remove(path);
+      if (isWhole) disk.onDeleted(Number(groupIdx), Number(instanceId));
+    });
   }
 
   syncFolder(path: string): Promise<void> {

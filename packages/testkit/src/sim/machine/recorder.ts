@@ -50,7 +50,6 @@ const forwarded = [
   'unlockCheckpointState',
   'getCheckpointState',
   'removeGroup',
-  'setAsideGroup',
   'stateHash',
 ] as const satisfies readonly (keyof StateMachine)[];
 
@@ -111,6 +110,13 @@ export class Recorder extends StateMachine {
         const instanceId = inner.getCheckpointInstanceId(groupIdx);
         if (instanceId > 0)
           listener.loaded({ groupIdx, smId: this.smId, instanceId, state: this.state(groupIdx) });
+      };
+    }
+    if (inner.setAsideGroup !== undefined) {
+      this.setAsideGroup = async (groupIdx) => {
+        const keptIn = (await inner.setAsideGroup?.(groupIdx)) ?? '';
+        listener.loaded({ groupIdx, smId: this.smId, instanceId: 0, state: '' });
+        return keptIn;
       };
     }
     if (inner.loadCheckpointState !== undefined) {

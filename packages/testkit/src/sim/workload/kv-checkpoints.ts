@@ -169,6 +169,22 @@ abstract class DurableKv extends StateMachine<string> {
     this.file.clear();
   }
 
+  override setAsideGroup(): string {
+    this.replace(new KvState(), 0);
+    return '';
+  }
+
+  override async loadCheckpointState(
+    _groupIdx: number,
+    directory: string,
+    files: readonly string[],
+    instanceId: number,
+  ): Promise<void> {
+    this.replace(await this.read(directory, files), instanceId);
+  }
+
+  protected abstract replace(state: KvState, instanceId: number): void;
+
   protected async write(state: KvState): Promise<Omit<CheckpointFiles, 'instanceId'>> {
     const { host, groupIdx, smId } = this.#parts;
     refuses(host);
@@ -250,13 +266,7 @@ export class FilesKv extends DurableKv {
     return { ...(await this.write(state)), instanceId };
   }
 
-  override async loadCheckpointState(
-    _groupIdx: number,
-    directory: string,
-    files: readonly string[],
-    instanceId: number,
-  ): Promise<void> {
-    const state = await this.read(directory, files);
+  protected replace(state: KvState, instanceId: number): void {
     this.state = state;
     this.#before = state.copy();
     this.#beforeAt = instanceId;
@@ -303,13 +313,7 @@ export class ReplayKv extends DurableKv {
     return this.write(this.file.state);
   }
 
-  override async loadCheckpointState(
-    _groupIdx: number,
-    directory: string,
-    files: readonly string[],
-    instanceId: number,
-  ): Promise<void> {
-    const state = await this.read(directory, files);
+  protected replace(state: KvState, instanceId: number): void {
     this.state = state;
     this.#second = state.copy();
     this.#at = instanceId;

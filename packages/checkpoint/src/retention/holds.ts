@@ -1,0 +1,103 @@
+/** The table of holds of one group: who keeps which log or checkpoint from being deleted, and what ends that. */
+
+import { InvariantViolation } from '@gaios/sm-base';
+import { Alarm, type Time } from '../base/time.ts';
+
+/** The reasons for a deletion, the weakest first. */
+const CAUSES = ['retention', 'purge', 'installation'] as const;
+export type Cause = (typeof CAUSES)[number];
+
+/** Each kind of holder, with the strongest cause that has to wait for it, and with what ends its hold. */
+export const HOLDERS = {
+  reserve: ['retention', 'newer log takes its place (holdLogCount, holdLogBytes)'],
+  start: ['retention', 'cleanSettleMs have passed since the start of this node'],
+  peer: ['retention', 'the node has learned this log, is down, or lags by cleanLagMax or cleanLagBytes'],
+  archive: ['retention', 'the log archive has this log, or lags by cleanLagMax or cleanLagBytes'],
+  'only voter': ['retention', 'the group has made its next checkpoint'],
+  offer: ['retention', 'the node has chosen a sender'],
+  backup: ['retention', 'the backup has read this checkpoint, has ended, or its node is down'],
+  operator: ['purge', 'continueLogCleaner is called'],
+  isolation: ['purge', 'this node reaches another member'],
+  receiver: ['purge', 'the node has caught up, or exceeds checkpointHoldMs or checkpointHoldBytes'],
+  replayer: ['purge', 'the checkpoint replayer has executed this log'],
+  transfer: ['purge', 'the transfer has ended'],
+  reader: ['purge', 'the checkpoint has been read'],
+  check: ['purge', 'a later checkpoint is checked'],
+  'lost log': ['purge', 'this node knows whether the checkpoint belongs to its cluster'],
+  rebuild: ['installation', 'the damaged machine is rebuilt'],
+} as const satisfies Record<string, readonly [Cause, string]>;
+
+export interface Hold {
+  readonly holder: keyof typeof HOLDERS;
+  /** The node for which it is held. */
+  readonly nodeId?: number;
+  /** The first instance of the log that is held. */
+  readonly logFrom?: number;
+  /** The id of the checkpoint that is held. */
+  readonly checkpoint?: string;
+}
+
+/** The holds for which a deletion with this cause has to wait. */
+export const binding = (holds: readonly Hold[], cause: Cause): Hold[] =>
+  holds.filter(({ holder }) => CAUSES.indexOf(HOLDERS[holder][0]) >= CAUSES.indexOf(cause));
+
+/** The first instance that any of them holds, or Infinity. */
+export const heldFrom = (holds: readonly Hold[]): number =>
+  Math.min(...holds.map(({ logFrom = Infinity }) => logFrom));
+
+export class Holds {
+  /** Gives the holds that follow from the state of the group, such as those of lagging peers. Nobody takes or ends them. */
+  implied: () => readonly Hold[] = () => [];
+  readonly #rows = new Map<unknown, { hold: Hold; readonly lapse?: Alarm }>();
+  readonly #onEnd: (hold: Hold) => void;
+
+  constructor(onEnd: (hold: Hold) => void) {
+    this.#onEnd = onEnd;
+  }
+
+  get all(): Hold[] {
+    return [...this.taken, ...this.implied()];
+  }
+
+  get taken(): Hold[] {
+    return Array.from(this.#rows.values(), ({ hold }) => hold);
+  }
+
+  /** Takes a hold. Returns the function that ends it. */
+  take(hold: Hold): () => void {
+    const key = Symbol(hold.holder);
+    this.#put(key, { hold });
+    return () => this.#put(key, undefined);
+  }
+
+  /** Takes a hold for another node, which may never end it. It replaces the hold with this key, and lapses after `forMs`. */
+  lease(key: string, hold: Hold, time: Time, forMs: number): void {
+    const lapse = new Alarm(time, () => this.#put(key, undefined));
+    lapse.in(forMs);
+    this.#put(key, { hold, lapse });
+  }
+
+  /** Ends the holds that match, and returns them. */
+  end(matches: (hold: Hold) => boolean): Hold[] {
+    const rows = [...this.#rows].filter(([, { hold }]) => matches(hold));
+    for (const [key] of rows) this.#put(key, undefined);
+    return rows.map(([, { hold }]) => hold);
+  }
+
+  /** A node has the log up to this instance, so that need not be held for it. */
+  advance(nodeId: number, chosenUpTo: number): void {
+    for (const row of this.#rows.values())
+      if (row.hold.nodeId === nodeId && (row.hold.logFrom ?? Infinity) <= chosenUpTo)
+        row.hold = { ...row.hold, logFrom: chosenUpTo + 1 };
+  }
+
+  #put(key: unknown, row: { hold: Hold; readonly lapse?: Alarm } | undefined): void {
+    if (row !== undefined && (row.hold.logFrom ?? row.hold.checkpoint) === undefined)
+      throw new InvariantViolation('a hold names what it holds', { ...row.hold });
+    const before = this.#rows.get(key);
+    before?.lapse?.cancel();
+    if (row === undefined) this.#rows.delete(key);
+    else this.#rows.set(key, row);
+    if (before !== undefined) this.#onEnd(before.hold);
+  }
+}

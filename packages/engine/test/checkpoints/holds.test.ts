@@ -1,0 +1,127 @@
+/** What keeps a log or a checkpoint, and what a node that restarts often still gets done. */
+
+import { randomBytes } from 'node:crypto';
+import { Readable } from 'node:stream';
+import { afterEach, expect, test } from '@jest/globals';
+import { CheckpointCluster, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
+
+let world: CheckpointCluster;
+afterEach(() => world.close());
+
+const node = (nodeId = 1) => world.cluster.node(nodeId);
+const holds = (nodeId = 1) => node(nodeId).status().groups[0].checkpoints.holds ?? [];
+const start = async (tuning, options = {}, make?) => {
+  world = await CheckpointCluster.start(
+    { ...options, node: { tuning: { checkpointEveryInstances: 0, ...tuning } } },
+    make,
+  );
+};
+const checkpoint = async (groupIdx = 0) => world.cluster.complete(node().checkpoint(groupIdx));
+
+test('the status says who holds the log, and what ends that', async () => {
+  await start({ holdLogCount: 3 });
+  node().pauseLogCleaner();
+  await world.propose(1, 10);
+  const { instanceId } = await checkpoint();
+  await world.cluster.advance(1_000);
+  expect(holds()).toEqual(
+    expect.arrayContaining([
+      { holder: 'reserve', logFrom: instanceId - 2, until: expect.stringContaining('holdLogCount') },
+      { holder: 'operator', logFrom: 1, until: expect.stringContaining('continueLogCleaner') },
+    ]),
+  );
+  node().continueLogCleaner();
+  await world.cluster.advance(15_000);
+  expect([holds().map(({ holder }) => holder), world.minChosen(1)]).toEqual([['reserve'], instanceId - 2]);
+});
+
+test('a node that always restarts within cleanSettleMs still deletes its log', async () => {
+  await start({ cleanSettleMs: 3_600_000, checkpointKeep: 1 });
+  for (let life = 0; life < 2; life++) {
+    await world.propose(1, 10);
+    const { instanceId } = await checkpoint();
+    await world.cluster.advance(1_000);
+    expect(holds().map(({ holder }) => holder)).toContain('start');
+    expect(world.minChosen(1)).toBeLessThan(instanceId);
+    await world.cluster.restart(1, 'kept');
+    await world.cluster.advance(15_000);
+    expect(world.minChosen(1)).toBe(instanceId + 1);
+  }
+});
+
+test('a restart does not put off a timed checkpoint', async () => {
+  await start({ checkpointEveryMs: 60_000 }, { voters: 1 });
+  await world.propose(1, 1);
+  await world.cluster.advance(40_000);
+  await world.cluster.restart(1, 'kept');
+  await world.cluster.advance(15_000);
+  expect(node().listCheckpoints(0)).toEqual([]);
+  await world.cluster.advance(10_000);
+  expect(node().listCheckpoints(0)).toHaveLength(1);
+});
+
+/** The disk of node 1's log hangs when its machine begins a snapshot. */
+const hanging = (nodeId) =>
+  new (class extends LogMachine {
+    override beginSnapshot() {
+      if (nodeId === 1 && this.log.length > 10) world.cluster.disk(1).hang();
+      return super.beginSnapshot();
+    }
+  })();
+
+test('a checkpoint gets its name only when the log records its instance', async () => {
+  await start({ checkpointEveryInstances: 15 }, {}, hanging);
+  for (let count = 0; count < 20; count++) await world.propose(2, 1).catch(() => {});
+  await world.cluster.advance(3_000);
+  expect(node().status().groups[0].checkpoints).toMatchObject({ making: true, stored: [] });
+  world.cluster.disk(1).resume();
+  await world.cluster.until('the checkpoint', () => node().listCheckpoints(0).length > 0);
+  world.cluster.crash(1);
+});
+
+test('the only voter keeps its log if it finds a checkpoint above what the log records as chosen', async () => {
+  await start({}, { voters: 1 }, hanging);
+  await world.propose(1, 5);
+  const older = await checkpoint();
+  await world.propose(1, 10);
+  await checkpoint();
+  world.cluster.crash(1);
+  world.cluster.disk(1).resume();
+  await world.boot(1);
+  await world.cluster.until('the log to be executed', () => world.machine(1).log.length === 15);
+  expect(world.minChosen(1)).toBeLessThanOrEqual(older.instanceId + 1);
+  world.cluster.crash(1);
+});
+
+test('a small checkpoint does not wait for a large one', async () => {
+  const tuning = { checkpointSendBytes: 1 << 20, checkpointSendsMax: 1, checkpointReceivesMax: 1 };
+  const large = randomBytes(6 << 20);
+  class Large extends LogMachine {
+    override beginSnapshot() {
+      return { bytes: Readable.from([large]), abort() {} };
+    }
+    override async loadSnapshot() {}
+  }
+  await start(tuning, { groupCount: 4 }, (_, groupIdx) =>
+    groupIdx === 1 || groupIdx === 2 ? new Large() : new LogMachine(),
+  );
+  for (const groupIdx of [0, 1, 2, 3]) {
+    await world.cluster.complete(node().propose(groupIdx, Uint8Array.of(65), 7));
+    await checkpoint(groupIdx);
+  }
+  await world.cluster.advance(15_000);
+  world.cluster.loseDisk(3);
+  await world.boot(3);
+  await world.cluster.until(
+    'all are installed',
+    () => world.said(3, 'checkpointInstalled').length === 4,
+    60_000,
+  );
+  expect(
+    world
+      .said(3, 'checkpointInstalled')
+      .slice(0, 2)
+      .map(({ groupIdx }) => groupIdx)
+      .toSorted((a, b) => a - b),
+  ).toEqual([0, 3]);
+});

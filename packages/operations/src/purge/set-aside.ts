@@ -1,0 +1,59 @@
+/** The folders that a node has set aside because they may be the last copy of some data. Only a purge deletes them. */
+
+import { existsSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { nodeFiles } from '@gaios/checkpoint';
+import { mayDelete, TIMEOUTS } from '@gaios/checkpoint/internal';
+import type { OperatedRuntime } from '@gaios/engine/internal';
+import type { MachineServices } from '@gaios/services/internal';
+
+export class SetAsideFolders {
+  readonly #runtime: OperatedRuntime<MachineServices>;
+  #found: { readonly atMs: number; readonly paths: readonly string[] } = { atMs: -Infinity, paths: [] };
+
+  constructor(runtime: OperatedRuntime<MachineServices>) {
+    this.#runtime = runtime;
+  }
+
+  /** One line for each folder. */
+  get notices(): string[] {
+    const { node, checkpoints } = this.#runtime;
+    const nowMs = node.clock.monotonicMs();
+    if (nowMs >= this.#found.atMs + TIMEOUTS.setAsideMs)
+      this.#found = { atMs: nowMs, paths: this.#databases };
+    const ofMachines = new Set([...this.#found.paths, ...checkpoints.setAside.values()]);
+    return [...[...ofMachines].filter(existsSync), ...checkpoints.foreign]
+      .filter((path) => !checkpoints.damagedFolders.has(path))
+      .map(
+        (path) =>
+          `${path} was set aside, and may be the last copy of some data. Delete it once you are sure that the cluster has that data (docs/checkpoints.md)`,
+      );
+  }
+
+  /** Deletes those that the gate lets go. Returns those that stay only because the cluster is not whole. */
+  async purge(olderThanMs: number, isClusterWhole: boolean): Promise<string[]> {
+    const { ports, checkpoints, node } = this.#runtime;
+    const { foreign } = checkpoints;
+    const staying: string[] = [];
+    for (const path of new Set([
+      ...((await ports.storage.purge?.()) ?? []),
+      ...this.#databases,
+      ...foreign,
+    ])) {
+      const sinceMs = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Infinity;
+      const data = { kind: 'set aside', ageMs: Math.max(0, node.clock.wallMs() - sinceMs) } as const;
+      if (mayDelete(data, { kind: 'order', olderThanMs, isClusterWhole })) {
+        const files = foreign.includes(path) ? checkpoints.store.files : nodeFiles;
+        await files.remove(path);
+        await files.syncFolder(dirname(path));
+        if (foreign.includes(path)) checkpoints.store.foreign.delete(path);
+      } else if (data.ageMs >= olderThanMs) staying.push(path);
+    }
+    return staying;
+  }
+
+  get #databases(): string[] {
+    const { groups, services } = this.#runtime;
+    return groups.all.flatMap(({ groupIdx }) => services.purging(groupIdx)).flatMap((each) => each.setAside);
+  }
+}

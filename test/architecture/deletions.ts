@@ -1,0 +1,98 @@
+/**
+ * The rule that a node deletes log, checkpoints, replicas, databases and set-aside folders only through the gate
+ * (packages/checkpoint/src/retention/gate.ts). A method that deletes must call `mayDelete`, or be listed here.
+ */
+
+import type { SourceFile } from './source-file.ts';
+
+/** The log's store deletes only what a write tells it to, and backups have rules of their own. */
+const NODE =
+  /^packages\/(checkpoint|engine|services|sm-sqlite|operations(?!\/src\/(archive|backups\/(?!responder))))\//;
+
+const DELETING = [
+  'rm()',
+  'rmSync()',
+  'unlink()',
+  'unlinkSync()',
+  'removeDatabase()',
+  'removeGroupFolder()',
+  'loadMachine()',
+  'files.remove',
+  'nodeFiles.remove',
+  'privateFiles.remove',
+  'store.remove',
+  'host.drop',
+  'replica.truncate',
+  'replica.install',
+  'installations.install',
+  'installations.start',
+  '.removeGroup()',
+  '.removeStates()',
+  '.gatherDrop()',
+  '.removeFolder()',
+];
+
+/** `mayReplaceLog` asks the gate for an installation. */
+const ASKING = ['mayDelete()', '.mayReplaceLog()'];
+
+const inFile = (file: string, ...methods: string[]): string[] => methods.map((name) => `${file} ${name}`);
+
+/** Files, or single methods, by the reason for which they need not ask. Paths are without `packages/`, `src/` and `.ts`. */
+const EXEMPT: Readonly<Record<string, readonly string[]>> = {
+  'deletes only a temporary file, a note, or the second of two equal copies': [
+    'checkpoint/store/fork-note',
+    'checkpoint/store/writer',
+    'checkpoint/transfer/staging',
+    ...inFile(
+      'checkpoint/store/store',
+      '#scan',
+      '#adopt',
+      '#moveAside',
+      'setAsideForeign',
+      'removeBefore',
+      'setDiffersAt',
+    ),
+    ...inFile('engine/stores/store-folder', 'makeEmpty', 'removeCopy'),
+    'engine/threads/switch',
+    'services/skips/ledger-file',
+    'services/machines/trials/markers',
+    'sm-sqlite/base/read-only',
+    'sm-sqlite/checkpoints/copying',
+    'sm-sqlite/checkpoints/examine-open',
+    'sm-sqlite/checkpoints/installing',
+    'sm-sqlite/checkpoints/pin',
+    'sm-sqlite/purge/shrinking',
+    ...inFile('sm-sqlite/group-state', '#removeFiles', 'shrink'),
+  ],
+  'carries out what its caller has asked the gate for': [
+    'checkpoint/adapters/node-files',
+    ...inFile('checkpoint/store/store', 'remove', 'removeGroup', '#removeFolder'),
+    ...inFile('engine/checkpoints/manager', 'forget', '#removeCheckpoints', 'removeStates'),
+    ...inFile('engine/driver/guarded-replica', 'truncate', 'install'),
+    ...inFile('engine/execution/installation', 'start'),
+    ...inFile('engine/runtime/group-lifecycle', 'outlast', 'drop'),
+    ...inFile('engine/stores/store-folder', 'replaceStore', 'removeLeftovers', 'remove'),
+    ...inFile('sm-sqlite/group-state', '#replaceBy'),
+    ...inFile('sm-sqlite/sqlite-state-machine', 'removeGroup'),
+    'sm-sqlite/database/folder',
+  ],
+};
+
+const exempt = new Set(Object.values(EXEMPT).flat());
+
+export const deletionsPassTheGate = ({ files }: { readonly files: readonly SourceFile[] }): string[] =>
+  files
+    .filter(({ path }) => NODE.test(path))
+    .flatMap(({ path, methods, outside }) => {
+      const file = path.replace(/^packages\/([^/]+)\/src\/(.*)\.ts$/, '$1/$2');
+      return [...methods, ['(functions)', outside] as const]
+        .filter(
+          ([name, uses]) =>
+            !ASKING.some((each) => uses.has(each)) && !exempt.has(file) && !exempt.has(`${file} ${name}`),
+        )
+        .flatMap(([name, uses]) =>
+          DELETING.filter((each) => uses.has(each)).map(
+            (each) => `${file} ${name} uses ${each} without the gate`,
+          ),
+        );
+    });
