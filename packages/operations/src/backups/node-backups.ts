@@ -2,6 +2,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { finished } from 'node:stream/promises';
+import { TIMEOUTS } from '@gaios/checkpoint/internal';
 import { GaiosError, type Clock } from '@gaios/sm-base';
 import {
   type EventRows,
@@ -37,7 +38,6 @@ interface SourceOptions {
 }
 
 export interface NodeBackupsParts extends BackupResponderParts {
-  readonly nodeId: number;
   readonly clock: Clock;
   readonly telemetry: Telemetry;
   readonly longOperations: NodeContext['longOperations'];
@@ -50,7 +50,6 @@ export interface NodeBackupsParts extends BackupResponderParts {
   readonly peers: () => readonly number[];
   /** Whether the directory has this group, and it is not destroyed. */
   readonly exists: (groupIdx: number) => boolean;
-  readonly isUp: (nodeId: number) => boolean;
   readonly askPeer: (nodeId: number, request: BackupRequest, options: AskOptions) => Promise<BackupAnswer>;
   readonly newArchiver: (parts: ArchiverParts) => LogArchiver;
 }
@@ -160,6 +159,7 @@ export class NodeBackups {
     const stream = typeof to === 'string' ? undefined : to.on('error', () => {});
     let done = 0;
     let total: number | undefined;
+    const endRenewals = this.#renewHolds();
     const ended = this.#parts.longOperations.begin({ kind: 'backup' }, () => ({ done, total }));
     try {
       signal.throwIfAborted();
@@ -191,7 +191,23 @@ export class NodeBackups {
       throw error;
     } finally {
       ended();
+      endRenewals();
     }
+  }
+
+  /** Keeps the checkpoints that a long backup has yet to read, on all nodes. Returns the function that ends this. */
+  #renewHolds(): () => void {
+    const { nodeId: by, clock, peers, isUp, askPeer } = this.#parts;
+    const request = { step: 'renew', groupIdx: 0, by } as const;
+    const renew = (): void => {
+      const asked = peers()
+        .filter(isUp)
+        .map((peer) => askPeer(peer, request, { timeoutMs: PEER_MS }));
+      void Promise.allSettled([this.responder.answer(request, PEER_MS), ...asked]);
+      timer = clock.setTimer(TIMEOUTS.backupHoldMs / 4, renew);
+    };
+    let timer = clock.setTimer(TIMEOUTS.backupHoldMs / 4, renew);
+    return () => timer.cancel();
   }
 
   async #isPeerBackingUp(): Promise<boolean> {
@@ -230,7 +246,8 @@ export class NodeBackups {
   }
 
   async #source(nodeId: number, { timeoutMs: makeMs, signal }: SourceOptions): Promise<BackupSource> {
-    const ask = (request: BackupRequest, timeoutMs = ANSWER_MS): Promise<BackupAnswer> => {
+    const ask = (asked: BackupRequest, timeoutMs = ANSWER_MS): Promise<BackupAnswer> => {
+      const request = { ...asked, by: this.#parts.nodeId };
       const cleansUp = request.step === 'close' || request.forMs === 0;
       return nodeId === this.#parts.nodeId
         ? this.responder.answer(request, timeoutMs, signal)

@@ -8,9 +8,11 @@ import type { Examined } from './examination.ts';
 export const BACKUP_TOPIC = 'backup';
 
 export interface BackupRequest {
-  /** `groups` ignores `groupIdx`. `pause` has the fields of a `MessagePause`. The last three name the `id` of a checkpoint. */
-  readonly step: 'groups' | 'pause' | 'make' | 'open' | 'read' | 'close';
+  /** `groups` and `renew` ignore `groupIdx`. `pause` has the fields of a `MessagePause`. `open`, `read` and `close` name the `id` of a checkpoint. */
+  readonly step: 'groups' | 'pause' | 'make' | 'open' | 'read' | 'close' | 'renew';
   readonly groupIdx: number;
+  /** The node that makes the backup. Absent before 0.7.0, which also refuses `renew`. */
+  readonly by?: number;
   readonly id?: string;
   readonly forMs?: number;
   /** The limit on the time without progress of a `make`, in place of the request's own limit. Ignored before 0.5.0. */
@@ -26,12 +28,15 @@ export interface BackupRequest {
 export const isBackupRequest = ({
   step,
   id = '',
+  by = 0,
   forMs = 0,
   idleMs = 0,
   file = 0,
   offset = 0,
 }: Readonly<Record<string, unknown>>): boolean =>
-  typeof step === 'string' && typeof id === 'string' && [forMs, idleMs, file, offset].every(Number.isInteger);
+  typeof step === 'string' &&
+  typeof id === 'string' &&
+  [by, forMs, idleMs, file, offset].every(Number.isInteger);
 
 /** Resolves with a mark, which stays the same for as long as the group takes no message. */
 export type PauseMessages = MachineServices['pauseMessages'];
