@@ -38,12 +38,12 @@ export const forkBugs = {
   ),
   'versions-compared': bug(
     'different versions of a class are compared',
-    [engine('audits/compared-machine'), 'this.replica?.version(this.#groupIdx) ?? 0', '0'],
+    [engine('audits/hashed-machine'), 'this.replica?.version(this.groupIdx) ?? 0', '0'],
     'unlikeVersions',
   ),
   'partial-span-compared': bug(
     'a span that was executed in part is compared with whole ones',
-    [engine('audits/compared-machine'), '`${this.scheme}/${entries}`', '`${this.scheme}/${0 * entries}`'],
+    [engine('audits/hashed-machine'), '`${this.scheme}/${entries}`', '`${this.scheme}/${0 * entries}`'],
     'partialSpan',
   ),
   'fork-forgotten': bug(
@@ -82,7 +82,7 @@ export const forkBugs = {
   ),
   'release-blamed-on-class': bug(
     'a difference under a release is put down to the class of the process',
-    [engine('audits/compared-machine'), 'if ((this.#release ?? 0) > 0) return RELEASED;', ''],
+    [engine('audits/compared-machine'), 'if ((this.release ?? 0) > 0) return RELEASED;', ''],
     'differsDuringDeployment',
     'otherNodeReplays',
   ),

@@ -1,12 +1,10 @@
-/** Takes the hashes of a group's machines for the default comparison. */
+/** A group's machines as a running replica compares them: also their code, their large states and their checkpoints. */
 
 import { createHash } from 'node:crypto';
 import {
-  contentsOf,
   GaiosError,
   inSlices,
   type Clock,
-  type Contents,
   type Hashing,
   type Slices,
   type StateMachine,
@@ -14,44 +12,35 @@ import {
 import { whileReadable } from '@gaios/sm-base/internal';
 import { checkStateHash } from '../api/machine-results.ts';
 import type { HashRow } from './comparison-values.ts';
-import { DATABASE, RELEASE, STATE, type Round } from './round.ts';
-import type { AuditedCheckpoints, AuditParts, TypedMachine } from './types.ts';
+import { advance, HashedMachine } from './hashed-machine.ts';
+import { DATABASE, STATE, type Round } from './round.ts';
+import type { AuditedCheckpoints, AuditParts } from './types.ts';
 
-/** Raise this when equal outcomes or states get other hashes than in the last release. */
-const SCHEME = 1;
 /** How much of a large state is hashed in one turn of the event loop: some 5 ms. */
 const SLICE_WORK = 50_000;
 /** Stands for the code of a machine under a release. That comes from the log, so it is the same on all replicas. */
 export const RELEASED = 'released';
 
-/** A machine that cannot be read is left out, so nothing throws. Its `Examiner` finds out whether it is damaged. */
-export class ComparedMachine {
-  readonly smId: number;
-  /** The machine's replica. It is undefined for a machine on bytes, of which only checkpoints are compared. */
-  readonly replica: TypedMachine | undefined;
-  /** Whether the machine's state was too large for a round. It is tried again at the next checkpoint. */
-  isLarge = false;
+/** If the machine cannot be read, its `Examiner` finds out whether it is damaged. */
+export class ComparedMachine extends HashedMachine {
   /** Whether a majority has agreed with this machine in some round, and has had the same source of its class. */
   hadMajority = false;
-  readonly #machine: StateMachine;
   readonly #parts: AuditParts;
   #code: string | undefined;
-  /** The hash of its state in the last round that took one. */
-  #lastState: string | undefined;
 
   constructor(machine: StateMachine, parts: AuditParts) {
-    this.smId = machine.smId;
-    this.replica = parts.typedMachines.replicaOf(machine);
-    this.#machine = machine;
+    const { groupIdx } = parts.group;
+    const onFailure = (error: unknown): void => {
+      if (error instanceof GaiosError && (error.code === 'ABORTED' || error.code === 'CLOSED')) return;
+      const facts = { groupIdx, smId: machine.smId, error };
+      parts.telemetry.log('warn', 'a machine could not be hashed, and is left out of this comparison', facts);
+    };
+    super(machine, { groupIdx, typedMachines: parts.typedMachines, onFailure });
     this.#parts = parts;
   }
 
-  get name(): string {
-    return this.replica?.name ?? '';
-  }
-
   get isStrict(): boolean {
-    return this.#safely(() => this.replica?.isStrict(this.#groupIdx)) === true;
+    return this.safely(() => this.replica?.isStrict(this.groupIdx)) === true;
   }
 
   /** Whether a start executes its log again. */
@@ -61,12 +50,12 @@ export class ComparedMachine {
 
   /** Whether there is a hash of its state that can tell a fork from files that only differ in their bytes. */
   get hashesState(): boolean {
-    return this.#machine.stateHash !== undefined || this.#contents !== undefined;
+    return this.machine.stateHash !== undefined || this.contents !== undefined;
   }
 
   /** Whether execution need not wait for `wholeState`. */
   get hashesInBackground(): boolean {
-    return this.#contents?.inBackground !== undefined;
+    return this.contents?.inBackground !== undefined;
   }
 
   /** Whether only a hash of its state can show a difference, since its files may depend on batches and restarts. */
@@ -75,67 +64,29 @@ export class ComparedMachine {
   }
 
   get hashesCheckpoints(): boolean {
-    return this.#contents?.inCheckpoint !== undefined;
+    return this.contents?.inCheckpoint !== undefined;
   }
 
   /** A hash of the source of its class, or `RELEASED`. */
   get code(): string {
-    if ((this.#release ?? 0) > 0) return RELEASED;
-    return (this.#code ??= short(this.#parts.typedMachines.sourcesOf(this.#machine).join()));
-  }
-
-  get scheme(): string {
-    const version = this.#safely(() => this.replica?.version(this.#groupIdx) ?? 0);
-    return `${SCHEME}/${version}.${this.#contents?.schemaVersion ?? 0}`;
-  }
-
-  /**
-   * The hashes of the machine's outcomes since the last call. The log is the same everywhere, so equally many entries
-   * up to here are the same entries.
-   */
-  takeOutcomes(): HashRow[] {
-    if (this.replica === undefined) return [];
-    const { entries, hashes } = this.replica.outcomes.take();
-    const scheme = `${this.scheme}/${entries}`;
-    return Object.entries(hashes).map(([aspect, hash]) => [this.smId, aspect, scheme, hash]);
-  }
-
-  /** A switch that is void on only some replicas gives them different schemes, so that no other row would tell. */
-  releaseRows(): HashRow[] {
-    const release = this.#release;
-    return release === undefined ? [] : [[this.smId, RELEASE, `${SCHEME}`, `${release}`]];
-  }
-
-  /** The hash of the machine's state, as one row. Returns no row if hashing takes more than `workMax`. */
-  smallState(workMax: number): HashRow[] {
-    this.#lastState = this.#smallHash(workMax);
-    return this.#lastState === undefined ? [] : [[this.smId, STATE, this.scheme, this.#lastState]];
+    if ((this.release ?? 0) > 0) return RELEASED;
+    return (this.#code ??= short(this.#parts.typedMachines.sourcesOf(this.machine).join()));
   }
 
   /** Whether a small state in memory is not known to be that of the last round. SQLite refuses the writes of a view. */
   mayHaveChanged(workMax: number): boolean {
-    const hash = this.replays ? this.#smallHash(workMax) : undefined;
-    return hash !== undefined && hash !== this.#lastState;
-  }
-
-  #smallHash(workMax: number): string | undefined {
-    const hashing = this.isLarge ? undefined : this.#contents?.present();
-    if (hashing === undefined) return undefined;
-    const hash = this.#safely(() => advance(hashing, workMax));
-    if (hash !== undefined) return hash;
-    hashing.return('');
-    this.isLarge = true;
-    return undefined;
+    const hash = this.replays ? this.smallHash(workMax) : undefined;
+    return hash !== undefined && hash !== this.lastState;
   }
 
   /** Call this from an operation. It is taken within an instance, and so is unlike `smallState`. */
   wholeState(): Promise<HashRow[]> {
     const { groupIdx, executor } = this.#parts.group;
     const hash = async (slices: Slices): Promise<string> => {
-      const contents = this.#contents;
+      const contents = this.contents;
       if (contents !== undefined)
         return contents.inBackground?.(slices) ?? inSlices(contents.present(), slices);
-      const bytes = await whileReadable(this.#machine, () => this.#machine.stateHash?.(groupIdx, slices));
+      const bytes = await whileReadable(this.machine, () => this.machine.stateHash?.(groupIdx, slices));
       return short(checkStateHash(bytes, { groupIdx, smId: this.smId }));
     };
     return this.#row(STATE, `${this.scheme}/whole`, () => executor.inSlices(hash));
@@ -143,14 +94,14 @@ export class ComparedMachine {
 
   /** What is hashed in a checkpoint whose files differ. */
   get aspectsInCheckpoint(): readonly string[] {
-    return this.#contents?.restInCheckpoint === undefined ? [STATE] : [STATE, DATABASE];
+    return this.contents?.restInCheckpoint === undefined ? [STATE] : [STATE, DATABASE];
   }
 
   /** The hashes that the round still lacks. Execution goes on meanwhile. `scheme`: as of the checkpoint. */
   async stateInCheckpoint(checkpoints: AuditedCheckpoints, round: Round, scheme: string): Promise<HashRow[]> {
     const hashOf = (part: 'inCheckpoint' | 'restInCheckpoint'): Promise<string> =>
       checkpoints.withFolder(round.instanceId, this.smId, (directory) =>
-        inBackground(this.#contents?.[part]?.(directory) as Hashing, this.#parts.clock, round),
+        inBackground(this.contents?.[part]?.(directory) as Hashing, this.#parts.clock, round),
       );
     const [, , , small] = round.mine.find(([smId, aspect]) => smId === this.smId && aspect === STATE) ?? [];
     const rows = small === undefined ? await this.#row(STATE, scheme, () => hashOf('inCheckpoint')) : [];
@@ -173,40 +124,9 @@ export class ComparedMachine {
     try {
       return [[this.smId, aspect, scheme, await hash()]];
     } catch (error) {
-      this.#failed(error);
+      this.hashing.onFailure(error);
       return [];
     }
-  }
-
-  get #groupIdx(): number {
-    return this.#parts.group.groupIdx;
-  }
-
-  get #release(): number | undefined {
-    return this.#safely(() => this.#parts.typedMachines.releaseOf(this.#machine, this.#groupIdx));
-  }
-
-  get #contents(): Contents | undefined {
-    return this.#safely(() => contentsOf(this.#machine, this.#groupIdx));
-  }
-
-  #safely<T>(read: () => T): T | undefined {
-    try {
-      return read();
-    } catch (error) {
-      this.#failed(error);
-      return undefined;
-    }
-  }
-
-  #failed(error: unknown): void {
-    if (error instanceof GaiosError && (error.code === 'ABORTED' || error.code === 'CLOSED')) return;
-    const facts = { groupIdx: this.#groupIdx, smId: this.smId, error };
-    this.#parts.telemetry.log(
-      'warn',
-      'a machine could not be hashed, and is left out of this comparison',
-      facts,
-    );
   }
 }
 
@@ -246,16 +166,6 @@ export class ComparedMachines {
     return false;
   }
 }
-
-/** Runs a hashing, and returns its hash. Returns undefined if it has not ended within `workMax`. */
-const advance = (hashing: Hashing, workMax: number): string | undefined => {
-  for (let work = 0; work <= workMax;) {
-    const step = hashing.next();
-    if (step.done === true) return step.value;
-    work += step.value;
-  }
-  return undefined;
-};
 
 const inBackground = async (hashing: Hashing, clock: Clock, round: Round): Promise<string> => {
   for (;;) {

@@ -39,7 +39,7 @@ export const isFork = (value: unknown): value is Fork => {
 };
 
 /** Says what differs, for example "the replies and state of Wallet (machine 1)". */
-export const subjectOf = ({ smId, name, aspects }: Fork): string => {
+export const subjectOf = ({ smId, name, aspects }: Pick<Fork, 'smId' | 'name' | 'aspects'>): string => {
   if (smId === 0) return "the framework's state";
   if (smId === AUDIT_SM_ID) return 'the audited results or state';
   const all = Object.keys(aspects);

@@ -9,6 +9,7 @@ import { AUDIT_SM_ID, EXECUTED_BEFORE, GaiosError, RESERVED_SM_ID, type StateMac
 import { appended, NONE, votersOf, withoutFirst } from '@gaios/core';
 import { whileReadable } from '@gaios/sm-base/internal';
 import { checkStateHash } from '../api/machine-results.ts';
+import type { CallOptions } from '../api/types.ts';
 import { encodeResult } from '../execution/result-bytes.ts';
 import { keepLatest } from '../util/lists.ts';
 import { AuditMachine, type AuditHooks, type AuditRound } from './audit-machine.ts';
@@ -16,6 +17,7 @@ import { Comparison } from './comparison.ts';
 import type { ComparisonValue } from './comparison-values.ts';
 import { Confirmations } from './confirmations.ts';
 import { AUDIT, Forks } from './forks.ts';
+import { keptState } from './kept-state.ts';
 import { proposeAuditValue } from './propose.ts';
 import type { AuditedCheckpoints, AuditParts } from './types.ts';
 import { completed, type AuditValue, type Finding, type GotResults } from './values.ts';
@@ -109,6 +111,11 @@ export class GroupAudit implements AuditHooks {
     this.#repairedUpTo = this.#parts.group.view.chosenUpTo;
     this.comparison.overruled();
     return this.forks.keep();
+  }
+
+  /** Records in the log that the state was kept. Call after `keep`. */
+  async recordKept(options: CallOptions): Promise<void> {
+    await this.#parts.group.proposals.propose(keptState(), { ...options, waitForRoom: true });
   }
 
   /** Further instances were executed. */

@@ -3,7 +3,7 @@
 import type { AuditParts } from './types.ts';
 
 /** The work of hashing states in one round of all groups of a node: some 10 ms. */
-const NODE_WORK = 100_000;
+export const NODE_WORK = 100_000;
 const GROUP_WORK_MIN = 1_000;
 /** How many rounds may follow each other at once. */
 const BURST = 4;

@@ -4,7 +4,7 @@
  */
 
 import { DIRECTORY_SM_ID, SYSTEM_SM_ID, type ExecuteContext, type StateMachine } from '@gaios/sm-base';
-import { encodeConcluded, type ReplicaView } from '@gaios/core';
+import { encodeConcluded, type Configuration, type ReplicaView } from '@gaios/core';
 import { encodeMembership, GroupDirectory } from '@gaios/config-sm';
 import { frameworkPieces } from '@gaios/proto';
 import type { FrozenGroup, ReplayOperation, StoredCheckpoint } from '@gaios/checkpoint';
@@ -49,6 +49,14 @@ export class OfflineState {
   /** The agreed time of the last instance. */
   get nowMs(): number {
     return this.#state.nowMs;
+  }
+
+  get configuration(): Configuration {
+    return this.#state.configuration;
+  }
+
+  get checksum(): number {
+    return this.#state.checksum;
   }
 
   /** @throws GaiosError CHECKPOINT_DAMAGED, STORAGE_DAMAGED, STORAGE_NEWER_FORMAT */

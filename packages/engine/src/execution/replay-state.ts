@@ -127,6 +127,11 @@ export class ReplayState {
     return this.#nowMs;
   }
 
+  /** The chained checksum up to that instance. */
+  get checksum(): number {
+    return this.#checksum;
+  }
+
   snapshot(): ReplaySnapshot {
     return {
       configuration: this.#configuration,

@@ -114,6 +114,14 @@ export class Calls {
     return instanceId;
   }
 
+  /** A read barrier for the node's own work, which goes on while the node closes. */
+  async ownBarrier(groupIdx: number, timeoutMs: number): Promise<void> {
+    const group = this.group(groupIdx);
+    const refusal = group.refusal(false);
+    if (refusal !== undefined) throw refusal;
+    await group.reads.start({ smId: 0, query: undefined, options: { timeoutMs } });
+  }
+
   async outcome<R = unknown>(
     groupIdx: number,
     requestId: RequestId,

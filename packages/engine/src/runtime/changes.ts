@@ -150,6 +150,7 @@ export class Changes {
     await group.audit.keep();
     if (checkpoints.at(groupIdx)?.areOffered !== true) return;
     checkpoints.checkCanTake(group);
+    await group.audit.recordKept(checked);
     await checkpoints.take(group, checked);
   }
 

@@ -65,7 +65,9 @@ export interface OperatedRuntime<S extends Services> extends Pick<
     readonly all: readonly OperatedGroup[];
     at(groupIdx: number): OperatedGroup | undefined;
   };
-  readonly calls: Pick<Calls, 'isClosed' | 'readBarrier'> & { group(groupIdx: number): OperatedGroup };
+  readonly calls: Pick<Calls, 'isClosed' | 'readBarrier' | 'ownBarrier'> & {
+    group(groupIdx: number): OperatedGroup;
+  };
   readonly directory: Pick<DirectoryManager, 'machine' | 'show' | 'isUnfounded' | 'reconciler'>;
   readonly stalls: { status(group: OperatedGroup): StallStatus | undefined };
 }
@@ -169,7 +171,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
 
   get liveness(): Pick<
     PeerLiveness,
-    'nodeIds' | 'isUp' | 'speaker' | 'support' | 'clockOffsetMs' | 'clusterClock'
+    'nodeIds' | 'isUp' | 'speaker' | 'support' | 'clockOffsetMs' | 'clusterClock' | 'hasSlept'
   > {
     return this.peers.liveness;
   }
@@ -268,10 +270,10 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   }
 
   /** Waits for calls under way, ends the rest, and closes everything. New calls must be refused from then on. */
-  async close(): Promise<void> {
+  async close(lastWork?: () => Promise<void>): Promise<void> {
     const draining = this.services.drain(this.options.tuning.closeDrainMs);
     if (draining !== undefined) await draining;
-    await this.services.close(() => this.#shutdown.close());
+    await this.services.close(() => this.#shutdown.close(lastWork));
   }
 
   /** Closes everything at once, after a failed start. */

@@ -31,14 +31,18 @@ export class Shutdown {
     if (this.#onQuiet !== undefined && this.#isQuiet()) this.#onQuiet();
   }
 
-  /** Lets calls finish, ends those that take too long, and closes everything. `Node` already refuses new calls. */
-  async close(): Promise<void> {
+  /**
+   * Lets calls finish, ends those that take too long, and closes everything. `Node` already refuses new calls.
+   * `lastWork` runs after the calls, while the groups still serve. It must limit its own time, and not reject.
+   */
+  async close(lastWork?: () => Promise<void>): Promise<void> {
     const { balancer, lag, elections, directory, groups, driver, peers, node } = this.#components;
     balancer.close();
     lag.close();
     elections.close();
     await this.limited(this.#quiet(), node.options.tuning.closeDrainMs);
     await Promise.all(groups.all.map(({ audit }) => audit.comparison.finish()));
+    if (lastWork !== undefined) await lastWork();
     await this.#handOver();
     directory.end('CLOSED');
     for (const group of groups.all) group.close();

@@ -1,0 +1,106 @@
+/** The hashes that each round of the default comparison takes of a machine, on a replica or in a replay without a node. */
+
+import { contentsOf, type Contents, type Hashing, type StateMachine } from '@gaios/sm-base';
+import type { HashRow } from './comparison-values.ts';
+import { RELEASE, STATE } from './round.ts';
+import type { TypedMachine, TypedMachines } from './types.ts';
+
+/** Raise this when equal outcomes or states get other hashes than in the last release. */
+const SCHEME = 1;
+
+export interface HashingParts {
+  readonly groupIdx: number;
+  readonly typedMachines: TypedMachines;
+  readonly onFailure: (error: unknown) => void;
+}
+
+/** A machine that cannot be read is left out, so nothing throws. */
+export class HashedMachine {
+  readonly smId: number;
+  /** The machine's replica. It is undefined for a machine on bytes, of which only checkpoints are compared. */
+  readonly replica: TypedMachine | undefined;
+  /** Whether the machine's state was too large for a round. It is tried again at the next checkpoint. */
+  isLarge = false;
+  protected readonly machine: StateMachine;
+  protected readonly groupIdx: number;
+  protected readonly hashing: HashingParts;
+  /** The hash of its state in the last round that took one. */
+  protected lastState: string | undefined;
+
+  constructor(machine: StateMachine, hashing: HashingParts) {
+    this.smId = machine.smId;
+    this.replica = hashing.typedMachines.replicaOf(machine);
+    this.machine = machine;
+    this.groupIdx = hashing.groupIdx;
+    this.hashing = hashing;
+  }
+
+  get name(): string {
+    return this.replica?.name ?? '';
+  }
+
+  get scheme(): string {
+    const version = this.safely(() => this.replica?.version(this.groupIdx) ?? 0);
+    return `${SCHEME}/${version}.${this.contents?.schemaVersion ?? 0}`;
+  }
+
+  /**
+   * The hashes of the machine's outcomes since the last call. The log is the same everywhere, so equally many entries
+   * up to here are the same entries.
+   */
+  takeOutcomes(): HashRow[] {
+    if (this.replica === undefined) return [];
+    const { entries, hashes } = this.replica.outcomes.take();
+    const scheme = `${this.scheme}/${entries}`;
+    return Object.entries(hashes).map(([aspect, hash]) => [this.smId, aspect, scheme, hash]);
+  }
+
+  /** A switch that is void on only some replicas gives them different schemes, so that no other row would tell. */
+  releaseRows(): HashRow[] {
+    const release = this.release;
+    return release === undefined ? [] : [[this.smId, RELEASE, `${SCHEME}`, `${release}`]];
+  }
+
+  /** The hash of the machine's state, as one row. Returns no row if hashing takes more than `workMax`. */
+  smallState(workMax: number): HashRow[] {
+    this.lastState = this.smallHash(workMax);
+    return this.lastState === undefined ? [] : [[this.smId, STATE, this.scheme, this.lastState]];
+  }
+
+  protected smallHash(workMax: number): string | undefined {
+    const hashing = this.isLarge ? undefined : this.contents?.present();
+    if (hashing === undefined) return undefined;
+    const hash = this.safely(() => advance(hashing, workMax));
+    if (hash !== undefined) return hash;
+    hashing.return('');
+    this.isLarge = true;
+    return undefined;
+  }
+
+  protected get release(): number | undefined {
+    return this.safely(() => this.hashing.typedMachines.releaseOf(this.machine, this.groupIdx));
+  }
+
+  protected get contents(): Contents | undefined {
+    return this.safely(() => contentsOf(this.machine, this.groupIdx));
+  }
+
+  protected safely<T>(read: () => T): T | undefined {
+    try {
+      return read();
+    } catch (error) {
+      this.hashing.onFailure(error);
+      return undefined;
+    }
+  }
+}
+
+/** Runs a hashing, and returns its hash. Returns undefined if it has not ended within `workMax`. */
+export const advance = (hashing: Hashing, workMax: number): string | undefined => {
+  for (let work = 0; work <= workMax;) {
+    const step = hashing.next();
+    if (step.done === true) return step.value;
+    work += step.value;
+  }
+  return undefined;
+};
