@@ -8,7 +8,11 @@ const SEEDS_MAX = 20;
 
 // Any change of the runtime changes what a seed does, so each test takes seeds until everything has happened.
 test.each([
-  ['archive', 2, ['piece', 'sibling', 'gap', 'extra backup', 'removed']],
+  [
+    'archive',
+    2,
+    ['piece', 'sibling', 'gap', 'extra backup', 'removed', 'cut listing', 'restore', 'refused restore'],
+  ],
   ['archive-skip', 1, ['archived skip']],
 ] as const)(
   '%s',

@@ -330,9 +330,11 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     this.#metrics.stop();
     this.#headroom?.close();
     this.clients?.drain();
+    const { archiver } = this.backups;
     try {
-      await this.runtime.close();
+      await this.runtime.close(archiver && (() => archiver.finish()));
     } finally {
+      this.backups.stopArchiving();
       await this.#threads?.close();
       await this.#watchdog?.close();
     }

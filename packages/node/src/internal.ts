@@ -6,12 +6,17 @@ export { nodeLoader } from './release-loader.ts';
 export { examineCheckpoint } from './examine-checkpoint.ts';
 export { rebuildIndexes } from '@gaios/sm-sqlite/internal';
 export {
+  ArchiveReader,
   type ArchiveStore,
   backupNameOf,
   DESTINATION,
   type GivenDestination,
   LogArchive,
   LogCursor,
+  parsePage,
   type Piece,
+  type PieceName,
+  Pieces,
+  reachOf,
   type SeriesEntry,
 } from '@gaios/operations/internal';

@@ -23,9 +23,19 @@ export { type CheckedNodeOptions, checkOptions } from './api/node-options.ts';
 export type { NodeApi, NodeEvents, NodeOptions, NodePorts, NodeStatus } from './api/node-types.ts';
 export { PURGE_DEFAULTS } from './api/purge-options.ts';
 export type { PurgeOptions, PurgeResult, PurgeSchedule } from './api/purge-types.ts';
-export { LogArchive, type PieceName } from './archive/archive.ts';
+export { parsePage } from './adapters/s3-xml.ts';
+export { LogArchive } from './archive/archive.ts';
 export { type ArchivedEntry, LogCursor } from './archive/cursor.ts';
-export { completeMsOf, type Header, type Piece, type Position } from './archive/piece.ts';
+export {
+  believed,
+  type GroupLife,
+  keyOf,
+  type Piece,
+  type PieceName,
+  type Position,
+} from './archive/piece.ts';
+export { Pieces } from './archive/pieces.ts';
+export { ArchiveReader, type FollowedLog, isOfPiece, reachOf, type ReaderOptions } from './archive/reader.ts';
 export { type ArchiveStore, openArchiveStore } from './archive/store.ts';
 export type { OnBytes } from './backups/back-up.ts';
 export {
@@ -62,7 +72,7 @@ export { fillTarget, followed, targetPath } from './backups/target.ts';
 export { quantity } from './config/quantities.ts';
 export { type OptionSources, readOptions } from './config/read-options.ts';
 export { type SettingRow, settingRows } from './config/settings.ts';
-export { summarizeBackups } from './console/backups.ts';
+export { archiveProblems, summarizeBackups } from './console/backups.ts';
 export { NodeConsole, type OwnStatus } from './console/console.ts';
 export type {
   Condition,

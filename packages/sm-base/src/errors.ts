@@ -223,10 +223,11 @@ export const errorCodes = {
    */
   NOT_CONFIRMED: 'the result was not confirmed by a majority',
   /**
-   * The state of this replica differs from the state of the majority.
+   * The state of this replica differs from the state of the majority. Or the replay of a restore does not lead to the
+   * state that the cluster had.
    *
    * What to do: Use another node, and stop any deployment. `gaios status` names the cause (docs/forks.md,
-   * "What to do").
+   * "What to do"). For a restore, choose another time (docs/point-in-time.md, "The replay checks itself").
    */
   REPLICA_DIFFERS: 'the state of this replica differs from that of the majority',
   /**

@@ -1,11 +1,11 @@
-/** The destination of backups and of the log archive, in memory. It is slow, fails, hangs, and loses answers. */
+/** The destination of backups and of the log archive, in memory. It is slow, fails, hangs, and loses answers or their ends. */
 
 import { Writable } from 'node:stream';
 import { GaiosError } from '@gaios/sm-base';
 import type { SeededRandom } from '@gaios/testkit';
-import type { World } from '@gaios/testkit/internal';
+import { violated, type World } from '@gaios/testkit/internal';
 import type { BackupResult } from 'gaios';
-import type { ArchiveStore, GivenDestination, SeriesEntry } from 'gaios/internal';
+import { parsePage, type ArchiveStore, type GivenDestination, type SeriesEntry } from 'gaios/internal';
 
 type Process = NonNullable<World['nodes'][number]['process']>;
 
@@ -17,7 +17,7 @@ const LATENCY_MS = [1, 30] as const;
 const HANG_MS = [300, 2_500] as const;
 const OUTAGE_MS = [300, 3_000] as const;
 /** The chance of each fault, per request. */
-const CHANCES = { outage: 0.01, hang: 0.02, lostAnswer: 0.02 };
+const CHANCES = { outage: 0.01, hang: 0.02, lostAnswer: 0.02, cutListing: 0.05 };
 
 export const memoryStore = (files: Map<string, Uint8Array>): ArchiveStore => ({
   list: (folder) => {
@@ -57,7 +57,7 @@ export class Destination {
     const locationOf = (entry: SeriesEntry): string => JSON.stringify(entry);
     return {
       store: {
-        list: (folder) => request(() => store.list(folder)),
+        list: (folder) => request(async () => this.#answered(await store.list(folder))),
         async *read(path) {
           yield* await request(() => store.read(path));
         },
@@ -91,6 +91,23 @@ export class Destination {
         return result;
       },
     };
+  }
+
+  /** Sends names as S3 does, in a text that may break off, and reads it as a node does. */
+  #answered(names: readonly string[]): readonly string[] {
+    const keys = names.toSorted().map((name) => `<Key>${name}</Key>`);
+    const xml = `<ListBucketResult><IsTruncated>false</IsTruncated>${keys.join('')}</ListBucketResult>`;
+    const isCut = !this.isHealed && this.#random.chance(CHANCES.cutListing);
+    const page = parsePage(isCut ? xml.slice(0, this.#random.between(0, xml.length)) : xml);
+    if (isCut) this.#count('cut listing');
+    if (page === undefined) throw new GaiosError('S3_FAILED', 'the answer was incomplete');
+    // N7: a listing is whole, or fails.
+    try {
+      if (page.keys.length < names.length) violated('archive', 'a part of a listing was taken for the whole');
+    } catch (error) {
+      this.#world.watcher.fail(error);
+    }
+    return page.keys;
   }
 
   /**

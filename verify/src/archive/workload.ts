@@ -7,10 +7,28 @@ import { drawScenario, type Scenario, type ScenarioOptions } from '@gaios/testki
 import { backupNameOf, DESTINATION, LogArchive, LogCursor, type Piece } from 'gaios/internal';
 import type { Beside } from '../harness/run.ts';
 import { Destination, memoryStore, type KeptBackup } from './destination.ts';
+import { checkRestore } from './restores.ts';
 
 const SCHEDULE = { to: '/backups', everyMs: 3_000, keep: 2, logEveryMs: 200 };
 const SAMPLE_MS = 10;
 const CHECK_MS = 499;
+/** More than a jump of a monotonic clock can add to a node's estimate of the other clocks. */
+const ESTIMATE_MS = 600_000;
+
+/** An operator has kept one replica's state of group 0, after the instance `after` and up to the instance `upTo`. */
+export interface Resolution {
+  readonly after: number;
+  readonly upTo: number;
+}
+
+/** How far the archive leads from a backup. */
+interface Reached {
+  readonly backup: KeptBackup;
+  /** The last instance of each group. */
+  readonly upTo: readonly number[];
+  /** The time that the pieces promise for all groups. */
+  readonly completeMs: number;
+}
 
 /** How far each group had been executed at a moment when no node's clock had passed `wallMs`. */
 interface Sample {
@@ -24,16 +42,37 @@ interface Sample {
  */
 export const drawArchiveScenario = (options: ScenarioOptions): Scenario => {
   const size = { simulatedMs: 7_000, operationsPerSecond: 20 };
-  const scenario = drawScenario({ ...size, ...options, mix: 'checkpoints' });
-  if (new SeededRandom(options.seed + 5).fork().chance(0.5)) return scenario;
+  const drawn = drawScenario({ ...size, ...options, mix: 'checkpoints' });
+  const random = new SeededRandom(options.seed + 5).fork();
+  const keepsLittle = random.chance(0.5);
+  const scenario = options.faults !== false && random.chance(0.3) ? withWrongWriter(drawn, random) : drawn;
+  if (keepsLittle) return scenario;
   return { ...scenario, tuning: { ...scenario.tuning, cleanLagMax: 1_000, cleanLagBytes: 1_000_000 } };
 };
 
+/** The clock of the usual writer is ahead, and that node wakes from a pause, so that it knows no other clock. */
+const withWrongWriter = (scenario: Scenario, random: SeededRandom): Scenario => {
+  const atMs = Math.floor(random.between(0.2, 0.6) * scenario.simulatedMs);
+  const faults = [
+    ...scenario.faults,
+    { kind: 'wallJump', atMs, durationMs: 2_000, nodes: [1], amount: 3_600_000 },
+    { kind: 'pause', atMs, durationMs: 1_500, nodes: [1], amount: 0 },
+  ] as const;
+  return { ...scenario, faults: faults.toSorted((a, b) => a.atMs - b.atMs) };
+};
+
+/** The workload adds to `resolutions` while it runs. */
 export const archiving =
-  ({ seed }: Scenario): Beside =>
+  ({ seed }: Scenario, resolutions: readonly Resolution[] = []): Beside =>
   (world, count, others) => {
     const destination = new Destination(world, new SeededRandom(seed + 6).fork(), count);
-    const checker = new ArchiveChecker(world, destination, count);
+    const checker = new ArchiveChecker(
+      world,
+      destination,
+      count,
+      new SeededRandom(seed + 7).fork(),
+      resolutions,
+    );
     for (const node of world.nodes)
       node.backups = (process) => ({ ...SCHEDULE, [DESTINATION]: destination.seenBy(node.nodeId, process) });
     return {
@@ -56,13 +95,26 @@ class ArchiveChecker {
   readonly #world: World;
   readonly #destination: Destination;
   readonly #count: (what: string) => void;
+  readonly #random: SeededRandom;
+  readonly #resolutions: readonly Resolution[];
   readonly #samples: Sample[] = [];
+  /** The latest time that the clocks of two nodes have shown, or that of one node where that may be a majority. */
+  #backedMs = 0;
+  #hadFewVoters = false;
   /** The pieces that were read so far, by path. */
   readonly #pieces = new Map<string, Piece>();
   /** The last instance of each group that could be restored at the last check. */
   #restorable: readonly number[] = [];
 
-  constructor(world: World, destination: Destination, count: (what: string) => void) {
+  constructor(
+    world: World,
+    destination: Destination,
+    count: (what: string) => void,
+    random: SeededRandom,
+    resolutions: readonly Resolution[],
+  ) {
+    this.#random = random;
+    this.#resolutions = resolutions;
     this.#world = world;
     this.#destination = destination;
     this.#count = count;
@@ -121,36 +173,62 @@ class ArchiveChecker {
     const clocks = this.#world.nodes.map(({ machineClock }) => machineClock.wallMs());
     const wallMs = Math.max(this.#samples.at(-1)?.wallMs ?? 0, ...clocks);
     this.#samples.push({ wallMs, upTo: this.#executed });
+    this.#backedMs = Math.max(
+      this.#backedMs,
+      clocks.toSorted((a, b) => b - a)[this.#hadFewVoters ? 0 : 1] ?? wallMs,
+    );
   }
 
+  readonly #executedBefore = (groupIdx: number, atMs: number): number =>
+    this.#samples.findLast(({ wallMs }) => wallMs + SAMPLE_MS < atMs)?.upTo[groupIdx] ?? 0;
+
   #checkHas(who: string, groupIdx: number, atMs: number, instanceId: number): void {
-    const wanted = this.#samples.findLast(({ wallMs }) => wallMs + SAMPLE_MS < atMs)?.upTo[groupIdx] ?? 0;
+    // N8: no single clock decides which time is promised.
+    if (atMs > this.#backedMs + ESTIMATE_MS)
+      violated('archive', `${who} promises the time ${atMs}, which only one clock has shown`);
+    const wanted = this.#executedBefore(groupIdx, atMs);
     if (instanceId < wanted)
       violated('archive', `${who} promises the time ${atMs}, but ${groupIdx}/${wanted} cannot be restored`);
   }
 
   async #check(): Promise<void> {
     const { nodes, watcher } = this.#world;
-    const promises = nodes.map(({ isUp, node }) =>
-      isUp ? node?.status().backups?.log?.restorable : undefined,
-    );
+    const statuses = nodes.map(({ isUp, node }) => (isUp ? node?.status() : undefined));
+    const promises = statuses.map((status) => status?.backups?.log?.restorable);
+    const voters = statuses
+      .flatMap((status) => status?.groups.find(({ groupIdx }) => groupIdx === 0) ?? [])
+      .map(({ members }) => members.filter(({ role }) => role === 'voter').length);
+    this.#hadFewVoters ||= voters.some((each) => each > 0 && each < 3);
+    if (this.#hadFewVoters) this.#backedMs = this.#samples.at(-1)?.wallMs ?? 0;
     const backups = [...this.#destination.backups.values()];
-    const archive = new LogArchive(memoryStore(new Map(this.#destination.files)), watcher.logs[0]!.gid);
-    const reached: number[][] = [];
-    for (const backup of backups) reached.push(await this.#restore(archive, backup));
-    this.#restorable = watcher.logs.map((_, idx) => Math.max(0, ...reached.map((each) => each[idx] ?? 0)));
+    const store = memoryStore(new Map(this.#destination.files));
+    const archive = new LogArchive(store, watcher.logs[0]!.gid);
+    const reached: Reached[] = [];
+    for (const backup of backups) reached.push(await this.#readAll(archive, backup));
+    this.#restorable = watcher.logs.map((_, idx) =>
+      Math.max(0, ...reached.map(({ upTo }) => upTo[idx] ?? 0)),
+    );
     // N4: the time in each node's status can be restored.
-    for (const [at, promise] of promises.entries())
-      for (const [groupIdx, upTo] of this.#restorable.entries())
-        this.#checkHas(`the status of node ${nodes[at]!.nodeId}`, groupIdx, promise?.atMs ?? 0, upTo);
+    for (const [at, { atMs = 0, archivedMs = 0 } = {}] of promises.entries()) {
+      const who = `the status of node ${nodes[at]!.nodeId}`;
+      for (const [groupIdx, upTo] of this.#restorable.entries()) this.#checkHas(who, groupIdx, atMs, upTo);
+      if (archivedMs > Math.max(0, ...reached.map(({ completeMs }) => completeMs)))
+        violated('archive', `${who} names the time ${archivedMs}, which a restore would refuse`);
+    }
+    if (reached.length === 0) return;
+    const { backup, upTo: archived } = this.#random.pick(reached);
+    const parts = { world: this.#world, random: this.#random, count: this.#count };
+    await checkRestore({ ...parts, store, backup, archived, executedBefore: this.#executedBefore });
   }
 
-  /** Reads the archive as a restore does. Resolves with the last instance of each group. */
-  async #restore(archive: LogArchive, { entry, checkpoints }: KeptBackup): Promise<number[]> {
+  /** Reads every piece after a backup. */
+  async #readAll(archive: LogArchive, kept: KeptBackup): Promise<Reached> {
+    const { entry, checkpoints } = kept;
     const { logs } = this.#world.watcher;
     const backup = backupNameOf(entry);
     const from = (await archive.starts()).get(backup) ?? 0;
-    const reached: number[] = [];
+    const upTo: number[] = [];
+    let completeMs = Infinity;
     for (const { groupIdx, instanceId } of checkpoints) {
       const log = logs[groupIdx]!;
       const cursor = new LogCursor(
@@ -176,8 +254,13 @@ class ArchiveChecker {
         if (!isRecorded) violated('archive', `from ${backup}, ${error.message}, and no gap is recorded`);
         this.#count('gap');
       }
-      reached[groupIdx] = cursor.point.instanceId;
+      upTo[groupIdx] = cursor.point.instanceId;
+      completeMs = Math.min(completeMs, cursor.completeMs);
     }
-    return reached;
+    // N9: no restore passes a resolved fork.
+    const start = checkpoints.find(({ groupIdx }) => groupIdx === 0)!.instanceId;
+    if (this.#resolutions.some((each) => start <= each.after && upTo[0]! >= each.upTo))
+      violated('archive', `from ${backup}, the archive leads past a resolved fork`);
+    return { backup: kept, upTo, completeMs };
   }
 }

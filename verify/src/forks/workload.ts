@@ -9,9 +9,10 @@ import { SeededRandom } from '@gaios/testkit';
 import { runWithOutsiders, violated, type Outsiders, type World } from '@gaios/testkit/internal';
 import { drawScenario } from '@gaios/testkit/sim';
 import type { PlannedOperation, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
-import { Machine, StrictMachine, type ForkStatus } from 'gaios';
+import { Machine, StrictMachine, type ForkStatus, type Node } from 'gaios';
+import { replicaPosition } from 'gaios/internal';
 import { callAt, type SimNode } from '../harness/operator.ts';
-import { Tally, type WorkloadReport } from '../harness/run.ts';
+import { nothingBeside, Tally, type Beside, type WorkloadReport } from '../harness/run.ts';
 
 interface State {
   count: number;
@@ -63,17 +64,22 @@ const isLoading = (node: SimNode): boolean => node.status(0)?.condition === 'loa
 export const drawForkScenario = (options: ScenarioOptions): Scenario =>
   drawScenario({ mix: 'checkpoints', groups: 1, ...options });
 
+interface ForkOptions extends Pick<RunOptions, 'print'> {
+  readonly beside?: Beside;
+  /** Called when `keepState` has succeeded, with the kept replica's last instances before and after the call. */
+  readonly onKept?: (instances: { readonly after: number; readonly upTo: number }) => void;
+}
+
 export const runFork = async (
   scenario: Scenario,
-  options: Pick<RunOptions, 'print'> = {},
+  { beside = nothingBeside, onKept, ...options }: ForkOptions = {},
 ): Promise<WorkloadReport> => {
   let workload!: Workload;
   const machineClass = CLASSES[scenario.seed % CLASSES.length] as typeof Strict;
-  const report = await runWithOutsiders(
-    scenario,
-    { ...options, machines: [machineClass] },
-    (world) => (workload = new Workload(scenario, world, machineClass)),
-  );
+  const report = await runWithOutsiders(scenario, { ...options, machines: [machineClass] }, (world) => {
+    workload = new Workload(scenario, world, machineClass, onKept);
+    return beside(world, workload.count, workload);
+  });
   return { ...report, happened: workload.happened };
 };
 
@@ -82,6 +88,7 @@ class Workload extends Tally implements Outsiders {
   readonly #world: World;
   readonly #class: typeof Strict;
   readonly #random: SeededRandom;
+  readonly #onKept: ForkOptions['onKept'];
   #isFlawed = false;
   #isHealed = false;
   #forkedSinceMs = Infinity;
@@ -98,8 +105,14 @@ class Workload extends Tally implements Outsiders {
     },
   ];
 
-  constructor({ seed, simulatedMs }: Scenario, world: World, machineClass: typeof Strict) {
+  constructor(
+    { seed, simulatedMs }: Scenario,
+    world: World,
+    machineClass: typeof Strict,
+    onKept: ForkOptions['onKept'],
+  ) {
     super();
+    this.#onKept = onKept;
     this.#world = world;
     this.#class = machineClass;
     this.#random = new SeededRandom(seed + 1);
@@ -186,9 +199,14 @@ class Workload extends Tally implements Outsiders {
       throw error;
     };
     const others = this.#members.filter((node) => node !== kept && (differs(kept) || differs(node)));
+    const keep = async (node: Node): Promise<void> => {
+      const after = replicaPosition(node, 0)?.chosenUpTo ?? 0;
+      await node.keepState(0).catch(refused);
+      this.#onKept?.({ after, upTo: replicaPosition(node, 0)?.chosenUpTo ?? Infinity });
+    };
     const goOn = (): void => {
       const other = others.shift();
-      if (other === undefined) callAt(this.#world, kept, (node) => node.keepState(0).catch(refused));
+      if (other === undefined) callAt(this.#world, kept, keep);
       else callAt(this.#world, other, (node) => node.reloadState(0, kept.nodeId).then(goOn, refused));
     };
     goOn();

@@ -347,7 +347,7 @@ export const archiveBugs = {
     archive,
     {
       file: operations('archive/archiver'),
-      find: 'await archive.write(name, { ...next, gap });',
+      find: 'await archive.write(name, { ...next, gap }, candidate);',
       replace:
         'await archive.write(name, { ...next, gap }).catch(() => {}); archive.newest = async () => this.#newest?.name;',
     },
@@ -362,6 +362,34 @@ export const archiveBugs = {
     find: 'broken.push(groupIdx);',
     replace: '',
   }),
+  // N6
+  'restore-trusts-a-clock': bug('archive', 'a restore stops at a piece that promises its time', archive, {
+    file: operations('archive/reader'),
+    find: 'latestMs > untilMs && (groupIdx !== 0 || cursor.completeMs >= untilMs)',
+    replace: 'cursor.completeMs >= untilMs',
+  }),
+  'restore-ends-with-listing': bug('archive', 'a restore ends where a listing does', archive, {
+    file: operations('archive/reader'),
+    find: '!this.#isDone && !this.#hasReadNewest && first <= newest.sequence',
+    replace: 'false',
+  }),
+  // N7
+  'cut-listing-taken': bug('archive', 'a listing that breaks off counts', archive, {
+    file: operations('adapters/s3-xml'),
+    find: "!hasWhole(xml, 'ListBucketResult') || ",
+    replace: '',
+  }),
+  // N8
+  'own-clock-promises': bug(
+    'archive',
+    "the archive promises the time of its writer's clock",
+    { ...archive, given: { voters: 3, learners: 0, spares: 0, groups: 2 } },
+    {
+      file: operations('archive/surveyor'),
+      find: 'if (liveness.clusterClock.isConfirmed(voters, own)) return own.wallMs;',
+      replace: 'return own.wallMs;',
+    },
+  ),
   // N5
   'skip-not-archived': bug(
     'archive',

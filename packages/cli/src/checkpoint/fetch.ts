@@ -97,21 +97,15 @@ export const wholeBackupsIn = async (
   ports: S3Ports,
 ): Promise<Listed[]> => {
   const series = openSeries(given, s3, ports);
-  const entries = await series.list().catch((error: unknown) => {
-    // It may be one object, which these credentials may read without listing.
-    if (
-      s3 !== undefined &&
-      !given.endsWith('/') &&
-      error instanceof GaiosError &&
-      error.facts['status'] === 403
-    )
-      return [];
-    throw error;
-  });
+  const entries = await series.list();
   return entries.flatMap((entry) =>
     entry.isPartial ? [] : { ...entry, location: series.locationOf(entry) },
   );
 };
+
+/** Whether the address may be that of one object, which these credentials may read although they may not list. */
+export const isListingDenied = (given: string, error: unknown): boolean =>
+  !given.endsWith('/') && error instanceof GaiosError && error.facts['s3Code'] === 'AccessDenied';
 
 /** The newest backup of several clusters may be that of an empty one, so a person must choose. */
 const newestIn = async (
@@ -119,7 +113,10 @@ const newestIn = async (
   s3: S3Options | undefined,
   ports: S3Ports,
 ): Promise<string | undefined> => {
-  const whole = await wholeBackupsIn(given, s3, ports);
+  const whole = await wholeBackupsIn(given, s3, ports).catch((error: unknown) => {
+    if (!isListingDenied(given, error)) throw error;
+    return [];
+  });
   const newest = [...new Map(whole.map(({ gid, location }) => [gid, location])).values()];
   if (newest.length <= 1) return newest[0];
   const problem = `${printable(given)} has the backups of ${newest.length} clusters. Name one; the newest of each are:`;

@@ -7,7 +7,7 @@ import { BACKUP } from '../checkpoint/fetch.ts';
 import { withS3 } from '../checkpoint/s3-options.ts';
 import type { Register } from '../command.ts';
 import { groupIdx } from '../parse.ts';
-import { MODULE } from '../restore/point-flags.ts';
+import { ACCEPT_DIFFERENCES, MODULE } from '../restore/point-flags.ts';
 import { time, TIMES } from '../time.ts';
 import type { ExportFlags } from '../export/run.ts';
 
@@ -27,6 +27,7 @@ export const registerExport: Register = (parent, io) => {
       time,
     )
     .option('--module <file>', `with --at: ${MODULE}`)
+    .option('--accept-differences', `with --at: ${ACCEPT_DIFFERENCES}`)
     .addOption(
       new Option('--key <key>', 'export the whole group of this key').conflicts([
         'group',

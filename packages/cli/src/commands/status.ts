@@ -3,6 +3,7 @@
 import { printable } from '@gaios/sm-base';
 import type { GroupStatus, NodeStatus } from 'gaios';
 import {
+  archiveProblems,
   clusterHealth,
   groupBy,
   grouped,
@@ -62,7 +63,8 @@ type HeardStatus = Heard<NodeStatus>;
 const problemsOf = (heard: readonly HeardStatus[]): readonly string[] => {
   const clusters = clustersProblem(heard);
   if (clusters !== undefined) return [clusters];
-  return clusterHealth(heard.map((each) => ('answer' in each ? each.answer : each.error))).problems;
+  const { problems } = clusterHealth(heard.map((each) => ('answer' in each ? each.answer : each.error)));
+  return [...problems, ...archiveProblems(answersOf(heard))];
 };
 
 const verdict = (problems: readonly string[]): string =>

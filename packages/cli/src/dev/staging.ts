@@ -53,7 +53,9 @@ export const restoreCopy = async (
     fetch: async (scratch) => {
       const newFolder = (): string => mkdtempSync(join(scratch, 'part-'));
       if (flags.at === undefined) return fetchWithoutLog(backup, flags, io, newFolder);
-      const point = { ...flags, untilTime: flags.at, ...(path !== undefined && { module: path }) };
+      // The code under development may differ from that of the cluster.
+      const module = path === undefined ? {} : { module: path };
+      const point = { ...flags, ...module, untilTime: flags.at, acceptDifferences: true } as const;
       return (await restoreToPoint(backup, point, io, newFolder)).folder;
     },
     out: work,

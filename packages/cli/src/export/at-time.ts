@@ -15,6 +15,7 @@ import { classNameOf } from '../log/machines.ts';
 import type { LogSource } from '../log/source.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
 import { progressOf, withReplay, type Replay } from '../replay/replay.ts';
+import { differenceHandler } from '../restore/differences.ts';
 import { pointIn } from '../restore/point-in-log.ts';
 import { ownFormat, writePlain, type Written } from './plain.ts';
 
@@ -30,6 +31,7 @@ export interface AtTime {
   /** The folder that receives a file for each group. */
   readonly folder: string;
   readonly allGroups?: true;
+  readonly acceptDifferences?: true;
   readonly json?: true;
 }
 
@@ -46,6 +48,7 @@ export const writeAtTime = async (
   const written: Written[] = [];
   const known = new Set<string>();
   const warn = (text: string): void => io.err(`warning: ${printable(text)}\n`);
+  const onDifference = differenceHandler(options, warn);
   for (const groupIdx of groupIdxs) {
     const log = await source.open(groupIdx);
     const point = await pointIn(log, { timeMs, instanceId: undefined }).catch(reword);
@@ -56,7 +59,17 @@ export const writeAtTime = async (
     if (point === undefined && to < (source.executedUpTo?.(groupIdx) ?? 0))
       warn(`the node that sent the log of group ${groupIdx} is behind, so the last commands may be missing`);
     const progress = progressOf(groupIdx, options, io);
-    const replayed = { folder: source, log, from: to, to, machine: undefined, only, warn, progress };
+    const replayed = {
+      folder: source,
+      log,
+      from: to,
+      to,
+      machine: undefined,
+      only,
+      warn,
+      progress,
+      onDifference,
+    };
     await withReplay(replayed, module, async (replay) => {
       for (const each of replay.machines.users()) known.add(`${classNameOf(each)} (${each.smId})`);
       await replay.executeAll();

@@ -33,6 +33,7 @@ export interface ExportFlags extends LongFlags, FetchFlags {
   /** ms since 1970. */
   readonly at?: number;
   readonly module?: string;
+  readonly acceptDifferences?: true;
   readonly key?: string;
   readonly group?: number;
   readonly allGroups?: true;
@@ -117,8 +118,8 @@ const writeEarlier = async (job: Job, timeMs: number, flags: ExportFlags, io: Cl
   const search = (source: LogSource): Promise<Written[]> =>
     writeAtTime(source, group === undefined ? source.groupIdxs : [group], options, io);
   if (from !== undefined) {
-    const history = await findHistory(from, { needsLog: true, atMs: timeMs }, flags, io);
-    if (history === undefined) throw noHistory(from);
+    const history = await findHistory(from, { needsLog: true, untilMs: timeMs }, flags, io);
+    if (history === undefined) throw await noHistory(from, flags, io);
     return withArchive(history, { untilTime: timeMs, group }, { ...job, flags, io }, search);
   }
   const clients = await clientsOf(flags, io);

@@ -9,8 +9,8 @@ import { CheckpointStore, join, loadMachine, Making, nodeFiles as files } from '
 import type { ReplayOperation } from '@gaios/checkpoint';
 import { delayCommits } from '@gaios/machine/internal';
 import { manifestCodec } from '@gaios/proto';
-import { executeOne, OfflineState, systemClock } from '@gaios/engine/internal';
-import { ReleaseRegistry } from '@gaios/services/internal';
+import { executeOne, OfflineComparison, OfflineState, systemClock } from '@gaios/engine/internal';
+import { ReleaseRegistry, typedMachines } from '@gaios/services/internal';
 import { ProgressBar } from '../checkpoint/bar.ts';
 import type { FoundCheckpoint } from '../checkpoint/find.ts';
 import { copyCheckpoint, readFramework } from '../checkpoint/read.ts';
@@ -37,6 +37,8 @@ export interface ReplayOptions {
   readonly warn: (text: string) => void;
   /** Shows how many of the instances were executed. */
   readonly progress?: ((instances: number) => Pick<ProgressBar, 'add' | 'end'>) | undefined;
+  /** If set, the replay is checked against the hashes in the log. It may throw. */
+  readonly onDifference?: (error: GaiosError) => void;
   /** Hooks that let the replay go on although the code does not fit the data. `gaios dev` sets them. */
   readonly lenient?: {
     /** Called with each machine before it loads or executes anything. */
@@ -94,6 +96,8 @@ export const progressOf = (
 
 /** A result that cannot be stored, and so counts as lost. */
 const LOST = Symbol('lost');
+/** How many instances after its end a checked replay searches for the reports on its last rounds. */
+const REPORTS_WITHIN = 10_000;
 
 export const withReplay = async <T>(
   options: ReplayOptions,
@@ -168,6 +172,7 @@ export class Replay {
   async *operations(): AsyncGenerator<Operation, void> {
     const { log, to, folder, progress } = this.#options;
     const bar = progress?.(to - this.startsAfter);
+    const comparison = this.#newComparison();
     try {
       for await (const { instanceId, value } of log.records(this.startsAfter + 1, to)) {
         for (const operation of this.#state.each(instanceId, value, () => this.#result)) {
@@ -175,8 +180,18 @@ export class Replay {
           folder.signal.throwIfAborted();
           if (instanceId > (this.#heldUpTo.get(operation.smId) ?? 0)) yield operation;
         }
+        comparison?.executed(instanceId, value);
         bar?.add(1);
       }
+      if (comparison === undefined) return;
+      const last = Math.min(log.meta.chosenUpTo, to + REPORTS_WITHIN);
+      try {
+        for await (const { value } of log.records(to + 1, last)) comparison.hear(value);
+      } catch (error) {
+        // The replay does not need this part of the log.
+        if (!isDamage(error)) throw error;
+      }
+      comparison.end();
     } finally {
       bar?.end();
     }
@@ -249,6 +264,12 @@ export class Replay {
 
   async failure(operation: Operation, thrown: unknown): Promise<CommandThrows> {
     return new CommandThrows(await this.describe(operation), thrown);
+  }
+
+  #newComparison(): OfflineComparison | undefined {
+    const [{ log, warn, onDifference }, { startsAfter }] = [this.#options, this];
+    const parts = { groupIdx: log.groupIdx, state: this.#state, startsAfter, typedMachines, warn };
+    return onDifference && new OfflineComparison({ ...parts, used: () => this.used, onDifference });
   }
 
   #machine(smId: number, instanceId: number): StateMachine | undefined {

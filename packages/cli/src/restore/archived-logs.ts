@@ -1,150 +1,128 @@
-/** Copies the pieces that follow a backup into a spool, and keeps track of how far each group's log is complete. */
+/** Copies logs from the archive into a spool, from which a replay or a dump reads them. */
 
-import { decodeBatch, GaiosError } from '@gaios/sm-base';
-import { backupNameOf, completeMsOf, LogCursor } from '@gaios/operations/internal';
-import type { Header, LogArchive, Piece, PieceName } from '@gaios/operations/internal';
-import type { ProgressBar } from '../checkpoint/bar.ts';
-import { backedUpGroup, type FolderGroup } from '../log/folder.ts';
-import type { Spool } from '../log/spool.ts';
-import type { History, Start } from './destination.ts';
+import { join } from 'node:path';
+import { ArchiveReader, backupNameOf, keyOf } from '@gaios/operations/internal';
+import type { FollowedLog, GroupLife, ReaderOptions } from '@gaios/operations/internal';
+import { ProgressBar } from '../checkpoint/bar.ts';
+import type { Listed } from '../checkpoint/fetch.ts';
+import { backedUpGroup, readDirectory, type FolderGroup } from '../log/folder.ts';
+import { GroupLog } from '../log/group-log.ts';
+import { Spool } from '../log/spool.ts';
+import type { Context, History, Start } from './destination.ts';
 
-/** How many pieces are read at once. S3 takes far longer to answer than a small piece takes to copy. */
-const READS_AT_ONCE = 8;
-
-export interface ArchivedLog {
-  /** The group as the backup has it. It is empty if the group was created after the backup. */
-  readonly base: FolderGroup;
-  readonly cursor: LogCursor;
-  /** The group was destroyed, and this is all that the archive has of it. Its last entries may not have been copied. */
-  hasEnded?: boolean;
-  failure?: GaiosError;
+/** Where the logs begin. */
+export interface Origin {
+  /** The number of the first piece to read. */
+  readonly sequence: number;
+  /** The time of that piece, roughly. */
+  readonly atMs: number;
+  readonly groups: readonly FolderGroup[];
 }
 
-const keyOf = ({ groupIdx, life }: Pick<FolderGroup, 'groupIdx' | 'life'>): string => `${groupIdx}/${life}`;
+export const firstPieceOf = ({ pieces }: History, backup: Listed): number =>
+  pieces.starts.get(backupNameOf(backup)) ?? 0;
 
-export class ArchivedLogs {
-  /** Why the pieces could not be read any further. */
-  failure: GaiosError | undefined;
-  /** The latest agreed time of an entry. */
-  latestMs = 0;
-  readonly #logs = new Map<string, ArchivedLog>();
-  readonly #spool: Spool;
-  readonly #isWanted: (group: { readonly groupIdx: number }) => boolean;
-  #skips: Header['skips'] = [];
+export const afterBackup = (history: History, { entry, found }: Start): Origin => ({
+  sequence: firstPieceOf(history, entry),
+  atMs: entry.atMs,
+  groups: found.checkpoints.map(backedUpGroup),
+});
 
-  /** If `only` is given, just that group and group 0 are followed. */
-  constructor(spool: Spool, only: number | undefined) {
-    this.#spool = spool;
-    this.#isWanted = ({ groupIdx }): boolean => only === undefined || groupIdx === only || groupIdx === 0;
-  }
+export const startsOf = ({ groups }: Origin): ReaderOptions['starts'] =>
+  groups.map(({ groupIdx, life, meta }) => ({
+    groupIdx,
+    life,
+    instanceId: meta.chosenUpTo,
+    checksum: meta.checksum,
+  }));
 
-  /** All logs that are followed. A group that was destroyed and created again has one for each life. */
-  get all(): ArchivedLog[] {
-    return [...this.#logs.values()];
-  }
-
-  groupOf({ base, cursor }: ArchivedLog): FolderGroup {
-    const { instanceId: chosenUpTo, checksum } = cursor.point;
-    const read: FolderGroup['read'] = (from, to) => this.#spool.read(keyOf(base), from, to);
-    return { ...base, meta: { ...base.meta, chosenUpTo, checksum }, skips: this.#skips, read };
-  }
-
-  /** Copies pieces into the spool until all logs are complete up to `untilMs`. `bar` counts seconds of the log. */
-  async read(
-    { archive, newest }: History,
-    { entry, found }: Start,
-    untilMs: number,
-    { bar, signal }: { readonly bar: ProgressBar | undefined; readonly signal: AbortSignal },
-  ): Promise<void> {
-    for (const base of found.checkpoints.filter(this.#isWanted).map(backedUpGroup)) this.#add(base);
-    const first = (await archive.starts()).get(backupNameOf(entry)) ?? 0;
-    let before: PieceName | undefined;
-    try {
-      for await (const [name, reading] of piecesOf(archive, first)) {
-        signal.throwIfAborted();
-        const piece = await reading;
-        const misfits = this.#take(piece);
-        // A jump in the numbers alone is no loss. The writer goes on from the newest piece that it finds.
-        if (misfits.length > 0 && before !== undefined && name.sequence > before.sequence + 1) {
-          const missing = new GaiosError(
-            'CHECKPOINT_INCOMPLETE',
-            `the piece before ${archive.pathOf(name)} is missing`,
-          );
-          for (const log of misfits) log.failure = missing;
-          throw missing;
-        }
-        bar?.add((name.atMs - (before ?? entry).atMs) / 1000);
-        before = name;
-        if (!piece.hasSibling && completeMsOf(piece.positions.filter(this.#isWanted)) >= untilMs) break;
-      }
-      // The skips come from the newest piece, since a skip may have been decided long after its entry.
-      if (before?.sequence !== newest.sequence) this.#skips = (await archive.readHeader(newest)).skips;
-    } catch (error) {
-      if (!isOfPiece(error)) throw error;
-      this.failure = error;
-    }
-  }
-
-  #add(base: FolderGroup): ArchivedLog {
-    const { chosenUpTo: instanceId, checksum } = base.meta;
-    const log = { base, cursor: new LogCursor(base, { instanceId, checksum }) };
-    this.#logs.set(keyOf(base), log);
-    return log;
-  }
-
-  /** Adds the entries of a piece to the spool. Returns the logs that the piece does not continue. */
-  #take(piece: Piece): ArchivedLog[] {
-    const misfits: ArchivedLog[] = [];
-    this.#skips = piece.skips;
-    // Each cursor gets only its own part, since it would search the lists of all groups.
-    const byLog = <T extends Parameters<typeof keyOf>[0]>(all: readonly T[]): Map<string, T[]> =>
-      new Map(all.filter(this.#isWanted).map((each) => [keyOf(each), [each]]));
-    const [positions, ended, runs] = [byLog(piece.positions), byLog(piece.ended), byLog(piece.runs)];
-    for (const [key, [position]] of new Map([...ended, ...positions])) {
-      const log = this.#logs.get(key) ?? this.#add(createdLater(position!));
-      if (log.failure !== undefined) continue;
-      const own = { positions: positions.get(key) ?? [], ended: ended.get(key) ?? [] };
-      try {
-        const entries = log.cursor.take({ ...piece, ...own, runs: runs.get(key) ?? [] });
-        this.#spool.add(key, entries);
-        for (const { value } of entries) this.latestMs = Math.max(this.latestMs, decodeBatch(value).timeMs);
-        log.hasEnded ||= own.positions.length === 0 && log.cursor.point.instanceId >= position!.instanceId;
-      } catch (error) {
-        if (!isOfPiece(error)) throw error;
-        log.failure = error;
-        misfits.push(log);
-      }
-    }
-    return misfits;
-  }
-}
-
-/**
- * Whether an error is about the archive's contents. Other errors, such as an unreachable destination, say nothing about
- * what can be restored.
- */
-const isOfPiece = (error: unknown): error is GaiosError =>
-  error instanceof GaiosError &&
-  ['CHECKPOINT_DAMAGED', 'CHECKPOINT_INCOMPLETE', 'STORAGE_NEWER_FORMAT'].includes(error.code);
-
-/** An empty group, for one that was created after the backup. Its gid is 0 here, and comes from its first entry. */
-const createdLater = ({ groupIdx, life }: Pick<FolderGroup, 'groupIdx' | 'life'>): FolderGroup => ({
+/** A group without a checkpoint, whose log begins after this point. Its gid is 0 here, and comes from its first entry. */
+export const groupAfter = (
+  { groupIdx, life }: GroupLife,
+  { instanceId, checksum } = { instanceId: 0, checksum: 0 },
+): FolderGroup => ({
   groupIdx,
   life,
   gid: 0,
-  meta: { minChosen: 1, chosenUpTo: 0, checksum: 0 },
+  meta: { minChosen: instanceId + 1, chosenUpTo: instanceId, checksum },
   initialGroups: undefined,
   checkpoints: [],
   read: () => [],
 });
 
-async function* piecesOf(archive: LogArchive, first: number): AsyncGenerator<[PieceName, Promise<Piece>]> {
-  const ahead: [PieceName, Promise<Piece>][] = [];
-  for await (const name of archive.list(first)) {
-    const reading = archive.read(name);
-    // Avoids an unhandled rejection. The caller sees the failure when it awaits this piece.
-    reading.catch(() => {});
-    if (ahead.push([name, reading]) === READS_AT_ONCE) yield ahead.shift()!;
+/** Reads the archive from an origin on, and shows its progress in seconds of the log. */
+export const readArchive = async (
+  { pieces }: History,
+  origin: Origin,
+  options: Omit<ReaderOptions, 'starts' | 'onPiece'>,
+  { flags, io }: Context,
+): Promise<ArchiveReader> => {
+  const endMs = Math.min(options.untilMs?.(0) ?? Infinity, pieces.newest.atMs);
+  const seconds = Math.max(0, Math.ceil((endMs - origin.atMs) / 1000));
+  const bar = flags.json ? undefined : new ProgressBar(io, 'reading the log', seconds, 'seconds');
+  let shownMs = origin.atMs;
+  const onPiece: ReaderOptions['onPiece'] = ({ atMs }) => {
+    io.signal.throwIfAborted();
+    bar?.add((Math.min(atMs, endMs) - shownMs) / 1000);
+    shownMs = Math.min(atMs, endMs);
+  };
+  const reader = new ArchiveReader(pieces, { ...options, starts: startsOf(origin), onPiece });
+  await reader.read(origin.sequence).finally(() => bar?.end());
+  return reader;
+};
+
+export class ArchivedLogs {
+  readonly reader: ArchiveReader;
+  readonly #spool: Spool;
+  readonly #bases: ReadonlyMap<string, FolderGroup>;
+
+  constructor(reader: ArchiveReader, spool: Spool, { groups }: Origin) {
+    this.reader = reader;
+    this.#spool = spool;
+    this.#bases = new Map(groups.map((each) => [keyOf(each), each]));
   }
-  yield* ahead;
+
+  groupOf(log: FollowedLog): FolderGroup {
+    const base = this.#bases.get(keyOf(log)) ?? groupAfter(log);
+    const { instanceId: chosenUpTo, checksum } = log.cursor.point;
+    const read: FolderGroup['read'] = (from, to) => this.#spool.read(keyOf(log), from, to);
+    return { ...base, meta: { ...base.meta, chosenUpTo, checksum }, skips: this.reader.skips, read };
+  }
+
+  /** The logs of the groups that exist after an instance of group 0, which `pointOf` chooses. Default: its last. */
+  async liveAt(
+    signal: AbortSignal,
+    pointOf?: (zero: GroupLog) => Promise<number | undefined>,
+  ): Promise<{ live: FollowedLog[]; directory: Awaited<ReturnType<typeof readDirectory>> }> {
+    const { logs } = this.reader;
+    const zero = this.groupOf(logs.find(({ groupIdx }) => groupIdx === 0)!);
+    const log = new GroupLog(zero, signal);
+    const directory = await readDirectory(log, await pointOf?.(log));
+    const groupIdxs = new Set(directory.groups(zero.initialGroups ?? 1));
+    const live = logs.filter(
+      ({ groupIdx, life }) => groupIdxs.has(groupIdx) && life === directory.lifeOf(groupIdx),
+    );
+    return { live, directory };
+  }
 }
+
+/** Calls `act` with the logs, which are valid until it ends. */
+export const withArchivedLogs = async <T>(
+  history: History,
+  origin: Origin,
+  options: Pick<ReaderOptions, 'isWanted' | 'untilMs' | 'onEntries'>,
+  context: Context,
+  act: (logs: ArchivedLogs) => Promise<T>,
+): Promise<T> => {
+  const spool = new Spool(join(context.scratch(), 'log.db'));
+  try {
+    const onEntries: ReaderOptions['onEntries'] = (log, entries, piece) => {
+      spool.add(keyOf(log), entries);
+      options.onEntries?.(log, entries, piece);
+    };
+    const reader = await readArchive(history, origin, { ...options, onEntries }, context);
+    return await act(new ArchivedLogs(reader, spool, origin));
+  } finally {
+    spool.close();
+  }
+};

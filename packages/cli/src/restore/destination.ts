@@ -2,10 +2,25 @@
 
 import { rm, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import type { DirectoryState } from '@gaios/config-sm';
 import { GaiosError, printable } from '@gaios/sm-base';
-import { backupNameOf, groupBy, isS3, LogArchive, openArchiveStore } from '@gaios/operations/internal';
-import type { PieceName } from '@gaios/operations/internal';
-import { fetchBackup, portsOf, wholeBackupsIn, type FetchFlags, type Listed } from '../checkpoint/fetch.ts';
+import {
+  backupNameOf,
+  directoryOf,
+  groupBy,
+  isS3,
+  LogArchive,
+  openArchiveStore,
+  Pieces,
+} from '@gaios/operations/internal';
+import {
+  fetchBackup,
+  isListingDenied,
+  portsOf,
+  wholeBackupsIn,
+  type FetchFlags,
+  type Listed,
+} from '../checkpoint/fetch.ts';
 import { findCheckpoints, type Found } from '../checkpoint/find.ts';
 import { readGroup } from '../checkpoint/read.ts';
 import { s3Of } from '../checkpoint/s3-options.ts';
@@ -14,12 +29,19 @@ import type { CliIo } from '../io.ts';
 import { timeText } from '../log/decode.ts';
 import { isUpTo, untilOf, type Limits } from './point-in-log.ts';
 
+export interface Context {
+  readonly flags: FetchFlags;
+  readonly io: CliIo;
+  readonly scratch: () => string;
+}
+
 /** The log archive and the backups that a destination has of one cluster. */
 export interface History {
-  readonly archive: LogArchive;
-  readonly newest: PieceName;
+  readonly pieces: Pieces;
   /** The complete backups, oldest first. There is at least one. */
   readonly backups: readonly Listed[];
+  /** Lists the destination again. */
+  stillHas(backup: Listed): Promise<boolean>;
 }
 
 /** The backup from which a restore begins. */
@@ -28,12 +50,25 @@ export interface Start {
   readonly found: Found;
   /** The latest agreed time of its checkpoints. */
   readonly nowMs: number;
+  /** Where the checkpoint of each group is. */
+  readonly states: readonly {
+    readonly groupIdx: number;
+    readonly instanceId: number;
+    readonly nowMs: number;
+  }[];
+  readonly directory: DirectoryState['entries'];
 }
 
 interface Question {
   readonly needsLog: boolean;
-  readonly atMs: number | undefined;
+  /** The last time that is asked for. */
   readonly untilMs?: number | undefined;
+}
+
+interface Cluster {
+  readonly archive: LogArchive;
+  readonly backups: readonly Listed[];
+  readonly pieces: Pieces | undefined;
 }
 
 /** Matches the path of one cluster's archive, or of one scheduled backup, inside a destination. */
@@ -42,51 +77,76 @@ const INSIDE = /^(.*\/)(?:log-gid(\d+)|([\dT-]+Z-gid\d+-node[\w-]+)(?:\.tar)?)\/
 /**
  * Finds the archive and the backups of one cluster, or returns undefined if there is no archive. `given` is a
  * destination, the archive of one cluster in it, or one of its backups. If it is a backup, the archive is looked for
- * only if `needsLog` is set. If the destination has several clusters, the times from `atMs` to `untilMs` select one.
- * @throws GaiosError CHECKPOINT_INCOMPLETE if the archive has lost all its pieces
+ * only if `needsLog` is set.
+ * @throws GaiosError CHECKPOINT_INCOMPLETE if the archive has lost all its pieces; the errors of the destination
  */
 export const findHistory = async (
   given: string,
-  { needsLog, atMs, untilMs = atMs }: Question,
+  { needsLog, untilMs = Infinity }: Question,
   flags: FetchFlags,
   io: CliIo,
 ): Promise<History | undefined> => {
   const [, to = given, gid, name] = INSIDE.exec(isS3(given) ? given : resolve(given)) ?? [];
   if (given === '-' || (name !== undefined && !needsLog)) return undefined;
-  if (isS3(to) ? to.endsWith('.tar') : !(await stat(to).catch(() => undefined))?.isDirectory())
-    return undefined;
+  if (isS3(to) ? to.endsWith('.tar') : !(await isFolder(to))) return undefined;
   const [s3, ports] = [s3Of(to, flags, io), portsOf(flags, io)];
-  const named = (await wholeBackupsIn(to, s3, ports)).filter(
+  const all = await wholeBackupsIn(to, s3, ports).catch((error: unknown) => {
+    if (needsLog || !isListingDenied(to, error)) throw error;
+    return [];
+  });
+  const named = all.filter(
     (each) => (gid ?? `${each.gid}`) === `${each.gid}` && (name ?? backupNameOf(each)) === backupNameOf(each),
   );
-  const clusters: (Omit<History, 'newest'> & { readonly newest: PieceName | undefined })[] = [];
+  const clusters: Cluster[] = [];
   for (const [each, backups] of groupBy(named, (entry) => entry.gid)) {
     const archive = new LogArchive(openArchiveStore(to, s3, ports), each);
-    clusters.push({ archive, backups, newest: await archive.newest() });
+    clusters.push({ archive, backups, pieces: await Pieces.of(archive) });
   }
-  if (clusters.every(({ newest }) => newest === undefined)) {
+  if (clusters.every(({ pieces }) => pieces === undefined)) {
     for (const { archive, backups } of clusters)
       if ((await archive.listStarts()).length > 0) throw emptyArchive(archive, backups.at(-1)!);
     return undefined;
   }
-  const living = clusters.find(
-    ({ backups, newest }) => atMs !== undefined && backups[0]!.atMs <= atMs && atMs <= (newest?.atMs ?? 0),
+  const stillHas: History['stillHas'] = async ({ location }) =>
+    (await wholeBackupsIn(to, s3, ports)).some((each) => each.location === location);
+  return { ...chooseCluster(clusters, to, untilMs, io), stillHas };
+};
+
+/** @throws GaiosError STORAGE_IO */
+const isFolder = (path: string): Promise<boolean> =>
+  stat(path).then(
+    (stats) => stats.isDirectory(),
+    (cause: NodeJS.ErrnoException) => {
+      if (cause.code === 'ENOENT') return false;
+      throw new GaiosError('STORAGE_IO', `cannot read ${path}: ${cause.message}`, { cause });
+    },
   );
-  // `living` has a log at that time. But an idle cluster writes no log, so any cluster whose life overlaps with that of
-  // `living` may have run then, too.
-  const [one, other] = clusters.filter(
-    ({ backups, newest }) =>
-      living === undefined ||
-      (backups[0]!.atMs <= untilMs! &&
-        Math.max(backups.at(-1)!.atMs, newest?.atMs ?? 0) >= living.backups[0]!.atMs),
-  );
-  if (other === undefined) return one as History;
-  const lines = clusters.map(({ archive, backups, newest }) =>
-    newest === undefined
+
+/**
+ * The only cluster that has a backup from before `untilMs`. The end of a log does not rule a cluster out: an idle
+ * cluster writes nothing, so it looks like one that is gone.
+ * @throws CliError if the user has to choose
+ */
+const chooseCluster = (
+  clusters: readonly Cluster[],
+  to: string,
+  untilMs: number,
+  io: CliIo,
+): Pick<History, 'pieces' | 'backups'> => {
+  const [one, other] =
+    clusters.length === 1 ? clusters : clusters.filter(({ backups }) => backups[0]!.atMs <= untilMs);
+  const several = `${printable(to)} has the backups of ${clusters.length} clusters`;
+  if (one?.pieces !== undefined && other === undefined) {
+    if (clusters.length > 1)
+      io.err(`warning: ${several}. Only those of gid ${one.archive.gid} go back that far\n`);
+    return { pieces: one.pieces, backups: one.backups };
+  }
+  const lines = clusters.map(({ archive, backups, pieces }) =>
+    pieces === undefined
       ? backups.at(-1)!.location
-      : `${to.replace(/\/?$/, '/')}log-gid${archive.gid}  (${timeText(backups[0]!.atMs)} to ${timeText(newest.atMs)})`,
+      : `${to.replace(/\/?$/, '/')}log-gid${archive.gid}  (${timeText(backups[0]!.atMs)} to ${timeText(pieces.newest.atMs)})`,
   );
-  const problem = `${printable(to)} has the backups of ${clusters.length} clusters. Name one of these in its place:`;
+  const problem = `${several}. Name one of these in its place:`;
   throw new CliError([problem, ...lines.map((line) => `  ${printable(line)}`)].join('\n'));
 };
 
@@ -105,49 +165,84 @@ const emptyArchive = ({ gid }: LogArchive, { atMs, location }: Listed): GaiosErr
 export const fetchWithoutLog: typeof fetchBackup = async (given, flags, io, scratch) => {
   const folder = await fetchBackup(given, flags, io, scratch);
   // Errors are ignored, since the backup is usable even if the archive is not.
-  const history = await findHistory(given, { needsLog: false, atMs: undefined }, flags, io).catch(() => {});
+  const history = await findHistory(given, { needsLog: false }, flags, io).catch(() => {});
   if (history !== undefined)
     io.err(
-      `warning: this is the backup alone, but the log goes on until ${timeText(history.newest.atMs)}. For later data, add --at\n`,
+      `warning: this is the backup alone, but the log goes on until ${timeText(history.pieces.newest.atMs)}. For later data, add --at\n`,
     );
   return folder;
 };
 
-export const noHistory = (given: string, advice = ''): CliError =>
-  usageError(
-    `${printable(given)} has no log: give the destination of a cluster with the option backups.logEveryMs${advice}`,
-  );
+/** The error for a place in which `findHistory` has found nothing. It says what the place has instead. */
+export const noHistory = async (
+  given: string,
+  flags: FetchFlags,
+  io: CliIo,
+  advice = '',
+): Promise<CliError> => usageError(`${printable(given)} ${await whyNoHistory(given, flags, io)}${advice}`);
+
+const whyNoHistory = async (given: string, flags: FetchFlags, io: CliIo): Promise<string> => {
+  const noLog = 'has no log: give the destination of a cluster with the option backups.logEveryMs';
+  if (given === '-' || given.endsWith('.tar')) return noLog;
+  const missing = 'does not exist, or is empty: check the name of the destination';
+  if (!isS3(given) && !(await isFolder(given))) return (await stat(given).catch(() => {})) ? noLog : missing;
+  const names = await openArchiveStore(given, s3Of(given, flags, io), portsOf(flags, io)).list('');
+  if (names.length === 0) return missing;
+  if (names.some((name) => /^log-gid\d+$|^\d{9}$/.test(name)))
+    return 'has a log, but no complete backup from which it continues. The first backup may still be to come: see `gaios status`';
+  return noLog;
+};
+
+/** @throws GaiosError CHECKPOINT_DAMAGED, CHECKPOINT_INCOMPLETE */
+export const startOf = async (entry: Listed, found: Found, advice = ''): Promise<Start> => {
+  const [damaged] = found.unusable;
+  if (damaged !== undefined)
+    throw new GaiosError(
+      'CHECKPOINT_DAMAGED',
+      `${entry.location}, group ${damaged.groupIdx}: ${damaged.why}${advice}`,
+    );
+  const states: Start['states'][number][] = [];
+  let directory: Start['directory'] | undefined;
+  for (const checkpoint of found.checkpoints) {
+    const [{ groupIdx }, group] = [checkpoint, await readGroup(checkpoint)];
+    states.push({ groupIdx, instanceId: group.state.instanceId, nowMs: group.state.nowMs });
+    if (groupIdx === 0) directory = directoryOf(group);
+  }
+  if (directory === undefined)
+    throw new GaiosError('CHECKPOINT_INCOMPLETE', `${entry.location} has no checkpoint of group 0`);
+  return {
+    entry,
+    found,
+    states,
+    directory,
+    nowMs: states.reduce((most, { nowMs }) => Math.max(most, nowMs), 0),
+  };
+};
+
+export const fetchStart = async (
+  entry: Listed,
+  { flags, io, scratch }: Context,
+  advice = '',
+): Promise<Start> =>
+  startOf(entry, await findCheckpoints(await fetchBackup(entry.location, flags, io, scratch)), advice);
 
 /** Fetches the newest backup that has nothing from after the point. If there is none, `orOldest` takes the oldest. */
 export const startFor = async (
   { backups }: History,
   limits: Limits & { readonly orOldest: boolean },
-  { flags, io, scratch }: { flags: FetchFlags; io: CliIo; scratch: () => string },
+  context: Context,
 ): Promise<Start> => {
   for (let at = backups.length - 1; ; at--) {
-    const entry = backups[at]!;
-    if (at > 0 && entry.atMs > (limits.untilTime ?? Infinity)) continue;
-    const folder = scratch();
-    const found = await findCheckpoints(await fetchBackup(entry.location, flags, io, () => folder));
-    const [damaged] = found.unusable;
-    if (damaged !== undefined) {
-      const earlier = backups[at - 1];
-      const advice = earlier
-        ? `. To start from the backup before it, name ${earlier.location} and a time`
-        : '';
-      const detail = `${entry.location}, group ${damaged.groupIdx}: ${damaged.why}${advice}`;
-      throw new GaiosError('CHECKPOINT_DAMAGED', detail);
-    }
-    let [nowMs, isEarly] = [0, true];
-    for (const checkpoint of found.checkpoints) {
-      const { state } = await readGroup(checkpoint);
-      nowMs = Math.max(nowMs, state.nowMs);
-      isEarly &&= isUpTo(state, untilOf(limits, checkpoint.groupIdx));
-    }
-    if (isEarly || (at === 0 && limits.orOldest)) return { entry, found, nowMs };
-    if (at === 0) {
-      const detail = `no backup is that old. The earliest time that can be restored is ${timeText(nowMs)}`;
-      throw new GaiosError('CHECKPOINT_NOT_FOUND', detail, { facts: { earliestMs: nowMs } });
+    const [entry, earlier] = [backups[at]!, backups[at - 1]];
+    if (earlier !== undefined && entry.atMs > (limits.untilTime ?? Infinity)) continue;
+    const folder = context.scratch();
+    const advice = earlier && `. To start from the backup before it, name ${earlier.location} and a time`;
+    const start = await fetchStart(entry, { ...context, scratch: () => folder }, advice);
+    const isEarly = start.states.every((state) => isUpTo(state, untilOf(limits, state.groupIdx)));
+    if (isEarly || (earlier === undefined && limits.orOldest)) return start;
+    if (earlier === undefined) {
+      const detail = `no backup is that old. The earliest time that can be restored is ${timeText(start.nowMs)}`;
+      throw new GaiosError('CHECKPOINT_NOT_FOUND', detail, { facts: { earliestMs: start.nowMs } });
     }
     await rm(folder, { recursive: true });
   }

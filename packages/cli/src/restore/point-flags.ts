@@ -7,6 +7,7 @@ import { time, TIMES } from '../time.ts';
 export interface PointFlags {
   readonly log?: readonly string[];
   readonly module?: string;
+  readonly acceptDifferences?: true;
   /** The last time to restore, in ms since 1970. */
   readonly untilTime?: number;
   /** The last instance to restore, by group. The key is undefined if the user has named no group. */
@@ -14,6 +15,8 @@ export interface PointFlags {
 }
 
 export const MODULE = 'file that exports the machines that are in no release, such as a StateMachine';
+
+export const ACCEPT_DIFFERENCES = "only warn if the replay does not lead to the cluster's state";
 
 export const withPoint = (command: Command): Command =>
   command
@@ -24,6 +27,7 @@ export const withPoint = (command: Command): Command =>
       instance,
     )
     .option('--module <file>', MODULE)
+    .option('--accept-differences', ACCEPT_DIFFERENCES)
     .option(
       '--log <folder>',
       'continue from the backup with the log in this data folder of a stopped node; may be repeated',

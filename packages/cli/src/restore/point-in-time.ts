@@ -20,6 +20,7 @@ import { progressOf, withReplay, type ReplayOptions } from '../replay/replay.ts'
 import { ranges } from '../table.ts';
 import { withArchive } from './archive.ts';
 import { findHistory, noHistory } from './destination.ts';
+import { differenceHandler } from './differences.ts';
 import type { PointFlags } from './point-flags.ts';
 import { isUpTo, pointIn, untilOf, type Limits } from './point-in-log.ts';
 
@@ -29,6 +30,7 @@ export interface RestoreFlags extends FetchFlags, PointFlags {
 
 interface PointOptions extends Limits {
   readonly partial?: true;
+  readonly acceptDifferences?: true;
   readonly warn: (text: string) => void;
   readonly progressOf: (groupIdx: number) => ReplayOptions['progress'];
 }
@@ -88,9 +90,14 @@ export const restoreToPoint = async (
     return withLogFolders(paths, backup, signal, (folders) => replay(folders, backup, module));
   }
   const needsLog = (flags.untilTime ?? flags.untilInstance ?? flags.module) !== undefined;
-  const history = await findHistory(given, { needsLog, atMs: flags.untilTime }, flags, io);
+  const history = await findHistory(given, { needsLog, untilMs: flags.untilTime }, flags, io);
   if (history === undefined && needsLog)
-    throw noHistory(given, ', or a surviving data folder with `checkpoint import --log`');
+    throw await noHistory(
+      given,
+      flags,
+      io,
+      '. `checkpoint import --log` takes the log from a surviving data folder',
+    );
   if (history === undefined) return { folder: await fetchBackup(given, flags, io, scratch) };
   const module = await loadBesideReleases(flags.module);
   return withArchive(history, flags, { flags, io, scratch }, (source, untilTime) =>
@@ -259,7 +266,7 @@ class Replays {
     }
     // The code is changed so that the backup does not ask again, as it would ask a running node.
     const code = failure?.code === 'CHECKPOINT_NOT_FOUND' ? 'CHECKPOINT_INCOMPLETE' : failure!.code;
-    throw new GaiosError(code, failure!.message, { cause: failure });
+    throw new GaiosError(code, failure!.message, { facts: failure!.facts, cause: failure });
   }
 
   async #execute(folder: LogFolder, log: GroupLog, point: number | undefined): Promise<FoundCheckpoint> {
@@ -269,8 +276,9 @@ class Replays {
     const warn = (text: string): void => this.#options.warn(`group ${groupIdx}: ${printable(text)}`);
     const root = folder.scratch();
     const progress = this.#options.progressOf(groupIdx);
+    const onDifference = differenceHandler(this.#options, warn);
     await withReplay(
-      { folder, log, from: to, to, machine: undefined, warn, progress },
+      { folder, log, from: to, to, machine: undefined, warn, progress, onDifference },
       this.#module,
       (replay) => replay.makeCheckpoint(root),
     );

@@ -1,10 +1,11 @@
 /** What `checkpoint import`, `export`, `log dump` and `dev` make of an archive, also of one that is not whole. */
 
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { LogArchive, openArchiveStore } from '@gaios/operations/internal';
+import { systemClock } from '@gaios/engine/internal';
 import { Node } from 'gaios';
 import { localAddresses } from '../../../node/test/socket-nodes.ts';
 import { until } from '../../../node/test/sockets.ts';
@@ -18,10 +19,12 @@ import { gaios } from '../support.ts';
 jest.setTimeout(120_000);
 
 const NOTES = `${IMPORTS}
+import { randomUUID } from 'node:crypto';
 export class Notes extends StrictMachine {
   static smId = 2;
   state = { texts: [] };
   add = this.command(unchecked(), (text) => void this.state.texts.push(text));
+  draw = this.command(() => void this.state.texts.push(randomUUID()));
   all = this.view(() => this.state.texts);
 }`;
 const LEDGER = ['--module', moduleOf('ledger')];
@@ -168,6 +171,11 @@ test.each([
   expect((await restore(harmed.copy, '--until-time', times.b)).error).toEqual(error);
   expect(await exported('Notes', '--from', harmed.copy, '--at', times.c)).toContain(last);
   expect(await textsIn((await restore(harmed.copy, '--until-time', last)).folder)).toEqual(['a']);
+  const verified = await gaios(['checkpoint', 'verify', harmed.copy]);
+  expect(verified).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(new RegExp(`log: DAMAGED.* to ${last}`, 's')),
+  });
   expect(await gaios(['log', 'dump', harmed.copy])).toMatchObject({
     code: 1,
     out: expect.stringContaining("add('a')"),
@@ -281,6 +289,120 @@ test('the time does not choose a busy cluster over an idle one that ran beside i
   await busy.close();
   expect(await exported('Ledger', ...LEDGER, '--from', options.backups.to, '--at', at)).toContain(
     '2 clusters',
+  );
+});
+
+test('the time does not choose a new cluster over an older one that may be idle', async () => {
+  const options = { stateMachines: () => [new Ledger()], backups: { to: newFolder(), logEveryMs: 100 } };
+  await using idle = await start(options);
+  await archived(idle);
+  await sleep(1_500);
+  await using busy = await start(options);
+  await archived(busy);
+  expect(
+    await exported('Ledger', ...LEDGER, '--from', options.backups.to, '--at', await archived(busy)),
+  ).toContain('2 clusters');
+});
+
+test('verify prints the times that can be restored', async () => {
+  const { copy } = copyWithPieceOf('ann');
+  const { code, out } = await gaios(['checkpoint', 'verify', copy, '--json']);
+  const { log } = JSON.parse(out);
+  expect([code, log]).toEqual([0, { restorable: [expect.anything()], problems: [], gaps: [] }]);
+  const [{ fromMs, toMs }] = log.restorable;
+  const codes = [];
+  for (const atMs of [fromMs - 1, fromMs, toMs, toMs + 1])
+    codes.push((await restore(copy, ...LEDGER, '--until-time', new Date(atMs).toISOString())).code);
+  expect(codes).toEqual([1, 0, 0, 1]);
+});
+
+test('a replay that differs from the hashes in the log is refused', async () => {
+  const own = newFolder();
+  let at: string;
+  {
+    await using other = await start({
+      machines: join(project, 'machines.mjs'),
+      backups: { to: own, logEveryMs: 100 },
+    });
+    const machine = other.machine(2) as never as { add(text): Promise<void>; draw(): Promise<void> };
+    await archived(other);
+    await machine.add('a');
+    await archived(other);
+    await machine.draw();
+    await archived(other);
+    at = await archived(other);
+  }
+  const { error } = await restore(own);
+  expect(error).toMatchObject({
+    code: 'REPLICA_DIFFERS',
+    message: expect.stringContaining('state of Notes'),
+  });
+  const last = new Date(error.facts.restorableMs).toISOString();
+  expect(await exported('Notes', '--from', own, '--at', last)).toEqual({ texts: ['a'] });
+  expect(await exported('Notes', '--from', own, '--at', at)).toContain('--accept-differences');
+  expect(await exported('Notes', '--from', own, '--at', at, '--accept-differences')).toEqual({
+    texts: ['a', expect.any(String)],
+  });
+});
+
+test('a time that the agreed time has jumped over is refused, and the time of a command is not', async () => {
+  const own = newFolder();
+  let [aheadMs, at] = [0, ''];
+  {
+    const ports = { clock: { ...systemClock, wallMs: () => Date.now() + aheadMs } };
+    await using other = await start({
+      stateMachines: () => [new Ledger()],
+      backups: { to: own, logEveryMs: 100 },
+      ports,
+    });
+    await archived(other);
+    aheadMs = 7_200_000;
+    await write(other, ['ahead']);
+    await sleep(300);
+    aheadMs = 0;
+    await sleep(300);
+    await write(other, ['later']);
+    await archived(other);
+    at = await archived(other);
+  }
+  const flags = [...LEDGER, '--from', own, '--at'];
+  expect(await exported('Ledger', ...flags, at)).toMatch(/the agreed time of group 0 was already/);
+  const { nowMs } = (await logJson('dump', own)).lines.findLast(({ smId }) => smId === 1);
+  expect((await exported('Ledger', ...flags, new Date(nowMs).toISOString())).lines).toHaveLength(2);
+});
+
+test('a dump of recent commands reads neither the backup nor old pieces', async () => {
+  const own = newFolder();
+  let since: string;
+  {
+    await using other = await start({
+      stateMachines: () => [new Ledger()],
+      backups: { to: own, logEveryMs: 100 },
+    });
+    await archived(other);
+    const [folder] = readdirSync(own).filter((name) => name.startsWith('log-'));
+    while (readdirSync(join(own, folder, '000000000')).length < 60)
+      await write(other, ['old']).then(() => sleep(50));
+    since = await archived(other);
+    await write(other, ['new']);
+  }
+  const files = readdirSync(own, { recursive: true, encoding: 'utf8' }).toSorted();
+  for (const path of files.filter((each) => /^2.*\/0$/.test(each)))
+    rmSync(join(own, path), { recursive: true });
+  for (const path of files.filter((each) => /\/\d{12}-/.test(each)).slice(0, 40))
+    writeFileSync(join(own, path), '');
+  const { code, out } = await gaios(['log', 'dump', own, '--since', since]);
+  expect([code, out.includes('new'), out.includes('old')]).toEqual([0, true, false]);
+});
+
+test('a destination without a backup or a log says what it has', async () => {
+  const folder = newFolder();
+  expect(await exported('Notes', '--from', join(folder, 'typo'), '--at', times.a)).toContain(
+    'does not exist',
+  );
+  mkdirSync(join(folder, 'log-gid7'));
+  expect(await exported('Notes', '--from', folder, '--at', times.a)).toContain(
+    'first backup may still be to come',
   );
 });
 

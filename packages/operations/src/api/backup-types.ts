@@ -83,9 +83,18 @@ export interface BackupStatus {
   /** The log archive. Absent without `logEveryMs`. */
   readonly log?: {
     readonly everyMs: number;
-    /** The newest time that can be restored, in ms since 1970. Absent if this node knows of none. */
-    readonly restorable?: { readonly atMs: number; readonly ageMs: number };
-    /** Some of the log was deleted before it was copied. Later times can be restored once a new backup is complete. */
+    /** The newest time whose data can be restored. Absent if this node knows of none. */
+    readonly restorable?: {
+      /** In ms since 1970. */
+      readonly atMs: number;
+      readonly ageMs: number;
+      /**
+       * The time to give to a restore. It is earlier than `atMs` if the cluster was idle in between, since an idle cluster
+       * writes nothing. Absent while the archive has a gap, and in the status of a node of 0.6.0.
+       */
+      readonly archivedMs?: number;
+    };
+    /** No backup leads to the end of the archive, for example because log is lost. Later times can be restored once a new backup is complete. */
     readonly hasGap?: boolean;
     /** Why this node's last attempt to read or write the archive failed. */
     readonly failure?: string;

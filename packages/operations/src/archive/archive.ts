@@ -7,25 +7,18 @@
  * nothing is ever overwritten, and the destination needs no locks.
  */
 
+import { GaiosError } from '@gaios/sm-base';
 import { formatDate, parseDate } from '@gaios/engine/internal';
 import { eachAtOnce } from '../util/at-once.ts';
-import { decodeHeader, decodePiece, encodePiece, headerEnd, type Header, type Piece } from './piece.ts';
+import { believedAt, decodeHeader, decodePiece, encodePiece, headerEnd } from './piece.ts';
+import type { Header, Piece, PieceName, Position } from './piece.ts';
+import { filled, sparse, SPARSE_GROUPS_MIN } from './sparse.ts';
 import type { ArchiveStore } from './store.ts';
-
-export interface PieceName {
-  /** The piece's sequence number, counted from 1. */
-  readonly sequence: number;
-  /** When the piece was written, in ms since 1970. Only its header tells which time can be restored. */
-  readonly atMs: number;
-  readonly nodeId: number;
-  /** Whether another piece has the same number. If so, later pieces may continue that sibling instead of this piece. */
-  readonly hasSibling?: boolean;
-}
 
 /** What the archive had when a backup began. */
 export interface Start {
   readonly backup: string;
-  /** The number of the newest piece at that time. The backup needs no earlier piece. */
+  /** The number of the newest piece at that time, or of its base. The backup needs no earlier piece. */
   readonly sequence: number;
   /** The latest gap, as `gapName` gives it. */
   readonly gap: string;
@@ -62,6 +55,8 @@ export class LogArchive {
   readonly gid: number;
   readonly #store: ArchiveStore;
   readonly #root: string;
+  /** The positions in the base that was needed last. */
+  #base: { readonly path: string; readonly positions: Promise<readonly Position[] | undefined> } | undefined;
 
   constructor(store: ArchiveStore, gid: number) {
     this.gid = gid;
@@ -81,12 +76,31 @@ export class LogArchive {
       if (folder >= folderOf(from)) yield* await this.#piecesIn(folder, from);
   }
 
+  /** The first number that each folder is for, in order. */
+  async folders(): Promise<number[]> {
+    return (await this.#folders()).map((folder) => Number(folder) * PIECES_PER_FOLDER);
+  }
+
+  /** The pieces from this number to the end of its folder. */
+  piecesFrom(sequence: number): Promise<PieceName[]> {
+    return this.#piecesIn(folderOf(sequence), sequence);
+  }
+
+  /** Finds the highest number from `first` to `last` that the folder of `first` lacks, and where the next folder begins. */
+  async checkFolder(first: number, last: number): Promise<{ missing: number | undefined; next: number }> {
+    const next = (Number(folderOf(first)) + 1) * PIECES_PER_FOLDER;
+    const present = new Set((await this.piecesFrom(first)).map(({ sequence }) => sequence));
+    let missing = Math.min(last, next - 1);
+    while (present.has(missing)) missing--;
+    return { missing: missing < first ? undefined : missing, next };
+  }
+
   /**
    * Finds the last piece that `list` would give. If the caller passes a piece that it has `seen`, one request is
    * usually enough.
    */
   async newest(seen?: PieceName): Promise<PieceName | undefined> {
-    const last = seen && (await this.#piecesIn(folderOf(seen.sequence), seen.sequence)).at(-1);
+    const last = seen && (await this.piecesFrom(seen.sequence)).at(-1);
     if (last !== undefined && folderOf(last.sequence + 1) === folderOf(last.sequence)) return last;
     for (const folder of (await this.#folders()).toReversed()) {
       const newest = (await this.#piecesIn(folder, 0)).at(-1);
@@ -99,7 +113,8 @@ export class LogArchive {
   async read(name: PieceName): Promise<Piece> {
     const chunks: Uint8Array[] = [];
     for await (const chunk of this.#store.read(this.pathOf(name))) chunks.push(chunk);
-    return { ...decodePiece(this.pathOf(name), Buffer.concat(chunks)), hasSibling: name.hasSibling };
+    const piece = decodePiece(this.pathOf(name), Buffer.concat(chunks));
+    return this.#completed(name, { ...piece, hasSibling: name.hasSibling });
   }
 
   /** Like `read`, but reads and checks only the beginning. */
@@ -109,11 +124,23 @@ export class LogArchive {
       bytes = Buffer.concat([bytes, chunk]);
       if (bytes.length >= headerEnd(bytes)) break;
     }
-    return decodeHeader(this.pathOf(name), bytes);
+    return this.#completed(name, decodeHeader(this.pathOf(name), bytes));
   }
 
-  write(name: PieceName, piece: Piece): Promise<void> {
-    return this.#store.put(this.pathOf(name), encodePiece(this.pathOf(name), piece));
+  /**
+   * Writes a piece, and resolves with the base of its header. The header is sparse only if `candidate` names a piece with
+   * a full header, and that saves room.
+   */
+  async write(name: PieceName, piece: Piece, candidate?: PieceName): Promise<Header['base']> {
+    const maySave = piece.positions.length >= SPARSE_GROUPS_MIN && piece.ended.length === 0;
+    const ofBase = candidate && maySave ? await this.#positionsIn(candidate) : undefined;
+    const less = candidate && ofBase && sparse(piece.positions, ofBase, name.sequence - candidate.sequence);
+    const base = less && { name: candidate, completeMs: less.completeMs };
+    const stored = { ...piece, positions: less?.positions ?? piece.positions, base };
+    await this.#store.put(this.pathOf(name), encodePiece(this.pathOf(name), stored));
+    if (base === undefined)
+      this.#base = { path: this.pathOf(name), positions: Promise.resolve(piece.positions) };
+    return base;
   }
 
   /**
@@ -160,6 +187,37 @@ export class LogArchive {
     }
     for (const start of await this.listStarts())
       if (backups.every((name) => start.backup < name)) await this.#store.remove(this.#pathOfStart(start));
+  }
+
+  /** Fills in what a sparse header leaves out, and drops times that are later than the piece itself. */
+  async #completed<T extends Header>({ atMs }: PieceName, header: T): Promise<T> {
+    const { base, positions: listed, ended } = header;
+    const ofBase = base && (await this.#positionsIn(base.name));
+    const positions = base && ofBase ? filled({ ...base, positions: listed }, ofBase) : listed;
+    return {
+      ...header,
+      positions: positions.map((each) => believedAt(each, atMs)),
+      ended: ended.map((each) => believedAt(each, atMs)),
+      ...(base && !ofBase && { lacksBase: true }),
+    };
+  }
+
+  /** The positions in a base. Undefined if it is missing or damaged. */
+  #positionsIn(name: PieceName): Promise<readonly Position[] | undefined> {
+    const path = this.pathOf(name);
+    if (this.#base?.path === path) return this.#base.positions;
+    const positions = this.readHeader(name).then(
+      (header) => header.positions,
+      async (error: unknown) => {
+        this.#base = undefined;
+        if (error instanceof GaiosError && error.code === 'CHECKPOINT_DAMAGED') return undefined;
+        // Only a listing proves that it is missing.
+        if ((await this.piecesFrom(name.sequence)).some((each) => this.pathOf(each) === path)) throw error;
+        return undefined;
+      },
+    );
+    this.#base = { path, positions };
+    return positions;
   }
 
   #pathOfStart({ backup, sequence, gap }: Start): string {

@@ -1,7 +1,7 @@
 /**
  * Copies the log of all groups to the archive (docs/backups.md, "The log archive").
  *
- * The nodes do not elect a writer. The node that wrote the newest piece keeps writing, and the others only read its
+ * The nodes do not elect a writer. The node that wrote the newest piece keeps writing, and the others ask it for its
  * headers. One of them steps in if something stays uncopied for too long. So if the destination is a local folder, each
  * node writes an archive of its own.
  */
@@ -11,13 +11,18 @@ import { limited, reasonOf, type LogHold, type OperatedRuntime } from '@gaios/en
 import type { MachineServices } from '@gaios/services/internal';
 import type { BackupStatus } from '../api/backup-types.ts';
 import { groupsText } from '../util/lists.ts';
-import { gapName, LogArchive, type PieceName, type Start } from './archive.ts';
+import { gapName, LogArchive, type Start } from './archive.ts';
+import { Coverage } from './coverage.ts';
 import { confirmed, newsIn, nextPiece, type Archived } from './next-piece.ts';
-import { completeMsOf, isSamePoint, keyOf, type GroupLife, type Header, type Position } from './piece.ts';
+import { believed, completeMsOf, FORMAT, isSamePoint, keyOf } from './piece.ts';
+import type { GroupLife, Header, PieceName, Position } from './piece.ts';
+import { ARCHIVE_TOPIC, type NewestRequest } from './responder.ts';
 import type { ArchiveStore } from './store.ts';
-import { Surveyor, type Survey } from './surveyor.ts';
+import { ANSWER_MS, Surveyor, type Survey } from './surveyor.ts';
 
 export interface ArchiverParts {
+  /** The destination, as the option names it. */
+  readonly to: string;
   readonly everyMs: number;
   readonly store: ArchiveStore;
   /** The gid of group 0. Undefined while this node does not know it, or is still starting. */
@@ -34,16 +39,26 @@ export interface ArchiverParts {
   readonly onNoBackup: () => void;
 }
 
+interface Newest {
+  readonly name: PieceName;
+  /** Undefined if the piece or its base is damaged. */
+  readonly header: Header | undefined;
+}
+
 /**
  * How many intervals a node waits before it steps in: `writer` if the writer of the newest piece is up, plus `other`
  * for each other live node with a lower id.
  */
 const PATIENCE = { writer: 3, other: 2 };
 /**
- * How often a node of an idle cluster lists the destination, and the longest wait between two calls of `onNoBackup`.
+ * How often a node that writes nothing lists the destination, and the longest wait between two calls of `onNoBackup`.
  */
 const REMINDER_MS = 60_000;
+/** The least time between two searches for missing pieces. The schedule looks every five minutes. */
+const CHECK_MS = 240_000;
 const FLUSH_MS = 2_000;
+/** How long a node that closes waits for the destination. */
+const FINISH_MS = 5_000;
 const JOINING_MS = 250;
 const SHARE_MS = 1_000;
 
@@ -52,7 +67,7 @@ export class LogArchiver {
   readonly #parts: ArchiverParts;
   readonly #surveyor: Surveyor;
   #archive: LogArchive | undefined;
-  #newest: { readonly name: PieceName; readonly header: Header | undefined } | undefined;
+  #newest: Newest | undefined;
   /** The highest sequence number that this node has seen. It never goes back, even if somebody deletes pieces. */
   #sequence = 0;
   /**
@@ -62,8 +77,8 @@ export class LogArchiver {
   /** Each item that the archive lacks (see `newsIn`), with the number of checks for which it has been waiting. */
   #waiting: ReadonlyMap<string, number> = new Map();
   #listedMs = -Infinity;
-  /** The start of each complete backup, which closes the gap before it. Undefined if no backup is known. */
-  #starts: ReadonlyMap<string, Start> | undefined;
+  #coverage = new Coverage();
+  #checkedMs = -Infinity;
   #reminder = { atMs: -Infinity, waitMs: 0 };
   #share = { untilMs: -Infinity, share: 1 };
   #failure: string | undefined;
@@ -79,20 +94,28 @@ export class LogArchiver {
   }
 
   get status(): NonNullable<BackupStatus['log']> {
-    const { everyMs } = this.#parts;
-    const atMs = this.#openGap?.completeMs ?? completeMsOf([...this.#positions.values()]);
-    const isRestorable = atMs > 0 && this.#starts !== undefined;
+    const restorable = this.#restorable;
+    const hasGap = this.#newest !== undefined && this.#coverage.hasBackup && !this.#isCovered;
     return {
-      everyMs,
-      ...(isRestorable && { restorable: { atMs, ageMs: Math.max(0, this.#surveyor.nowMs - atMs) } }),
-      ...(this.#openGap && { hasGap: true }),
+      everyMs: this.#parts.everyMs,
+      ...(restorable && { restorable }),
+      ...(hasGap && { hasGap }),
       ...(this.#failure !== undefined && { failure: this.#failure }),
     };
   }
 
-  /** Whether the archive has a gap after which no complete backup was begun. */
+  /**
+   * Whether this node should make a backup out of turn, because none leads to the end of the archive. Without a recorded
+   * gap that is left to the writer, so that the nodes of a new cluster do not all begin at once.
+   */
   get needsBackup(): boolean {
-    return this.#openGap !== undefined;
+    return !this.#isCovered && (this.#gap !== undefined || this.#isWriter);
+  }
+
+  /** Answers `#askWriter` of another node. */
+  newestFor({ to, gid }: NewestRequest): Newest | undefined {
+    const isCurrent = to === this.#parts.to && gid === this.#archive?.gid && this.#failure === undefined;
+    return isCurrent ? this.#newest : undefined;
   }
 
   start(): void {
@@ -103,6 +126,21 @@ export class LogArchiver {
       const waitMs = this.#archive === undefined ? JOINING_MS : fromMs + everyMs - clock.monotonicMs();
       if (!this.#isStopped) this.#timer = clock.setTimer(Math.max(1, Math.ceil(waitMs)), () => this.start());
     });
+  }
+
+  /** Copies the rest of the log, and stops. Resolves within five seconds, and never rejects. */
+  async finish(): Promise<void> {
+    const { clock, telemetry } = this.#runtime.node;
+    const copyRest = async (): Promise<string | undefined> => {
+      await this.#enqueue(true);
+      // The archive must end with a piece without entries.
+      if (this.#failure === undefined && this.#newest?.header?.runs.length !== 0) await this.#enqueue(true);
+      return this.#failure;
+    };
+    const reason = await limited(clock, copyRest(), { timeoutMs: FINISH_MS, facts: {} }).catch(reasonOf);
+    this.stop();
+    if (reason !== undefined)
+      telemetry.log('warn', 'the node closes without archiving the rest of the log', { reason });
   }
 
   /** Stops archiving. It does not wait for the destination, which may hang. */
@@ -125,28 +163,26 @@ export class LogArchiver {
     await this.flush();
     const archive = this.#openOrLast();
     if (archive === undefined) throw new GaiosError('UNAVAILABLE', 'the log archive is not open');
-    await archive.recordStart({
-      backup,
-      sequence: this.#newest?.name.sequence ?? 0,
-      gap: gapName(this.#newest?.header?.gap),
-    });
+    await archive.recordStart({ backup, sequence: this.#base?.sequence ?? 0, gap: gapName(this.#gap) });
   }
 
-  /** Notes which gaps are closed by a later backup. Call it with the names of all complete backups of this cluster. */
+  /** Finds out whether a backup leads to the end of the archive. Call it with the names of all complete backups. */
   async backupsAre(names: readonly string[]): Promise<void> {
-    const starts = (await this.#openOrLast()?.listStarts()) ?? [];
-    // Two attempts within a second have the same name, and nothing tells which has succeeded. So they must agree on the
-    // gap.
-    const known = names.flatMap((name) => {
-      const own = starts.filter(({ backup }) => backup === name);
-      return new Set(own.map(({ gap }) => gap)).size === 1 ? [[name, own[0]!] as const] : [];
-    });
-    this.#starts = names.length === 0 ? undefined : new Map(known);
+    const archive = this.#openOrLast();
+    if (archive === undefined) return;
+    const [{ clock, telemetry }, coverage] = [this.#runtime.node, this.#coverage];
+    coverage.backupsAre(names, await archive.listStarts());
+    if (!coverage.hasStart || clock.monotonicMs() < this.#checkedMs + CHECK_MS) return;
+    const last = this.#newest?.name ?? (await archive.newest());
+    const sequence = await coverage.check(archive, last?.sequence ?? 0);
+    this.#checkedMs = clock.monotonicMs();
+    if (sequence !== undefined)
+      telemetry.log('warn', 'a piece of the log archive is missing; a new backup follows', { sequence });
   }
 
   /** Where the archive was at the beginning of a backup that `backupsAre` has named. */
   startOf(backup: string): Start | undefined {
-    return this.#starts?.get(backup);
+    return this.#coverage.startOf(backup);
   }
 
   /** See `LogArchive.prune`. */
@@ -154,10 +190,40 @@ export class LogArchiver {
     await this.#open()?.prune(...kept);
   }
 
+  get #gap(): Header['gap'] {
+    return this.#newest?.header?.gap;
+  }
+
+  /** Whether a complete backup leads to the end of the archive. */
+  get #isCovered(): boolean {
+    return this.#coverage.leadsBeyond(this.#gap);
+  }
+
+  get #isWriter(): boolean {
+    return this.#newest?.name.nodeId === this.#runtime.node.nodeId;
+  }
+
+  /** The full header on which the newest one rests, or else the newest one itself. */
+  get #base(): PieceName | undefined {
+    return this.#newest?.header?.base?.name ?? this.#newest?.name;
+  }
+
   /** The latest gap, unless a complete backup was begun after it. */
   get #openGap(): Header['gap'] {
-    const gap = this.#newest?.header?.gap;
-    return [...(this.#starts?.values() ?? [])].some((start) => start.gap === gapName(gap)) ? undefined : gap;
+    return this.#isCovered ? undefined : this.#gap;
+  }
+
+  get #restorable(): NonNullable<BackupStatus['log']>['restorable'] {
+    if (!this.#coverage.hasStart || (!this.#isCovered && this.#gap === undefined)) return undefined;
+    const { nowMs } = this.#surveyor;
+    const gap = this.#openGap;
+    const endOf = (positions: readonly Position[]): number =>
+      believed(gap?.completeMs ?? completeMsOf(positions), nowMs);
+    const atMs = endOf([...this.#positions.values()]);
+    const archivedMs = Math.min(atMs, endOf(this.#newest?.header?.positions ?? []));
+    if (archivedMs === 0) return undefined;
+    // If the gap began during a backup, that backup has later data, and a restore refuses the time before the gap.
+    return { atMs, ageMs: Math.max(0, nowMs - atMs), ...(gap === undefined && { archivedMs }) };
   }
 
   get #archived(): Archived {
@@ -185,7 +251,7 @@ export class LogArchiver {
     if (gid === undefined || this.#isStopped) return undefined;
     // After the first call, the gid changes only when group 0 was repaired, which begins a new archive.
     if (gid !== this.#archive?.gid) {
-      [this.#sequence, this.#listedMs, this.#starts] = [0, -Infinity, undefined];
+      [this.#sequence, this.#listedMs, this.#coverage] = [0, -Infinity, new Coverage()];
       this.#adopt(undefined);
       this.#archive = new LogArchive(this.#parts.store, gid);
     }
@@ -216,22 +282,35 @@ export class LogArchiver {
   }
 
   /**
-   * Checks what the archive lacks, and writes one piece if it is this node's turn. Resolves with true if that piece was
-   * full.
+   * Checks what the archive lacks, and writes one piece if it is this node's turn. Resolves with true if another
+   * look should follow at once.
    */
   async #look(isUrgent: boolean): Promise<boolean> {
     const { clock } = this.#runtime.node;
     const archive = this.#open();
     if (archive === undefined) return false;
-    const mayBeIdle = this.#waiting.size === 0 && clock.monotonicMs() < this.#listedMs + REMINDER_MS;
-    if (mayBeIdle && !isUrgent && (await this.#survey()).news.length === 0) return false;
-    // Read the header first. If it were newer than the survey, the log would seem to have been rolled back.
-    await this.#readNewest(archive);
-    const { survey, news } = await this.#survey();
+    const mustList = isUrgent || clock.monotonicMs() >= this.#listedMs + REMINDER_MS;
+    if (!mustList && this.#waiting.size === 0 && (await this.#survey(false)).news.length === 0) return false;
+    // Get the header first. If it were newer than the survey, the log would seem to have been rolled back.
+    const isFromPeer = !mustList && (await this.#askWriter(archive));
+    if (!isFromPeer) await this.#readNewest(archive);
+    const { survey, news } = await this.#survey(isUrgent);
     this.#waiting = new Map(news.map((each) => [each, (this.#waiting.get(each) ?? -1) + 1]));
     const patience = isUrgent ? 0 : this.#patience;
     const isDue = [...this.#waiting.values()].some((looks) => looks >= patience);
-    return isDue && this.#parts.mayWrite() && this.#write(archive, survey);
+    if (!isDue || !this.#parts.mayWrite()) return false;
+    if (!isFromPeer) return this.#write(archive, survey, isUrgent);
+    // A piece must continue what the destination has.
+    this.#listedMs = -Infinity;
+    return true;
+  }
+
+  /**
+   * Whether the next header may be sparse. A backup and a clean stop get a full one. So a backup needs no earlier piece,
+   * and Gaios 0.6.0 can go on with the archive.
+   */
+  #maySpare(isUrgent: boolean): boolean {
+    return !isUrgent && this.#surveyor.format === FORMAT;
   }
 
   get #patience(): number {
@@ -242,17 +321,23 @@ export class LogArchiver {
     return writer === nodeId ? 0 : (nodeIds.includes(writer) ? PATIENCE.writer : 0) + rank * PATIENCE.other;
   }
 
-  async #survey(): Promise<{ readonly survey: Survey; readonly news: readonly string[] }> {
+  async #survey(isUrgent: boolean): Promise<{ readonly survey: Survey; readonly news: readonly string[] }> {
     const survey = await this.#surveyor.survey(this.#positions);
     this.#positions = new Map(Array.from(this.#positions, ([key, each]) => [key, confirmed(each, survey)]));
-    const { positions = [], runs = [] } = this.#newest?.header ?? {};
+    const { positions = [], runs = [], base } = this.#newest?.header ?? {};
     const groups = [...survey.groups.values()];
     // The archive must end with a piece without entries, for two reasons. A restore to the end stops at the time of the
     // newest piece, so that time must be later than all entries. And the newest piece never expires, so it must not
     // hold entries that a purge is to erase.
     const endMs = completeMsOf(positions);
     const isEarly = groups.some(({ replicas }) => (replicas[0]?.nowMs ?? 0) > endMs);
-    const needsEnd = runs.length > 0 || (isEarly && groups.every(({ isCertain }) => isCertain));
+    // A piece from a clock that was ahead promises too much, until a later piece refutes it.
+    const isAhead = positions.some(({ completeMs }) => believed(completeMs, survey.atMs) < completeMs);
+    const hasWrongTime = isAhead || (isEarly && groups.every(({ isCertain }) => isCertain));
+    const needsEnd =
+      runs.length > 0 ||
+      (hasWrongTime && survey.isTimeAgreed) ||
+      (base !== undefined && !this.#maySpare(isUrgent));
     return {
       survey,
       news: [...newsIn(survey, this.#archived), ...(needsEnd ? [`end ${this.#sequence}`] : [])],
@@ -271,16 +356,33 @@ export class LogArchiver {
         if (error instanceof GaiosError && error.code === 'CHECKPOINT_DAMAGED') return undefined;
         throw error;
       });
-      this.#adopt({ name, header });
+      this.#adopt({ name, header: header?.lacksBase === true ? undefined : header });
     }
     this.#listedMs = this.#runtime.node.clock.monotonicMs();
+  }
+
+  /**
+   * Takes the newest header from the node that wrote the last one, which saves two requests to the destination. That
+   * node shares the destination, since its piece was found there. Resolves with false if it cannot tell.
+   */
+  async #askWriter({ gid }: LogArchive): Promise<boolean> {
+    const known = this.#newest?.name;
+    if (known === undefined || this.#isWriter || !this.#surveyor.nodeIds.includes(known.nodeId)) return false;
+    const request: NewestRequest = { ask: 'newest', groupIdx: 0, to: this.#parts.to, gid };
+    const newest = (await this.#runtime.services
+      .askPeer(known.nodeId, ARCHIVE_TOPIC, request, { timeoutMs: ANSWER_MS })
+      .catch(() => undefined)) as Newest | undefined;
+    if (newest?.header === undefined || newest.name.sequence < known.sequence || gid !== this.#archive?.gid)
+      return false;
+    this.#adopt(newest);
+    return true;
   }
 
   #saw(sequence: number): void {
     this.#sequence = Math.max(this.#sequence, sequence);
   }
 
-  #adopt(newest: { readonly name: PieceName; readonly header: Header | undefined } | undefined): void {
+  #adopt(newest: Newest | undefined): void {
     this.#newest = newest;
     this.#saw(newest?.name.sequence ?? 0);
     const later = (position: Position): Position => {
@@ -290,33 +392,29 @@ export class LogArchiver {
     this.#positions = new Map(newest?.header?.positions.map((each) => [keyOf(each), later(each)]));
   }
 
-  async #write(archive: LogArchive, survey: Survey): Promise<boolean> {
+  async #write(archive: LogArchive, survey: Survey, isUrgent: boolean): Promise<boolean> {
     const { nodeId, telemetry } = this.#runtime.node;
-    const { broken, isFull, ...next } = await nextPiece(survey, this.#archived, this.#surveyor);
+    const { broken, resolved, hasMore, ...next } = await nextPiece(survey, this.#archived, this.#surveyor);
     if (this.#isStopped || next.positions.length === 0 || archive !== this.#archive) return false;
     const before = this.#newest?.header;
     const name = { sequence: this.#sequence + 1, atMs: survey.atMs, nodeId };
     const isLost = before === undefined && this.#sequence > 0;
     const completeMs = this.#openGap?.completeMs ?? completeMsOf([...this.#positions.values()]);
-    const gap = isLost || broken.length > 0 ? { sequence: name.sequence, nodeId, completeMs } : before?.gap;
-    await archive.write(name, { ...next, gap });
-    this.#adopt({
-      name,
-      header: { ...next, gap, runs: next.runs.map(({ groupIdx, life }) => ({ groupIdx, life })) },
-    });
+    const why = whyGap(isLost, broken, resolved);
+    const gap = why === undefined ? before?.gap : { sequence: name.sequence, nodeId, completeMs };
+    const candidate = why === undefined && this.#maySpare(isUrgent) ? this.#base : undefined;
+    const base = await archive.write(name, { ...next, gap }, candidate);
+    const runs = next.runs.map(({ groupIdx, life }) => ({ groupIdx, life }));
+    this.#adopt({ name, header: { ...next, gap, base, runs } });
     // The first piece needs no warning: an archive that begins in the middle of a log has lost nothing.
-    if (gap?.sequence === name.sequence && name.sequence > 1) {
-      const why = isLost
-        ? 'its newest piece is missing or damaged'
-        : `the log of ${groupsText(broken)} was deleted or replaced before it was copied`;
+    if (why !== undefined && name.sequence > 1)
       telemetry.log('warn', `the log archive has a gap, because ${why}; a new backup follows`, {});
-    }
-    return isFull;
+    return hasMore;
   }
 
   #remind(): void {
     const nowMs = this.#runtime.node.clock.monotonicMs();
-    if (!this.needsBackup && this.#starts !== undefined) this.#reminder = { atMs: -Infinity, waitMs: 0 };
+    if (this.#isCovered) this.#reminder = { atMs: -Infinity, waitMs: 0 };
     else if (nowMs >= this.#reminder.atMs) {
       const waitMs = Math.min(REMINDER_MS, Math.max(JOINING_MS, 2 * this.#reminder.waitMs));
       this.#reminder = { atMs: nowMs + waitMs, waitMs };
@@ -324,3 +422,15 @@ export class LogArchiver {
     }
   }
 }
+
+/** Why the next piece records a gap. Undefined if it does not. */
+const whyGap = (
+  isLost: boolean,
+  broken: readonly number[],
+  resolved: readonly number[],
+): string | undefined => {
+  if (isLost) return 'its newest piece is missing or damaged';
+  if (broken.length > 0)
+    return `the log of ${groupsText(broken)} was deleted or replaced before it was copied`;
+  return resolved.length > 0 ? `a fork of ${groupsText(resolved)} was resolved` : undefined;
+};

@@ -32,7 +32,8 @@ export class LogCursor {
   /**
    * Returns the entries of a piece that are new. Call it with each piece, in order. After an error, `completeMs` is the
    * last time that can be restored.
-   * @throws GaiosError CHECKPOINT_INCOMPLETE at a gap or after a missing piece, CHECKPOINT_DAMAGED for another history
+   * @throws GaiosError CHECKPOINT_INCOMPLETE at a gap (with `facts.isGap`) or after a missing piece,
+   * CHECKPOINT_DAMAGED for another history
    */
   take(piece: Piece): ArchivedEntry[] {
     try {
@@ -56,6 +57,7 @@ export class LogCursor {
       if (isAtEnd || (end.instanceId < this.point.instanceId && this.point.instanceId < position!.instanceId))
         throw this.#error(
           `has a gap after instance ${this.point.instanceId}; later times need a later backup`,
+          { isGap: true },
         );
     }
     // A piece that ends before the cursor cannot show whether the misfit counts.
@@ -94,14 +96,15 @@ export class LogCursor {
     if (instanceId > own.instanceId)
       throw this.#error(`lacks the instances ${own.instanceId + 1} to ${instanceId}: a piece is missing`);
     if (instanceId === own.instanceId && checksum !== own.checksum)
-      throw this.#error(`has another history at instance ${instanceId}`, 'CHECKPOINT_DAMAGED');
+      throw this.#error(`has another history at instance ${instanceId}`, {}, 'CHECKPOINT_DAMAGED');
   }
 
   #error(
     why: string,
+    more: { readonly isGap?: true } = {},
     code: 'CHECKPOINT_INCOMPLETE' | 'CHECKPOINT_DAMAGED' = 'CHECKPOINT_INCOMPLETE',
   ): GaiosError {
-    const facts = { groupIdx: this.#group.groupIdx, ...this.point, completeMs: this.completeMs };
+    const facts = { groupIdx: this.#group.groupIdx, ...this.point, completeMs: this.completeMs, ...more };
     return new GaiosError(code, `the archived log of group ${facts.groupIdx} ${why}`, { facts });
   }
 }

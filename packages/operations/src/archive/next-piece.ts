@@ -1,9 +1,9 @@
 /** Compares the archive with a survey of the cluster, and gathers the piece that brings it up to date. */
 
-import { chainChecksum } from '@gaios/engine/internal';
+import { chainChecksum, hasKeptState } from '@gaios/engine/internal';
 import type { SkipRecord } from '@gaios/services/internal';
 import { eachAtOnce } from '../util/at-once.ts';
-import { isSamePoint, keyOf, type Piece, type Position, type Run } from './piece.ts';
+import { believedAt, isSamePoint, keyOf, type Piece, type Position, type Run } from './piece.ts';
 import type { Survey, SurveyedGroup, Surveyor } from './surveyor.ts';
 
 /** The size at which a piece is full. Pages that are still being read at that moment are added anyway. */
@@ -19,7 +19,10 @@ export interface Archived {
 export interface NextPiece extends Omit<Piece, 'gap'> {
   /** The groups whose log does not continue that of the archive. */
   readonly broken: readonly number[];
-  readonly isFull: boolean;
+  /** The groups in which an operator has resolved a fork. No replay may pass that entry, so it is left out as a gap. */
+  readonly resolved: readonly number[];
+  /** Whether another piece should follow at once. */
+  readonly hasMore: boolean;
 }
 
 const skipKey = ({ nonce, handler }: SkipRecord): string => `skip ${nonce}/${handler}`;
@@ -47,7 +50,9 @@ export const newsIn = ({ groups, skips }: Survey, { positions, skips: known }: A
 /**
  * Returns the position with `completeMs` advanced to the time of the survey, if the group certainly has no later entry.
  */
-export const confirmed = (position: Position, { groups, atMs }: Survey): Position => {
+export const confirmed = (given: Position, { groups, atMs, isTimeAgreed }: Survey): Position => {
+  if (!isTimeAgreed) return given;
+  const position = believedAt(given, atMs);
   const group = groups.get(keyOf(position));
   const isComplete = group?.isCertain === true && isSamePoint(group.replicas[0]!, position);
   return isComplete ? { ...position, completeMs: Math.max(position.completeMs, atMs) } : position;
@@ -60,7 +65,8 @@ export const nextPiece = async (
 ): Promise<NextPiece> => {
   const ended = [...archived.positions.values()].filter((each) => !survey.groups.has(keyOf(each)));
   const [positions, runs, broken]: [Position[], Run[], number[]] = [[], [], []];
-  let bytes = 0;
+  const resolved: number[] = [];
+  let [bytes, hasMore] = [0, false];
   const copy = async (old: Position, group: SurveyedGroup): Promise<Position> => {
     const { groupIdx, life, replicas, isCertain } = group;
     const target = replicas[0] ?? old;
@@ -71,12 +77,20 @@ export const nextPiece = async (
     while (instanceId < last && bytes < PIECE_BYTES) {
       const page = await source.read(group, instanceId + 1, target.instanceId);
       if (page.length === 0) break;
-      for (const value of page) {
+      const keptAt = page.findIndex(hasKeptState);
+      hasMore ||= keptAt >= 0;
+      if (keptAt === 0 && run.values.length === 0) {
+        ended.push(old);
+        resolved.push(groupIdx);
+        return { ...old, instanceId: instanceId + 1, checksum: chainChecksum(checksum, page[0]!) };
+      }
+      for (const value of keptAt < 0 ? page : page.slice(0, keptAt)) {
         run.values.push(value);
         checksum = chainChecksum(checksum, value);
         bytes += value.length;
         instanceId++;
       }
+      if (keptAt >= 0) break;
     }
     // The log does not continue the archive if it was deleted too early, repaired, or rolled back with the only disk.
     const isBroken =
@@ -105,5 +119,6 @@ export const nextPiece = async (
   );
   const skips = new Map([...archived.skips, ...survey.skips].map((each) => [skipKey(each), each]));
   positions.sort((a, b) => a.groupIdx - b.groupIdx);
-  return { positions, ended, skips: [...skips.values()], runs, broken, isFull: bytes >= PIECE_BYTES };
+  hasMore ||= bytes >= PIECE_BYTES;
+  return { positions, ended, skips: [...skips.values()], runs, broken, resolved, hasMore };
 };

@@ -1,13 +1,30 @@
 /**
  * One piece of the log archive as bytes (docs/internals/storage.md, "The log archive"): a prefix, a header, and the
- * values of its runs. The header describes the whole archive up to this piece. So a node takes over from the newest
- * header alone, and a reader notices a missing piece at the next one.
+ * values of its runs. The header describes the whole archive up to this piece, together with its base if it is
+ * sparse. So a node takes over from the newest header, and a reader notices a missing piece at the next one.
  */
 
 import { createHash } from 'node:crypto';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { GaiosError } from '@gaios/sm-base';
 import type { SkipRecord } from '@gaios/services/internal';
+
+export interface PieceName {
+  /** The piece's sequence number, counted from 1. */
+  readonly sequence: number;
+  /** When the piece was written, in ms since 1970. Only its header tells which time can be restored. */
+  readonly atMs: number;
+  readonly nodeId: number;
+  /** Whether another piece has the same number. If so, later pieces may continue that sibling instead of this piece. */
+  readonly hasSibling?: boolean;
+}
+
+/** The piece whose positions a sparse header leaves out (sparse.ts). */
+export interface Base {
+  readonly name: PieceName;
+  /** The `completeMs` of the groups that are left out. */
+  readonly completeMs: number;
+}
 
 /** A place in the log of a group. */
 export interface LogPoint {
@@ -53,6 +70,10 @@ export interface Header {
   /** The latest gap: the first piece after it, and the last time before it that can be restored, or 0. */
   readonly gap?:
     { readonly sequence: number; readonly nodeId?: number; readonly completeMs: number } | undefined;
+  /** Set if the header is stored sparse. `LogArchive` fills in the positions. */
+  readonly base?: Base | undefined;
+  /** The base cannot be read, so `positions` lacks the idle groups. This is not stored. */
+  readonly lacksBase?: boolean | undefined;
 }
 
 export interface Piece extends Header {
@@ -72,7 +93,8 @@ interface StoredHeader extends Header {
 }
 
 const MAGIC = Buffer.from('GAIOSLOG');
-const FORMAT = 1;
+/** Only a sparse header has format 2. */
+export const FORMAT = 2;
 /**
  * The offsets of what follows the magic: the format (u32), the length of the header (u32), a SHA-256, and the header.
  * The hash covers the bytes before it and the header.
@@ -88,6 +110,16 @@ export const isSamePoint = (a: LogPoint, b: LogPoint): boolean =>
 export const completeMsOf = (positions: readonly Position[]): number =>
   positions.length === 0 ? 0 : positions.reduce((least, each) => Math.min(least, each.completeMs), Infinity);
 
+/** How far the clocks of two writers may differ before `believed` takes one for wrong. */
+const SKEW_MS = 2_000;
+
+/** A `completeMs`, or 0 if a later reading of the time shows that it came from a clock that was ahead. */
+export const believed = (completeMs: number, laterMs: number): number =>
+  completeMs > laterMs + SKEW_MS ? 0 : completeMs;
+
+export const believedAt = (position: Position, laterMs: number): Position =>
+  believed(position.completeMs, laterMs) === position.completeMs ? position : { ...position, completeMs: 0 };
+
 const sha256 = (...parts: Uint8Array[]): Buffer =>
   parts.reduce((hash, part) => hash.update(part), createHash('sha256')).digest();
 
@@ -101,7 +133,7 @@ export const encodePiece = (path: string, { runs, ...fields }: Piece): Buffer<Ar
   };
   const header = deflateRawSync(JSON.stringify(stored), { level: 1 });
   const prefix = Buffer.concat([MAGIC], HASH_AT);
-  prefix.writeUInt32BE(FORMAT, FORMAT_AT);
+  prefix.writeUInt32BE(fields.base === undefined ? 1 : FORMAT, FORMAT_AT);
   prefix.writeUInt32BE(header.length, LENGTH_AT);
   return Buffer.concat([prefix, sha256(prefix, header), header, body]);
 };
@@ -127,13 +159,13 @@ export const decodeHeader = (path: string, bytes: Buffer): StoredHeader => {
 
 /** @throws GaiosError CHECKPOINT_DAMAGED, STORAGE_NEWER_FORMAT */
 export const decodePiece = (path: string, bytes: Buffer): Piece => {
-  const { positions, ended, skips, gap, runs, valuesSha256 } = decodeHeader(path, bytes);
+  const { positions, ended, skips, gap, base, runs, valuesSha256 } = decodeHeader(path, bytes);
   let at = headerEnd(bytes);
   if (sha256(bytes.subarray(at)).toString('hex') !== valuesSha256)
     throw damaged(path, 'is damaged: its entries do not match their hash');
   const next = (length: number): Uint8Array => bytes.subarray(at, (at += length));
   const filled = runs.map(({ lengths, ...run }) => ({ ...run, values: lengths.map(next) }));
-  return { positions, ended, skips, gap, runs: filled };
+  return { positions, ended, skips, gap, base, runs: filled };
 };
 
 const damaged = (path: string, why: string): GaiosError =>

@@ -6,7 +6,7 @@
 import { GaiosError } from '@gaios/sm-base';
 import type { OperatedGroup, OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices, SkipRecord } from '@gaios/services/internal';
-import type { GroupLife, LogPoint } from './piece.ts';
+import { FORMAT, type GroupLife, type LogPoint } from './piece.ts';
 
 export const ARCHIVE_TOPIC = 'archive';
 
@@ -33,6 +33,8 @@ export interface ReplicaState extends GroupLife, LogPoint {
 export interface NodeState {
   /** Identifies the node's process, and changes with each start. */
   readonly process: string;
+  /** The newest format of pieces that the node reads. Absent in 0.6.0, which reads format 1. */
+  readonly format?: number;
   readonly replicas: readonly ReplicaState[];
   /** The groups that exist, as its replica of group 0 knows them. */
   readonly groups: readonly (GroupLife & { readonly isFounded: boolean })[];
@@ -59,11 +61,20 @@ export interface ReadRequest extends GroupLife {
 
 export type ArchiveRequest = SurveyRequest | ReadRequest;
 
+/** Asks an archiver for the newest piece that it knows of at this destination. Gaios 0.6.0 refuses it. */
+export interface NewestRequest {
+  readonly ask: 'newest';
+  readonly groupIdx: 0;
+  readonly to: string;
+  readonly gid: number;
+}
+
 export const BARRIER_MS = 1_000;
 const PAGE_BYTES = 1024 * 1024;
 
 export const isArchiveRequest = (fields: Readonly<Record<string, unknown>>): boolean => {
   const { ask, barriers = [], life, generation, from, to } = fields;
+  if (ask === 'newest') return true;
   const numbers = ask === 'survey' ? barriers : ask === 'read' && [life, generation, from, to];
   return Array.isArray(numbers) && numbers.every(Number.isSafeInteger);
 };
@@ -79,7 +90,7 @@ const survey = async (
 ): Promise<NodeState> => {
   const { groups, calls, directory, services, node } = runtime;
   const passed = barriers?.map((groupIdx) =>
-    calls.readBarrier(groupIdx, { timeoutMs: BARRIER_MS }).then(
+    calls.ownBarrier(groupIdx, BARRIER_MS).then(
       () => groups.at(groupIdx),
       () => undefined,
     ),
@@ -87,6 +98,7 @@ const survey = async (
   const asked = passed === undefined ? groups.all : await Promise.all(passed);
   return {
     process: `${node.self.storageId}/${node.self.boot}`,
+    format: FORMAT,
     replicas: asked.flatMap((each) => (each === undefined || each.isStopped ? [] : stateOf(each))),
     groups: directory
       .show()

@@ -8,7 +8,7 @@ import { isS3, s3Address } from '../api/backup-options.ts';
 import type { S3Options } from '../api/backup-types.ts';
 
 export interface ArchiveStore {
-  /** The names of the files and folders in a folder. It may leave out those that sort before `after`. */
+  /** The names of the files and folders in a folder, or in the destination itself for `''`. It may leave out those that sort before `after`. */
   list(folder: string, after?: string): Promise<readonly string[]>;
   read(path: string): AsyncIterable<Uint8Array>;
   /** The file appears whole or not at all, and is durable when this resolves. */
@@ -65,7 +65,8 @@ const inBucket = (to: string, s3: S3Options, ports: S3Ports): ArchiveStore => {
   const bucket = new Bucket(name, s3, ports);
   const prefix = key === '' || key.endsWith('/') ? key : `${key}/`;
   return {
-    list: (folder, after) => bucket.list(`${prefix}${folder}/`, { after, folders: true }),
+    list: (folder, after) =>
+      bucket.list(folder === '' ? prefix : `${prefix}${folder}/`, { after, folders: true }),
     read: (path) => bucket.download(prefix + path),
     put: (path, bytes) => bucket.put(prefix + path, bytes),
     remove: (path) => bucket.delete(prefix + path),

@@ -9,7 +9,7 @@
 import type { OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices, SkipRecord } from '@gaios/services/internal';
 import { groupBy } from '../util/lists.ts';
-import { keyOf, type GroupLife, type Position } from './piece.ts';
+import { FORMAT, keyOf, type GroupLife, type Position } from './piece.ts';
 import { answerArchiver, ARCHIVE_TOPIC, BARRIER_MS } from './responder.ts';
 import type { ArchiveRequest, NodeState, ReplicaState, SurveyRequest } from './responder.ts';
 
@@ -27,6 +27,8 @@ export interface SurveyedGroup extends GroupLife {
 export interface Survey {
   /** When the survey began, by the clocks of the cluster. */
   readonly atMs: number;
+  /** Whether the clocks of a majority back `atMs`. If not, the survey proves nothing about any time. */
+  readonly isTimeAgreed: boolean;
   /**
    * All groups that exist, by `keyOf`. If the state of group 0 is not certain, these are the groups that the archive
    * has.
@@ -35,7 +37,7 @@ export interface Survey {
   readonly skips: readonly SkipRecord[];
 }
 
-const ANSWER_MS = BARRIER_MS + 500;
+export const ANSWER_MS = BARRIER_MS + 500;
 const READ_MS = 10_000;
 const GROUP_0 = keyOf({ groupIdx: 0, life: 0 });
 
@@ -43,18 +45,36 @@ export class Surveyor {
   readonly #runtime: OperatedRuntime<MachineServices>;
   /** For each group that was certain in the last survey, the processes of its members, if all of them answered. */
   #witnesses = new Map<string, string>();
+  /** The format that each node has named in its last answer. */
+  readonly #formats = new Map<number, number>();
 
   constructor(runtime: OperatedRuntime<MachineServices>) {
     this.#runtime = runtime;
   }
 
-  /** The time that a leader would give to an entry now. This node's own clock may be wrong. */
+  /** The best reading of the time that this node has. Its own clock is the last resort. */
   get nowMs(): number {
+    const { node, liveness } = this.#runtime;
+    const own = { nowMs: node.clock.monotonicMs(), wallMs: node.clock.wallMs() };
+    return Math.floor(this.#agreedMs ?? liveness.clusterClock.agreedMs(own) ?? own.wallMs);
+  }
+
+  /** The time that a leader would give to an entry now. Undefined unless the clocks of a majority back it. */
+  get #agreedMs(): number | undefined {
     const { node, liveness, groups } = this.#runtime;
     const own = { nowMs: node.clock.monotonicMs(), wallMs: node.clock.wallMs() };
     const voters = groups.at(0)?.view.configuration;
-    if (voters === undefined || liveness.clusterClock.isConfirmed(voters, own)) return own.wallMs;
-    return Math.floor(liveness.clusterClock.estimate(voters, own, own.wallMs)?.timeMs ?? own.wallMs);
+    if (voters === undefined) return undefined;
+    if (liveness.clusterClock.isConfirmed(voters, own)) return own.wallMs;
+    const estimate = liveness.hasSlept ? undefined : liveness.clusterClock.estimate(voters, own, own.wallMs);
+    return estimate?.isGuess === false ? estimate.timeMs : undefined;
+  }
+
+  /** The newest format that all members of group 0 are known to read, and all other nodes that have answered. */
+  get format(): number {
+    const members = this.#runtime.groups.at(0)?.members.map(({ nodeId }) => nodeId) ?? [];
+    const others = this.nodeIds.filter((each) => this.#formats.has(each));
+    return Math.min(FORMAT, ...[...members, ...others].map((each) => this.#formats.get(each) ?? 1));
   }
 
   /** This node, and the peers that are up. */
@@ -64,8 +84,10 @@ export class Surveyor {
   }
 
   async survey(archived: ReadonlyMap<string, Position>): Promise<Survey> {
-    const atMs = this.nowMs;
+    const agreedMs = this.#agreedMs;
+    const atMs = Math.floor(agreedMs ?? this.nowMs);
     const first = await this.#askEach(this.nodeIds.map((nodeId) => [nodeId, {}]));
+    for (const [nodeId, { format = 1 }] of first) this.#formats.set(nodeId, format);
     const witnesses = new Map<string, string>();
     const doubted: Replica[] = [];
     const found = replicasIn(first);
@@ -100,7 +122,8 @@ export class Surveyor {
         each.isFounded || archived.has(keyOf(each)) || (found.get(keyOf(each))?.[0]?.instanceId ?? 0) > 0,
     );
     const groups = new Map((existing ?? [...archived.values()]).map(surveyed));
-    return { atMs, groups, skips: [...first.values(), ...second.values()].flatMap(({ skips }) => skips) };
+    const skips = [...first.values(), ...second.values()].flatMap((state) => state.skips);
+    return { atMs, isTimeAgreed: agreedMs !== undefined, groups, skips };
   }
 
   /**

@@ -75,6 +75,8 @@ export class NodeBackups {
   readonly archiver: LogArchiver | undefined;
   readonly #parts: NodeBackupsParts;
   readonly #closing = new AbortController();
+  /** The archive is written a little longer than the backups, until the node's last calls have ended. */
+  readonly #archiving = new AbortController();
   readonly #underWay = new Set<Promise<unknown>>();
   readonly #onS3Retry = ({ message }: GaiosError): void =>
     this.#parts.telemetry.log('warn', 'a request to S3 failed; trying again', { reason: message });
@@ -87,7 +89,7 @@ export class NodeBackups {
     const { signal } = this.#closing;
     const given = (options as { readonly [DESTINATION]?: GivenDestination })[DESTINATION];
     // The requests to all peers listen to it at once.
-    setMaxListeners(0, signal);
+    setMaxListeners(0, signal, this.#archiving.signal);
     let linkedMs: number | undefined;
     const known = (): ReturnType<NodeBackupsParts['group0']> | undefined => {
       const group = parts.group0();
@@ -103,9 +105,10 @@ export class NodeBackups {
     };
     if (logEveryMs !== undefined)
       this.archiver = parts.newArchiver({
+        to: options.to,
         everyMs: logEveryMs,
         // It says once that it fails, and not for each request.
-        store: given?.store ?? openArchiveStore(options.to, s3, { signal }),
+        store: given?.store ?? openArchiveStore(options.to, s3, { signal: this.#archiving.signal }),
         gid: () => known()?.gid,
         mayWrite: () => cluster() !== undefined,
         onNoBackup: () => this.schedule?.hurry(),
@@ -146,8 +149,13 @@ export class NodeBackups {
   /** Ends the backups under way, and resolves when they have cleaned up. */
   async close(): Promise<void> {
     this.#closing.abort();
-    this.archiver?.stop();
     await Promise.allSettled([this.schedule?.stop(), ...this.#underWay]);
+  }
+
+  /** Call after `close`, which may wait for it. */
+  stopArchiving(): void {
+    this.archiver?.stop();
+    this.#archiving.abort();
   }
 
   async #backUp(options: BackupOptions): Promise<BackupResult> {

@@ -9,6 +9,7 @@ import {
   ARCHIVE_TOPIC,
   isArchiveRequest,
   type ArchiveRequest,
+  type NewestRequest,
 } from '../archive/responder.ts';
 import { NodeBackups, type NodeBackupsParts } from './node-backups.ts';
 import { BACKUP_TOPIC, isBackupRequest, type BackupAnswer, type BackupRequest } from './requests.ts';
@@ -49,7 +50,10 @@ export const backupsOf = (
   });
   services.answerPeers(ARCHIVE_TOPIC, {
     accepts: isArchiveRequest,
-    answer: (request: ArchiveRequest) => answerArchiver(runtime, request),
+    answer: (request: ArchiveRequest | NewestRequest) =>
+      request.ask === 'newest'
+        ? Promise.resolve(backups.archiver?.newestFor(request))
+        : answerArchiver(runtime, request),
   });
   return backups;
 };

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { summarizeBackups } from './backups.ts';
+import { archiveProblems, summarizeBackups } from './backups.ts';
 
 const HOUR = 3_600_000;
 const none = { to: '/backup', everyMs: 24 * HOUR };
@@ -20,5 +20,23 @@ test('a backup that is late or missing is overdue, unless there is no schedule',
     { text: 'The last good backup is 2 days old, and the next is overdue: /backup/a', isOverdue: true },
     { text: 'No complete backup is known at /backup', isOverdue: true },
     undefined,
+  ]);
+});
+
+test('an archive is unhealthy if it is behind, has a gap, or is not set on all nodes', () => {
+  const log = { everyMs: 1_000, restorable: { atMs: 1e12, ageMs: 500 } };
+  const problemsOf = (...logs) =>
+    archiveProblems(logs.map((each, at) => ({ nodeId: at + 1, backups: { ...none, log: each } })));
+  expect([
+    problemsOf(undefined),
+    problemsOf({ everyMs: 1_000 }),
+    problemsOf(log, { ...log, failure: 'no route' }),
+  ]).toEqual([[], [], []]);
+  expect(problemsOf(undefined, undefined, log)).toEqual([
+    expect.stringContaining('logEveryMs is not set on nodes 1-2'),
+  ]);
+  expect(problemsOf(log, { everyMs: 1_000, hasGap: true })).toEqual([expect.stringContaining('has a gap')]);
+  expect(problemsOf({ ...log, restorable: { atMs: 1e12, ageMs: 3 * HOUR } })).toEqual([
+    'the log archive is 3 hours behind',
   ]);
 });

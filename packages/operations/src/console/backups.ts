@@ -3,6 +3,8 @@
 import { printable } from '@gaios/sm-base';
 import { formatDate } from '@gaios/engine/internal';
 import type { BackupStatus } from '../api/backup-types.ts';
+import type { NodeStatus } from '../api/node-types.ts';
+import { nodesText } from '../util/lists.ts';
 import type { BackupSummary } from './data.ts';
 
 /** The age, in intervals, at which a backup is overdue. The alert GaiosBackupOverdue uses the same. */
@@ -33,18 +35,49 @@ export const summarizeBackups = (
   return { text: `The last good backup is ${age}: ${printable(last.to)}`, isOverdue, ...(log && { log }) };
 };
 
-const summarizeLog = (ofNodes: readonly NonNullable<BackupStatus['log']>[]): BackupSummary['log'] => {
-  const [newest] = ofNodes.toSorted((a, b) => (b.restorable?.atMs ?? 0) - (a.restorable?.atMs ?? 0));
-  if (newest === undefined) return undefined;
-  const { everyMs, restorable, hasGap = false } = newest;
-  const gap = hasGap ? '. The log archive has a gap, so later times need a new backup' : '';
+type LogStatus = NonNullable<BackupStatus['log']>;
+
+/** Only one node may have found that pieces are missing, so a gap counts before a newer time. */
+const decisive = (ofNodes: readonly LogStatus[]): LogStatus | undefined =>
+  ofNodes.find(({ hasGap }) => hasGap) ??
+  ofNodes.toSorted((a, b) => (b.restorable?.atMs ?? 0) - (a.restorable?.atMs ?? 0))[0];
+
+const isBehind = ({ everyMs, restorable }: LogStatus): boolean =>
+  (restorable?.ageMs ?? 0) > BEHIND.intervals * everyMs + BEHIND.ms;
+
+const summarizeLog = (ofNodes: readonly LogStatus[]): BackupSummary['log'] => {
+  const log = decisive(ofNodes);
+  if (log === undefined) return undefined;
+  const { everyMs, restorable, hasGap = false } = log;
+  if (hasGap) {
+    const after = restorable === undefined ? '' : ` after ${formatDate(restorable.atMs)}`;
+    return { text: `The log archive has a gap${after}, so later times need a new backup`, isOverdue: true };
+  }
   if (restorable === undefined)
-    return { text: `No time after the backup can be restored yet${gap}`, isOverdue: true };
-  const time = `${formatDate(restorable.atMs).slice(0, 19)}Z`;
+    return { text: 'No time after the backup can be restored yet', isOverdue: true };
+  const { atMs, ageMs, archivedMs = atMs } = restorable;
+  const isIdle = atMs - archivedMs > 2 * everyMs && ageMs <= 2 * everyMs;
+  const age = isIdle ? 'and nothing has changed since' : `${ageText(ageMs + atMs - archivedMs)} ago`;
   return {
-    text: `The newest time that can be restored is ${time}, ${ageText(restorable.ageMs)} ago${gap}`,
-    isOverdue: hasGap || restorable.ageMs > BEHIND.intervals * everyMs + BEHIND.ms,
+    text: `The newest time that can be restored is ${formatDate(archivedMs)}, ${age}`,
+    isOverdue: isBehind(log),
   };
+};
+
+/** What `gaios status --check` finds wrong with the log archive. A first backup that is still to come is no problem. */
+export const archiveProblems = (nodes: readonly Pick<NodeStatus, 'nodeId' | 'backups'>[]): string[] => {
+  const logs = nodes.flatMap(({ backups }) => backups?.log ?? []);
+  const log = decisive(logs);
+  if (log === undefined) return [];
+  const without = nodes.filter(({ backups }) => backups?.log === undefined).map(({ nodeId }) => nodeId);
+  const problems = [
+    without.length > 0 &&
+      `backups.logEveryMs is not set on ${nodesText(without)}. Set it on all nodes, or the log archive may never expire`,
+    logs.every(({ failure }) => failure !== undefined) && `no node can archive the log: ${log.failure}`,
+    log.hasGap === true && 'the log archive has a gap, and waits for a new backup',
+    isBehind(log) && `the log archive is ${ageText(log.restorable!.ageMs)} behind`,
+  ];
+  return problems.filter((each) => each !== false);
 };
 
 const ageText = (ageMs: number): string => {

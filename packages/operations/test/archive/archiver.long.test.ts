@@ -7,7 +7,7 @@ import { CheckpointCluster, LOG } from '../../../node/test/checkpoint-cluster.ts
 import { LogArchive } from '../../src/archive/archive.ts';
 import { LogCursor } from '../../src/archive/cursor.ts';
 import { DESTINATION, type GivenDestination, type SeriesEntry } from '../../src/backups/series.ts';
-import { summarizeBackups } from '../../src/console/backups.ts';
+import { archiveProblems, summarizeBackups } from '../../src/console/backups.ts';
 import { MemoryStore } from './memory-store.ts';
 
 const SECOND = 1_000;
@@ -67,9 +67,12 @@ test('an idle cluster writes nothing, and its present can be restored', async ()
   expect(new Set(store.requests)).toEqual(new Set(['list']));
   expect(store.requests.length).toBeLessThan(10);
   for (const nodeId of [1, 2, 3]) expect(status(nodeId).restorable!.ageMs).toBeLessThan(1.1 * SECOND);
+  expect(status().restorable.archivedMs).toBe((await read()).completeMs);
   expect(entries).toHaveLength(1);
   expect(summarizeBackups([cluster.node(1).status().backups])!.log).toEqual({
-    text: expect.stringMatching(/^The newest time that can be restored is \d{4}-.*:\d\dZ, [01] s ago$/),
+    text: expect.stringMatching(
+      /^The newest time that can be restored is \d{4}-.*Z, and nothing has changed since$/,
+    ),
     isOverdue: false,
   });
 });
@@ -87,7 +90,7 @@ test('one piece in each interval has all groups, and another node goes on when i
   store.requests = [];
   await busy(5);
   expect(store.requests.filter((each) => each === 'put').length).toBeLessThanOrEqual(6);
-  expect(store.requests.length).toBeLessThanOrEqual(6 * 7);
+  expect(store.requests.length).toBeLessThanOrEqual(6 * 2);
 
   const writer = Number(store.pieces.at(-1)!.at(-1));
   cluster.crash(writer);
@@ -108,6 +111,9 @@ test('nodes hold their log while the destination is away', async () => {
   await cluster.advance(10 * SECOND);
   expect(cluster.node(3).status().notices).toEqual(['the log cannot be archived: no route']);
   expect(status().restorable!.ageMs).toBeGreaterThan(9 * SECOND);
+  expect(archiveProblems(cluster.nodes.map((node) => node.status()))).toEqual([
+    'no node can archive the log: no route',
+  ]);
   store.state = 'up';
   await cluster.advance(10 * SECOND);
   expect((await read()).instanceId).toBeGreaterThanOrEqual(last);
@@ -230,4 +236,56 @@ test('a node that is cut off does not claim that the present can be restored', a
   await cluster.advance(10 * SECOND);
   expect(status(1).restorable!.ageMs).toBeGreaterThan(5 * SECOND);
   expect(status(3).restorable!.ageMs).toBeLessThan(2 * SECOND);
+});
+
+test('nodes that stop one after the other copy the rest of the log', async () => {
+  const { cluster, write, read } = await start();
+  await write(3);
+  await cluster.stop(1);
+  const last = await write(3);
+  const doneMs = cluster.clock.wallMs();
+  for (const nodeId of [2, 3]) await cluster.stop(nodeId);
+  const { instanceId, completeMs } = await read();
+  expect([instanceId >= last, completeMs >= doneMs]).toEqual([true, true]);
+});
+
+test.each([
+  ['a piece', (store: MemoryStore) => store.pieces.at(-3)],
+  [
+    'the start of the backup',
+    (store: MemoryStore) => [...store.files.keys()].find((path) => path.includes('.from-')),
+  ],
+])('if %s is deleted, a new backup follows', async (_, victimOf) => {
+  const { cluster, store, entries, write, status } = await start({ voters: 1 });
+  for (let round = 0; round < 4; round++) await write(1).then(() => cluster.advance(SECOND));
+  store.files.delete(victimOf(store));
+  await cluster.advance(310 * SECOND);
+  expect(entries.map(({ isExtra }) => isExtra)).toEqual([undefined, true]);
+  expect(status(1)).toEqual({ everyMs: SECOND, restorable: expect.anything() });
+});
+
+test('a resolved fork is a gap, and a backup follows', async () => {
+  const { cluster, entries, warnings, write, read } = await start();
+  const last = await write(3);
+  await cluster.complete(cluster.node(2).keepState(0));
+  await cluster.advance(10 * SECOND);
+  await expect(read()).rejects.toMatchObject({ facts: { isGap: true, instanceId: last } });
+  expect(warnings).toContainEqual(expect.stringContaining('a fork of group 0 was resolved'));
+  expect(entries.map(({ isExtra }) => isExtra)).toEqual([undefined, true]);
+});
+
+test('idle groups are left out of the pieces, but not out of the last one before a stop', async () => {
+  const { cluster, store, write, read } = await start({ groupCount: 40 });
+  const formats = (count: number) => store.pieces.slice(-count).map((path) => store.files.get(path)[11]);
+  for (let round = 0; round < 4; round++) await write(1, 1).then(() => cluster.advance(SECOND));
+  expect(formats(3)).toEqual([2, 2, 2]);
+  const writer = Number(store.pieces.at(-1)!.at(-1));
+  cluster.crash(writer);
+  await cluster.waitForLeaders();
+  const [last, doneMs] = [await write(1, 2), cluster.clock.wallMs()];
+  await cluster.advance(5 * SECOND);
+  expect((await read(2)).instanceId).toBeGreaterThanOrEqual(last);
+  expect((await read(39)).completeMs).toBeGreaterThanOrEqual(doneMs);
+  await cluster.stop(cluster.nodes[0].nodeId);
+  expect(formats(1)).toEqual([1]);
 });

@@ -27,6 +27,8 @@ import { jsonLine, withExamples, withJson, type Register } from '../../command.t
 import { CliError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
 import { checkpointId, groupIdx, repeated } from '../../parse.ts';
+import { findHistory } from '../../restore/destination.ts';
+import { verifiedText, verifyArchive } from '../../restore/verify.ts';
 import { table } from '../../table.ts';
 import { withScratch } from '../../temporary.ts';
 import { registerCheckpointCreate } from './create.ts';
@@ -59,19 +61,23 @@ export const registerCheckpoint: Register = (parent, io) => {
     .description('list the checkpoints of each group, without reading their contents')
     .addOption(groupOption('only this group'))
     .argument('<folder>', `data folder of a node, or ${BACKUP}`)
-    .action((given: string, flags: Flags) => withFound(given, flags, io, showList));
+    .action((given: string, flags: Flags) => withScratch((scratch) => runList(given, flags, io, scratch)));
   withExamples(withJson(withS3(list)), 'gaios checkpoint list /srv/gaios');
   const check = checkpoint
     .command('verify')
     .description(
-      'compare all files with their hashes, and check that they can be loaded; exit code 1 if any is damaged, or if a group is missing from a backup',
+      'compare all files with their hashes, check that they can be loaded, and read the log archive; exit code 1 if anything is damaged or missing',
     )
     .option('--partial', 'accept a backup in which groups are missing')
     .addOption(groupOption('only this group'))
     .option('--id <id>', 'only the checkpoint with this id', checkpointId)
-    .argument('<folder>', `data folder of a node, or ${BACKUP}`)
-    .action((given: string, flags: Flags) => withFound(given, flags, io, showVerified));
-  withExamples(withJson(withS3(check)), 'gaios checkpoint verify /srv/gaios');
+    .argument('<folder>', `data folder of a node, or ${BACKUP}; or the destination of scheduled backups`)
+    .action((given: string, flags: Flags) => withScratch((scratch) => runVerify(given, flags, io, scratch)));
+  withExamples(
+    withJson(withS3(check)),
+    'gaios checkpoint verify /srv/gaios',
+    'gaios checkpoint verify s3://backups/shop',
+  );
   const copy = withTarget(checkpoint.command('export'))
     .description(
       'copy the newest checkpoint of each group to a new folder, and verify it; if machines send messages, use `gaios backup`',
@@ -110,17 +116,8 @@ const inGroups =
   (each: { readonly groupIdx: number }): boolean =>
     group === undefined || group.includes(each.groupIdx);
 
-const withFound = (
-  given: string,
-  flags: Flags,
-  io: CliIo,
-  show: (found: Found, flags: Flags, io: CliIo, scratch: () => string) => Promise<void>,
-): Promise<void> =>
-  withScratch(async (scratch) =>
-    show(await findCheckpoints(await fetchBackup(given, flags, io, scratch)), flags, io, scratch),
-  );
-
-const showList = async (found: Found, flags: Flags, io: CliIo): Promise<void> => {
+const runList = async (given: string, flags: Flags, io: CliIo, scratch: () => string): Promise<void> => {
+  const found = await findCheckpoints(await fetchBackup(given, flags, io, scratch));
   const checkpoints = found.checkpoints.filter(inGroups(flags));
   const unusable = found.unusable.filter(inGroups(flags));
   const lacks = await lacksIn(found, flags);
@@ -177,7 +174,12 @@ const loadProblems = async (checkpoint: FoundCheckpoint, place: Workplace, io: C
   );
 };
 
-const showVerified = async (found: Found, flags: Flags, io: CliIo, scratch: () => string): Promise<void> => {
+const runVerify = async (given: string, flags: Flags, io: CliIo, scratch: () => string): Promise<void> => {
+  const isWhole = (flags.group ?? flags.id) === undefined;
+  const history = isWhole ? await findHistory(given, { needsLog: false }, flags, io) : undefined;
+  const newest = history?.backups.at(-1)?.location;
+  if (newest !== undefined && !flags.json) io.err(`The newest complete backup is ${printable(newest)}\n`);
+  const found = await findCheckpoints(await fetchBackup(newest ?? given, flags, io, scratch));
   const broken = found.unusable.filter(inGroups(flags)).filter(({ state }) => state === 'damaged');
   const chosen = chosenOf(found, flags, broken.length > 0);
   const bytesTotal = chosen.reduce((sum, { manifest }) => sum + manifest.bytesTotal, 0);
@@ -194,7 +196,9 @@ const showVerified = async (found: Found, flags: Flags, io: CliIo, scratch: () =
   } finally {
     bar.end();
   }
-  const isDamaged = broken.length > 0 || verified.some(({ problems }) => problems.length > 0);
+  const log = history && (await verifyArchive(history, found, { flags, io, scratch }));
+  const isDamaged =
+    broken.length > 0 || [...verified, ...(log ? [log] : [])].some(({ problems }) => problems.length > 0);
   const lacks = await lacksIn(found, flags);
   if (flags.json) {
     const rows = verified.map(({ checkpoint, problems }) => ({
@@ -202,7 +206,7 @@ const showVerified = async (found: Found, flags: Flags, io: CliIo, scratch: () =
       complete: problems.length === 0,
       problems,
     }));
-    io.out(jsonLine({ damaged: isDamaged, checkpoints: rows, unusable: broken, lacks }));
+    io.out(jsonLine({ damaged: isDamaged, checkpoints: rows, unusable: broken, lacks, log }));
   } else {
     for (const { groupIdx: group, name, why } of broken)
       io.out(`group ${group} ${printable(name)}: DAMAGED: ${printable(why)}\n`);
@@ -211,7 +215,7 @@ const showVerified = async (found: Found, flags: Flags, io: CliIo, scratch: () =
       if (problems.length === 0) io.out(`group ${group} ${id}: ${bytesText(manifest.bytesTotal)}, intact\n`);
       for (const each of problems) io.out(`group ${group} ${id}: DAMAGED: ${printable(problemText(each))}\n`);
     }
-    io.out(lacksText(lacks));
+    io.out(lacksText(lacks) + (log ? verifiedText(log) : ''));
   }
   if (isDamaged || (lacks.length > 0 && !flags.partial)) throw new CliError('', { exit: 'told' });
 };

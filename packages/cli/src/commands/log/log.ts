@@ -1,10 +1,11 @@
 /** `gaios log dump|verify`: reads a log, and changes nothing (docs/debugging.md). */
 
+import { readdir } from 'node:fs/promises';
 import { Option } from 'commander';
 import { isS3 } from '@gaios/operations/internal';
 import { printable, type SMFac } from '@gaios/sm-base';
 import { ADMIN_VARIABLE, clientsOf, withAdmin, type AdminFlags } from '../../admin/options.ts';
-import { wholeBackupsIn, type FetchFlags } from '../../checkpoint/fetch.ts';
+import type { FetchFlags } from '../../checkpoint/fetch.ts';
 import { withS3 } from '../../checkpoint/s3-options.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../../command.ts';
 import { CliError, usageError } from '../../failure.ts';
@@ -20,8 +21,8 @@ import type { LogSource } from '../../log/source.ts';
 import { verifyGroup, type Verified } from '../../log/verify.ts';
 import { loadMachines } from '../../module/machines-module.ts';
 import { groupIdx, INSTANCE_MAX, instanceId } from '../../parse.ts';
-import { withArchive } from '../../restore/archive.ts';
 import { findHistory, noHistory } from '../../restore/destination.ts';
+import { dumpArchive } from '../../restore/dump.ts';
 import { table } from '../../table.ts';
 import { withScratch } from '../../temporary.ts';
 import { time, TIMES } from '../../time.ts';
@@ -85,24 +86,22 @@ const runDump = async (path: string | undefined, flags: DumpFlags, io: CliIo): P
       "name one of these: a data folder, the backups' destination, or running nodes with --admin",
     );
   const module = flags.module === undefined ? undefined : await loadMachines(flags.module);
-  const dump = async (source: LogSource): Promise<void> => {
-    const log = await source.open(group);
-    const made = module && (await makeMachines(source, log, module));
+  const dumpLog = async (log: GroupLog, source?: LogSource): Promise<void> => {
+    const made = module && source && (await makeMachines(source, log, module));
     try {
       await dumpEntries(log, made?.machines, flags, io);
     } finally {
       await made?.close();
     }
   };
+  const dump = async (source: LogSource): Promise<void> => dumpLog(await source.open(group), source);
   if (path === undefined) return withNodes(await clientsOf(flags, io), io.signal, dump);
-  const range = { atMs: flags.since ?? untilTime, untilMs: untilTime ?? Infinity };
-  const history = await findHistory(path, { needsLog: true, ...range }, flags, io);
+  const history = await findHistory(path, { needsLog: true, untilMs: untilTime }, flags, io);
+  const wanted = { group, sinceMs, untilTime, needsSource: module !== undefined };
   if (history !== undefined)
-    return withScratch((scratch) =>
-      withArchive(history, { sinceMs, untilTime, group }, { flags, io, scratch }, dump),
-    );
-  if (isS3(path) || (await wholeBackupsIn(path, undefined, io).catch(() => [])).length > 0)
-    throw noHistory(path);
+    return withScratch((scratch) => dumpArchive(history, wanted, { flags, io, scratch }, dumpLog));
+  if (isS3(path) || (await readdir(path).catch(() => [])).some((name) => /gid\d/.test(name)))
+    throw await noHistory(path, flags, io);
   return withLogFolder(path, io.signal, dump);
 };
 

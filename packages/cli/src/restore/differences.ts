@@ -1,0 +1,15 @@
+/** What a restore does if its replay does not lead to the state that the cluster had. */
+
+import { GaiosError } from '@gaios/sm-base';
+import { timeText } from '../log/decode.ts';
+import type { PointFlags } from './point-flags.ts';
+
+export const differenceHandler =
+  ({ acceptDifferences }: Pick<PointFlags, 'acceptDifferences'>, warn: (text: string) => void) =>
+  ({ code, message, facts }: GaiosError): void => {
+    if (acceptDifferences) return warn(`${message}. The cluster may never have had this state`);
+    const advice =
+      `The last time that can be restored is ${timeText(facts['restorableMs'] as number)}, and later times need a later backup. ` +
+      'If you gave --module, check that it has the code that the cluster ran. To go on anyway, add --accept-differences';
+    throw new GaiosError(code, `${message}. ${advice}`, { facts });
+  };
