@@ -50,11 +50,11 @@ test('`gaios dev` serves the warehouse on threads, and the client calls it', asy
     for await (const line of createInterface({ input: dev.stdout }))
       if (({ nodes } = JSON.parse(line)).nodes) break;
     dev.stdout.resume();
-    await save('docs/engine.md', (text) =>
-      text
-        .replace('gaios/client', join(root, 'packages/client/dist/index.js'))
-        .replace(/connect\('.*'\)/, `connect('${nodes[0].clients}')`),
-    );
+    const client = codeBlocks('docs/engine.md', 'js')
+      .at(-1)
+      .replace('gaios/client', join(root, 'packages/client/dist/index.js'))
+      .replace(/connect\('.*'\)/, `connect('${nodes[0].clients}')`);
+    project.write('client.mjs', client);
     expect(await project.run('node client.mjs')).toBe(codeBlocks('docs/engine.md', 'text')[1]);
   } finally {
     dev.kill('SIGINT');

@@ -222,7 +222,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     const watchdog = options.ports?.watchdog ?? this.#watchdog;
     const ends = new Map([...stored].map(([groupIdx, replica]) => [groupIdx, endOf(replica)]));
     if (this.#watchdog !== undefined && dataDir !== undefined) {
-      const hasLog = [...ends.values()].some((end) => end > 0);
+      // `gaios dev` makes new folders at each reload, and replays no log into them.
+      const hasLog = !checked.development && [...ends.values()].some((end) => end > 0);
       await warnOfSwitch(dataDir, { hasThreads: threads !== undefined, hasLog }, this.telemetry);
     }
     const start = { unfinished: watchdog?.unfinished, endOf: (groupIdx: number) => ends.get(groupIdx) ?? 0 };

@@ -1,9 +1,10 @@
 /** Handles for state machines on bytes, on nodes and in clients. */
 
-import { afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
 import { MASTER_SM_ID, StateMachine, type ExecuteContext, type SmId } from '@gaios/sm-base';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { groupOfKey, StrictMachine } from '../../node/src/index.ts';
+import { requestRows } from '../src/machines/requests.ts';
 
 /** What a node's store keeps through a restart. */
 const stores = new Map<string, { sum: number; instanceId: number }>();
@@ -103,6 +104,14 @@ test('`authorize` sees each call, and a bad call changes nothing', async () => {
   );
   expect(await failureOf(sum.read('fail'))).toMatchObject({ code: 'MACHINE_QUERY_FAILED' });
   expect(await cluster.complete(sum.read('sum'))).toBe(0);
+});
+
+test('no session is opened while a member is too old for its rule', async () => {
+  const sum = (await start()).stateMachine(SUM, { groupIdx: 0 });
+  const unknown = jest.spyOn(requestRows.remembered, 'accepts').mockReturnValue(false);
+  expect(await failureOf(sum.propose(ONE))).toMatchObject({ code: 'NOT_DEPLOYED', outcome: 'not-executed' });
+  unknown.mockRestore();
+  expect(await cluster.complete(sum.propose(ONE))).toBe(1);
 });
 
 test.each([

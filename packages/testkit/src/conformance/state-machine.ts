@@ -224,7 +224,7 @@ async function buffersAreAlike(suite: Suite): Promise<void> {
     );
   } catch {
     process.emitWarning(
-      `${plain.constructor.name} behaves differently if its value is a Buffer, as it is on a thread. Use Buffer.from(value) before you turn threads on or off (docs/threads.md)`,
+      `State machine ${plain.smId} behaves differently if its value is a Buffer, as it is on a thread. Use Buffer.from(value) before you turn threads on or off (docs/threads.md)`,
     );
   }
 }
