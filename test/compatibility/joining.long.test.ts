@@ -1,6 +1,6 @@
 /** A node of this build joins a cluster of 0.6.0, and the other way round. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect } from '@jest/globals';
@@ -41,6 +41,9 @@ needs('git')(
     expect(await added.list(1, 1)).toEqual(await old.list(1, 1));
     const outside = async () => (await added.call('status')).groups[2];
     await until('it knows that it is no member', async () => /not a member/.test((await outside()).reason));
+    const to = join(scratch, 'backup');
+    await added.call('backup', { to });
+    expect(readdirSync(to)).toEqual(expect.arrayContaining(['0', '1', '2']));
 
     const last = await start(release, 3);
     for (const groupIdx of [0, 1]) await added.call('addMember', groupIdx, 3, addressOf(3));
