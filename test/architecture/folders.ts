@@ -341,6 +341,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     checkpoint: ['harness', 'bank'],
     threads: ['harness', 'machine', 'clients'],
     parts: ['harness'],
+    soak: ['harness', 'cluster'],
     overload: ['harness', 'cluster', 'http', 'threads'],
     report: ['harness'],
     '.': [
