@@ -75,6 +75,8 @@ export class DirectoryManager {
       telemetry,
       directory,
       host,
+      // Whoever waits for the deletion asks again.
+      found: () => void this.calls.found({ timeoutMs: options.tuning.timeoutMs }).catch(() => {}),
       changed: (groupIdx) => this.calls.check(groupIdx),
       awaitBarrier: (groupIdx) => this.#startBarrier.add(groupIdx),
       reconcileLater: (groupIdx) => {

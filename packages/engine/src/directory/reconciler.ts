@@ -46,6 +46,8 @@ export interface GroupReconcilerParts {
   readonly awaitBarrier: (groupIdx: number) => void;
   /** Calls `reconcile` after a while. */
   readonly reconcileLater: (groupIdx: number) => void;
+  /** Has the directory founded, unless it exists. */
+  readonly found: () => void;
   /** Something has happened that a caller may wait for. */
   readonly changed: (groupIdx: number) => void;
 }
@@ -237,10 +239,14 @@ export class GroupReconciler {
     return entry.state === 'destroyed' || !isMember(entry, this.#parts.nodeId);
   }
 
-  /** Deletes the files of a group that has ended here, if no log is left to tell of them. */
+  /**
+   * Deletes what is left of a group that has ended here: files of which no log tells, or a replica that stays only because
+   * there is no directory. Without one, the next start would take the group for new.
+   */
   dropRemains(groupIdx: number): void {
     const { directory, table } = this.#parts;
     const entry = directory.get(groupIdx);
+    if (entry === undefined && table.at(groupIdx)?.isRemoved === true) this.#parts.found();
     if (entry === undefined || table.at(groupIdx) !== undefined || this.holds(groupIdx, Infinity)) return;
     if (this.isOver(groupIdx, entry.life)) this.#drop(groupIdx, SETTLED);
   }

@@ -1,8 +1,7 @@
 /** The steps of a purge on one node. It stores nothing of them: a step that is repeated does its work again. */
 
-import { membersOf } from '@gaios/core';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
-import { delay, limited, reasonOf, timeLeft } from '@gaios/engine/internal';
+import { currentMembers, delay, limited, reasonOf, timeLeft } from '@gaios/engine/internal';
 import type { OperatedGroup, OperatedRuntime, TimeLeft } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import { eachAtOnce } from '../util/at-once.ts';
@@ -58,20 +57,21 @@ export class PurgeMember {
     return this.#backups.oldest();
   }
 
-  #survey(): Survey {
+  async #survey(): Promise<Survey> {
     const { groups, directory, node } = this.#runtime;
     const hasData = ({ groupIdx }: { readonly groupIdx: number }): boolean =>
       !directory.isUnfounded(groupIdx);
+    // A replica that has left its group is not purged, but deleted.
+    const own = groups.all.filter((group) => hasData(group) && !group.membership.awaitsAddition && !hasLeft(group));
+    const members = await Promise.all(own.map(({ groupIdx }) => currentMembers(this.#runtime, groupIdx)));
     return {
       storageId: node.self.storageId,
-      groups: groups.all
-        .filter((group) => hasData(group) && !group.membership.awaitsAddition)
-        .map((group) => ({
-          groupIdx: group.groupIdx,
-          life: group.bootstrap.life,
-          serves: group.view.bound && group.refusal(true) === undefined,
-          nodeIds: newestMembersOf(group),
-        })),
+      groups: own.map((group, at) => ({
+        groupIdx: group.groupIdx,
+        life: group.bootstrap.life,
+        serves: group.view.bound && group.refusal(true) === undefined,
+        nodeIds: members[at]?.nodeIds ?? [],
+      })),
       all: directory
         .show()
         .filter(hasData)
@@ -142,10 +142,7 @@ export class PurgeMember {
           const refusal = group.executor.isStalled || group.isStopped ? group.refusal(false) : undefined;
           if (refusal !== undefined) throw refusal;
           if (group.isRemoved)
-            throw new GaiosError(
-              'NOT_A_MEMBER',
-              'it was removed from the group, but still has its data (docs/erasure.md)',
-            );
+            throw new GaiosError('NOT_A_MEMBER', 'it was removed from the group, but still has its data');
           if (group.executor.executedUpTo < erasedAt)
             throw new GaiosError('UNAVAILABLE', 'it has not caught up yet');
         });
@@ -193,20 +190,22 @@ export class PurgeMember {
   }
 
   /**
-   * Removes the checkpoints of groups that do not run here, and rejects until none is left. A checkpoint stays behind
-   * if the node crashes when it has received it and has no log yet, and is removed from the group meanwhile.
+   * Removes what is left of groups of which this node is no member, and rejects until that is gone. A checkpoint stays
+   * behind if the node crashes when it has received it and has no log yet, and is removed from the group meanwhile.
    */
   async #dropRemains(): Promise<void> {
     const { checkpoints, directory, groups } = this.#runtime;
     const left: number[] = [];
     for (const { groupIdx } of directory.show()) {
-      if (groups.at(groupIdx) !== undefined) continue;
-      if (await checkpoints.hasFiles(groupIdx)) directory.reconciler.dropRemains(groupIdx);
+      const running = groups.at(groupIdx);
+      if (running !== undefined && !hasLeft(running)) continue;
+      if (running !== undefined || (await checkpoints.hasFiles(groupIdx)))
+        directory.reconciler.dropRemains(groupIdx);
       else if (!directory.reconciler.holds(groupIdx, Infinity)) continue;
       left.push(groupIdx);
     }
     if (left.length > 0)
-      throw new GaiosError('UNAVAILABLE', `the checkpoints of ${groupsText(left)} are not deleted yet`);
+      throw new GaiosError('UNAVAILABLE', `it has left ${groupsText(left)}, but still has data of it`);
   }
 
   async #purgeFolders(ageMs: number, hasNoProblems: boolean): Promise<void> {
@@ -278,8 +277,5 @@ export class PurgeMember {
   }
 }
 
-/** The log of a group that this node has left may name nodes that are gone. Its members may have told of later ones. */
-const newestMembersOf = ({ view, membership }: OperatedGroup): readonly number[] => {
-  const told = membership.newest();
-  return membersOf(told.version > view.configuration.version ? told : view.configuration);
-};
+/** Every node keeps group 0, which has the directory. */
+const hasLeft = ({ groupIdx, isRemoved }: OperatedGroup): boolean => groupIdx !== 0 && isRemoved;

@@ -29,35 +29,28 @@ test('a receiver that has restarted before it caught up does not hold up a purge
   await cluster.close();
 });
 
-test('a node that has left a group fails the purge at once, until it has deleted the group', async () => {
+test('a purge has a node delete the group that it has left, also if there is no directory yet', async () => {
   const cluster = await TestCluster.start({ groupCount: 2, stateMachines: () => [new Counter()] });
-  const node = cluster.node(1);
+  const node = cluster.node(3);
   await cluster.complete(node.machine(Counter, { groupIdx: 1 }).add());
   await cluster.complete(node.removeMember(1, 3));
-  await expect(cluster.complete(node.purge(), 10_000)).rejects.toMatchObject({
-    facts: { problems: [{ nodeId: 3, groupIdx: 1, reason: expect.stringContaining('was removed') }] },
-  });
-
-  await cluster.complete(node.createGroup({ groupIdx: 2, members: [1, 2], kind: '' }));
-  await cluster.until('node 3 has deleted the group', () => cluster.disk(3).peek(1).records.length === 0);
-  expect(await cluster.complete(node.purge(), 10_000)).toEqual({ nodeIds: [1, 2, 3] });
+  await cluster.advance(5_000);
+  expect(cluster.disk(3).peek(1).records).not.toEqual([]);
+  expect(await cluster.complete(node.purge(), 20_000)).toEqual({ nodeIds: [1, 2, 3] });
+  await cluster.restart(3);
+  await cluster.advance(5_000);
+  expect(cluster.disk(3).peek(1).records).toEqual([]);
   await cluster.close();
 });
 
 test('a purge does not go on asking for a node that only the old log of a former member names', async () => {
   const cluster = await TestCluster.start({ groupCount: 2, stateMachines: () => [new Counter()] });
   const node = cluster.node(1);
-  const problems = () =>
-    cluster.complete(
-      node.purge().catch(({ facts }) => facts.problems),
-      120_000,
-    );
   await cluster.complete(node.removeMember(1, 3));
   await cluster.advance(5_000);
   await cluster.complete(node.changeAllGroups({ kind: 'removeMember', nodeId: 2 }));
   await cluster.retire(2);
-  await problems();
-  expect((await problems()).map(({ nodeId }) => nodeId)).toEqual([3]);
+  expect(await cluster.complete(node.purge(), 120_000)).toEqual({ nodeIds: [1, 3] });
   await cluster.close();
 });
 
