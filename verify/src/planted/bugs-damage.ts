@@ -50,12 +50,12 @@ export const damageBugs = {
   ),
   'only-checkpoint-deleted': bug(
     'damage',
-    'a checkpoint counts as its own successor',
-    { by: 'simulator', given: { mix: 'checkpoints', voters: 1, learners: 0, spares: 0, faults: false } },
+    'once some log is deleted, a checkpoint counts as its own successor',
+    { by: 'simulator', given: { mix: 'checkpoints', voters: 1, learners: 0, spares: 0, faults: false }, seeds: 6 },
     {
       file: checkpoint('store/store'),
       find: '.slice(0, -this.keep)',
-      replace: '.filter(() => this.list(groupIdx).length > 1)',
+      replace: '.filter(() => newest.manifest.instanceId > 30)',
     },
   ),
   // B1

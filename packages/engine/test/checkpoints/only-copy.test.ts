@@ -1,7 +1,7 @@
 /** A node without peers can fall back on its older checkpoint, and never deletes what may be the only copy of its data. */
 
 import { afterEach, expect, test } from '@jest/globals';
-import { CheckpointCluster } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
 
 let world: CheckpointCluster;
 afterEach(() => world.close());
@@ -102,4 +102,33 @@ test('a node that has left the only member does not take its own copy for the on
       .groups[0].members.map(({ nodeId }) => nodeId),
   ).toEqual([1]);
   expect(cluster.node(2).status().groups[0].condition).toBeUndefined();
+});
+
+test('a replica sets its state aside before that of another node replaces it', async () => {
+  const kept = [];
+  class Keeping extends LogMachine {
+    at = 0;
+    override execute(value, context) {
+      this.at = context.instanceId - 1;
+      return super.execute(value, context);
+    }
+    override getCheckpointInstanceId() {
+      return this.at;
+    }
+    override setAsideGroup() {
+      kept.push(this.log.splice(0));
+      this.at = 0;
+      return 'elsewhere';
+    }
+  }
+  world = await CheckpointCluster.start({ node: { tuning: { checkpointEveryInstances: 0 } } }, () => new Keeping());
+  const { cluster } = world;
+  await world.propose(1, 3);
+  await cluster.waitForConvergence();
+  const right = [...world.machine(3).log];
+  world.machine(3).log.push('only here');
+  await cluster.complete(cluster.node(3).reloadState(0, 1));
+  await cluster.complete(node().checkpoint(0));
+  await cluster.until('the other state', () => world.said(3, 'checkpointInstalled').length > 0);
+  expect([kept, world.machine(3).log]).toEqual([[[...right, 'only here']], right]);
 });
