@@ -51,7 +51,11 @@ export const damageBugs = {
   'only-checkpoint-deleted': bug(
     'damage',
     'once some log is deleted, a checkpoint counts as its own successor',
-    { by: 'simulator', given: { mix: 'checkpoints', voters: 1, learners: 0, spares: 0, faults: false }, seeds: 6 },
+    {
+      by: 'simulator',
+      given: { mix: 'checkpoints', voters: 1, learners: 0, spares: 0, faults: false },
+      seeds: 6,
+    },
     {
       file: checkpoint('store/store'),
       find: '.slice(0, -this.keep)',

@@ -9,28 +9,23 @@ import type { GroupInfo, MembershipOperation } from '../api/types.ts';
  * Refuses a change of group 0 that would leave a group without a voter in it. Nobody could tell the directory about new
  * members of such a group, so it would never get one.
  *
- * `configurationOf` gives the members according to a group's own log, if this node runs the group. The directory hears
- * of changes later.
  * @throws GaiosError LAST_VOTER
  */
 export const checkLeaving = (
   operation: MembershipOperation,
   group0: Configuration,
   entries: readonly GroupInfo[],
-  configurationOf: (groupIdx: number) => Configuration | undefined,
 ): void => {
   const stays = staysIn(operation);
   const isInGroup0 = (nodeId: number): boolean => boundStorage(group0, nodeId) !== '';
   for (const entry of entries) {
-    const { groupIdx, state } = entry;
-    const own = configurationOf(groupIdx);
-    const { members, version } = own !== undefined && own.version > entry.version ? own : entry;
+    const { groupIdx, state, members } = entry;
     const voters = members.filter(({ role }) => role === 'voter');
     const nodeIds = voters.map(({ nodeId }) => nodeId).filter(isInGroup0);
     if (
       groupIdx === 0 ||
       state !== 'live' ||
-      isUnfounded({ ...entry, version }) ||
+      isUnfounded(entry) ||
       nodeIds.length === 0 ||
       nodeIds.some(stays)
     )

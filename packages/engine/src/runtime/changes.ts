@@ -15,6 +15,7 @@ import type {
   NewGroup,
   TargetMember,
 } from '../api/types.ts';
+import { currentMembers } from '../directory/members.ts';
 import { checkLeaving } from '../directory/leaving.ts';
 import type { GroupMaster } from '../leadership/master.ts';
 import { whyNotLeaveFirst } from '../directory/rollout.ts';
@@ -59,7 +60,7 @@ export class Changes {
     this.#calls.check({});
     const operation = operationOf(wanted);
     requireOperation(operation);
-    if (groupIdx === 0) this.#checkLeaving(operation);
+    if (groupIdx === 0) await this.#checkLeaving(operation);
     return this.#calls.group(groupIdx).membership.plan(operation);
   }
 
@@ -75,7 +76,7 @@ export class Changes {
   ): Promise<ChangedMembership> {
     const checked = this.#calls.checkLong(options);
     requireOperation(operation);
-    if (groupIdx === 0 && checked.force !== true) this.#checkLeaving(operation);
+    if (groupIdx === 0 && checked.force !== true) await this.#checkLeaving(operation);
     const { membership } = this.#calls.group(groupIdx);
     const { directory } = this.#components;
     if (directory.isUnfounded(groupIdx)) {
@@ -173,17 +174,16 @@ export class Changes {
     await group.audit.forks.reload(fromNodeId);
   }
 
-  /** @throws GaiosError LAST_VOTER if all voters of some other group would leave group 0 */
-  #checkLeaving(operation: MembershipOperation): void {
-    const { directory, groups } = this.#components;
-    const configurationOf = (groupIdx: number): Configuration | undefined =>
-      groups.at(groupIdx)?.membership.newest();
-    checkLeaving(
-      operation,
-      this.#calls.group(0).membership.machine.configuration,
-      directory.show(),
-      configurationOf,
+  /** Rejects with LAST_VOTER if all voters of some other group would leave group 0. */
+  async #checkLeaving(operation: MembershipOperation): Promise<void> {
+    const entries = this.#components.directory.show().filter(({ groupIdx }) => groupIdx !== 0);
+    const current = await Promise.all(
+      entries.map(async (entry) => ({
+        ...entry,
+        ...(await currentMembers(this.#components, entry.groupIdx)),
+      })),
     );
+    checkLeaving(operation, this.#calls.group(0).membership.machine.configuration, current);
   }
 }
 

@@ -121,7 +121,10 @@ test('a replica sets its state aside before that of another node replaces it', a
       return 'elsewhere';
     }
   }
-  world = await CheckpointCluster.start({ node: { tuning: { checkpointEveryInstances: 0 } } }, () => new Keeping());
+  world = await CheckpointCluster.start(
+    { node: { tuning: { checkpointEveryInstances: 0 } } },
+    () => new Keeping(),
+  );
   const { cluster } = world;
   await world.propose(1, 3);
   await cluster.waitForConvergence();

@@ -46,6 +46,7 @@ export interface NodeBackupsParts extends BackupResponderParts {
     readonly state: GroupState;
     readonly nodeIds: readonly number[];
   };
+  readonly membersOf: (groupIdx: number) => Promise<readonly number[]>;
   /** All nodes that this node knows, also those that are not in group 0. */
   readonly peers: () => readonly number[];
   /** Whether the directory has this group, and it is not destroyed. */
@@ -230,9 +231,9 @@ export class NodeBackups {
   }
 
   async #sources(options: SourceOptions): Promise<Sources> {
-    const { nodeId, group0, peers, exists, isUp } = this.#parts;
+    const { nodeId, membersOf, peers, exists, isUp } = this.#parts;
     const silent: string[] = [];
-    const inside = new Set([nodeId, ...group0().nodeIds]);
+    const inside = new Set([nodeId, ...(await membersOf(0))]);
     // A node outside group 0 may be the only member of another group. It may also have missed that a group was destroyed.
     const counts = ({ groupIdx, state }: SourceGroup): boolean =>
       groupIdx !== 0 && state === 'running' && exists(groupIdx);

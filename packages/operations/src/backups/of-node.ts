@@ -1,6 +1,6 @@
 /** Connects the backups to a running node, and through it to those of its peers. */
 
-import type { OperatedRuntime } from '@gaios/engine/internal';
+import { currentMembers, type OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import type { BackupSchedule } from '../api/backup-types.ts';
 import { LogArchiver } from '../archive/archiver.ts';
@@ -36,6 +36,7 @@ export const backupsOf = (
       return { gid, state: state.state, nodeIds: members.map((member) => member.nodeId) };
     },
     newArchiver: (given) => new LogArchiver(runtime, given),
+    membersOf: async (groupIdx) => (await currentMembers(runtime, groupIdx)).nodeIds,
     peers: () => liveness.nodeIds,
     exists: (groupIdx) =>
       directory.show().some((each) => each.groupIdx === groupIdx && each.state !== 'destroyed'),

@@ -62,7 +62,9 @@ export class PurgeMember {
     const hasData = ({ groupIdx }: { readonly groupIdx: number }): boolean =>
       !directory.isUnfounded(groupIdx);
     // A replica that has left its group is not purged, but deleted.
-    const own = groups.all.filter((group) => hasData(group) && !group.membership.awaitsAddition && !hasLeft(group));
+    const own = groups.all.filter(
+      (group) => hasData(group) && !group.membership.awaitsAddition && !hasLeft(group),
+    );
     const members = await Promise.all(own.map(({ groupIdx }) => currentMembers(this.#runtime, groupIdx)));
     return {
       storageId: node.self.storageId,
