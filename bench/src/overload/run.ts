@@ -92,6 +92,8 @@ export const runOverload = async (args: readonly string[]): Promise<number> => {
         burstMs + calmMs + ASK_MS,
       );
     try {
+      // Fresh processes are slower, until V8 has compiled their code.
+      await ask('saturate', { measureMs: MEASURE_MS });
       for (const { habit, attempts } of habitsOf(target.name)) {
         const capacity = await ask<number>('saturate', { measureMs: MEASURE_MS });
         const result = await ask<Offered>('offer', { capacity, attempts, burstMs, calmMs });
