@@ -118,10 +118,11 @@ const writeBackup = async (folder: string, hasFolder?: boolean) => {
 };
 
 /** The backup is from before all operations, and before the groups 4 and 5. */
-const writeLogArchive = async (to: string) => {
+const writeLogArchive = async (to: string, more = {}) => {
   const service = await Service.start(checkout, {
     ...alone(`${to}-source`),
     backups: { to, logEveryMs: 100 },
+    ...more,
   });
   await service.archived();
   await createGroups(service);
@@ -216,6 +217,7 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'folder-killed': (folder) => writeService(folder, { checkpoints: true, ending: 'kill', hasFolder: true }),
   'folder-backup': (folder) => writeBackup(folder, true),
   'log-archive': writeLogArchive,
+  'sparse-log-archive': (folder) => writeLogArchive(folder, { groupCount: 32 }),
   'kv-memory': (folder) => writeKv(folder, 'memory'),
   'kv-sqlite': (folder) => writeKv(folder, 'sqlite'),
   'kv-memory-expiry': (folder) => writeKv(folder, 'memory', { expiry: true }),

@@ -13,6 +13,7 @@ test.each([
     2,
     ['piece', 'sibling', 'gap', 'extra backup', 'removed', 'cut listing', 'restore', 'refused restore'],
   ],
+  ['archive-fork', 1, ['resolved', 'extra backup']],
   ['archive-skip', 1, ['archived skip']],
 ] as const)(
   '%s',

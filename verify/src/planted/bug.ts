@@ -128,7 +128,7 @@ export interface ByPurges extends Omit<ByJournal, 'by'> {
 /** Simulation of scheduled backups and the log archive: `pnpm sim --workload archive`. */
 export interface ByArchive extends Omit<ByJournal, 'by'> {
   readonly by: 'archive';
-  readonly name: 'archive' | 'archive-skip';
+  readonly name: 'archive' | 'archive-skip' | 'archive-fork';
 }
 
 /** Simulation of a replica whose state is changed: `pnpm sim --workload fork`. */

@@ -390,6 +390,13 @@ export const archiveBugs = {
       replace: 'return own.wallMs;',
     },
   ),
+  // N9
+  'resolved-fork-replayed': bug(
+    'archive',
+    'the archive goes on after a resolved fork',
+    { by: 'archive', name: 'archive-fork', given: { ...twoGroups, groups: 1, simulatedMs: 2_000 } },
+    { file: operations('archive/next-piece'), find: 'page.findIndex(hasKeptState)', replace: '-1' },
+  ),
   // N5
   'skip-not-archived': bug(
     'archive',

@@ -44,7 +44,8 @@ const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = 
   messages: ['refused', 'BACKLOG_FULL', 'expired', 'outage', 'upgrade', 'restored with messages'],
   'purge-callers': ['purged', 'PURGE_INCOMPLETE', 'tombstone in a session', 'tombstone of a key'],
   'purge-messages': ['purged', 'empty delivery'],
-  archive: ['sibling', 'gap', 'extra backup', 'removed'],
+  archive: ['sibling', 'gap', 'extra backup', 'removed', 'cut listing', 'restore', 'refused restore'],
+  'archive-fork': ['resolved'],
   identity: mistakeNames,
   'archive-skip': ['archived skip'],
   releases: [

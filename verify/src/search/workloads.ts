@@ -2,7 +2,7 @@
 
 import { drawScenario, runScenario } from '@gaios/testkit/sim';
 import type { RunOptions, Scenario, ScenarioOptions, SimulationReport } from '@gaios/testkit/sim';
-import { archiving, drawArchiveScenario } from '../archive/workload.ts';
+import { archiving, drawArchiveScenario, type Resolution } from '../archive/workload.ts';
 import { drawBytesScenario, runBytes } from '../bytes/workload.ts';
 import { drawCallersScenario, runCallers } from '../callers/workload.ts';
 import { drawRecipesScenario, runRecipes } from '../clients/workload.ts';
@@ -72,6 +72,15 @@ export const workloads = {
         purges: scenario.seed % 2 === 0,
         beside: archiving(scenario),
       }),
+    needsCheckpoints: true,
+  } as Workload,
+  'archive-fork': {
+    draw: (options) => drawArchiveScenario({ groups: 1, ...options }),
+    run: (scenario, options) => {
+      const resolutions: Resolution[] = [];
+      const beside = archiving(scenario, resolutions);
+      return runFork(scenario, { ...options, beside, onKept: (each) => void resolutions.push(each) });
+    },
     needsCheckpoints: true,
   } as Workload,
   'archive-skip': {
