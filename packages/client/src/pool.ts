@@ -22,9 +22,6 @@ export class Pool {
   readonly #make: (url: string) => Connection;
   /** By node. */
   readonly #advertised = new Map<number, Connection>();
-  /** By URL: the cluster that has advertised it last. The addresses that the user gave may lead to any cluster. */
-  readonly #clusterIds = new Map<string, number>();
-  #trusted: ReadonlySet<string>;
   /** Each is dialled only once. */
   readonly #spares = new Set<Connection>();
   #sparesDialled = 0;
@@ -36,25 +33,7 @@ export class Pool {
     this.#ports = ports;
     this.#make = make;
     this.#given = urls.map(make);
-    this.#trusted = new Set(urls);
     this.all = this.#given;
-  }
-
-  /** For a pool that was given all addresses of another: those that were advertised stay tied to their cluster. */
-  inherit(other: Pool): void {
-    this.#trusted = other.#trusted;
-    for (const [url, clusterId] of other.#clusterIds) this.#clusterIds.set(url, clusterId);
-  }
-
-  /**
-   * Whether an advertised address has led to a node of another cluster, or of none yet. `nodes` came with its welcome.
-   * A release up to 0.6.0 names no cluster, and is believed.
-   */
-  leadsElsewhere({ url }: Connection, nodes: readonly NodeUrl[]): boolean {
-    const clusterId = nodes[0]?.clusterId;
-    if (this.#trusted.has(url) || clusterId === 0) return false;
-    const expected = this.#clusterIds.get(url) ?? 0;
-    return expected !== 0 && clusterId !== expected;
   }
 
   get open(): Connection[] {
@@ -78,21 +57,17 @@ export class Pool {
 
   /** Addresses of nodes that are not named stay, since `source` may only have missed them. */
   learn(source: Connection, nodes: readonly NodeUrl[]): void {
-    for (const { nodeId, url: text, clusterId = 0 } of nodes) {
+    for (const { nodeId, url: text } of nodes) {
       const url = advertisedUrl(text, source.url);
       const isFull = this.#advertised.size >= ADVERTISED_MAX && !this.#advertised.has(nodeId);
       if (url === undefined || isFull) continue;
       const connection = this.#ofAddresses.find((each) => each.url === url) ?? this.#make(url);
       connection.nodeId ||= nodeId;
-      // During an upgrade, older nodes advertise the same addresses without a cluster.
-      if (clusterId !== 0) this.#clusterIds.set(url, clusterId);
       this.#advertised.set(nodeId, connection);
       this.all = [...new Set([...this.all, connection])];
     }
     const wanted = new Set([...this.#given, ...this.#advertised.values()]);
     this.all = this.all.filter((each) => wanted.has(each) || each.state !== 'closed');
-    for (const url of this.#clusterIds.keys())
-      if (this.all.every((each) => each.url !== url)) this.#clusterIds.delete(url);
   }
 
   /** The open connection to a node. If there is none, it is dialled. */

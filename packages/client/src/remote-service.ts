@@ -10,6 +10,7 @@ import { isPoll, type NodeUrl, type Route, type Welcome } from '@gaios/proto/cli
 import { GaiosError, printable, type Timer } from '@gaios/sm-base';
 import { Attempt } from './attempt.ts';
 import { Connection, type ConnectionListener } from './connection.ts';
+import { KnownCluster } from './known-cluster.ts';
 import { Pool } from './pool.ts';
 import { asStall, isStall, Stalls } from './stalls.ts';
 import type { Tokens } from './tokens.ts';
@@ -59,6 +60,7 @@ export class RemoteService implements MachineService, ConnectionListener {
   readonly #attempts = new Set<Attempt>();
   /** Attempts for which no connection is open. */
   #waiting: Attempt[] = [];
+  #cluster: KnownCluster;
   #connecting: Waiter | undefined;
   /** That of the first node. */
   #welcome: Welcome | undefined;
@@ -77,13 +79,14 @@ export class RemoteService implements MachineService, ConnectionListener {
   constructor(urls: readonly string[], tokens: Tokens, ports: ClientPorts) {
     this.#clock = ports.clock;
     this.#pool = new Pool(urls, ports, (url) => new Connection(url, tokens, ports, this));
+    this.#cluster = new KnownCluster(urls);
     this.#another = (known) => new RemoteService(known, tokens, ports);
   }
 
   /** A service with connections of its own, to the same cluster and for the same subject. */
   another(): RemoteService {
     const other = this.#another([...new Set([...this.#pool.open, ...this.#pool.all].map(({ url }) => url))]);
-    other.#pool.inherit(this.#pool);
+    other.#cluster = this.#cluster.copy();
     other.#welcome = this.#welcome;
     other.#subject = this.#subject;
     return other;
@@ -134,8 +137,7 @@ export class RemoteService implements MachineService, ConnectionListener {
   }
 
   welcomed(connection: Connection, welcome: Welcome, nodes: readonly NodeUrl[]): void {
-    if (this.#pool.leadsElsewhere(connection, nodes))
-      throw new GaiosError('UNAVAILABLE', 'this address was advertised by another cluster than it leads to');
+    this.#checkCluster(connection, nodes);
     if (this.#pool.isNeedless(connection, welcome.nodeId))
       throw new GaiosError('UNAVAILABLE', `the client is already connected to node ${welcome.nodeId}`);
     const { clusterName } = (this.#welcome ??= welcome);
@@ -169,6 +171,7 @@ export class RemoteService implements MachineService, ConnectionListener {
   closed(connection: Connection, wasOpen: boolean): void {
     if (this.#closed !== undefined) return;
     this.#pool.closed(connection);
+    this.#cluster.closed(connection, wasOpen);
     for (const route of this.#routes.values())
       if (route.connection === connection) route.connection = undefined;
     if (wasOpen || (this.#connecting === undefined && this.#waiting.length === 0)) return;
@@ -180,7 +183,16 @@ export class RemoteService implements MachineService, ConnectionListener {
   }
 
   learned(connection: Connection, nodes: readonly NodeUrl[]): void {
+    this.#checkCluster(connection, nodes);
     this.#pool.learn(connection, nodes);
+  }
+
+  #checkCluster(connection: Connection, nodes: readonly NodeUrl[]): void {
+    if (!this.#cluster.admits(connection, nodes, this.#pool.all))
+      throw new GaiosError(
+        'UNAVAILABLE',
+        'the node does not belong to the cluster that this client has been using',
+      );
   }
 
   routed(connection: Connection, { groupIdx, leader, members, obstacle }: Route): void {

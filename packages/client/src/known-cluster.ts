@@ -1,0 +1,52 @@
+/**
+ * The cluster that a client works with. A node of another cluster may get the address of a node that is down, and must
+ * not get the client's calls. But a restored cluster has another identity, too. So the client changes to another cluster
+ * only at an address that its user gave, and only when no other address leads to the known one any more.
+ */
+
+import type { NodeUrl } from '@gaios/proto/client';
+
+interface Addressed {
+  readonly url: string;
+  readonly state: string;
+}
+
+export class KnownCluster {
+  /** 0: no node has named its cluster yet. */
+  #clusterId: number;
+  readonly #given: readonly string[];
+  /** The addresses that were dialled in vain since a connection was last open. */
+  readonly #unreached = new Set<string>();
+
+  constructor(given: readonly string[], clusterId = 0) {
+    this.#given = given;
+    this.#clusterId = clusterId;
+  }
+
+  /** The same knowledge, for another set of connections. */
+  copy(): KnownCluster {
+    return new KnownCluster(this.#given, this.#clusterId);
+  }
+
+  /**
+   * Whether to use the node that has advertised `nodes`. A node that has no cluster yet advertises none. A release up to
+   * 0.6.0 does not name its cluster, and is believed.
+   */
+  admits(source: Addressed, nodes: readonly NodeUrl[], all: readonly Addressed[]): boolean {
+    const clusterId = nodes[0]?.clusterId;
+    if (clusterId === 0 || clusterId === this.#clusterId) return true;
+    const isGone = all.every(
+      (each) =>
+        each === source ||
+        (each.state !== 'open' && (each.url === source.url || this.#unreached.has(each.url))),
+    );
+    if (this.#clusterId !== 0 && !(isGone && this.#given.includes(source.url))) return false;
+    this.#clusterId = clusterId ?? 0;
+    return true;
+  }
+
+  closed({ url }: Addressed, wasOpen: boolean): void {
+    if (wasOpen) this.#unreached.clear();
+    else this.#unreached.add(url);
+  }
+}
