@@ -194,7 +194,7 @@ test(
     await stop(one.node);
     const restored = await boot(1, members, join(out, 'node-1'));
     const says = ({ node }: Booted, id: number): boolean =>
-      node.status().notices.some((line) => line.startsWith(`node ${id} belongs to a different cluster`));
+      node.status().notices.some((line) => line.includes(`node ${id} belongs to a different cluster`));
     await until('both sides to report it', () => says(two, 1) && (says(restored, 2) || says(restored, 3)));
     expect(says(two, 3)).toBe(false);
   },

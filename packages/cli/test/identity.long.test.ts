@@ -243,6 +243,17 @@ test(
 );
 
 test(
+  'a repair recognises a folder that was rolled back, although its node has never run on it',
+  async () => {
+    const [one] = await rollBack([2, 3]);
+    await one.close();
+    const { err } = await gaios(['repair', 'plan', join(directory, '1'), join(directory, '3')]);
+    expect(err).toContain(`a later state of the disk in ${join(directory, '3')}, so it was rolled back`);
+  },
+  LONG_MS,
+);
+
+test(
   'folders that were rolled back can be repaired if no other is left',
   async () => {
     const [one] = await rollBack([2, 3]);

@@ -91,10 +91,15 @@ const toText = async (heard: readonly HeardStatus[]): Promise<string> => {
   );
   const clusters = clustersProblem(heard);
   // Different clusters use the same numbers for groups and machines, so any sum over them would be wrong.
-  if (clusters !== undefined)
-    return [nodes, ...failures, `\nNo groups are shown, because ${clusters}. ${NAME_ONE_CLUSTER}.\n`].join(
-      '',
+  if (clusters !== undefined) {
+    const notices = heard.flatMap((each) =>
+      'answer' in each
+        ? each.answer.notices.map((line) => `${each.client.address}: ${printable(line)}\n`)
+        : [],
     );
+    const why = `\nNo groups are shown, because ${clusters}. ${NAME_ONE_CLUSTER}.\n`;
+    return [nodes, ...failures, why, ...notices].join('');
+  }
   const versions = versionsText(versionsOf(answers));
   const summary = summarizeBackups(answers.map((each) => each.backups));
   const backups = [summary, summary?.log]

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { isCheckpointId } from '@gaios/checkpoint';
 import { GaiosError, type LogRecord, type StoredGroup } from '@gaios/sm-base';
 import { decodeConcluded, type ConcludedConfiguration } from '@gaios/core';
-import { decodeRecord } from '@gaios/engine/internal';
+import { decodeRecord, lacks } from '@gaios/engine/internal';
 import { OfflineFolder } from '@gaios/storage-sqlite';
 import { chainChecksum } from 'gaios';
 import { INSTANCE_MAX } from '../parse.ts';
@@ -56,11 +56,27 @@ const isRolledBack = (folder: OfflineFolder, groups: readonly StoredGroup[]): bo
   return rollback !== undefined && formerEras.every(({ gid }) => gid !== rollback.clusterId);
 };
 
+/** Whether another of the folders remembers more of this disk than it has. Its node need not have heard of that. */
+const isShownUp = (folder: OfflineFolder, open: readonly OfflineFolder[]): boolean => {
+  const { storageId, boot } = folder.identity;
+  // Each opening counts as a commit in the files, but not for the peers.
+  const commits = Math.max(0, folder.lastCommit - boot);
+  const runs = [
+    ...(decodeRecord(folder.nodeRecord()).past?.runs ?? []),
+    { boot: boot + 1, startedMs: 0, commits },
+  ];
+  return open
+    .flatMap((other) => decodeRecord(other.nodeRecord()).disks ?? [])
+    .some((seen) => seen.storageId === storageId && lacks(runs, commits, seen));
+};
+
 /** A folder that was rolled back may have gone on with another history. It is used only if no other is left. */
 const checkRollbacks = (open: readonly OfflineFolder[]): void => {
-  const folders = open.filter((each) => rollbackOf(each) !== undefined).map(({ folder }) => folder);
-  if (folders.length === 0 || folders.length === open.length) return;
-  const detail = `another node has shown that the disk in ${folders.join(' and in ')} was rolled back. Keep such a folder, but plan the repair without it`;
+  if (open.every((each) => rollbackOf(each) !== undefined)) return;
+  const copies = open.filter((each) => rollbackOf(each) !== undefined || isShownUp(each, open));
+  const folders = copies.map(({ folder }) => folder);
+  if (folders.length === 0) return;
+  const detail = `another node has seen a later state of the disk in ${folders.join(' and in ')}, so it was rolled back. Keep such a folder, but plan the repair without it`;
   throw new GaiosError('REPAIR_FOLDERS', detail, { facts: { folders } });
 };
 
