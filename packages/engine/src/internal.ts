@@ -109,6 +109,7 @@ export { isOutdatedLearner } from './group/outdated-learner.ts';
 export type { OperatedGroup } from './group/operated-group.ts';
 export type { ControlledGroup, ServedGroup } from './group/served-group.ts';
 export { type GroupFailure, inStages, rollOut, whyNotLeave, whyNotLeaveFirst } from './directory/rollout.ts';
+export { lacks } from './identity/disk-history.ts';
 export { decodeRecord } from './identity/node-record.ts';
 export { readStored } from './recovery/stored-state.ts';
 export { noMachine, requestOf } from './requests/validate-proposal.ts';

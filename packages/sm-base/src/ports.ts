@@ -177,6 +177,8 @@ export interface Meeting {
   readonly introduction: Introduction | undefined;
   /** This node has dialled, so the peer answers at the address that this node has for it. */
   readonly hasDialled: boolean;
+  /** The credentials prove the peer's node id. A certificate of a host does so only for a peer with a known address. */
+  readonly isNamed: boolean;
   /** The peer has refused this node, so there will be no connection, whatever the verdict. */
   readonly isRefused: boolean;
 }

@@ -199,7 +199,7 @@ export class SqliteLogStorage implements LogStorage {
   }
 
   setAside(why: string): void {
-    quarantine(folderPaths(this.#folder), { synchronous: 'full' }, this.identity.storageId, { message: why });
+    quarantine(folderPaths(this.#folder), { synchronous: 'full' }, this.identity.storageId, why);
   }
 
   usage(): Promise<StorageUsage> {

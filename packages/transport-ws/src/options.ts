@@ -29,7 +29,7 @@ export const transportOptionRows = {
     max: 64 * kib,
     unit: 'bytes',
     reason:
-      'a handshake message is well below 1 KiB; a stranger can make us hold this much and one read of a socket',
+      'the hello of a node has up to 3 KiB; a stranger can make us hold this much and one read of a socket',
   },
   handshakesMax: {
     byDefault: 64,

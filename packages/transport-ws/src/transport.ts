@@ -370,15 +370,15 @@ export class WebSocketTransport implements Transport {
       messageBytesMax: this.#tuning.handshakeBytesMax,
       judge: (peer) => this.#judge(peer, socket) ?? (dialled && this.#judgeDialled(peer, dialled)),
       admit: (peer) => this.#admit(peer, socket, (dialled ? own : peer).replaces),
-      refusedBy: (peer) => void this.#meet(peer, true),
+      refusedBy: (peer) => void this.#meet(peer, socket, true),
     });
   }
 
   #admit(peer: Hello, socket: Socket, replaces: string | undefined): Refusal | undefined {
-    const verdict = this.#meet(peer, false);
+    const verdict = this.#meet(peer, socket, false);
     if ('kind' in verdict) {
       // The peer may be at its address after all, under another name. Only a dial can show that.
-      if (verdict.kind === 'other-address')
+      if (verdict.kind === 'other-address' || verdict.kind === 'not-a-peer')
         for (const link of this.#peers.get(peer.nodeId)?.links ?? []) link.dialOnce();
       return { code: closeNames[verdict.kind], reason: verdict.reason };
     }
@@ -390,10 +390,11 @@ export class WebSocketTransport implements Transport {
     return known ? known.admit(peer, peer.role === 'acceptor', replaces, verdict.rank) : this.#unknown(peer);
   }
 
-  #meet(hello: Hello, isRefused: boolean): Verdict {
+  #meet(hello: Hello, socket: Socket, isRefused: boolean): Verdict {
     const { nodeId, storageId, boot, commits, greeting, introduction, role } = hello;
     const peer = { nodeId, storageId, boot };
-    const meeting = { peer, commits, greeting, introduction, hasDialled: role === 'acceptor', isRefused };
+    const [hasDialled, isNamed] = [role === 'acceptor', this.#peers.has(nodeId) || !namesOnlyHosts(socket)];
+    const meeting = { peer, commits, greeting, introduction, hasDialled, isNamed, isRefused };
     let verdict: Verdict | undefined;
     this.#tell((handlers) => (verdict = handlers.meets?.(meeting) ?? { rank: 0 }));
     if (verdict !== undefined || this.#handlers === undefined) return verdict ?? { rank: 0 };

@@ -228,6 +228,7 @@ export class AddressedTransport implements Transport {
     const handlers = this.#handlers;
     return {
       peer: this.#self,
+      isNamed: true,
       commits: handlers.commits?.() ?? 0,
       greeting: handlers.greet?.(nodeId),
       introduction: handlers.introduce?.(nodeId),

@@ -80,6 +80,34 @@ export const rolledBackMajority = async (estate: Estate): Promise<void> => {
   for (const [at, computer] of rolled.entries()) computer.mount(newest[at]);
 };
 
+/** Two volumes go back to snapshots from before the third node has moved, so they look for it at its old address. */
+export const rollbackBeforeMove = async (estate: Estate): Promise<void> => {
+  const [first, second, old] = estate.production as [Computer, Computer, Computer];
+  const copies = [first, second].map(({ disk }) => disk.clone());
+  const host = estate.newHost();
+  const own = { nodeId: old.nodeId, address: addressOf(host) };
+  const moved = estate.add({
+    cluster: 'production',
+    host,
+    nodeId: old.nodeId,
+    nodes: [...membersOf(estate).slice(0, 2), own],
+  });
+  moved.mount(old.mount());
+  await estate.served();
+  await change(estate, first, { kind: 'changeAddress', ...own });
+  estate.production[2] = moved;
+  await estate.settle();
+  // Until the moved node has dialled them, nothing can keep the copies from serving.
+  estate.isQuiet = true;
+  await estate.pass(2_500);
+  const newest = [first, second].map((computer, at) => computer.mountCopy(copies[at] as Computer['disk']));
+  for (const computer of [first, second]) computer.start();
+  await estate.until('the copies know what they are', () =>
+    [first, second].every(({ notices }) => notices.includes(FENCED)),
+  );
+  for (const [at, computer] of [first, second].entries()) computer.mount(newest[at]);
+};
+
 /** A copy works for a while with a node that has not seen more of its disk, and passes all counters of the original. */
 export const copyThatRunsOn = async (estate: Estate): Promise<void> => {
   const [witness, computer, other] = estate.three;

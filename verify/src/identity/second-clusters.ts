@@ -78,20 +78,22 @@ export const restoredCluster = async (estate: Estate): Promise<void> => {
   await restartBeside(estate, shared, own);
 };
 
-/** A node of staging gets the address of a node of production that is down. Production's client has learned it. */
+/** A node of staging gets the address of a node of production that is down. The client has learned it, or was given it. */
 export const reusedAddress = async (estate: Estate): Promise<void> => {
-  // The client was given the address of node 1, and may follow that to another cluster.
-  const shared = estate.production[1 + estate.random.below(2)] as Computer;
+  const shared = estate.production[estate.random.below(3)] as Computer;
   const { own, twin } = stagingBeside(estate, shared);
   await restore(estate, shared, [...own, twin]);
   for (const computer of [...own, twin]) computer.moveTo(MAIN);
   await estate.served();
-  // The client loses its connections, and dials every address that it knows.
+  // The client loses its connections, and dials every address that it knows. It was given that of node 1, and may follow
+  // that address to another cluster once no other address answers.
   const others = estate.production.filter((computer) => computer !== shared);
-  for (const computer of others) computer.kill();
-  await estate.pass(1_000, 4_000);
-  for (const computer of others) computer.start();
-  await estate.served();
+  for (const down of shared.nodeId === 1 ? others.map((computer) => [computer]) : [others]) {
+    for (const computer of down) computer.kill();
+    await estate.pass(1_000, 4_000);
+    for (const computer of down) computer.start();
+    await estate.served(8);
+  }
   twin.kill();
 };
 
@@ -129,7 +131,7 @@ export const clonedCluster = async (estate: Estate): Promise<void> => {
   gone?.kill();
   for (const clone of others) clone.moveTo(MAIN);
   await estate.until('production reports a clone', () =>
-    estate.production.some(({ notices }) => /restored copy|second process|lacks a part/.test(notices)),
+    estate.production.some(({ notices }) => /restored copy|second process|seen a later state/.test(notices)),
   );
   await estate.pass(1_000, 4_000);
   if (clones.some(({ setAside }) => setAside !== undefined))

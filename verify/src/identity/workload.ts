@@ -10,6 +10,7 @@ import { Estate } from './estate.ts';
 import {
   copyThatRunsOn,
   returningComputer,
+  rollbackBeforeMove,
   rolledBackMajority,
   rolledBackNode,
   wipedFounders,
@@ -22,7 +23,7 @@ import {
   reusedAddress,
 } from './second-clusters.ts';
 
-/** In the order in which a run makes them. The last two change the members, which the others take for the founders. */
+/** In the order in which a run makes them. The last three change the members, which the others take for the founders. */
 const mistakes = {
   'new cluster': newCluster,
   'restored cluster': restoredCluster,
@@ -32,6 +33,7 @@ const mistakes = {
   'rolled-back node': rolledBackNode,
   'rolled-back majority': rolledBackMajority,
   'copy that runs on': copyThatRunsOn,
+  'rollback before a move': rollbackBeforeMove,
   'returning computer': returningComputer,
   'wiped founders': wipedFounders,
 } satisfies Record<string, (estate: Estate) => Promise<void>>;
@@ -47,7 +49,7 @@ export const drawIdentityScenario = (options: ScenarioOptions): Scenario => ({
 });
 
 const drawMistakes = ({ random }: Estate): Mistake[] => {
-  const [plain, changing] = [mistakeNames.slice(0, -2), mistakeNames.slice(-2)];
+  const [plain, changing] = [mistakeNames.slice(0, -3), mistakeNames.slice(-3)];
   return [random.pick(plain), random.pick(random.chance(0.4) ? changing : plain)];
 };
 

@@ -12,6 +12,7 @@ import { rankOf, UNKNOWN, type KnownConfigurations } from './disk-rank.ts';
 import { decodeGreeting, encodeGreeting, type Greeting } from './greeting.ts';
 import {
   copyLine,
+  doubtLine,
   elsewhereLine,
   secondProcessLine,
   strangerLine,
@@ -22,8 +23,8 @@ import type { OwnDisk } from './own-disk.ts';
 import type { RollbackDetector } from './rollback-detector.ts';
 
 export interface HandshakesHost extends KnownConfigurations {
-  /** Whether every group of the cluster has a quorum of voters that are up, without this node. */
-  hasQuorumWithout(nodeId: number): boolean;
+  /** The first group of the cluster that has no quorum of voters that are up, without this node. */
+  groupThatNeeds(nodeId: number): number | undefined;
 }
 
 export interface HandshakesParts {
@@ -75,13 +76,14 @@ export class Handshakes {
   greet(nodeId: number): string {
     const { cluster, ownDisk, detector, turnedAway, host, isUp } = this.#parts;
     const { options, nodeId: self } = this.#node;
+    const isCopy = turnedAway.has(nodeId, 'restored-copy');
     return encodeGreeting({
       ...cluster.affiliation,
       address: options.nodes.find((node) => node.nodeId === self)?.address ?? '',
       runs: ownDisk.runs,
       isRolledBack: ownDisk.isRolledBack,
       sightings: detector.sightingsOf(nodeId),
-      mayRebuild: turnedAway.has(nodeId, 'restored-copy') && !isUp(nodeId) && host.hasQuorumWithout(nodeId),
+      mayRebuild: isCopy && !isUp(nodeId) && host.groupThatNeeds(nodeId) === undefined,
     });
   }
 
@@ -183,36 +185,44 @@ export class Handshakes {
   }
 
   /** Refuses the peer if either disk lacks what the other node has seen of it. */
-  #copies({ commits, hasDialled }: Meeting, greeted: Greeted): Refusal | undefined {
-    const { ownDisk, detector, cluster } = this.#parts;
+  #copies(meeting: Meeting, greeted: Greeted): Refusal | undefined {
+    const { ownDisk, detector, cluster, turnedAway } = this.#parts;
     const { peer, greeting } = greeted;
-    const known = greeting.isRolledBack ? 'a restored copy, as it says itself' : undefined;
-    const reason = detector.refuses(peer, commits, greeting.runs) ?? known;
+    const known = greeting.isRolledBack ? `the disk of node ${peer.nodeId} is a restored copy` : undefined;
+    const reason = detector.refuses(peer, meeting.commits, greeting.runs) ?? known;
     const evidence = ownDisk.evidenceIn(greeting.sightings);
-    if (reason === undefined && this.#isWitness(greeted)) {
+    if (reason === undefined && this.#isWitness(meeting, greeted)) {
       if (evidence !== undefined) ownDisk.shown(peer.nodeId, evidence, cluster.affiliation);
       // A clone must not take the place of its original, so only the process that the member reaches may rebuild.
-      if (greeting.mayRebuild && !hasDialled) ownDisk.rebuild();
+      if (greeting.mayRebuild && !meeting.hasDialled) ownDisk.rebuild();
     }
-    if (reason === undefined)
-      return evidence !== undefined || ownDisk.isRolledBack ? this.#ownCopy : undefined;
-    this.#reportCopy(peer, reason);
-    return refusal('restored-copy', reason);
+    if (reason !== undefined) {
+      this.#reportCopy(peer, reason);
+      return refusal('restored-copy', reason);
+    }
+    if (ownDisk.isRolledBack) return this.#ownCopy;
+    if (evidence === undefined) return undefined;
+    turnedAway.add(peer.nodeId, 'other', doubtLine(peer.nodeId, greeting.address));
+    return refusal('other', `node ${this.#node.nodeId} takes this node for a clone`);
   }
 
   get #ownCopy(): Refusal {
-    return refusal('other', `node ${this.#node.nodeId} lacks a part of what was seen of its disk`);
+    return refusal('other', `the disk of node ${this.#node.nodeId} is a restored copy`);
   }
 
   /**
    * Whether this node believes what the peer has seen of its disk. The clones of a whole cluster have its identity and
    * its disks, and have met each other's later boots. They must not be able to stop the original.
    */
-  #isWitness(greeted: Greeted): boolean {
-    const { nodeId } = greeted.peer;
-    const first = this.#parts.isUp(nodeId) ? this.#connected.get(nodeId) : undefined;
+  #isWitness({ isNamed, introduction }: Meeting, greeted: Greeted): boolean {
+    const { peer, greeting } = greeted;
+    const first = this.#parts.isUp(peer.nodeId) ? this.#connected.get(peer.nodeId) : undefined;
     const isSecond = first !== undefined && !isSameProcess(first, greeted);
-    return this.#isWhereExpected(greeted) && this.#rank(greeted) > UNKNOWN && !isSecond;
+    // A log that was rolled back may lack the peer's move or addition. The peer must be where its own log has it.
+    const isNewer = greeting.boundAt > (this.#parts.host.group0?.version ?? 0);
+    const hasMoved = isNewer && isSameAddress(introduction?.address, greeting.address);
+    const isThere = this.#isWhereExpected(greeted) || hasMoved;
+    return isNamed && isThere && this.#rank(greeted) > UNKNOWN && !isSecond;
   }
 
   /** Whether the peer is where the log or the options have it. The options are newer if all nodes have moved at once. */
@@ -223,8 +233,8 @@ export class Handshakes {
 
   #reportCopy({ nodeId, storageId, boot }: Identity, reason: string): void {
     const { turnedAway, host, isUp } = this.#parts;
-    const isNeeded = !isUp(nodeId) && !host.hasQuorumWithout(nodeId);
-    if (turnedAway.add(nodeId, 'restored-copy', copyLine(nodeId, reason, isNeeded)))
+    const needy = isUp(nodeId) ? undefined : host.groupThatNeeds(nodeId);
+    if (turnedAway.add(nodeId, 'restored-copy', copyLine(nodeId, reason, needy)))
       this.#node.telemetry.emit('copyRefused', { peer: { nodeId, storageId, boot }, reason });
   }
 
@@ -243,10 +253,10 @@ export class Handshakes {
       );
     }
     turnedAway.add(nodeId, 'other-address', elsewhereLine(nodeId, { claimed, known }, hasLog));
-    const reason = hasLog
-      ? `node ${nodeId} has an unknown disk, and is not at ${known}`
-      : `the options of node ${this.#node.nodeId} have another address for this node`;
-    return refusal('other-address', reason);
+    // A peer that has a log is a member, and must not be advised to move.
+    return hasLog
+      ? refusal('other-address', `node ${nodeId} has an unknown disk, and is not at ${known}`)
+      : refusal('not-a-peer', `the options of node ${this.#node.nodeId} have another address for this node`);
   }
 
   /** Whether nothing but its node id says that the peer is a member. A node without an address here is not admitted. */

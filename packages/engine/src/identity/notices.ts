@@ -117,7 +117,7 @@ export class TurnedAway {
 }
 
 export const strangerLine = (nodeId: number, address: string): string =>
-  `node ${nodeId} belongs to a different cluster, and is refused. Its options name the address ${address}. Either one cluster has an address of the other, or a node is running on the wrong data folder`;
+  `a process at ${address} that calls itself node ${nodeId} belongs to a different cluster, and is refused. Either one cluster has an address of the other, or one of the two processes runs on the wrong data folder`;
 
 /** For a peer that has passed the handshake, as a release up to 0.6.0 does. Each ignores what the other says. */
 export const foreignGroupLine = (nodeId: number, groupIdx: number): string =>
@@ -139,9 +139,14 @@ export const elsewhereLine = (
 const REPAIR_ADVICE =
   'stop all nodes, and run `gaios repair plan` on the folders that were not rolled back (docs/recovery.md, "A disk that was rolled back")';
 
-/** `isNeeded`: some group has no quorum without that node. */
-export const copyLine = (nodeId: number, reason: string, isNeeded: boolean): string =>
-  `node ${nodeId} is refused here: ${reason}${isNeeded ? `. A group has no quorum without it. If neither its newest folder nor another voter can come back, ${REPAIR_ADVICE}` : ''}`;
+/** `groupIdx` is a group that has no quorum without that node. */
+export const copyLine = (nodeId: number, reason: string, groupIdx: number | undefined): string =>
+  groupIdx === undefined
+    ? `node ${nodeId} is refused here: ${reason}`
+    : `node ${nodeId} is refused here: ${reason}. Group ${groupIdx} has no quorum without it. If neither its newest folder nor another voter can come back, ${REPAIR_ADVICE}`;
+
+export const doubtLine = (nodeId: number, address: string): string =>
+  `a process at ${address} that calls itself node ${nodeId} has seen a later state of this node's disk, and is refused. If it is a clone, stop it. If it is the real node ${nodeId}, this node's disk was rolled back: stop this node at once`;
 
 /** `mayRebuild`: the storage can give up its disk. */
 export const rolledBackLine = (
@@ -160,7 +165,7 @@ export const SET_ASIDE_LINE =
 
 export const claimedLine = ({ nodeId, address }: NonNullable<Past['claimedBy']>): string =>
   printable(
-    `this node has no data, and founds no cluster, because node ${nodeId} has it as a member of a cluster that exists. To join that cluster and get its data, add ${nodeId}=${address} to the \`nodes\` option, and restart this node. To begin a new cluster on purpose, stop all nodes of the old one, and start this node on a new folder`,
+    `this node has no data, and founds no cluster, because node ${nodeId} has it as a member of a cluster that exists. To join that cluster and get its data, add ${nodeId}=${address} to the \`nodes\` option, and restart this node. If most of its voters have lost their disks, it needs a repair first. To begin a new cluster on purpose, stop all nodes, and start the founders on new folders (docs/recovery.md, "Nodes refuse each other")`,
   );
 
 /**

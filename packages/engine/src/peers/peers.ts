@@ -118,7 +118,9 @@ export class Peers {
 
   /** Messages for people about this node's place in its cluster, and about connections that are refused. */
   get lines(): readonly string[] {
-    return [this.#ownDisk, this.cluster, this.#refusals, this.#turnedAway].flatMap(({ lines }) => lines);
+    // A node that was rolled back refuses everybody.
+    const last = this.#ownDisk.isRolledBack ? [] : [this.#turnedAway];
+    return [this.#ownDisk, this.cluster, this.#refusals, ...last].flatMap(({ lines }) => lines);
   }
 
   has(nodeId: number): boolean {

@@ -3,22 +3,23 @@
 import { quorumSystem } from '@gaios/core';
 import type { Components } from './components.ts';
 
-/** A group that does not run here is judged by its voters in the directory. */
-export const haveQuorumsWithout = (
+/** The first group that has no quorum without the node. One that does not run here is judged by the directory. */
+export const groupThatNeeds = (
   { node, groups, directory, peers }: Components,
   absent: number,
-): boolean => {
+): number | undefined => {
   const running = groups.all.filter(({ gid, isStopped }) => gid !== 0 && !isStopped);
+  const indexes = new Set(running.map(({ groupIdx }) => groupIdx));
+  if (!indexes.has(0)) return 0;
   const isUp = (nodeId: number): boolean =>
     nodeId !== absent && (nodeId === node.nodeId || peers.liveness.isUp(nodeId));
-  const hereHaveQuorums = running.every(({ view, quorum }) =>
-    quorumSystem(view.configuration).isQuorum(new Set(quorum.liveVoters.filter(isUp))),
+  const here = running.find(
+    ({ view, quorum }) => !quorumSystem(view.configuration).isQuorum(new Set(quorum.liveVoters.filter(isUp))),
   );
-  const indexes = new Set(running.map(({ groupIdx }) => groupIdx));
-  const othersHaveQuorums = directory.machine.entries.every(({ groupIdx, state, members }) => {
-    if (indexes.has(groupIdx) || state === 'destroyed' || directory.isUnfounded(groupIdx)) return true;
+  const elsewhere = directory.machine.entries.find(({ groupIdx, state, members }) => {
+    if (indexes.has(groupIdx) || state === 'destroyed' || directory.isUnfounded(groupIdx)) return false;
     const voters = members.filter(({ role }) => role === 'voter');
-    return 2 * voters.filter(({ nodeId }) => isUp(nodeId)).length > voters.length;
+    return 2 * voters.filter(({ nodeId }) => isUp(nodeId)).length <= voters.length;
   });
-  return indexes.has(0) && hereHaveQuorums && othersHaveQuorums;
+  return (here ?? elsewhere)?.groupIdx;
 };

@@ -34,7 +34,7 @@ import { Changes } from './changes.ts';
 import type { Components } from './components.ts';
 import { GroupLifecycle, type GroupCallbacks, type StoredGroups } from './group-lifecycle.ts';
 import { Inbound } from './inbound.ts';
-import { haveQuorumsWithout } from './quorums.ts';
+import { groupThatNeeds } from './quorums.ts';
 import type { Services, ServicesContext } from './services.ts';
 import { Shutdown } from './shutdown.ts';
 
@@ -283,8 +283,8 @@ export class Runtime<S extends Services = Services> implements Components, Peers
 
   // ---------------------------------------------------------------- what the peers report
 
-  hasQuorumWithout(nodeId: number): boolean {
-    return haveQuorumsWithout(this, nodeId);
+  groupThatNeeds(nodeId: number): number | undefined {
+    return groupThatNeeds(this, nodeId);
   }
 
   /** The disk has forgotten votes. The node keeps running, so that it can say so, and hear when it may rebuild. */

@@ -24,9 +24,11 @@ export interface QuarantineOptions {
 
 const whyDamaged = 'what it holds is damaged';
 
-/** Whether the disk was given up for damage, and not because its folder had moved. */
+const whyGivenUp = 'its node has given it up';
+
+/** Whether the disk was given up for damage or by its node, and not because its folder had moved. */
 export function wasQuarantined({ why }: ReplacedDisk): boolean {
-  return why.startsWith(whyDamaged);
+  return why.startsWith(whyDamaged) || why.startsWith(whyGivenUp);
 }
 
 /** Whether the votes count as lost, so that the node has to start with an empty disk. */
@@ -44,15 +46,15 @@ export function setAsideDamaged(paths: FolderPaths, options: QuarantineOptions, 
   return true;
 }
 
-/** Marks the folder to be set aside at its next opening. */
+/** Marks the folder to be set aside at its next opening, for damage or for the reason that its node gives. */
 export function quarantine(
   paths: FolderPaths,
   { synchronous }: Pick<QuarantineOptions, 'synchronous'>,
   storageId: string,
-  { message }: Pick<GaiosError, 'message'>,
+  cause: GaiosError | string,
 ): ReplacedDisk {
   const recorded = readFolderIdentity(paths.identity) ?? { ...emptyFolderIdentity, storageId };
-  const why = `${whyDamaged}: ${message}`;
+  const why = typeof cause === 'string' ? `${whyGivenUp}: ${cause}` : `${whyDamaged}: ${cause.message}`;
   const leaving = recorded.leaving ?? { storageId, why, keptIn: asideName(paths.folder, storageId) };
   writeFolderIdentity(paths.identity, { ...recorded, leaving }, synchronous !== 'off');
   return leaving;

@@ -427,6 +427,7 @@ function meetingOf({ self, transport }: Attached, { self: peer, handlers }: Atta
     greeting: handlers.greet?.(self.nodeId),
     introduction: handlers.introduce?.(self.nodeId),
     hasDialled: transport.isPeer(peer.nodeId),
+    isNamed: true,
     isRefused: false,
   };
 }
