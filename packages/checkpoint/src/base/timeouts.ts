@@ -12,6 +12,8 @@ export const TIMEOUTS = {
   senderPatienceMs: 5_000,
   /** The holds of a backup lapse if its node has not renewed them for this long. */
   backupHoldMs: 120_000,
+  /** How long the checkpoint of an only voter waits until the log has stored what is chosen. */
+  flushMs: 2_000,
   /** How long the deletion of a group waits for what it is still writing. */
   lastWorkMs: 2_000,
   /** How long the start of a node waits for a shortage to pass. Later work waits until the node stops. */

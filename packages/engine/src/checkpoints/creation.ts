@@ -351,12 +351,16 @@ export class CheckpointCreation {
       await before;
       this.#running = making;
       // A start that finds a checkpoint above the stored `chosenUpTo` installs it, and so deletes log that peers may need.
-      // The only voter need not wait, since its votes tell what is chosen (group-start.ts).
+      // The only voter does not wait for a disk that hangs, since its votes tell what is chosen (group-start.ts).
       const after = this.#group.replica.flush();
       const ready = new Promise<void>((done) => {
         this.#endWait = done;
-        this.#group.gate.wait({ after: isOnlyVoter(this.#shared, this.#group) ? 0 : after, done });
+        this.#group.gate.wait({ after, done });
       });
+      const limit = isOnlyVoter(this.#shared, this.#group)
+        ? this.#shared.clock.setTimer(TIMEOUTS.flushMs, this.#endWait)
+        : undefined;
+      void ready.then(() => limit?.cancel());
       const { replayer } = this.#replay;
       const pace = (bytes: number): Promise<void> =>
         work.isHolding ? Promise.resolve() : writing.pace(bytes);
