@@ -11,11 +11,9 @@ export {
 } from './protocol/ballot.ts';
 export {
   CLIENT_RESULTS,
-  clientIdSince,
   CLIENTS_MAX,
   ClientTable,
   RESULTS_BYTES_MAX,
-  sinceOf,
   type ClientRequest,
   type ClientResult,
   type ClientRow,

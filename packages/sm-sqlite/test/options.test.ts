@@ -19,7 +19,10 @@ const noteType = (database) => database.run('INSERT INTO t VALUES (?, 1)', typeo
 
 test('no option is left out', () => {
   const names = eachOption.flatMap(([, options]) => Object.keys(options));
-  expect(['directory', ...names].toSorted()).toEqual(Object.keys(toSettings({ directory: 'a' })).toSorted());
+  // `sharesCache` follows from `cacheBytes`.
+  expect(['directory', 'sharesCache', ...names].toSorted()).toEqual(
+    Object.keys(toSettings({ directory: 'a' })).toSorted(),
+  );
 });
 
 describe.each(eachOption)('in a process with %s', (_, options) => {

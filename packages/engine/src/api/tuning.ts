@@ -93,6 +93,7 @@ export const optionRows = {
   proposeWaitTimeThresholdMs: {
     unit: 'ms',
     default: hour,
+    large: hour,
     min: 0,
     max: hour,
     reason:

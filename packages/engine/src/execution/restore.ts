@@ -5,7 +5,8 @@
  */
 
 import { GaiosError, unwrapRequest, type Slices, type SMFac, type StateMachine } from '@gaios/sm-base';
-import { sinceOf, type CheckpointBase, type ProposalRequest } from '@gaios/core';
+import type { CheckpointBase, ProposalRequest } from '@gaios/core';
+import { sinceOf } from '@gaios/core/internal';
 import { previewFramework, restoreFramework, type FrameworkMachine } from './framework-state.ts';
 import type { MachineRecords } from './machine-records.ts';
 import type { Operation, ReplayState } from './replay-state.ts';
