@@ -71,10 +71,6 @@ const begin = (node: Node, valueBytes: number): void => {
     } finally {
       await node.destroyGroup(groupIdx);
     }
-    // A backup is partial if a group comes or goes meanwhile, and only a whole one lets the archive shrink. So every
-    // second backup is left alone.
-    while (Date.now() % (2 * BACKUP_EVERY_MS) > 0.8 * BACKUP_EVERY_MS && !activities.signal.aborted)
-      await sleep(100);
   });
 };
 

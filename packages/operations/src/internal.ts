@@ -43,6 +43,7 @@ export {
   CONTENTS_BYTES_MAX,
   CONTENTS_NAME,
   decodeContents,
+  type DestroyedGroup,
   type ListedGroup,
 } from './backups/contents.ts';
 export { backUpTo, type Sources } from './backups/destination.ts';

@@ -56,7 +56,8 @@ export const folderSource = async (
     },
   };
   const isAll = selection.groups === undefined && selection.id === undefined;
-  return { sources: [source], absent, only: isAll ? undefined : selected, given };
+  const { destroyed } = found.contents ?? {};
+  return { sources: [source], absent, destroyed, only: isAll ? undefined : selected, given };
 };
 
 export const infoOf = ({ id, manifest }: FoundCheckpoint): CheckpointInfo => ({

@@ -98,14 +98,14 @@ const build = async (
   if (options.isOwn !== true)
     for (const [at, each] of found.entries()) found[at] = await loadable(each, place);
   const lacking = lacks.filter(({ id }) => id === undefined).map(({ groupIdx }) => groupIdx);
-  const listed = backup.contents?.groups ?? [];
+  const { groups: listed = [], destroyed = [] } = backup.contents ?? {};
   const drawGid = only === undefined ? () => randomInt(1, GIDS) : seededGids(only.seed, nodes, old);
   const storageIds = await (only === undefined ? makeDisks(part, nodes) : makeSeededDisk(part, nodes, only));
   const members = nodes
     .map((node): Member => ({ ...node, storageId: storageIds.get(node.nodeId) ?? '' }))
     .toSorted((a, b) => a.nodeId - b.nodeId);
   const keepsGids = options.keepsGids === true;
-  const groups = newIncarnations(old, { members, listed, lacking, keepsGids, drawGid });
+  const groups = newIncarnations(old, { members, listed, destroyed, lacking, keepsGids, drawGid });
   const bytes = found.reduce((sum, { manifest }) => sum + manifest.bytesTotal, 0);
   const built = members.filter(({ nodeId }) => only === undefined || nodeId === only.nodeId);
   const folderIn = (folder: string, nodeId: number): string =>

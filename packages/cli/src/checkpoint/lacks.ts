@@ -16,7 +16,9 @@ export const lacksOf = ({ checkpoints, contents }: Found, zero: OldGroup | undef
   const listed = new Map(contents?.groups.map((group) => [group.groupIdx, group]));
   const present = new Set(checkpoints.map(({ groupIdx }) => groupIdx));
   const all = distinct([0, ...listed.keys(), ...(zero === undefined ? [] : groupsNamedBy(zero))]);
+  const destroyed = new Set(contents?.destroyed?.map(({ groupIdx }) => groupIdx));
   return all.flatMap((groupIdx) => {
+    if (destroyed.has(groupIdx)) return [];
     const { kind, id, problem } = listed.get(groupIdx) ?? {};
     // A group that the list lacks may have been added from the export of another node.
     if (present.has(groupIdx)) return id === undefined || problem === undefined ? [] : listed.get(groupIdx)!;

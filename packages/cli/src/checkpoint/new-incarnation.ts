@@ -20,7 +20,12 @@ import {
 import { isUnfounded } from '@gaios/config-sm/internal';
 import { MasterStateMachine } from '@gaios/master';
 import { encodeFrameworkState, type FrameworkState } from '@gaios/proto';
-import { directoryOf, type ListedGroup, type OldGroup } from '@gaios/operations/internal';
+import {
+  directoryOf,
+  type DestroyedGroup,
+  type ListedGroup,
+  type OldGroup,
+} from '@gaios/operations/internal';
 
 export interface NewGroup {
   readonly groupIdx: number;
@@ -42,6 +47,8 @@ export interface NewIncarnationOptions {
   readonly keepsGids?: boolean;
   /** The groups in the list of the backup, if it has one. */
   readonly listed: readonly ListedGroup[];
+  /** The groups that were destroyed while the backup ran. */
+  readonly destroyed?: readonly DestroyedGroup[];
   /** The groups that have no checkpoint, and are to begin empty. */
   readonly lacking: readonly number[];
 }
@@ -129,15 +136,20 @@ const encoded = (entries: DirectoryState['entries']): Uint8Array =>
 const newDirectory = (
   entries: DirectoryState['entries'],
   concluded: ReadonlyMap<number, ConcludedConfiguration>,
-  { members, drawGid, listed, lacking }: NewIncarnationOptions,
+  { members, drawGid, listed, lacking, destroyed = [] }: NewIncarnationOptions,
 ): Uint8Array => {
   const kinds = new Map(listed.map(({ groupIdx, kind }) => [groupIdx, kind]));
   const wereCreated =
     [...concluded.values()].some(({ configuration }) => (configuration.life ?? 0) > 0) ||
     lacking.some((groupIdx) => (kinds.get(groupIdx) ?? '') !== '');
   // Without a directory, the nodes found the lacking groups from their options.
-  if (entries.size === 0 && !wereCreated && !lacking.includes(0)) return encoded(entries);
+  if (entries.size === 0 && !wereCreated && !lacking.includes(0) && destroyed.length === 0)
+    return encoded(entries);
   const renewed = new Map(entries);
+  for (const { groupIdx, life } of destroyed) {
+    const { drained: _drained, ...entry } = entryOf(groupIdx, life, entries.get(groupIdx), '');
+    renewed.set(groupIdx, { ...entry, state: 'destroyed' });
+  }
   for (const [groupIdx, { configuration }] of concluded) {
     const entry = entryOf(groupIdx, configuration.life ?? 0, entries.get(groupIdx), kinds.get(groupIdx));
     renewed.set(groupIdx, moved(entry, configuration));

@@ -149,7 +149,11 @@ export class LogFolder implements LogSource {
     const zero = this.#groups.get(0);
     const named = zero === undefined ? [0] : (await this.#readDirectory()).groups(zero.initialGroups ?? 1);
     const listed = this.found.contents?.groups.map(({ groupIdx }) => groupIdx) ?? [];
-    return [...new Set([...named, ...listed])].filter((groupIdx) => !this.#groups.has(groupIdx));
+    const destroyed = this.kind === 'archive' ? undefined : this.found.contents?.destroyed;
+    return [...new Set([...named, ...listed])].filter(
+      (groupIdx) =>
+        !this.#groups.has(groupIdx) && destroyed?.some((each) => each.groupIdx === groupIdx) !== true,
+    );
   }
 
   #readDirectory(): Promise<OfflineDirectory> {

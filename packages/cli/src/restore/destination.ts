@@ -210,6 +210,9 @@ export const startOf = async (entry: Listed, found: Found, advice = ''): Promise
   }
   if (directory === undefined)
     throw new GaiosError('CHECKPOINT_INCOMPLETE', `${entry.location} has no checkpoint of group 0`);
+  // The backup lacks these groups, so it leads to no point at which one of them still existed.
+  for (const { instanceId, nowMs } of found.contents?.destroyed ?? [])
+    states.push({ groupIdx: 0, instanceId, nowMs });
   return {
     entry,
     found,

@@ -2,7 +2,7 @@
 
 import { rm } from 'node:fs/promises';
 import { GaiosError, printable } from '@gaios/sm-base';
-import { isOfPiece, reachOf, type GroupLife } from '@gaios/operations/internal';
+import { isOfPiece, keyOf, reachOf, type GroupLife } from '@gaios/operations/internal';
 import type { Listed } from '../checkpoint/fetch.ts';
 import type { Found } from '../checkpoint/find.ts';
 import { verify } from '../checkpoint/read.ts';
@@ -77,8 +77,10 @@ const follow = async (
   start: Start,
   context: Context,
 ): Promise<{ readonly toMs: number; readonly failure: GaiosError | undefined }> => {
-  // The first pieces may still list a group that was destroyed before the backup.
+  const destroyed = new Set(start.found.contents?.destroyed?.map(keyOf));
+  // The first pieces may still list a group that was destroyed before the backup, or while it ran.
   const isWanted = ({ groupIdx, life }: GroupLife): boolean => {
+    if (destroyed.has(keyOf({ groupIdx, life }))) return false;
     const known = start.directory.get(groupIdx);
     return known === undefined || life > known.life || (life === known.life && known.state !== 'destroyed');
   };

@@ -62,7 +62,7 @@ export const backUp = async (options: BackUpOptions, writer: BackupWriter): Prom
   if (checkpoints.length === 0)
     throw new GaiosError('CHECKPOINT_NOT_FOUND', `no group can be backed up; group 0: ${groups[0]?.problem}`);
   options.signal.throwIfAborted();
-  const contents = encodeContents({ made: formatDate(options.nowMs), groups });
+  const contents = encodeContents({ made: formatDate(options.nowMs), groups, destroyed: cut.destroyed });
   await writer.put(CONTENTS_NAME, contents.length, [contents]);
   const zero = manifests.get(0);
   if (zero !== undefined) await putManifest(writer, zero);
@@ -77,6 +77,9 @@ interface Copied {
   readonly group: OldGroup;
   readonly directory: DirectoryState['entries'];
 }
+
+const namedBy = ({ group, directory }: Copied): { groupIdx: number; life: number }[] =>
+  groupsNamedBy(group).map((groupIdx) => ({ groupIdx, life: directory.get(groupIdx)?.life ?? 0 }));
 
 /** An error of the source, as opposed to one of the writer, which would be the same with another source. */
 class SourceFailure extends Error {
@@ -114,21 +117,28 @@ class Copier {
   /** Copies all files but the manifests, and returns those by group. */
   async copyAll(): Promise<ReadonlyMap<number, IdentifiedManifest>> {
     const manifests = new Map<number, IdentifiedManifest>();
-    let directory: DirectoryState['entries'] | undefined;
-    for (const group of this.#cut.groups) {
-      const copied = await this.#copy(group, directory);
-      if (copied === 'new cut') {
-        this.#takeBack(this.#bytes);
-        for (const groupIdx of manifests.keys()) await this.#writer.discard(String(groupIdx));
-        return this.copyAll();
+    if ((await this.#copyCut(manifests)) === 'copied') return manifests;
+    this.#takeBack(this.#bytes);
+    for (const groupIdx of manifests.keys()) await this.#writer.discard(String(groupIdx));
+    return this.copyAll();
+  }
+
+  async #copyCut(manifests: Map<number, IdentifiedManifest>): Promise<'copied' | 'new cut'> {
+    const done = new Set<CutGroup>();
+    let zero: Copied | undefined;
+    // Group 0 comes first and alone, since it names the others. After each round, the cut may have to add some.
+    for (let round = this.#cut.groups.slice(0, 1); round.length > 0;) {
+      for (const group of round) {
+        done.add(group);
+        const copied = await this.#copy(group, zero?.directory);
+        if (copied === 'new cut') return copied;
+        if (copied !== undefined) manifests.set(group.groupIdx, copied.identified);
+        if (group.groupIdx === 0) zero = copied;
       }
-      if (copied === undefined) continue;
-      manifests.set(group.groupIdx, copied.identified);
-      if (group.groupIdx !== 0) continue;
-      directory = copied.directory;
-      this.#cut.expect(groupsNamedBy(copied.group));
+      if (zero !== undefined && (await this.#cut.expect(namedBy(zero)))) return 'new cut';
+      round = this.#cut.groups.filter((group) => !done.has(group));
     }
-    return manifests;
+    return 'copied';
   }
 
   /**
@@ -197,7 +207,7 @@ class Copier {
   #fits({ groupIdx, kind }: CutGroup, manifest: Manifest, directory: DirectoryState['entries']): boolean {
     const { life = 0 } = decodeConcluded(manifest.configuration)?.configuration ?? {};
     const { life: named = 0, state } = directory.get(groupIdx) ?? {};
-    if (state === 'destroyed' && life <= named) {
+    if ((state === 'destroyed' && life <= named) || (life !== named && this.#cut.followsChanges)) {
       this.#cut.forget(groupIdx);
       return false;
     }

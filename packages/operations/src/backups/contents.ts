@@ -24,14 +24,25 @@ export interface ListedGroup {
   readonly problem?: string | undefined;
 }
 
+/** A group that the checkpoint of group 0 names, but that was destroyed before it was copied. A restore leaves it destroyed. */
+export interface DestroyedGroup {
+  readonly groupIdx: number;
+  readonly life: number;
+  /** An instance of group 0 at which the group was destroyed already, and its agreed time. The backup has no earlier point. */
+  readonly instanceId: number;
+  readonly nowMs: number;
+}
+
 export interface Contents {
   /** When the backup was begun, in ISO 8601. */
   readonly made: string;
   readonly groups: readonly ListedGroup[];
+  /** Releases before 0.7.0 ignore this field, and so take the backup for a partial one. */
+  readonly destroyed?: readonly DestroyedGroup[];
 }
 
-export const encodeContents = ({ made, groups }: Contents): Uint8Array => {
-  const fields = { format: FORMAT, made, groups };
+export const encodeContents = ({ made, groups, destroyed = [] }: Contents): Uint8Array => {
+  const fields = { format: FORMAT, made, groups, ...(destroyed.length > 0 && { destroyed }) };
   return new TextEncoder().encode(`${JSON.stringify({ ...fields, sha256: hashOf(fields) }, undefined, 2)}\n`);
 };
 
@@ -54,7 +65,11 @@ export const decodeContents = (bytes: Uint8Array): Contents => {
   // The name of the hash may itself be what is damaged.
   if (sha256 === undefined && (Object.keys(others).length > 0 || !isAsWritten(contents)))
     throw damaged('it has a field that is unknown or invalid');
-  return contents;
+  const { destroyed } = others;
+  if (destroyed === undefined) return contents;
+  if (!Array.isArray(destroyed) || !destroyed.every(isDestroyedGroup))
+    throw damaged('its list of destroyed groups is invalid');
+  return { ...contents, destroyed };
 };
 
 const isAsWritten = ({ made, groups }: Contents): boolean =>
@@ -82,6 +97,11 @@ const isListedGroup = (value: unknown): boolean => {
   if (!isIndex || groupIdx > GROUP_MAX || typeof kind !== 'string') return false;
   if (problem !== undefined && typeof problem !== 'string') return false;
   return id === undefined ? problem !== undefined : typeof id === 'string' && isCheckpointId(id);
+};
+
+const isDestroyedGroup = (value: unknown): value is DestroyedGroup => {
+  const { groupIdx, life, instanceId, nowMs } = (value ?? {}) as Record<string, unknown>;
+  return groupIdx !== 0 && [groupIdx, life, instanceId, nowMs].every(Number.isFinite);
 };
 
 const damaged = (why: string): GaiosError =>

@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import { Cut } from './cut.ts';
 
 /** Two nodes that run the groups 0 to 3. `hooks` run within the calls of that name. */
-const setUp = ({ withMessages = [1, 2], partial = false, hooks = {} } = {}) => {
+const setUp = ({ withMessages = [1, 2], partial = false, hooks = {}, entries } = {}) => {
   const clock = new VirtualClock();
   const calls = [];
   const marks = [0, 0, 0, 0];
@@ -36,12 +36,16 @@ const setUp = ({ withMessages = [1, 2], partial = false, hooks = {} } = {}) => {
       return { id: `${`${++instanceId}`.padStart(15, '0')}-${'0'.repeat(16)}`, instanceId };
     },
   }));
+  const running = entries && {
+    sources: () => Promise.resolve(sources),
+    lookUp: (groupIdx) => Promise.resolve({ entry: entries[groupIdx], instanceId: 9, nowMs: 90 }),
+  };
   const done = (promise) => clock.complete(promise, 600_000);
   return {
     calls,
     clock,
     done,
-    make: () => done(Cut.make({ sources, partial, clock, signal: controller.signal })),
+    make: () => done(Cut.make({ sources, running, partial, clock, signal: controller.signal })),
   };
 };
 
@@ -119,3 +123,40 @@ test('a backup that is aborted ends its pause', async () => {
   await expect(make()).rejects.toThrow('enough');
   expect(calls.slice(-2)).toEqual(['end 1', 'end 2']);
 });
+
+const LIVE = { gid: 1, life: 1, version: 1, state: 'live' };
+const named = (...groupIdxs) => groupIdxs.map((groupIdx) => ({ groupIdx, life: 1 }));
+
+test('a destroyed group needs a new cut only if it had messages', async () => {
+  const entries = { 2: { ...LIVE, state: 'destroyed' }, 3: { ...LIVE, life: 2 } };
+  const { calls, make, done } = setUp({ entries });
+  const cut = await make();
+  calls.length = 0;
+  cut.forget(3);
+  expect([await done(cut.expect(named(3))), calls]).toEqual([false, []]);
+  expect(cut.destroyed).toEqual([{ groupIdx: 3, life: 1, instanceId: 9, nowMs: 90 }]);
+  cut.forget(2);
+  expect(await done(cut.expect(named(2, 3)))).toBe(true);
+  expect([calls, cut.destroyed]).toEqual([['pause 1', 'make 1', 'make 0', 'end 1'], []]);
+});
+
+test('a group that was missed gets a checkpoint, within a new pause if it has messages', async () => {
+  const { calls, make, done } = setUp({ entries: { 2: LIVE, 3: LIVE } });
+  const cut = await make();
+  calls.length = 0;
+  for (const groupIdx of [2, 3]) cut.forget(groupIdx);
+  expect(await done(cut.expect(named(2, 3)))).toBe(true);
+  expect(calls).toEqual(['make 3', ...ROUND]);
+});
+
+test.each(['live', 'draining'])(
+  'a %s group that gives no checkpoint still fails the backup',
+  async (state) => {
+    const { make, done } = setUp({ entries: { 3: { ...LIVE, state } }, hooks: { 'make 3': fail } });
+    const backUp = async () => {
+      const cut = await make();
+      for (let round = 0; round < 2; round++) await done(cut.expect(named(3)));
+    };
+    await expect(backUp()).rejects.toMatchObject({ code: 'UNAVAILABLE', facts: { groups: [3] } });
+  },
+);

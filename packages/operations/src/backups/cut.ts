@@ -4,16 +4,21 @@
  *
  * All checkpoints are made before the first is copied, so that they are close in time. Each group is at an instance of
  * its own. The groups that have messages get theirs within one pause of the deliveries, so that they fit together.
+ *
+ * The checkpoint of group 0 says which groups belong to the backup. Each of them needs a checkpoint, or the directory's word
+ * that it has been destroyed since. Any other group may be forgotten.
  */
 
 import { isCheckpointId } from '@gaios/checkpoint';
+import { isUnfounded } from '@gaios/config-sm/internal';
 import { GaiosError, type Clock } from '@gaios/sm-base';
-import { type CheckpointInfo, systemClock } from '@gaios/engine/internal';
+import { type CheckpointInfo, sleep, systemClock } from '@gaios/engine/internal';
+import type { DestroyedGroup } from './contents.ts';
 import type { SourceGroup } from './requests.ts';
 import { eachAtOnce } from '../util/at-once.ts';
 import { groupBy } from '../util/lists.ts';
 import { GROUPS_AT_ONCE, Pause } from './pause.ts';
-import type { BackupSource } from './ports.ts';
+import type { BackupSource, RunningCluster } from './ports.ts';
 
 export interface CutOptions {
   readonly sources: readonly BackupSource[];
@@ -23,6 +28,10 @@ export interface CutOptions {
   readonly only?: readonly number[] | undefined;
   /** The error for a group that no source has. */
   readonly absent: (groupIdx: number) => GaiosError;
+  /** Without it, a group that is created or destroyed meanwhile counts as one that cannot be backed up. */
+  readonly running?: RunningCluster | undefined;
+  /** If the source is itself a backup, the groups that it lists as destroyed. */
+  readonly destroyed?: readonly DestroyedGroup[] | undefined;
   readonly signal: AbortSignal;
   readonly clock?: Pick<Clock, 'setTimer' | 'wallMs'>;
   /** A source or the pause has failed, and another attempt follows. */
@@ -48,6 +57,9 @@ interface Candidates extends CutGroup {
   readonly sources: BackupSource[];
   /** The checkpoints that existed before, newest first. */
   readonly older: Chosen[];
+  readonly gids: readonly number[];
+  /** The error of the last source, once none is left. */
+  error?: GaiosError;
   tries: number;
   chosen: Chosen | undefined;
   problem: string | undefined;
@@ -58,6 +70,8 @@ interface Setback {
   readonly groupIdx: number;
   readonly error: GaiosError;
 }
+
+type Incarnation = Pick<DestroyedGroup, 'groupIdx' | 'life'>;
 
 interface Replica extends SourceGroup {
   readonly source: BackupSource;
@@ -70,6 +84,9 @@ interface Replica extends SourceGroup {
 const WORTH_REPEATING = new Set(['CHECKPOINT_NOT_FOUND', 'CHECKPOINT_AHEAD', 'RESULT_LOST']);
 const TRIES = 3;
 const PAUSES_MAX = 5;
+/** How long to wait for a group that is draining, and has given no checkpoint. */
+const DRAIN_MS = 30_000;
+const POLL_MS = 100;
 
 /**
  * Chooses a checkpoint of each group, such that they fit together. Without `partial`, each method throws a GaiosError
@@ -84,6 +101,10 @@ export class Cut {
    */
   #together: readonly Candidates[] = [];
   #pauses = 0;
+  readonly #forgotten = new Map<number, Candidates>();
+  /** The groups that were added after group 0 had named them, as `groupIdx/life`. Each gets one such chance. */
+  readonly #late = new Set<string>();
+  readonly #destroyed = new Map<number, DestroyedGroup>();
 
   private constructor(options: CutOptions) {
     this.#options = options;
@@ -98,8 +119,7 @@ export class Cut {
     const all = [...new Set([0, ...held])]
       .toSorted((a, b) => a - b)
       .map((groupIdx) => cut.#add(groupIdx, replicas.get(groupIdx) ?? []));
-    if (all.some(({ hasMessages }) => hasMessages))
-      cut.#together = all.filter(({ groupIdx, hasMessages }) => hasMessages !== false || groupIdx === 0);
+    if (all.some(({ hasMessages }) => hasMessages)) cut.#together = all.filter(isTogether);
     // Group 0 comes first, because its checkpoint says which groups there are.
     for (const group of all) if (!cut.#together.includes(group)) await cut.#choose(group);
     await cut.#chooseTogether();
@@ -110,9 +130,39 @@ export class Cut {
     return [...this.#groups.values()].toSorted((a, b) => a.groupIdx - b.groupIdx);
   }
 
-  /** Group 0 has named these groups, which the sources may not have. */
-  expect(groupIdxs: readonly number[]): void {
-    for (const groupIdx of groupIdxs) if (!this.#groups.has(groupIdx)) this.#add(groupIdx, []);
+  /** The groups that group 0 has named, and that have been destroyed since. */
+  get destroyed(): readonly DestroyedGroup[] {
+    return [...this.#destroyed.values()];
+  }
+
+  /** Whether the checkpoint of group 0 is new, and the cluster can tell what has happened since. */
+  get followsChanges(): boolean {
+    return this.#running !== undefined;
+  }
+
+  get #running(): RunningCluster | undefined {
+    return this.#groups.get(0)?.problem === undefined ? this.#options.running : undefined;
+  }
+
+  /**
+   * Group 0 has named these groups. Adds those that the cut lacks, unless they have been destroyed since. Resolves with
+   * whether other groups have got new checkpoints, too, since they may have exchanged messages with such a group.
+   */
+  async expect(named: readonly Incarnation[]): Promise<boolean> {
+    const missing = named.filter(
+      ({ groupIdx }) => !this.#groups.has(groupIdx) && !this.#destroyed.has(groupIdx),
+    );
+    if (missing.length === 0) return false;
+    const replicas = replicasOf((await this.#running?.sources()) ?? []);
+    let beginsAgain = false;
+    for (const each of missing)
+      if (await this.#addLate(each, replicas.get(each.groupIdx) ?? [])) beginsAgain = true;
+    if (!beginsAgain) return false;
+    this.#together = [...this.#groups.values()]
+      .filter(isTogether)
+      .toSorted((a, b) => a.groupIdx - b.groupIdx);
+    await this.#chooseTogether();
+    return true;
   }
 
   /**
@@ -121,7 +171,7 @@ export class Cut {
    */
   async replace(groupIdx: number, error: GaiosError): Promise<boolean> {
     const group = this.#groups.get(groupIdx)!;
-    this.#failed(group, error);
+    await this.#failed(group, error);
     const beginsAgain = group.sources.length > 0 && this.#together.includes(group);
     await (beginsAgain ? this.#chooseTogether({ groupIdx, error }) : this.#choose(group));
     return beginsAgain;
@@ -135,22 +185,76 @@ export class Cut {
     group.chosen = undefined;
   }
 
-  /** The group was destroyed. */
+  /** Drops a group that is gone, or is another incarnation than expected. If group 0 names it, `expect` takes it up again. */
   forget(groupIdx: number): void {
+    const group = this.#groups.get(groupIdx)!;
     this.#groups.delete(groupIdx);
+    this.#forgotten.set(groupIdx, group);
+    group.sources.length = 0;
+    group.older.length = 0;
+    group.chosen = undefined;
   }
 
-  #add(groupIdx: number, replicas: readonly Replica[]): Candidates {
+  /** Resolves with whether the groups with messages need new checkpoints. */
+  async #addLate({ groupIdx, life }: Incarnation, found: readonly Replica[]): Promise<boolean> {
+    const replicas = this.#late.has(`${groupIdx}/${life}`) ? [] : found;
+    this.#late.add(`${groupIdx}/${life}`);
+    const before = this.#forgotten.get(groupIdx);
+    const destroyed = await this.#destructionOf({ groupIdx, life }, replicas.length === 0 ? DRAIN_MS : 0);
+    if (destroyed === undefined && replicas.length === 0) {
+      this.#add(groupIdx, [], before?.error);
+      return false;
+    }
+    const { hasMessages } =
+      destroyed === undefined ? candidatesOf(groupIdx, replicas, undefined) : (before ?? {});
+    const beginsAgain = hasMessages ?? this.#together.length > 0;
+    if (beginsAgain && this.#pauses >= PAUSES_MAX) {
+      const detail = `it may have messages, and such groups were created or destroyed during each of ${PAUSES_MAX} attempts`;
+      this.#add(groupIdx, [], new GaiosError('CHECKPOINT_INCOMPLETE', detail));
+      return false;
+    }
+    if (destroyed !== undefined) this.#destroyed.set(groupIdx, destroyed);
+    else if (beginsAgain) this.#add(groupIdx, replicas);
+    else await this.#choose(this.#add(groupIdx, replicas));
+    return beginsAgain;
+  }
+
+  /** The proof that a group was destroyed, if there is one. While the group is draining, it waits for up to `waitMs`. */
+  async #destructionOf({ groupIdx, life }: Incarnation, waitMs: number): Promise<DestroyedGroup | undefined> {
+    const { clock = systemClock, signal, destroyed } = this.#options;
+    const running = this.#running;
+    if (running === undefined)
+      return destroyed?.find((each) => each.groupIdx === groupIdx && each.life === life);
+    for (let waitedMs = 0; ; waitedMs += POLL_MS) {
+      const { entry, instanceId, nowMs } = await running.lookUp(groupIdx);
+      if (entry === undefined || entry.life < life) return undefined;
+      if (entry.life > life || entry.state === 'destroyed') return { groupIdx, life, instanceId, nowMs };
+      if (entry.state === 'live' || waitedMs >= waitMs) return undefined;
+      await sleep(clock, POLL_MS);
+      signal.throwIfAborted();
+    }
+  }
+
+  /** Whether a group has failed because it is coming or going. */
+  async #isInFlux({ groupIdx, gids }: Candidates): Promise<boolean> {
+    const entry = groupIdx === 0 ? undefined : (await this.#running?.lookUp(groupIdx))?.entry;
+    if (entry === undefined) return false;
+    return entry.state !== 'live' || isUnfounded(entry) || (entry.life > 0 && !gids.includes(entry.gid));
+  }
+
+  #add(groupIdx: number, replicas: readonly Replica[], error?: GaiosError): Candidates {
     const isLeftOut = this.#options.only?.includes(groupIdx) === false;
     const group = candidatesOf(groupIdx, isLeftOut ? [] : replicas, replicas[0]?.kind);
     this.#groups.set(groupIdx, group);
     if (isLeftOut) group.problem = 'it was left out on request';
-    else if (replicas.length === 0) this.#lack(group, this.#options.absent(groupIdx));
+    else if (replicas.length === 0) this.#lack(group, error ?? this.#options.absent(groupIdx));
     return group;
   }
 
   async #chooseTogether(setback?: Setback): Promise<void> {
     if (this.#together.length === 0) return;
+    // Group 0 gets a new checkpoint, which no longer names them.
+    this.#destroyed.clear();
     for (let last = setback; ;) {
       if (last !== undefined && this.#pauses >= PAUSES_MAX) {
         const detail = `the backup was attempted ${PAUSES_MAX} times without getting a consistent set of checkpoints. In group ${last.groupIdx}, ${last.error.message}. See \`gaios status\`, and try again`;
@@ -206,16 +310,18 @@ export class Cut {
       } catch (error) {
         this.#options.signal.throwIfAborted();
         if (!(error instanceof GaiosError)) throw error;
-        this.#failed(group, error);
+        await this.#failed(group, error);
       }
     }
   }
 
-  #failed(group: Candidates, error: GaiosError): void {
+  async #failed(group: Candidates, error: GaiosError): Promise<void> {
     if (group.sources.length === 0) return;
     if (!WORTH_REPEATING.has(error.code) || ++group.tries >= TRIES) group.sources.shift();
-    if (group.sources.length === 0) this.#lack(group, error);
-    else this.#options.onRetry?.(group.groupIdx, error);
+    if (group.sources.length > 0) return this.#options.onRetry?.(group.groupIdx, error);
+    group.error = error;
+    if (await this.#isInFlux(group)) this.forget(group.groupIdx);
+    else this.#lack(group, error);
   }
 
   #lack(group: Candidates, { code, message, facts }: GaiosError): void {
@@ -231,6 +337,9 @@ const replicasOf = (sources: readonly BackupSource[]): ReadonlyMap<number, Repli
   const replicas = sources.flatMap((source) => source.groups.map((group) => ({ source, ...group })));
   return groupBy(replicas, ({ groupIdx }) => groupIdx);
 };
+
+const isTogether = ({ groupIdx, hasMessages }: Candidates): boolean =>
+  hasMessages !== false || groupIdx === 0;
 
 const isEmpty = ({ gid, state }: Replica): boolean => gid === 0 && state === 'joining';
 
@@ -250,6 +359,7 @@ const candidatesOf = (
     .flatMap(({ source, checkpoints }) => checkpoints?.stored.map((each) => ({ source, ...each })) ?? [])
     .filter(({ id }) => isCheckpointId(id))
     .toSorted((a, b) => b.instanceId - a.instanceId),
+  gids: replicas.map(({ gid }) => gid),
   tries: 0,
   chosen: undefined,
   problem: undefined,

@@ -19,7 +19,7 @@ export interface Destination {
   readonly s3?: S3Options | undefined;
 }
 
-export type Sources = Pick<BackUpOptions, 'sources' | 'absent' | 'only'>;
+export type Sources = Pick<BackUpOptions, 'sources' | 'absent' | 'only' | 'running' | 'destroyed'>;
 
 /** Nothing is overwritten. `findSources` is called once the destination has proved usable. */
 export const backUpTo = async (

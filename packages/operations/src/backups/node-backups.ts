@@ -22,7 +22,7 @@ import { backUpTo, type Sources } from './destination.ts';
 import { examinationMs, TOO_OLD_TO_EXAMINE } from './examination.ts';
 import { BackupResponder, type BackupResponderParts } from './responder.ts';
 import { PAUSE_ANSWER_MS } from './pause.ts';
-import type { BackupSource } from './ports.ts';
+import type { BackupSource, RunningCluster } from './ports.ts';
 import { Schedule, type ScheduleParts } from './schedule.ts';
 import { DESTINATION, openSeries, type GivenDestination } from './series.ts';
 
@@ -51,6 +51,7 @@ export interface NodeBackupsParts extends BackupResponderParts {
   readonly peers: () => readonly number[];
   /** Whether the directory has this group, and it is not destroyed. */
   readonly exists: (groupIdx: number) => boolean;
+  readonly lookUp: RunningCluster['lookUp'];
   readonly askPeer: (nodeId: number, request: BackupRequest, options: AskOptions) => Promise<BackupAnswer>;
   readonly newArchiver: (parts: ArchiverParts) => LogArchiver;
 }
@@ -231,7 +232,7 @@ export class NodeBackups {
   }
 
   async #sources(options: SourceOptions): Promise<Sources> {
-    const { nodeId, membersOf, peers, exists, isUp } = this.#parts;
+    const { nodeId, membersOf, peers, exists, isUp, lookUp } = this.#parts;
     const silent: string[] = [];
     const inside = new Set([nodeId, ...(await membersOf(0))]);
     // A node outside group 0 may be the only member of another group. It may also have missed that a group was destroyed.
@@ -251,6 +252,7 @@ export class NodeBackups {
     return {
       sources: (await Promise.all(sources)).flat(),
       absent: () => new GaiosError('CHECKPOINT_INCOMPLETE', why()),
+      running: { lookUp, sources: async () => (await this.#sources(options)).sources },
     };
   }
 

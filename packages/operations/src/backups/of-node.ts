@@ -14,6 +14,8 @@ import {
 import { NodeBackups, type NodeBackupsParts } from './node-backups.ts';
 import { BACKUP_TOPIC, isBackupRequest, type BackupAnswer, type BackupRequest } from './requests.ts';
 
+const BARRIER_MS = 10_000;
+
 export const backupsOf = (
   runtime: OperatedRuntime<MachineServices>,
   source: Pick<NodeBackupsParts, 'status' | 'checkpoint'>,
@@ -40,6 +42,12 @@ export const backupsOf = (
     peers: () => liveness.nodeIds,
     exists: (groupIdx) =>
       directory.show().some((each) => each.groupIdx === groupIdx && each.state !== 'destroyed'),
+    lookUp: async (groupIdx) => {
+      // Without a quorum the answer may be old, but a group that it calls destroyed is so.
+      await calls.ownBarrier(0, BARRIER_MS).catch(() => {});
+      const { executedUpTo: instanceId, nowMs } = calls.group(0).executor;
+      return { entry: directory.machine.get(groupIdx), instanceId, nowMs };
+    },
     isUp: (peer) => liveness.isUp(peer),
     askPeer: (peer, request, options) =>
       services.askPeer(peer, BACKUP_TOPIC, request, options) as Promise<BackupAnswer>,

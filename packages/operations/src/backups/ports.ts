@@ -1,6 +1,7 @@
 /** Where the checkpoints of a backup come from, and where its files go. */
 
 import type { ManifestFile } from '@gaios/checkpoint';
+import type { GroupEntry } from '@gaios/config-sm';
 import type { MessagePause } from '@gaios/services/internal';
 import type { CheckpointInfo } from '@gaios/engine/internal';
 import type { Examined } from './examination.ts';
@@ -31,6 +32,18 @@ export interface BackupSource {
    */
   pause?(groupIdx: number, pause: MessagePause): Promise<string | undefined>;
   open(groupIdx: number, id: string, options: OpenOptions): Promise<OpenCheckpoint>;
+}
+
+/** A cluster in which groups may be created and destroyed while the backup runs. */
+export interface RunningCluster {
+  /** The sources, with the groups that they have now. */
+  sources(): Promise<readonly BackupSource[]>;
+  /** What the directory says of a group now, with the instance of group 0 and its agreed time. */
+  lookUp(groupIdx: number): Promise<{
+    readonly entry: GroupEntry | undefined;
+    readonly instanceId: number;
+    readonly nowMs: number;
+  }>;
 }
 
 export interface OpenOptions {
