@@ -100,6 +100,8 @@ const close = async () => {
 serveParent(node, {
   close,
   executed: () => executed,
+  // Needs 0.7.0.
+  proposeByHandle: (value, smId) => node.stateMachine(smId).propose(value),
   nodeMajor: () => Number.parseInt(process.versions.node),
   ...ledgers?.methodsOf(node),
   ...wallets?.methodsOf(node, options.clients.address),

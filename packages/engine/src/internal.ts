@@ -139,4 +139,3 @@ export type { WorkerData } from './threads/messages.ts';
 export { warnOfSwitch } from './threads/switch.ts';
 export { WorkerSide, type LoadedModule } from './threads/worker-side.ts';
 export { keyGroupsOf } from './api/machine-results.ts';
-export { clientIdSince } from '@gaios/core/internal';

@@ -10,6 +10,7 @@ const anyRequest = fc.record({
     .filter((id) => Buffer.byteLength(id) <= 64),
   number: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
 });
+const anyOfSession = fc.tuple(anyRequest, fc.maxSafeNat()).map(([id, openedAt]) => ({ ...id, openedAt }));
 const anyValue = fc.record({ smId: fc.nat(99_999_999), payload: fc.uint8Array() });
 
 describe('request ids', () => {
@@ -23,7 +24,7 @@ describe('request ids', () => {
 
   test('all combinations of headers are unwrapped', () => {
     const anyVersion = fc.option(fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }), { nil: undefined });
-    const anyId = fc.option(anyRequest, { nil: undefined });
+    const anyId = fc.option(fc.oneof(anyRequest, anyOfSession), { nil: undefined });
     const anyMark = fc.constantFrom(true as const, undefined);
     fc.assert(
       fc.property(anyId, anyVersion, anyMark, anyValue, (requestId, ifMasterVersion, toConfirm, value) => {
@@ -32,6 +33,12 @@ describe('request ids', () => {
         expect(isSoundValue(wrapValue(whole))).toBe(true);
       }),
     );
+  });
+
+  test("a user's request id never becomes that of a session", () => {
+    const requestId = { clientId: '~gaios~1~a', number: 1 };
+    const wrapped = wrapRequest({ ...requestId, openedAt: 1 }, { smId: 1, payload: new Uint8Array(1) });
+    expect(unwrapRequest(wrapped).requestId).toEqual(requestId);
   });
 
   test.each([0, -1, 1.5, Number.NaN, Infinity])('%p is not a valid version of a master', (version) => {
@@ -58,6 +65,7 @@ describe('request ids', () => {
     for (const payload of [new Uint8Array(0), Uint8Array.of(0), Uint8Array.of(5, 1, 2)]) {
       expect(() => unwrapRequest({ smId: 2 ** 31 + 1, payload })).toThrow(GaiosError);
       expect(() => unwrapRequest({ smId: 2 ** 30 + 1, payload })).toThrow(GaiosError);
+      expect(() => unwrapRequest({ smId: 2 ** 28 + 1, payload })).toThrow(GaiosError);
     }
   });
 
@@ -65,6 +73,8 @@ describe('request ids', () => {
     const named = wrapRequest({ clientId: 'a', number: 1 }, { smId: 1, payload: new Uint8Array(3) });
     const unnumbered = Uint8Array.from(named.payload).fill(0xff, 2, 10);
     expect(isSoundValue({ ...named, payload: unnumbered })).toBe(false);
+    const requestId = { clientId: 'a', number: 1, openedAt: Number.NaN };
+    expect(isSoundValue(wrapValue({ ...unwrapRequest(named), requestId }))).toBe(false);
     expect(isSoundValue({ ...named, payload: new Uint8Array(9) })).toBe(false);
     expect(isSoundValue({ ...named, smId: named.smId + SYSTEM_SM_ID })).toBe(false);
     expect(isSoundValue({ smId: 2 ** 30 + 1, payload: new Uint8Array(7) })).toBe(false);

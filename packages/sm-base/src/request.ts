@@ -1,5 +1,5 @@
 /**
- * Optional headers in front of a proposed value. Three bits of the entry's smId say which headers there are. Only the
+ * Optional headers in front of a proposed value. Four bits of the entry's smId say which headers there are. Only the
  * proposer and the executor read them.
  *
  * - Bit 31: the client's id of the request, so that it can be repeated through any node (docs/internals/protocol.md,
@@ -7,8 +7,11 @@
  * - Bit 30: the version that the master must have when the operation is executed (docs/master.md).
  * - Bit 29, without a header: the replicas report their results, so that the proposer can compare them
  *   (docs/requests.md, "Confirmed results").
+ * - Bit 28, in place of bit 31: the id of a request of a session, after the instance at which that was opened
+ *   (docs/internals/machines.md, "Machines on bytes"). Gaios 0.6.0 takes such an smId for that of a machine which it
+ *   lacks. So it replicates the value, and stalls where it would have to execute it.
  *
- *     client length u8 | client UTF-8 | number f64 little-endian | version f64 little-endian | value
+ *     opened at f64 | client length u8 | client UTF-8 | number f64 | version f64 | value    (little-endian)
  */
 
 import { GaiosError } from './errors.ts';
@@ -29,11 +32,13 @@ export interface RequestId {
 const REQUEST_FLAG = 2 ** 31;
 const CONDITION_FLAG = 2 ** 30;
 const CONFIRM_FLAG = 2 ** 29;
+const SESSION_FLAG = 2 ** 28;
 const CONDITION_BYTES = 8;
+const SESSION_BYTES = 8;
 const CLIENT_BYTES_MAX = 64;
 /** Most ids are ASCII, which is much faster to convert. */
 const ASCII_END = 0x80;
-/** The maximum length of all headers together, in bytes. */
+/** The maximum length of all headers together, in bytes. A request of a session has no condition. */
 export const REQUEST_ID_BYTES_MAX = 1 + CLIENT_BYTES_MAX + 8 + CONDITION_BYTES;
 
 export interface AddressedValue {
@@ -42,7 +47,8 @@ export interface AddressedValue {
 }
 
 export interface UnwrappedValue extends AddressedValue {
-  readonly requestId: RequestId | undefined;
+  /** `openedAt`: the client is a session that was opened at this instance. */
+  readonly requestId: (RequestId & { readonly openedAt?: number }) | undefined;
   readonly ifMasterVersion: number | undefined;
   /** The replicas report their results. */
   readonly toConfirm?: true | undefined;
@@ -72,7 +78,16 @@ export const wrapValue = (whole: UnwrappedValue): AddressedValue => {
   const { requestId, ifMasterVersion, toConfirm, ...plain } = whole;
   const value = toConfirm === true ? wrapToConfirm(plain) : plain;
   const conditional = ifMasterVersion === undefined ? value : wrapCondition(ifMasterVersion, value);
-  return requestId === undefined ? conditional : wrapRequest(requestId, conditional);
+  if (requestId === undefined) return conditional;
+  const request = wrapRequest(requestId, conditional);
+  return requestId.openedAt === undefined ? request : wrapSession(requestId.openedAt, request);
+};
+
+const wrapSession = (openedAt: number, { smId, payload }: AddressedValue): AddressedValue => {
+  const bytes = new Uint8Array(SESSION_BYTES + payload.length);
+  new DataView(bytes.buffer).setFloat64(0, openedAt, true);
+  bytes.set(payload, SESSION_BYTES);
+  return { smId: smId - REQUEST_FLAG + SESSION_FLAG, payload: bytes };
 };
 
 /** Returns the clientId as UTF-8. @throws GaiosError INVALID_ARGUMENT if the request id is invalid */
@@ -101,22 +116,23 @@ export const wrapRequest = (requestId: RequestId, { smId, payload }: AddressedVa
 };
 
 /** Whether the value has a header, or is to be confirmed. */
-export const isWrapped = (smId: number): boolean => smId >= CONFIRM_FLAG;
+export const isWrapped = (smId: number): boolean => smId >= SESSION_FLAG;
 
 /** Removes the headers. The payload is a view of the given one. @throws GaiosError STORAGE_DAMAGED */
 export const unwrapRequest = (value: AddressedValue): UnwrappedValue => {
   let { smId, payload } = value;
-  let requestId: RequestId | undefined;
+  let requestId: UnwrappedValue['requestId'];
   let ifMasterVersion: number | undefined;
-  if (smId >= REQUEST_FLAG) {
-    const length = payload[0] ?? 0;
-    const head = 1 + length + 8;
+  const isOfSession = (smId & SESSION_FLAG) !== 0;
+  if (isOfSession || smId >= REQUEST_FLAG) {
+    const at = isOfSession ? SESSION_BYTES : 0;
+    const length = payload[at] ?? 0;
+    const head = at + 1 + length + 8;
     if (length < 1 || payload.length < head) throw new GaiosError('STORAGE_DAMAGED', 'not a request id');
-    requestId = {
-      clientId: utf8Text(payload.subarray(1, 1 + length)),
-      number: numberAt(payload, 1 + length),
-    };
-    smId -= REQUEST_FLAG;
+    const clientId = utf8Text(payload.subarray(at + 1, at + 1 + length));
+    const number = numberAt(payload, at + 1 + length);
+    requestId = isOfSession ? { clientId, number, openedAt: numberAt(payload, 0) } : { clientId, number };
+    smId -= isOfSession ? SESSION_FLAG : REQUEST_FLAG;
     payload = payload.subarray(head);
   }
   if (smId >= CONDITION_FLAG) {
@@ -139,7 +155,7 @@ export const isSoundValue = (value: AddressedValue): boolean => {
   try {
     const { smId, requestId } = unwrapRequest(value);
     if (requestId !== undefined) checkRequestId(requestId);
-    return smId < RESERVED_SM_ID;
+    return smId < RESERVED_SM_ID && Number.isSafeInteger(requestId?.openedAt ?? 0);
   } catch {
     return false;
   }

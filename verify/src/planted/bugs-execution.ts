@@ -237,8 +237,8 @@ export const executionBugs = {
     { by: 'bytes', given: oneVoter },
     {
       file: services('bytes/byte-machine'),
-      find: 'this.#machine.smId, { requestId })',
-      replace: 'this.#machine.smId, {})',
+      find: 'wrapValue({ requestId, ',
+      replace: 'wrapValue({ requestId: undefined, ',
     },
   ),
   'forgotten-session-repeats': bug(

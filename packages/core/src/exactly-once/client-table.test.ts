@@ -1,11 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import {
-  CLIENT_RESULTS,
-  clientIdSince,
-  CLIENTS_MAX,
-  ClientTable,
-  RESULTS_BYTES_MAX,
-} from './client-table.ts';
+import { CLIENT_RESULTS, CLIENTS_MAX, ClientTable, RESULTS_BYTES_MAX } from './client-table.ts';
 
 const done = <R = number>(number: number, instanceId: number, result = instanceId as R) => ({
   number,
@@ -82,28 +76,29 @@ describe('ClientTable', () => {
   });
 });
 
-describe('a client that names an instance', () => {
+describe('a session', () => {
   const full = () => {
     const table = new ClientTable();
     for (let at = 1; at <= CLIENTS_MAX; at++) table.record(`other ${at}`, done(1, at));
     return table;
   };
 
-  test('is expired once a row that was used after that instance may be gone', () => {
+  test('is expired once a row that was used after its opening may be gone', () => {
     const table = full();
-    const [clientId, instanceId] = [clientIdSince(1, 'a'), CLIENTS_MAX + 1];
-    expect(table.find({ clientId, number: 1 })).toBeUndefined();
+    const [clientId, instanceId] = ['a', CLIENTS_MAX + 1];
+    expect(table.find({ clientId, number: 1, openedAt: 1 })).toBeUndefined();
     table.record(clientId, done(1, instanceId));
-    expect(table.find({ clientId, number: 1 })).toEqual(done(1, instanceId));
-    expect(table.find({ clientId, number: 2 })).toBe('expired');
-    expect(table.find({ clientId: 'any other', number: 2 })).toBeUndefined();
+    expect(table.find({ clientId, number: 1, openedAt: 1 })).toEqual(done(1, instanceId));
+    expect(table.find({ clientId, number: 2, openedAt: 1 })).toBe('expired');
+    expect(table.find({ clientId: '~gaios~1~of a user', number: 2 })).toBeUndefined();
   });
 
   test('is in a batch only if it would be executed by itself, too', () => {
     const table = full();
     const requests = Array.from({ length: 8 }, (_, at) => ({
-      clientId: clientIdSince(4, `${at}`),
+      clientId: `${at}`,
       number: 1,
+      openedAt: 4,
     }));
     const together = requests.map(table.newInTurn());
     const alone = requests.map((request) => {

@@ -19,17 +19,6 @@ export const RESULTS_BYTES_MAX = 256 * 1024 * 1024;
 /** Results are dropped down to this size, so that not every request has to drop some. */
 const RESULTS_BYTES_LEFT = (7 / 8) * RESULTS_BYTES_MAX;
 
-const SINCE = /^~gaios~(\d+)~/;
-
-/**
- * The id of a client whose requests all come after this instance. The table never takes such a client's repeat for a new
- * request: once it may have forgotten the client, all requests that it does not know are expired.
- */
-export const clientIdSince = (instanceId: number, name: string): string => `~gaios~${instanceId}~${name}`;
-
-/** The instance of `clientIdSince`. Infinity for any other id. */
-export const sinceOf = (clientId: string): number => Number(SINCE.exec(clientId)?.[1] ?? Infinity);
-
 const lastUseOf = (row: ClientRow | undefined): number =>
   row?.results.reduce((last, { instanceId }) => Math.max(last, instanceId), 0) ?? Number.MAX_SAFE_INTEGER;
 
@@ -46,6 +35,11 @@ export interface ClientResult<R = unknown> {
 export interface ClientRequest {
   readonly clientId: string;
   readonly number: number;
+  /**
+   * Only of a session: an instance before all its requests. The table does not take a session's repeat for a new request.
+   * Once it may have forgotten the session, all requests that it does not know are expired.
+   */
+  readonly openedAt?: number;
 }
 
 /** A row is never changed, only replaced, so that a checkpoint can take it as it is. */
@@ -68,15 +62,15 @@ export class ClientTable<R = unknown> {
   }
 
   /** The first result; `expired` if it may have been executed and forgotten; undefined if it was never executed. */
-  find({ clientId, number }: ClientRequest): ClientResult<R | undefined> | 'expired' | undefined {
+  find({ clientId, number, openedAt }: ClientRequest): ClientResult<R | undefined> | 'expired' | undefined {
     const row = this.#rows.get(clientId);
     const known = row?.results.findLast((each) => each.number <= number);
     if (known?.number === number) return known;
     if (row !== undefined && number <= row.forgottenUpTo) return 'expired';
+    if (openedAt === undefined) return undefined;
     if (this.#rows.size < CLIENTS_MAX) return undefined;
     // Every row that was dropped had its last use before the oldest row that is left.
-    const since = sinceOf(clientId);
-    return since < Infinity && since < lastUseOf(this.#rows.values().next().value) ? 'expired' : undefined;
+    return openedAt < lastUseOf(this.#rows.values().next().value) ? 'expired' : undefined;
   }
 
   /**
@@ -88,16 +82,16 @@ export class ClientTable<R = unknown> {
     const oldestFirst = this.#rows.values();
     let [before, passed, oldestUse] = [-1, 0, 0];
     return (request) => {
-      const { clientId, number } = request;
+      const { clientId, number, openedAt } = request;
       before++;
       // Recording a number lets the table forget none that is higher.
       if (number <= (lastNumbers.get(clientId) ?? -Infinity)) return false;
       lastNumbers.set(clientId, number);
       if (this.find(request) !== undefined) return false;
-      if (this.#rows.size + before < CLIENTS_MAX || sinceOf(clientId) === Infinity) return true;
+      if (this.#rows.size + before < CLIENTS_MAX || openedAt === undefined) return true;
       // Each request before this one may take one row from the old end of the table.
       for (; passed <= before; passed++) oldestUse = Math.max(oldestUse, lastUseOf(oldestFirst.next().value));
-      return sinceOf(clientId) >= oldestUse;
+      return openedAt >= oldestUse;
     };
   }
 

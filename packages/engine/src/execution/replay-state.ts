@@ -11,7 +11,6 @@ import {
   unwrapRequest,
   type Identity,
   type Proposal,
-  type RequestId,
 } from '@gaios/sm-base';
 import {
   admit,
@@ -21,6 +20,7 @@ import {
   configurationAfter,
   initialConfiguration,
   type Admission,
+  type ClientRequest,
   type ClientRow,
   type Configuration,
   type ExecutionRow,
@@ -39,7 +39,7 @@ export interface Operation {
   readonly value: Uint8Array;
   /** The proposal's seq if this process made it, else 0. */
   readonly ownSeq: number;
-  readonly requestId: RequestId | undefined;
+  readonly requestId: ClientRequest | undefined;
   /** The operation is executed only if the master has this version. */
   readonly ifMasterVersion: number | undefined;
   /** The caller waits until a majority has reported its result. */
@@ -202,7 +202,7 @@ export class ReplayState {
 
   #operation(proposal: Proposal, instanceId: number, batchIndex: number, ownSeq: number): Operation {
     let { smId, payload: value } = proposal;
-    let requestId: RequestId | undefined;
+    let requestId: ClientRequest | undefined;
     let ifMasterVersion: number | undefined;
     let toConfirm: true | undefined;
     if (isWrapped(smId)) {

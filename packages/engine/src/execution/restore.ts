@@ -6,7 +6,6 @@
 
 import { GaiosError, unwrapRequest, type Slices, type SMFac, type StateMachine } from '@gaios/sm-base';
 import type { CheckpointBase, ProposalRequest } from '@gaios/core';
-import { sinceOf } from '@gaios/core/internal';
 import { previewFramework, restoreFramework, type FrameworkMachine } from './framework-state.ts';
 import type { MachineRecords } from './machine-records.ts';
 import type { Operation, ReplayState } from './replay-state.ts';
@@ -87,7 +86,7 @@ const fateInTurn = (state: ReplayState, request: ProposalRequest): Fate => {
   const { smId, requestId, ifMasterVersion } = unwrapRequest(request);
   const known = requestId === undefined ? undefined : state.clients.find(requestId);
   // A handle takes `expired` to mean that this copy was not executed, which a checkpoint cannot tell.
-  if (known === 'expired' && sinceOf(requestId?.clientId ?? '') < Infinity) return COVERED;
+  if (known === 'expired' && requestId?.openedAt !== undefined) return COVERED;
   if (known === 'expired') return { kind: 'over', why: 'expired' };
   if (known !== undefined) {
     const { result, instanceId, batchIndex } = known;

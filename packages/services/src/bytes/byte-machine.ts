@@ -7,7 +7,14 @@ import { decodeValue, encodePooled, encodeValue } from '@gaios/codec';
 import { isSequence } from '@gaios/machine';
 import type { AttemptOptions, MemberDescription, OpenedSession, Reply } from '@gaios/machine/caller';
 import { commandReply, invalid } from '@gaios/machine/internal';
-import { GaiosError, NO_BYTES, printable, type RequestId, type StateMachine } from '@gaios/sm-base';
+import {
+  GaiosError,
+  NO_BYTES,
+  printable,
+  wrapValue,
+  type RequestId,
+  type StateMachine,
+} from '@gaios/sm-base';
 import { keyGroupsOf, notExecuted, reasonOf, requestOf, timeLeft } from '@gaios/engine/internal';
 import type { ProposeResult, ServedGroup, TimeLeft } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';
@@ -73,7 +80,7 @@ export class ByteMachine {
     return { groupIdx: this.#group.groupIdx, smId: this.#machine.smId };
   }
 
-  /** A member of an older release would execute a repeat that the others refuse, once the group has forgotten the session. */
+  /** A member of an older release would stall at the first value of a session. */
   async #open(options: AttemptOptions): Promise<OpenedSession> {
     const group = this.#group;
     const asked = this.#askMembers(undefined, { timeoutMs: Math.min(ASK_MS, options.timeoutMs / 2) });
@@ -113,9 +120,8 @@ export class ByteMachine {
     const refusal = group.refusal(true);
     if (refusal !== undefined) throw refusal;
     const requestId = sequence && requestIdOf(sequence, owner);
-    const requests = [
-      requestOf(group, decodeValue(argument) as Uint8Array, this.#machine.smId, { requestId }),
-    ];
+    const value = requestOf(group, decodeValue(argument) as Uint8Array, this.#machine.smId, {});
+    const requests = [wrapValue({ requestId, ifMasterVersion: undefined, ...value })];
     const proposed = group.proposals.start({
       requests,
       contexts: NO_CONTEXTS,
