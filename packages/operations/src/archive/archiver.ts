@@ -78,6 +78,8 @@ export class LogArchiver {
   #waiting: ReadonlyMap<string, number> = new Map();
   #listedMs = -Infinity;
   #coverage = new Coverage();
+  /** When a backup appeared that leads to the end of the archive, where none did before. Undefined once the archive has passed it. */
+  #coveredMs: number | undefined;
   #checkedMs = -Infinity;
   #reminder = { atMs: -Infinity, waitMs: 0 };
   #share = { untilMs: -Infinity, share: 1 };
@@ -171,7 +173,10 @@ export class LogArchiver {
     const archive = this.#openOrLast();
     if (archive === undefined) return;
     const [{ clock, telemetry }, coverage] = [this.#runtime.node, this.#coverage];
-    coverage.backupsAre(names, await archive.listStarts());
+    const starts = await archive.listStarts();
+    const lackedBackup = coverage.isListed && !this.#isCovered;
+    coverage.backupsAre(names, starts);
+    if (lackedBackup && this.#isCovered) this.#coveredMs = this.#surveyor.nowMs;
     if (!coverage.hasStart || clock.monotonicMs() < this.#checkedMs + CHECK_MS) return;
     const last = this.#newest?.name ?? (await archive.newest());
     const sequence = await coverage.check(archive, last?.sequence ?? 0);
@@ -199,6 +204,13 @@ export class LogArchiver {
     return this.#coverage.leadsBeyond(this.#gap);
   }
 
+  /** Whether the time of the newest piece is not before the backup of `#coveredMs`. A piece without entries follows all that it has. */
+  get #hasPassedBackup(): boolean {
+    const { positions = [], runs = [] } = this.#newest?.header ?? {};
+    const reachMs = completeMsOf(runs.length === 0 ? [...this.#positions.values()] : positions);
+    return reachMs >= believed(this.#coveredMs ?? 0, this.#surveyor.nowMs);
+  }
+
   get #isWriter(): boolean {
     return this.#newest?.name.nodeId === this.#runtime.node.nodeId;
   }
@@ -217,6 +229,8 @@ export class LogArchiver {
     if (!this.#coverage.hasStart || (!this.#isCovered && this.#gap === undefined)) return undefined;
     const { nowMs } = this.#surveyor;
     const gap = this.#openGap;
+    // A restore refuses a time before the backup's last checkpoint.
+    if (gap === undefined && this.#coveredMs !== undefined) return undefined;
     const endOf = (positions: readonly Position[]): number =>
       believed(gap?.completeMs ?? completeMsOf(positions), nowMs);
     const atMs = endOf([...this.#positions.values()]);
@@ -272,6 +286,7 @@ export class LogArchiver {
     try {
       while (await this.#look(isUrgent));
       this.#failure = undefined;
+      if (this.#hasPassedBackup) this.#coveredMs = undefined;
       this.#remind();
     } catch (error) {
       if (this.#isStopped) return;

@@ -12,6 +12,10 @@ export class Coverage {
   /** The number from which the next check goes on. */
   #unchecked = 0;
 
+  get isListed(): boolean {
+    return this.#backups !== undefined;
+  }
+
   get hasBackup(): boolean {
     return (this.#backups?.length ?? 0) > 0;
   }

@@ -13,12 +13,13 @@ import { MemoryStore } from './memory-store.ts';
 const SECOND = 1_000;
 const DAY = 86_400_000;
 
-const start = async (options: TestClusterOptions = {}, tuning = {}) => {
+const start = async (options: TestClusterOptions = {}, tuning = {}, settleMs = 15 * SECOND) => {
   const store = new MemoryStore();
   // So the tests can read each log from its beginning.
   store.remove = () => Promise.resolve();
   const entries: SeriesEntry[] = [];
   const warnings: string[] = [];
+  const hooks = {};
   const destination: GivenDestination = {
     store,
     series: {
@@ -28,6 +29,7 @@ const start = async (options: TestClusterOptions = {}, tuning = {}) => {
       sweep: () => Promise.resolve(),
     },
     receive: async (location, backUp) => {
+      await hooks.beforeBackup?.();
       const result = await backUp(new Writable({ write: (_piece, _encoding, done) => done() }));
       entries.push(JSON.parse(location));
       return result;
@@ -39,7 +41,7 @@ const start = async (options: TestClusterOptions = {}, tuning = {}) => {
     logger: { log: (level: string, message: string) => void (level === 'warn' && warnings.push(message)) },
   };
   const { cluster } = await CheckpointCluster.start({ ...options, node });
-  await cluster.advance(15 * SECOND);
+  await cluster.advance(settleMs);
   const archive = new LogArchive(store, cluster.node(1).status().groups[0].gid);
   const write = async (count: number, groupIdx = 0, via = cluster.nodes.at(-1)!) => {
     let last = 0;
@@ -54,7 +56,7 @@ const start = async (options: TestClusterOptions = {}, tuning = {}) => {
     return { ...cursor.point, completeMs: cursor.completeMs };
   };
   const status = (nodeId = 3) => cluster.node(nodeId).status().backups!.log!;
-  return { cluster, store, entries, warnings, write, read, status };
+  return { cluster, store, entries, warnings, write, read, status, hooks };
 };
 
 test('an idle cluster writes nothing, and its present can be restored', async () => {
@@ -75,6 +77,17 @@ test('an idle cluster writes nothing, and its present can be restored', async ()
     ),
     isOverdue: false,
   });
+});
+
+test('the status names no time from before the first backup', async () => {
+  const { cluster, status, hooks } = await start({ voters: 1 }, {}, 0);
+  let begunMs = Infinity;
+  hooks.beforeBackup = async () => {
+    await new Promise((resolve) => cluster.clock.setTimer(300, resolve));
+    begunMs = cluster.clock.wallMs();
+  };
+  await cluster.until('a time in the status', () => status(1).restorable !== undefined);
+  expect(status(1).restorable.archivedMs).toBeGreaterThanOrEqual(begunMs);
 });
 
 test('one piece in each interval has all groups, and another node goes on when its writer dies', async () => {
