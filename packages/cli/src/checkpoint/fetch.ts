@@ -25,12 +25,16 @@ export interface FetchFlags extends S3Flags {
   readonly json?: true;
 }
 
-/** Returns the folder. `scratch` is asked for a new, private one if the backup has to be unpacked. */
+/**
+ * Returns the folder. `scratch` is asked for a new, private one if the backup has to be unpacked. If `given` is
+ * a destination, `onNewest` gets the backup that was picked.
+ */
 export const fetchBackup = async (
   given: string,
   flags: FetchFlags,
   io: CliIo,
   scratch: () => string,
+  onNewest?: (location: string) => void,
 ): Promise<string> => {
   const unpack = (stream: Readable): Promise<string> =>
     readTar(shown(piecesOf(stream, given, io), flags, io), scratch());
@@ -46,6 +50,7 @@ export const fetchBackup = async (
   const isObject = s3 !== undefined && given.endsWith('.tar');
   const newest = isObject ? undefined : await newestIn(given, s3, ports);
   if (newest !== undefined && !flags.json) io.err(`The newest complete backup is ${printable(newest)}\n`);
+  if (newest !== undefined) onNewest?.(newest);
   if (s3 === undefined) return resolve(newest ?? given);
   const { bucket, key } = s3Address(newest ?? given);
   if (key === '' || key.endsWith('/'))

@@ -83,7 +83,7 @@ export const writeAtTime = async (
   }
   if (written.length > 0) return written;
   throw new CliError(
-    `no machine ${printable(only)} had data at that time. The machines are ${[...known].join(', ')}, and those that --module adds`,
+    `no machine ${printable(only)} had data at that time, or its code is not in the log: then add --module FILE. The known machines are ${[...known].join(', ')}`,
   );
 };
 

@@ -173,6 +173,18 @@ export const fetchWithoutLog: typeof fetchBackup = async (given, flags, io, scra
   return folder;
 };
 
+/**
+ * Like `fetchBackup`, for a place in which `findHistory` has found nothing.
+ * @throws GaiosError CHECKPOINT_INCOMPLETE if it is a destination that has lost its log archive
+ */
+export const fetchUnarchived: typeof fetchBackup = async (given, flags, io, scratch) => {
+  let newest: string | undefined;
+  const folder = await fetchBackup(given, flags, io, scratch, (location) => (newest = location));
+  if (newest === undefined || (await findCheckpoints(folder)).contents?.hasLog !== true) return folder;
+  const detail = `the cluster has archived its log, but ${given} has no such archive (a folder named log-gid…). For the backup alone, name ${newest}`;
+  throw new GaiosError('CHECKPOINT_INCOMPLETE', detail);
+};
+
 /** The error for a place in which `findHistory` has found nothing. It says what the place has instead. */
 export const noHistory = async (
   given: string,

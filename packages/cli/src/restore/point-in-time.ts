@@ -19,7 +19,7 @@ import { loadBesideReleases, loadMachines, type MachinesModule } from '../module
 import { progressOf, withReplay, type ReplayOptions } from '../replay/replay.ts';
 import { ranges } from '../table.ts';
 import { withArchive } from './archive.ts';
-import { findHistory, noHistory } from './destination.ts';
+import { fetchUnarchived, findHistory, noHistory } from './destination.ts';
 import { differenceHandler } from './differences.ts';
 import type { PointFlags } from './point-flags.ts';
 import { isUpTo, pointIn, untilOf, type Limits } from './point-in-log.ts';
@@ -98,7 +98,7 @@ export const restoreToPoint = async (
       io,
       '. `checkpoint import --log` takes the log from a surviving data folder',
     );
-  if (history === undefined) return { folder: await fetchBackup(given, flags, io, scratch) };
+  if (history === undefined) return { folder: await fetchUnarchived(given, flags, io, scratch) };
   const module = await loadBesideReleases(flags.module);
   return withArchive(history, flags, { flags, io, scratch }, (source, untilTime) =>
     replay([source], source.found, module, untilTime),

@@ -316,6 +316,16 @@ test('verify prints the times that can be restored', async () => {
   expect(codes).toEqual([1, 0, 0, 1]);
 });
 
+test('a destination that has lost its whole archive passes neither verify nor a restore', async () => {
+  const { copy } = copyWithPieceOf('ann');
+  const isLog = (name) => name.startsWith('log-gid');
+  rmSync(join(copy, readdirSync(copy).find(isLog)), { recursive: true });
+  expect((await gaios(['checkpoint', 'verify', copy])).code).toBe(1);
+  const { error } = await restore(copy);
+  expect(error.code).toBe('CHECKPOINT_INCOMPLETE');
+  expect((await restore(/name (\S+)$/.exec(error.message)[1])).code).toBe(0);
+});
+
 test('a replay that differs from the hashes in the log is refused', async () => {
   const own = newFolder();
   let at: string;

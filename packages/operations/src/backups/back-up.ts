@@ -35,6 +35,8 @@ export type OnBytes = (bytes: number) => void;
 export interface BackUpOptions extends CutOptions {
   /** The time on the wall clock, ms since 1970. */
   readonly nowMs: number;
+  /** See `Contents.hasLog`. */
+  readonly hasLog?: boolean;
   readonly onBegin?: (bytesTotal: number) => OnBytes;
   /** Examines the databases in a checkpoint. Without it, the files are only compared with their hashes. */
   readonly examine?: Examine | undefined;
@@ -62,7 +64,12 @@ export const backUp = async (options: BackUpOptions, writer: BackupWriter): Prom
   if (checkpoints.length === 0)
     throw new GaiosError('CHECKPOINT_NOT_FOUND', `no group can be backed up; group 0: ${groups[0]?.problem}`);
   options.signal.throwIfAborted();
-  const contents = encodeContents({ made: formatDate(options.nowMs), groups, destroyed: cut.destroyed });
+  const contents = encodeContents({
+    made: formatDate(options.nowMs),
+    groups,
+    destroyed: cut.destroyed,
+    hasLog: options.hasLog,
+  });
   await writer.put(CONTENTS_NAME, contents.length, [contents]);
   const zero = manifests.get(0);
   if (zero !== undefined) await putManifest(writer, zero);

@@ -39,10 +39,18 @@ export interface Contents {
   readonly groups: readonly ListedGroup[];
   /** Releases before 0.7.0 ignore this field, and so take the backup for a partial one. */
   readonly destroyed?: readonly DestroyedGroup[];
+  /** The backup was made on a schedule with a log archive. So a destination that has no such archive has lost it. */
+  readonly hasLog?: boolean | undefined;
 }
 
-export const encodeContents = ({ made, groups, destroyed = [] }: Contents): Uint8Array => {
-  const fields = { format: FORMAT, made, groups, ...(destroyed.length > 0 && { destroyed }) };
+export const encodeContents = ({ made, groups, destroyed = [], hasLog }: Contents): Uint8Array => {
+  const fields = {
+    format: FORMAT,
+    made,
+    groups,
+    ...(destroyed.length > 0 && { destroyed }),
+    ...(hasLog && { hasLog }),
+  };
   return new TextEncoder().encode(`${JSON.stringify({ ...fields, sha256: hashOf(fields) }, undefined, 2)}\n`);
 };
 
@@ -65,11 +73,10 @@ export const decodeContents = (bytes: Uint8Array): Contents => {
   // The name of the hash may itself be what is damaged.
   if (sha256 === undefined && (Object.keys(others).length > 0 || !isAsWritten(contents)))
     throw damaged('it has a field that is unknown or invalid');
-  const { destroyed } = others;
-  if (destroyed === undefined) return contents;
-  if (!Array.isArray(destroyed) || !destroyed.every(isDestroyedGroup))
+  const { destroyed, hasLog } = others;
+  if (destroyed !== undefined && !(Array.isArray(destroyed) && destroyed.every(isDestroyedGroup)))
     throw damaged('its list of destroyed groups is invalid');
-  return { ...contents, destroyed };
+  return { ...contents, ...(destroyed && { destroyed }), ...(hasLog === true && { hasLog }) };
 };
 
 const isAsWritten = ({ made, groups }: Contents): boolean =>

@@ -126,7 +126,7 @@ export class NodeBackups {
       archiver: this.archiver,
       backUp: (location, partial) => {
         const backUp = (to: BackupOptions['to']): Promise<BackupResult> =>
-          this.backUp({ to, s3, partial, checkpointTimeoutMs });
+          this.backUp({ to, s3, partial, checkpointTimeoutMs }, { hasLog: logEveryMs !== undefined });
         return given?.receive(location, backUp) ?? backUp(location);
       },
     });
@@ -137,13 +137,13 @@ export class NodeBackups {
     this.schedule?.start();
   }
 
-  async backUp(options: BackupOptions): Promise<BackupResult> {
+  async backUp(options: BackupOptions, { hasLog = false } = {}): Promise<BackupResult> {
     const violations = backupViolations(options ?? {});
     if (violations.length > 0) {
       const detail = violations.map(({ option, problem }) => `${option} ${problem}`).join('; ');
       throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { violations } });
     }
-    const made = this.#backUp(options);
+    const made = this.#backUp(options, hasLog);
     this.#underWay.add(made);
     return made.finally(() => this.#underWay.delete(made));
   }
@@ -160,7 +160,7 @@ export class NodeBackups {
     this.#archiving.abort();
   }
 
-  async #backUp(options: BackupOptions): Promise<BackupResult> {
+  async #backUp(options: BackupOptions, hasLog: boolean): Promise<BackupResult> {
     const { to, partial, checkpointTimeoutMs: timeoutMs } = options;
     const signal = AbortSignal.any([this.#closing.signal, ...(options.signal ? [options.signal] : [])]);
     // The requests for many groups listen to it at once.
@@ -178,6 +178,7 @@ export class NodeBackups {
         partial,
         signal,
         nowMs,
+        hasLog,
         onBegin: (bytesTotal) => {
           total = bytesTotal;
           return (bytes) => void (done += bytes);

@@ -27,7 +27,7 @@ import { jsonLine, withExamples, withJson, type Register } from '../../command.t
 import { CliError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
 import { checkpointId, groupIdx, repeated } from '../../parse.ts';
-import { findHistory } from '../../restore/destination.ts';
+import { fetchUnarchived, findHistory } from '../../restore/destination.ts';
 import { verifiedText, verifyArchive } from '../../restore/verify.ts';
 import { table } from '../../table.ts';
 import { withScratch } from '../../temporary.ts';
@@ -179,7 +179,8 @@ const runVerify = async (given: string, flags: Flags, io: CliIo, scratch: () => 
   const history = isWhole ? await findHistory(given, { needsLog: false }, flags, io) : undefined;
   const newest = history?.backups.at(-1)?.location;
   if (newest !== undefined && !flags.json) io.err(`The newest complete backup is ${printable(newest)}\n`);
-  const found = await findCheckpoints(await fetchBackup(newest ?? given, flags, io, scratch));
+  const fetch = isWhole ? fetchUnarchived : fetchBackup;
+  const found = await findCheckpoints(await fetch(newest ?? given, flags, io, scratch));
   const broken = found.unusable.filter(inGroups(flags)).filter(({ state }) => state === 'damaged');
   const chosen = chosenOf(found, flags, broken.length > 0);
   const bytesTotal = chosen.reduce((sum, { manifest }) => sum + manifest.bytesTotal, 0);
