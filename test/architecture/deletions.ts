@@ -48,7 +48,7 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
       '#scan',
       '#adopt',
       '#moveAside',
-      'setAsideForeign',
+      '#moveForeign',
       'removeBefore',
       'setDiffersAt',
     ),

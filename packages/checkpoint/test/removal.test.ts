@@ -42,3 +42,27 @@ test('a damaged checkpoint that could not be renamed goes with the next sound on
   await store.removeDamaged(sound);
   expect(await store.files.list(store.groupFolder(groupIdx))).toEqual([sound.id]);
 });
+
+test.each([
+  ['a purge', (store, sound) => store.removeBefore(sound)],
+  ['the end of its group', (store, { groupIdx }) => store.removeGroup(groupIdx)],
+])('a foreign checkpoint that could not be set aside survives %s', async (_, remove) => {
+  const store = await openStore(new MemoryVolume());
+  const { groupIdx, id } = await make(store, 100);
+  jest.spyOn(store.files, 'rename').mockRejectedValueOnce(new Error('the disk is full'));
+  await expect(store.setAsideForeign(store.get(groupIdx, id))).rejects.toThrow('the disk is full');
+  await remove(store, await make(store, 200));
+  const [aside] = store.foreign;
+  expect(await store.files.list(`${aside}/${groupIdx}`)).toEqual([id]);
+});
+
+test('the damaged checkpoint of a lost log is set aside with the sound one', async () => {
+  const store = await openStore(new MemoryVolume());
+  const [{ groupIdx, id }, damaged] = [await make(store, 100), await make(store, 200)];
+  await store.setAside(groupIdx, damaged.id);
+  store.holdUnclaimed([groupIdx]);
+  await store.setAsideForeign(store.get(groupIdx, id));
+  await store.removeDamaged(await make(store, 300));
+  const [aside] = store.foreign;
+  expect((await store.files.list(`${aside}/${groupIdx}`)).toSorted()).toEqual([id, `damaged-${damaged.id}`]);
+});

@@ -61,6 +61,11 @@ export const damageBugs = {
       find: '.slice(0, -this.keep)',
       replace: '.filter(() => newest.manifest.instanceId > 30)',
     },
+    {
+      file: checkpoint('store/store'),
+      find: 'free.length >= this.list(by.groupIdx).length',
+      replace: 'false',
+    },
   ),
   // B1
   'unchecked-checkpoint-sent': bug(

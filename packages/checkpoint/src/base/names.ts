@@ -77,7 +77,7 @@ export const PROGRESS = 'progress';
 export const DIFFERS = 'differs-';
 /** Prefix of a checkpoint that is damaged. It may be the only copy of some data, and stays until a later one is sound. */
 export const DAMAGED = 'damaged-';
-/** Prefix of a folder with the checkpoints of another cluster or incarnation, which ends with their gid. */
+/** Prefix of a folder with the checkpoints of another cluster or incarnation, which ends with the gid of its first group. */
 export const FOREIGN = 'set-aside-gid-';
 /** Prefix of a checkpoint that is being removed, so that an incomplete folder never has the name of a complete one. */
 export const GONE = '.gone-';

@@ -16,7 +16,7 @@
  * is durable, and loses it by a rename before anything is removed. The next `open` removes what a crash has left.
  */
 
-import { GaiosError, type FileSystem, type OpenFile } from '@gaios/sm-base';
+import { GaiosError, InvariantViolation, type FileSystem, type OpenFile } from '@gaios/sm-base';
 import { FRAMEWORK_BYTES_MAX, MANIFEST_BYTES_MAX } from '../base/limits.ts';
 import { checkIsFile, hashFile, makeDurableFolder, readFile, withFile } from '../base/file-io.ts';
 import {
@@ -90,6 +90,10 @@ const KEEP_DEFAULT = 2;
 export class CheckpointStore {
   /** The folders with checkpoints that belong to no log of this node. Whoever deletes one takes it out. */
   readonly foreign = new Set<string>();
+  /** The foreign checkpoints that are still in the folder of their group, each with the folder to which it goes. */
+  readonly #unmoved = new Map<Pick<StoredCheckpoint, 'groupIdx' | 'id' | 'folder'>, string>();
+  /** Each group has a gid of its own. That of the first names the folder for all unclaimed checkpoints, as an import takes one folder. */
+  #unclaimedGid = 0;
   readonly #bytesRead = new WeakMap<StoredCheckpoint, number>();
   readonly files: FileSystem;
   readonly codec: ManifestCodec;
@@ -215,19 +219,54 @@ export class CheckpointStore {
     return this.#afterRemovals(() => this.#moveAside(groupIdx, id));
   }
 
+  /** Holds the checkpoints of these groups, which have no log on this node, until it is known to which cluster they belong. */
+  holdUnclaimed(groupIdxs: readonly number[]): void {
+    const found = groupIdxs.toSorted((a, b) => a - b).flatMap((groupIdx) => this.list(groupIdx).toReversed());
+    for (const { groupIdx, id } of found) this.pin(groupIdx, id, { holder: 'lost log' });
+    this.#unclaimedGid = found[0]?.manifest.gid ?? 0;
+  }
+
+  /** The checkpoints that `holdUnclaimed` still holds. */
+  unclaimed(groupIdx: number): StoredCheckpoint[] {
+    return (this.#groups.get(groupIdx)?.holds.taken ?? []).flatMap(({ holder, checkpoint = '' }) =>
+      holder === 'lost log' ? (this.get(groupIdx, checkpoint) ?? []) : [],
+    );
+  }
+
   /** Takes a checkpoint out of use that belongs to no log of this node. It may be the last copy of another cluster's data. */
-  setAsideForeign({ groupIdx, id, folder, manifest }: StoredCheckpoint): Promise<void> {
+  setAsideForeign(checkpoint: StoredCheckpoint): Promise<void> {
+    const { groupIdx, id, manifest } = checkpoint;
+    const isUnclaimed = this.unclaimed(groupIdx).includes(checkpoint);
     if (!this.#unlist(groupIdx, id)) return this.#removing;
-    const aside = join(this.#root, `${FOREIGN}${manifest.gid}`);
-    return this.#afterRemovals(async () => {
+    const aside = join(this.#root, `${FOREIGN}${isUnclaimed ? this.#unclaimedGid : manifest.gid}`);
+    this.#unmoved.set(checkpoint, aside);
+    // The damaged ones are of the lost log, too, so no checkpoint of the next log replaces them.
+    const { damaged } = this.#group(groupIdx);
+    for (const each of isUnclaimed ? damaged : []) {
+      this.#unmoved.set(
+        { groupIdx, id: `${DAMAGED}${each}`, folder: this.#asideFolder(groupIdx, each) },
+        aside,
+      );
+      damaged.delete(each);
+    }
+    return this.#afterRemovals(() => this.#moveForeign(groupIdx));
+  }
+
+  /** Call this before clearing up in a group's folder, too. An earlier move may have failed, for example on a full disk. */
+  async #moveForeign(groupIdx: number): Promise<void> {
+    for (const [checkpoint, aside] of this.#unmoved) {
+      if (checkpoint.groupIdx !== groupIdx) continue;
+      const { id, folder } = checkpoint;
       const parent = join(aside, String(groupIdx));
       await makeDurableFolder(this.files, parent);
       this.foreign.add(aside);
       // A copy that was set aside before has the same content.
       const isThere = (await this.files.stat(join(parent, id))) !== undefined;
-      await (isThere ? this.#removeFolder(folder) : this.files.rename(folder, join(parent, id)));
+      if ((await this.files.stat(folder)) !== undefined)
+        await (isThere ? this.#removeFolder(folder) : this.files.rename(folder, join(parent, id)));
       await this.files.syncFolder(parent);
-    });
+      this.#unmoved.delete(checkpoint);
+    }
   }
 
   /** The folders of the checkpoints that are set aside. */
@@ -254,6 +293,7 @@ export class CheckpointStore {
   async #sweep(sound: StoredCheckpoint): Promise<void> {
     const { groupIdx } = sound;
     const folder = this.groupFolder(groupIdx);
+    await this.#moveForeign(groupIdx);
     for (const id of await this.files.list(folder)) {
       const isUnlisted = isCheckpointId(id) && this.get(groupIdx, id) === undefined && id !== this.#arriving;
       const data = { kind: 'damaged checkpoint', id, instanceId: Number.parseInt(id) } as const;
@@ -439,6 +479,7 @@ export class CheckpointStore {
     this.#groups.delete(groupIdx);
     await this.#afterRemovals(async () => {
       const folder = this.groupFolder(groupIdx);
+      await this.#moveForeign(groupIdx);
       // A crash may leave any part of a folder that is being removed, so the checkpoints lose their names first.
       for (const name of await this.files.list(folder)) {
         if (isCheckpointId(name)) await this.#removeFolder(join(folder, name));
@@ -484,6 +525,8 @@ export class CheckpointStore {
     const free = old.filter(({ id, manifest: { instanceId } }) =>
       mayDelete({ kind: 'checkpoint', id, instanceId }, successor(by, false), holds, cause),
     );
+    if (free.length >= this.list(by.groupIdx).length)
+      throw new InvariantViolation('a group keeps one of its checkpoints', { groupIdx: by.groupIdx, cause });
     await Promise.all([this.#removing, ...free.map(({ groupIdx, id }) => this.remove(groupIdx, id))]);
     return free.length === old.length;
   }

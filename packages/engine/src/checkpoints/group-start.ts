@@ -72,9 +72,13 @@ export class GroupStart {
   async setAsideForeign(): Promise<void> {
     const { groupIdx, view } = this.#group;
     const { store, telemetry } = this.#shared;
-    const moved = candidates(store.list(groupIdx), view).foreign.map((checkpoint) => {
+    const { foreign } = candidates(store.list(groupIdx), view);
+    // If the lost log was that of another cluster, none of its groups will claim a checkpoint. Some do not even run here.
+    const isOtherCluster = groupIdx === 0 && store.unclaimed(0).some((each) => foreign.includes(each));
+    const others = isOtherCluster ? store.groups().filter((each) => each !== 0) : [];
+    const moved = [...foreign, ...others.flatMap((each) => store.unclaimed(each))].map((checkpoint) => {
       const error = new Error('it belongs to another cluster or incarnation of the group, and is set aside');
-      telemetry.emit('checkpointRemoved', { groupIdx, id: checkpoint.id, error });
+      telemetry.emit('checkpointRemoved', { groupIdx: checkpoint.groupIdx, id: checkpoint.id, error });
       return store.setAsideForeign(checkpoint);
     });
     if (view.configuration.gid !== 0) store.holds(groupIdx).end(({ holder }) => holder === 'lost log');

@@ -144,10 +144,9 @@ export class CheckpointManager {
     this.#setPatience(Infinity);
     const { dataDir } = node.options;
     this.#machinesFolder = filesAreGiven || dataDir === undefined ? undefined : resolve(dataDir, 'machines');
-    for (const groupIdx of store?.groups() ?? []) {
-      if (storedIncarnation(stored.get(groupIdx) ?? { stored: undefined, tail: [] }).gid !== 0) continue;
-      for (const { id } of this.store.list(groupIdx)) this.store.pin(groupIdx, id, { holder: 'lost log' });
-    }
+    const hasNoLog = (groupIdx: number): boolean =>
+      storedIncarnation(stored.get(groupIdx) ?? { stored: undefined, tail: [] }).gid === 0;
+    store?.holdUnclaimed(store.groups().filter(hasNoLog));
   }
 
   get isOn(): boolean {
@@ -281,10 +280,7 @@ export class CheckpointManager {
   /** The end of a group proves nothing about checkpoints that no log on this node has claimed. */
   async #removeCheckpoints(groupIdx: number): Promise<void> {
     const store = this.#store;
-    for (const { holder, checkpoint = '' } of store?.holds(groupIdx).taken ?? []) {
-      const unclaimed = holder === 'lost log' ? store?.get(groupIdx, checkpoint) : undefined;
-      if (unclaimed !== undefined) await store?.setAsideForeign(unclaimed);
-    }
+    for (const checkpoint of store?.unclaimed(groupIdx) ?? []) await store?.setAsideForeign(checkpoint);
     await store?.removeGroup(groupIdx);
   }
 

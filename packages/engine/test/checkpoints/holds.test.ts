@@ -125,3 +125,22 @@ test('a small checkpoint does not wait for a large one', async () => {
       .toSorted((a, b) => a - b),
   ).toEqual([0, 3]);
 });
+
+test('the checkpoints of a lost log go to one folder, also those of a group that the new cluster lacks', async () => {
+  await start({}, { voters: 1, groupCount: 2 });
+  const { cluster } = world;
+  await cluster.complete(node().createGroup({ groupIdx: 5, members: [1], kind: '' }));
+  const ids = [];
+  for (const groupIdx of [0, 1, 5]) ids.push(`${groupIdx}/${(await checkpoint(groupIdx)).id}`);
+  const aside = `/checkpoints/set-aside-gid-${node().status().groups[0].gid}`;
+  await cluster.stop(1);
+  const survivor = cluster.volume(1);
+  cluster.loseDisk(1);
+  survivor.copyTo(cluster.volume(1));
+  await world.boot(1);
+  await cluster.advance(5_000);
+  const paths = cluster.volume(1).paths();
+  expect(paths.filter((path) => path.endsWith('/manifest')).toSorted()).toEqual(
+    ids.map((id) => `${aside}/${id}/manifest`),
+  );
+});
