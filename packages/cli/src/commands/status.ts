@@ -13,6 +13,7 @@ import {
 } from '@gaios/operations/internal';
 import { answersOf, askAll, errorsOf, type Heard } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
+import { holdLines } from '../admin/holds.ts';
 import { clustersProblem, NAME_ONE_CLUSTER } from '../admin/one-cluster.ts';
 import { finishAdmin, namedClients, type AdminFlags } from '../admin/options.ts';
 import { versionsOf, versionsText } from '../admin/versions.ts';
@@ -111,6 +112,7 @@ const toText = async (heard: readonly HeardStatus[]): Promise<string> => {
     ...answers.flatMap(({ nodeId, progress = [] }) =>
       progress.slice(0, OPERATIONS_SHOWN).map(({ text }) => `node ${nodeId}: ${text}`),
     ),
+    ...answers.flatMap(holdLines),
     ...(await skipRemarks(heard)),
     ...machinesOf(answers).flatMap(machineLines),
   ];
