@@ -10,7 +10,7 @@
  */
 
 import { GaiosError, InvariantViolation, type Random } from '@gaios/sm-base';
-import { helps, nextStep, type Offer, type Situation } from './policy.ts';
+import { afterFailure, nextStep, type Offer, type Situation } from './policy.ts';
 import type { CheckpointMessageOf } from './messages.ts';
 import type { TransferOptions } from '../base/options.ts';
 import { Receiver, type ReceiverEnd, type ReceiverPorts } from './receiver.ts';
@@ -276,15 +276,11 @@ export class Fetcher {
     this.#folder = end.folder;
     if (this.#stopped) return;
     this.#tellFailed(offer, reason, error);
-    // The base may be damaged.
-    const isOfBase = reason === 'hash' && usedBase;
-    if (isOfBase) this.#useBase = false;
-    // After a restart, the sender may offer a newer checkpoint, and still have the one that can be continued.
-    const isInterrupted =
-      (reason === 'silence' || reason === 'unknown-transfer') && takes < this.#options.takesMax;
-    if ((isOfBase || isInterrupted) && helps(offer, this.#situation)) this.#receive(offer, takes + 1);
-    // Errors of the own disk are not the sender's fault.
-    else this.#turnFrom(offer.from, reason === 'full' || reason === 'io' ? 0 : 1);
+    const failure = { offer, reason, takes, usedBase };
+    const { next, distrustsBase } = afterFailure(failure, this.#situation, this.#options);
+    if (distrustsBase) this.#useBase = false;
+    if (next === 'retake') this.#receive(offer, takes + 1);
+    else this.#turnFrom(offer.from, next === 'blame' ? 1 : 0);
   }
 
   /** Chooses again after a failure. The offers of the other peers still count if they are recent. */
@@ -314,6 +310,8 @@ export class Fetcher {
     const { groupIdx } = this.#ports;
     const { id } = checkpoint;
     const from = this.#source?.from ?? 0;
+    if (this.#ready?.checkpoint !== checkpoint)
+      throw new InvariantViolation('a checkpoint is held while it is installed', { groupIdx, id });
     this.#state = 'installing';
     this.#hold();
     try {

@@ -2,7 +2,7 @@
 
 import { expect, test } from '@jest/globals';
 import { TRANSFER_DEFAULTS as options } from '../base/options.ts';
-import { displaced, hasPlace, nextStep } from './policy.ts';
+import { afterFailure, displaced, hasPlace, nextStep } from './policy.ts';
 
 /** `good` sends its checkpoint. `failing` offers one, and its transfers fail. `empty` has none. `mute` is up, and never answers. */
 const KINDS = ['good', 'failing', 'empty', 'mute', 'down'];
@@ -42,6 +42,15 @@ const follow = (given, resumeId) => {
     now.transfer = undefined;
     for (const peer of peers) if (peer === sender || now.askedMs >= options.offersMs) peer.offer = undefined;
   };
+  const fail = (sender) => {
+    const failure = {
+      offer: offerOf(sender.nodeId),
+      reason: 'silence',
+      takes: ++now.transfer.takes,
+      usedBase: false,
+    };
+    if (afterFailure(failure, now, options).next !== 'retake') end(sender);
+  };
   let [waitedMs, asks] = [0, 0];
   for (let steps = 0; steps < 60; steps++) {
     const step = nextStep(now, options);
@@ -52,7 +61,7 @@ const follow = (given, resumeId) => {
       if (step.isForOffers) waitedMs += step.forMs;
       for (const peer of peers) if (peer.unansweredMs !== undefined) peer.unansweredMs += step.forMs;
       if (sender === undefined) continue;
-      if (sender.kind !== 'good') end(sender);
+      if (sender.kind !== 'good') fail(sender);
       else if ((now.transfer.spentMs += step.forMs) >= TRANSFER_MS) return { waitedMs, asks, isDone: true };
     } else if ((step.kind === 'abandon') !== (sender !== undefined))
       throw new Error(`${step.kind} at the wrong time`);
@@ -60,7 +69,7 @@ const follow = (given, resumeId) => {
     else if (step.kind === 'take') {
       if (!peers[step.offer.from - 1].isUp || step.offer.id === '')
         throw new Error('it takes a useless offer');
-      now.transfer = { from: step.offer.from, silentMs: 0, spentMs: 0 };
+      now.transfer = { from: step.offer.from, silentMs: 0, spentMs: 0, takes: 0 };
     } else {
       [now.askedMs, asks] = [0, asks + 1];
       for (const peer of peers) {
@@ -103,6 +112,27 @@ test.each([
     nextStep({ peers, transfer, chosenUpTo: 0, resumeId: '', askedMs: 0, restMs: 0 }, options).kind,
   ).toBe(kind);
 });
+
+test.each([
+  ['silence', 2, false, 0, 'retake'],
+  ['unknown-transfer', 2, false, 0, 'retake'],
+  ['silence', 3, false, 0, 'blame'],
+  ['silence', 1, false, 9, 'blame'],
+  ['hash', 3, true, 0, 'retake'],
+  ['hash', 1, false, 0, 'blame'],
+  ['busy', 1, true, 0, 'blame'],
+  ['full', 1, false, 0, 'choose'],
+  ['io', 1, false, 0, 'choose'],
+])(
+  'after %s in take %d (base: %s) with the log up to %d: %s',
+  (reason, takes, usedBase, chosenUpTo, next) => {
+    const failure = { offer: offerOf(1), reason, takes, usedBase };
+    expect(afterFailure(failure, { chosenUpTo, resumeId: '' }, options)).toEqual({
+      next,
+      distrustsBase: reason === 'hash' && usedBase,
+    });
+  },
+);
 
 test('a transfer competes only with those of its size, and displaces only one that makes no progress', () => {
   const [large, small] = [{ isLarge: true }, { isLarge: false }];

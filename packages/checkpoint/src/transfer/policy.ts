@@ -5,7 +5,7 @@
 
 import type { TransferOptions } from '../base/options.ts';
 import { TIMEOUTS } from '../base/timeouts.ts';
-import type { CheckpointMessageOf } from './messages.ts';
+import type { CheckpointMessageOf, FailReason } from './messages.ts';
 
 export interface Offer extends Omit<
   CheckpointMessageOf<'CheckpointOffer'>,
@@ -104,6 +104,29 @@ export const nextStep = (now: Situation, { offersMs, resendMs }: TransferOptions
   if (silent.length > 0 && askedMs < offersMs)
     return { kind: 'wait', forMs: offersMs - askedMs, isForOffers: true };
   return askedMs < restMs ? { kind: 'wait', forMs: restMs - askedMs, isForOffers: false } : { kind: 'ask' };
+};
+
+export interface Failure {
+  readonly offer: Offer;
+  readonly reason: FailReason | 'silence';
+  /** How often the offer has been taken. */
+  readonly takes: number;
+  /** The transfer took unchanged blocks from a checkpoint of this node. */
+  readonly usedBase: boolean;
+}
+
+/** What follows a failed transfer: the same offer is taken again, or `nextStep` chooses, with or without blame for the sender. */
+export const afterFailure = (
+  { offer, reason, takes, usedBase }: Failure,
+  wanted: Wanted,
+  { takesMax }: TransferOptions,
+): { readonly next: 'retake' | 'choose' | 'blame'; readonly distrustsBase: boolean } => {
+  const distrustsBase = reason === 'hash' && usedBase;
+  // After a restart, the sender may offer a newer checkpoint, and still have the one that can be continued.
+  const isInterrupted = (reason === 'silence' || reason === 'unknown-transfer') && takes < takesMax;
+  if ((distrustsBase || isInterrupted) && helps(offer, wanted)) return { next: 'retake', distrustsBase };
+  // Errors of the own disk are not the sender's fault.
+  return { next: reason === 'full' || reason === 'io' ? 'choose' : 'blame', distrustsBase };
 };
 
 /**

@@ -3,6 +3,7 @@
  * the log after the checkpoint until the receivers have caught up, so that they do not need a second checkpoint.
  */
 
+import { InvariantViolation } from '@gaios/sm-base';
 import { BLOCK_BYTES } from '../base/limits.ts';
 import { TIMEOUTS } from '../base/timeouts.ts';
 import type { Hold, Holds } from '../retention/holds.ts';
@@ -195,6 +196,8 @@ export class Provider {
   #send(to: number, message: CheckpointMessageOf<'TakeCheckpoint'>, pin: Pin): void {
     const { groupIdx, load } = this.#ports;
     const { transfer, fileIdx, offset, hasBase } = message;
+    if (this.#senders.has(to))
+      throw new InvariantViolation('one transfer for each receiver', { groupIdx, to });
     const task = { groupIdx, to, transfer, pin, from: { fileIdx, offset }, hasBase };
     const sender = new Sender(this.#ports, this.#options, task, (reason) => {
       load.transfers--;
