@@ -15,6 +15,7 @@ import type { TransferEvent, TransferOptions } from '../base/options.ts';
 import { isLarge } from './policy.ts';
 import type { Position } from './staging.ts';
 import type { CheckpointStore, Pin } from '../store/store.ts';
+import { TIMEOUTS } from '../base/timeouts.ts';
 import { Alarm, type Time } from '../base/time.ts';
 import type { TokenBucket } from './token-bucket.ts';
 
@@ -51,7 +52,6 @@ interface Sent {
 
 /** Added to the size of each message, so that many small ones count, too. */
 const HEAD_BYTES = 100;
-const RESEND_MAX_MS = 30_000;
 
 const nothing = (): void => {};
 
@@ -129,7 +129,7 @@ export class Sender {
     const nowMs = this.#ports.time.nowMs();
     // On a slow connection, the next message will take about as long as this one.
     const usualMs = 2 * (nowMs - this.#heardMs);
-    this.#resendMs = Math.min(Math.max(usualMs, this.#options.resendMs), RESEND_MAX_MS);
+    this.#resendMs = Math.min(Math.max(usualMs, this.#options.resendMs), TIMEOUTS.resendMaxMs);
     this.#heardMs = nowMs;
     if (message.kind === 'BlockHashes') this.#page(message);
     else if (message.verdict === 'fail') this.#end(message.reason);
@@ -167,7 +167,7 @@ export class Sender {
     // If nothing is unanswered, the sender itself is waiting for the rate limit.
     if (!this.#awaitsAnswer) this.#heardMs = nowMs;
     if (nowMs - this.#heardMs >= this.#options.giveUpMs) return this.#end('aborted');
-    this.#resendMs = Math.min(2 * this.#resendMs, RESEND_MAX_MS);
+    this.#resendMs = Math.min(2 * this.#resendMs, TIMEOUTS.resendMaxMs);
     if (this.isGone) this.#resendAlarm.in(this.#resendMs);
     else this.#resend();
   }

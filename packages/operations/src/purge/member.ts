@@ -1,5 +1,6 @@
 /** The steps of a purge on one node. It stores nothing of them: a step that is repeated does its work again. */
 
+import { TIMEOUTS } from '@gaios/checkpoint/internal';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import { currentMembers, delay, limited, reasonOf, timeLeft } from '@gaios/engine/internal';
 import type { OperatedGroup, OperatedRuntime, TimeLeft } from '@gaios/engine/internal';
@@ -10,14 +11,6 @@ import type { GroupPlan, Problem, PurgedBackups, PurgeRequest, Step } from './re
 import type { StepRequest, StepResult, Survey } from './requests.ts';
 import { SetAsideFolders } from './set-aside.ts';
 
-/** How long an answer waits for its step to end. Short requests show soon whether a message was lost. */
-export const STEP_WAIT_MS = 1_000;
-/** Watchers get this long to fetch the events that are about to go, and messages to arrive. */
-const GRACE_MS = 2_000;
-const RETRY_MS = 200;
-const ATTEMPT_MS = 5_000;
-/** A group without a leader for this long fails the step, and the other groups go on. */
-const PROPOSING_MS = 30_000;
 const GROUPS_AT_ONCE = { proposing: 32, writing: 2 };
 
 const TRANSIENT: ReadonlySet<ErrorCode> = new Set([
@@ -87,7 +80,8 @@ export class PurgeMember {
     const { id, timeoutMs, byProgress = false } = request;
     const nowMs = clock.monotonicMs();
     const step = this.#steps.get(id) ?? { endMs: nowMs + timeoutMs };
-    for (const [each, { endMs }] of this.#steps) if (endMs + ATTEMPT_MS < nowMs) this.#steps.delete(each);
+    for (const [each, { endMs }] of this.#steps)
+      if (endMs + TIMEOUTS.purge.attemptMs < nowMs) this.#steps.delete(each);
     this.#steps.set(id, step);
     if (byProgress) {
       const busy = new Set(Array.from(this.#underWay, ({ groupIdx }) => groupIdx));
@@ -98,7 +92,7 @@ export class PurgeMember {
     }
     const leftMs = (): number => Math.ceil(step.endMs - clock.monotonicMs());
     step.result ??= this.#run[request.step](request, () => ({ timeoutMs: Math.max(1, leftMs()) }));
-    return limited(clock, step.result, { timeoutMs: STEP_WAIT_MS, facts: {} }).catch(() =>
+    return limited(clock, step.result, { timeoutMs: TIMEOUTS.purge.stepWaitMs, facts: {} }).catch(() =>
       byProgress ? leftMs() : undefined,
     );
   }
@@ -114,7 +108,7 @@ export class PurgeMember {
           .map((each) => [each.smId, each.lastEvent(ageMs)] as const);
         return { ...plan, begunAt, events };
       });
-      await delay(node, Math.max(0, GRACE_MS - ageMs));
+      await delay(node, Math.max(0, TIMEOUTS.purge.graceMs - ageMs));
       const confirmed = await this.#inEach(begun.groups, GROUPS_AT_ONCE.proposing, async (plan) => {
         for (const each of services.purging(plan.groupIdx))
           await this.#proposing(left, (attempt) => each.confirmOutcomes(attempt));
@@ -259,8 +253,12 @@ export class PurgeMember {
   }
 
   #proposing<T>(left: TimeLeft, act: (attempt: TimeLeft) => Promise<T>): Promise<T> {
-    const own = timeLeft(this.#runtime.node.clock, { timeoutMs: Math.min(PROPOSING_MS, left().timeoutMs) });
-    return this.#repeating(own, () => act(() => ({ timeoutMs: Math.min(ATTEMPT_MS, left().timeoutMs) })));
+    const own = timeLeft(this.#runtime.node.clock, {
+      timeoutMs: Math.min(TIMEOUTS.purge.proposingMs, left().timeoutMs),
+    });
+    return this.#repeating(own, () =>
+      act(() => ({ timeoutMs: Math.min(TIMEOUTS.purge.attemptMs, left().timeoutMs) })),
+    );
   }
 
   /** Rejects with the last error when the time is up. */
@@ -271,10 +269,13 @@ export class PurgeMember {
       try {
         return await act();
       } catch (error) {
-        if (!(error instanceof GaiosError && TRANSIENT.has(error.code)) || left().timeoutMs <= RETRY_MS)
+        if (
+          !(error instanceof GaiosError && TRANSIENT.has(error.code)) ||
+          left().timeoutMs <= TIMEOUTS.purge.retryMs
+        )
           throw error;
       }
-      await delay(node, RETRY_MS);
+      await delay(node, TIMEOUTS.purge.retryMs);
     }
   }
 }

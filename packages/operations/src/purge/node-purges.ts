@@ -1,12 +1,13 @@
 /** The purges that a node runs: for `node.purge`, on the schedule, and again when a missing member is back. */
 
 import { setMaxListeners } from 'node:events';
+import { TIMEOUTS } from '@gaios/checkpoint/internal';
 import { GaiosError, type Timer } from '@gaios/sm-base';
 import { isByProgress, reasonOf, type OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import { PURGE_DEFAULTS, purgeViolations } from '../api/purge-options.ts';
 import type { PurgeOptions, PurgeResult, PurgeSchedule } from '../api/purge-types.ts';
-import { PurgeMember, STEP_WAIT_MS } from './member.ts';
+import { PurgeMember } from './member.ts';
 import { PurgeRun } from './purge-run.ts';
 import {
   isPurgeRequest,
@@ -17,14 +18,8 @@ import {
   type PurgeRequest,
 } from './requests.ts';
 
-const ANSWER_MS = STEP_WAIT_MS + 4_000;
-/** The last request lists the backups, which may be on S3. */
-const FINISH_MS = 30_000;
-const LOOK_MS = 2_000;
 /** A scheduled purge that fails is tried at most so often in each interval. */
 const ATTEMPTS_PER_INTERVAL = 10;
-/** A member may be up and still not answer. Each purge is much work for the others, so the waits double up to this. */
-const REPEAT_MAX_MS = 3_600_000;
 
 export class NodePurges {
   readonly #runtime: OperatedRuntime<MachineServices>;
@@ -116,7 +111,7 @@ export class NodePurges {
   start(): void {
     this.#timer?.cancel();
     if (this.#closing.signal.aborted || (this.#schedule ?? this.#unfinished) === undefined) return;
-    this.#timer = this.#runtime.node.clock.setTimer(LOOK_MS, () => {
+    this.#timer = this.#runtime.node.clock.setTimer(TIMEOUTS.purge.dueMs, () => {
       // `purge` has logged its failure.
       void this.#repeatOrStartPurge()
         .catch(() => {})
@@ -136,7 +131,10 @@ export class NodePurges {
     const nowMs = node.clock.monotonicMs();
     const isBack = (nodeId: number): boolean => liveness.isUp(nodeId) || !liveness.nodeIds.includes(nodeId);
     if (unfinished?.down.every(isBack) === true && nowMs >= this.#repeat.atMs) {
-      const waitMs = Math.min(2 * Math.max(LOOK_MS, this.#repeat.waitMs), REPEAT_MAX_MS);
+      const waitMs = Math.min(
+        2 * Math.max(TIMEOUTS.purge.dueMs, this.#repeat.waitMs),
+        TIMEOUTS.purge.repeatMaxMs,
+      );
       this.#repeat = { atMs: nowMs + waitMs, waitMs };
       this.#unfinished = undefined;
       await this.purge({ olderThanMs: Math.floor(nowMs - unfinished.beforeMs) });
@@ -169,7 +167,7 @@ export class NodePurges {
       const unknown = 'this node has no link to it; add it to group 0, or remove it from its groups';
       throw new GaiosError('UNAVAILABLE', liveness.nodeIds.includes(nodeId) ? 'it is down' : unknown);
     }
-    const timeoutMs = request.ask === 'finish' ? FINISH_MS : ANSWER_MS;
+    const timeoutMs = request.ask === 'finish' ? TIMEOUTS.purge.finishMs : TIMEOUTS.purge.answerMs;
     return services.askPeer(nodeId, PURGE_TOPIC, { ...request, groupIdx: 0 }, { timeoutMs, signal });
   }) as AskMember;
 }

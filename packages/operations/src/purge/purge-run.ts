@@ -1,5 +1,6 @@
 /** One purge of the whole cluster, as seen by the node that runs it (docs/internals/machines.md, "Purges"). */
 
+import { TIMEOUTS } from '@gaios/checkpoint/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { delay, type NodeContext, reasonOf, timeLeft, type TimeLeft } from '@gaios/engine/internal';
 import type { PurgeResult } from '../api/purge-types.ts';
@@ -19,11 +20,8 @@ export interface RunParts {
 
 /** A node that has not answered so many requests in a row counts as down. */
 const FAILURES_MAX = 4;
-const RETRY_MS = 250;
 /** A step gets this share of the time that is left, so that the others can finish without a member that hangs. */
 const STEP_SHARE = 0.7;
-/** The time for a member to say why its step has not ended. */
-const REPORT_MS = 2_000;
 
 export class PurgeRun {
   /** The members that have not answered. */
@@ -146,10 +144,10 @@ export class PurgeRun {
       areAllUpgraded: this.down.size === 0,
       hasNoProblems: this.#problems.length === 0,
     } as const;
-    let endMs = node.clock.monotonicMs() + wanted.timeoutMs + REPORT_MS;
+    let endMs = node.clock.monotonicMs() + wanted.timeoutMs + TIMEOUTS.purge.reportMs;
     while (node.clock.monotonicMs() < endMs) {
       const result = await this.#patiently(() => ask(nodeId, request, signal));
-      if (typeof result === 'number') endMs = node.clock.monotonicMs() + result + REPORT_MS;
+      if (typeof result === 'number') endMs = node.clock.monotonicMs() + result + TIMEOUTS.purge.reportMs;
       if (typeof result !== 'object') continue;
       for (const problem of result.problems) this.#problems.push({ nodeId, ...problem });
       return result.groups;
@@ -168,7 +166,7 @@ export class PurgeRun {
           error instanceof GaiosError && (error.code === 'UNAVAILABLE' || error.code === 'TIMEOUT');
         if (!isSilent || failures === FAILURES_MAX) throw error;
       }
-      await delay(this.#parts.node, RETRY_MS);
+      await delay(this.#parts.node, TIMEOUTS.purge.askAgainMs);
     }
   }
 
