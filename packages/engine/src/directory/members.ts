@@ -18,6 +18,8 @@ interface Sources {
 export interface Members {
   readonly version: number;
   readonly members: readonly TargetMember[];
+  /** The voters that a change under way replaces. */
+  readonly outgoing: readonly TargetMember[];
   /** Includes the voters that are leaving. */
   readonly nodeIds: readonly number[];
 }
@@ -26,10 +28,8 @@ export interface Members {
  * The newest of what the group's own log, its members and the directory say. The directory hears of a change late, and the
  * log of a node that has left ends there, so such a node asks the members.
  */
-export const currentMembers = async (
-  { node, groups, directory }: Sources,
-  groupIdx: number,
-): Promise<Members> => {
+export const currentMembers = async (sources: Sources, groupIdx: number): Promise<Members> => {
+  const { node, groups } = sources;
   const group = groups.at(groupIdx);
   if (group !== undefined && !nodeIdsOf(group.view.configuration).includes(node.nodeId)) {
     const askedMs = node.clock.monotonicMs();
@@ -37,6 +37,12 @@ export const currentMembers = async (
     const hasAnswered = (nodeId: number): boolean => group.membership.answerOf(nodeId, askedMs) !== undefined;
     await waitUntil(node.clock, () => asked.every(hasAnswered), ANSWER_MS);
   }
+  return knownMembers(sources, groupIdx);
+};
+
+/** The answer of `currentMembers` without its wait. For those who have awaited that, and then check again and again. */
+export const knownMembers = ({ groups, directory }: Sources, groupIdx: number): Members => {
+  const group = groups.at(groupIdx);
   const known: Configuration[] =
     group === undefined ? [] : [group.view.configuration, group.membership.newest()];
   const [own] = known.toSorted((a, b) => b.version - a.version);
@@ -47,7 +53,13 @@ export const currentMembers = async (
     (entry === undefined ||
       own.version >= entry.version ||
       own.formerEras?.some(({ gid }) => gid === entry.gid) === true);
-  if (isOwnNewer) return { version: own.version, members: own.members, nodeIds: nodeIdsOf(own) };
+  if (isOwnNewer)
+    return {
+      version: own.version,
+      members: own.members,
+      outgoing: own.outgoing ?? [],
+      nodeIds: nodeIdsOf(own),
+    };
   const { version = 0, members = [] } = entry ?? {};
-  return { version, members, nodeIds: members.map(({ nodeId }) => nodeId) };
+  return { version, members, outgoing: [], nodeIds: members.map(({ nodeId }) => nodeId) };
 };

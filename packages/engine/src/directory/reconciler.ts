@@ -9,7 +9,7 @@
  */
 
 import { mayDelete, type Proof } from '@gaios/checkpoint/internal';
-import { GaiosError } from '@gaios/sm-base';
+import { GaiosError, InvariantViolation } from '@gaios/sm-base';
 import type { Configuration, Numbers, StoredReplica } from '@gaios/core';
 import { GROUP_IDX_MAX, type GroupDirectory, type GroupEntry } from '@gaios/config-sm';
 import type { Group } from '../group/group.ts';
@@ -139,7 +139,7 @@ export class GroupReconciler {
     const missing = all.filter((groupIdx) => directory.get(groupIdx) === undefined);
     if (missing.length === 0) return;
     const detail =
-      'some of the groups in `groupCount` do not exist. That option has no effect once `createGroup` or `destroyGroup` has been used, so create them with `createGroup`';
+      'some of the groups in `groupCount` do not exist. That option has no effect once a group has been created, destroyed or moved, or a purge has deleted a replica, so create them with `createGroup`';
     telemetry.log('warn', detail, { groupCount, missing });
   }
 
@@ -379,6 +379,8 @@ export class GroupReconciler {
   /** Returns false if the gate refuses. */
   #drop(groupIdx: number, proof: Proof, dropped?: () => void): boolean {
     if (!mayDelete({ kind: 'replica' }, proof)) return false;
+    if (this.#parts.table.at(groupIdx) !== undefined)
+      throw new InvariantViolation('a group is deleted only after it has ended', { groupIdx });
     this.#leaving.add(groupIdx);
     void this.#parts.host.drop(groupIdx, () => {
       this.#onDisk.delete(groupIdx);

@@ -9,8 +9,11 @@ import { isUnfounded } from '@gaios/config-sm/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { ChangeOptions, EngineApi } from '../api/types.ts';
 import { destroyAdvice } from '../util/advice.ts';
+import type { Members } from './members.ts';
 
-type Sight = Pick<EngineApi, 'showMembership' | 'showGroups'>;
+interface Sight extends Pick<EngineApi, 'showGroups'> {
+  showMembership(groupIdx: number): Pick<Members, 'version' | 'members'> & Partial<Pick<Members, 'outgoing'>>;
+}
 type Api = Sight & Pick<EngineApi, 'addLearner' | 'readBarrier'>;
 
 export interface GroupFailure {

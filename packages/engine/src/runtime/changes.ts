@@ -15,7 +15,7 @@ import type {
   NewGroup,
   TargetMember,
 } from '../api/types.ts';
-import { currentMembers } from '../directory/members.ts';
+import { currentMembers, knownMembers } from '../directory/members.ts';
 import { checkLeaving } from '../directory/leaving.ts';
 import type { GroupMaster } from '../leadership/master.ts';
 import { whyNotLeaveFirst } from '../directory/rollout.ts';
@@ -86,8 +86,9 @@ export class Changes {
       const detail = `group ${groupIdx} is not founded yet, so its members cannot change. ${destroyAdvice(groupIdx)}`;
       throw new GaiosError('CHANGE_UNDER_WAY', detail, { facts: { groupIdx, version: 0 } });
     }
+    // `#checkLeaving` has asked the members. The refusal is checked repeatedly, since it may pass.
     const api = {
-      showMembership: (each: number) => membershipOf(each, this.#calls.group(each).membership.newest()),
+      showMembership: (each: number) => knownMembers(this.#components, each),
       showGroups: () => directory.show(),
     };
     const refusal = groupIdx === 0 && !isPart ? () => whyNotLeaveFirst(api, operation) : undefined;
