@@ -118,13 +118,14 @@ const writeBackup = async (folder: string, hasFolder?: boolean) => {
 };
 
 /** The backup is from before all operations, and before the groups 4 and 5. */
-const writeLogArchive = async (to: string, more = {}) => {
+const writeLogArchive = async (to: string, { idleGroups = 0 } = {}) => {
   const service = await Service.start(checkout, {
     ...alone(`${to}-source`),
     backups: { to, logEveryMs: 100 },
-    ...more,
   });
   await service.archived();
+  for (let at = 0; at < idleGroups; at++)
+    await service.call('createGroup', { groupIdx: 100 + at, members: [1], kind: '' });
   await createGroups(service);
   const operations = await writeRound(service, 1);
   await service.archived();
@@ -217,7 +218,7 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'folder-killed': (folder) => writeService(folder, { checkpoints: true, ending: 'kill', hasFolder: true }),
   'folder-backup': (folder) => writeBackup(folder, true),
   'log-archive': writeLogArchive,
-  'sparse-log-archive': (folder) => writeLogArchive(folder, { groupCount: 32 }),
+  'sparse-log-archive': (folder) => writeLogArchive(folder, { idleGroups: 32 }),
   'kv-memory': (folder) => writeKv(folder, 'memory'),
   'kv-sqlite': (folder) => writeKv(folder, 'sqlite'),
   'kv-memory-expiry': (folder) => writeKv(folder, 'memory', { expiry: true }),
