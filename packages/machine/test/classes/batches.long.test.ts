@@ -28,8 +28,9 @@ describe.each(strictKinds)('%s', (_, Base) => {
     const stage = await start(Numbers, options);
     await stage.done(stage.list.count('first'));
     await stage.cluster.waitForConvergence();
-    const propose = jest.spyOn(LocalMachine.prototype, 'propose');
-    const entries = () => propose.mock.calls.map(([value]) => commandsOf(decodeEntry(value)));
+    const propose = jest.spyOn(LocalMachine.prototype, 'proposeCommands');
+    const values = () => propose.mock.calls.map(([entry], at) => propose.mock.contexts[at].encode(entry));
+    const entries = () => values().map((value) => commandsOf(decodeEntry(value)));
     const sizes = () => entries().flatMap(({ length }) => length || []);
     const all = async (hows) => {
       const results = await stage.done(
@@ -46,7 +47,7 @@ describe.each(strictKinds)('%s', (_, Base) => {
     /** Each call is made for a subject of its own: `s0`, `s1` and so on. */
     const bySubjects = (hows, callOptions?) =>
       stage.done(Promise.all(hows.map((how, index) => callAs(`s${index}`, how, callOptions))));
-    const described = () => propose.mock.calls.map(([value]) => describeEntry(value));
+    const described = () => values().map((value) => describeEntry(value));
     return { ...stage, sizes, all, callAs, bySubjects, described };
   };
 
