@@ -1,6 +1,7 @@
 /** The credentials that sign requests to S3: the keys in the options, or temporary ones from the AWS SDK. */
 
-import { createRequire } from 'node:module';
+// Not `{ createRequire }`: the usual banner of an ES module bundle declares that name, too.
+import NodeModule from 'node:module';
 import type { S3Options } from '../api/backup-types.ts';
 
 export interface Credentials {
@@ -19,7 +20,7 @@ interface AwsSdk {
 
 export const providerOf = ({ credentials, region, ...keys }: S3Options): CredentialProvider => {
   if (credentials === undefined) return () => Promise.resolve(keys as Credentials);
-  const sdk = createRequire(import.meta.url)('@aws-sdk/credential-provider-node') as AwsSdk;
+  const sdk = NodeModule.createRequire(import.meta.url)('@aws-sdk/credential-provider-node') as AwsSdk;
   // The region selects the endpoint of STS.
   return sdk.defaultProvider({ parentClientConfig: { region } });
 };

@@ -1,6 +1,7 @@
 /** Checks the option `backups` and the options of `node.backup`. No violation shows a credential. */
 
-import { createRequire } from 'node:module';
+// Not `{ createRequire }`: the usual banner of an ES module bundle declares that name, too.
+import NodeModule from 'node:module';
 import { isAbsolute, relative, resolve } from 'node:path';
 import { GaiosError } from '@gaios/sm-base';
 import { parseUrl } from '@gaios/services/internal';
@@ -157,7 +158,7 @@ const checkAwsSdk = (s3: S3Options, add: Report): void => {
   for (const name of KEYS.filter((each) => s3[each] !== undefined))
     add(`s3.${name}`, undefined, 'cannot be combined with the credentials of the AWS SDK');
   try {
-    createRequire(import.meta.url).resolve(AWS_SDK);
+    NodeModule.createRequire(import.meta.url).resolve(AWS_SDK);
   } catch {
     add('s3.credentials', undefined, `needs the package ${AWS_SDK}: install it beside gaios`);
   }
