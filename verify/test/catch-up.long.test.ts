@@ -5,7 +5,7 @@
 
 import { expect, test } from '@jest/globals';
 import { share } from '../../test/support/share.ts';
-import { catchUp } from '../src/catch-up/catch-up.ts';
+import { catchUp, EVERY } from '../src/catch-up/catch-up.ts';
 
 const LONG_MS = 120_000;
 
@@ -16,7 +16,8 @@ test.each(share([3], [3, 4, 7]))(
     const { installed, groups, learnedPerSecond, chosenMeanwhile } = await catchUp(seed);
     expect(installed).toEqual(Array.from({ length: groups }, () => 1));
     expect(learnedPerSecond).toBeGreaterThan(10);
-    expect(chosenMeanwhile).toBeGreaterThan(100);
+    // The run proves something only if newer checkpoints were taken while the node joined.
+    expect(chosenMeanwhile).toBeGreaterThan(3 * EVERY);
   },
   LONG_MS,
 );

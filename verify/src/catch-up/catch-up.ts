@@ -27,7 +27,7 @@ const SM_ID = 1;
 /** Number of instances that are learned to measure the rate. */
 const MEASURED = 150;
 /** Instances between two checkpoints. Small, so that logs are cut off several times before the empty node joins. */
-const EVERY = 25;
+export const EVERY = 25;
 const LIMIT_MS = 120_000;
 const LOOK_MS = 5;
 /** How long the load continues after the node has caught up, ms. */
