@@ -349,7 +349,7 @@ export const archiveBugs = {
       file: operations('archive/archiver'),
       find: 'await archive.write(name, { ...next, gap }, candidate);',
       replace:
-        'await archive.write(name, { ...next, gap }).catch(() => {}); archive.newest = async () => this.#newest?.name;',
+        'await archive.write(name, { ...next, gap }).catch(() => undefined); archive.newest = async () => this.#newest?.name;',
     },
   ),
   'needed-piece-removed': bug('archive', 'retention keeps only the pieces of the newest backup', archive, {
@@ -387,7 +387,7 @@ export const archiveBugs = {
     {
       file: operations('archive/surveyor'),
       find: 'if (liveness.clusterClock.isConfirmed(voters, own)) return own.wallMs;',
-      replace: 'return own.wallMs;',
+      replace: 'if (own.wallMs >= 0) return own.wallMs;',
     },
   ),
   // N9
@@ -395,7 +395,7 @@ export const archiveBugs = {
     'archive',
     'the archive goes on after a resolved fork',
     { by: 'archive', name: 'archive-fork', given: { ...twoGroups, groups: 1, simulatedMs: 2_000 } },
-    { file: operations('archive/next-piece'), find: 'page.findIndex(hasKeptState)', replace: '-1' },
+    { file: operations('archive/next-piece'), find: 'page.findIndex(hasKeptState)', replace: 'Number(-1)' },
   ),
   // N5
   'skip-not-archived': bug(
