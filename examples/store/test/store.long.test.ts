@@ -30,7 +30,7 @@ const basePort = await freePorts(3 * NODE_IDS.length);
 const [peers, admins, ports] = [0, 1, 2].map((kind) =>
   NODE_IDS.map((_, at) => `127.0.0.1:${basePort + 5 * kind + at}`),
 );
-const env = { ...process.env, GAIOS_SECRET_FILE: join(root, 'secret') };
+const env = { PATH: process.env['PATH'], GAIOS_SECRET_FILE: join(root, 'secret') };
 writeFileSync(env.GAIOS_SECRET_FILE, randomBytes(16).toString('hex'), { mode: 0o600 });
 
 const run = async (...args: string[]) => {
