@@ -97,7 +97,7 @@ export const damageProbes = {
     expectEqual('the oldest checkpoint', cluster.node(1).listCheckpoints(0)[0]?.id, checked.id);
   }),
 
-  // The node dies before its log says that the instance of the checkpoint is chosen.
+  // The disk hangs, and the node dies before its log says that the instance of the checkpoint is chosen.
   damagedCheckpointAboveLog: staged(1, async (stage) => {
     const { cluster } = stage;
     const checked = await stage.checkpoint();
@@ -107,9 +107,16 @@ export const damageProbes = {
     });
     const node = cluster.node(1);
     await cluster.complete(node.propose(0, Uint8Array.of(1), 1));
+    const machine = stage.first;
+    const begin = machine.beginSnapshot.bind(machine);
+    machine.beginSnapshot = (): Snapshot => {
+      cluster.disk(1).hang();
+      return begin();
+    };
     node.on('checkpointMade', () => cluster.crash(1, 'lost'));
     node.checkpoint(0).catch(() => {});
     await cluster.until('the node has died', () => !cluster.isRunning(1));
+    cluster.disk(1).resume();
     await cluster.restart(1);
     await cluster.advance(3_000);
     const continues = cluster.node(1).getMinChosenInstanceId(0) <= checked.instanceId + 1;
