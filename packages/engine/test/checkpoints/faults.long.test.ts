@@ -337,8 +337,16 @@ describe('a damaged checkpoint', () => {
     });
     const { cluster } = world;
     await world.propose(1, 10);
+    // Only a disk that hangs lets a checkpoint get ahead of the log.
+    const machine = world.machine(1);
+    const begin = machine.beginSnapshot.bind(machine);
+    machine.beginSnapshot = (...args) => {
+      cluster.disk(1).hang();
+      return begin(...args);
+    };
     const { id, instanceId } = await cluster.complete(cluster.node(1).checkpoint(0));
     cluster.crash(1);
+    cluster.disk(1).resume();
     expect(cluster.disk(1).peek(0).meta?.chosenUpTo).toBeLessThan(instanceId);
     damageStates(1);
     await world.boot(1);
