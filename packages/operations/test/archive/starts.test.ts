@@ -9,7 +9,7 @@ const setUp = () => {
   const store = new MemoryStore();
   const node = { gid: undefined, clock: new VirtualClock() };
   const archiver = new LogArchiver(
-    { node, checkpoints: {} },
+    { node, checkpoints: {}, groups: [], liveness: { clusterClock: { agreedMs: () => undefined } } },
     { everyMs: 1_000, store, gid: () => node.gid, mayWrite: () => false, onNoBackup: () => {} },
   );
   return { store, node, archiver };
