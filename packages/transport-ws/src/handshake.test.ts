@@ -3,7 +3,7 @@
 import { createSecretKey } from 'node:crypto';
 import { expect, test } from '@jest/globals';
 import { Handshake, type HandshakeOptions, type HandshakeStep } from './handshake.ts';
-import { commonVersion, type Hello, type Role } from './hello.ts';
+import { commonVersion, decodeHello, type Hello, type Role } from './hello.ts';
 
 const key = createSecretKey(Buffer.from('a secret of the tests'));
 
@@ -117,4 +117,11 @@ test('the highest common version is used', () => {
   const acceptor = side('acceptor', { own: { versions: [2, 3] } });
   const proof = sent(dialler.receive(sent(acceptor.receive(dialler.begin()))));
   expect(result(acceptor.receive(proof)).version).toBe(3);
+});
+
+test('the hello has what `introduce` and `greet` give for its receiver', () => {
+  const introduction = { address: 'one:7001', groups: [{ groupIdx: 0, storageId: '' }] };
+  const dialler = side('dialler', { introduce: () => introduction, greet: (to) => `for ${to}` });
+  const hello = dialler.begin();
+  expect(decodeHello(hello.subarray(hello.indexOf('{')))).toMatchObject({ introduction, greeting: 'for 2' });
 });

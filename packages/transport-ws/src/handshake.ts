@@ -31,8 +31,9 @@ export interface HandshakeOptions {
   readonly own: Omit<Hello, 'channel' | 'to'>;
   /** What the dialler wants. The acceptor learns it from the dialler's hello. */
   readonly target?: Pick<Hello, 'channel' | 'to'>;
-  /** Gives the parts of the own hello that depend on its receiver. */
-  readonly introduce?: (to: number) => Pick<Hello, 'introduction' | 'greeting'>;
+  /** These two give the parts of the own hello that depend on its receiver. */
+  readonly introduce?: (to: number) => Hello['introduction'];
+  readonly greet?: (to: number) => Hello['greeting'];
   readonly secret?: KeyObject | undefined;
   /** Further secrets that the acceptor takes. */
   readonly otherSecrets?: readonly KeyObject[];
@@ -104,8 +105,8 @@ export class Handshake {
   }
 
   #helloTo(target: Pick<Hello, 'channel' | 'to'>): Buffer {
-    const { own, introduce } = this.#options;
-    const hello = { ...own, ...target, ...introduce?.(target.to) };
+    const { own, introduce, greet } = this.#options;
+    const hello = { ...own, ...target, introduction: introduce?.(target.to), greeting: greet?.(target.to) };
     this.#greets = hello.greeting !== undefined;
     return encodeHello(hello);
   }

@@ -364,7 +364,8 @@ export class WebSocketTransport implements Transport {
     return new Handshake({
       own,
       ...(dialled && { target: { to: dialled.link.peerId, channel: dialled.link.channel } }),
-      introduce: (to) => ({ introduction: this.#introduce(to), greeting: this.#handlers?.greet?.(to) }),
+      introduce: (to) => this.#introduce(to),
+      greet: (to) => this.#handlers?.greet?.(to),
       ...secrets,
       authenticateFrames: secrets.secret !== undefined && !tls,
       messageBytesMax: this.#tuning.handshakeBytesMax,
