@@ -5,14 +5,14 @@ import { StateMachine } from 'gaios/engine';
 import { spin } from '../harness/spin.ts';
 
 export const BUSY = 1;
-const STEPS_TIMED = 5_000_000;
+const STEPS_TIMED = 20_000;
 
 /** How many steps take a millisecond of CPU time. */
 export const stepsPerMs = (): number => {
   const times = Array.from({ length: 10 }, () => {
     const beganMs = performance.now();
-    // The result is used, so that the compiler keeps the loop.
-    return spin(STEPS_TIMED) === 0 ? Infinity : performance.now() - beganMs;
+    spin(STEPS_TIMED);
+    return performance.now() - beganMs;
   });
   return Math.round(STEPS_TIMED / Math.min(...times));
 };
