@@ -14,7 +14,7 @@ import { SilentProxy } from './proxy.ts';
 
 export const NODE_IDS = [1, 2, 3];
 
-interface Place {
+interface Endpoints {
   readonly peerPort: number;
   readonly clientPort: number;
   readonly peers: SilentProxy;
@@ -24,7 +24,7 @@ interface Place {
 export class Cluster {
   /** What the clients have printed. */
   readonly lines: Line[] = [];
-  readonly places = new Map<number, Place>();
+  readonly endpoints = new Map<number, Endpoints>();
   /** Nodes by their ids, and clients by their names. */
   readonly #processes = new Map<number | string, ChildProcess>();
   readonly #leaders = new Map<number, number>();
@@ -36,7 +36,7 @@ export class Cluster {
     for (const nodeId of NODE_IDS) {
       const [peerPort, clientPort] = [await freePort(), await freePort()];
       const [peers, clients] = [await SilentProxy.to(peerPort), await SilentProxy.to(clientPort)];
-      this.places.set(nodeId, { peerPort, clientPort, peers, clients });
+      this.endpoints.set(nodeId, { peerPort, clientPort, peers, clients });
     }
     for (const nodeId of NODE_IDS) this.startNode(nodeId);
     await this.leader();
@@ -47,10 +47,10 @@ export class Cluster {
   }
 
   startNode(nodeId: number): void {
-    const { peerPort, clientPort, clients } = this.places.get(nodeId)!;
+    const { peerPort, clientPort, clients } = this.endpoints.get(nodeId)!;
     const options = {
       nodeId,
-      nodes: [...this.places].map(([id, { peers }]) => ({ nodeId: id, address: peers.address })),
+      nodes: [...this.endpoints].map(([id, { peers }]) => ({ nodeId: id, address: peers.address })),
       listenAddress: `127.0.0.1:${peerPort}`,
       dataDir: join(this.#folder, String(nodeId)),
       clients: { address: `127.0.0.1:${clientPort}`, advertise: clients.address },
@@ -65,7 +65,7 @@ export class Cluster {
   /** The client is told of one node only. */
   startClient(): void {
     const name = `c${++this.#clientCount}`;
-    const { clients } = this.places.get(1 + (this.#clientCount % NODE_IDS.length))!;
+    const { clients } = this.endpoints.get(1 + (this.#clientCount % NODE_IDS.length))!;
     this.#fork(name, 'client.mjs', [name, clients.address], (line) => this.lines.push(line));
   }
 
@@ -95,15 +95,16 @@ export class Cluster {
   }
 
   cutFromPeers(nodeId: number): void {
-    for (const [id, { peers }] of this.places) peers.cut((dialler) => id === nodeId || dialler === nodeId);
+    for (const [id, { peers }] of this.endpoints) peers.cut((dialler) => id === nodeId || dialler === nodeId);
   }
 
   cutFromClients(nodeId: number): void {
-    this.places.get(nodeId)!.clients.cut();
+    this.endpoints.get(nodeId)!.clients.cut();
   }
 
   heal(): void {
-    for (const { peers, clients } of this.places.values()) for (const proxy of [peers, clients]) proxy.heal();
+    for (const { peers, clients } of this.endpoints.values())
+      for (const proxy of [peers, clients]) proxy.heal();
   }
 
   /** Fails as soon as a process has ended by itself. */
@@ -116,7 +117,7 @@ export class Cluster {
 
   async close(): Promise<void> {
     await Promise.all([...this.#processes.keys()].map((name) => this.kill(name)));
-    for (const { peers, clients } of this.places.values())
+    for (const { peers, clients } of this.endpoints.values())
       for (const proxy of [peers, clients]) proxy.close();
     rmSync(this.#folder, { recursive: true, force: true });
   }

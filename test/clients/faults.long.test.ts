@@ -113,7 +113,7 @@ const faults: Record<string, (leader: number, client: string) => Promise<unknown
 
 /** The test's own client sees both feeds from their first event on. It begins at the nodes' own ports. */
 const observe = async () => {
-  const addresses = [...cluster.places.values()].map(({ clientPort }) => `127.0.0.1:${clientPort}`);
+  const addresses = [...cluster.endpoints.values()].map(({ clientPort }) => `127.0.0.1:${clientPort}`);
   observer = await connect(addresses, { timeoutMs: 60_000 });
   const [map, queue] = [new ReplicatedMap(observer), new Queue(observer, 'jobs')];
   const record = async (feed: string, events: AsyncIterable<object>) => {
@@ -170,7 +170,7 @@ test('enough of everything has happened', () => {
   expect(holdsOf(lines).length).toBeGreaterThan(30);
   expect(ofKind(lines, 'took').filter(({ attempt }) => attempt > 1).length).toBeGreaterThanOrEqual(3);
   for (const side of ['peers', 'clients'] as const)
-    expect([...cluster.places.values()].some((place) => place[side].heldCount > 0)).toBe(true);
+    expect([...cluster.endpoints.values()].some((each) => each[side].heldCount > 0)).toBe(true);
 });
 
 /** Returns the history without the lines that match, or with them changed. */

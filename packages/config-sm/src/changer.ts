@@ -66,7 +66,7 @@ export class MembershipChanger {
   /** Steps proposed here that may have been executed in a part of the log that this changer has not seen. */
   readonly #unseen: StepKind[] = [];
   #events: ProgressEvent[] = [];
-  #told = '';
+  #lastReported = '';
   #last: ProgressEvent | undefined;
   #propose: ChangerEffects['propose'];
   #askFacts = true;
@@ -308,15 +308,17 @@ export class MembershipChanger {
   #tell(event: ProgressEvent): void {
     const text = JSON.stringify(event, (key, value: unknown) => (key === 'behind' ? undefined : value));
     this.#last = event;
-    if (text === this.#told) return;
-    this.#told = text;
+    if (text === this.#lastReported) return;
+    this.#lastReported = text;
     this.#events.push(event);
   }
 
   #facing(): { readonly facts: Readonly<Record<string, unknown>> } {
     const { groupIdx } = this.#options;
     const { version, members, outgoing } = this.#configuration ?? {};
-    return { facts: { groupIdx, version, members, outgoing, ...this.#stepsSoFar(), last: this.#told } };
+    return {
+      facts: { groupIdx, version, members, outgoing, ...this.#stepsSoFar(), last: this.#lastReported },
+    };
   }
 
   #stepsSoFar(): Record<'done' | 'unsure', StepKind[]> {

@@ -40,7 +40,7 @@ export class GroupDirectory extends StateMachine<DirectoryResult> {
   #founders = new Map<number, readonly Speaker[]>();
   #started = false;
   /** The last reported entry of each index, as JSON. */
-  readonly #told = new Map<number, string>();
+  readonly #lastReported = new Map<number, string>();
 
   constructor(options: DirectoryOptions) {
     super();
@@ -125,8 +125,8 @@ export class GroupDirectory extends StateMachine<DirectoryResult> {
 
   #tell(entry: GroupEntry): void {
     const text = JSON.stringify(entry);
-    if (this.#told.get(entry.groupIdx) === text) return;
-    this.#told.set(entry.groupIdx, text);
+    if (this.#lastReported.get(entry.groupIdx) === text) return;
+    this.#lastReported.set(entry.groupIdx, text);
     this.#options.onGroup(entry);
   }
 }

@@ -46,15 +46,15 @@ const ANSWERED_MAX = 256;
 
 export class Grants {
   readonly #durationMs: number;
-  readonly #told: (event: GrantEvent) => void;
+  readonly #onEvent: (event: GrantEvent) => void;
   readonly #grants = new Map<number, Grant>();
   /** Shared by all peers, so that an epoch names one grant of this boot. */
   #lastEpoch = 0;
   #open = false;
 
-  constructor(durationMs: number, told: (event: GrantEvent) => void) {
+  constructor(durationMs: number, onEvent: (event: GrantEvent) => void) {
     this.#durationMs = durationMs;
-    this.#told = told;
+    this.#onEvent = onEvent;
   }
 
   /** Allows grants. Call when the longest duration of support is on disk. */
@@ -181,11 +181,11 @@ export class Grants {
     if (isNew) grant.epoch = ++this.#lastEpoch;
     grant.untilMs = readingMs + this.#durationMs;
     const { nodeId, storageId, epoch } = grant;
-    if (isNew) this.#told({ kind: 'granted', nodeId, storageId, epoch });
+    if (isNew) this.#onEvent({ kind: 'granted', nodeId, storageId, epoch });
   }
 
   #withdraw(grant: Grant, why: 'expired' | 'restarted' | 'dropped'): void {
     grant.epoch = 0;
-    this.#told({ kind: 'withdrawn', nodeId: grant.nodeId, storageId: grant.storageId, why });
+    this.#onEvent({ kind: 'withdrawn', nodeId: grant.nodeId, storageId: grant.storageId, why });
   }
 }

@@ -33,7 +33,7 @@ const SENT_MAX = 256;
 export class Holdings {
   readonly #driftPpm: number;
   readonly #slackMs: number;
-  readonly #told: (event: HoldingEvent) => void;
+  readonly #onEvent: (event: HoldingEvent) => void;
   readonly #held = new Map<number, Holding>();
   /** This node's seqs, each with the clock reading taken before it was sent. */
   readonly #sent = new Map<number, number>();
@@ -42,10 +42,10 @@ export class Holdings {
   readonly #dropped = new Map<number, Identity & { readonly epoch: number }>();
 
   /** `slackMs`: how long the clock may have stood still without anybody noticing. */
-  constructor(driftPpm: number, slackMs: number, told: (event: HoldingEvent) => void) {
+  constructor(driftPpm: number, slackMs: number, onEvent: (event: HoldingEvent) => void) {
     this.#driftPpm = driftPpm;
     this.#slackMs = slackMs;
-    this.#told = told;
+    this.#onEvent = onEvent;
   }
 
   get(nodeId: number): HeldSupport | undefined {
@@ -93,12 +93,12 @@ export class Holdings {
       if (untilMs <= known.untilMs) return;
       const wasLapsed = known.lapsed;
       Object.assign(known, { untilMs, sentMs, lapsed: false });
-      if (wasLapsed) this.#told({ kind: 'held', nodeId: from.nodeId });
+      if (wasLapsed) this.#onEvent({ kind: 'held', nodeId: from.nodeId });
       return;
     }
     const { nodeId, storageId, boot } = from;
     this.#held.set(nodeId, { storageId, boot, epoch, sentMs, untilMs, lapsed: false });
-    this.#told({ kind: 'held', nodeId });
+    this.#onEvent({ kind: 'held', nodeId });
   }
 
   /** The peer withdraws its support early. From now on, this node does not rely on it. */
@@ -117,7 +117,7 @@ export class Holdings {
     for (const [nodeId, holding] of this.#held) {
       if (holding.lapsed || readingMs < holding.untilMs) continue;
       holding.lapsed = true;
-      this.#told({ kind: 'lapsed', nodeId });
+      this.#onEvent({ kind: 'lapsed', nodeId });
     }
   }
 
@@ -130,7 +130,7 @@ export class Holdings {
   #end(nodeId: number): void {
     const holding = this.#held.get(nodeId);
     this.#held.delete(nodeId);
-    if (holding?.lapsed === false) this.#told({ kind: 'lapsed', nodeId });
+    if (holding?.lapsed === false) this.#onEvent({ kind: 'lapsed', nodeId });
   }
 
   #echo({ nodeId, storageId, boot }: Identity, seq: number, atMs: number): void {

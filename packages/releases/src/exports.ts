@@ -7,7 +7,7 @@ type Refusal = (why: string) => Error;
 export const HOOKS = ['authenticate', 'authorize'] as const;
 const OTHERS = ['machines', 'stateMachines', 'start', 'performers', 'threads'] as const;
 
-const holdsProperties = (value: unknown): value is Exports =>
+const hasProperties = (value: unknown): value is Exports =>
   (typeof value === 'object' && value !== null) || typeof value === 'function';
 
 /**
@@ -15,7 +15,7 @@ const holdsProperties = (value: unknown): value is Exports =>
  * the names that it can see in the source text. A transpiled `export default` is one level deeper.
  */
 const layersOf = (layer: unknown, above: readonly Exports[] = []): readonly Exports[] =>
-  holdsProperties(layer) && !above.includes(layer) ? layersOf(layer['default'], [...above, layer]) : above;
+  hasProperties(layer) && !above.includes(layer) ? layersOf(layer['default'], [...above, layer]) : above;
 
 /** An instance has its methods in its prototype. The static methods of a class are not exports. */
 const read = (layer: Exports, key: string): unknown =>
@@ -47,7 +47,7 @@ export interface ModuleExports {
 export const exportsOf = (namespace: unknown, refusal: Refusal): ModuleExports => {
   const layers = layersOf(namespace);
   // With `Node.run`, the hooks and `expose` are fields of `clients`.
-  const withClients = [...layers, ...layers.map((layer) => read(layer, 'clients')).filter(holdsProperties)];
+  const withClients = [...layers, ...layers.map((layer) => read(layer, 'clients')).filter(hasProperties)];
   const first = (key: string, among = layers): unknown =>
     among.find((layer) => Object.keys(layer).includes(key) && layer[key] !== undefined)?.[key];
   const named = Object.fromEntries([

@@ -13,7 +13,7 @@ export interface Contents {
   readonly schemaVersion?: number;
   /** Hashes the present state, which must not change meanwhile. */
   present(): Hashing;
-  /** The same hash as `present`, while operations go on. If they must not, it holds the group. */
+  /** The same hash as `present`, while operations go on. If they must not, it blocks the group. */
   readonly inBackground?: (slices: Slices) => string | Promise<string>;
   /** Hashes the state in the machine's folder of a checkpoint. Absent if that would take a second copy in memory. */
   readonly inCheckpoint?: (directory: string) => Hashing;

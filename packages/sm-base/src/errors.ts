@@ -478,7 +478,7 @@ export const errorCodes = {
   /**
    * The call needs code that some nodes do not run yet. Nothing was executed.
    *
-   * What to do: Finish the deployment, and call again. If the upgrade is held, release it with `gaios machine upgrade`.
+   * What to do: Finish the deployment, and call again. If the upgrade waits for an operator, approve it with `gaios machine upgrade`.
    */
   NOT_DEPLOYED: 'not all nodes have this code yet',
   /**

@@ -132,12 +132,12 @@ export class GroupState {
     const { writes } = this.#connection;
     const at = this.#at();
     const last = contexts.at(-1);
-    if (last === undefined || isHeld(at, last)) return contexts.map(() => EXECUTED_BEFORE);
+    if (last === undefined || contains(at, last)) return contexts.map(() => EXECUTED_BEFORE);
     for (const context of contexts) this.#checkComplete(at, context);
     let results: (R | ExecutedBefore)[] = [];
     const body = (): void => {
       results = contexts.map((context, index) =>
-        isHeld(at, context) ? EXECUTED_BEFORE : writes.step((database) => apply(database, index)),
+        contains(at, context) ? EXECUTED_BEFORE : writes.step((database) => apply(database, index)),
       );
     };
     try {
@@ -578,13 +578,13 @@ export class GroupState {
 
   /** An operation of an instance that was reported as complete would be lost. This must never happen. */
   #checkComplete(at: Position, { instanceId, batchIndex }: ExecuteContext): void {
-    if (instanceId > at.completeUpTo || isHeld(at, { instanceId, batchIndex })) return;
+    if (instanceId > at.completeUpTo || contains(at, { instanceId, batchIndex })) return;
     const facts = { ...this.#options.owner, instanceId, batchIndex, completeUpTo: at.completeUpTo };
     throw new InvariantViolation('no operation comes after its instance was complete', facts);
   }
 }
 
-const isHeld = (
+const contains = (
   at: Position,
   { instanceId, batchIndex }: Pick<ExecuteContext, 'instanceId' | 'batchIndex'>,
 ): boolean => instanceId < at.instanceId || (instanceId === at.instanceId && batchIndex <= at.batchIndex);

@@ -54,7 +54,7 @@ interface Life {
   backlog: (() => void)[];
   paused: boolean;
   /** After a pause, the node withdraws no support and does not campaign before this clock reading. */
-  holdUntilMs: number;
+  graceUntilMs: number;
 }
 
 export class LeaseNode {
@@ -219,7 +219,7 @@ export class LeaseWorld {
       syncing: false,
       backlog: [],
       paused: false,
-      holdUntilMs: 0,
+      graceUntilMs: 0,
     };
     if (chosenUpTo > 0) replica.executed(chosenUpTo, { done: [], early: [] });
     this.#turn(node, () => {});
@@ -238,7 +238,7 @@ export class LeaseWorld {
     const { life } = node;
     if (life?.paused !== true) return;
     life.paused = false;
-    life.holdUntilMs = this.readingOf(node) + this.#options.durationMs / 10;
+    life.graceUntilMs = this.readingOf(node) + this.#options.durationMs / 10;
     for (const act of life.backlog.splice(0)) this.#turn(node, act);
   }
 
@@ -328,7 +328,7 @@ export class LeaseWorld {
     const { random, durationMs } = this.#options;
     const { replica, support } = life;
     const readingMs = this.readingOf(node);
-    const isHolding = readingMs < life.holdUntilMs;
+    const isInGrace = readingMs < life.graceUntilMs;
     if (readingMs >= life.beatMs && !node.hung) {
       life.beatMs = readingMs + durationMs / 10;
       support.beat(
@@ -336,10 +336,10 @@ export class LeaseWorld {
         readingMs,
       );
     }
-    if (!isHolding) support.tick(readingMs);
+    if (!isInGrace) support.tick(readingMs);
     if (replica.deadlineMs <= readingMs) replica.tick();
     const { role, leader } = replica.view;
-    const isUnled = !this.calm && leader === 0 && role === 'follower' && !isHolding;
+    const isUnled = !this.calm && leader === 0 && role === 'follower' && !isInGrace;
     if (isUnled && readingMs >= life.campaignMs) {
       life.campaignMs = readingMs + random.between(0.1, 1) ** 3 * durationMs * 0.5;
       replica.campaign();

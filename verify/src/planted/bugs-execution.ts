@@ -43,7 +43,7 @@ export const executionBugs = {
     change: [
       {
         file: engine('execution/executor'),
-        find: 'return instanceId <= this.#records.of(smId).heldUpTo;',
+        find: 'return instanceId <= this.#records.of(smId).containsUpTo;',
         replace: 'return instanceId < 0;',
       },
     ],

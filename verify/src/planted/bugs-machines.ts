@@ -193,7 +193,7 @@ export const machineBugs = {
     change: [
       {
         file: engine('execution/executor'),
-        find: 'this.#works.some(({ isHolding }) => isHolding);',
+        find: 'this.#works.some(({ isBlocking }) => isBlocking);',
         replace: 'false;',
       },
     ],

@@ -83,7 +83,7 @@ export const readBugs = {
     change: [
       {
         file: engine('execution/executor'),
-        find: 'return Math.max(this.#executedUpTo, this.#records.of(smId).heldUpTo);',
+        find: 'return Math.max(this.#executedUpTo, this.#records.of(smId).containsUpTo);',
         replace: 'return this.#executedUpTo + 0 * smId;',
       },
     ],

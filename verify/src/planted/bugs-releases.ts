@@ -105,7 +105,7 @@ export const releaseBugs = {
     'releases',
     'a release becomes the target before all voters run it',
     probe('missingVoter'),
-    { file: CHOICE, find: '(deployment(voters.filter(lacks)) ?? held)', replace: 'held' },
+    { file: CHOICE, find: '(deployment(voters.filter(lacks)) ?? approval)', replace: 'approval' },
   ),
   'learner-level-ignored': bug(
     'releases',
@@ -128,8 +128,8 @@ export const releaseBugs = {
     probe('heldRelease'),
     {
       file: CHOICE,
-      find: 'decision === undefined && holdsUpgrades',
-      replace: 'decision?.confirm === true && holdsUpgrades',
+      find: 'decision === undefined && isManual',
+      replace: 'decision?.confirm === true && isManual',
     },
   ),
   'rollback-with-old-number': bug(

@@ -280,7 +280,7 @@ export const strictBugs = {
     probe('firstVersion'),
     {
       file: UPGRADES,
-      find: 'if (!all.some(isHolding)) return true;',
+      find: 'if (!all.some(isManual)) return true;',
       replace: 'if (nodeId > 0) return false;',
     },
   ),

@@ -33,14 +33,14 @@ interface Machine {
   counters: Counters;
 }
 
-type Place = Pick<ExecutedOperation, 'groupIdx' | 'instanceId'>;
+type LogPosition = Pick<ExecutedOperation, 'groupIdx' | 'instanceId'>;
 
 interface Payment {
   readonly booked: Booked;
   /** The sender's version. */
   readonly number: number;
-  readonly sent: Place;
-  taken?: Place;
+  readonly sent: LogPosition;
+  taken?: LogPosition;
 }
 
 export interface ModelParts {
@@ -140,9 +140,11 @@ export class Model {
   }
 
   /** Checks a backup that has the groups up to these instances. Returns its number of bookings. @throws SimViolation */
-  backedUp(cut: readonly Place[]): number {
-    const has = (place: Place | undefined): boolean =>
-      cut.some(({ groupIdx, instanceId }) => groupIdx === place?.groupIdx && instanceId >= place.instanceId);
+  backedUp(cut: readonly LogPosition[]): number {
+    const has = (position: LogPosition | undefined): boolean =>
+      cut.some(
+        ({ groupIdx, instanceId }) => groupIdx === position?.groupIdx && instanceId >= position.instanceId,
+      );
     for (const [id, { sent, taken }] of this.#payments)
       if (has(taken) && !has(sent))
         violated('restore', `a backup has payment ${id} as taken, and not as sent`);
@@ -185,7 +187,7 @@ export class Model {
     return { ...Object.fromEntries([...fields, ...marks]), ...machine.counters } as Counters;
   }
 
-  #served(machine: Machine, place: Place, entry: Entry, reply: Reply): void {
+  #served(machine: Machine, position: LogPosition, entry: Entry, reply: Reply): void {
     const replies = reply.replies ?? [reply];
     let serial = machine.counters['bookings'] ?? 0;
     for (const [index, { argument }] of commandsOf(entry).entries()) {
@@ -199,7 +201,7 @@ export class Model {
           'release in force',
           `booking ${id} gives ${JSON.stringify(booked)} under edition ${machine.edition?.tag}`,
         );
-      else this.#payments.set(id, { booked, number: machine.number, sent: place });
+      else this.#payments.set(id, { booked, number: machine.number, sent: position });
     }
     if (entry.kind !== 'delivery') return;
     const receipt = resultOf('delivery', reply.status, reply.value) as Receipt;
@@ -207,7 +209,7 @@ export class Model {
       const { id } = decodeState(entry.messages[index]?.[2] as Uint8Array) as Pick<Booking, 'id'>;
       const payment = this.#payments.get(id) as Payment;
       if (payment.taken !== undefined) continue;
-      payment.taken = place;
+      payment.taken = position;
       if (machine.number < payment.number)
         violated(
           'messages',

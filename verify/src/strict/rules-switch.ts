@@ -1,4 +1,4 @@
-/** Lets a strict machine begin under revision 1 of the rules, and then ends the hold on the newest revision. */
+/** Lets a strict machine begin under revision 1 of the rules, and then approves the newest revision. */
 
 import { SeededRandom } from '@gaios/testkit';
 import type { Outsiders, World } from '@gaios/testkit/internal';

@@ -40,7 +40,7 @@ const ZERO = 0x30;
 const NINE = 0x39;
 
 /** The part of a request to which the next byte belongs. */
-type Place =
+type ParserState =
   'start' | 'inline' | 'count' | 'count-lf' | 'dollar' | 'length' | 'length-lf' | 'body' | 'failed';
 
 export class RequestReader {
@@ -48,7 +48,7 @@ export class RequestReader {
   isAuthenticated = true;
   readonly #handlers: RequestHandlers;
   readonly #parser: RedisParser;
-  #place: Place = 'start';
+  #state: ParserState = 'start';
   /** The length line being read. */
   readonly #length = new LengthLine();
   /** Pieces of the inline command being read. */
@@ -79,7 +79,7 @@ export class RequestReader {
 
   /** Ignores all further input, and drops an incomplete request. */
   stop(): void {
-    this.#place = 'failed';
+    this.#state = 'failed';
     this.#inline = [];
     this.#pieces = [];
     this.#bytes = 0;
@@ -87,9 +87,9 @@ export class RequestReader {
 
   push(chunk: Buffer): void {
     let at = 0;
-    while (at < chunk.length && this.#place !== 'failed') {
+    while (at < chunk.length && this.#state !== 'failed') {
       at =
-        this.#place === 'start' || this.#place === 'inline'
+        this.#state === 'start' || this.#state === 'inline'
           ? this.#readStart(chunk, at)
           : this.#readArrays(chunk, at);
     }
@@ -97,10 +97,10 @@ export class RequestReader {
 
   /** Reads from the first byte of a request, or continues an inline command. */
   #readStart(chunk: Buffer, at: number): number {
-    if (this.#place === 'start' && chunk[at] === ASTERISK) return this.#readArrays(chunk, at);
+    if (this.#state === 'start' && chunk[at] === ASTERISK) return this.#readArrays(chunk, at);
     const end = chunk.indexOf(LF, at);
     const piece = chunk.subarray(at, end === -1 ? chunk.length : end);
-    this.#place = 'inline';
+    this.#state = 'inline';
     this.#inlineBytes += piece.length;
     this.#bytes += piece.length + ARGUMENT_OVERHEAD_BYTES;
     if (this.#inlineBytes > INLINE_BYTES_MAX) return this.#fail('ERR Protocol error: too big inline request');
@@ -119,7 +119,7 @@ export class RequestReader {
     this.#inline = [];
     this.#inlineBytes = 0;
     this.#bytes = 0;
-    this.#place = 'start';
+    this.#state = 'start';
     const args = splitInline(line ?? Buffer.alloc(0));
     if (args === undefined) this.#fail('ERR Protocol error: unbalanced quotes in request');
     else if (args.length > 0) {
@@ -132,12 +132,12 @@ export class RequestReader {
     let at = start;
     let pieceStart = start;
     while (at < chunk.length) {
-      if (this.#place === 'start') {
+      if (this.#state === 'start') {
         if (chunk[at] !== ASTERISK) break;
-        this.#place = 'count';
+        this.#state = 'count';
         this.#length.clear();
         at++;
-      } else if (this.#place === 'body') {
+      } else if (this.#state === 'body') {
         const taken = Math.min(this.#bodyLeft, chunk.length - at);
         this.#bodyLeft -= taken;
         at += taken;
@@ -172,30 +172,30 @@ export class RequestReader {
   }
 
   #isAtStart(): boolean {
-    return this.#place === 'start';
+    return this.#state === 'start';
   }
 
   /** Reads one byte outside of values and inline commands. Returns the text of a protocol error, if there is one. */
   #readHeaderByte(byte: number): string | undefined {
-    const place = this.#place;
-    if (place === 'count' || place === 'length') return this.#readLengthByte(place, byte);
-    if (place === 'count-lf') this.#place = this.#bulksLeft > 0 ? 'dollar' : 'start';
-    else if (place === 'length-lf') this.#place = 'body';
+    const state = this.#state;
+    if (state === 'count' || state === 'length') return this.#readLengthByte(state, byte);
+    if (state === 'count-lf') this.#state = this.#bulksLeft > 0 ? 'dollar' : 'start';
+    else if (state === 'length-lf') this.#state = 'body';
     else if (byte === DOLLAR) {
       this.#length.clear();
-      this.#place = 'length';
+      this.#state = 'length';
     } else return `ERR Protocol error: expected '$', got '${String.fromCharCode(byte)}'`;
     return undefined;
   }
 
-  #readLengthByte(place: 'count' | 'length', byte: number): string | undefined {
+  #readLengthByte(state: 'count' | 'length', byte: number): string | undefined {
     if (byte === CR) {
-      this.#place = place === 'count' ? 'count-lf' : 'length-lf';
-      return place === 'count' ? this.#countDone() : this.#lengthDone();
+      this.#state = state === 'count' ? 'count-lf' : 'length-lf';
+      return state === 'count' ? this.#countDone() : this.#lengthDone();
     }
     this.#length.add(byte);
     if (this.#length.bytes <= INLINE_BYTES_MAX) return undefined;
-    return `ERR Protocol error: too big ${place === 'count' ? 'mbulk' : 'bulk'} count string`;
+    return `ERR Protocol error: too big ${state === 'count' ? 'mbulk' : 'bulk'} count string`;
   }
 
   #countDone(): string | undefined {
@@ -224,7 +224,7 @@ export class RequestReader {
 
   #bulkDone(): void {
     this.#bulksLeft--;
-    this.#place = this.#bulksLeft > 0 ? 'dollar' : 'start';
+    this.#state = this.#bulksLeft > 0 ? 'dollar' : 'start';
   }
 
   /** Ignores empty and null arrays, as Redis does. */

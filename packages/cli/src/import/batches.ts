@@ -145,11 +145,11 @@ export class Batches {
       this.imported += filled.length;
     }
     this.#save(refusal ? {} : { last: { key, line: last } });
-    return refusal && { ...refusal, reason: this.#withPlaces(refusal.reason, filled) };
+    return refusal && { ...refusal, reason: this.#withLocations(refusal.reason, filled) };
   }
 
   /** The node counts the elements of the argument. */
-  #withPlaces(reason: string, rows: readonly ReadyRow[]): string {
+  #withLocations(reason: string, rows: readonly ReadyRow[]): string {
     return reason.replace(/argument\.(\d+)\./g, (path, at: number) =>
       rows.length === 1 ? '' : rows[at] ? `${this.unit} ${rows[at].row.line}, ` : path,
     );

@@ -6,7 +6,7 @@ import { printable } from '@gaios/sm-base';
 import { CliError } from '../failure.ts';
 
 /** A line of a text, or a row of a database. */
-export interface Place {
+export interface InputLocation {
   readonly line: number;
   readonly format?: 'csv' | 'json' | 'sqlite';
   readonly names?: readonly string[];
@@ -15,13 +15,15 @@ export interface Place {
 
 /** Something in the file that the user has to correct. */
 export class BadLine extends CliError {
-  constructor(place: number | Place, problem: string) {
-    super(printable(`${textOfPlace(typeof place === 'number' ? { line: place } : place)}: ${problem}`));
+  constructor(location: number | InputLocation, problem: string) {
+    super(
+      printable(`${locationText(typeof location === 'number' ? { line: location } : location)}: ${problem}`),
+    );
   }
 }
 
 /** A number does not help to find a row in a database. Its first column is usually the key. */
-const textOfPlace = ({ line, format, names, cells }: Place): string => {
+const locationText = ({ line, format, names, cells }: InputLocation): string => {
   if (format !== 'sqlite') return `line ${line}`;
   return names && cells ? `row ${line} (${names[0]} = ${String(cells[0]).slice(0, 60)})` : `row ${line}`;
 };

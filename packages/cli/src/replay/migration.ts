@@ -10,7 +10,7 @@ import { currentReplica, inForce, isStrictClass } from '../log/typed-machines.ts
 
 export const RANDOM = { nextInteger: (): number => randomInt(2 ** 47) };
 
-interface Place {
+interface ReplayPosition {
   readonly groupIdx: number;
   /** The last instance that was executed. */
   readonly instanceId: number;
@@ -37,7 +37,7 @@ export const isMigrated = (old: StateMachine, next: StateMachine, groupIdx: numb
 export const loadStateOf = async (
   old: StateMachine,
   empty: StateMachine,
-  { groupIdx, instanceId }: Place,
+  { groupIdx, instanceId }: ReplayPosition,
 ): Promise<void> => {
   if (isSnapshotMachine(old) && isSnapshotMachine(empty))
     return empty.loadCheckpoint(groupIdx, old.beginSnapshot(groupIdx).bytes, instanceId);
@@ -66,7 +66,7 @@ export interface Upgraded {
  * Executes the entries that a leader would propose once every voter has this code. Undefined if there are none.
  * @throws GaiosError MACHINE_MIGRATION_FAILED
  */
-export const upgrade = async (machine: StateMachine, at: Place): Promise<Upgraded | undefined> => {
+export const upgrade = async (machine: StateMachine, at: ReplayPosition): Promise<Upgraded | undefined> => {
   const replica = currentReplica(machine);
   if (replica === undefined || !isStrictClass(machine)) return undefined;
   const { groupIdx, nowMs } = at;

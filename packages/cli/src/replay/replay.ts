@@ -125,7 +125,7 @@ export class Replay {
   readonly #registry = new ReleaseRegistry();
   readonly #state: OfflineState;
   /** A machine that copied its files while operations went on contains more than the rest of its checkpoint. */
-  readonly #heldUpTo = new Map<number, number>();
+  readonly #containsUpTo = new Map<number, number>();
   readonly #leftOut = new Set<number>();
   /** For each machine that has a state: the instance of its last operation since the checkpoint, or 0. */
   readonly #lastOperations = new Map<number, number>();
@@ -178,7 +178,7 @@ export class Replay {
         for (const operation of this.#state.each(instanceId, value, () => this.#result)) {
           this.#result = LOST;
           folder.signal.throwIfAborted();
-          if (instanceId > (this.#heldUpTo.get(operation.smId) ?? 0)) yield operation;
+          if (instanceId > (this.#containsUpTo.get(operation.smId) ?? 0)) yield operation;
         }
         comparison?.executed(instanceId, value);
         bar?.add(1);
@@ -291,7 +291,7 @@ export class Replay {
     const { lenient } = this.#options;
     if (lenient === undefined) return false;
     this.#leftOut.add(smId);
-    this.#heldUpTo.delete(smId);
+    this.#containsUpTo.delete(smId);
     this.#lastOperations.delete(smId);
     lenient.leftOut(smId, this.machines.get(smId));
     return true;
@@ -311,7 +311,7 @@ export class Replay {
     if (differs) this.#options.warn(`the state in checkpoint ${id} may differ from that of the other nodes`);
     this.#state.restore(checkpoint, await readFramework(checkpoint));
     for (const { smId, instanceId } of manifest.machines) {
-      this.#heldUpTo.set(smId, instanceId);
+      this.#containsUpTo.set(smId, instanceId);
       const machine = this.#machine(smId, instanceId);
       if (machine === undefined) continue;
       this.#lastOperations.set(smId, 0);

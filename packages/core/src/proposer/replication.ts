@@ -137,7 +137,7 @@ export class Replication {
   }
 
   acknowledged(nodeId: number, chosenUpTo: number): void {
-    const told = this.#told(nodeId);
+    const told = this.#announcedTo(nodeId);
     told.acked = Math.max(told.acked, chosenUpTo);
   }
 
@@ -215,7 +215,7 @@ export class Replication {
   }
 
   /** The entry of this member, for writing. It is created if missing. */
-  #told(nodeId: number): Told {
+  #announcedTo(nodeId: number): Told {
     const { announced } = this.#state.proposer;
     let told = announced.get(nodeId);
     if (told === undefined) announced.set(nodeId, (told = { sent: 0, acked: 0 }));
@@ -268,6 +268,6 @@ export class Replication {
 
   #markAnnounced(nodeId: number): void {
     this.#state.proposer.askers.delete(nodeId);
-    this.#told(nodeId).sent = this.#state.learner.chosenUpTo;
+    this.#announcedTo(nodeId).sent = this.#state.learner.chosenUpTo;
   }
 }

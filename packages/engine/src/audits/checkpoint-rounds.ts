@@ -275,7 +275,7 @@ export class CheckpointRounds {
     for (const machine of this.#machines.all) {
       if (!smIds.includes(machine.smId) || !machine.hashesState) continue;
       if (machine.hashesCheckpoints) void this.#hashCheckpoint(found, machine);
-      else if (!this.#parts.group.executor.holds(machine.smId, instanceId - 1)) {
+      else if (!this.#parts.group.executor.contains(machine.smId, instanceId - 1)) {
         const hashed = this.#timed(found, () => machine.wholeState());
         if (machine.hashesInBackground) pending.set(machine, hashed);
         else rows.push(...(await hashed));

@@ -119,7 +119,7 @@ export class Comparison {
       if (isCheckpoint) machine.isLarge = false;
       round.mine.push(...machine.takeOutcomes());
       // A database may be ahead of the log that is executed again.
-      const isAhead = !machine.replays && executor.holds(machine.smId, instanceId);
+      const isAhead = !machine.replays && executor.contains(machine.smId, instanceId);
       if (!isAhead) round.mine.push(...machine.releaseRows());
       if (isThorough && !isAhead && !round.has(machine.smId, STATE) && !pending.has(machine))
         round.mine.push(...machine.smallState(this.#budget.workMax));

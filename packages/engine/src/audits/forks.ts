@@ -57,7 +57,7 @@ export class Forks implements Due {
   /** An operator had chosen the source of the last checkpoint that was loaded. */
   #wasChosen = false;
   /** The forks as the disk and the others were last told, without the rounds, which change all the time. */
-  #told = '[]';
+  #published = '[]';
   #isStopped = false;
 
   constructor(parts: AuditParts) {
@@ -75,7 +75,7 @@ export class Forks implements Due {
     }
     this.#tellCondition();
     if (checkpoints.note === undefined) return;
-    this.#told = '';
+    this.#published = '';
     this.#parts.deadlines.set(this, this.#parts.clock.monotonicMs());
   }
 
@@ -396,16 +396,16 @@ export class Forks implements Due {
   #changed(): void {
     const { group, telemetry, deadlines, clock } = this.#parts;
     const forks = [...this.#own.values()];
-    const told = JSON.stringify(forks.map((fork) => ({ ...fork, aspects: Object.keys(fork.aspects) })));
+    const summary = JSON.stringify(forks.map((fork) => ({ ...fork, aspects: Object.keys(fork.aspects) })));
     this.#tellCondition();
     if (this.#isStopped) return;
     // The rounds are written, too: a replay of an earlier one must not count as the mending.
     const note = forks.length === 0 ? undefined : { isSuspect: this.#isOutvoted, forks };
     this.#checkpoints?.writeNote(note);
-    if (told === this.#told) return;
+    if (summary === this.#published) return;
     if (forks.length === 0)
       telemetry.log('info', 'this replica no longer differs', { groupIdx: group.groupIdx });
-    this.#told = told;
+    this.#published = summary;
     deadlines.set(this, clock.monotonicMs());
   }
 

@@ -1,7 +1,7 @@
 /**
  * The part of one group in audits on this node: collects the results of the machines since the last round, requests the
  * next round when it is due, reports what this replica has found, and decides whether this replica differs. It also
- * holds the default comparison, which shares the machine of the audits, and the forks that either finds.
+ * has the default comparison, which shares the machine of the audits, and the forks that either finds.
  */
 
 import { createHash, type Hash } from 'node:crypto';
@@ -53,7 +53,7 @@ export class GroupAudit implements AuditHooks {
   #unsaid: readonly AuditValue[] = NONE;
   #isAsked = false;
   /** For each round, the differences that were reported to the user. */
-  readonly #told = new Map<number, Set<string>>();
+  readonly #reported = new Map<number, Set<string>>();
 
   constructor(parts: AuditParts) {
     this.#parts = parts;
@@ -142,9 +142,9 @@ export class GroupAudit implements AuditHooks {
     this.#isAsked = false;
     if (!this.isOn) return;
     const { machines, executor } = this.#parts.group;
-    // A machine with a state of its own may be ahead of the log that is executed again. If it holds everything before
-    // this instance, it may also hold a part of it.
-    const isAhead = ({ smId }: StateMachine): boolean => executor.holds(smId, instanceId - 1);
+    // A machine with a state of its own may be ahead of the log that is executed again. If it contains everything before
+    // this instance, it may also contain a part of it.
+    const isAhead = ({ smId }: StateMachine): boolean => executor.contains(smId, instanceId - 1);
     const hashing = machines.users().filter((each) => each.stateHash !== undefined && !isAhead(each));
     if (hashing.length === 0) return this.#found(instanceId, { results, states: {} });
     return this.#statesOf(hashing).then((states) => this.#found(instanceId, { results, states }));
@@ -198,13 +198,13 @@ export class GroupAudit implements AuditHooks {
   }
 
   /**
-   * Whether all machines that keep a state of their own hold that instance. Then this replica has already differed and
+   * Whether all machines that keep a state of their own contain that instance. Then this replica has already differed and
    * stopped there, and has continued with the state of the others.
    */
   #wasBeyond(instanceId: number): boolean {
     const { machines, executor } = this.#parts.group;
-    const kept = machines.users().filter(({ smId }) => executor.holds(smId, 1));
-    return kept.length > 0 && kept.every(({ smId }) => executor.holds(smId, instanceId));
+    const kept = machines.users().filter(({ smId }) => executor.contains(smId, 1));
+    return kept.length > 0 && kept.every(({ smId }) => executor.contains(smId, instanceId));
   }
 
   #found(instanceId: number, finding: Finding): void {
@@ -243,12 +243,12 @@ export class GroupAudit implements AuditHooks {
   #emitDivergences({ instanceId, reports }: AuditRound, verdict: Verdict): void {
     const { group, telemetry } = this.#parts;
     const { groupIdx } = group;
-    const told = this.#told.get(instanceId) ?? new Set();
-    keepLatest(this.#told, instanceId, told, OWN_KEPT);
+    const reported = this.#reported.get(instanceId) ?? new Set();
+    keepLatest(this.#reported, instanceId, reported, OWN_KEPT);
     const tell = (nodeId: number, found: readonly string[]): void => {
       const key = `${nodeId} ${found.join()}`;
-      if (found.length === 0 || told.has(key)) return;
-      told.add(key);
+      if (found.length === 0 || reported.has(key)) return;
+      reported.add(key);
       telemetry.emit('auditDivergence', { groupIdx, instanceId, nodeId, differences: found });
     };
     for (const [nodeId, report] of reports) tell(nodeId, differences(report, verdict));

@@ -16,7 +16,7 @@ export interface AuditedGroup extends ConfirmingGroup {
     | 'executedUpTo'
     | 'checksum'
     | 'lastOperations'
-    | 'holds'
+    | 'contains'
     | 'isStalled'
     | 'isRestoring'
     | 'between'

@@ -269,7 +269,7 @@ export class CheckpointCreation {
       const write = async (pass?: () => void): Promise<StoredCheckpoint> =>
         this.#write(frozen ?? (await this.#freeze(0)), pass);
       // A checkpoint that waits for its replay, which may be paused, does not make other groups wait.
-      const takesTurn = this.#replay.replayer === undefined && frozen?.work.isHolding !== true;
+      const takesTurn = this.#replay.replayer === undefined && frozen?.work.isBlocking !== true;
       const made = await (takesTurn ? writers.take(write) : write());
       this.#isOwed = false;
       this.#policy?.made(made.manifest.instanceId, time.nowMs());
@@ -363,7 +363,7 @@ export class CheckpointCreation {
       void ready.then(() => limit?.cancel());
       const { replayer } = this.#replay;
       const pace = (bytes: number): Promise<void> =>
-        work.isHolding ? Promise.resolve() : writing.pace(bytes);
+        work.isBlocking ? Promise.resolve() : writing.pace(bytes);
       const chosenUpTo = (): number => this.#group.view.chosenUpTo;
       const { executor } = this.#group;
       // An operation that is under way may have changed the machine's files already.
@@ -406,12 +406,12 @@ export class CheckpointCreation {
     const { groupIdx } = this.#group;
     let [written, steps] = [making.bytesWritten, work.steps];
     const alarm = new Alarm(time, () => {
-      const isPaused = this.#replay.replayer?.isPaused === true && !work.isHolding;
+      const isPaused = this.#replay.replayer?.isPaused === true && !work.isBlocking;
       if (making.bytesWritten > written || work.steps > steps || isPaused) {
         [written, steps] = [making.bytesWritten, work.steps];
         return alarm.in(silenceMs);
       }
-      if (work.isHolding) {
+      if (work.isBlocking) {
         const detail = `the checkpoint has made no progress for ${silenceMs / 1000} s while its group waited: check the disk`;
         const error = new GaiosError('CHECKPOINT_FAILED', detail, { facts: { groupIdx, written } });
         making.abort(error);
@@ -430,7 +430,7 @@ export class CheckpointCreation {
    * was ahead of the log when it was opened may have operations of the next instance.
    */
   isExact(smId: number, held: number | undefined, marker: number): boolean {
-    return held === marker && !this.#group.executor.holds(smId, marker);
+    return held === marker && !this.#group.executor.contains(smId, marker);
   }
 
   #note({ manifest }: StoredCheckpoint, { making, framework }: Frozen): void {

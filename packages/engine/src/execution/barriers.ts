@@ -29,13 +29,13 @@ export class ExecutionBarriers {
   }
 
   /** Whether a caller waits for this instance, so that the next one must not begin. */
-  holds(upTo: number): boolean {
+  isDue(upTo: number): boolean {
     return this.#waiting.length > 0 && this.#waiting.some(({ at }) => at <= upTo);
   }
 
   /** Called when everything up to `executedUpTo` is executed, and nothing beyond. */
   take(executedUpTo: number): void {
-    if (!this.holds(executedUpTo)) return;
+    if (!this.isDue(executedUpTo)) return;
     const due = this.#waiting.filter(({ at }) => at <= executedUpTo);
     this.#waiting = this.#waiting.filter(({ at }) => at > executedUpTo);
     for (const { take } of due) take();

@@ -65,7 +65,7 @@ export class Executor {
   /**
    * Whether one of `#works` reads the state, which therefore must not change. Even a query could change it, by mistake.
    */
-  #isHeld = false;
+  #isBlocked = false;
   #openedBytes = 0;
   #stopped = false;
   /** How many more operations this turn may execute. */
@@ -194,8 +194,8 @@ export class Executor {
   }
 
   /** Whether a machine's own state contains that instance, even if this executor has not reached it yet. */
-  holds(smId: number, instanceId: number): boolean {
-    return instanceId <= this.#records.of(smId).heldUpTo;
+  contains(smId: number, instanceId: number): boolean {
+    return instanceId <= this.#records.of(smId).containsUpTo;
   }
 
   /** Whether a machine has failed so often that callers should not wait for it. */
@@ -203,9 +203,11 @@ export class Executor {
     return this.#stalls.isStalled;
   }
 
-  /** Whether no machine is executing, answering a query, loading, or holding the group. */
+  /** Whether no machine is executing, answering a query, loading, or blocking the group. */
   get idle(): boolean {
-    return !this.#isHeld && (this.#awaited ?? this.#queries.awaited ?? this.#restores.awaited) === undefined;
+    return (
+      !this.#isBlocked && (this.#awaited ?? this.#queries.awaited ?? this.#restores.awaited) === undefined
+    );
   }
 
   /** Resolves when the executor is `idle`. The caller makes sure that nothing new begins. */
@@ -265,7 +267,7 @@ export class Executor {
    * Stops execution until the checkpoint has taken effect, and resolves then. Several restores run one after the other.
    */
   restore(restore: Restore | Promise<Restore | undefined>): Promise<void> {
-    this.#feed.hold();
+    this.#feed.discardPage();
     const done = this.#restores.add(restore);
     // The group cannot lead meanwhile.
     this.#parts.host.wake();
@@ -348,14 +350,14 @@ export class Executor {
   }
 
   #mayGoOn(): boolean {
-    if (this.#stopped || this.#awaited !== undefined || this.#isHeld) return false;
+    if (this.#stopped || this.#awaited !== undefined || this.#isBlocked) return false;
     if (this.#restores.isUnderWay) {
       // The restore waits for queries that are under way.
       if (this.#queries.awaited !== undefined) this.#stalls.watch();
       return false;
     }
     if (this.#open.length === 0) this.#barriers.take(this.#executedUpTo);
-    if (this.#isHeld) return false;
+    if (this.#isBlocked) return false;
     if (this.#next === 0 && this.#queries.waiting > 0) this.#beginQueries();
     if (this.#stalls.isBlocked) return false;
     if (this.#queries.awaited !== undefined) {
@@ -413,7 +415,7 @@ export class Executor {
     }
     // The machine's own state already contains this operation. Its result is lost, but no caller of this process waits
     // for it.
-    if (this.holds(smId, operation.instanceId)) return this.#settleOne(operation, EXECUTED_BEFORE);
+    if (this.contains(smId, operation.instanceId)) return this.#settleOne(operation, EXECUTED_BEFORE);
     const goesOn =
       machine.executeBatch === undefined ? this.#single(machine, operation) : this.#batch(machine, operation);
     this.#worked();
@@ -474,7 +476,7 @@ export class Executor {
   #sameMachine(first: Operation, countMax: number): Operation[] {
     const found: Operation[] = [];
     let isNew: ((requestId: RequestId) => boolean) | undefined;
-    const { heldUpTo } = this.#records.of(first.smId);
+    const { containsUpTo } = this.#records.of(first.smId);
     for (let at = 0; found.length < countMax; at++) {
       // Queries start only between two instances, and a batch that goes on might end within an instance again and
       // again.
@@ -483,7 +485,7 @@ export class Executor {
       if (instance === undefined) return found;
       for (let i = at === 0 ? this.#next : 0; i < instance.operations.length; i++) {
         const operation = instance.operations[i];
-        if (operation === undefined || operation.smId !== first.smId || operation.instanceId <= heldUpTo)
+        if (operation === undefined || operation.smId !== first.smId || operation.instanceId <= containsUpTo)
           return found;
         if (this.#isFenced(operation)) return found;
         const { requestId } = operation;
@@ -593,7 +595,7 @@ export class Executor {
   }
 
   #openNext(): OpenInstance | undefined {
-    if (this.#barriers.holds(this.#open.at(-1)?.instanceId ?? this.#executedUpTo)) return undefined;
+    if (this.#barriers.isDue(this.#open.at(-1)?.instanceId ?? this.#executedUpTo)) return undefined;
     if (this.lacksLog) return undefined;
     const next = this.#feed.take();
     if (next === undefined) return undefined;
@@ -658,10 +660,10 @@ export class Executor {
   }
 
   #worksChanged(): void {
-    const wasHeld = this.#isHeld;
+    const wasBlocked = this.#isBlocked;
     this.#works = this.#works.filter(({ isOver }) => !isOver);
-    this.#isHeld = this.#works.some(({ isHolding }) => isHolding);
-    if (!wasHeld || this.#isHeld) return;
+    this.#isBlocked = this.#works.some(({ isBlocking }) => isBlocking);
+    if (!wasBlocked || this.#isBlocked) return;
     this.#noteIdle();
     if (!this.#stopped) this.#parts.host.wake();
   }
@@ -678,12 +680,12 @@ export class Executor {
    * knows to be chosen.
    */
   #stateAt(smId: number): number {
-    return Math.max(this.#executedUpTo, this.#records.of(smId).heldUpTo);
+    return Math.max(this.#executedUpTo, this.#records.of(smId).containsUpTo);
   }
 
   #noteCheckpoint(machine: StateMachine): void {
     const { groupIdx } = this.#parts.host;
-    this.#records.of(machine.smId).heldUpTo = checkpointInstanceOf(machine, groupIdx);
+    this.#records.of(machine.smId).containsUpTo = checkpointInstanceOf(machine, groupIdx);
   }
 
   /** The error for callers that should not wait. */

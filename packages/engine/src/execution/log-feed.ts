@@ -57,14 +57,14 @@ export class LogFeed {
   }
 
   /** A restore is about to follow, so the page that is being read is of no use. */
-  hold(): void {
+  discardPage(): void {
     this.#restores++;
     this.#fetching = false;
   }
 
   /** Execution continues behind this instance. A page that is being read belongs to the part that was skipped. */
   restore(executedUpTo: number): void {
-    this.hold();
+    this.discardPage();
     this.#queue.restore(executedUpTo);
   }
 

@@ -8,7 +8,7 @@ export interface MachineRecord {
    * The instance up to which the machine's own durable state went when the executor first met it, or which a checkpoint
    * has brought it to.
    */
-  heldUpTo: number;
+  containsUpTo: number;
   /**
    * The last instance with an operation that this process executed. 0: it executed none, because the machine's own state
    * or a checkpoint contained them all. Undefined: the machine never had an operation.
@@ -26,7 +26,10 @@ export class MachineRecords {
     if (this.#latest?.smId === smId) return this.#latest;
     let record = this.#records.get(smId);
     if (record === undefined)
-      this.#records.set(smId, (record = { smId, heldUpTo: 0, lastOperation: undefined, batches: undefined }));
+      this.#records.set(
+        smId,
+        (record = { smId, containsUpTo: 0, lastOperation: undefined, batches: undefined }),
+      );
     this.#latest = record;
     return record;
   }

@@ -188,14 +188,14 @@ export class RestoreQueue {
     const { machines, records, stalls, fail, host } = this.#parts;
     const { smId, instanceId } = machineLoad;
     const at = { instanceId: base.instanceId, smId };
-    while (!this.#stopped && records.of(smId).heldUpTo < base.instanceId) {
+    while (!this.#stopped && records.of(smId).containsUpTo < base.instanceId) {
       const isMissing = machines.get(smId) === undefined;
       try {
         if (isMissing) throw missingMachine(host.groupIdx, at);
         this.#loading = { ...at, isLoad: true };
         stalls.watch();
         await this.#parts.executor.inSlices((slices) => machineLoad.load?.(slices));
-        records.of(smId).heldUpTo = instanceId;
+        records.of(smId).containsUpTo = instanceId;
       } catch (error) {
         this.#endLoad();
         // The group's index may belong to another group by now.
@@ -220,7 +220,7 @@ export class RestoreQueue {
   #finish(restore: Restore, there: readonly StateMachine[]): void {
     const { state, builtIn, records, host, finishRestore } = this.#parts;
     const { instanceId } = restore.base;
-    const behind = there.filter(({ smId }) => records.of(smId).heldUpTo < instanceId);
+    const behind = there.filter(({ smId }) => records.of(smId).containsUpTo < instanceId);
     if (behind.length > 0)
       throw incomplete(
         host.groupIdx,

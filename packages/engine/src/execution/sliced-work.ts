@@ -12,20 +12,20 @@ export interface SlicedWorkParts {
   readonly limits: { readonly executeSliceCount: number };
   /** Called after each step. */
   readonly progressed: () => void;
-  /** Called when a hold begins or ends, and when the work ends. */
+  /** Called when a machine blocks or unblocks the group, and when the work ends. */
   readonly changed: () => void;
 }
 
 /** A slice has at most this many steps, so that work pauses in virtual time, too, and alike in every run. */
 const STEPS_MAX = 16;
-/** The first steps run even if the time is up, so that a small snapshot never holds its group. */
+/** The first steps run even if the time is up, so that a small snapshot never blocks its group. */
 const STEPS_UNTIMED = 8;
 
 export class SlicedWork {
   /** Those of all machines so far. */
   steps = 0;
   readonly #parts: SlicedWorkParts;
-  readonly #holds = new Set<object>();
+  readonly #blockers = new Set<object>();
   readonly #paused = new Set<() => void>();
   #isOver = false;
 
@@ -33,9 +33,9 @@ export class SlicedWork {
     this.#parts = parts;
   }
 
-  /** Whether the group must wait. */
-  get isHolding(): boolean {
-    return this.#holds.size > 0;
+  /** Whether the group must wait, because a machine has called `Slices.hold`. */
+  get isBlocking(): boolean {
+    return this.#blockers.size > 0;
   }
 
   get isOver(): boolean {
@@ -56,13 +56,13 @@ export class SlicedWork {
       const isDue = ++steps % stepsMax === 0 || (steps >= STEPS_UNTIMED && slice.isOver);
       return isDue ? this.#nextSlice() : undefined;
     };
-    return { pause, hold: () => this.#hold() };
+    return { pause, hold: () => this.#block() };
   }
 
   /** Lets the group go on. A machine that is still at work gets ABORTED at its next step. */
   end(): void {
     this.#isOver = true;
-    this.#holds.clear();
+    this.#blockers.clear();
     for (const resume of this.#paused) resume();
     this.#parts.changed();
   }
@@ -80,12 +80,12 @@ export class SlicedWork {
     });
   }
 
-  #hold(): () => void {
-    const hold = {};
-    if (!this.#isOver) this.#holds.add(hold);
+  #block(): () => void {
+    const blocker = {};
+    if (!this.#isOver) this.#blockers.add(blocker);
     this.#parts.changed();
     return () => {
-      if (this.#holds.delete(hold)) this.#parts.changed();
+      if (this.#blockers.delete(blocker)) this.#parts.changed();
     };
   }
 }

@@ -63,7 +63,7 @@ export interface ControlledGroup extends ServedGroup {
   readonly machines: Pick<SMFac, 'get' | 'users'>;
   /** Removes a machine, which must not have executed anything. */
   removeMachine(smId: number): void;
-  readonly executor: ServedGroup['executor'] & Pick<Executor, 'holds' | 'awaitsCheckpoint' | 'committed'>;
+  readonly executor: ServedGroup['executor'] & Pick<Executor, 'contains' | 'awaitsCheckpoint' | 'committed'>;
   /** Stops execution until a peer's checkpoint covers this instance. If the disk stays `sound`, a restart ends the wait. */
   awaitCheckpoint(instanceId: number, error: GaiosError, disk: 'sound' | 'suspect'): void;
   /** Ends the wait that began with this error, unless the disk is suspect or something else has stopped the replica since. */

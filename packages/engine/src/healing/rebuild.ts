@@ -24,7 +24,7 @@ export interface Rebuild {
   /** Called before each instance. It throws if the rebuild is no longer wanted. */
   readonly reached: (instanceId: number) => void;
   /** The last instance that the machine's own state contains. Default 0. */
-  readonly heldUpTo?: number;
+  readonly containsUpTo?: number;
 }
 
 /**
@@ -36,18 +36,18 @@ export const rebuild = async (task: Rebuild, from: LocalCheckpoint | undefined):
   const { groupIdx, bootstrap, executor, logRepair } = group;
   const { smId } = machine;
   const second = new SecondState(new ReplayState(self, bootstrap), groupIdx);
-  let { heldUpTo = 0 } = task;
+  let { containsUpTo = 0 } = task;
   if (from !== undefined) second.restore(from.state, from.base);
-  if (from !== undefined && heldUpTo < from.base.instanceId) {
+  if (from !== undefined && containsUpTo < from.base.instanceId) {
     const own = from.loads.find((each) => each.smId === smId);
     await own?.load?.(slices);
-    heldUpTo = own?.instanceId ?? heldUpTo;
+    containsUpTo = own?.instanceId ?? containsUpTo;
   }
   const end = executor.nextOperation;
   const to = end.batchIndex === 0 ? end.instanceId - 1 : end.instanceId;
   const isDue = (operation: ReplayOperation): boolean =>
     operation.smId === smId &&
-    operation.instanceId > heldUpTo &&
+    operation.instanceId > containsUpTo &&
     (operation.instanceId < end.instanceId || operation.batchIndex < end.batchIndex);
   const due: ReplayOperation[] = [];
   for (let next = (from?.base.instanceId ?? 0) + 1; next <= to;) {

@@ -116,8 +116,8 @@ export class MachineRestarts {
     let start: LocalCheckpoint | undefined;
     const replay = (from?: LocalCheckpoint): Promise<void> => {
       start = from;
-      const heldUpTo = checkpointInstanceOf(machine, groupIdx);
-      const task = { self: node.self, group, machine, reached, heldUpTo };
+      const containsUpTo = checkpointInstanceOf(machine, groupIdx);
+      const task = { self: node.self, group, machine, reached, containsUpTo };
       return executor.inSlices((slices) => rebuild({ ...task, slices }, from));
     };
     if ((await checkpoints?.withUsable(replay)) !== true) await replay();

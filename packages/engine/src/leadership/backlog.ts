@@ -3,7 +3,7 @@
  * until that instance is executed.
  *
  * A check counts only if execution has advanced since the one before. So a single long pause is no lag: a migration, a
- * checkpoint that holds its group, or a process that did not run. A pause that does not end is a stall (execution/stalls.ts).
+ * checkpoint that blocks its group, or a process that did not run. A pause that does not end is a stall (execution/stalls.ts).
  */
 
 export interface ExecutionProgress {

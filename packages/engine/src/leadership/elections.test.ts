@@ -71,7 +71,7 @@ const setUp = (
   };
   const elections = new Elections(node, {
     isUp: (peer) => up.has(peer),
-    get holdUntilMs() {
+    get graceUntilMs() {
       return hold.ms;
     },
     isFreeOf: () => true,

@@ -78,7 +78,7 @@ class Candidacy implements Due {
 
 export class Elections {
   readonly #node: NodeContext;
-  readonly #liveness: Pick<PeerLiveness, 'isUp' | 'holdUntilMs' | 'isFreeOf'>;
+  readonly #liveness: Pick<PeerLiveness, 'isUp' | 'graceUntilMs' | 'isFreeOf'>;
   readonly #candidacies = new Map<Candidate, Candidacy>();
   /** Candidacies that are due, while too many campaigns run. */
   readonly #queue = new Set<Candidacy>();
@@ -87,7 +87,7 @@ export class Elections {
   /** When a group last found its leader. */
   #foundMs = -Infinity;
 
-  constructor(node: NodeContext, liveness: Pick<PeerLiveness, 'isUp' | 'holdUntilMs' | 'isFreeOf'>) {
+  constructor(node: NodeContext, liveness: Pick<PeerLiveness, 'isUp' | 'graceUntilMs' | 'isFreeOf'>) {
     this.#node = node;
     this.#liveness = liveness;
   }
@@ -155,7 +155,7 @@ export class Elections {
 
   #notBeforeMs(candidacy: Candidacy, nowMs: number): number {
     const { group } = candidacy;
-    if (nowMs < this.#liveness.holdUntilMs) return this.#liveness.holdUntilMs + this.#delayMs(group);
+    if (nowMs < this.#liveness.graceUntilMs) return this.#liveness.graceUntilMs + this.#delayMs(group);
     if (!this.#hasLivePeer(group)) return nowMs + this.#node.options.tuning.electionRetryMs;
     if (group.lagsAlone && this.#isPatient(candidacy, nowMs)) return nowMs + this.#retryMs();
     const yieldedMs = this.#yieldsUntil(candidacy, nowMs);

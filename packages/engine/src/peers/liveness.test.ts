@@ -203,7 +203,7 @@ test('after a pause of this process, waiting messages are received before suppor
   const wokenMs = rig.clock.monotonicMs() + 10_000;
   rig.liveness.onDue(wokenMs);
   expect(paused).toEqual([10_000]);
-  expect(rig.liveness.holdUntilMs).toBe(wokenMs + 100);
+  expect(rig.liveness.graceUntilMs).toBe(wokenMs + 100);
   expect(ups(rig)).toEqual(['up 2']);
 });
 

@@ -97,7 +97,7 @@ export class PeerLiveness implements Due {
   /** Measures the round trips to the peers. It is undefined without metrics. */
   readonly #roundTrips: RoundTrips | undefined;
   #lastSeenMs: number;
-  #holdUntilMs = 0;
+  #graceUntilMs = 0;
   #beatMs = 0;
   #silent = false;
   /** Uptime minus monotonic time, at the start or after the last sleep. */
@@ -149,8 +149,8 @@ export class PeerLiveness implements Due {
    * Until when support is withdrawn from nobody and nobody campaigns, because this process has paused. Without a pause,
    * the time is in the past.
    */
-  get holdUntilMs(): number {
-    return this.#holdUntilMs;
+  get graceUntilMs(): number {
+    return this.#graceUntilMs;
   }
 
   /** The process that runs as that node, while it is up. */
@@ -235,7 +235,7 @@ export class PeerLiveness implements Due {
     if (gapMs < 0) return;
     this.#lastSeenMs = nowMs;
     if (gapMs <= heartbeatIntervalMs + electionTimeoutMs * PAUSE_SHARE) return;
-    this.#holdUntilMs = nowMs + heartbeatIntervalMs;
+    this.#graceUntilMs = nowMs + heartbeatIntervalMs;
     this.#parts.telemetry.emit('paused', { durationMs: Math.round(gapMs) });
   }
 
@@ -299,10 +299,10 @@ export class PeerLiveness implements Due {
       this.clusterClock.update(this.#parts.voters(), this.#read());
       this.#beat([...this.#peers.keys()]);
     }
-    const isHolding = nowMs < this.#holdUntilMs;
-    if (!isHolding) this.support.tick(clock.monotonicMs());
+    const isInGrace = nowMs < this.#graceUntilMs;
+    if (!isInGrace) this.support.tick(clock.monotonicMs());
     this.#settle();
-    const expiresMs = isHolding ? this.#holdUntilMs : this.support.deadlineMs;
+    const expiresMs = isInGrace ? this.#graceUntilMs : this.support.deadlineMs;
     deadlines.set(this, Math.max(nowMs + 1, Math.min(this.#beatMs, expiresMs)));
   }
 

@@ -69,7 +69,7 @@ export class Timestamps {
    * no majority's clocks are known.
    */
   next(): number | undefined {
-    // Not the time of the turn: the thread may have been held since, and a proposal made after that.
+    // Not the time of the turn: the thread may have been blocked since, and a proposal made after that.
     const { clock } = this.#parts;
     const own = { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() };
     this.#followLog(own.nowMs);

@@ -51,7 +51,7 @@ export interface Description {
 }
 
 /** One incarnation of a group on this node. */
-export interface Place {
+export interface Incarnation {
   readonly groupIdx: number;
   readonly kind: string;
   readonly life: number;
@@ -59,7 +59,7 @@ export interface Place {
 }
 
 export interface Request {
-  readonly place: Place;
+  readonly incarnation: Incarnation;
   readonly smId: number;
   readonly method:
     | OptionalMethod
@@ -71,17 +71,17 @@ export interface Request {
     | 'abortSnapshot'
     | 'removeGroup';
   readonly given: readonly unknown[];
-  /** Names the `Loan` of this work, if it has one. */
-  readonly loan?: number;
+  /** Names the `Callbacks` of this work, if it has any. */
+  readonly callbacksId?: number;
 }
 
-/** What long work in a worker may use on the main thread: its slices, and the bytes of a snapshot that it loads. */
-export interface Loan {
+/** What long work in a worker may call on the main thread: its slices, and the bytes of a snapshot that it loads. */
+export interface Callbacks {
   pause(): Promise<void> | undefined;
   next?(): Promise<IteratorResult<Uint8Array>>;
 }
 
-export type LoanRequest = readonly [loan: number, method: keyof Loan];
+export type CallbackRequest = readonly [callbacksId: number, method: keyof Callbacks];
 
 /** The answer to a call that may change what `getCheckpointInstanceId` returns. */
 export interface Positioned {
@@ -92,8 +92,8 @@ export interface Positioned {
 export interface SnapshotPiece {
   readonly bytes: Uint8Array;
   readonly isLast: boolean;
-  /** Whether the machine still holds its group. */
-  readonly isHolding: boolean;
+  /** Whether the machine still blocks its group. */
+  readonly isBlocking: boolean;
   readonly comparable?: { readonly size: number; readonly sha256: string } | undefined;
 }
 
@@ -102,7 +102,7 @@ export interface PackedBatch {
   readonly bytes: Uint8Array;
   /** For each operation: instance, position in it, time and length. */
   readonly numbers: Float64Array;
-  /** The `ctx` of each operation with an `SMCtx`, by its place in the batch. */
+  /** The `ctx` of each operation with an `SMCtx`, by its position in the batch. */
   readonly ctxs: ReadonlyMap<number, unknown>;
 }
 
@@ -110,7 +110,7 @@ export interface PackedBatch {
 export interface BatchResults {
   /** The results of the first operations of the batch. There is at least one. */
   readonly results: unknown[];
-  /** The results that are not in `results`, by their places. Undefined: the result is lost. */
+  /** The results that are not in `results`, by their positions. Undefined: the result is lost. */
   readonly apart: ReadonlyMap<number, Uint8Array | undefined>;
   readonly ctxs: ReadonlyMap<number, Uint8Array>;
 }

@@ -8,7 +8,7 @@ import { systemClock } from '../adapters/system-ports.ts';
 import type { EngineOptions } from '../api/engine-options.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { moduleUrl } from './machine-module.ts';
-import type { Description, Place, WorkerData } from './messages.ts';
+import type { Description, Incarnation, WorkerData } from './messages.ts';
 import { ThreadMachine } from './thread-machine.ts';
 import { Thread } from './thread.ts';
 
@@ -55,7 +55,12 @@ export class ThreadPool {
    * with INVALID_OPTIONS, or with what the module or a constructor throws.
    */
   async start(): Promise<void> {
-    const request = { place: this.#placeOf(0, '', 0), smId: 0, method: 'describe', given: [] } as const;
+    const request = {
+      incarnation: this.#incarnationOf(0, '', 0),
+      smId: 0,
+      method: 'describe',
+      given: [],
+    } as const;
     this.#description = await this.#threadOf(0).call(request);
   }
 
@@ -69,10 +74,12 @@ export class ThreadPool {
   }
 
   machinesFor(groupIdx: number, kind: string, life: number): StateMachine[] {
-    const place = this.#placeOf(groupIdx, kind, life);
+    const incarnation = this.#incarnationOf(groupIdx, kind, life);
     const thread = (): Thread => this.#threadOf(groupIdx);
     const ctxLeftOut = (): void => this.#warnOfCtx();
-    return this.#description.shapes.map((shape) => new ThreadMachine({ place, shape, thread, ctxLeftOut }));
+    return this.#description.shapes.map(
+      (shape) => new ThreadMachine({ incarnation, shape, thread, ctxLeftOut }),
+    );
   }
 
   /** Ends all workers. Nothing can interrupt native code, so this waits for it. */
@@ -89,7 +96,7 @@ export class ThreadPool {
     await thread.close().finally(() => timer.cancel());
   }
 
-  #placeOf(groupIdx: number, kind: string, life: number): Place {
+  #incarnationOf(groupIdx: number, kind: string, life: number): Incarnation {
     const { dataDir } = this.#parts;
     const directory = dataDir === undefined ? '' : join(resolve(dataDir), 'machines', `${groupIdx}-${life}`);
     return { groupIdx, kind, life, directory };

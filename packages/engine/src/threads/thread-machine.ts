@@ -16,9 +16,9 @@ import { canCross, isCopyOf, unpacked } from './channel.ts';
 import {
   packBatch,
   type BatchResults,
-  type Loan,
+  type Callbacks,
   type OptionalMethod,
-  type Place,
+  type Incarnation,
   type Positioned,
   type Request,
   type Shape,
@@ -27,7 +27,7 @@ import {
 import type { Thread } from './thread.ts';
 
 export interface ThreadMachineParts {
-  readonly place: Place;
+  readonly incarnation: Incarnation;
   readonly shape: Shape;
   /** The thread of the group. After it has ended, this starts another one. */
   readonly thread: () => Thread;
@@ -140,11 +140,11 @@ export class ThreadMachine extends StateMachine {
       unlockCheckpointState: plain('unlockCheckpointState'),
       stateHash: (_groupIdx: number, slices?: Slices) => this.#call('stateHash', [], { slices }),
       lockCheckpointState: (groupIdx: number, executedUpTo: number, slices?: Slices) =>
-        this.#move('lockCheckpointState', [groupIdx, executedUpTo], { slices }),
+        this.#callAndTrack('lockCheckpointState', [groupIdx, executedUpTo], { slices }),
       getCheckpointState: (_groupIdx: number, slices?: Slices) =>
-        this.#move('getCheckpointState', [], { slices }),
+        this.#callAndTrack('getCheckpointState', [], { slices }),
       setAsideGroup: async (groupIdx: number) =>
-        this.#move('setAsideGroup', [groupIdx], { thread: await this.#opened() }),
+        this.#callAndTrack('setAsideGroup', [groupIdx], { thread: await this.#opened() }),
       beginSnapshot: (_groupIdx: number, slices?: Slices) => this.#beginSnapshot(slices),
       // A load needs no earlier state. So if its thread ends, the next attempt takes a new one.
       loadCheckpointState: async (
@@ -154,7 +154,7 @@ export class ThreadMachine extends StateMachine {
         instanceId: number,
         slices?: Slices,
       ) =>
-        this.#move('loadCheckpointState', [groupIdx, directory, files, instanceId], {
+        this.#callAndTrack('loadCheckpointState', [groupIdx, directory, files, instanceId], {
           slices,
           thread: await this.#opened(),
         }),
@@ -166,7 +166,7 @@ export class ThreadMachine extends StateMachine {
       ) => {
         const thread = await this.#opened();
         const pieces = bytes[Symbol.asyncIterator]();
-        const loaded = this.#move('loadCheckpoint', [instanceId], {
+        const loaded = this.#callAndTrack('loadCheckpoint', [instanceId], {
           slices,
           thread,
           next: () => pieces.next(),
@@ -193,7 +193,7 @@ export class ThreadMachine extends StateMachine {
     for (;;) {
       const thread = this.#parts.thread();
       if (this.#opening?.thread !== thread)
-        this.#opening = { thread, done: this.#move('open', [], { thread }) };
+        this.#opening = { thread, done: this.#callAndTrack('open', [], { thread }) };
       const opening = this.#opening;
       try {
         await opening.done;
@@ -202,21 +202,22 @@ export class ThreadMachine extends StateMachine {
       } catch (error) {
         if (this.#opening === opening) this.#opening = undefined;
         const culprit = thread.end?.culprit;
-        if (culprit === undefined || (culprit === this.#parts.place.groupIdx && thread.isApart)) throw error;
+        if (culprit === undefined || (culprit === this.#parts.incarnation.groupIdx && thread.isApart))
+          throw error;
       }
     }
   }
 
   async #call<T>(method: Request['method'], given: readonly unknown[], using: Using = {}): Promise<T> {
     const { thread = this.#present, slices, next } = using;
-    const request = { place: this.#parts.place, smId: this.smId, method, given };
+    const request = { incarnation: this.#parts.incarnation, smId: this.smId, method, given };
     if (!('slices' in using)) return thread.call(request);
-    const loan = thread.lend({ pause: () => slices?.pause(), ...(next && { next }) });
-    return thread.call<T>({ ...request, loan }).finally(() => thread.takeBack(loan));
+    const callbacksId = thread.register({ pause: () => slices?.pause(), ...(next && { next }) });
+    return thread.call<T>({ ...request, callbacksId }).finally(() => thread.unregister(callbacksId));
   }
 
   /** A call that may change the machine's position. */
-  async #move(method: Request['method'], given: readonly unknown[], using?: Using): Promise<unknown> {
+  async #callAndTrack(method: Request['method'], given: readonly unknown[], using?: Using): Promise<unknown> {
     const { result, instanceId } = await this.#call<Positioned>(method, given, using);
     this.#instanceId = instanceId;
     return result;
@@ -224,25 +225,25 @@ export class ThreadMachine extends StateMachine {
 
   #beginSnapshot(slices: Slices | undefined): Snapshot {
     const thread = this.#present;
-    const loan = thread.lend({ pause: () => slices?.pause() });
+    const callbacksId = thread.register({ pause: () => slices?.pause() });
     const call = <T>(method: Request['method']): Promise<T> =>
-      thread.call({ place: this.#parts.place, smId: this.smId, method, given: [], loan });
-    // Whether the machine holds its group is known only from its answer.
+      thread.call({ incarnation: this.#parts.incarnation, smId: this.smId, method, given: [], callbacksId });
+    // Whether the machine blocks its group is known only from its answer.
     const release = slices?.hold() ?? nothing;
     const begun = call<boolean>('beginSnapshot');
-    begun.then((isHolding) => isHolding || release(), release);
+    begun.then((isBlocking) => isBlocking || release(), release);
     let piece: SnapshotPiece | undefined;
     async function* bytes(): AsyncGenerator<Uint8Array> {
       await begun;
       do {
         piece = await call<SnapshotPiece>('readSnapshot');
-        if (!piece.isHolding) release();
-        if (piece.isLast) thread.takeBack(loan);
+        if (!piece.isBlocking) release();
+        if (piece.isLast) thread.unregister(callbacksId);
         yield piece.bytes;
       } while (!piece.isLast);
     }
     const abort = (): void => {
-      thread.takeBack(loan);
+      thread.unregister(callbacksId);
       call('abortSnapshot').catch(nothing);
       release();
     };
@@ -250,7 +251,7 @@ export class ThreadMachine extends StateMachine {
   }
 }
 
-interface Using extends Pick<Loan, 'next'> {
+interface Using extends Pick<Callbacks, 'next'> {
   readonly thread?: Thread;
   readonly slices?: Slices | undefined;
 }

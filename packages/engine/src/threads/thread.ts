@@ -6,7 +6,7 @@ import { systemClock } from '../adapters/system-ports.ts';
 import { reasonOf } from '../util/errors.ts';
 import { Activity } from './activity.ts';
 import { Channel } from './channel.ts';
-import { PING, type Loan, type LoanRequest, type Request } from './messages.ts';
+import { PING, type Callbacks, type CallbackRequest, type Request } from './messages.ts';
 
 /** The longest time between two checks whether the worker answers, ms. */
 const CHECK_MS = 1_000;
@@ -34,9 +34,9 @@ export class Thread {
   readonly #parts: ThreadParts;
   readonly #activity = new Activity();
   readonly #worker: Worker;
-  readonly #channel: Channel<Request | typeof PING, LoanRequest>;
-  readonly #loans = new Map<number, Loan>();
-  #lastLoan = 0;
+  readonly #channel: Channel<Request | typeof PING, CallbackRequest>;
+  readonly #callbacks = new Map<number, Callbacks>();
+  #lastCallbacksId = 0;
   #cause: unknown;
   /** Set while calls are under way. */
   #timer: Timer | undefined;
@@ -46,9 +46,9 @@ export class Thread {
     this.isApart = parts.isApart;
     const worker = (this.#worker = parts.start(this.#activity));
     this.#channel = new Channel(worker, ([number, method]) => {
-      const loan = this.#loans.get(number);
-      if (loan === undefined) throw new GaiosError('ABORTED');
-      return loan[method]?.();
+      const callbacks = this.#callbacks.get(number);
+      if (callbacks === undefined) throw new GaiosError('ABORTED');
+      return callbacks[method]?.();
     });
     worker.on('error', (error) => (this.#cause ??= error));
     worker.on('exit', (code) => this.#exited(code));
@@ -63,15 +63,15 @@ export class Thread {
     return this.#channel.call(request);
   }
 
-  /** Returns the number by which the worker asks for the loan. */
-  lend(loan: Loan): number {
-    this.#loans.set(++this.#lastLoan, loan);
-    return this.#lastLoan;
+  /** Returns the number by which the worker calls them. */
+  register(callbacks: Callbacks): number {
+    this.#callbacks.set(++this.#lastCallbacksId, callbacks);
+    return this.#lastCallbacksId;
   }
 
   /** Work that goes on gets ABORTED at its next pause. */
-  takeBack(loan: number): void {
-    this.#loans.delete(loan);
+  unregister(callbacksId: number): void {
+    this.#callbacks.delete(callbacksId);
   }
 
   async close(): Promise<void> {

@@ -26,7 +26,7 @@ import {
   unpackBatch,
   type BatchResults,
   type Description,
-  type LoanRequest,
+  type CallbackRequest,
   type PackedBatch,
   type Positioned,
   type Request,
@@ -56,11 +56,11 @@ export interface LoadedModule {
 interface OpenSnapshot {
   readonly snapshot: Snapshot;
   readonly pieces: AsyncGenerator<Uint8Array>;
-  readonly holds: ReadonlySet<object>;
+  readonly blockers: ReadonlySet<object>;
 }
 
 export class WorkerSide {
-  readonly #channel: Channel<LoanRequest, Request | typeof PING>;
+  readonly #channel: Channel<CallbackRequest, Request | typeof PING>;
   readonly #module: LoadedModule;
   readonly #activity: Activity;
   /** The work to which the running code belongs, also in the timers and promises that a call has left behind. */
@@ -69,7 +69,7 @@ export class WorkerSide {
   readonly #machines = new Map<string, StateMachine>();
   /** An object is opened only once. If its machine is opened again, it gets a new object. */
   readonly #opened = new WeakSet<StateMachine>();
-  /** The snapshots that are being read, by their loans. */
+  /** The snapshots that are being read, by the ids of their callbacks. */
   readonly #snapshots = new Map<number, OpenSnapshot>();
 
   constructor(port: Port, module: LoadedModule, { activity, hasLimit }: WorkerData) {
@@ -93,19 +93,22 @@ export class WorkerSide {
   }
 
   #begin(request: Request): unknown {
-    const { place, method } = request;
-    const work = { groupIdx: place.groupIdx, isLimited: method === 'executeBatch' || method === 'query' };
+    const { incarnation, method } = request;
+    const work = {
+      groupIdx: incarnation.groupIdx,
+      isLimited: method === 'executeBatch' || method === 'query',
+    };
     this.#activity.work = work;
     return this.#work.run(work, () => this.#serve(request));
   }
 
   #serve(request: Request): unknown {
-    const { place, smId, method, given, loan = 0 } = request;
-    const { groupIdx } = place;
+    const { incarnation, smId, method, given, callbacksId = 0 } = request;
+    const { groupIdx } = incarnation;
     if (method === 'describe')
       return { shapes: this.#makeAll(request).map(shapeOf), code: this.#module.code } satisfies Description;
-    if (method === 'readSnapshot') return this.#readSnapshot(loan);
-    if (method === 'abortSnapshot') return this.#abortSnapshot(loan);
+    if (method === 'readSnapshot') return this.#readSnapshot(callbacksId);
+    if (method === 'abortSnapshot') return this.#abortSnapshot(callbacksId);
     const machine = this.#machineFor(request);
     const call = (name: PropertyKey, ...all: readonly unknown[]): unknown =>
       (Reflect.get(machine, name) as ((...all: unknown[]) => unknown) | undefined)?.call(machine, ...all);
@@ -123,17 +126,19 @@ export class WorkerSide {
       case 'removeGroup':
         return Promise.resolve(call(method, groupIdx)).then(() => this.#machines.delete(keyOf(request)));
       case 'beginSnapshot':
-        return this.#beginSnapshot(machine as SnapshotStateMachine, groupIdx, loan);
+        return this.#beginSnapshot(machine as SnapshotStateMachine, groupIdx, callbacksId);
       case 'loadCheckpoint':
-        return positioned(call(method, groupIdx, this.#piecesOf(loan), given[0], this.#slices(loan)));
+        return positioned(
+          call(method, groupIdx, this.#piecesOf(callbacksId), given[0], this.#slices(callbacksId)),
+        );
       case 'getCheckpointState':
-        return positioned(checkpointState(machine, groupIdx, this.#slices(loan)));
+        return positioned(checkpointState(machine, groupIdx, this.#slices(callbacksId)));
       case 'lockCheckpointState':
       case 'loadCheckpointState':
       case 'setAsideGroup':
-        return positioned(call(method, ...given, this.#slices(loan)));
+        return positioned(call(method, ...given, this.#slices(callbacksId)));
       case 'stateHash':
-        return whileReadable(machine, () => call(method, groupIdx, this.#slices(loan)));
+        return whileReadable(machine, () => call(method, groupIdx, this.#slices(callbacksId)));
       case 'query':
         return whileReadable(machine, () => call(method, ...given));
       case 'executeForCheckpoint':
@@ -146,90 +151,92 @@ export class WorkerSide {
   }
 
   #machineFor(request: Request): StateMachine {
-    const { place, smId, method } = request;
+    const { incarnation, smId, method } = request;
     const key = keyOf(request);
     if (method === 'open' && this.#opened.has(this.#machines.get(key) as StateMachine))
       this.#machines.delete(key);
     if (!this.#machines.has(key)) this.#makeAll(request);
     const machine = this.#machines.get(key);
     if (machine === undefined) {
-      const detail = `threads.module has no state machine ${smId} for group ${place.groupIdx}: a class must have the same smId in every group`;
+      const detail = `threads.module has no state machine ${smId} for group ${incarnation.groupIdx}: a class must have the same smId in every group`;
       throw new GaiosError('INVALID_OPTIONS', detail);
     }
     if (method === 'open') this.#opened.add(machine);
     return machine;
   }
 
-  #makeAll({ place }: Request): StateMachine[] {
-    const machines = this.#module.make(place.directory, place.kind);
+  #makeAll({ incarnation }: Request): StateMachine[] {
+    const machines = this.#module.make(incarnation.directory, incarnation.kind);
     for (const machine of machines) {
-      const key = keyOf({ place, smId: machine.smId });
+      const key = keyOf({ incarnation, smId: machine.smId });
       if (!this.#machines.has(key)) this.#machines.set(key, machine);
     }
     return machines;
   }
 
-  #slices(loan: number, holds = new Set<object>()): Slices {
+  #slices(callbacksId: number, blockers = new Set<object>()): Slices {
     let dueMs = systemClock.monotonicMs() + SLICE_MS;
     const resumed = (): void => void (dueMs = systemClock.monotonicMs() + SLICE_MS);
     return {
       pause: () =>
-        systemClock.monotonicMs() < dueMs ? undefined : this.#channel.call([loan, 'pause']).then(resumed),
+        systemClock.monotonicMs() < dueMs
+          ? undefined
+          : this.#channel.call([callbacksId, 'pause']).then(resumed),
       hold: () => {
-        const release = (): void => void holds.delete(release);
-        holds.add(release);
+        const release = (): void => void blockers.delete(release);
+        blockers.add(release);
         return release;
       },
     };
   }
 
-  async *#piecesOf(loan: number): AsyncGenerator<Uint8Array> {
+  async *#piecesOf(callbacksId: number): AsyncGenerator<Uint8Array> {
     for (;;) {
-      const next = await this.#channel.call<IteratorResult<Uint8Array>>([loan, 'next']);
+      const next = await this.#channel.call<IteratorResult<Uint8Array>>([callbacksId, 'next']);
       if (next.done === true) return;
       yield next.value;
     }
   }
 
-  /** Returns whether the machine holds its group. */
-  #beginSnapshot(machine: SnapshotStateMachine, groupIdx: number, loan: number): boolean {
-    const holds = new Set<object>();
-    const snapshot = machine.beginSnapshot(groupIdx, this.#slices(loan, holds));
+  /** Returns whether the machine blocks its group. */
+  #beginSnapshot(machine: SnapshotStateMachine, groupIdx: number, callbacksId: number): boolean {
+    const blockers = new Set<object>();
+    const snapshot = machine.beginSnapshot(groupIdx, this.#slices(callbacksId, blockers));
     async function* pieces(): AsyncGenerator<Uint8Array> {
       yield* snapshot.bytes;
     }
-    this.#snapshots.set(loan, { snapshot, pieces: pieces(), holds });
-    return holds.size > 0;
+    this.#snapshots.set(callbacksId, { snapshot, pieces: pieces(), blockers });
+    return blockers.size > 0;
   }
 
-  async #readSnapshot(loan: number): Promise<SnapshotPiece> {
-    const open = this.#snapshots.get(loan);
+  async #readSnapshot(callbacksId: number): Promise<SnapshotPiece> {
+    const open = this.#snapshots.get(callbacksId);
     if (open === undefined) throw new GaiosError('ABORTED');
     const gathered: Uint8Array[] = [];
     for (let size = 0; size < PIECE_BYTES;) {
       const next = await open.pieces.next();
       if (next.done === true) {
-        this.#snapshots.delete(loan);
+        this.#snapshots.delete(callbacksId);
         const comparable = open.snapshot.comparable?.();
-        return { bytes: Buffer.concat(gathered), isLast: true, isHolding: false, comparable };
+        return { bytes: Buffer.concat(gathered), isLast: true, isBlocking: false, comparable };
       }
       // The machine may use the memory again. This also refuses whatever is not bytes.
       gathered.push(Buffer.concat([next.value]));
       size += next.value.length;
     }
-    return { bytes: Buffer.concat(gathered), isLast: false, isHolding: open.holds.size > 0 };
+    return { bytes: Buffer.concat(gathered), isLast: false, isBlocking: open.blockers.size > 0 };
   }
 
-  async #abortSnapshot(loan: number): Promise<void> {
-    const open = this.#snapshots.get(loan);
-    this.#snapshots.delete(loan);
+  async #abortSnapshot(callbacksId: number): Promise<void> {
+    const open = this.#snapshots.get(callbacksId);
+    this.#snapshots.delete(callbacksId);
     open?.snapshot.abort();
     await open?.pieces.return(undefined);
   }
 }
 
-const keyOf = ({ place, smId }: Pick<Request, 'place' | 'smId'>): string =>
-  `${place.groupIdx}/${place.life}/${smId}`;
+const keyOf = ({ incarnation, smId }: Pick<Request, 'incarnation' | 'smId'>): string =>
+  `${incarnation.groupIdx}/${incarnation.life}/${smId}`;
 
 const shapeOf = (machine: StateMachine): Shape => ({
   smId: machine.smId,

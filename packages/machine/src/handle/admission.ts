@@ -23,7 +23,7 @@ export class Admission {
   readonly #parts: AdmissionParts;
   readonly #backlog = new WaitEstimate();
   /** The wait for which a node has last refused a call, and when its backlog of that time is gone. */
-  #told = { waitMs: 0, untilMs: -Infinity };
+  #lastRefusal = { waitMs: 0, untilMs: -Infinity };
   #last: { readonly error: CallError; readonly atMs: number } | undefined;
 
   constructor(parts: AdmissionParts) {
@@ -56,7 +56,10 @@ export class Admission {
   heeds(call: Call, error: unknown): boolean {
     if (!(error instanceof GaiosError) || !isTooLate(error)) return false;
     const waitMs = Number(error.facts['expectedWaitMs']);
-    this.#told = { waitMs, untilMs: this.#parts.clock.monotonicMs() + Math.min(waitMs, call.timeoutMs) };
+    this.#lastRefusal = {
+      waitMs,
+      untilMs: this.#parts.clock.monotonicMs() + Math.min(waitMs, call.timeoutMs),
+    };
     // Only a repeat can tell what has become of an earlier copy.
     return !call.isUnaccounted;
   }
@@ -69,9 +72,9 @@ export class Admission {
     const backlog = this.#backlog;
     const timeoutMs = call.signal ? backlog.observedPatienceMs(call.timeoutMs, nowMs) : call.timeoutMs;
     const patienceMs = PATIENCE_SHARE * (call.startMs + timeoutMs - nowMs);
-    const told = this.#told;
-    const isTold = ahead > 0 && nowMs < told.untilMs && told.waitMs > patienceMs;
-    const waitMs = isTold ? told.waitMs : backlog.excessiveMs(patienceMs, nowMs, ahead);
+    const refusal = this.#lastRefusal;
+    const isTold = ahead > 0 && nowMs < refusal.untilMs && refusal.waitMs > patienceMs;
+    const waitMs = isTold ? refusal.waitMs : backlog.excessiveMs(patienceMs, nowMs, ahead);
     if (waitMs === 0) return false;
     if (this.#last === undefined || nowMs - this.#last.atMs > ERROR_KEPT_MS)
       this.#last = { error: new CallError(tooLate(waitMs), 'not-executed'), atMs: nowMs };

@@ -17,14 +17,14 @@ const STEPS_PER_CHECK = 16;
 const ABORTS_IN_A_ROW_MAX = 3;
 
 /** The machines whose walk has failed because their group went on. */
-const holding = new WeakMap<WithState, 'once' | 'always'>();
+const blocking = new WeakMap<WithState, 'once' | 'always'>();
 const abortsInARow = new WeakMap<WithState, number>();
 
 export class StateWalk {
   readonly pin: Pin;
   readonly #machine: WithState | undefined;
   readonly #slices: Slices | undefined;
-  #mustHold: boolean;
+  #mustBlock: boolean;
   #isCounted = false;
   #release: (() => void) | undefined;
 
@@ -34,9 +34,9 @@ export class StateWalk {
     this.#slices = slices;
     this.pin = new Pin(machine && unguarded(machine).state, (bytes) => processHeap.reserve(bytes));
     // Only a guarded state changes through commits alone.
-    this.#mustHold = machine !== undefined && (unguarded(machine) === machine || holding.has(machine));
-    if (machine !== undefined && slices !== undefined && holding.get(machine) === 'once')
-      holding.delete(machine);
+    this.#mustBlock = machine !== undefined && (unguarded(machine) === machine || blocking.has(machine));
+    if (machine !== undefined && slices !== undefined && blocking.get(machine) === 'once')
+      blocking.delete(machine);
   }
 
   /** Passes the steps on, and ends the walk after them. */
@@ -46,7 +46,7 @@ export class StateWalk {
         this.pin.check();
         if (count % STEPS_PER_CHECK === 0) {
           this.pin.reserve(0);
-          this.#mustHold ||= this.#keptShare > KEPT_SHARE_MAX;
+          this.#mustBlock ||= this.#keptShare > KEPT_SHARE_MAX;
         }
         const step = steps.next();
         if (step.done === true) return step.value;
@@ -65,7 +65,7 @@ export class StateWalk {
     return inSlices(this.run(steps), this.#slices && { ...this.#slices, pause: () => this.pause() });
   }
 
-  /** Call after each step, in place of `Slices.pause`. A walk that never pauses never holds its group. */
+  /** Call after each step, in place of `Slices.pause`. A walk that never pauses never blocks its group. */
   pause(): Promise<void> | undefined {
     let paused: Promise<void> | undefined;
     try {
@@ -75,7 +75,7 @@ export class StateWalk {
       throw error;
     }
     if (paused === undefined) return undefined;
-    if (this.#mustHold) this.#release ??= this.#slices?.hold();
+    if (this.#mustBlock) this.#release ??= this.#slices?.hold();
     else this.pin.hasPaused = true;
     return paused;
   }
@@ -88,7 +88,7 @@ export class StateWalk {
     this.#isCounted = true;
     const aborts = how === 'complete' ? 0 : (abortsInARow.get(machine) ?? 0) + 1;
     abortsInARow.set(machine, aborts % ABORTS_IN_A_ROW_MAX);
-    if (aborts === ABORTS_IN_A_ROW_MAX && !holding.has(machine)) holding.set(machine, 'once');
+    if (aborts === ABORTS_IN_A_ROW_MAX && !blocking.has(machine)) blocking.set(machine, 'once');
   }
 
   end(): void {
@@ -105,8 +105,8 @@ export class StateWalk {
     this.#isCounted = true;
     if (this.#machine === undefined || !(error instanceof GaiosError)) return;
     // Commits store nothing that cannot be encoded, so a view of this class changes the state.
-    if (error.code === 'NOT_ENCODABLE') holding.set(this.#machine, 'always');
+    if (error.code === 'NOT_ENCODABLE') blocking.set(this.#machine, 'always');
     else if (error.code === 'CHECKPOINT_TOO_LARGE' && this.#keptShare > KEPT_SHARE_NEGLIGIBLE)
-      holding.set(this.#machine, 'once');
+      blocking.set(this.#machine, 'once');
   }
 }

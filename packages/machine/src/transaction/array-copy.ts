@@ -5,18 +5,18 @@
  */
 
 import type { Adopt, Change, Scope } from './draft.ts';
-import { checkCount, notEncodable, reasons, type Place } from './place.ts';
+import { checkCount, notEncodable, reasons, type PathNode } from './path.ts';
 
-export class ArrayCopy implements Change, Place {
+export class ArrayCopy implements Change, PathNode {
   readonly kind = 'array';
   readonly base: unknown[];
   readonly visible: unknown[] = [];
-  readonly parent: Place | undefined;
+  readonly parent: PathNode | undefined;
   readonly at: unknown;
   readonly #scope: Scope;
   readonly #adopted: unknown[] = [];
 
-  constructor(scope: Scope, base: object, parent: Place | undefined, at: unknown) {
+  constructor(scope: Scope, base: object, parent: PathNode | undefined, at: unknown) {
     this.#scope = scope;
     this.base = base as unknown[];
     this.parent = parent;

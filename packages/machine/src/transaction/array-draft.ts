@@ -15,7 +15,7 @@ import {
 } from './draft.ts';
 import { Elements, lengthen } from './elements.ts';
 import { DraftIterator } from './iterator.ts';
-import { checkCount, notEncodable, reasons, type Place } from './place.ts';
+import { checkCount, notEncodable, reasons, type PathNode } from './path.ts';
 
 const LENGTH_MAX = 2 ** 32 - 1;
 /** How many elements may be moved one by one, besides twice the length, before the handler gets an `ArrayCopy`. */
@@ -33,7 +33,7 @@ export class ArrayDraft extends Draft {
   readonly elements: Elements;
   #assignments = 0;
 
-  constructor(scope: Scope, base: object, parent: Place | undefined, at: unknown) {
+  constructor(scope: Scope, base: object, parent: PathNode | undefined, at: unknown) {
     super(scope, 'array', parent, at);
     this.base = base as unknown[];
     this.elements = new Elements(this.base);

@@ -12,7 +12,7 @@ import {
 } from './draft.ts';
 import { DraftIterator, type Iterated } from './iterator.ts';
 import { KeyedDraft } from './keyed-draft.ts';
-import { checkCount, KeyPosition, type Place } from './place.ts';
+import { checkCount, KeyPosition, type PathNode } from './path.ts';
 import { setOperations } from './set-operations.ts';
 import { standIns } from './stand-in.ts';
 
@@ -26,7 +26,7 @@ export class CollectionDraft extends KeyedDraft {
    */
   #order: { readonly keys: unknown[]; readonly rest: Iterator<unknown>; first: number } | undefined;
 
-  constructor(scope: Scope, kind: 'map' | 'set', base: object, parent: Place | undefined, at: unknown) {
+  constructor(scope: Scope, kind: 'map' | 'set', base: object, parent: PathNode | undefined, at: unknown) {
     super(scope, kind, parent, at);
     this.base = base as Collection;
   }

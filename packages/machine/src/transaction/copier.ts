@@ -9,7 +9,7 @@ import type { Collection } from './collection-draft.ts';
 import { isObject } from './draft.ts';
 import { checkLeaf, checkWithCodec, copyLeaf, isLeaf } from './leaf-draft.ts';
 import { emptyObject, setProperty, type Properties } from './object-draft.ts';
-import { checkCount, KeyPosition, notEncodable, reasons, type Place } from './place.ts';
+import { checkCount, KeyPosition, notEncodable, reasons, type PathNode } from './path.ts';
 
 /** A longer array loses its named properties, since looking for them is slow. */
 const ARRAY_INSPECTED_MAX = 32;
@@ -20,7 +20,7 @@ const BIGINT_UNCHECKED_MAX = 2n ** 4096n;
 const BIGINT_UNCHECKED_MIN = -BIGINT_UNCHECKED_MAX;
 
 /** @throws GaiosError NOT_ENCODABLE, VALUE_TOO_LARGE */
-export const checkPrimitive = (value: unknown, parent: Place | undefined, at: unknown): void => {
+export const checkPrimitive = (value: unknown, parent: PathNode | undefined, at: unknown): void => {
   const isUsual =
     typeof value === 'string'
       ? value.length <= STRING_UNCHECKED_MAX
@@ -31,7 +31,7 @@ export const checkPrimitive = (value: unknown, parent: Place | undefined, at: un
 };
 
 /** A container whose copy is still empty. */
-interface Unfilled extends Place {
+interface Unfilled extends PathNode {
   readonly source: object;
   readonly copy: object;
 }
@@ -54,7 +54,7 @@ export class Copier {
   }
 
   /** @throws GaiosError NOT_ENCODABLE, VALUE_TOO_LARGE */
-  copy(value: object, parent: Place | undefined, at: unknown): unknown {
+  copy(value: object, parent: PathNode | undefined, at: unknown): unknown {
     const copy = this.#begin(value, parent, at);
     for (let next = this.#unfilled.pop(); next !== undefined; next = this.#unfilled.pop()) {
       if (next.kind === 'array') this.#fillArray(next);
@@ -64,7 +64,7 @@ export class Copier {
     return copy;
   }
 
-  #begin(value: unknown, parent: Place | undefined, at: unknown): unknown {
+  #begin(value: unknown, parent: PathNode | undefined, at: unknown): unknown {
     if (!isObject(value)) {
       checkPrimitive(value, parent, at);
       return value;
@@ -87,44 +87,44 @@ export class Copier {
     return copy;
   }
 
-  #fillArray(place: Unfilled): void {
-    const source = place.source as unknown[];
+  #fillArray(node: Unfilled): void {
+    const source = node.source as unknown[];
     const { length } = source;
-    checkCount(place, length);
+    checkCount(node, length);
     if (length <= ARRAY_INSPECTED_MAX && Object.keys(source).length > length)
-      throw notEncodable(place.parent, place.at, reasons.namedProperty('array'));
+      throw notEncodable(node.parent, node.at, reasons.namedProperty('array'));
     for (let index = 0; index < length; index++) {
-      if (!(index in source)) throw notEncodable(place, index, reasons.hole);
-      (place.copy as unknown[]).push(this.#begin(source[index], place, index));
+      if (!(index in source)) throw notEncodable(node, index, reasons.hole);
+      (node.copy as unknown[]).push(this.#begin(source[index], node, index));
     }
   }
 
-  #fillCollection(place: Unfilled): void {
-    const source = place.source as Collection;
-    const copy = place.copy as Collection;
+  #fillCollection(node: Unfilled): void {
+    const source = node.source as Collection;
+    const copy = node.copy as Collection;
     if (Reflect.ownKeys(source).length > 0)
-      throw notEncodable(place.parent, place.at, reasons.namedProperty(place.kind));
-    checkCount(place, source.size);
+      throw notEncodable(node.parent, node.at, reasons.namedProperty(node.kind));
+    checkCount(node, source.size);
     source.forEach((value, key) => {
-      if (copy instanceof Set) copy.add(this.#begin(key, place, copy.size));
-      else copy.set(this.#begin(key, place, new KeyPosition(copy.size)), this.#begin(value, place, key));
+      if (copy instanceof Set) copy.add(this.#begin(key, node, copy.size));
+      else copy.set(this.#begin(key, node, new KeyPosition(copy.size)), this.#begin(value, node, key));
     });
   }
 
-  #fillObject(place: Unfilled): void {
-    const { source } = place;
+  #fillObject(node: Unfilled): void {
+    const { source } = node;
     const keys = Object.getOwnPropertyNames(source);
     const symbol = Object.getOwnPropertySymbols(source)[0];
-    if (symbol !== undefined) throw notEncodable(place, symbol, reasons.symbolKey);
-    checkCount(place, keys.length);
+    if (symbol !== undefined) throw notEncodable(node, symbol, reasons.symbolKey);
+    checkCount(node, keys.length);
     for (const key of keys) {
       const property = Object.getOwnPropertyDescriptor(source, key)!;
       if (property.enumerable !== true)
-        throw notEncodable(place, key, 'it is not enumerable; use an ordinary property');
+        throw notEncodable(node, key, 'it is not enumerable; use an ordinary property');
       if (!('value' in property))
-        throw notEncodable(place, key, 'it is a getter or a setter; use an ordinary property');
-      checkPrimitive(key, place, key);
-      setProperty(place.copy as Properties, key, this.#begin(property.value, place, key));
+        throw notEncodable(node, key, 'it is a getter or a setter; use an ordinary property');
+      checkPrimitive(key, node, key);
+      setProperty(node.copy as Properties, key, this.#begin(property.value, node, key));
     }
   }
 }

@@ -10,10 +10,10 @@ import { inspect } from 'node:util';
 import type { Container } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';
 import type { Features } from '../protocol/features.ts';
-import { notEncodable, pathTo, reasons, type Place } from './place.ts';
+import { notEncodable, pathTo, reasons, type PathNode } from './path.ts';
 
 /** Checks a stored value, and returns what the state is to hold for it. */
-export type Adopt = (stored: unknown, parent: Place, at: unknown) => unknown;
+export type Adopt = (stored: unknown, parent: PathNode, at: unknown) => unknown;
 
 /** Something that is to be written to the state. All changes are prepared before the first is applied. */
 export interface Change {
@@ -43,7 +43,7 @@ export interface Scope {
   /** Fails the commit, even if the handler has caught it. */
   refusal: GaiosError | undefined;
   /** The visible value for a stored one. */
-  show(stored: unknown, parent: Place, at: unknown): unknown;
+  show(stored: unknown, parent: PathNode, at: unknown): unknown;
   /** The stored value for a visible one. */
   store(visible: unknown): unknown;
   /** Converts a key that is only looked up, as `store` converts a value. */
@@ -146,13 +146,13 @@ function getTrap(this: Draft, _: object, key: Key, receiver: unknown): unknown {
 }
 
 /** The handler of its own proxy. By default it has no properties of its own and takes none, as a map or a set. */
-export abstract class Draft implements ProxyHandler<object>, Change, Place {
+export abstract class Draft implements ProxyHandler<object>, Change, PathNode {
   // V8 looks for the trap at every access, without a cache. It finds the first own property fastest.
   readonly get = getTrap;
   abstract readonly base: object;
   readonly scope: Scope;
   readonly kind: Container;
-  readonly parent: Place | undefined;
+  readonly parent: PathNode | undefined;
   readonly at: unknown;
   readonly visible: object;
   /**
@@ -163,7 +163,7 @@ export abstract class Draft implements ProxyHandler<object>, Change, Place {
   #isChanged = false;
   #inspected: { readonly writes: number; readonly copy: object } | undefined;
 
-  constructor(scope: Scope, kind: Container, parent: Place | undefined, at: unknown) {
+  constructor(scope: Scope, kind: Container, parent: PathNode | undefined, at: unknown) {
     this.scope = scope;
     this.kind = kind;
     this.parent = parent;

@@ -19,7 +19,7 @@ import {
 import { checkWithCodec, LeafDraft } from './leaf-draft.ts';
 import { ObjectDraft } from './object-draft.ts';
 import { keepForPins } from './pin.ts';
-import { pathTo, type Place } from './place.ts';
+import { pathTo, type PathNode } from './path.ts';
 import { checkStandIn } from './stand-in.ts';
 
 /** An object that the handler has made. It needs no draft, since the state does not hold it before the commit. */
@@ -51,7 +51,7 @@ export class Drafts implements Scope {
     this.copiedBelow = copiedBelow;
   }
 
-  show(stored: unknown, parent: Place | undefined, at: unknown): unknown {
+  show(stored: unknown, parent: PathNode | undefined, at: unknown): unknown {
     if (!isObject(stored)) return stored;
     const known = this.#known.get(stored);
     if (known !== undefined) return known === NEW ? stored : known.visible;
@@ -100,7 +100,7 @@ export class Drafts implements Scope {
   prepare(root: unknown): unknown {
     if (this.refusal !== undefined) throw this.refusal;
     for (const draft of this.#standIns) checkStandIn(draft);
-    const adopt = (stored: unknown, parent: Place | undefined, at: unknown): unknown => {
+    const adopt = (stored: unknown, parent: PathNode | undefined, at: unknown): unknown => {
       if (!isObject(stored)) checkPrimitive(stored, parent, at);
       else if (this.#known.get(stored) === NEW)
         return (this.#copier ??= new Copier((visible) => this.#baseOf(visible))).copy(stored, parent, at);
@@ -128,7 +128,7 @@ export class Drafts implements Scope {
     this.#unfilled = undefined;
   }
 
-  #create(base: object, parent: Place | undefined, at: unknown): Draft | LeafDraft | ArrayCopy {
+  #create(base: object, parent: PathNode | undefined, at: unknown): Draft | LeafDraft | ArrayCopy {
     const kind = kindOf(base);
     if (kind === 'object' || kind === 'dictionary') return new ObjectDraft(this, kind, base, parent, at);
     if (kind === 'map' || kind === 'set') {

@@ -5,7 +5,7 @@
 
 import { encodeValue } from '@gaios/codec';
 import type { Change } from './draft.ts';
-import { notEncodable, pathTo, type Place } from './place.ts';
+import { notEncodable, pathTo, type PathNode } from './path.ts';
 
 export type LeafKind = 'bytes' | 'buffer' | 'date';
 
@@ -13,7 +13,7 @@ export const isLeaf = (kind: string): kind is LeafKind =>
   kind === 'bytes' || kind === 'buffer' || kind === 'date';
 
 /** Has the codec judge a value that holds no others, so that a snapshot and a commit have one rule and one message. */
-export const checkWithCodec = (value: unknown, parent: Place | undefined, at: unknown): void => {
+export const checkWithCodec = (value: unknown, parent: PathNode | undefined, at: unknown): void => {
   encodeValue(value, { name: pathTo(parent, at), bytesMax: Infinity, exact: true });
 };
 
@@ -23,7 +23,7 @@ const NativeDate = Date;
 /** The codec takes all bytes up to this length. */
 const BYTES_UNCHECKED_MAX = 2 ** 30;
 
-export const checkLeaf = (kind: LeafKind, leaf: object, parent: Place | undefined, at: unknown): void => {
+export const checkLeaf = (kind: LeafKind, leaf: object, parent: PathNode | undefined, at: unknown): void => {
   const isUsual =
     kind === 'date' ? Reflect.ownKeys(leaf).length === 0 : (leaf as Uint8Array).length <= BYTES_UNCHECKED_MAX;
   if (!isUsual) checkWithCodec(leaf, parent, at);
@@ -42,10 +42,10 @@ export class LeafDraft implements Change {
   readonly base: object;
   readonly visible: object;
   readonly #kind: LeafKind;
-  readonly #parent: Place | undefined;
+  readonly #parent: PathNode | undefined;
   readonly #at: unknown;
 
-  constructor(kind: LeafKind, base: object, parent: Place | undefined, at: unknown) {
+  constructor(kind: LeafKind, base: object, parent: PathNode | undefined, at: unknown) {
     this.base = base;
     this.visible = copyLeaf(kind, base);
     this.#kind = kind;

@@ -2,7 +2,7 @@
 
 import { ABSENT, type Adopt, type Key, type Scope } from './draft.ts';
 import { KeyedDraft } from './keyed-draft.ts';
-import { checkCount, notEncodable, reasons, type Place } from './place.ts';
+import { checkCount, notEncodable, reasons, type PathNode } from './path.ts';
 
 export type Properties = Record<Key, unknown>;
 
@@ -36,7 +36,7 @@ export class ObjectDraft extends KeyedDraft {
     scope: Scope,
     kind: 'object' | 'dictionary',
     base: object,
-    parent: Place | undefined,
+    parent: PathNode | undefined,
     at: unknown,
   ) {
     super(scope, kind, parent, at);

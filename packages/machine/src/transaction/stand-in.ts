@@ -5,7 +5,7 @@
 
 import { inspect } from 'node:util';
 import { DRAFT, inspectDraft, type Draft, type Methods } from './draft.ts';
-import { notEncodable, reasons } from './place.ts';
+import { notEncodable, reasons } from './path.ts';
 
 type Sized = Draft & { readonly size: number };
 type Method = (this: unknown, ...given: unknown[]) => unknown;

@@ -101,7 +101,7 @@ export class StateTransaction {
   forEachWrittenKey(visit: (key: unknown) => void): void {
     for (const draft of this.#drafts.changes) {
       if (!(draft instanceof Draft)) continue;
-      for (const place of [draft, draft.parent, draft.parent?.parent]) visit(place?.at);
+      for (const node of [draft, draft.parent, draft.parent?.parent]) visit(node?.at);
       if (!(draft instanceof KeyedDraft)) continue;
       for (const entries of [draft.changed, draft.added]) entries?.forEach((_, key) => visit(key));
     }

@@ -284,7 +284,7 @@ export class LogArchiver {
   /** Writes pieces until nothing more is due. A failure goes to the log and the status, so this never rejects. */
   async #catchUp(isUrgent: boolean): Promise<void> {
     try {
-      while (await this.#look(isUrgent));
+      while (await this.#writeIfDue(isUrgent));
       this.#failure = undefined;
       if (this.#hasPassedBackup) this.#coveredMs = undefined;
       this.#remind();
@@ -298,9 +298,9 @@ export class LogArchiver {
 
   /**
    * Checks what the archive lacks, and writes one piece if it is this node's turn. Resolves with true if another
-   * look should follow at once.
+   * call should follow at once.
    */
-  async #look(isUrgent: boolean): Promise<boolean> {
+  async #writeIfDue(isUrgent: boolean): Promise<boolean> {
     const { clock } = this.#runtime.node;
     const archive = this.#open();
     if (archive === undefined) return false;

@@ -115,8 +115,8 @@ export class Cut {
     const replicas = replicasOf(options.sources);
     checkOneCluster(replicas.get(0) ?? []);
     // If no source has anything of a group, `expect` tells whether there is something to back up.
-    const held = [...replicas].flatMap(([groupIdx, some]) => (some.every(isEmpty) ? [] : groupIdx));
-    const all = [...new Set([0, ...held])]
+    const populated = [...replicas].flatMap(([groupIdx, some]) => (some.every(isEmpty) ? [] : groupIdx));
+    const all = [...new Set([0, ...populated])]
       .toSorted((a, b) => a - b)
       .map((groupIdx) => cut.#add(groupIdx, replicas.get(groupIdx) ?? []));
     if (all.some(({ hasMessages }) => hasMessages)) cut.#together = all.filter(isTogether);

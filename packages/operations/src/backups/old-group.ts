@@ -66,9 +66,9 @@ export const isLevel = ({ instanceId, machines }: Manifest): boolean =>
 export const ahead = (id: string, manifest: Manifest): GaiosError => {
   const { groupIdx, instanceId } = manifest;
   const machines = manifest.machines.filter((machine) => machine.instanceId > instanceId);
-  const held = machines.map((each) => `machine ${each.smId} at ${each.instanceId}`).join(', ');
+  const contents = machines.map((each) => `machine ${each.smId} at ${each.instanceId}`).join(', ');
   const detail =
-    `group ${groupIdx}: the checkpoint is of instance ${instanceId} but holds ${held}, so no cluster can be made from it; ` +
+    `group ${groupIdx}: the checkpoint is of instance ${instanceId} but contains ${contents}, so no cluster can be made from it; ` +
     'make a new one (`gaios checkpoint create`) while fewer operations are proposed to the group';
   return new GaiosError('CHECKPOINT_AHEAD', detail, { facts: { groupIdx, id, instanceId, machines } });
 };

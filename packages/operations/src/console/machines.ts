@@ -143,7 +143,7 @@ const upgradesOf = (groups: readonly Replicas[]): WaitingUpgrade[] => {
   }));
 };
 
-/** A node that holds an upgrade asks nobody, and a follower may have asked long ago. So the statuses themselves count. */
+/** A node with `holdUpgrades` asks nobody, and a follower may have asked long ago. So the statuses themselves count. */
 const upgradeOf = (replicas: Replicas): WaitingUpgrade | undefined => {
   const [{ group, machine }] = replicas;
   // A replica that lags may not have executed the upgrade yet.

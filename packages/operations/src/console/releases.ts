@@ -77,7 +77,7 @@ const waitingReleases = (
   nodes: readonly ReleasesOfNode[],
   target: ReleaseTarget | undefined,
 ): ReleaseRemark[] => {
-  const holders = nodes.flatMap(({ nodeId, releases }) => (releases ? [{ nodeId, ...releases }] : []));
+  const withReleases = nodes.flatMap(({ nodeId, releases }) => (releases ? [{ nodeId, ...releases }] : []));
   const groups = nodes.flatMap((node) => node.groups.filter(isFounded));
   const voters = distinct(
     groups.flatMap(({ members = [] }) =>
@@ -86,7 +86,7 @@ const waitingReleases = (
   );
   const leader = groups.find(({ groupIdx }) => groupIdx === 0)?.leader;
   const hasAnswered = (id: number): boolean => nodes.some(({ nodeId }) => nodeId === id);
-  return grouped(holders, ({ own }) => own.hash).flatMap((same): ReleaseRemark | [] => {
+  return grouped(withReleases, ({ own }) => own.hash).flatMap((same): ReleaseRemark | [] => {
     const [{ own }] = same;
     // A node that lags may wait for what is over.
     const wait = same.find((each) => each.waiting && each.target?.number === target?.number)?.waiting;
@@ -108,7 +108,7 @@ const waitingReleases = (
   });
 };
 
-/** The messages of a hold and of a confirmation name their command themselves. */
+/** The messages of a manual upgrade and of a confirmation name their command themselves. */
 const waitRemark = ({ reason, message }: ReleaseWait): ReleaseRemark => {
   const text = printable(`${message.charAt(0).toUpperCase()}${message.slice(1)}.`);
   if (reason === 'trial') return { level: 'info', text };

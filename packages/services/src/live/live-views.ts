@@ -13,7 +13,7 @@ import { timeLeft, type Due } from '@gaios/engine/internal';
 import type { ViewCall, Views } from '../machines/views/views.ts';
 import { LANES } from '../machines/views/fair-queue.ts';
 import { collect, Hints } from './hints.ts';
-import { parseAfter, Poll, type Place } from './poll.ts';
+import { parseAfter, Poll, type SweepSlot } from './poll.ts';
 import { keysOf, Results, type Result } from './results.ts';
 
 /** About what it costs to send an answer, and to take in the watcher's next request, ms. */
@@ -46,8 +46,8 @@ export class LiveViews implements Due {
   readonly #polls = new Set<Poll>();
   /** The requests that wait for the machine to change. All others are in a queue. */
   #waiting = new Set<Poll>();
-  /** Places in the sweep whose request has ended, for the watcher's next one. A sweep may take longer than a request. */
-  readonly #vacant = new Map<string, Place>();
+  /** Slots in the sweep whose request has ended, for the watcher's next one. A sweep may take longer than a request. */
+  readonly #vacant = new Map<string, SweepSlot>();
   /** The machine's count of changes when they were last woken. */
   #changes = 0;
   #requests = 0;
@@ -88,7 +88,7 @@ export class LiveViews implements Due {
         ended: () => {
           this.#polls.delete(poll);
           this.#waiting.delete(poll);
-          if (poll.place !== undefined) this.#vacant.set(keys.own, poll.place);
+          if (poll.slot !== undefined) this.#vacant.set(keys.own, poll.slot);
           deadlines.remove(poll);
           signal?.removeEventListener('abort', poll.onDue);
         },
@@ -101,8 +101,8 @@ export class LiveViews implements Due {
     const waitMs = waitMsOf(request) * (after.epoch === epoch ? 1 : 1 - (this.#requests++ % 750) / 1_000);
     deadlines.set(poll, clock.monotonicMs() + (signal?.aborted === true ? 0 : waitMs));
     signal?.addEventListener('abort', poll.onDue);
-    poll.place = this.#vacant.get(keys.own);
-    if (poll.place !== undefined) poll.place.poll = poll;
+    poll.slot = this.#vacant.get(keys.own);
+    if (poll.slot !== undefined) poll.slot.poll = poll;
     this.#vacant.delete(keys.own);
     const kept = this.#results.find(keys);
     poll.follow(kept?.view);
@@ -146,16 +146,16 @@ export class LiveViews implements Due {
   #enqueue(poll: Poll): void {
     const queue = this.#machine.shared.liveQueues.onNode;
     if (poll.view !== undefined) poll.promote(queue, this.hints.laneOf(poll.view));
-    if (poll.place !== undefined) return;
-    const place: Place = { subject: poll.subject, poll, run: () => this.#sweep(place) };
-    queue.add((poll.place = place));
+    if (poll.slot !== undefined) return;
+    const slot: SweepSlot = { subject: poll.subject, poll, run: () => this.#sweep(slot) };
+    queue.add((poll.slot = slot));
   }
 
-  #sweep(place: Place): number | Promise<number> {
-    const { poll } = place;
+  #sweep(slot: SweepSlot): number | Promise<number> {
+    const { poll } = slot;
     const { own } = poll.parts.keys;
-    poll.place = undefined;
-    if (poll.isOver && this.#vacant.get(own) === place) this.#vacant.delete(own);
+    poll.slot = undefined;
+    if (poll.isOver && this.#vacant.get(own) === slot) this.#vacant.delete(own);
     return poll.turn();
   }
 

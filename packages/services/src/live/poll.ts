@@ -21,7 +21,7 @@ export interface PollParts {
   readonly ended: (poll: Poll) => void;
 }
 
-export interface Place extends Job {
+export interface SweepSlot extends Job {
   poll: Poll;
 }
 
@@ -32,7 +32,7 @@ export class Poll implements Job, Due {
   /** Whether the request's view runs, or waits for a reader. */
   isRunning = false;
   /** The request's job in the sweep. */
-  place: Place | undefined;
+  slot: SweepSlot | undefined;
   /** The request's view with its hints. Undefined until there is a result for it. */
   view: HintedView | undefined;
   /** The best lane in which it waits. */
@@ -58,7 +58,7 @@ export class Poll implements Job, Due {
     });
   }
 
-  /** Gives it an earlier turn. It keeps its place in the sweep. */
+  /** Gives it an earlier turn. It keeps its slot in the sweep. */
   promote(queue: FairQueue, lane: Lane): void {
     if (lane < this.#lane) queue.add(this, (this.#lane = lane));
   }

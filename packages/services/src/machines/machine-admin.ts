@@ -8,7 +8,7 @@ import type { NodeService } from './requests.ts';
 /** What an operator can do with a strict machine in one group, on whichever nodes that runs. */
 export interface MachineAdmin {
   /**
-   * Puts the newest version in force, also if the upgrade is held, and resolves with that version. Rejects with
+   * Puts the newest version in force, also under `holdUpgrades`, and resolves with that version. Rejects with
    * NOT_DEPLOYED (`facts.nodeIds`) unless it is running on every voter, and with MACHINE_MIGRATION_FAILED.
    *
    * A release becomes the target of the whole cluster, so all its machines follow in all groups. `confirm` accepts a release

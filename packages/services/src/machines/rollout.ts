@@ -35,7 +35,7 @@ export abstract class Rollout implements Due {
   abstract prepare(kind: Called, name: string, options: AttemptOptions): Promise<Definition>;
   /** Whether this node has code with the member that is in force, or may take effect later. */
   abstract mayCome(kind: Called, name: string): boolean;
-  /** For an operator: upgrades as far as the voters allow, despite a hold. Returns the version in force. */
+  /** For an operator: upgrades as far as the voters allow, also if the upgrade is manual. Returns the version in force. */
   abstract upgradeNow(options: AttemptOptions, decision: Decision): Promise<number>;
   /** Called when the state or the leader may have changed. */
   abstract review(): void;
@@ -100,7 +100,7 @@ export abstract class Rollout implements Due {
 }
 
 /** `static holdUpgrade` is not inherited. */
-export const holdsUpgrade = (machineClass: object): boolean =>
+export const hasManualUpgrade = (machineClass: object): boolean =>
   Object.hasOwn(machineClass, 'holdUpgrade') && Reflect.get(machineClass, 'holdUpgrade') === true;
 
 const inForceOf = (replica: MachineReplica, at: number): Definition | undefined => replica.inForce(at);

@@ -20,7 +20,7 @@ import {
   type Survey,
 } from '../machines/peer-code.ts';
 import type { Code, Decision, NodeAnswer, NodeRequest } from '../machines/requests.ts';
-import { ASK_AGAIN_MS, holdsUpgrade, OWN_WORK, Rollout, type Called } from '../machines/rollout.ts';
+import { ASK_AGAIN_MS, hasManualUpgrade, OWN_WORK, Rollout, type Called } from '../machines/rollout.ts';
 import { KEPT_FACTOR, SLOW_MS } from '../machines/trials/local-trial.ts';
 import { identityOf } from '../machines/trials/upgrade-trials.ts';
 
@@ -221,8 +221,8 @@ export class Upgrades extends Rollout {
       ...(!this.machine.isBegun && { version: 0 }),
     };
     const next = this.#next;
-    // The hold of a class keeps the leader from beginning a new machine, but its first call gives it the newest version.
-    if (next === undefined || (!this.machine.isBegun && replica.versions.all.some(isHolding))) return own;
+    // `static holdUpgrade` keeps the leader from beginning a new machine, but its first call gives it the newest version.
+    if (next === undefined || (!this.machine.isBegun && replica.versions.all.some(isManual))) return own;
     return {
       ...own,
       upgrade: this.#pending?.to === next.version ? this.#pending : this.#assess(next, new Map()),
@@ -242,9 +242,9 @@ export class Upgrades extends Rollout {
     if (next === undefined) return;
     const { shared, facts, replica, isBegun } = this.machine;
     // The first call may come while a voter is down (`proposeFirstVersion`).
-    if (!isBegun && replica.versions.all.some(isHolding))
+    if (!isBegun && replica.versions.all.some(isManual))
       await shared.peerCode.meet(facts, votersOf(group.view.configuration));
-    // An upgrade that this node holds itself may wait for weeks, and the group is to stay silent meanwhile.
+    // An upgrade that this node leaves to an operator may wait for weeks, and the group is to stay silent meanwhile.
     if (this.#assess(next, new Map()).isHeld) return;
     const survey = await this.#survey();
     const { error: earlier } = this.#pending?.to === next.version ? this.#pending : { error: undefined };
@@ -280,8 +280,8 @@ export class Upgrades extends Rollout {
 
   /**
    * A voter that is down may have any code, but waiting for it would keep a group with a quorum from ever starting. So the
-   * machine begins with its lowest version, and moves on when the voter is back. A class that holds its upgrades would
-   * never move on. It begins low only if the voter was last seen with older code, or with a hold.
+   * machine begins with its lowest version, and moves on when the voter is back. A class with `holdUpgrade` would
+   * never move on. It begins low only if the voter was last seen with older code, or with `holdUpgrades`.
    */
   protected async proposeFirstVersion(): Promise<void> {
     const survey = await this.#survey();
@@ -291,13 +291,13 @@ export class Upgrades extends Rollout {
     const all = replica.versions.all.filter(({ groups }) => group.groupIdx > 0 || groups === newest.groups);
     const answers = [...survey.values()].filter((code) => code !== undefined);
     const shared = all.filter((each) => answers.every((code) => hasVersion(code, each)));
-    const isHeld = answers.some(({ holdsUpgrades }) => holdsUpgrades);
+    const hasManualVoter = answers.some(({ holdsUpgrades }) => holdsUpgrades);
     const mayLack = (nodeId: number): boolean => {
-      if (!all.some(isHolding)) return true;
+      if (!all.some(isManual)) return true;
       const seen = this.machine.shared.peerCode.lastSeen(nodeId, replica.smId);
       return seen !== undefined && (seen.holdsUpgrades || !hasVersion(seen, shared.at(-1) ?? newest));
     };
-    const isCareful = isHeld || nodesWhere(survey, (code) => code === undefined).some(mayLack);
+    const isCareful = hasManualVoter || nodesWhere(survey, (code) => code === undefined).some(mayLack);
     const first = isCareful ? shared[0] : shared.at(-1);
     if (first === undefined) {
       const lacking = nodesWhere(
@@ -314,7 +314,7 @@ export class Upgrades extends Rollout {
     const running = [...(await this.#withLearners(survey)).values()].filter((code) => code !== undefined);
     const common = {
       commands: commonCommands(answers, first),
-      revision: isHeld ? 1 : commonRevision(running),
+      revision: hasManualVoter ? 1 : commonRevision(running),
     };
     await this.#propose(first, undefined, common, OWN_WORK);
   }
@@ -401,13 +401,13 @@ export class Upgrades extends Rollout {
   #assess(next: Definition, survey: Survey): PendingUpgrade {
     const { replica, shared, isBegun } = this.machine;
     const own = shared.peerCode.own(replica);
-    const isClassHeld = (isBegun ? [next] : replica.versions.all).some(isHolding);
+    const isClassManual = (isBegun ? [next] : replica.versions.all).some(isManual);
     const lacks = (code: Code | undefined): boolean =>
       isBegun ? codeFor(code, next)?.previous !== codeFor(own, next)?.previous : !hasVersion(code, next);
     return {
       to: next.version,
       waitsFor: nodesWhere(survey, lacks),
-      isHeld: isClassHeld || [own, ...survey.values()].some((code) => code?.holdsUpgrades === true),
+      isHeld: isClassManual || [own, ...survey.values()].some((code) => code?.holdsUpgrades === true),
     };
   }
 
@@ -467,7 +467,7 @@ export class Upgrades extends Rollout {
   }
 }
 
-const isHolding = ({ machine }: Definition): boolean => holdsUpgrade(machine.constructor);
+const isManual = ({ machine }: Definition): boolean => hasManualUpgrade(machine.constructor);
 
 const nodesWhere = (survey: Survey, test: (code: Code | undefined) => boolean): number[] =>
   [...survey].filter(([, code]) => test(code)).map(([nodeId]) => nodeId);

@@ -35,7 +35,7 @@ export interface Outcome {
   readonly asksAgain?: boolean;
 }
 
-/** `last` is what the attempt before has waited for. Any `decision` ends a hold. Rejects as a read or a proposal in group 0 does. */
+/** `last` is what the attempt before has waited for. Any `decision` approves a manual upgrade. Rejects as a read or a proposal in group 0 does. */
 export const choose = async (
   parts: ChoiceParts,
   last?: ReleaseWait,
@@ -74,14 +74,15 @@ const attempt = async (
     const { hash, level = 1 } = survey.get(nodeId) ?? {};
     return hash !== undefined && level < (own.level ?? 1);
   };
-  const holdsUpgrades = voters.some((nodeId) => survey.get(nodeId)?.holdsUpgrades === true);
-  const held = decision === undefined && holdsUpgrades ? HELD : undefined;
+  const isManual = voters.some((nodeId) => survey.get(nodeId)?.holdsUpgrades === true);
+  const approval = decision === undefined && isManual ? AWAITS_APPROVAL : undefined;
   const early =
-    (after === 0 ? deployment(members.filter(blocksFirst)) : (deployment(voters.filter(lacks)) ?? held)) ??
-    deployment(members.filter(mayLackLevel));
+    (after === 0
+      ? deployment(members.filter(blocksFirst))
+      : (deployment(voters.filter(lacks)) ?? approval)) ?? deployment(members.filter(mayLackLevel));
   if (early !== undefined) return { waiting: early, asksAgain };
 
-  const ifAdoption = deployment(members.filter(lacks)) ?? held;
+  const ifAdoption = deployment(members.filter(lacks)) ?? approval;
   const isWanted = (): boolean => registry.number === after;
   const plan = { to: after + 1, firstIdx: last?.groupIdx, ifAdoption, decision, isWanted };
   const { made, blockedBy } = await tryEverywhere(parts, own, plan);
@@ -158,7 +159,7 @@ const keyOf = ({ groupIdx, smId }: MachineTarget): string => `${groupIdx}/${smId
 
 // What an attempt waits for
 
-const HELD: ReleaseWait = {
+const AWAITS_APPROVAL: ReleaseWait = {
   reason: 'held',
   message: 'the release is held; put it in force with `gaios machine upgrade`',
   nodeIds: [],

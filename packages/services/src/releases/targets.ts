@@ -10,7 +10,7 @@ import type { ReleasesStatus, ReleaseWait } from '../api/release-types.ts';
 import type { PeerAsker } from '../machines/trials/all-groups.ts';
 import { TrialRequests } from '../machines/trials/trial-requests.ts';
 import type { Decision } from '../machines/requests.ts';
-import { ASK_AGAIN_MS, holdsUpgrade } from '../machines/rollout.ts';
+import { ASK_AGAIN_MS, hasManualUpgrade } from '../machines/rollout.ts';
 import { choose, proposeToRegistry, readRegistry, type ChoiceParts, type Outcome } from './choice.ts';
 import { PeerReleases } from './peer-releases.ts';
 import type { ReleasedMachines } from './released-machines.ts';
@@ -58,7 +58,8 @@ export class Targets implements Due {
       return {
         hash: released.own.hash,
         level: released.own.level ?? 1,
-        holdsUpgrades: context.options.holdUpgrades || [...released.own.classes.values()].some(holdsUpgrade),
+        holdsUpgrades:
+          context.options.holdUpgrades || [...released.own.classes.values()].some(hasManualUpgrade),
         needClasses,
         ...(obstacle !== undefined && { obstacle }),
       };

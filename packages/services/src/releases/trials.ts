@@ -25,7 +25,7 @@ export interface TrialPlan extends Asking {
 }
 
 /**
- * Tries a release for each machine in each group. The trials run one after the other, since each holds its node. Never
+ * Tries a release for each machine in each group. The trials run one after the other, since each blocks its node. Never
  * rejects.
  */
 export const tryEverywhere = async (

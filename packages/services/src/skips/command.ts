@@ -9,7 +9,14 @@ import { comparePositions, invalid, type Position } from '@gaios/machine/interna
 import { GaiosError } from '@gaios/sm-base';
 import type { GivenUpHandler, SkipChoices, SkipResult } from '../api/skip-types.ts';
 import { nodesText } from '../machines/peer-code.ts';
-import { isCount, isSame, placeOf, type Place, type SkipRecord, type StuckHandler } from './ledger.ts';
+import {
+  isCount,
+  isSame,
+  handlerIdOf,
+  type HandlerId,
+  type SkipRecord,
+  type StuckHandler,
+} from './ledger.ts';
 import type { Answer, Question } from './member.ts';
 
 export interface CommandParts {
@@ -67,12 +74,12 @@ export class SkipCommand {
     const survey = await this.#round(own, { ...this.#target, step: 'ask', places: [] });
     const suspects = lastGivenUp(survey.answers);
     if (suspects.length === 0) return { outcome: 'none', handlers: [], risks: [] };
-    this.#checkNamed(suspects[0] as Place);
+    this.#checkNamed(suspects[0] as HandlerId);
     const nodeIds = new Set([...own, ...[...survey.answers.values()].flatMap((answer) => answer.nodeIds)]);
     const round = await this.#round([...nodeIds], {
       ...this.#target,
       step: 'ask',
-      places: suspects.map(placeOf),
+      places: suspects.map(handlerIdOf),
     });
     return {
       handlers: suspects.map(this.#parts.describe),
@@ -82,7 +89,7 @@ export class SkipCommand {
   }
 
   /** The survey may find another entry than the operator saw: other members may answer, or the group may have gone on. */
-  #checkNamed(found: Place): void {
+  #checkNamed(found: HandlerId): void {
     const { acceptLoss } = this.#choices;
     if (typeof acceptLoss !== 'object') return;
     const named = { instanceId: acceptLoss.instanceId, batchIndex: acceptLoss.batchIndex ?? 0 };
@@ -97,10 +104,10 @@ export class SkipCommand {
     round: Round,
   ): Promise<Pick<SkipResult, 'outcome'> & Partial<SkipResult>> {
     const { answers } = round;
-    const places = suspects.map(placeOf);
+    const handlerIds = suspects.map(handlerIdOf);
     const recorded = [...answers.values()].flatMap(({ skips }) => skips);
     const stalled = nodesWith(answers, ({ givenUp }) =>
-      givenUp.some((each) => each.nonce === places[0]?.nonce),
+      givenUp.some((each) => each.nonce === handlerIds[0]?.nonce),
     );
     // A replica that has finished the entry without one of its skips is going to reload.
     const hasAll = ({ skips }: Answer): boolean =>
@@ -112,18 +119,18 @@ export class SkipCommand {
       return { outcome: 'skipped' };
     }
     if (this.#choices.retry === true) {
-      await this.#all(stalled, { ...this.#target, step: 'retry', places });
+      await this.#all(stalled, { ...this.#target, step: 'retry', places: handlerIds });
       return { outcome: 'retried' };
     }
     if (nodesWith(answers, ({ standing }) => standing === 'finished').length > 0) {
-      await this.#all(stalled, { ...this.#target, step: 'load', places });
+      await this.#all(stalled, { ...this.#target, step: 'load', places: handlerIds });
       return { outcome: 'loaded' };
     }
-    const risks = this.#risks(places[0] as Place, round);
+    const risks = this.#risks(handlerIds[0] as HandlerId, round);
     const { acceptLoss = false } = this.#choices;
     if (risks.length > 0 && acceptLoss === false) return { outcome: 'at-risk', risks };
     const elsewhere = nodesWith(answers, ({ waitsAt }) =>
-      waitsAt.some(({ nonce }) => nonce !== places[0]?.nonce),
+      waitsAt.some(({ nonce }) => nonce !== handlerIds[0]?.nonce),
     );
     if (risks.length > 0 && acceptLoss === true && elsewhere.length > 0) {
       const unclear = `another entry has stopped ${nodesText(elsewhere)}, so name the entry whose loss you accept`;
@@ -134,7 +141,7 @@ export class SkipCommand {
   }
 
   /** Why somebody may have heard the outcome of the handler. */
-  #risks({ instanceId }: Place, { answers, missing }: Round): string[] {
+  #risks({ instanceId }: HandlerId, { answers, missing }: Round): string[] {
     const { gid, view } = this.#parts.group;
     const { configuration } = view;
     const risks = [...missing].map(([nodeId, reason]) => `node ${nodeId} cannot be asked: ${reason}`);
@@ -173,7 +180,7 @@ export class SkipCommand {
       ...[...asked.values()].flatMap(({ givenUp }) => givenUp.map(({ ballot = 0 }) => ballot)),
     );
     const ballot = (Math.floor(highest / NODE_IDS) + 1) * NODE_IDS + nodeId;
-    const promise = { ...this.#target, step: 'promise', places: suspects.map(placeOf), ballot } as const;
+    const promise = { ...this.#target, step: 'promise', places: suspects.map(handlerIdOf), ballot } as const;
     const promised = await this.#all(nodeIds, promise, asked);
     const skips = suspects.map((suspect) => chosenBefore(suspect, promised) ?? this.#proposal(suspect));
     const accepted = await this.#all(
@@ -189,7 +196,7 @@ export class SkipCommand {
   #proposal(suspect: StuckHandler): SkipRecord {
     const refusesFrom = suspect.overflow?.handlers ?? suspect.handler + 1;
     return {
-      ...placeOf(suspect),
+      ...handlerIdOf(suspect),
       gid: this.#parts.group.gid,
       ...(this.#choices.refuse === true && { refusesFrom }),
     };
@@ -251,13 +258,13 @@ const lastGivenUp = (answers: Answers): readonly StuckHandler[] => {
   return ofEntry.find((list) => list.some(({ overflow }) => overflow !== undefined)) ?? ofEntry[0] ?? [];
 };
 
-const recordedFor = (place: Place, answers: Answers): SkipRecord | undefined =>
-  [...answers.values()].flatMap(({ skips }) => skips).find((skip) => isSame(skip, place));
+const recordedFor = (handlerId: HandlerId, answers: Answers): SkipRecord | undefined =>
+  [...answers.values()].flatMap(({ skips }) => skips).find((skip) => isSame(skip, handlerId));
 
 /** The skip that an earlier command has decided, or may have. */
-const chosenBefore = (place: Place, promised: Answers): SkipRecord | undefined => {
+const chosenBefore = (handlerId: HandlerId, promised: Answers): SkipRecord | undefined => {
   const accepted = [...promised.values()]
-    .flatMap(({ givenUp }) => givenUp.filter((each) => isSame(each, place)))
+    .flatMap(({ givenUp }) => givenUp.filter((each) => isSame(each, handlerId)))
     .flatMap((each) => each.accepted ?? []);
-  return recordedFor(place, promised) ?? accepted.toSorted((a, b) => b.ballot - a.ballot)[0]?.skip;
+  return recordedFor(handlerId, promised) ?? accepted.toSorted((a, b) => b.ballot - a.ballot)[0]?.skip;
 };

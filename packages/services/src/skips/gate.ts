@@ -21,7 +21,7 @@ import type { GivenUpHandler } from '../api/skip-types.ts';
 import type { Watchdog } from '../api/watchdog.ts';
 import type { LocalMachine } from '../machines/local-machine.ts';
 import type { DurableLedger } from './durable-ledger.ts';
-import { isSame, withoutStuck, withStuck, type Ledger, type Place, type StuckHandler } from './ledger.ts';
+import { isSame, withoutStuck, withStuck, type Ledger, type HandlerId, type StuckHandler } from './ledger.ts';
 
 const ADVICE =
   'Nothing is lost meanwhile. If more such calls may follow, add --refuse. If you have removed the cause, add --retry to run the handler again';
@@ -91,7 +91,7 @@ export class Gate implements SkipSource {
    * Makes this replica wait for a checkpoint. Only a node that has finished the entry has a checkpoint of its instance,
    * or of a later one. That node may yet be lost, so this replica must be able to go on from its own disk.
    */
-  load({ groupIdx, instanceId, nonce }: Place): void {
+  load({ groupIdx, instanceId, nonce }: HandlerId): void {
     const { group } = this.machine;
     if (group.executor.awaitsCheckpoint) return;
     const detail = `another replica has finished instance ${instanceId}, and this one loads its state`;

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { decodeSkips, encodeLedger } from './ledger-file.ts';
 import { atStart, withSkips, withStuck } from './ledger.ts';
 
-const place = {
+const handlerId = {
   groupIdx: 1,
   smId: 1,
   instanceId: 10,
@@ -12,8 +12,8 @@ const place = {
   kind: 'command',
   name: 'pay',
 };
-const later = { ...place, instanceId: 12, batchIndex: 0, nonce: 'b' };
-const AT_PLACE = { instanceId: 10, batchIndex: 2 };
+const later = { ...handlerId, instanceId: 12, batchIndex: 0, nonce: 'b' };
+const AT_HANDLER = { instanceId: 10, batchIndex: 2 };
 const END_OF_LOG = { instanceId: 21, batchIndex: 0 };
 
 /** Starts one process for each way in which the one before has ended. The first process had boot 1. */
@@ -24,16 +24,16 @@ const after = (ends, first?) =>
     return atStart(ledger, { storageId: 'disk', boot, unfinished, endOf: () => 20 });
   }, first);
 
-const firstRun = { ...place, isFirstRun: true };
+const firstRun = { ...handlerId, isFirstRun: true };
 const givenUp = ({ suspects }) => suspects.filter((each) => each.isGivenUp).map((each) => each.nonce);
 
 describe('giving up', () => {
   test.each([
     ['one death', [firstRun], []],
-    ['two deaths', [firstRun, place], ['a']],
-    ['two deaths with others in between', [firstRun, later, undefined, place], ['a']],
+    ['two deaths', [firstRun, handlerId], ['a']],
+    ['two deaths with others in between', [firstRun, later, undefined, handlerId], ['a']],
     ['one death that is reported twice', [firstRun, { ...firstRun, boot: 1 }], []],
-    ['deaths in two handlers of an entry', [firstRun, { ...place, handler: 1 }], []],
+    ['deaths in two handlers of an entry', [firstRun, { ...handlerId, handler: 1 }], []],
   ])('%s', (_, ends, nonces) => expect(givenUp(after(ends))).toEqual(nonces));
 
   test.each([
@@ -41,32 +41,36 @@ describe('giving up', () => {
     ['under a class', { overflow: { handlers: 1, isReleased: false } }, []],
     ['under a class, with a promise', { overflow: { handlers: 1, isReleased: false }, ballot: 1 }, ['a']],
   ])('an overflow %s', (_, fields, nonces) => {
-    const ledger = withStuck(after([undefined]), place, () => ({ isGivenUp: true, ...fields }));
+    const ledger = withStuck(after([undefined]), handlerId, () => ({ isGivenUp: true, ...fields }));
     expect(givenUp(after([undefined], ledger))).toEqual(nonces);
   });
 
   test('another disk keeps only the skips', () => {
-    const ledger = withSkips(after([firstRun, place]), [{ ...later, gid: 7 }]);
+    const ledger = withSkips(after([firstRun, handlerId]), [{ ...later, gid: 7 }]);
     const next = atStart(ledger, { storageId: 'other', boot: 1, unfinished: undefined, endOf: () => 0 });
     expect(next).toEqual({ storageId: 'other', boot: 1, skips: ledger.skips, suspects: [], bounds: {} });
   });
 });
 
 test.each([
-  ['all have died in the handler', [firstRun, place], AT_PLACE],
-  ['the handler was given up before further restarts', [firstRun, place, undefined, undefined], AT_PLACE],
-  ['the entry was on the disk before the first death', [place, place], END_OF_LOG],
-  ['a process in between has ended elsewhere', [firstRun, undefined, place], END_OF_LOG],
-  ['the first death is not certain', [{ ...firstRun, isCertain: false }, place], END_OF_LOG],
-  ['the second death is not certain', [firstRun, { ...place, isCertain: false }], END_OF_LOG],
-  ['a process in between has got further', [firstRun, later, place], { instanceId: 12, batchIndex: 0 }],
-  ['a process has not read the ledger', [firstRun, place, { unseenBoots: 1 }], END_OF_LOG],
+  ['all have died in the handler', [firstRun, handlerId], AT_HANDLER],
+  [
+    'the handler was given up before further restarts',
+    [firstRun, handlerId, undefined, undefined],
+    AT_HANDLER,
+  ],
+  ['the entry was on the disk before the first death', [handlerId, handlerId], END_OF_LOG],
+  ['a process in between has ended elsewhere', [firstRun, undefined, handlerId], END_OF_LOG],
+  ['the first death is not certain', [{ ...firstRun, isCertain: false }, handlerId], END_OF_LOG],
+  ['the second death is not certain', [firstRun, { ...handlerId, isCertain: false }], END_OF_LOG],
+  ['a process in between has got further', [firstRun, later, handlerId], { instanceId: 12, batchIndex: 0 }],
+  ['a process has not read the ledger', [firstRun, handlerId, { unseenBoots: 1 }], END_OF_LOG],
 ])('how far earlier processes may have got if %s', (_, ends, bound) =>
   expect(after(ends).bounds[1]).toEqual(bound),
 );
 
 test('a file with a changed number, or of a newer format, is refused', () => {
-  const skips = [{ ...place, gid: 7, refusesFrom: 1 }];
+  const skips = [{ ...handlerId, gid: 7, refusesFrom: 1 }];
   const text = Buffer.from(encodeLedger(withSkips(after([undefined]), skips))).toString();
   const decode = (changed) => () => decodeSkips(Buffer.from(changed), 'skips.json');
   expect(decode(text)()).toEqual(skips);

@@ -7,18 +7,18 @@ import { comparePositions, type Position, type Skip } from '@gaios/machine/inter
 import type { UnfinishedHandler } from '../api/watchdog.ts';
 
 /** One handler of one entry. */
-export type Place = Pick<
+export type HandlerId = Pick<
   UnfinishedHandler,
   'groupIdx' | 'smId' | 'instanceId' | 'batchIndex' | 'nonce' | 'handler' | 'kind' | 'name'
 >;
 
-export interface SkipRecord extends Place, Skip {
+export interface SkipRecord extends HandlerId, Skip {
   /** The group's gid when the skip was decided. After a repair or a restore, its instance may hold another entry. */
   readonly gid: number;
 }
 
 /** A handler that this replica could not finish, or has promised not to run. */
-export interface StuckHandler extends Place {
+export interface StuckHandler extends HandlerId {
   /** How many processes have ended in it. */
   readonly deaths: number;
   /** The replica executes neither its entry nor a later one. */
@@ -53,7 +53,7 @@ export const DEATHS_MAX = 2;
 
 export const isSame = (a: Skip, b: Skip): boolean => a.nonce === b.nonce && a.handler === b.handler;
 
-export const placeOf = ({
+export const handlerIdOf = ({
   groupIdx,
   smId,
   instanceId,
@@ -62,7 +62,7 @@ export const placeOf = ({
   handler,
   kind,
   name,
-}: Place): Place => ({
+}: HandlerId): HandlerId => ({
   groupIdx,
   smId,
   instanceId,
@@ -79,11 +79,11 @@ export const boundOfLog = (end: number): Position => ({ instanceId: end + 1, bat
 /** Adds the suspect, or changes it. */
 export const withStuck = (
   ledger: Ledger,
-  place: Place,
+  handlerId: HandlerId,
   change: (known: StuckHandler) => Partial<StuckHandler>,
 ): Ledger => {
-  const known = ledger.suspects.find((each) => isSame(each, place));
-  const before = known ?? { ...placeOf(place), deaths: 0, isGivenUp: false };
+  const known = ledger.suspects.find((each) => isSame(each, handlerId));
+  const before = known ?? { ...handlerIdOf(handlerId), deaths: 0, isGivenUp: false };
   const others = ledger.suspects.filter((each) => each !== known);
   return { ...ledger, suspects: [...others, { ...before, ...change(before) }] };
 };
@@ -161,7 +161,7 @@ export const isListOf = <T>(value: unknown, isItem: (item: unknown) => item is T
 const isPosition = (value: unknown): value is Position =>
   isCount(fieldsOf(value)['instanceId']) && isCount(fieldsOf(value)['batchIndex']);
 
-export const isPlace = (value: unknown): value is Place => {
+export const isHandlerId = (value: unknown): value is HandlerId => {
   const { groupIdx, smId, handler, nonce, kind, name } = fieldsOf(value);
   const areTexts = [nonce, kind, name].every((each) => typeof each === 'string');
   return isPosition(value) && [groupIdx, smId, handler].every(isCount) && areTexts;
@@ -169,13 +169,15 @@ export const isPlace = (value: unknown): value is Place => {
 
 export const isSkipRecord = (value: unknown): value is SkipRecord => {
   const { gid, refusesFrom = 0 } = fieldsOf(value);
-  return isPlace(value) && typeof gid === 'number' && isCount(refusesFrom);
+  return isHandlerId(value) && typeof gid === 'number' && isCount(refusesFrom);
 };
 
 const isStuckHandler = (value: unknown): value is StuckHandler => {
   const { deaths, isGivenUp, ballot = 0, accepted } = fieldsOf(value);
   const hasValue = accepted === undefined || isSkipRecord(fieldsOf(accepted)['skip']);
-  return isPlace(value) && isCount(deaths) && typeof isGivenUp === 'boolean' && isCount(ballot) && hasValue;
+  return (
+    isHandlerId(value) && isCount(deaths) && typeof isGivenUp === 'boolean' && isCount(ballot) && hasValue
+  );
 };
 
 export const isLedger = (value: unknown): value is Ledger => {

@@ -4,14 +4,14 @@ import type { ControlledGroup } from '@gaios/engine/internal';
 import { comparePositions } from '@gaios/machine/internal';
 import type { DurableLedger } from './durable-ledger.ts';
 import type { Gate } from './gate.ts';
-import { DEATHS_MAX, isCount, isListOf, isPlace, isSame, isSkipRecord, withStuck } from './ledger.ts';
-import type { Ledger, Place, SkipRecord, StuckHandler } from './ledger.ts';
+import { DEATHS_MAX, isCount, isListOf, isHandlerId, isSame, isSkipRecord, withStuck } from './ledger.ts';
+import type { Ledger, HandlerId, SkipRecord, StuckHandler } from './ledger.ts';
 
 export const MEMBER_TOPIC = 'skip';
 
 export type Question = { readonly groupIdx: number; readonly smId: number } & (
-  | { readonly step: 'ask' | 'retry' | 'load'; readonly places: readonly Place[] }
-  | { readonly step: 'promise'; readonly places: readonly Place[]; readonly ballot: number }
+  | { readonly step: 'ask' | 'retry' | 'load'; readonly places: readonly HandlerId[] }
+  | { readonly step: 'promise'; readonly places: readonly HandlerId[]; readonly ballot: number }
   | { readonly step: 'accept'; readonly places: readonly SkipRecord[]; readonly ballot: number }
 );
 
@@ -41,15 +41,15 @@ export interface Answer {
 
 export const isQuestion = ({ step, places, ballot = 0 }: Readonly<Record<string, unknown>>): boolean =>
   ['ask', 'retry', 'load', 'promise', 'accept'].includes(step as string) &&
-  isListOf(places, step === 'accept' ? isSkipRecord : isPlace) &&
+  isListOf(places, step === 'accept' ? isSkipRecord : isHandlerId) &&
   isCount(ballot);
 
 /** The acceptor's rules. Returns undefined if it refuses the step, or if the step stores nothing. */
 export const ledgerAfter = (ledger: Ledger, question: Question): Ledger | undefined => {
-  const open = question.places.filter((place) => !ledger.skips.some((skip) => isSame(skip, place)));
-  const promised = open.map((place) => ledger.suspects.find((each) => isSame(each, place))?.ballot);
-  const change = (changes: (place: Place) => Partial<StuckHandler>): Ledger =>
-    open.reduce((next, place) => withStuck(next, place, () => changes(place)), ledger);
+  const open = question.places.filter((handlerId) => !ledger.skips.some((skip) => isSame(skip, handlerId)));
+  const promised = open.map((handlerId) => ledger.suspects.find((each) => isSame(each, handlerId))?.ballot);
+  const change = (changes: (handlerId: HandlerId) => Partial<StuckHandler>): Ledger =>
+    open.reduce((next, handlerId) => withStuck(next, handlerId, () => changes(handlerId)), ledger);
   if (question.step === 'retry' && promised.every((each) => each === undefined))
     return change(() => ({ isGivenUp: false, deaths: DEATHS_MAX - 1 }));
   if (!('ballot' in question)) return undefined;
@@ -57,7 +57,7 @@ export const ledgerAfter = (ledger: Ledger, question: Question): Ledger | undefi
   if (step === 'promise' && promised.every((each = 0) => each < ballot))
     return change(() => ({ isGivenUp: true, ballot }));
   if (step === 'accept' && promised.every((each) => each === ballot))
-    return change((place) => ({ accepted: { ballot, skip: place as SkipRecord } }));
+    return change((handlerId) => ({ accepted: { ballot, skip: handlerId as SkipRecord } }));
   return undefined;
 };
 
@@ -76,8 +76,8 @@ export class SkipAcceptor {
   /** Resolves when all that the answer says is durable. */
   async answer(question: Question): Promise<Answer> {
     const { gid, view, members } = this.#group;
-    const [place] = question.places;
-    const standing = place === undefined ? 'unsure' : this.#progressAt(place);
+    const [handlerId] = question.places;
+    const standing = handlerId === undefined ? 'unsure' : this.#progressAt(handlerId);
     const agrees = (standing === 'before' || standing === 'unsure') && this.#act(question);
     const answer = {
       storageId: this.#gate.machine.shared.self.storageId,
@@ -86,7 +86,7 @@ export class SkipAcceptor {
       nodeIds: members.map(({ nodeId }) => nodeId),
       givenUp: this.#gate.givenUp,
       waitsAt: this.#gate.waitsAt,
-      skips: this.#ledger.newest.skips.filter(({ nonce }) => nonce === place?.nonce),
+      skips: this.#ledger.newest.skips.filter(({ nonce }) => nonce === handlerId?.nonce),
       standing,
       agrees,
     };
@@ -94,20 +94,23 @@ export class SkipAcceptor {
     return answer;
   }
 
-  #progressAt(place: Place): EntryProgress {
+  #progressAt(handlerId: HandlerId): EntryProgress {
     const { executor, view } = this.#group;
     const { replica, serves } = this.#gate.machine;
-    if (executor.executedUpTo >= place.instanceId) return serves ? 'finished' : 'passed';
-    if (executor.holds(place.smId, place.instanceId) || replica.skipping.hasPassed(place)) return 'passed';
+    if (executor.executedUpTo >= handlerId.instanceId) return serves ? 'finished' : 'passed';
+    if (executor.contains(handlerId.smId, handlerId.instanceId) || replica.skipping.hasPassed(handlerId))
+      return 'passed';
     // A disk that is not bound may replace one that has finished the entry.
     const isSure =
-      view.bound && this.#ledger.isKept && comparePositions(this.#ledger.boundOf(place.groupIdx), place) <= 0;
+      view.bound &&
+      this.#ledger.isKept &&
+      comparePositions(this.#ledger.boundOf(handlerId.groupIdx), handlerId) <= 0;
     return isSure ? 'before' : 'unsure';
   }
 
   #act(question: Question): boolean {
     if (question.step === 'load') {
-      this.#gate.load(question.places[0] as Place);
+      this.#gate.load(question.places[0] as HandlerId);
       return true;
     }
     const next = ledgerAfter(this.#ledger.newest, question);

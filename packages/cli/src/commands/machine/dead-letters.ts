@@ -27,21 +27,21 @@ interface SettleFlags extends MachineFlags, TimedFlags {
   readonly yes?: true;
 }
 
-interface Place {
+interface LetterId {
   readonly groupIdx: number;
   readonly id: number;
 }
 
-type Letter = Place &
+type Letter = LetterId &
   Omit<WireDeadLetter, 'payload' | 'outcome'> & { readonly payload?: unknown; readonly outcome?: unknown };
 
 /** The most that a node lists, retries or drops at once. */
 const PAGE = 1_000;
 const SETTLE_MS = 30_000;
 
-const placeText = ({ groupIdx, id }: Place): string => `${groupIdx}/${id}`;
+const idText = ({ groupIdx, id }: LetterId): string => `${groupIdx}/${id}`;
 
-const addPlace = (text: string, before: readonly Place[] = []): Place[] => {
+const addId = (text: string, before: readonly LetterId[] = []): LetterId[] => {
   const [, group, id] = /^(\d{1,5})\/([1-9]\d{0,14})$/.exec(text) ?? [];
   if (id === undefined)
     throw new InvalidArgumentError(
@@ -68,12 +68,12 @@ export const registerDeadLetters: Register = (family, io) => {
       .command(action)
       .description(descriptions[action])
       .argument('<machine>', "the machine's class name or id")
-      .argument('[letters...]', 'as `dead-letters` names them', addPlace)
+      .argument('[letters...]', 'as `dead-letters` names them', addId)
       .option('--all', 'all dead letters of the machine')
       .option('--group <index>', 'with --all: only this group', parseGroup)
       .addOption(timeoutOption('time limit for each request', SETTLE_MS))
-      .action((wanted: string, places: readonly Place[], flags: SettleFlags) =>
-        settle({ action, wanted, places }, flags, io),
+      .action((wanted: string, named: readonly LetterId[], flags: SettleFlags) =>
+        settle({ action, wanted, named }, flags, io),
       );
     if (action === 'drop') command.option('--yes', 'confirm --all');
     finishAdmin(
@@ -99,7 +99,7 @@ const showLetters = async (wanted: string | undefined, flags: ListFlags, io: Cli
   if (flags.json) return io.out(`${faithfulJson({ deadLetters: letters, total, unknownGroups })}\n`);
   const rows = letters.map((each) => [
     each.machine,
-    placeText(each),
+    idText(each),
     timeText(each.failedMs),
     each.kind,
     each.name,
@@ -154,14 +154,14 @@ const decodedLetter = (groupIdx: number, { payload, outcome, ...fields }: WireDe
 interface Settling {
   readonly action: 'retry' | 'drop';
   readonly wanted: string;
-  readonly places: readonly Place[];
+  readonly named: readonly LetterId[];
 }
 
 /** `missing`: there is no such dead letter. */
-type Settled = Record<keyof DeadLettersResult | 'missing', Place[]>;
+type Settled = Record<keyof DeadLettersResult | 'missing', LetterId[]>;
 
-const settle = async ({ action, wanted, places }: Settling, flags: SettleFlags, io: CliIo): Promise<void> => {
-  if ((places.length === 0) === (flags.all === undefined))
+const settle = async ({ action, wanted, named }: Settling, flags: SettleFlags, io: CliIo): Promise<void> => {
+  if ((named.length === 0) === (flags.all === undefined))
     throw usageError('either name dead letters, or add --all');
   if (flags.group !== undefined && flags.all === undefined) throw usageError('--group needs --all');
   if (action === 'drop' && flags.all && flags.yes === undefined)
@@ -176,7 +176,7 @@ const settle = async ({ action, wanted, places }: Settling, flags: SettleFlags, 
     );
   if (flags.all) checkAllKnown(chosen);
   // The list is read first, so that what fails from now on is left alone.
-  const all = flags.all ? await lettersOf(chosen, machine, { limit: Infinity, withValues: false }) : places;
+  const all = flags.all ? await lettersOf(chosen, machine, { limit: Infinity, withValues: false }) : named;
   const stray = all.find(({ groupIdx }) => !machine.groups.includes(groupIdx));
   if (stray !== undefined)
     throw new CliError(printable(`no node that answered serves ${machine.name} in group ${stray.groupIdx}`));
@@ -202,8 +202,8 @@ const settle = async ({ action, wanted, places }: Settling, flags: SettleFlags, 
 
 const SHOWN_MAX = 20;
 
-const placesText = (places: readonly Place[]): string =>
-  `${places.slice(0, SHOWN_MAX).map(placeText).join(' ')}${places.length > SHOWN_MAX ? ' …' : ''}`;
+const idsText = (ids: readonly LetterId[]): string =>
+  `${ids.slice(0, SHOWN_MAX).map(idText).join(' ')}${ids.length > SHOWN_MAX ? ' …' : ''}`;
 
 const settledText = (
   action: Settling['action'],
@@ -214,6 +214,6 @@ const settledText = (
     `${action === 'drop' ? 'Dropped' : 'Retried'} ${counted(removed.length, 'dead letter')}${action === 'drop' ? '' : ' with success'}.\n`,
     failed.length === 0
       ? ''
-      : `Failed again, and kept: ${placesText(failed)}. ${commandFor('failures', machine)} says why.\n`,
-    missing.length === 0 ? '' : `Not found: ${placesText(missing)}.\n`,
+      : `Failed again, and kept: ${idsText(failed)}. ${commandFor('failures', machine)} says why.\n`,
+    missing.length === 0 ? '' : `Not found: ${idsText(missing)}.\n`,
   ].join('');

@@ -27,7 +27,7 @@ import {
 } from '../../machine/choose.ts';
 import { commandFor } from '../../machine/report.ts';
 
-interface Place {
+interface ChannelId {
   readonly group: number;
   readonly toGroup: number;
   readonly toMachine: number;
@@ -35,20 +35,23 @@ interface Place {
 
 interface Flags extends MachineFlags, TimedFlags {
   readonly limit: number;
-  readonly resend?: Place;
-  readonly giveUp?: Place;
+  readonly resend?: ChannelId;
+  readonly giveUp?: ChannelId;
 }
 
-type Named<T> = Place & { readonly machine: string; readonly smId: number } & Omit<T, 'groupIdx' | 'smId'>;
+type Named<T> = ChannelId & { readonly machine: string; readonly smId: number } & Omit<
+    T,
+    'groupIdx' | 'smId'
+  >;
 type Stopped = Named<StoppedChannel> & {
   readonly messages: readonly (Omit<WireMessage, 'payload'> & { readonly payload?: unknown })[];
 };
 
 const RESUME_MS = 30_000;
 
-const placeText = ({ group, toGroup, toMachine }: Place): string => `${group}/${toGroup}/${toMachine}`;
+const channelText = ({ group, toGroup, toMachine }: ChannelId): string => `${group}/${toGroup}/${toMachine}`;
 
-const parsePlace = (text: string): Place => {
+const parseChannel = (text: string): ChannelId => {
   const [, group, toGroup, toMachine] = /^(\d{1,5})\/(\d{1,5})\/(\d{1,10})$/.exec(text) ?? [];
   if (toMachine === undefined)
     throw new InvalidArgumentError(
@@ -59,7 +62,7 @@ const parsePlace = (text: string): Place => {
 
 export const registerMessages: Register = (family, io) => {
   const decision = (flags: string, description: string): Option =>
-    new Option(flags, description).argParser(parsePlace);
+    new Option(flags, description).argParser(parseChannel);
   const command = family
     .command('messages')
     .description('show the messages that are stuck or in doubt, and resume stopped channels')
@@ -85,8 +88,8 @@ export const registerMessages: Register = (family, io) => {
     )
     .addOption(timeoutOption('time limit for --resend and --give-up', RESUME_MS))
     .action((wanted: string | undefined, flags: Flags) => {
-      const place = flags.resend ?? flags.giveUp;
-      return place === undefined ? show(wanted, flags, io) : resume(wanted, place, flags, io);
+      const channel = flags.resend ?? flags.giveUp;
+      return channel === undefined ? show(wanted, flags, io) : resume(wanted, channel, flags, io);
     });
   finishAdmin(
     command,
@@ -192,7 +195,7 @@ const stoppedText = (channel: Stopped): string => {
   } = channel;
   const rows = messages.map((each) => [each.name, 'payload' in each ? lineOf(each.payload) : 'hidden']);
   const decide = (flag: string): string =>
-    commandFor('messages', { name, smId }).replace(/`$/, ` ${flag} ${placeText(channel)}\``);
+    commandFor('messages', { name, smId }).replace(/`$/, ` ${flag} ${channelText(channel)}\``);
   const loss =
     received < concluded
       ? `The receiver has lost ${counted(concluded - received, 'message')} that the sender considers delivered.`
@@ -208,24 +211,29 @@ const stoppedText = (channel: Stopped): string => {
   ].join('');
 };
 
-const resume = async (wanted: string | undefined, place: Place, flags: Flags, io: CliIo): Promise<void> => {
+const resume = async (
+  wanted: string | undefined,
+  channel: ChannelId,
+  flags: Flags,
+  io: CliIo,
+): Promise<void> => {
   if (wanted === undefined) throw usageError('name the machine that sent the messages');
-  const chosen = await choose(wanted, { ...flags, group: place.group }, io);
+  const chosen = await choose(wanted, { ...flags, group: channel.group }, io);
   const { smId } = chosen.machines[0]!;
   const resend = flags.resend !== undefined;
-  const fields = { machine: smId, ...place, resend, timeoutMs: flags.timeout };
+  const fields = { machine: smId, ...channel, resend, timeoutMs: flags.timeout };
   const options = { signal: io.signal, timeoutMs: flags.timeout };
-  const { wasStopped } = await askFirst(clientsFor(chosen.cluster, smId, place.group), (client) =>
+  const { wasStopped } = await askFirst(clientsFor(chosen.cluster, smId, channel.group), (client) =>
     client.post('/machine/resume', fields, options),
   );
   if (!wasStopped)
     throw new CliError(
-      `the channel ${placeText(place)} is not stopped. \`gaios machine messages\` lists the stopped channels`,
+      `the channel ${channelText(channel)} is not stopped. \`gaios machine messages\` lists the stopped channels`,
     );
   const fate = resend ? 'are being delivered' : 'have ended as "unknown"';
   io.out(
     flags.json
       ? jsonLine({ wasStopped })
-      : `The channel ${placeText(place)} has resumed. The messages in doubt ${fate}.\n`,
+      : `The channel ${channelText(channel)} has resumed. The messages in doubt ${fate}.\n`,
   );
 };

@@ -100,12 +100,12 @@ export class MachinePurge {
     await this.#work((slices) => files.overwrite(slices), false);
   }
 
-  async #work(body: (slices: Slices) => Promise<void>, holdsGroup: boolean): Promise<void> {
+  async #work(body: (slices: Slices) => Promise<void>, blocksGroup: boolean): Promise<void> {
     const { executor } = this.#machine.group;
     const { work, slices } = await executor.between(() => {
       const begun = executor.beginWork();
       const own = begun.slices();
-      if (holdsGroup) own.hold();
+      if (blocksGroup) own.hold();
       return { work: begun, slices: own };
     }, 0);
     try {

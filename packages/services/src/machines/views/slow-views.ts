@@ -1,5 +1,5 @@
 /**
- * Remembers which views have held this node too long. A pause of the process can make any view look slow, so a view comes
+ * Remembers which views have blocked this node too long. A pause of the process can make any view look slow, so a view comes
  * back after many quick runs in a reader. It needs ten times as many each time, since its time may depend on its argument.
  */
 

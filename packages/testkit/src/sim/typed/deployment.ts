@@ -4,7 +4,7 @@
  */
 
 import type { Definition } from '@gaios/machine';
-import { holdsUpgrade } from '@gaios/services/internal';
+import { hasManualUpgrade } from '@gaios/services/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { MachineStatus } from 'gaios';
 import { violated } from '../checkers/violation.ts';
@@ -79,9 +79,9 @@ export class Deployment implements Deployer {
   tookEffect(groupIdx: number, machine: ClassVersions, { version }: Definition): void {
     const key = `${groupIdx}/${machine.smId}`;
     if (!this.#firstVersions.has(key)) this.#firstVersions.set(key, version);
-    // A class that holds its upgrades does not begin with an old version for the sake of a voter that it cannot ask.
-    const isHolding = machine.all.some((each) => holdsUpgrade(each.machine.constructor));
-    if (isHolding && this.#firstVersions.get(key) === version) return;
+    // A class with `holdUpgrade` does not begin with an old version for the sake of a voter that it cannot ask.
+    const isManual = machine.all.some((each) => hasManualUpgrade(each.machine.constructor));
+    if (isManual && this.#firstVersions.get(key) === version) return;
     const voter = this.#restarts.voterWithout(groupIdx, (stage) => machine.at(stage).version >= version);
     if (voter !== undefined)
       violated('upgrade', `version ${version} is in force, and voter ${voter.nodeId} has never had it`);
@@ -106,7 +106,8 @@ export class Deployment implements Deployer {
       this.#lacking(
         ({ oldestVersionNeeded: oldest }, newest) => oldest !== newest && `still needs version ${oldest}`,
       );
-    const begin = (): void => void this.#parts.world.clock.setTimer(PATIENCE_MS, () => this.#endHolds());
+    const begin = (): void =>
+      void this.#parts.world.clock.setTimer(PATIENCE_MS, () => this.#approveUpgrades());
     return [
       { name: 'the old classes must no longer be needed', check: 'upgrade', begin, lacks },
       { name: 'the old classes are deleted', begin: () => this.#deleteOldClasses() },
@@ -134,7 +135,7 @@ export class Deployment implements Deployer {
   }
 
   /** After a broken transfer, a sender keeps its log for `checkpointHoldMs`. A restart shortens that wait. */
-  #endHolds(): void {
+  #approveUpgrades(): void {
     if (this.#isCleanedUp) return;
     for (const node of this.#parts.world.living)
       if (!this.#needsOnlyNewest(node)) this.#restarts.install(node, this.#last);

@@ -4,9 +4,9 @@ import { ENTRIES_MAX, pathOf, stepOf, type Container } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';
 
 /** A container, and the way by which the handler first came to it. The root has no parent. */
-export interface Place {
+export interface PathNode {
   readonly kind: Container;
-  readonly parent: Place | undefined;
+  readonly parent: PathNode | undefined;
   /** In the parent: the key, the position in an array or a set, or a `KeyPosition`. */
   readonly at: unknown;
 }
@@ -27,22 +27,22 @@ const stepInto = ([kind, at]: readonly [Container, unknown]): string => {
   return at instanceof KeyPosition ? stepOf(kind, 2 * at.index, undefined) : '.get(…)';
 };
 
-export const pathTo = (parent: Place | undefined, at: unknown): string => {
+export const pathTo = (parent: PathNode | undefined, at: unknown): string => {
   const steps: [Container, unknown][] = [];
-  for (let place = parent, key = at; place !== undefined; key = place.at, place = place.parent)
-    steps.push([place.kind, key]);
+  for (let node = parent, key = at; node !== undefined; key = node.at, node = node.parent)
+    steps.push([node.kind, key]);
   return pathOf('state', steps.toReversed(), stepInto);
 };
 
-export const notEncodable = (parent: Place | undefined, at: unknown, reason: string): GaiosError => {
+export const notEncodable = (parent: PathNode | undefined, at: unknown, reason: string): GaiosError => {
   const path = pathTo(parent, at);
   return new GaiosError('NOT_ENCODABLE', `${path} cannot be encoded: ${reason}`, { facts: { path } });
 };
 
 /** @throws GaiosError VALUE_TOO_LARGE */
-export const checkCount = (place: Place, count: number): void => {
+export const checkCount = (node: PathNode, count: number): void => {
   if (count <= ENTRIES_MAX) return;
-  const path = pathTo(place.parent, place.at);
+  const path = pathTo(node.parent, node.at);
   throw new GaiosError('VALUE_TOO_LARGE', `${path} is too large: the limit is ${ENTRIES_MAX} entries`, {
     facts: { path, limit: ENTRIES_MAX },
   });
