@@ -53,14 +53,15 @@ export class LogCursor {
     else if (end !== undefined && !isSamePoint(position!, this.point)) {
       const isAtEnd = isSamePoint(end, this.point);
       if (isAtEnd) this.#reach(end, this.point);
-      // The gap does not matter to a cursor that has started from a backup after it.
+      // The log has a gap between `end` and `position`. A cursor that has started from a later backup misses nothing.
       if (isAtEnd || (end.instanceId < this.point.instanceId && this.point.instanceId < position!.instanceId))
         throw this.#error(
           `has a gap after instance ${this.point.instanceId}; later times need a later backup`,
           { isGap: true },
         );
     }
-    // A piece that ends before the cursor cannot show whether the misfit counts.
+    // An earlier piece did not fit, and `#reach` throws its error unless this piece agrees with the cursor. A piece that
+    // ends before the cursor can neither agree nor disagree, so it is skipped.
     if (this.#misfit !== undefined && position !== undefined && position.instanceId < this.point.instanceId)
       return [];
     const entries = run === undefined ? [] : this.#newIn(run);

@@ -7,21 +7,18 @@ import { GaiosError, type Clock } from '@gaios/sm-base';
 import {
   type EventRows,
   type GroupState,
-  limited,
   type NodeContext,
   reasonOf,
   type Telemetry,
-  TIMEOUT_MAX_MS,
 } from '@gaios/engine/internal';
-import { BACKUP_DEFAULTS, backupViolations } from '../api/backup-options.ts';
+import { backupViolations } from '../api/backup-options.ts';
 import type { ArchiverParts, LogArchiver } from '../archive/archiver.ts';
 import { openArchiveStore } from '../archive/store.ts';
 import type { BackupAnswer, BackupRequest, SourceGroup } from './requests.ts';
 import type { BackupEvents, BackupOptions, BackupResult, BackupSchedule } from '../api/backup-types.ts';
 import { backUpTo, type Sources } from './destination.ts';
-import { examinationMs, TOO_OLD_TO_EXAMINE } from './examination.ts';
 import { BackupResponder, type BackupResponderParts } from './responder.ts';
-import { PAUSE_ANSWER_MS } from './pause.ts';
+import { nodeSource, type NodeSourceParts } from './node-source.ts';
 import type { BackupSource, RunningCluster } from './ports.ts';
 import { Schedule, type ScheduleParts } from './schedule.ts';
 import { DESTINATION, openSeries, type GivenDestination } from './series.ts';
@@ -56,15 +53,11 @@ export interface NodeBackupsParts extends BackupResponderParts {
   readonly newArchiver: (parts: ArchiverParts) => LogArchiver;
 }
 
-/** How long to wait for a node in each step of a backup, except for the making of a checkpoint. */
-const ANSWER_MS = 60_000;
 /**
  * How long the schedule waits for a peer to connect or answer. After that, it assumes that the peer is making no
  * backup.
  */
 const PEER_MS = 5_000;
-/** How often a node is asked whether it is still making a checkpoint. Messages may be paused for all that time. */
-const ASK_AGAIN_MS = 10_000;
 
 const eventRows: EventRows<BackupEvents> = {
   backupMade: { message: 'backup made', level: 'info' },
@@ -257,60 +250,14 @@ export class NodeBackups {
     };
   }
 
-  async #source(nodeId: number, { timeoutMs: makeMs, signal }: SourceOptions): Promise<BackupSource> {
-    const ask = (asked: BackupRequest, timeoutMs = ANSWER_MS): Promise<BackupAnswer> => {
-      const request = { ...asked, by: this.#parts.nodeId };
+  #source(nodeId: number, { timeoutMs: checkpointTimeoutMs, signal }: SourceOptions): Promise<BackupSource> {
+    const { nodeId: by, clock, askPeer } = this.#parts;
+    const ask: NodeSourceParts['ask'] = (request, timeoutMs) => {
+      if (nodeId === by) return this.responder.answer({ ...request, by }, timeoutMs, signal);
+      // An aborted backup still closes its checkpoints, and ends its pauses.
       const cleansUp = request.step === 'close' || request.forMs === 0;
-      return nodeId === this.#parts.nodeId
-        ? this.responder.answer(request, timeoutMs, signal)
-        : this.#parts.askPeer(nodeId, request, { timeoutMs, ...(!cleansUp && { signal }) });
+      return askPeer(nodeId, { ...request, by }, { timeoutMs, ...(!cleansUp && { signal }) });
     };
-    // The node applies the limit. Asking it now and then finds a lost message, and a node that is too old for that.
-    const make = async (groupIdx: number): Promise<BackupAnswer> => {
-      if (makeMs !== undefined) return ask({ step: 'make', groupIdx }, makeMs);
-      const idleMs = BACKUP_DEFAULTS.checkpointTimeoutMs;
-      const made = ask({ step: 'make', groupIdx, idleMs }, TIMEOUT_MAX_MS);
-      const within = (timeoutMs: number): Promise<BackupAnswer> =>
-        limited(this.#parts.clock, made, { timeoutMs, facts: { groupIdx } });
-      let isOver = false;
-      made.catch(() => (isOver = true));
-      for (let waitedMs = ASK_AGAIN_MS; ; waitedMs += ASK_AGAIN_MS) {
-        const answer = await within(ASK_AGAIN_MS).catch(() => undefined);
-        if (answer !== undefined || isOver) return made;
-        const { making } = await ask({ step: 'groups', groupIdx });
-        if (!(making?.includes(groupIdx) ?? waitedMs < idleMs)) return within(PEER_MS);
-      }
-    };
-    const bytesOf = ({ bytes }: BackupAnswer): Uint8Array => {
-      if (bytes !== undefined && bytes.length > 0) return bytes;
-      throw new GaiosError('CHECKPOINT_FAILED', `node ${nodeId} did not answer with a checkpoint`);
-    };
-    return {
-      name: `node ${nodeId}`,
-      groups: (await ask({ step: 'groups', groupIdx: 0 })).groups ?? [],
-      checkpoint: async (groupIdx) => (await make(groupIdx)).made!,
-      pause: async (groupIdx, pause) =>
-        (await ask({ step: 'pause', groupIdx, ...pause }, PAUSE_ANSWER_MS)).mark,
-      open: async (groupIdx, id, { examine, bytes: total }) => {
-        const opened = await ask({ step: 'open', groupIdx, id, examine }, ANSWER_MS + examinationMs(total));
-        let file = -1;
-        return {
-          sealed: bytesOf(opened),
-          examined: examine ? (opened.examined ?? { skipped: TOO_OLD_TO_EXAMINE }) : undefined,
-          async *read({ size }) {
-            file++;
-            for (let offset = 0; offset < size;) {
-              const bytes = bytesOf(await ask({ step: 'read', groupIdx, id, file, offset })).subarray(
-                0,
-                size - offset,
-              );
-              offset += bytes.length;
-              yield bytes;
-            }
-          },
-          close: () => void ask({ step: 'close', groupIdx, id }).catch(() => {}),
-        };
-      },
-    };
+    return nodeSource({ nodeId, ask, clock, checkpointTimeoutMs });
   }
 }
