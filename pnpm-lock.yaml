@@ -229,6 +229,9 @@ importers:
       '@gaios/transport-ws':
         specifier: workspace:*
         version: link:../packages/transport-ws
+      '@hono/node-server':
+        specifier: 1.19.20
+        version: 1.19.20(hono@4.13.28)
       '@opentelemetry/api':
         specifier: ~1.9.0
         version: 1.9.1
@@ -241,6 +244,9 @@ importers:
       gaios:
         specifier: workspace:*
         version: link:../packages/node
+      hono:
+        specifier: 4.13.28
+        version: 4.13.28
       prom-client:
         specifier: ^15.1.3
         version: 15.1.3

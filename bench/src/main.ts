@@ -32,6 +32,7 @@ import { runParts } from './parts/run.ts';
 import { needsNamespace, runInNamespace } from './peers/namespace.ts';
 import { describeMachine, isMemory, type Machine } from './report/machine.ts';
 import { baselineLines, machineText, toJson, toMarkdown, toText, type Report } from './report/report.ts';
+import { runShop } from './shop/run.ts';
 import { runStart } from './start/run.ts';
 import { runThreads } from './threads/run.ts';
 
@@ -47,6 +48,7 @@ interface Found {
 type Run = (plan: Plan, builds: readonly Build[], found: Found) => Promise<string[] | void>;
 
 const runs: Record<Suite, Run> = {
+  shop: (plan, builds, { comparisons }) => runShop(plan, builds, comparisons),
   bank: (plan, builds, { comparisons }) => runBank(plan, builds, comparisons),
   cluster: async (plan, builds, { samples, comparisons, loopCostNs }) => {
     const remarks = await compareCluster(plan, builds, comparisons);

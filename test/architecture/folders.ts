@@ -330,6 +330,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     kv: ['harness', 'bare', 'cluster', 'peers'],
     machine: ['harness', 'cluster'],
     clients: ['harness', 'cluster', 'peers', 'machine'],
+    shop: ['harness', 'peers', 'clients', 'http', 'start'],
     bank: ['harness', 'peers', 'clients'],
     live: ['harness', 'cluster', 'clients'],
     jobs: ['harness', 'peers', 'clients'],
@@ -346,6 +347,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     report: ['harness'],
     '.': [
       'harness',
+      'shop',
       'overload',
       'threads',
       'report',

@@ -4,9 +4,8 @@ import { serverWithCallers, withCallers, type Callers } from '../clients/callers
 import type { Build } from '../harness/builds.ts';
 import type { Comparisons } from '../harness/comparisons.ts';
 import type { Plan } from '../harness/plan.ts';
-import { leftOut, packageVersion, programVersion } from '../harness/programs.ts';
 import { compareInTurns, ownSides, type Running, type Side } from '../harness/turns.ts';
-import { startPostgres } from '../peers/postgres.ts';
+import { postgresOf, startPostgres } from '../peers/postgres.ts';
 import { CALLERS_MAX } from './bank.ts';
 import type { Work } from './caller-child.ts';
 import type { GaiosTarget } from './gaios.ts';
@@ -84,16 +83,10 @@ export const runBank = async (
 ): Promise<string[]> => {
   const rows = ROWS.filter(({ id, stores }) => stores.some((store) => plan.wants(`${id}/${store}`)));
   if (rows.length === 0) return [];
-  const { postgres, pg } = plan.peers;
-  const hasPeer = postgres !== undefined && pg !== undefined;
-  const remarks = hasPeer
-    ? [
-        `PostgreSQL ${programVersion(postgres)}: a primary and two standbys with quorum commit, asked through pg ${packageVersion(pg, 'pg')}.`,
-      ]
-    : leftOut(plan, 'PostgreSQL', ['postgres', 'pg']);
+  const { peer, remarks } = postgresOf(plan);
   const sides = [
     ...STORES.flatMap((store) => gaiosSides(plan, builds, store)),
-    ...(hasPeer ? WAYS.map((way) => postgresSide(plan, postgres, pg, way)) : []),
+    ...(peer === undefined ? [] : WAYS.map((way) => postgresSide(plan, peer.program, peer.packages, way))),
   ];
   await compareInTurns(plan, rows, sides, comparisons);
   return remarks;

@@ -16,6 +16,13 @@ const answers = async (address: string): Promise<boolean> => {
   return true;
 };
 
+interface Launch {
+  /** The file of the command `gaios`. Default: that of the build's workspace. */
+  readonly command?: string;
+  /** More environment variables for the node with that index. */
+  readonly variablesOf?: (at: number) => NodeJS.ProcessEnv;
+}
+
 /**
  * Starts the nodes of a cluster. Without a `module`, they serve the recipes. A client learns the other nodes from the
  * one at `address`.
@@ -25,6 +32,7 @@ export const startGaiosServers = async (
   parentFolder: string,
   module?: URL,
   flags: Readonly<Record<string, string | number>> = {},
+  { command = commandOf(build), variablesOf }: Launch = {},
 ): Promise<{ servers: Servers; address: string }> => {
   // Only a process that exits in order writes its profile.
   const servers = new Servers(parentFolder, build.cpuProfiles === undefined ? {} : { stopSignal: 'SIGTERM' });
@@ -41,13 +49,14 @@ export const startGaiosServers = async (
       'clients-address': addresses[at],
       ...flags,
     };
-    servers.spawn(build.node?.program ?? process.execPath, [
+    const args = [
       ...flagsOf(build, `node ${nodeId}`),
-      commandOf(build),
+      command,
       'serve',
       ...(module === undefined ? [] : [fileURLToPath(build.programOf?.(module) ?? module)]),
       ...Object.entries(options).flatMap(([name, value]) => [`--${name}`, String(value)]),
-    ]);
+    ];
+    servers.spawn(build.node?.program ?? process.execPath, args, variablesOf?.(at));
   }
   for (const address of addresses) await servers.until(`${address} accepts clients`, () => answers(address));
   return { servers, address: addresses[0]! };

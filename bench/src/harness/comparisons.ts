@@ -85,6 +85,12 @@ type Aim = readonly [row: string, of: Figure, bound: number];
  * it.
  */
 const aims: Readonly<Record<string, readonly Aim[]>> = {
+  PostgreSQL: [
+    ['shop/order/c50', 'rate', 2.5],
+    ['shop/list/c50', 'rate', 1.3],
+    ['shop/order/c1', 'rate', 1],
+    ['shop/list/c1', 'rate', 0.8],
+  ],
   'PostgreSQL, procedure': [
     ['bank/hot/memory', 'rate', 10],
     ['bank/hot/sqlite', 'rate', 6],

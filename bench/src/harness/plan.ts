@@ -9,6 +9,7 @@ import { LAST_RELEASE } from './release.ts';
 import { targets } from './targets.ts';
 
 export const suites = [
+  'shop',
   'bank',
   'cluster',
   'kv',
@@ -87,7 +88,7 @@ export interface Plan {
 export const usage = `pnpm bench [headline] [${suites.join('] [')}] [options]
   Without a suite or a row: the published rows in turns with the last release, and the
   bounds of behaviour, in ten minutes at most.
-  headline: the tables of docs/benchmarks.md, in about twenty minutes.
+  headline: the tables of docs/benchmarks.md, in about twenty-five minutes.
   --quick         a smoke run; targets are printed, not judged
   --only ROW      only rows whose name contains ROW, or ends with it if a $ follows;
                   may be repeated. memory: 1,000 clients for five minutes
@@ -105,8 +106,8 @@ export const usage = `pnpm bench [headline] [${suites.join('] [')}] [options]
   --alone         leave out the peers, and propose where it serves for comparison
   --dir FOLDER    a folder on the disk to measure; default: that for temporary files
 Peers run only if you name them, by a flag or by a variable such as BENCH_ETCD:
-  --postgres PROGRAM  bank; initdb and pg_basebackup are beside it
-  --pg FOLDER         bank; the folder has pg in its node_modules
+  --postgres PROGRAM  shop and bank; initdb and pg_basebackup are beside it
+  --pg FOLDER         shop and bank; the folder has pg in its node_modules
   --etcd PROGRAM      clients
   --h2load PROGRAM    clients: a second, native client for etcd
   --bullmq FOLDER     jobs; the folder has bullmq and ioredis in its node_modules
@@ -142,6 +143,7 @@ const published = [
 ];
 /** The rows of `bench headline`, which docs/benchmarks.md publishes. Each list is one table, and the most important come first. */
 export const headline: readonly (readonly string[])[] = [
+  ['shop/order/c50', 'shop/list/c50', 'shop/order/c1', 'shop/list/c1'],
   [
     ...['hot', 'even', 'shared', 'one', 'read'].flatMap((work) => [
       `bank/${work}/memory`,
@@ -160,6 +162,7 @@ export const headline: readonly (readonly string[])[] = [
 /** The rows of `cluster` that suit phxpaxos. */
 const near = ['cluster/g20/c100/near', 'cluster/g100/c100/near'];
 const peersBySuite: Partial<Record<Suite, readonly Peer[]>> = {
+  shop: ['postgres', 'pg'],
   bank: ['postgres', 'pg'],
   cluster: ['phxpaxos'],
   kv: ['redisraft', 'redis'],

@@ -3,6 +3,7 @@
  * share the cores with the servers. Node's own client would take more time for a call than the server does.
  */
 
+import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 
 export interface HttpAnswer {
@@ -48,14 +49,21 @@ export class HttpConnection {
     this.#socket.destroy();
   }
 
-  request(path: string, json: string): Promise<HttpAnswer> {
+  async opened(): Promise<void> {
+    if (this.#socket.connecting) await once(this.#socket, 'connect');
+  }
+
+  /** Without `json`, it is a GET. `header` is a line such as `name: value`. */
+  request(path: string, json?: string, header?: string): Promise<HttpAnswer> {
+    const head = `${path} HTTP/1.1\r\nhost: ${this.#address}\r\n${header === undefined ? '' : `${header}\r\n`}`;
     return new Promise((resolve, reject) => {
       if (!this.#socket.writable) throw new Error('the connection has closed');
       this.#waiting = { resolve, reject };
       this.#received = '';
       this.#socket.write(
-        `POST ${path} HTTP/1.1\r\nhost: ${this.#address}\r\ncontent-type: application/json\r\n` +
-          `content-length: ${json.length}\r\n\r\n${json}`,
+        json === undefined
+          ? `GET ${head}\r\n`
+          : `POST ${head}content-type: application/json\r\ncontent-length: ${json.length}\r\n\r\n${json}`,
       );
     });
   }

@@ -17,21 +17,35 @@ export interface PostgresClient {
   end(): Promise<void>;
 }
 
+export interface PooledClient extends PostgresClient {
+  release(): void;
+}
+
+export interface PostgresPool extends PostgresClient {
+  connect(): Promise<PooledClient>;
+}
+
 interface Pg {
   Client: new (options: object) => PostgresClient & { connect(): Promise<unknown> };
+  Pool: new (options: object) => PostgresPool;
 }
 
 export const USER = 'bench';
 
-export const connectPostgres = async ({
-  packages,
-  port,
-  password,
-}: PostgresAddress): Promise<PostgresClient> => {
-  const { Client } = requireFrom(packages)('pg') as Pg;
-  // Whatever is left out here, `pg` takes from variables such as PGOPTIONS.
+const pgOf = ({ packages }: PostgresAddress): Pg => requireFrom(packages)('pg') as Pg;
+
+/** Whatever is left out here, `pg` takes from variables such as PGOPTIONS. */
+const optionsOf = ({ port, password }: PostgresAddress): object => {
   const fixed = { host: '127.0.0.1', database: 'postgres', ssl: false, options: '-c synchronous_commit=on' };
-  const client = new Client({ ...fixed, port, user: USER, password });
+  return { ...fixed, port, user: USER, password };
+};
+
+export const connectPostgres = async (address: PostgresAddress): Promise<PostgresClient> => {
+  const client = new (pgOf(address).Client)(optionsOf(address));
   await client.connect();
   return client;
 };
+
+/** Its connections stay open while the other side has its turn. */
+export const poolOf = (address: PostgresAddress, max: number): PostgresPool =>
+  new (pgOf(address).Pool)({ ...optionsOf(address), max, idleTimeoutMillis: 0 });

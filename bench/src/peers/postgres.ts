@@ -7,6 +7,8 @@ import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { appendFileSync, chownSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { Plan } from '../harness/plan.ts';
+import { leftOut, packageVersion, programVersion } from '../harness/programs.ts';
 import { orStop } from '../harness/turns.ts';
 import { freePorts } from '../harness/work-dir.ts';
 import { connectPostgres, USER, type PostgresAddress } from './postgres-client.ts';
@@ -40,6 +42,17 @@ const valueOf = async (address: PostgresAddress, query: string): Promise<unknown
   } finally {
     await client.end();
   }
+};
+
+/** The PostgreSQL that the user has named, if any, and what the report says about it. */
+export const postgresOf = (
+  plan: Pick<Plan, 'peers' | 'alone'>,
+): { peer?: { program: string; packages: string }; remarks: string[] } => {
+  const { postgres: program, pg: packages } = plan.peers;
+  if (program === undefined || packages === undefined)
+    return { remarks: leftOut(plan, 'PostgreSQL', ['postgres', 'pg']) };
+  const remark = `PostgreSQL ${programVersion(program)}: a primary and two standbys with quorum commit, asked through pg ${packageVersion(packages, 'pg')}.`;
+  return { peer: { program, packages }, remarks: [remark] };
 };
 
 /** `initdb` and `pg_basebackup` must be beside `program`. */

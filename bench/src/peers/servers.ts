@@ -68,8 +68,12 @@ export class Servers {
     await promisify(execFile)(program, args, { ...this.#options, timeout: START_MS });
   }
 
-  spawn(program: string, args: readonly string[]): ChildProcessWithoutNullStreams {
-    const server = spawn(program, args, this.#options);
+  spawn(
+    program: string,
+    args: readonly string[],
+    variables: NodeJS.ProcessEnv = {},
+  ): ChildProcessWithoutNullStreams {
+    const server = spawn(program, args, { ...this.#options, env: { ...this.#options.env, ...variables } });
     const keep = (said: Buffer | string): void => {
       this.#output = (this.#output + said.toString()).slice(-OUTPUT_KEPT);
     };
@@ -95,6 +99,12 @@ export class Servers {
     }
     await this.stop();
     throw new Error(`waited in vain until ${what}\n${this.#output}`);
+  }
+
+  /** Waits until an HTTP server on loopback gives any answer. */
+  untilHttp(port: number): Promise<void> {
+    const ask = (): Promise<Response> => fetch(`http://127.0.0.1:${port}/`, { method: 'HEAD' });
+    return this.until(`port ${port} answers`, () => ask().then(() => true));
   }
 
   async stop(): Promise<void> {

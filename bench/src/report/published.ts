@@ -6,6 +6,10 @@ import type { Machine } from './machine.ts';
 
 /** A row without a title shows its name. */
 const titles: Readonly<Record<string, string>> = {
+  'shop/order/c50': 'orders with their payments, 50 callers',
+  'shop/list/c50': "a user's list of orders, 50 callers",
+  'shop/order/c1': 'orders with their payments, one caller',
+  'shop/list/c1': "a user's list of orders, one caller",
   'bank/hot/memory': 'hot accounts, in memory',
   'bank/hot/sqlite': 'hot accounts, on SQLite',
   'bank/even/memory': 'even accounts, in memory',

@@ -196,11 +196,11 @@ describe('the command line', () => {
     expect(['cluster/g1/c1', 'cluster/g1/c10'].map(plan.wants)).toEqual([true, false]);
   });
 
-  test('headline has a step for each table, PostgreSQL first, and three rounds of three seconds', () => {
+  test('headline has a step for each table, the template first, and three rounds of three seconds', () => {
     const { steps, rounds, turns, turnMs, measureMs } = parsePlan(['headline']);
     const rows = [...headline.flat(), 'cluster/g20/c100', 'machine/idle/cpu'];
     expect(steps.map(({ wants }) => rows.filter(wants))).toEqual(headline);
-    expect(steps[0]?.suite).toBe('bank');
+    expect(steps[0]?.suite).toBe('shop');
     expect([rounds, turns * turnMs, measureMs]).toEqual([3, 3_000, 3_000]);
   });
 

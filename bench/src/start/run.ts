@@ -2,18 +2,16 @@
 
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import type { Plan } from '../harness/plan.ts';
 import { buildRelease, LAST_RELEASE } from '../harness/release.ts';
 import { noFigures, type Samples } from '../harness/samples.ts';
 import { median } from '../harness/statistics.ts';
 import { freePorts, makeFolder } from '../harness/work-dir.ts';
+import { installGaios, INSTALLED_COMMAND as GAIOS, THIS_CHECKOUT } from './install.ts';
 
-const THIS_CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
-const GAIOS = 'node_modules/gaios/dist/bin.js';
 const COUNTER = `import { StrictMachine } from 'gaios';
   export class Counter extends StrictMachine {
     static smId = 1;
@@ -24,11 +22,7 @@ const COUNTER = `import { StrictMachine } from 'gaios';
 /** Returns a project that has the checkout as its package `gaios`. */
 const projectOf = (checkout: string, parent: string): string => {
   const project = makeFolder(parent);
-  const gaios = join(project, 'node_modules/gaios');
-  cpSync(join(checkout, 'package.json'), join(gaios, 'package.json'));
-  symlinkSync(join(checkout, 'node_modules'), join(gaios, 'node_modules'));
-  const script = "import('./scripts/assemble.mjs').then(({ assemble }) => assemble(process.argv[1]))";
-  execFileSync(process.execPath, ['-e', script, join(gaios, 'dist')], { cwd: checkout });
+  installGaios(checkout, project);
   writeFileSync(join(project, 'counter.mjs'), COUNTER);
   writeFileSync(
     join(project, 'server.mjs'),
