@@ -1,3 +1,4 @@
+import inspector from 'node:inspector';
 import { availableParallelism } from 'node:os';
 
 /** `npm test` runs the quick tests and `test:long` and `test:full` the others. Jest by itself finds both. */
@@ -25,15 +26,16 @@ export default {
         swcrc: false,
         jsc: { parser: { syntax: 'typescript' }, target: 'es2023' },
         module: { type: 'es6' },
-        sourceMaps: 'inline',
+        // Only a debugger needs them in the code, which they make three times as long.
+        sourceMaps: inspector.url() === undefined ? true : 'inline',
       },
     ],
   },
   // Jest would leave one core of two idle; tests that run real processes leave enough of both.
   maxWorkers: Math.max(2, Math.floor(availableParallelism() / 2)),
-  // A worker keeps the modules of every test file that it has run, some 10 MB each, and would run out of memory near the
-  // end. So it is replaced when it has grown this much. Nodes that run in a worker share its heap, and at a fifth of the
-  // limit they add a warning to their status.
+  // On Node 20, a worker keeps the modules of every test file that it has run, some 10 MB each, and would run out of
+  // memory near the end. So it is replaced when it has grown this much. Nodes that run in a worker share its heap, and at
+  // a fifth of the limit they add a warning to their status.
   workerIdleMemoryLimit: '400MB',
   // A bound for what hangs, not a promise: shared machines pause for seconds.
   testTimeout: 30_000,

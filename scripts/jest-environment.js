@@ -3,6 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { createRequire } from 'node:module';
 import vm from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
+import { cacheCodeOf } from './jest-code-cache.js';
 
 /** The storages that the present test file has enabled. Jest itself makes one for each file, and never disables it. */
 const storages = new Set();
@@ -23,6 +24,8 @@ const resetSqlite = () => {
 };
 
 export default class Environment extends TestEnvironment {
+  #endCaching;
+
   /**
    * Jest's global object is a proxy behind interceptors, so each use of `Math` or `Map` takes a hundred times as long as
    * in plain Node. This makes it an ordinary object.
@@ -35,11 +38,14 @@ export default class Environment extends TestEnvironment {
     } finally {
       vm.createContext = createContext;
     }
+    // Cached bytecode has no counters for coverage.
+    if (!config.globalConfig.collectCoverage) this.#endCaching = cacheCodeOf(this.getVmContext());
   }
 
   /** Node 20 visits every enabled storage for every promise, so a worker would get slower with each file. */
   async teardown() {
     await super.teardown();
+    this.#endCaching?.();
     for (const storage of storages) storage.disable();
     storages.clear();
     resetSqlite();
