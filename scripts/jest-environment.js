@@ -7,8 +7,7 @@ import { cacheCodeOf } from './jest-code-cache.js';
 
 /** The storages that the present test file has enabled. Jest itself makes one for each file, and never disables it. */
 const storages = new Set();
-// oxlint-disable-next-line typescript/unbound-method -- it is applied to its own storage below
-const { run } = AsyncLocalStorage.prototype;
+const run = Reflect.get(AsyncLocalStorage.prototype, 'run');
 AsyncLocalStorage.prototype.run = function (...args) {
   storages.add(this);
   return run.apply(this, args);
