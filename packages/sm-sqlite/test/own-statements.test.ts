@@ -32,8 +32,8 @@ const statementsOf = (body) => {
   return statements;
 };
 
-/** Returns a function that makes the session's next entry. */
-const sessionOn = (log, nonce) => {
+/** Returns a function that makes the session's next entry. `floorAfter` gets the number of the last command. */
+const sessionOn = (log, nonce, floorAfter = () => 1) => {
   log.nonce = nonce;
   const open = [{ ...log.entry(), kind: 'open' }];
   const session = nonceOf(log.encoded(open)[0][0]);
@@ -41,9 +41,10 @@ const sessionOn = (log, nonce) => {
   let number = 0;
   return (...bodies) => {
     const entry = log.entry(...bodies);
+    const floor = floorAfter(number);
     return {
       ...entry,
-      commands: entry.commands.map((each) => ({ ...each, session, number: ++number, floor: 1 })),
+      commands: entry.commands.map((each) => ({ ...each, session, number: ++number, floor })),
     };
   };
 };
@@ -73,6 +74,56 @@ test('after a batch, neither reads nor the next entry read the header again', ()
   log.call(note);
   const statements = statementsOf(() => [log.value('SELECT 1'), log.call(note), log.value('SELECT 1')]);
   expect(statements.filter((sql) => sql.includes('FROM gaios_header'))).toEqual([]);
+});
+
+test('within a batch, each entry has the header of the one before, and does not read it', () => {
+  const log = begun();
+  log.call(note);
+  const opens = [1, 2, 3].flatMap((nonce) => {
+    log.nonce = nonce;
+    return log.encoded([{ ...log.entry(), kind: 'open' }])[0];
+  });
+  const [, contexts] = log.encoded(opens.map(() => log.entry()));
+  const statements = statementsOf(() => log.machine.executeBatch(opens, contexts));
+  expect(statements.filter((sql) => sql.includes('FROM gaios_header'))).toEqual([]);
+  log.restart();
+  expect(log.replica.header(0).sessions).toBe(3);
+});
+
+test.each([
+  ['all', 1, 4],
+  ['all but one', 0, 5],
+])('a command that confirms %s of the replies frees their bytes', (_, ahead, count) => {
+  const log = begun();
+  const entry = sessionOn(log, 1, (last) => Math.max(1, last + ahead));
+  for (const length of [10, 200, 3_000]) log.batch([entry(() => 'x'.repeat(length))]);
+  const statements = statementsOf(() => log.batch([entry(() => 'y')]));
+  expect(statements.filter((sql) => /gaios_(sessions|replies)/.test(sql))).toHaveLength(count);
+  const bytes = log.value('SELECT total(length(value)) FROM gaios_replies');
+  expect(bytes).toBe(ahead === 1 ? 2 : 3_005);
+  expect([log.value('SELECT bytes FROM gaios_sessions'), log.replica.header(0).sessionBytes]).toEqual([
+    bytes,
+    bytes,
+  ]);
+});
+
+test('no statement that sorts has a parameter for which SQLite would compile it in each run', () => {
+  const log = begun();
+  const statements = statementsOf(() =>
+    log.replica.read(0, (store) => {
+      const table = store.table('any');
+      return [
+        table.first(1),
+        table.lastRank(),
+        store.oldestSession('me'),
+        store.timersNamed('any'),
+        store.countTimersDue(0, 1),
+      ];
+    }),
+  );
+  statements.push(...statementsOf(() => begun()).filter((sql) => sql.includes('INTO gaios_rows')));
+  expect(statements.length).toBeGreaterThan(5);
+  expect(statements.filter((sql) => /(=|LIMIT) [?:]/.test(sql))).toEqual([]);
 });
 
 test('a change of a header that is not written reaches no entry', () => {

@@ -119,7 +119,9 @@ export const kindOf = (value: Uint8Array): Kind | undefined => FORMAT_2.kinds[va
 
 /** The nonce of an entry, as 32 hex digits. */
 export const nonceOf = (value: Uint8Array): string =>
-  Array.from(value.subarray(NONCE_AT, SEED_AT), (byte) => byte.toString(16).padStart(2, '0')).join('');
+  value.subarray(NONCE_AT, SEED_AT).reduce((text, byte) => text + HEX[byte]!, '');
+
+const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
 
 /** The seed of an entry of format 2. It is no part of any id, so callers cannot predict what handlers draw from it. */
 export const seedOf = (value: Uint8Array): Uint8Array => value.subarray(SEED_AT, SEED_END);

@@ -177,8 +177,8 @@ export class Outcomes implements Store {
     return this.#store.reply(id, number);
   }
 
-  deleteRepliesBelow(id: string, number: number): number {
-    return this.#store.deleteRepliesBelow(id, number);
+  deleteRepliesBelow(id: string, number: number, bytes?: number): number {
+    return this.#store.deleteRepliesBelow(id, number, bytes);
   }
 
   hasTimer(name: string, key: string): boolean {

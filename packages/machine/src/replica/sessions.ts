@@ -56,7 +56,8 @@ export const runOnce = (
   session.usedMs = header.nowMs;
   if (command.floor > session.floor) {
     session.floor = command.floor;
-    resize(header, session, -store.deleteRepliesBelow(session.id, session.floor));
+    const ofAll = session.floor > session.last ? session.bytes : undefined;
+    resize(header, session, -store.deleteRepliesBelow(session.id, session.floor, ofAll));
   }
   let reply = replyWithoutRunning(store, header, session, command.number);
   if (reply === undefined) {

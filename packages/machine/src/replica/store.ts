@@ -163,8 +163,8 @@ export interface Store {
   reply(id: string, number: number): Reply | undefined;
   /** The number is higher than those of the session's other replies. */
   putReply(id: string, number: number, reply: Reply): void;
-  /** Returns the size of their values. */
-  deleteRepliesBelow(id: string, number: number): number;
+  /** Returns the size of their values. A caller that knows it passes `bytes`, which may spare the store a read. */
+  deleteRepliesBelow(id: string, number: number, bytes?: number): number;
 
   /** No timer with this name and key exists. */
   putTimer(timer: StoredTimer): void;

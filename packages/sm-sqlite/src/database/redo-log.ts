@@ -42,13 +42,21 @@ export class RedoLog {
     if (typeof parameter !== 'object' || parameter === null || ArrayBuffer.isView(parameter))
       return this.#copyValue(parameter);
     if (types.isProxy(parameter)) return this.#overflow();
-    const copy = (Array.isArray(parameter) ? [] : Object.create(null)) as Record<string, unknown>;
-    for (const name of Object.getOwnPropertyNames(parameter)) {
-      const property = Object.getOwnPropertyDescriptor(parameter, name) ?? {};
-      copy[name] = 'value' in property ? this.#copyValue(property.value) : this.#overflow();
+    if (Array.isArray(parameter)) {
+      const copy: unknown[] = [];
+      while (copy.length < parameter.length) copy.push(this.#copyProperty(parameter, copy.length));
+      return copy;
     }
+    const copy = Object.create(null) as Record<string, unknown>;
+    for (const name of Object.getOwnPropertyNames(parameter))
+      copy[name] = this.#copyProperty(parameter, name);
     return copy;
   };
+
+  #copyProperty(owner: object, key: string | number): unknown {
+    const property = Object.getOwnPropertyDescriptor(owner, key) ?? {};
+    return 'value' in property ? this.#copyValue(property.value) : this.#overflow();
+  }
 
   /** better-sqlite3 binds any typed array as a blob. It binds no other object, so the statement has not used such a one. */
   #copyValue(value: unknown): unknown {

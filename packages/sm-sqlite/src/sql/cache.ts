@@ -1,6 +1,6 @@
 /**
- * What a connection remembers of its database, so that operations and reads need not ask again. It learns only between
- * batches, and forgets before anything may change. So a rollback leaves nothing stale.
+ * What a connection remembers of its database, so that operations and reads need not ask again. It forgets before anything
+ * may change, and keeps what a batch has written only if that batch succeeds. So a rollback leaves nothing stale.
  */
 
 import type { Header } from '@gaios/machine';
@@ -38,8 +38,8 @@ export class Cache {
   readonly #reads: ReadDatabase;
   #schema: SchemaFacts | undefined;
   #header: Header | undefined;
-  /** The header that was written last. It may yet be rolled back. */
-  #written: Header | undefined;
+  /** The running batch, with the header that it has written last. */
+  #batch: { header?: Header } | undefined;
 
   constructor(transactions: Transactions, reads: ReadDatabase) {
     this.#transactions = transactions;
@@ -71,20 +71,25 @@ export class Cache {
     // A redo that fails here is an error of the storage. Later it would count as an error of the user's view.
     this.#transactions.restore();
     if (this.#header === undefined && this.#transactions.isSettled) this.#header = read();
-    return this.#header === undefined ? read() : copyOf(this.#header);
+    const known = this.#header ?? this.#batch?.header;
+    return known === undefined ? read() : copyOf(known);
   }
 
   /** Call this before each write of the header. No rollback to a savepoint may undo that write. */
   writingHeader(header: Header): void {
     this.#header = undefined;
-    this.#written = copyOf(header);
+    if (this.#batch !== undefined) this.#batch.header = copyOf(header);
   }
 
   /** Runs a batch, and learns the header that it has written, unless it throws. */
   learnFrom(batch: () => void): void {
-    this.#written = undefined;
-    batch();
-    this.#header ??= this.#written;
+    this.#batch = {};
+    try {
+      batch();
+      this.#header ??= this.#batch.header;
+    } finally {
+      this.#batch = undefined;
+    }
   }
 }
 

@@ -2,9 +2,13 @@
  * The sessions, timers, events and effects of a `SqliteMachine`, in tables beside the user's. The first operation creates
  * them, so the steps of the user's schema keep their numbers. They have no row ids, which would show in the user's
  * `last_insert_rowid()`.
+ *
+ * Statements that sort, or take a range of rows, write their parameters as `+?`. If SQLite's planner has looked at a
+ * parameter, the statement is compiled anew for each run, which takes five times as long as running it. The planner looks
+ * at a bare `?` in a limit, and beside `=` if there is an order, or statistics from ANALYZE. It ignores one behind a plus.
  */
 
-import { decodeState, decodeValue, encodeState, encodeValue } from '@gaios/codec';
+import { decodeState, decodeValue, encodePooled } from '@gaios/codec';
 import { emptyHeader, type Header, type Store } from '@gaios/machine';
 import type { StoredEffect, StoredSession, StoredTimer, Table } from '@gaios/machine';
 import type { Reply, ReplyStatus } from '@gaios/machine/caller';
@@ -61,6 +65,13 @@ const NEXT_USE = 'coalesce((SELECT max(used) FROM gaios_sessions), 0) + 1';
 const PUT_SESSION = `REPLACE INTO gaios_sessions VALUES (?, ${NEXT_USE}, ?, ?, ?, ?)`;
 const PUT_OWNED_SESSION = `REPLACE INTO gaios_sessions VALUES (?, ${NEXT_USE}, ?, ?, ?, ?, ?)`;
 
+const REPLIES_BELOW = 'FROM gaios_replies WHERE session = +? AND number < +?';
+const BYTES_OF_REPLIES = `SELECT total(length(value)) ${REPLIES_BELOW}`;
+const DELETE_REPLIES = `DELETE ${REPLIES_BELOW}`;
+
+const NEXT_POSITION = '(SELECT coalesce(max(position), 0) + 1 FROM gaios_rows WHERE name = +? AND rank = +?)';
+const PUT_ROW = `REPLACE INTO gaios_rows VALUES (?, ?, ${NEXT_POSITION}, ?, ?)`;
+
 export const hasStrictTables = (database: MachineDatabase): boolean =>
   database.value("SELECT 1 FROM sqlite_schema WHERE name = 'gaios_rows'") !== undefined;
 
@@ -108,7 +119,7 @@ export class SqliteStore implements Store {
 
   writeHeader(header: Header): void {
     this.#cache?.writingHeader(header);
-    this.#database.run('REPLACE INTO gaios_header VALUES (0, ?, ?)', formatOf(header), encodeValue(header));
+    this.#database.run('REPLACE INTO gaios_header VALUES (0, ?, ?)', formatOf(header), encoded(header));
   }
 
   session(id: string): StoredSession | undefined {
@@ -118,7 +129,7 @@ export class SqliteStore implements Store {
   oldestSession(owner?: string): StoredSession | undefined {
     if (owner === undefined)
       return sessionOf(this.#database.get('SELECT * FROM gaios_sessions ORDER BY used LIMIT 1'));
-    const sql = "SELECT * FROM gaios_sessions WHERE owner = ? AND owner <> '' ORDER BY used LIMIT 1";
+    const sql = "SELECT * FROM gaios_sessions WHERE owner = +? AND owner <> '' ORDER BY used LIMIT 1";
     return sessionOf(this.#database.get(sql, owner));
   }
 
@@ -130,7 +141,7 @@ export class SqliteStore implements Store {
 
   deleteSession(id: string): void {
     this.#database.run('DELETE FROM gaios_sessions WHERE id = ?', id);
-    this.#database.run('DELETE FROM gaios_replies WHERE session = ?', id);
+    this.#database.run('DELETE FROM gaios_replies WHERE session = +?', id);
   }
 
   reply(id: string, number: number): Reply | undefined {
@@ -146,32 +157,31 @@ export class SqliteStore implements Store {
     this.#database.run('INSERT INTO gaios_replies VALUES (?, ?, ?, ?)', id, number, status, value);
   }
 
-  deleteRepliesBelow(id: string, number: number): number {
-    const below = 'FROM gaios_replies WHERE session = ? AND number < ?';
-    const bytes = Number(this.#database.value(`SELECT total(length(value)) ${below}`, id, number));
-    this.#database.run(`DELETE ${below}`, id, number);
+  deleteRepliesBelow(id: string, number: number, bytes?: number): number {
+    bytes ??= Number(this.#database.value(BYTES_OF_REPLIES, id, number));
+    this.#database.run(DELETE_REPLIES, id, number);
     return bytes;
   }
 
   /** A key is stored encoded, since SQLite's text does not keep lone surrogates. */
   putTimer({ name, key, dueMs, order, payload }: StoredTimer): void {
     const sql = 'INSERT INTO gaios_timers VALUES (?, ?, ?, ?, ?)';
-    this.#database.run(sql, dueMs, order, name, encodeState(key), payload);
+    this.#database.run(sql, dueMs, order, name, encoded(key), payload);
   }
 
   deleteTimer(name: string, key: string): boolean {
     const sql = 'DELETE FROM gaios_timers WHERE name = ? AND key = ?';
-    return this.#database.run(sql, name, encodeState(key)).changes > 0;
+    return this.#database.run(sql, name, encoded(key)).changes > 0;
   }
 
   hasTimer(name: string, key: string): boolean {
     const sql = 'SELECT 1 FROM gaios_timers WHERE name = ? AND key = ?';
-    return this.#database.value(sql, name, encodeState(key)) !== undefined;
+    return this.#database.value(sql, name, encoded(key)) !== undefined;
   }
 
   timersNamed(name: string): readonly StoredTimer[] {
     return this.#database
-      .all('SELECT * FROM gaios_timers WHERE name = ? ORDER BY position', name)
+      .all('SELECT * FROM gaios_timers WHERE name = +? ORDER BY position', name)
       .map(timerOf);
   }
 
@@ -181,7 +191,7 @@ export class SqliteStore implements Store {
   }
 
   countTimersDue(nowMs: number, countMax: number): number {
-    const sql = 'SELECT count(*) FROM (SELECT 1 FROM gaios_timers WHERE due_ms <= ? LIMIT ?)';
+    const sql = 'SELECT count(*) FROM (SELECT 1 FROM gaios_timers WHERE due_ms <= +? LIMIT +?)';
     return Number(this.#database.value(sql, nowMs, countMax));
   }
 
@@ -232,7 +242,7 @@ export class SqliteStore implements Store {
   effectsAfter(position: number): readonly Pick<StoredEffect, 'position' | 'name'>[] {
     if (!this.#hasTables()) return [];
     return this.#database
-      .all('SELECT position, name FROM gaios_effects WHERE position > ? ORDER BY position', position)
+      .all('SELECT position, name FROM gaios_effects WHERE position > +? ORDER BY position', position)
       .map((row) => ({ position: Number(row['position']), name: row['name'] as string }));
   }
 
@@ -243,24 +253,20 @@ export class SqliteStore implements Store {
         const row = database.value(
           'SELECT row FROM gaios_rows WHERE name = ? AND key = ?',
           name,
-          encodeState(key),
+          encoded(key),
         );
         return row === undefined ? undefined : (decodeStored(row) as T);
       },
-      put: (key, row, rank = 0) => {
-        const position =
-          '(SELECT coalesce(max(position), 0) + 1 FROM gaios_rows WHERE name = :name AND rank = :rank)';
-        const values = { name, rank, key: encodeState(key), row: encodeValue(row, { bytesMax: Infinity }) };
-        database.run(`REPLACE INTO gaios_rows VALUES (:name, :rank, ${position}, :key, :row)`, values);
-      },
+      put: (key, row, rank = 0) =>
+        void database.run(PUT_ROW, name, rank, name, rank, encoded(key), encoded(row)),
       delete: (key) =>
-        database.run('DELETE FROM gaios_rows WHERE name = ? AND key = ?', name, encodeState(key)).changes > 0,
+        database.run('DELETE FROM gaios_rows WHERE name = ? AND key = ?', name, encoded(key)).changes > 0,
       lastRank: () =>
-        Number(database.value('SELECT max(rank) FROM gaios_rows WHERE name = ?', name) ?? -Infinity),
+        Number(database.value('SELECT max(rank) FROM gaios_rows WHERE name = +?', name) ?? -Infinity),
       first: (countMax) =>
         database
           .all(
-            'SELECT row FROM gaios_rows WHERE name = ? ORDER BY rank, position LIMIT ?',
+            'SELECT row FROM gaios_rows WHERE name = +? ORDER BY rank, position LIMIT +?',
             name,
             countMax === Infinity ? -1 : countMax,
           )
@@ -268,6 +274,9 @@ export class SqliteStore implements Store {
     };
   }
 }
+
+/** The bytes of a value as a parameter. They may come from the pool, since SQLite and the redo log copy them. */
+const encoded = (value: unknown): Uint8Array => encodePooled(value, { bytesMax: Infinity });
 
 /** Gaios has encoded these bytes itself. @throws GaiosError STORAGE_DAMAGED */
 const decodeStored = (bytes: unknown): unknown => {
