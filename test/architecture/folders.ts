@@ -398,7 +398,8 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     database: ['base', 'sql', 'tables'],
     checkpoints: ['base', 'sql', 'tables', 'database'],
     purge: ['base', 'database'],
-    '.': ['base', 'sql', 'hashes', 'tables', 'database', 'checkpoints', 'purge'],
+    drizzle: ['base'],
+    '.': ['base', 'sql', 'hashes', 'tables', 'database', 'checkpoints', 'purge', 'drizzle'],
   },
   'packages/cli/src': {
     admin: ['.'],

@@ -135,14 +135,18 @@ const imports: Esbuild.Plugin = {
 const drizzle: Esbuild.Plugin = {
   name: 'drizzle',
   setup: (build) => {
-    const adapter = join(fileURLToPath(import.meta.url), '../../../sm-sqlite/src/drizzle.ts');
+    // The adapter is a file and a folder with this name.
+    const adapter = join(fileURLToPath(import.meta.url), '../../../sm-sqlite/src/drizzle');
     build.onResolve({ filter: /^(gaios|@gaios\/sm-sqlite)\/drizzle$/ }, async ({ resolveDir, kind }) => {
       const { errors } = await build.resolve('drizzle-orm', { resolveDir, kind });
-      if (errors.length === 0) return { path: adapter, pluginData: resolveDir };
+      if (errors.length === 0) return { path: `${adapter}.ts`, pluginData: resolveDir };
       return { errors: [{ text: 'gaios/drizzle needs Drizzle. Run: npm install drizzle-orm@0.45' }] };
     });
-    build.onLoad({ filter: /drizzle\.ts$/ }, ({ path, pluginData }) =>
-      path === adapter
+    build.onResolve({ filter: /^\.\/.*\.ts$/ }, ({ path, importer, resolveDir }) =>
+      importer.startsWith(adapter) ? { path: join(importer, '..', path), pluginData: resolveDir } : undefined,
+    );
+    build.onLoad({ filter: /drizzle.*\.ts$/ }, ({ path, pluginData }) =>
+      path.startsWith(adapter)
         ? { contents: readFileSync(path), loader: 'ts', resolveDir: pluginData as string }
         : undefined,
     );

@@ -124,6 +124,19 @@ test('a transaction that throws excuses its own writes, and nothing else', () =>
   ]);
 });
 
+test('after many queries a forgotten one still fails its call, and the next message has the line again', () => {
+  const log = begun();
+  let current;
+  const db = drizzle(() => current);
+  const call = (body) => log.call((database) => ((current = database), void body()));
+  call(() => Array.from({ length: 1_000 }, () => db.select().from(users).get()));
+  expect([1, 2].map(() => call(() => db.delete(users)))).toEqual(['failed', 'failed']);
+  expect(log.failures.map(({ message }) => message)).toEqual([
+    expect.stringContaining('Scripted.act threw: the query of Drizzle was never run'),
+    expect.stringMatching(LINE),
+  ]);
+});
+
 test('a select, an old entry and a step are only warned of', () => {
   const forgets = withDb((db) => void db.delete(users));
   const [now, old] = [begun(), begun({}, 3)];
