@@ -30,6 +30,7 @@ const DELETING = [
   '.removeStates()',
   '.gatherDrop()',
   '.removeFolder()',
+  'goneOf()',
 ];
 
 /** `mayReplaceLog` asks the gate for an installation. */
@@ -43,15 +44,7 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
     'checkpoint/store/fork-note',
     'checkpoint/store/writer',
     'checkpoint/transfer/staging',
-    ...inFile(
-      'checkpoint/store/store',
-      '#scan',
-      '#adopt',
-      '#moveAside',
-      '#moveForeign',
-      'removeBefore',
-      'setDiffersAt',
-    ),
+    ...inFile('checkpoint/store/store', '#scan', '#adopt', 'removeBefore', 'setDiffersAt'),
     ...inFile('engine/stores/store-folder', 'makeEmpty', 'removeCopy'),
     'engine/threads/switch',
     'services/skips/ledger-file',
@@ -66,8 +59,8 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
   ],
   'carries out what its caller has asked the gate for': [
     'checkpoint/adapters/node-files',
-    ...inFile('checkpoint/store/store', 'remove', 'removeGroup', '#removeFolder'),
-    ...inFile('engine/checkpoints/manager', 'forget', '#removeCheckpoints', 'removeStates'),
+    ...inFile('checkpoint/store/store', 'remove', 'removeGroup', '#finishMove'),
+    ...inFile('engine/checkpoints/manager', 'forget', 'removeStates'),
     ...inFile('engine/driver/guarded-replica', 'truncate', 'install'),
     ...inFile('engine/execution/installation', 'start'),
     ...inFile('engine/runtime/group-lifecycle', 'outlast', 'drop'),

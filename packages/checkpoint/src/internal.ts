@@ -1,7 +1,12 @@
 /** What the other packages of Gaios need of this one. Any release may change it. */
 
 export { TIMEOUTS } from './base/timeouts.ts';
-export type { LogFacts } from './retention/cleaner.ts';
+export { impliedHolds, type LogFacts } from './retention/cleaner.ts';
 export { mayDelete, type Proof } from './retention/gate.ts';
 export { binding, heldFrom, HOLDERS, type Cause, type Hold, type Holds } from './retention/holds.ts';
-export { hasPlace, isLarge, senderPatienceMs } from './transfer/policy.ts';
+export { backdate } from './retention/policy.ts';
+export { SetAsideCheckpoints } from './store/set-aside.ts';
+export { internalsOf, isOfDisk, pinFor, withPin } from './store/store.ts';
+export type { InternalWriterOptions } from './store/writer.ts';
+export type { AdmissionPort } from './transfer/fetcher.ts';
+export { hasPlace, isLarge } from './transfer/policy.ts';

@@ -3,6 +3,7 @@
 import { expect, jest, test } from '@jest/globals';
 import { MemoryVolume } from '@gaios/testkit';
 import { Making } from '../src/index.ts';
+import { internalsOf, SetAsideCheckpoints } from '../src/internal.ts';
 import { ReceivingFolder } from '../src/transfer/staging.ts';
 import { Bytes, frozen } from './machines.ts';
 import { openStore } from './world.ts';
@@ -48,21 +49,41 @@ test.each([
   ['the end of its group', (store, { groupIdx }) => store.removeGroup(groupIdx)],
 ])('a foreign checkpoint that could not be set aside survives %s', async (_, remove) => {
   const store = await openStore(new MemoryVolume());
-  const { groupIdx, id } = await make(store, 100);
+  const { groupIdx, id, folder } = await make(store, 100);
+  const { moveAside, setAside } = internalsOf(store);
   jest.spyOn(store.files, 'rename').mockRejectedValueOnce(new Error('the disk is full'));
-  await expect(store.setAsideForeign(store.get(groupIdx, id))).rejects.toThrow('the disk is full');
+  await expect(moveAside(groupIdx, folder, '7')).rejects.toThrow('the disk is full');
   await remove(store, await make(store, 200));
-  const [aside] = store.foreign;
+  const [aside] = setAside;
   expect(await store.files.list(`${aside}/${groupIdx}`)).toEqual([id]);
 });
 
-test('the damaged checkpoint of a lost log is set aside with the sound one', async () => {
+const asideOf = (store, hasLog) =>
+  new SetAsideCheckpoints({ store, hasLog: () => hasLog, exists: () => true, onSetAside: () => {} });
+
+test.each([
+  ['with a sound one', [100]],
+  ['alone', []],
+])('the damaged checkpoint of a lost log is set aside %s', async (_, instanceIds) => {
   const store = await openStore(new MemoryVolume());
-  const [{ groupIdx, id }, damaged] = [await make(store, 100), await make(store, 200)];
-  await store.setAside(groupIdx, damaged.id);
-  store.holdUnclaimed([groupIdx]);
-  await store.setAsideForeign(store.get(groupIdx, id));
-  await store.removeDamaged(await make(store, 300));
-  const [aside] = store.foreign;
-  expect((await store.files.list(`${aside}/${groupIdx}`)).toSorted()).toEqual([id, `damaged-${damaged.id}`]);
+  const sound = await Promise.all(instanceIds.map((instanceId) => make(store, instanceId)));
+  const { groupIdx, id } = await make(store, 200);
+  await store.setAside(groupIdx, id);
+  const aside = asideOf(store, false);
+  await aside.claim(groupIdx, () => false);
+  await store.removeBefore(await make(store, 300));
+  const names = await store.files.list(`${aside.folders[0]}/${groupIdx}`);
+  expect(names.toSorted()).toEqual([...sound.map((each) => each.id), `damaged-${id}`]);
+});
+
+test('a replica that is outvoted again sets aside no further checkpoints', async () => {
+  const store = await openStore(new MemoryVolume());
+  const aside = asideOf(store, true);
+  const first = await make(store, 100);
+  aside.keepOutvoted([first]);
+  const second = await make(store, 200);
+  aside.keepOutvoted([second]);
+  await store.removeBefore(await make(store, 300));
+  expect(aside.folders).toHaveLength(1);
+  expect(await store.files.list(`${aside.folders[0]}/${first.groupIdx}`)).toEqual([first.id]);
 });

@@ -1,5 +1,6 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import { chooseSender, type CheckpointMessage, type Offer } from '../src/index.ts';
+import { internalsOf } from '../src/internal.ts';
 import { contentOf, GID, GROUP, noise, World, writeCheckpoint, type TestFile } from './world.ts';
 
 const medium: TestFile = { smId: 2, path: 'c', bytes: noise(70_001, 3) };
@@ -639,7 +640,7 @@ describe('the sender', () => {
     for (const instanceId of [1100, 1200]) await writeCheckpoint(store, instanceId, []);
     expect(instances()).toEqual([1000, 1100, 1200]);
     await world.clock.advance(5_000);
-    expect([instances(), store.holds(GROUP).all]).toEqual([[1100, 1200], []]);
+    expect([instances(), internalsOf(store).holds(GROUP).all]).toEqual([[1100, 1200], []]);
   });
 
   test('removes a damaged checkpoint, and the receiver gets another one', async () => {

@@ -342,7 +342,6 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     if (this.clients !== undefined) await this.clients.close();
     await this.admin?.close();
     await backupsEnded;
-    this.backups.responder.close();
   }
 
   /** The part of the status that concerns no single group. */

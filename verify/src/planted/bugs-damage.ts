@@ -24,8 +24,8 @@ export const damageBugs = {
     probe('lostLog'),
     {
       file: checkpoint('store/store'),
-      find: 'await (isThere ? ',
-      replace: 'await (isThere || id ? ',
+      find: 'if (to === goneOf(from)) await',
+      replace: 'if (to === goneOf(from) || parentOf(to) !== parentOf(from)) await',
     },
   ),
   'young-folder-purged': bug(

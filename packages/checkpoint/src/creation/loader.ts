@@ -34,10 +34,10 @@ export const loadMachine = async (
 ): Promise<number> => {
   const { groupIdx, folder, manifest, id } = checkpoint;
   const { smId } = machine;
-  const held = manifest.machines.find((each) => each.smId === smId);
+  const part = manifest.machines.find((each) => each.smId === smId);
   const paths = manifest.files.filter((file) => file.smId === smId).map(({ path }) => path);
-  const why = held === undefined ? 'the checkpoint does not contain it' : whyNotLoadable(machine, paths);
-  if (held === undefined || why !== undefined) {
+  const why = part === undefined ? 'the checkpoint does not contain it' : whyNotLoadable(machine, paths);
+  if (part === undefined || why !== undefined) {
     throw new GaiosError(
       'CHECKPOINT_NOT_OFFERED',
       `state machine ${smId} cannot be loaded from checkpoint ${id}: ${why}`,
@@ -51,7 +51,7 @@ export const loadMachine = async (
     await machine.loadCheckpoint(
       groupIdx,
       watched(kept.length > 0 ? drained(kept) : bytesOf(store, checkpoint, smId), reading),
-      held.instanceId,
+      part.instanceId,
       slices,
     );
     if (reading.isWaiting) {
@@ -63,11 +63,11 @@ export const loadMachine = async (
       groupIdx,
       join(folder, machineFolder(smId)),
       paths,
-      held.instanceId,
+      part.instanceId,
       slices,
     );
   }
-  return held.instanceId;
+  return part.instanceId;
 };
 
 /**

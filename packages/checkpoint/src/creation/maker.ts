@@ -71,14 +71,14 @@ interface Begun {
   /** The machine's snapshot, if it is a `SnapshotStateMachine`. */
   readonly snapshot: Snapshot | undefined;
   /** Whether the group waits until the snapshot has been read. */
-  readonly holdsGroup?: boolean;
+  readonly blocksGroup?: boolean;
   /** The state machine keeps the pinned state until it is unlocked. */
   isPinned: boolean;
   /** What `pinCheckpointState` returned. If that is a promise after all, its failure fails the checkpoint. */
   readonly pinning?: unknown;
   isDone: boolean;
   /** The instance of the state machine's own state when the group was frozen. Its copy must not be older. */
-  readonly held: number;
+  readonly instanceAtFreeze: number;
 }
 
 interface GivenFile {
@@ -166,19 +166,19 @@ export class Making {
     const replays = this.#begun.some(
       ({ machine, snapshot }) => snapshot === undefined && needsReplay(machine),
     );
-    let isHeld = false;
+    let hasReplayed = false;
     try {
       this.#writer = await CheckpointWriter.begin(store, groupIdx, options);
       await this.#writer.addFramework(framework);
       // Snapshots come first, since the group may wait for them, or they may keep old versions in memory.
-      for (const begun of this.#begun) if (begun.holdsGroup === true) await this.#add(begun, this.#writer);
-      for (const begun of this.#begun) if (begun.holdsGroup === false) await this.#add(begun, this.#writer);
+      for (const begun of this.#begun) if (begun.blocksGroup === true) await this.#add(begun, this.#writer);
+      for (const begun of this.#begun) if (begun.blocksGroup === false) await this.#add(begun, this.#writer);
       if (replays) {
         this.#check();
         this.#replayer = replayer;
         await replayer?.runTo(instanceId);
         this.#replayer = undefined;
-        isHeld = true;
+        hasReplayed = true;
       }
       for (const begun of this.#begun) if (begun.snapshot === undefined) await this.#add(begun, this.#writer);
       this.#check();
@@ -192,7 +192,7 @@ export class Making {
       if (!this.#aborted) throw error;
       throw this.#reason ?? new GaiosError('ABORTED', 'the checkpoint was aborted', { cause: error });
     } finally {
-      if (isHeld) replayer?.release();
+      if (hasReplayed) replayer?.release();
     }
   }
 
@@ -256,14 +256,14 @@ export class Making {
       this.#check();
       const pinned = await this.#ask(smId, () => pinnedFileOf(machine, groupIdx));
       if (pinned !== undefined) {
-        writer.addMachine(smId, await this.#heldBy(begun, pinned));
+        writer.addMachine(smId, await this.#instanceIn(begun, pinned));
         const clone = (to: string): Promise<boolean> => this.#ask(smId, () => pinned.cloneTo(to));
         return await writer.addFile(smId, pinned.path, this.#guarded(smId, pinned.pieces), clone);
       }
       const state = await this.#ask(smId, async () =>
         checkFiles(await machine.getCheckpointState?.(groupIdx, slices)),
       );
-      writer.addMachine(smId, await this.#heldBy(begun, state));
+      writer.addMachine(smId, await this.#instanceIn(begun, state));
       // Files that are complete up to the frozen instance may contain operations of the next one, too.
       const hasGoneOn = (this.#progress.lastOperationOf?.(smId) ?? 0) > this.#frozen.instanceId;
       if (state.comparable === false || (hasGoneOn && !keepsState)) this.#incomparable.add(smId);
@@ -296,12 +296,15 @@ export class Making {
   }
 
   /** The instance of the files: the state machine's own, or the frozen one if there was no operation in between. */
-  async #heldBy({ machine, held }: Begun, state: Pick<CheckpointFiles, 'instanceId'>): Promise<number> {
+  async #instanceIn(
+    { machine, instanceAtFreeze }: Begun,
+    state: Pick<CheckpointFiles, 'instanceId'>,
+  ): Promise<number> {
     const { groupIdx, instanceId, lastOperations } = this.#frozen;
     const { smId } = machine;
     const present = await this.#ask(smId, () => instanceOf(machine, groupIdx));
     const own = state.instanceId ?? present;
-    const needed = Math.max(lastOperations.get(smId) ?? 0, Math.min(held, instanceId));
+    const needed = Math.max(lastOperations.get(smId) ?? 0, Math.min(instanceAtFreeze, instanceId));
     const refusal = (bound: string): GaiosError =>
       failed(
         this.#frozen,
@@ -313,7 +316,7 @@ export class Making {
       'If its files contain all operations so far, let lockCheckpointState record its argument executedUpTo as their instance';
     if (own < needed) throw refusal(`${needed} or later. ${advice}`);
     // A node that loads these files would skip all operations up to that instance.
-    const most = Math.max(this.#progress.chosenUpTo?.() ?? Infinity, held, present);
+    const most = Math.max(this.#progress.chosenUpTo?.() ?? Infinity, instanceAtFreeze, present);
     if (own > most) throw refusal(`${most} or earlier`);
     return Math.max(own, instanceId);
   }
@@ -335,16 +338,16 @@ const beginWith = (
 ): Begun => {
   if (isSnapshotMachine(machine)) {
     const slices = newSlices?.();
-    let holdsGroup = false;
+    let blocksGroup = false;
     const watched: Slices | undefined = slices && {
       pause: () => slices.pause(),
       hold: () => {
-        holdsGroup = true;
+        blocksGroup = true;
         return slices.hold();
       },
     };
     const snapshot = checkSnapshot(machine.beginSnapshot(groupIdx, watched));
-    return { machine, snapshot, holdsGroup, isPinned: false, isDone: false, held: 0 };
+    return { machine, snapshot, blocksGroup, isPinned: false, isDone: false, instanceAtFreeze: 0 };
   }
   const isPinned = machine.pinCheckpointState !== undefined && !needsReplay(machine);
   const pinning: unknown = isPinned ? machine.pinCheckpointState?.(groupIdx, instanceId) : undefined;
@@ -356,7 +359,7 @@ const beginWith = (
       isPinned,
       pinning,
       isDone: false,
-      held: instanceOf(machine, groupIdx),
+      instanceAtFreeze: instanceOf(machine, groupIdx),
     };
   } catch (error) {
     if (isPinned) ignore(machine.unlockCheckpointState?.(groupIdx));

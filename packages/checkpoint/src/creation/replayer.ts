@@ -89,7 +89,7 @@ export class Replayer {
   readonly #options: ReplayerOptions;
   readonly #retry: Alarm;
   /** For each state machine, the instance that its checkpoint state already contained when the replay began. */
-  readonly #held = new Map<number, number>();
+  readonly #containedUpTo = new Map<number, number>();
   readonly #batchLimits = new Map<number, BatchLimit | undefined>();
   #instanceId: number;
   /** The operations of instances that are already open. Kept until `#choose`, since no instance can be opened twice. */
@@ -99,7 +99,7 @@ export class Replayer {
   #next = 0;
   #openUpTo: number;
   #waiter: Waiter | undefined;
-  #holding = false;
+  #isClaimed = false;
   #paused = false;
   #running = false;
   /** The last call to a state machine. */
@@ -144,19 +144,19 @@ export class Replayer {
 
   /**
    * Replays up to `instanceId` and stops there until `release`, so that a checkpoint can be made. Rejects with
-   * CHECKPOINT_BUSY if another checkpoint holds the replay, INVALID_ARGUMENT if the replay is already past the
+   * CHECKPOINT_BUSY if another checkpoint is using the replay, INVALID_ARGUMENT if the replay is already past the
    * instance, ABORTED after `release`, and CLOSED.
    */
   runTo(instanceId: number): Promise<void> {
     const facts = { groupIdx: this.#ports.groupIdx, instanceId, replayed: this.#openUpTo };
-    if (this.#holding) return Promise.reject(new GaiosError('CHECKPOINT_BUSY', undefined, { facts }));
+    if (this.#isClaimed) return Promise.reject(new GaiosError('CHECKPOINT_BUSY', undefined, { facts }));
     if (this.#stopped) return Promise.reject(new GaiosError('CLOSED'));
     if (instanceId < this.#openUpTo) {
       return Promise.reject(
         new GaiosError('INVALID_ARGUMENT', 'the replay is already past this instance', { facts }),
       );
     }
-    this.#holding = true;
+    this.#isClaimed = true;
     return new Promise((resolve, reject) => {
       this.#waiter = { instanceId, resolve, reject };
       void this.#run();
@@ -165,7 +165,7 @@ export class Replayer {
 
   /** The checkpoint is finished, or aborted. */
   release(): void {
-    this.#holding = false;
+    this.#isClaimed = false;
     this.#waiter?.reject(new GaiosError('ABORTED'));
     this.#waiter = undefined;
     void this.#run();
@@ -186,7 +186,7 @@ export class Replayer {
 
   /** The replay must not pass the instance of a checkpoint, and stands still while the checkpoint is made. */
   get #limit(): number {
-    if (this.#holding) return this.#waiter?.instanceId ?? this.#instanceId;
+    if (this.#isClaimed) return this.#waiter?.instanceId ?? this.#instanceId;
     return this.#ports.availableUpTo();
   }
 
@@ -289,12 +289,12 @@ export class Replayer {
   #isWanted({ smId, instanceId }: ReplayOperation): boolean {
     const machine = this.#ports.machine(smId);
     if (machine === undefined || !needsReplay(machine)) return false;
-    let held = this.#held.get(smId);
-    if (held === undefined) {
-      held = instanceOf(machine, this.#ports.groupIdx);
-      this.#held.set(smId, held);
+    let upTo = this.#containedUpTo.get(smId);
+    if (upTo === undefined) {
+      upTo = instanceOf(machine, this.#ports.groupIdx);
+      this.#containedUpTo.set(smId, upTo);
     }
-    return instanceId > held;
+    return instanceId > upTo;
   }
 
   #context({ instanceId, batchIndex, nowMs }: ReplayOperation): ExecuteContext {

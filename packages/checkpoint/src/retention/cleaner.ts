@@ -122,34 +122,39 @@ export class Cleaner {
 
   /** The first instance that must be kept, regardless of the pace of deletion. */
   limit(facts: CleanerFacts): number {
-    return Math.min(facts.checkpointInstanceId + 1, heldFrom(this.implied(facts)), ...facts.holds);
-  }
-
-  /** The holds that follow from the facts. */
-  implied(facts: LogFacts): Hold[] {
-    const { checkpointInstanceId, lostUpTo, peers, older = [], holdFrom = 1, archiveFrom = Infinity } = facts;
-    const next = checkpointInstanceId + 1;
-    const past = (instanceId = 0): number => (instanceId < next ? instanceId + 1 : 1);
-    const released = past(facts.releasedUpTo);
-    const lagFrom = Math.max(next - this.#options.lagCountMax, facts.lagFrom ?? 1);
-    const holds: Hold[] = [];
-    // Peers that still have to learn a lost value get a checkpoint instead.
-    const hold = (holder: Hold['holder'], from: number, nodeId?: number): void => {
-      const logFrom = Math.max(from, past(lostUpTo));
-      if (logFrom < next) holds.push({ holder, logFrom, ...(nodeId !== undefined && { nodeId }) });
-    };
-    hold('reserve', Math.max(next - this.#options.holdCount, holdFrom, released));
-    if (facts.needsOlder === true) hold('only voter', Math.max(past(older.at(-1)), released));
-    if (archiveFrom >= lagFrom) hold('archive', archiveFrom);
-    // An earlier process may have been sending one of its checkpoints. What a start holds is bounded, however often it comes.
-    const { startedAt } = facts;
-    const startFrom =
-      startedAt === undefined ? next : Math.min(lagFrom, (older[0] ?? checkpointInstanceId) + 1);
-    if (startedAt !== undefined) hold('start', startedAt + 1);
-    for (const { nodeId, chosenUpTo, isLive } of peers) {
-      if (isLive && chosenUpTo + 1 >= lagFrom) hold('peer', chosenUpTo + 1, nodeId);
-      else hold('start', Math.max(chosenUpTo + 1, startFrom), nodeId);
-    }
-    return holds;
+    return Math.min(
+      facts.checkpointInstanceId + 1,
+      heldFrom(impliedHolds(facts, this.#options)),
+      ...facts.holds,
+    );
   }
 }
+
+/** The holds on a group's log that follow from the facts. Nobody takes or ends them. */
+export const impliedHolds = (
+  facts: LogFacts,
+  { holdCount, lagCountMax }: Pick<CleanerOptions, 'holdCount' | 'lagCountMax'>,
+): Hold[] => {
+  const { checkpointInstanceId, startedAt, older = [], holdFrom = 1, archiveFrom = Infinity } = facts;
+  const next = checkpointInstanceId + 1;
+  const past = (instanceId = 0): number => (instanceId < next ? instanceId + 1 : 1);
+  const released = past(facts.releasedUpTo);
+  const lagFrom = Math.max(next - lagCountMax, facts.lagFrom ?? 1);
+  const holds: Hold[] = [];
+  // Peers that still have to learn a lost value get a checkpoint instead.
+  const hold = (holder: Hold['holder'], from: number, nodeId?: number): void => {
+    const logFrom = Math.max(from, past(facts.lostUpTo));
+    if (logFrom < next) holds.push({ holder, logFrom, ...(nodeId !== undefined && { nodeId }) });
+  };
+  hold('reserve', Math.max(next - holdCount, holdFrom, released));
+  if (facts.needsOlder === true) hold('only voter', Math.max(past(older.at(-1)), released));
+  if (archiveFrom >= lagFrom) hold('archive', archiveFrom);
+  if (startedAt !== undefined) hold('start', startedAt + 1);
+  // An earlier process may have been sending one of its checkpoints. What a start holds is bounded, however often it comes.
+  const startFrom = Math.min(lagFrom, (older[0] ?? checkpointInstanceId) + 1);
+  for (const { nodeId, chosenUpTo, isLive } of facts.peers) {
+    if (isLive && chosenUpTo + 1 >= lagFrom) hold('peer', chosenUpTo + 1, nodeId);
+    else if (startedAt !== undefined) hold('start', Math.max(chosenUpTo + 1, startFrom), nodeId);
+  }
+  return holds;
+};

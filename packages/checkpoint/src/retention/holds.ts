@@ -2,6 +2,7 @@
 
 import { InvariantViolation } from '@gaios/sm-base';
 import { Alarm, type Time } from '../base/time.ts';
+import { TIMEOUTS } from '../base/timeouts.ts';
 
 /** The reasons for a deletion, the weakest first. */
 const CAUSES = ['retention', 'purge', 'installation'] as const;
@@ -67,20 +68,32 @@ export class Holds {
   take(hold: Hold): () => void {
     const key = Symbol(hold.holder);
     this.#put(key, { hold });
-    return () => this.#put(key, undefined);
+    return () => this.release(key);
   }
 
-  /** Takes a hold for another node, which may never end it. It replaces the hold with this key, and lapses after `forMs`. */
-  lease(key: string, hold: Hold, time: Time, forMs: number): void {
-    const lapse = new Alarm(time, () => this.#put(key, undefined));
-    lapse.in(forMs);
+  /**
+   * Takes a hold for another node, which may never end it. It replaces the hold with this key. It lapses after `forMs`, or
+   * as soon as `isOver` is true.
+   */
+  lease(key: string, hold: Hold, time: Time, forMs: number, isOver?: () => boolean): void {
+    const untilMs = time.nowMs() + forMs;
+    const stepMs = isOver === undefined ? forMs : TIMEOUTS.pollMs;
+    const lapse: Alarm = new Alarm(time, (nowMs) =>
+      nowMs >= untilMs || isOver?.() !== false ? this.release(key) : lapse.in(stepMs),
+    );
+    lapse.in(stepMs);
     this.#put(key, { hold, lapse });
+  }
+
+  /** Ends the hold with this key, if there is one. */
+  release(key: unknown): void {
+    this.#put(key, undefined);
   }
 
   /** Ends the holds that match, and returns them. */
   end(matches: (hold: Hold) => boolean): Hold[] {
     const rows = [...this.#rows].filter(([, { hold }]) => matches(hold));
-    for (const [key] of rows) this.#put(key, undefined);
+    for (const [key] of rows) this.release(key);
     return rows.map(([, { hold }]) => hold);
   }
 

@@ -25,6 +25,9 @@ export const POLICY_DEFAULTS: PolicyOptions = {
   retryMaxMs: 600_000,
 };
 
+/** The time for `everyMs` began before this policy did, for example in an earlier process. */
+export let backdate: (policy: CheckpointPolicy, sinceMs: number) => void;
+
 export class CheckpointPolicy {
   readonly #options: PolicyOptions;
   #instanceId: number;
@@ -49,9 +52,8 @@ export class CheckpointPolicy {
     return { instanceId: this.#instanceId, sinceMs: this.#sinceMs };
   }
 
-  /** The time for `everyMs` began before this policy did, for example in an earlier process. */
-  backdate(sinceMs: number): void {
-    this.#sinceMs = Math.min(this.#sinceMs, sinceMs);
+  static {
+    backdate = (policy, sinceMs) => void (policy.#sinceMs = Math.min(policy.#sinceMs, sinceMs));
   }
 
   /** Adds to the amount of log that was executed since the last checkpoint. */

@@ -10,7 +10,7 @@
  *   <root>/<groupIdx>/damaged-<id>/…           a damaged checkpoint, which is not used any more
  *   <root>/<groupIdx>/differs-<instanceId>     an empty folder: this replica's state differs up to this instance
  *   <root>/<groupIdx>/forks.json               how this replica differs from others (fork-note.ts)
- *   <root>/set-aside-gid-<gid>/<groupIdx>/<id> a checkpoint that belongs to no log of this node
+ *   <root>/set-aside-gid-…/<groupIdx>/<id>     a checkpoint that this node cannot use, and that may be the last copy
  *
  * A folder has the name of a checkpoint only while it is complete. It gets the name by a rename after everything in it
  * is durable, and loses it by a rename before anything is removed. The next `open` removes what a crash has left.
@@ -75,7 +75,7 @@ export interface Pin {
 interface Group {
   /** Oldest first. */
   checkpoints: StoredCheckpoint[];
-  /** The ids of those that are set aside. */
+  /** The folders of those that are damaged. */
   readonly damaged: Set<string>;
   /** The instance at which this replica was found to differ from the others, or 0. */
   differsAt: number;
@@ -87,13 +87,24 @@ interface Group {
 
 const KEEP_DEFAULT = 2;
 
+/** What only Gaios itself may do with a store. */
+interface StoreInternals {
+  /** The group's table of holds. */
+  readonly holds: (groupIdx: number) => Holds;
+  /** Includes the groups that have only damaged checkpoints. */
+  readonly groups: () => number[];
+  /** Moves a sound or damaged checkpoint from this folder to `set-aside-gid-<suffix>`. */
+  readonly moveAside: (groupIdx: number, folder: string, suffix: string) => Promise<void>;
+  /** The paths of those folders. Whoever deletes one takes it out. */
+  readonly setAside: Set<string>;
+}
+
+export let internalsOf: (store: CheckpointStore) => StoreInternals;
+
 export class CheckpointStore {
-  /** The folders with checkpoints that belong to no log of this node. Whoever deletes one takes it out. */
-  readonly foreign = new Set<string>();
-  /** The foreign checkpoints that are still in the folder of their group, each with the folder to which it goes. */
-  readonly #unmoved = new Map<Pick<StoredCheckpoint, 'groupIdx' | 'id' | 'folder'>, string>();
-  /** Each group has a gid of its own. That of the first names the folder for all unclaimed checkpoints, as an import takes one folder. */
-  #unclaimedGid = 0;
+  readonly #setAside = new Set<string>();
+  /** The folders that were taken out of use and still have their names, each with its next path. A move may have failed. */
+  readonly #moves = new Map<string, string>();
   readonly #bytesRead = new WeakMap<StoredCheckpoint, number>();
   readonly files: FileSystem;
   readonly codec: ManifestCodec;
@@ -109,8 +120,16 @@ export class CheckpointStore {
    * id.
    */
   #adopting: Promise<unknown> = Promise.resolve();
-  /** The id that is being adopted. Its folder has its name before it is listed. */
-  #arriving: string | undefined;
+
+  static {
+    internalsOf = (store) => ({
+      holds: (groupIdx) => store.#group(groupIdx).holds,
+      groups: () => [...store.#groups.keys()],
+      moveAside: (groupIdx, folder, suffix) =>
+        store.#move(groupIdx, folder, join(store.#root, FOREIGN + suffix, String(groupIdx), nameOf(folder))),
+      setAside: store.#setAside,
+    });
+  }
 
   private constructor(ports: StorePorts, options: StoreOptions) {
     this.#ports = ports;
@@ -131,7 +150,7 @@ export class CheckpointStore {
     await ports.files.syncFolder(parentOf(options.root));
     for (const name of await ports.files.list(options.root)) {
       if (/^\d{1,5}$/.test(name)) await store.#scan(Number(name));
-      else if (name.startsWith(FOREIGN)) store.foreign.add(join(options.root, name));
+      else if (name.startsWith(FOREIGN)) store.#setAside.add(join(options.root, name));
     }
     return store;
   }
@@ -158,18 +177,13 @@ export class CheckpointStore {
       .map(([groupIdx]) => groupIdx);
   }
 
-  /** The group's table of holds. */
-  holds(groupIdx: number): Holds {
-    return this.#group(groupIdx).holds;
-  }
-
   /** Holds a checkpoint. @throws GaiosError CHECKPOINT_NOT_FOUND */
-  pin(groupIdx: number, id: string, by: Pick<Hold, 'holder' | 'nodeId'> = { holder: 'reader' }): Pin {
+  pin(groupIdx: number, id: string): Pin {
     const checkpoint = this.get(groupIdx, id);
     if (checkpoint === undefined) {
       throw new GaiosError('CHECKPOINT_NOT_FOUND', undefined, { facts: { groupIdx, id } });
     }
-    return { checkpoint, release: this.holds(groupIdx).take({ ...by, checkpoint: id }) };
+    return pinFor(this, checkpoint, { holder: 'reader' });
   }
 
   /**
@@ -214,105 +228,35 @@ export class CheckpointStore {
 
   /** Takes a damaged checkpoint out of use, even if it is pinned. Its files stay until `removeDamaged`. */
   setAside(groupIdx: number, id: string): Promise<void> {
-    if (!this.#unlist(groupIdx, id)) return this.#removing;
-    this.#group(groupIdx).damaged.add(id);
-    return this.#afterRemovals(() => this.#moveAside(groupIdx, id));
-  }
-
-  /** Holds the checkpoints of these groups, which have no log on this node, until it is known to which cluster they belong. */
-  holdUnclaimed(groupIdxs: readonly number[]): void {
-    const found = groupIdxs.toSorted((a, b) => a - b).flatMap((groupIdx) => this.list(groupIdx).toReversed());
-    for (const { groupIdx, id } of found) this.pin(groupIdx, id, { holder: 'lost log' });
-    this.#unclaimedGid = found[0]?.manifest.gid ?? 0;
-  }
-
-  /** The checkpoints that `holdUnclaimed` still holds. */
-  unclaimed(groupIdx: number): StoredCheckpoint[] {
-    return (this.#groups.get(groupIdx)?.holds.taken ?? []).flatMap(({ holder, checkpoint = '' }) =>
-      holder === 'lost log' ? (this.get(groupIdx, checkpoint) ?? []) : [],
-    );
-  }
-
-  /** Takes a checkpoint out of use that belongs to no log of this node. It may be the last copy of another cluster's data. */
-  setAsideForeign(checkpoint: StoredCheckpoint): Promise<void> {
-    const { groupIdx, id, manifest } = checkpoint;
-    const isUnclaimed = this.unclaimed(groupIdx).includes(checkpoint);
-    if (!this.#unlist(groupIdx, id)) return this.#removing;
-    const aside = join(this.#root, `${FOREIGN}${isUnclaimed ? this.#unclaimedGid : manifest.gid}`);
-    this.#unmoved.set(checkpoint, aside);
-    // The damaged ones are of the lost log, too, so no checkpoint of the next log replaces them.
-    const { damaged } = this.#group(groupIdx);
-    for (const each of isUnclaimed ? damaged : []) {
-      this.#unmoved.set(
-        { groupIdx, id: `${DAMAGED}${each}`, folder: this.#asideFolder(groupIdx, each) },
-        aside,
-      );
-      damaged.delete(each);
-    }
-    return this.#afterRemovals(() => this.#moveForeign(groupIdx));
-  }
-
-  /** Call this before clearing up in a group's folder, too. An earlier move may have failed, for example on a full disk. */
-  async #moveForeign(groupIdx: number): Promise<void> {
-    for (const [checkpoint, aside] of this.#unmoved) {
-      if (checkpoint.groupIdx !== groupIdx) continue;
-      const { id, folder } = checkpoint;
-      const parent = join(aside, String(groupIdx));
-      await makeDurableFolder(this.files, parent);
-      this.foreign.add(aside);
-      // A copy that was set aside before has the same content.
-      const isThere = (await this.files.stat(join(parent, id))) !== undefined;
-      if ((await this.files.stat(folder)) !== undefined)
-        await (isThere ? this.#removeFolder(folder) : this.files.rename(folder, join(parent, id)));
-      await this.files.syncFolder(parent);
-      this.#unmoved.delete(checkpoint);
-    }
+    const checkpoint = this.get(groupIdx, id);
+    if (checkpoint === undefined) return this.#removing;
+    this.#group(groupIdx).damaged.add(this.#damagedFolder(groupIdx, id));
+    return this.#move(groupIdx, checkpoint.folder, this.#damagedFolder(groupIdx, id));
   }
 
   /** The folders of the checkpoints that are set aside. */
   damaged(groupIdx: number): string[] {
-    return [...(this.#groups.get(groupIdx)?.damaged ?? [])].map((id) => this.#asideFolder(groupIdx, id));
+    return [...(this.#groups.get(groupIdx)?.damaged ?? [])];
   }
 
   /** Removes the damaged checkpoints that this sound one makes needless. */
   async removeDamaged(sound: StoredCheckpoint): Promise<void> {
     const { groupIdx } = sound;
-    const damaged = this.#groups.get(groupIdx)?.damaged ?? new Set();
-    for (const id of damaged) {
-      const instanceId = Number.parseInt(id);
-      if (!mayDelete({ kind: 'damaged checkpoint', id, instanceId }, successor(sound, true))) continue;
+    for (const folder of this.damaged(groupIdx)) {
+      const id = nameOf(folder).slice(DAMAGED.length);
+      const data = { kind: 'damaged checkpoint', id, instanceId: Number.parseInt(id) } as const;
+      if (!mayDelete(data, successor(sound, true))) continue;
       await this.#afterRemovals(async () => {
-        await this.files.remove(this.#asideFolder(groupIdx, id));
-        await this.#sweep(sound);
-        damaged.delete(id);
+        await this.#finishMoves(groupIdx);
+        await this.files.remove(folder);
+        await this.files.syncFolder(parentOf(folder));
+        this.#groups.get(groupIdx)?.damaged.delete(folder);
       });
     }
   }
 
-  /** Removes what a failed removal or renaming has left of the checkpoints up to this one. */
-  async #sweep(sound: StoredCheckpoint): Promise<void> {
-    const { groupIdx } = sound;
-    const folder = this.groupFolder(groupIdx);
-    await this.#moveForeign(groupIdx);
-    for (const id of await this.files.list(folder)) {
-      const isUnlisted = isCheckpointId(id) && this.get(groupIdx, id) === undefined && id !== this.#arriving;
-      const data = { kind: 'damaged checkpoint', id, instanceId: Number.parseInt(id) } as const;
-      if (isUnlisted && mayDelete(data, successor(sound, true))) await this.#removeFolder(join(folder, id));
-      else if (id.startsWith(GONE)) await this.files.remove(join(folder, id));
-    }
-    await this.files.syncFolder(folder);
-  }
-
-  #asideFolder(groupIdx: number, id: string): string {
+  #damagedFolder(groupIdx: number, id: string): string {
     return join(this.groupFolder(groupIdx), `${DAMAGED}${id}`);
-  }
-
-  /** An earlier copy with this id has been received again since, so some node has a sound one. */
-  async #moveAside(groupIdx: number, id: string): Promise<void> {
-    const [folder, aside] = [this.groupFolder(groupIdx), this.#asideFolder(groupIdx, id)];
-    await this.files.remove(aside);
-    await this.files.rename(join(folder, id), aside);
-    await this.files.syncFolder(folder);
   }
 
   /** How much of it was verified or loaded so far, over all passes. */
@@ -356,7 +300,7 @@ export class CheckpointStore {
    */
   adopt(groupIdx: number, side: string, identified: IdentifiedManifest): Promise<Pin> {
     const adopted = this.#adopting.then(() => this.#adopt(groupIdx, side, identified));
-    this.#adopting = adopted.catch(() => {}).then(() => (this.#arriving = undefined));
+    this.#adopting = adopted.catch(() => {});
     return adopted;
   }
 
@@ -371,19 +315,16 @@ export class CheckpointStore {
       return pin;
     }
     const folder = join(this.groupFolder(groupIdx), id);
-    this.#arriving = id;
-    // A checkpoint with this id may be being removed.
-    await this.#removing;
-    // That removal may also have failed, and left the folder behind.
-    if ((await this.files.list(this.groupFolder(groupIdx))).includes(id)) await this.#removeFolder(folder);
-    await this.files.rename(side, folder);
+    // A checkpoint with this id may be being removed, or its removal may have failed.
+    await this.#afterRemovals(() => this.#finishMove(folder));
     try {
+      await this.files.rename(side, folder);
       await this.files.syncFolder(this.groupFolder(groupIdx));
       // The group's folder may exist from an attempt that ended before its name was durable.
       await this.files.syncFolder(this.#root);
     } catch (error) {
       // Remove the folder: it is in no list, so its space would not be freed before the next start.
-      await this.#removeFolder(folder).catch(() => {});
+      await this.#move(groupIdx, folder, goneOf(folder)).catch(() => {});
       throw error;
     }
     this.#insert({ ...identified, groupIdx, folder });
@@ -393,9 +334,9 @@ export class CheckpointStore {
     return pin;
   }
 
-  /** Holds a checkpoint for a backup that is yet to read it. Unlike a pin, that does not hold up `removeBefore`. */
+  /** Holds a checkpoint for a backup that is yet to read it. Unlike a pin, that does not delay `removeBefore`. */
   reserve(groupIdx: number, id: string): () => void {
-    const holds = this.holds(groupIdx);
+    const { holds } = this.#group(groupIdx);
     holds.end(({ holder, nodeId }) => holder === 'backup' && nodeId === undefined);
     return holds.take({ holder: 'backup', checkpoint: id });
   }
@@ -425,7 +366,7 @@ export class CheckpointStore {
     this.#group(groupIdx).clearing = clearing.catch(() => {});
     const [, areGone] = await Promise.all([clearing, this.#replace(older, checkpoint, 'purge')]);
     await this.removeDamaged(checkpoint);
-    await this.#afterRemovals(() => this.#sweep(checkpoint));
+    await this.#afterRemovals(() => this.#finishMoves(groupIdx));
     return areGone;
   }
 
@@ -436,8 +377,8 @@ export class CheckpointStore {
 
   /** Removes a checkpoint, even if it is held. It does not ask the gate. */
   remove(groupIdx: number, id: string): Promise<void> {
-    if (!this.#unlist(groupIdx, id)) return this.#removing;
-    return this.#afterRemovals(() => this.#removeFolder(join(this.groupFolder(groupIdx), id)));
+    const folder = this.get(groupIdx, id)?.folder;
+    return folder === undefined ? this.#removing : this.#move(groupIdx, folder, goneOf(folder));
   }
 
   /**
@@ -479,11 +420,12 @@ export class CheckpointStore {
     this.#groups.delete(groupIdx);
     await this.#afterRemovals(async () => {
       const folder = this.groupFolder(groupIdx);
-      await this.#moveForeign(groupIdx);
       // A crash may leave any part of a folder that is being removed, so the checkpoints lose their names first.
-      for (const name of await this.files.list(folder)) {
-        if (isCheckpointId(name)) await this.#removeFolder(join(folder, name));
+      for (const id of (await this.files.list(folder)).filter(isCheckpointId)) {
+        const from = join(folder, id);
+        if (!this.#moves.has(from)) this.#moves.set(from, goneOf(from));
       }
+      await this.#finishMoves(groupIdx);
       await this.files.remove(folder);
       await this.files.syncFolder(this.#root);
     });
@@ -512,16 +454,9 @@ export class CheckpointStore {
     group.checkpoints = [...group.checkpoints, stored].toSorted(order);
   }
 
-  /** Returns false if the checkpoint was not listed. */
-  #unlist(groupIdx: number, id: string): boolean {
-    if (this.get(groupIdx, id) === undefined) return false;
-    this.#group(groupIdx).checkpoints = this.list(groupIdx).filter((each) => each.id !== id);
-    return true;
-  }
-
   /** Removes those that the gate lets go: from the list at once, and then from the disk. Resolves with false if one stays. */
   async #replace(old: readonly StoredCheckpoint[], by: StoredCheckpoint, cause: Cause): Promise<boolean> {
-    const holds = this.holds(by.groupIdx).taken;
+    const holds = this.#group(by.groupIdx).holds.taken;
     const free = old.filter(({ id, manifest: { instanceId } }) =>
       mayDelete({ kind: 'checkpoint', id, instanceId }, successor(by, false), holds, cause),
     );
@@ -531,13 +466,36 @@ export class CheckpointStore {
     return free.length === old.length;
   }
 
-  async #removeFolder(folder: string): Promise<void> {
-    const parent = parentOf(folder);
-    const gone = join(parent, `${GONE}${folder.slice(parent.length + 1)}`);
-    await this.files.remove(gone);
-    await this.files.rename(folder, gone);
-    await this.files.syncFolder(parent);
-    await this.files.remove(gone);
+  /** Takes a folder out of use at once, and then renames it. */
+  #move(groupIdx: number, from: string, to: string): Promise<void> {
+    const group = this.#group(groupIdx);
+    group.checkpoints = group.checkpoints.filter(({ folder }) => folder !== from);
+    group.damaged.delete(from);
+    this.#moves.set(from, to);
+    return this.#afterRemovals(() => this.#finishMove(from));
+  }
+
+  /** Call this before clearing up in a group's folder. An earlier move may have failed, for example on a full disk. */
+  async #finishMoves(groupIdx: number): Promise<void> {
+    for (const from of this.#moves.keys())
+      if (parentOf(from) === this.groupFolder(groupIdx)) await this.#finishMove(from);
+  }
+
+  async #finishMove(from: string): Promise<void> {
+    const to = this.#moves.get(from);
+    if (to === undefined) return;
+    if (parentOf(to) !== parentOf(from)) {
+      await makeDurableFolder(this.files, parentOf(to));
+      this.#setAside.add(parentOf(parentOf(to)));
+    }
+    if ((await this.files.stat(from)) !== undefined) {
+      // An earlier folder of this name is another copy of the same checkpoint.
+      await this.files.remove(to);
+      await this.files.rename(from, to);
+    }
+    for (const parent of new Set([to, from].map(parentOf))) await this.files.syncFolder(parent);
+    if (to === goneOf(from)) await this.files.remove(to);
+    this.#moves.delete(from);
   }
 
   async #scan(groupIdx: number): Promise<void> {
@@ -553,7 +511,7 @@ export class CheckpointStore {
   }
 
   #noteDamaged(groupIdx: number, id: string): void {
-    if (isCheckpointId(id)) this.#group(groupIdx).damaged.add(id);
+    if (isCheckpointId(id)) this.#group(groupIdx).damaged.add(this.#damagedFolder(groupIdx, id));
   }
 
   /** A crash in `setDiffersAt` may leave both folders. */
@@ -565,7 +523,7 @@ export class CheckpointStore {
   async #load(groupIdx: number, id: string): Promise<void> {
     const folder = join(this.groupFolder(groupIdx), id);
     try {
-      const identified = await this.readManifest(folder);
+      const identified = await readManifest(this, folder);
       const stored: StoredCheckpoint = { ...identified, groupIdx, folder };
       if (identified.id !== id || identified.manifest.groupIdx !== groupIdx) {
         throw new GaiosError('CHECKPOINT_DAMAGED', 'the name of the folder does not match its manifest', {
@@ -578,16 +536,8 @@ export class CheckpointStore {
       if (isOfDisk(error)) throw error;
       this.#ports.onDamaged?.(groupIdx, id, error);
       this.#noteDamaged(groupIdx, id);
-      await this.#moveAside(groupIdx, id);
+      await this.#move(groupIdx, folder, this.#damagedFolder(groupIdx, id));
     }
-  }
-
-  async readManifest(folder: string): Promise<IdentifiedManifest> {
-    await checkIsFile(this.files, folder, MANIFEST_NAME);
-    return unsealManifest(
-      this.codec,
-      await readFile(this.files, join(folder, MANIFEST_NAME), MANIFEST_BYTES_MAX),
-    );
   }
 
   /** The quick part of `verify`: each file is there, and has its size. */
@@ -602,6 +552,36 @@ export class CheckpointStore {
     throw new GaiosError('CHECKPOINT_DAMAGED', `${path} has ${found} bytes instead of ${size}`, { facts });
   }
 }
+
+/** Holds a checkpoint for this holder. */
+export const pinFor = (store: CheckpointStore, checkpoint: StoredCheckpoint, by: Hold): Pin => ({
+  checkpoint,
+  release: internalsOf(store)
+    .holds(checkpoint.groupIdx)
+    .take({ ...by, checkpoint: checkpoint.id }),
+});
+
+/** Holds a checkpoint while `use` reads it. Rejects with CHECKPOINT_NOT_FOUND. */
+export const withPin = async <T>(
+  store: CheckpointStore,
+  { groupIdx, id }: Pick<StoredCheckpoint, 'groupIdx' | 'id'>,
+  use: (checkpoint: StoredCheckpoint) => Promise<T>,
+): Promise<T> => {
+  const pin = store.pin(groupIdx, id);
+  return use(pin.checkpoint).finally(() => pin.release());
+};
+
+export const readManifest = async (
+  { files, codec }: StorePorts,
+  folder: string,
+): Promise<IdentifiedManifest> => {
+  await checkIsFile(files, folder, MANIFEST_NAME);
+  return unsealManifest(codec, await readFile(files, join(folder, MANIFEST_NAME), MANIFEST_BYTES_MAX));
+};
+
+const nameOf = (path: string): string => path.slice(parentOf(path).length + 1);
+
+const goneOf = (folder: string): string => join(parentOf(folder), `${GONE}${nameOf(folder)}`);
 
 const successor = ({ manifest: { instanceId } }: StoredCheckpoint, isChecked: boolean): Proof => ({
   kind: 'successor',

@@ -19,7 +19,7 @@ import {
   MANIFEST_NAME,
   parentOf,
 } from '../base/names.ts';
-import { isOfDisk, type CheckpointStore, type StoredCheckpoint } from './store.ts';
+import { isOfDisk, readManifest, type CheckpointStore, type StoredCheckpoint } from './store.ts';
 
 /** The contents of a manifest that are not derived from the files. */
 export interface CheckpointFacts {
@@ -36,6 +36,9 @@ export interface WriterOptions {
   readonly pace?: (bytes: number) => Promise<void>;
   /** A file is synced after this many bytes, so that syncs of the log do not wait for a gigabyte. Default 16 MiB. */
   readonly syncEveryBytes?: number;
+}
+
+export interface InternalWriterOptions extends WriterOptions {
   /** The checkpoint gets its name only when this has resolved, and fails if this rejects. */
   readonly ready?: Promise<void>;
 }
@@ -54,7 +57,7 @@ export class CheckpointWriter {
   readonly #store: CheckpointStore;
   readonly #groupIdx: number;
   readonly #side: string;
-  readonly #options: WriterOptions;
+  readonly #options: InternalWriterOptions;
   readonly #folders = new Set<string>();
   readonly #machines: ManifestMachine[] = [];
   readonly #written: ManifestFile[] = [];
@@ -166,7 +169,7 @@ export class CheckpointWriter {
     };
     for (const { folder, manifest } of store.list(this.#groupIdx)) add(folder, manifest, false);
     for (const folder of store.damaged(this.#groupIdx)) {
-      const found = await store.readManifest(folder).catch((error: unknown) => {
+      const found = await readManifest(store, folder).catch((error: unknown) => {
         if (isOfDisk(error)) throw error;
       });
       add(folder, found?.manifest, true);
@@ -246,7 +249,7 @@ export class CheckpointWriter {
     const { syncEveryBytes = SYNC_EVERY_BYTES } = this.#options;
     // Small pieces are combined, since a system call for each of them would dominate the time.
     const gathered = new Uint8Array(COPY_BYTES);
-    let held = 0;
+    let filled = 0;
     let size = 0;
     let unsynced = 0;
     const write = async (bytes: Uint8Array): Promise<void> => {
@@ -272,19 +275,19 @@ export class CheckpointWriter {
     };
     for await (const piece of pieces) {
       if (this.#aborted) throw new GaiosError('ABORTED');
-      if (held + piece.length <= gathered.length) {
-        gathered.set(piece, held);
-        held += piece.length;
+      if (filled + piece.length <= gathered.length) {
+        gathered.set(piece, filled);
+        filled += piece.length;
         continue;
       }
-      await write(gathered.subarray(0, held));
-      held = 0;
+      await write(gathered.subarray(0, filled));
+      filled = 0;
       if (piece.length < gathered.length) {
         gathered.set(piece, 0);
-        held = piece.length;
+        filled = piece.length;
       } else await write(piece);
     }
-    if (held > 0) await write(gathered.subarray(0, held));
+    if (filled > 0) await write(gathered.subarray(0, filled));
     // The log is deleted behind this checkpoint before anybody reads it again.
     const stored = await file.size();
     if (stored !== size) {

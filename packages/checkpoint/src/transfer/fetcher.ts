@@ -13,9 +13,9 @@ import { GaiosError, InvariantViolation, type Random } from '@gaios/sm-base';
 import { afterFailure, nextStep, type Offer, type Situation } from './policy.ts';
 import type { CheckpointMessageOf } from './messages.ts';
 import type { TransferOptions } from '../base/options.ts';
-import { Receiver, type ReceiverEnd, type ReceiverPorts } from './receiver.ts';
+import { Receiver, timesOf, type ReceiverEnd, type ReceiverPorts } from './receiver.ts';
 import { ReceivingFolder } from './staging.ts';
-import type { Pin, StoredCheckpoint } from '../store/store.ts';
+import { pinFor, type Pin, type StoredCheckpoint } from '../store/store.ts';
 import { Alarm } from '../base/time.ts';
 
 export interface FetcherPorts extends ReceiverPorts {
@@ -30,18 +30,21 @@ export interface FetcherPorts extends ReceiverPorts {
   chosenUpTo(): number;
   /** Whether this node still cannot learn the missing log from its peers. If absent, this is assumed. */
   isNeeded?(): boolean;
-  /** Whether the node has a place for this transfer. If not, the fetcher goes idle until the next `need`. */
-  admits?(offer: Offer): boolean;
   /** Whether this node no longer depends on the log that the sender keeps for it. */
   isCaughtUp(): boolean;
   /** Replaces the group's state by the checkpoint. If this rejects, the error is reported and the call is repeated. */
   install(checkpoint: StoredCheckpoint): Promise<void>;
 }
 
+export interface AdmissionPort {
+  /** Whether the node has a place for this transfer. If not, the fetcher goes idle until the next `need`. */
+  admits?(offer: Offer): boolean;
+}
+
 export type FetcherState = 'idle' | 'asking' | 'waiting' | 'receiving' | 'installing' | 'catching-up';
 
 export class Fetcher {
-  readonly #ports: FetcherPorts;
+  readonly #ports: FetcherPorts & AdmissionPort;
   readonly #options: TransferOptions;
   readonly #alarm: Alarm;
   readonly #offers = new Map<number, Offer>();
@@ -144,7 +147,7 @@ export class Fetcher {
   }
 
   #onAlarm(): void {
-    if (this.#state === 'installing') this.#hold();
+    if (this.#state === 'installing') this.#renewHold();
     else if (this.#state === 'catching-up') this.#report();
     else if (this.#ready !== undefined) void this.#install(this.#ready.checkpoint);
     else this.#decide();
@@ -164,7 +167,7 @@ export class Fetcher {
   get #situation(): Situation {
     const ports = this.#ports;
     const nowMs = ports.time.nowMs();
-    const transfer = this.#receiver && { from: this.#receiver.from, ...this.#receiver.times };
+    const transfer = this.#receiver && { from: this.#receiver.from, ...timesOf(this.#receiver) };
     const peers = [...new Set([...ports.peers(), ...(transfer ? [transfer.from] : [])])].map((nodeId) => {
       const sinceMs = this.#unanswered.get(nodeId);
       return {
@@ -226,7 +229,7 @@ export class Fetcher {
     if (store.get(groupIdx, id) !== undefined)
       return void this.#takeOwn(offer, transfer, store.pin(groupIdx, id));
     const newest = this.#useBase ? store.newest(groupIdx) : undefined;
-    const base = newest && store.pin(groupIdx, newest.id, { holder: 'transfer', nodeId: from });
+    const base = newest && pinFor(store, newest, { holder: 'transfer', nodeId: from });
     const task = { groupIdx, gid: this.#ports.gid(), from, transfer, id, folder, base };
     // The partial folder of another checkpoint is useless now. It is removed when the new transfer begins.
     if (folder === undefined) void this.#folder?.close();
@@ -313,7 +316,7 @@ export class Fetcher {
     if (this.#ready?.checkpoint !== checkpoint)
       throw new InvariantViolation('a checkpoint is held while it is installed', { groupIdx, id });
     this.#state = 'installing';
-    this.#hold();
+    this.#renewHold();
     try {
       await this.#ports.install(checkpoint).finally(() => this.#alarm.cancel());
     } catch (error) {
@@ -340,7 +343,7 @@ export class Fetcher {
    * Makes the sender keep its log from the checkpoint on, however long the installation takes. It need not keep what
    * this node has learned in the meantime: a state machine may never finish loading.
    */
-  #hold(): void {
+  #renewHold(): void {
     if (this.#ready === undefined) return;
     const { instanceId } = this.#ready.checkpoint.manifest;
     this.#sayInstalled(false, Math.max(instanceId, this.#ports.chosenUpTo()));

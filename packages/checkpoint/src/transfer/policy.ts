@@ -4,7 +4,6 @@
  */
 
 import type { TransferOptions } from '../base/options.ts';
-import { TIMEOUTS } from '../base/timeouts.ts';
 import type { CheckpointMessageOf, FailReason } from './messages.ts';
 
 export interface Offer extends Omit<
@@ -129,18 +128,16 @@ export const afterFailure = (
   return { next: reason === 'full' || reason === 'io' ? 'choose' : 'blame', distrustsBase };
 };
 
-/**
- * How long a node that has loaded a checkpoint waits for the log of its sender, before it asks for another checkpoint. The
- * group may need this node for its quorum. So a sender that is down, perhaps only because of a long load, or that has
- * nothing more, gets no more time than a second load would take.
- */
-export const senderPatienceMs = (mayHaveLog: boolean, loadTookMs: number): number =>
-  Math.min(TIMEOUTS.senderPatienceMs, mayHaveLog ? Infinity : loadTookMs);
-
 export const isLarge = (bytes: number, { windowBytes }: TransferOptions): boolean => bytes > windowBytes;
 
 interface Sized {
-  readonly isLarge?: boolean;
+  readonly isLarge: boolean;
+}
+
+export interface Sending extends Sized {
+  readonly isGone: boolean;
+  /** For how long the receiver has owed an answer without getting further. */
+  readonly stalledMs: number;
 }
 
 /** Large and small checkpoints have `countMax` places each, so that a small one never waits for a large one. */
@@ -148,11 +145,9 @@ export const hasPlace = (wanted: Sized, underWay: readonly Sized[], countMax: nu
   underWay.filter((each) => each.isLarge === wanted.isLarge).length < countMax;
 
 /** The transfer that gives up its place to this one. It makes no progress, and a quorum may depend on the node that asks. */
-export const displaced = <T extends Sized & { readonly isGone: boolean; readonly stalledMs?: number }>(
+export const displaced = <T extends Sending>(
   wanted: Sized,
   underWay: readonly T[],
   { silenceMs }: TransferOptions,
 ): T | undefined =>
-  underWay.find(
-    (each) => each.isLarge === wanted.isLarge && (each.isGone || (each.stalledMs ?? 0) >= silenceMs),
-  );
+  underWay.find((each) => each.isLarge === wanted.isLarge && (each.isGone || each.stalledMs >= silenceMs));

@@ -11,15 +11,15 @@ import { displaced, hasPlace, isLarge } from './policy.ts';
 import type { Manifest } from '../store/manifest.ts';
 import type { CheckpointMessageOf, FailReason } from './messages.ts';
 import type { TransferOptions } from '../base/options.ts';
-import { Sender, type SenderPorts } from './sender.ts';
+import { Sender, sendingOf, type SenderPorts } from './sender.ts';
 import type { Position } from './staging.ts';
-import type { Pin, StoredCheckpoint } from '../store/store.ts';
+import { internalsOf, pinFor, type Pin, type StoredCheckpoint } from '../store/store.ts';
 
 /** The number of transfers in progress. Shared by all groups of a node. */
 export interface SharedLoad {
   transfers: number;
   /** The senders of those transfers. The providers keep this set. */
-  senders?: Set<Pick<Sender, 'isGone' | 'stop'> & Partial<Pick<Sender, 'isLarge' | 'stalledMs'>>>;
+  senders?: Set<{ readonly isGone: boolean; stop(): void }>;
 }
 
 export interface ProviderPorts extends SenderPorts {
@@ -52,7 +52,7 @@ export class Provider {
   constructor(ports: ProviderPorts, options: TransferOptions) {
     this.#ports = ports;
     this.#options = options;
-    this.#holds = ports.store.holds(ports.groupIdx);
+    this.#holds = internalsOf(ports.store).holds(ports.groupIdx);
   }
 
   /** The first instance that each receiver still needs. */
@@ -76,25 +76,19 @@ export class Provider {
     const gid = this.#ports.gid();
     const stored = this.#isSound ? store.list(groupIdx) : [];
     const offered = stored.findLast((each) => this.#isChecked(each));
-    const manifest = offered?.manifest;
-    if (offered !== undefined && offered.manifest.instanceId > chosenUpTo) {
-      const held = { checkpoint: offered.id, logFrom: offered.manifest.instanceId + 1 };
-      this.#holds.lease(
-        `offer ${from}`,
-        { holder: 'offer', nodeId: from, ...held },
-        time,
-        TIMEOUTS.offerHoldMs,
-      );
-    }
+    const { instanceId = 0, bytesTotal: bytes = 0 } = offered?.manifest ?? {};
+    const id = offered?.id ?? '';
+    const hold = { holder: 'offer', nodeId: from, checkpoint: id, logFrom: instanceId + 1 } as const;
+    if (instanceId > chosenUpTo) this.#holds.lease(`offer ${from}`, hold, time, TIMEOUTS.offerHoldMs);
     this.#ports.send(from, {
       kind: 'CheckpointOffer',
       groupIdx,
       gid,
       round,
-      id: offered?.id ?? '',
-      instanceId: manifest?.instanceId ?? 0,
+      id,
+      instanceId,
       minChosen: this.#ports.minChosen(),
-      bytes: manifest?.bytesTotal ?? 0,
+      bytes,
       load: load.transfers,
       isLeader: this.#ports.isLeader(),
     });
@@ -111,9 +105,9 @@ export class Provider {
     if (before?.transfer === message.transfer) return;
     const { groupIdx, store } = this.#ports;
     const checkpoint = store.get(groupIdx, message.id);
-    const pin = checkpoint && store.pin(groupIdx, checkpoint.id, { holder: 'transfer', nodeId: from });
+    const pin = checkpoint && pinFor(store, checkpoint, { holder: 'transfer', nodeId: from });
     before?.stop();
-    this.#holds.end(({ holder, nodeId }) => holder === 'offer' && nodeId === from);
+    this.#holds.release(`offer ${from}`);
     const refused = pin === undefined ? 'gone' : this.#whyNot(message, pin.checkpoint);
     if (pin !== undefined && refused === undefined) return this.#send(from, message, pin);
     pin?.release();
@@ -133,7 +127,7 @@ export class Provider {
 
   installed(from: number, { gid, chosenUpTo, caughtUp }: CheckpointMessageOf<'InstalledCheckpoint'>): void {
     if (this.#stopped || !this.#isOurs(gid)) return;
-    if (caughtUp) this.#holds.end(({ holder, nodeId }) => holder === 'receiver' && nodeId === from);
+    if (caughtUp) this.#holds.release(`receiver ${from}`);
     // The transfer may have been sent by an earlier process. The log that is still here is kept.
     else this.#holdLog(from, chosenUpTo + 1);
   }
@@ -186,10 +180,12 @@ export class Provider {
     if (this.#ports.minChosen() > manifest.instanceId + 1) return 'gone';
     if (!isPosition(position, manifest)) return 'chunk';
     const wanted = { isLarge: isLarge(manifest.bytesTotal, this.#options) };
-    const underWay = [...(this.#ports.load.senders ?? [])];
+    const underWay = [...(this.#ports.load.senders ?? [])]
+      .filter((each) => each instanceof Sender)
+      .map(sendingOf);
     if (hasPlace(wanted, underWay, this.#options.transfersMax)) return undefined;
     const stalled = displaced(wanted, underWay, this.#options);
-    stalled?.stop();
+    stalled?.sender.stop();
     return stalled === undefined ? 'busy' : undefined;
   }
 

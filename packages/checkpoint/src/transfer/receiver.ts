@@ -78,6 +78,9 @@ const reasonOf = (error: unknown): FailReason =>
 const badChunk = (why: string, { seq, fileIdx, offset, length }: SendFile): GaiosError =>
   new GaiosError('CHECKPOINT_BAD_CHUNK', `a chunk ${why}`, { facts: { seq, fileIdx, offset, length } });
 
+/** For how long the sender has been silent, and how long it took to get this far. */
+export let timesOf: (receiver: Receiver) => { readonly silentMs: number; readonly spentMs: number };
+
 export class Receiver {
   readonly #ports: ReceiverPorts;
   readonly #options: TransferOptions;
@@ -127,10 +130,15 @@ export class Receiver {
     return this.#task.from;
   }
 
-  /** For how long the sender has been silent, and how long it took to get this far. */
-  get times(): { readonly silentMs: number; readonly spentMs: number } {
-    const silentMs = this.#working === undefined ? this.#ports.time.nowMs() - this.#heardMs : 0;
-    return { silentMs, spentMs: this.#heardMs - this.#beganMs };
+  static {
+    timesOf = (receiver) => ({
+      silentMs: receiver.#silentMs,
+      spentMs: receiver.#heardMs - receiver.#beganMs,
+    });
+  }
+
+  get #silentMs(): number {
+    return this.#working === undefined ? this.#ports.time.nowMs() - this.#heardMs : 0;
   }
 
   start(): void {
@@ -184,7 +192,7 @@ export class Receiver {
   #late(): void {
     if (this.#working !== undefined) return this.#heard();
     const { resendMs, silenceMs } = this.#options;
-    const { silentMs } = this.times;
+    const silentMs = this.#silentMs;
     if (silentMs >= silenceMs) return void this.#end({ reason: 'silence' });
     this.#silence.in(Math.min(resendMs, Math.ceil(silenceMs - silentMs)));
     // The request, or its refusal, may be lost. Once the sender has begun, it repeats its own messages.

@@ -12,7 +12,7 @@ import { chunkCrc, hashesCrc } from './message-checksums.ts';
 import { Chunks, type Chunk, type ChunkBody, type PageName } from './chunk-reader.ts';
 import type { CheckpointMessage, CheckpointMessageOf, FailReason } from './messages.ts';
 import type { TransferEvent, TransferOptions } from '../base/options.ts';
-import { isLarge } from './policy.ts';
+import { isLarge, type Sending } from './policy.ts';
 import type { Position } from './staging.ts';
 import type { CheckpointStore, Pin } from '../store/store.ts';
 import { TIMEOUTS } from '../base/timeouts.ts';
@@ -54,6 +54,8 @@ interface Sent {
 const HEAD_BYTES = 100;
 
 const nothing = (): void => {};
+
+export let sendingOf: (sender: Sender) => Sending & { readonly sender: Sender };
 
 export class Sender {
   readonly #ports: SenderPorts;
@@ -108,13 +110,13 @@ export class Sender {
     return this.#task.transfer;
   }
 
-  get isLarge(): boolean {
-    return isLarge(this.#task.pin.checkpoint.manifest.bytesTotal, this.#options);
-  }
-
-  /** For how long the receiver has owed an answer without getting further. */
-  get stalledMs(): number {
-    return this.#awaitsAnswer ? this.#ports.time.nowMs() - this.#progressMs : 0;
+  static {
+    sendingOf = (sender) => ({
+      isLarge: isLarge(sender.#task.pin.checkpoint.manifest.bytesTotal, sender.#options),
+      isGone: sender.isGone,
+      stalledMs: sender.#awaitsAnswer ? sender.#ports.time.nowMs() - sender.#progressMs : 0,
+      sender,
+    });
   }
 
   start(): void {

@@ -1,5 +1,5 @@
 /**
- * Finds state machines that hold more than the log of this node. This cannot happen as long as the two stay together
+ * Finds state machines that contain more than the log of this node. This cannot happen as long as the two stay together
  * (rule 6). Either the log was lost or set aside, or the state was left behind by another incarnation of the group, or
  * by another cluster. Nothing tells which. So the state cannot be used, since it lacks what the log has under the same
  * instances. It cannot be deleted either, since it may be the last copy.

@@ -1,13 +1,13 @@
 /**
  * Decides when a group that has installed a checkpoint no longer needs the log that the sender keeps for it.
  *
- * What the replica has heard of its peers does not tell. A load may have held the thread for seconds: then all of it is
+ * What the replica has heard of its peers does not tell. A load may have blocked the thread for seconds: then all of it is
  * old, and the peers are about to count as down, so that the replica knows of nobody who has more. So the sender and
  * the leader are asked how far they are, after the load.
  */
 
 import type { FactMessageOf } from '@gaios/config-sm';
-import { senderPatienceMs } from '@gaios/checkpoint/internal';
+import { TIMEOUTS } from '@gaios/checkpoint/internal';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 /** A group that lacks no more instances than this has caught up, and learns the rest from the log. */
@@ -32,29 +32,35 @@ export class CatchingUp {
     this.#loadTookMs = this.#loadedMs - loadBeganMs;
   }
 
-  /** How much longer to wait for the sender, once all peers that are known to be ahead have said that they lack the log. */
+  /**
+   * How much longer to wait for the sender, once all peers that are known to be ahead have said that they lack the log. The
+   * group may need this node for its quorum. So a sender that is down, perhaps only because of a long load, or that has
+   * nothing more, gets no more time than a second load would take.
+   */
   get patienceLeftMs(): number {
     const { view, replica } = this.#group;
     if ((replica.peersAt().get(this.#sender) ?? 0) > view.chosenUpTo) return 0;
     const mayHaveLog = this.#shared.isUp(this.#sender) && this.#senderUpTo > view.chosenUpTo;
-    return this.#loadedMs + senderPatienceMs(mayHaveLog, this.#loadTookMs) - this.#shared.time.nowMs();
+    const patienceMs = Math.min(TIMEOUTS.senderPatienceMs, mayHaveLog ? Infinity : this.#loadTookMs);
+    return this.#loadedMs + patienceMs - this.#shared.time.nowMs();
   }
 
   get isDone(): boolean {
     const { view, leads } = this.#group;
     const { cleaner, logBytes, valueBytesMax } = this.#shared;
     // The sender may not know yet how far this node is. So what is still missing must be log that every node keeps.
-    const within = Math.min(CAUGHT_UP_WITHIN, cleaner.holdCount, Math.floor(logBytes.hold / valueBytesMax));
+    const within = Math.min(
+      CAUGHT_UP_WITHIN,
+      cleaner.holdCount,
+      Math.floor(logBytes.reserve / valueBytesMax),
+    );
     if (this.#target === undefined && !leads) return false;
     const heard = view.isBehind ? this.#group.replica.peersAt().values() : [];
     return Math.max(this.#target ?? 0, ...heard) - view.chosenUpTo <= within;
   }
 
   ask(): void {
-    const { groupIdx, view } = this.#group;
-    const { gid, configuration } = view;
-    const question = { kind: 'AskForFacts', groupIdx, gid, version: configuration.version } as const;
-    for (const nodeId of this.#witnesses) this.#shared.sendFacts(nodeId, question);
+    for (const nodeId of this.#witnesses) this.#shared.askHowFar(nodeId, this.#group);
   }
 
   heard(nodeId: number, { gid, chosenUpTo }: FactMessageOf<'Facts'>): void {

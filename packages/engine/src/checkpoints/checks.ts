@@ -5,12 +5,12 @@
  * `Examiner` have nothing to check.
  */
 
-import { join, machineFolder, type Pin, type StoredCheckpoint } from '@gaios/checkpoint';
-import { TIMEOUTS } from '@gaios/checkpoint/internal';
+import { join, machineFolder, sleep, type Pin, type StoredCheckpoint } from '@gaios/checkpoint';
+import { pinFor, TIMEOUTS } from '@gaios/checkpoint/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { examinerOf, type Examiner } from '@gaios/sm-base/internal';
 import { reasonOf } from '../util/errors.ts';
-import { sleep, waitUntil } from '../util/sleep.ts';
+import { waitUntil } from '../util/sleep.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 export interface ChecksListener {
@@ -73,7 +73,7 @@ export class CheckpointChecks {
     if (this.#examiners(checkpoint).length === 0 || store.get(groupIdx, id) === undefined) return;
     if (before !== undefined && before.checkpoint.manifest.instanceId > checkpoint.manifest.instanceId)
       return;
-    this.#fallback = store.pin(groupIdx, id, { holder: 'check' });
+    this.#fallback = pinFor(store, checkpoint, { holder: 'check' });
     before?.release();
   }
 
@@ -109,7 +109,7 @@ export class CheckpointChecks {
     smId: number,
     examiner: Examiner,
   ): Promise<string | undefined> {
-    const { store, telemetry, clock } = this.#shared;
+    const { store, telemetry, time } = this.#shared;
     const { groupIdx, id, folder, manifest } = checkpoint;
     if (this.#stopped) throw new GaiosError('CLOSED');
     const pin = store.pin(groupIdx, id);
@@ -122,7 +122,7 @@ export class CheckpointChecks {
       if (error instanceof GaiosError && error.code.startsWith('CHECKPOINT_')) return reasonOf(error);
       if (!this.#stopped)
         telemetry.log('warn', 'a checkpoint could not be examined', { groupIdx, id, error });
-      void sleep(clock, TIMEOUTS.retryMs).then(() => this.#begun.delete(checkpoint));
+      void sleep(time, TIMEOUTS.retryMs).then(() => this.#begun.delete(checkpoint));
       throw error;
     } finally {
       pin.release();

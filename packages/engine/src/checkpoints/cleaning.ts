@@ -7,7 +7,14 @@ import type { Identity } from '@gaios/sm-base';
 import type { FactMessageOf } from '@gaios/config-sm';
 import { isStateOf } from '@gaios/core';
 import { Alarm, Cleaner, sleep, type StoredCheckpoint } from '@gaios/checkpoint';
-import { binding, heldFrom, mayDelete, TIMEOUTS } from '@gaios/checkpoint/internal';
+import {
+  binding,
+  heldFrom,
+  impliedHolds,
+  internalsOf,
+  mayDelete,
+  TIMEOUTS,
+} from '@gaios/checkpoint/internal';
 import type { Cause, Hold, Holds, LogFacts } from '@gaios/checkpoint/internal';
 import type { CheckpointChecks } from './checks.ts';
 import { LogSizes } from './log-sizes.ts';
@@ -54,7 +61,7 @@ export class GroupCleaning {
     this.#shared = shared;
     this.#group = group;
     this.#replay = replay;
-    this.#holds = shared.store.holds(group.groupIdx);
+    this.#holds = internalsOf(shared.store).holds(group.groupIdx);
     this.#holds.implied = () => this.#implied;
     // A start holds only a part of the log, so that a node that restarts often still deletes the rest.
     this.#startedAt = shared.store.newest(group.groupIdx)?.manifest.instanceId ?? 0;
@@ -103,8 +110,11 @@ export class GroupCleaning {
   /** Call when execution begins, or goes on behind a checkpoint. */
   begin(): void {
     const { executedUpTo: instanceId, openedBytes: bytes } = this.#group.executor;
-    const { hold, lag } = this.#shared.logBytes;
-    const grainBytes = Math.max(GRAIN.bytesMin, Math.min(GRAIN.share * Math.min(hold, lag), GRAIN.bytesMax));
+    const { reserve, lag } = this.#shared.logBytes;
+    const grainBytes = Math.max(
+      GRAIN.bytesMin,
+      Math.min(GRAIN.share * Math.min(reserve, lag), GRAIN.bytesMax),
+    );
     this.#sizes = new LogSizes(grainBytes, { instanceId, bytes });
     this.check();
   }
@@ -129,9 +139,9 @@ export class GroupCleaning {
     if (this.#alarm.isSet) this.check();
   }
 
-  /** Forgets the reports of nodes that have left. A node that comes back starts anew, even within one process. */
-  membersChanged(): void {
-    for (const nodeId of this.#told.keys()) if (!this.#isMember(nodeId)) this.#told.delete(nodeId);
+  /** Forgets the report of a node that has left. If it comes back, it starts anew, even within one process. */
+  forget(nodeId: number): void {
+    this.#told.delete(nodeId);
   }
 
   /** Call when more log may have become useless, or when it is time. */
@@ -150,9 +160,8 @@ export class GroupCleaning {
   /** Deletes the log below this instance for a purge. Returns false if no checkpoint covers it, or it is held. */
   cut(below: number): boolean {
     this.#releaseStrangers();
-    const holds = binding(this.#holds.all, 'purge').filter(({ logFrom = below }) => logFrom < below);
-    if (holds.length > 0) this.#ask(holds);
-    else this.#truncate(below, 'purge');
+    this.#truncate(below, 'purge');
+    this.#ask(binding(this.#holds.all, 'purge'), below);
     return below <= this.#group.view.minChosen;
   }
 
@@ -215,21 +224,21 @@ export class GroupCleaning {
   /** The first instance that is kept, if the log from there on is not measured and may exceed its bound. */
   get #unmeasuredFrom(): number | undefined {
     if (this.#stopped || this.#group.isStopped || this.#sizes === undefined) return undefined;
-    const facts = this.#facts;
-    const { holdFrom = 1, checkpointInstanceId, minChosen } = facts;
-    const bounded = {
-      ...facts,
-      holdFrom: this.#holdBytes === Infinity ? checkpointInstanceId + 1 : holdFrom,
-    };
-    const from = Math.max(minChosen, this.#cleaner.limit({ ...bounded, needsOlder: false } as LogFacts));
+    const { checkpointInstanceId, minChosen } = this.#facts;
+    const isBySize = ({ holder }: Hold): boolean =>
+      holder === 'reserve' ? this.#reserveBytes < Infinity : ['peer', 'archive', 'start'].includes(holder);
+    const from = Math.max(
+      minChosen,
+      Math.min(checkpointInstanceId + 1, heldFrom(this.#implied.filter(isBySize))),
+    );
     return checkpointInstanceId > 0 && from <= this.#sizes.unmeasuredUpTo ? from : undefined;
   }
 
   /** Whoever has raised the count wants that log, for example to read it, and has not asked for a bound. */
-  get #holdBytes(): number {
-    const { hold } = this.#shared.logBytes;
+  get #reserveBytes(): number {
+    const { reserve } = this.#shared.logBytes;
     const { holdLogCount, holdLogBytes } = optionRows;
-    return this.holdLogCount > holdLogCount.default && hold === holdLogBytes.default ? Infinity : hold;
+    return this.holdLogCount > holdLogCount.default && reserve === holdLogBytes.default ? Infinity : reserve;
   }
 
   /** Looks again for as long as there is log that only the pace, or a hold that ends by itself, keeps. */
@@ -239,23 +248,18 @@ export class GroupCleaning {
     const { minChosen } = this.#group.view;
     if (wanted <= minChosen) return this.#alarm.cancel();
     this.#alarm.in(heldFrom(holds) > minChosen ? this.#shared.cleaner.intervalMs : TIMEOUTS.pollMs);
-    this.#ask(holds.filter(({ logFrom = wanted }) => logFrom < wanted));
+    this.#ask(holds, wanted);
   }
 
-  /** Asks the nodes of these holds how far they are. */
-  #ask(holds: readonly Hold[]): void {
-    const { time, isUp, sendFacts } = this.#shared;
-    const nodeIds = new Set(holds.flatMap(({ nodeId = 0 }) => (isUp(nodeId) ? nodeId : [])));
-    const { groupIdx, view } = this.#group;
-    const question = {
-      kind: 'AskForFacts',
-      groupIdx,
-      gid: view.gid,
-      version: view.configuration.version,
-    } as const;
-    if (nodeIds.size === 0 || time.nowMs() < this.#askedMs + TIMEOUTS.askPeersMs) return;
+  /** Asks the nodes for which log below this instance is held how far they are. */
+  #ask(holds: readonly Hold[], below: number): void {
+    const { time, isUp, askHowFar } = this.#shared;
+    const nodeIds = holds.flatMap(({ nodeId = 0, logFrom = below }) =>
+      logFrom < below && isUp(nodeId) ? nodeId : [],
+    );
+    if (nodeIds.length === 0 || time.nowMs() < this.#askedMs + TIMEOUTS.askPeersMs) return;
     this.#askedMs = time.nowMs();
-    for (const nodeId of nodeIds) sendFacts(nodeId, question);
+    for (const nodeId of new Set(nodeIds)) askHowFar(nodeId, this.#group);
   }
 
   /** The checkpoints that count, oldest first. A received one counts only when its state is loaded. */
@@ -277,7 +281,7 @@ export class GroupCleaning {
     const isAlone =
       members.length > 1 && !isOnlyVoter(this.#shared, this.#group) && replica.peersAt().size === 0;
     const facts = this.#facts;
-    const holds = this.#cleaner.implied(facts);
+    const holds = impliedHolds(facts, { ...this.#shared.cleaner, holdCount: this.holdLogCount });
     const logFrom = view.minChosen;
     if (this.isPaused) holds.push({ holder: 'operator', logFrom });
     if (isAlone && facts.checkpointInstanceId > 0) holds.push({ holder: 'isolation', logFrom });
@@ -300,7 +304,7 @@ export class GroupCleaning {
       checkpointInstanceId: newest,
       older,
       releasedUpTo: this.#releasedUpTo,
-      holdFrom: this.#firstWithin(newest, this.#holdBytes),
+      holdFrom: this.#firstWithin(newest, this.#reserveBytes),
       lagFrom: this.#firstWithin(newest, logBytes.lag),
       archiveFrom: isWithinShare ? archiveFrom : Infinity,
       lostUpTo: logRepair.lostUpTo,

@@ -11,7 +11,7 @@ import {
   type FrozenGroup,
   type StoredCheckpoint,
 } from '@gaios/checkpoint';
-import { TIMEOUTS } from '@gaios/checkpoint/internal';
+import { backdate, TIMEOUTS, type InternalWriterOptions } from '@gaios/checkpoint/internal';
 import { frameworkPieces, type FrameworkState } from '@gaios/proto';
 import type { MadeReport } from '../audits/checkpoint-rounds.ts';
 import { comparablePieces } from '../execution/framework-state.ts';
@@ -30,7 +30,7 @@ const nothing = (): void => {};
 
 interface Frozen {
   readonly making: Making;
-  /** The sliced work of the snapshots. While one of them holds the group, nothing may delay the checkpoint. */
+  /** The sliced work of the snapshots. While one of them blocks the group, nothing may delay the checkpoint. */
   readonly work: SlicedWork;
   /**
    * The hash of the part of the framework's state that is equal on all replicas. Only a checkpoint at a marker has it.
@@ -62,6 +62,7 @@ export class CheckpointCreation {
   #last: Promise<void> = Promise.resolve();
   /** Ends the wait of that one for the log. */
   #endWait = nothing;
+  #hasMade = false;
   #saidWithout = false;
   #stopped = false;
   readonly #markers = new Map<number, Promise<StoredCheckpoint>>();
@@ -81,6 +82,11 @@ export class CheckpointCreation {
 
   get isUnderWay(): boolean {
     return this.#underWay !== undefined;
+  }
+
+  /** Whether this process has made a checkpoint, or is about to. */
+  get hasMade(): boolean {
+    return this.#hasMade || this.isUnderWay;
   }
 
   /** How much was executed after the last checkpoint, and when that was made or loaded. Undefined: nothing was. */
@@ -112,7 +118,7 @@ export class CheckpointCreation {
     if (policy.everyMs === 0) return;
     const timeMs = await timeFrom(logRepair, instanceId + 1, view.chosenUpTo).catch(() => 0);
     if (timeMs === 0 || this.#policy?.last.instanceId !== instanceId) return;
-    this.#policy.backdate(clock.monotonicMs() - (clock.wallMs() - timeMs));
+    backdate(this.#policy, clock.monotonicMs() - (clock.wallMs() - timeMs));
     this.#alarm.cancel();
     this.#check();
   }
@@ -155,7 +161,7 @@ export class CheckpointCreation {
     this.#check();
   }
 
-  /** Call when a marker is executed. The checkpoint holds exactly what is up to its instance. */
+  /** Call when a marker is executed. The checkpoint contains exactly what is up to its instance. */
   marked(instanceId: number): void {
     const taken = this.#take(instanceId);
     keepLatest(this.#markers, instanceId, taken, MARKERS_MAX);
@@ -180,7 +186,7 @@ export class CheckpointCreation {
   }
 
   /**
-   * Returns the checkpoint of a later marker that has replaced this one, since it holds more. Otherwise throws `error`.
+   * Returns the checkpoint of a later marker that has replaced this one, since it contains more. Otherwise throws `error`.
    */
   #later(instanceId: number, error: unknown): Promise<StoredCheckpoint> {
     const next = [...this.#markers.keys()].find((each) => each > instanceId);
@@ -275,6 +281,7 @@ export class CheckpointCreation {
       this.#policy?.made(made.manifest.instanceId, time.nowMs());
       this.#policy?.sized(made.manifest.bytesTotal);
       telemetry.emit('checkpointMade', { groupIdx, durationMs: time.nowMs() - sinceMs, ...infoOf(made) });
+      this.#hasMade = true;
       this.#made(made);
       if (made.manifest.instanceId < this.#owedAt) this.owe();
       // An automatic checkpoint may have become due meanwhile.
@@ -332,7 +339,7 @@ export class CheckpointCreation {
       const work = executor.beginWork();
       try {
         const making = Making.freeze(group, used, () => work.slices());
-        this.#replay.hold(instanceId);
+        this.#replay.limitTo(instanceId);
         this.#underWay = making;
         return { making, work, framework };
       } catch (error) {
@@ -369,10 +376,8 @@ export class CheckpointCreation {
       // An operation that is under way may have changed the machine's files already.
       const lastOperationOf = (smId: number): number =>
         executor.idle ? (executor.lastOperations.get(smId) ?? 0) : executor.executedUpTo + 1;
-      return making.run(
-        { store, chosenUpTo, lastOperationOf, ...(replayer && { replayer }) },
-        { pace, ready },
-      );
+      const options: InternalWriterOptions = { pace, ready };
+      return making.run({ store, chosenUpTo, lastOperationOf, ...(replayer && { replayer }) }, options);
     };
     const written = writes();
     this.#last = written.then(nothing, nothing);
@@ -392,14 +397,14 @@ export class CheckpointCreation {
       if (this.#running === making) this.#running = undefined;
       if (this.#underWay === making) {
         this.#underWay = undefined;
-        this.#replay.letGo();
+        this.#replay.limitTo(Infinity);
       }
     }
   }
 
   /**
    * Warns if a machine takes long to give its checkpoint, and lets the next group begin. The machine may never finish.
-   * A checkpoint that holds its group is given up, since the disk may never answer either.
+   * A checkpoint that blocks its group is given up, since the disk may never answer either.
    */
   #watch({ making, work }: Frozen, pass?: () => void): Alarm {
     const { time, silenceMs, telemetry } = this.#shared;
@@ -426,22 +431,22 @@ export class CheckpointCreation {
   // ---------------------------------------------------------------- what others made of the same instance
 
   /**
-   * Whether a machine's part, which is complete up to `held`, has exactly the instances up to a marker. A state that
+   * Whether a machine's part, which is complete up to `upTo`, has exactly the instances up to a marker. A state that
    * was ahead of the log when it was opened may have operations of the next instance.
    */
-  isExact(smId: number, held: number | undefined, marker: number): boolean {
-    return held === marker && !this.#group.executor.contains(smId, marker);
+  isExact(smId: number, upTo: number | undefined, marker: number): boolean {
+    return upTo === marker && !this.#group.executor.contains(smId, marker);
   }
 
   #note({ manifest }: StoredCheckpoint, { making, framework }: Frozen): void {
     const { instanceId } = manifest;
     if (framework === undefined || !this.#markers.has(instanceId)) return;
     const machines: Record<string, string> = {};
-    for (const { smId, instanceId: held } of manifest.machines) {
+    for (const { smId, instanceId: upTo } of manifest.machines) {
       // With a hash of the state, files that differ only lead to that hash being taken.
       const provesNothing =
         making.isIncomparable(smId) && this.#group.machines.get(smId)?.stateHash === undefined;
-      if (!this.isExact(smId, held, instanceId) || provesNothing) continue;
+      if (!this.isExact(smId, upTo, instanceId) || provesNothing) continue;
       const files = manifest.files
         .filter((file) => file.smId === smId)
         .map((file) => ({ ...file, ...making.comparable(smId) }));

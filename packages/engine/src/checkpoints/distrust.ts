@@ -1,64 +1,119 @@
 /**
- * What a group's disk records of a difference from the other replicas, so that the next start knows it, too: the instance
- * below which its checkpoints are suspect, and the note on its forks.
+ * What a group's checkpoints do for the comparison of replicas. They record a difference from the others on the disk, so
+ * that the next start knows it, too: the instance below which the checkpoints are suspect, and the note on the forks.
  */
 
-import type { ForkNote, StoredCheckpoint } from '@gaios/checkpoint';
+import { join, machineFolder, type ForkNote, type StoredCheckpoint } from '@gaios/checkpoint';
+import { withPin } from '@gaios/checkpoint/internal';
+import { GaiosError } from '@gaios/sm-base';
+import type { AuditedCheckpoints } from '../audits/types.ts';
+import type { CheckpointCreation } from './creation.ts';
 import { setAsideCheckpoint } from './startup.ts';
+import type { CheckpointTransfer } from './transfer.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
-export class GroupDistrust {
+interface DistrustParts {
+  readonly creation: CheckpointCreation;
+  readonly transfer: CheckpointTransfer;
+  /** Gives the machines the state of this node's own checkpoint and log. */
+  readonly load: () => Promise<void>;
+}
+
+export class GroupDistrust implements AuditedCheckpoints {
   readonly #shared: CheckpointShared;
   readonly #group: CheckpointedGroup;
+  readonly #parts: DistrustParts;
   #noting: Promise<void> | undefined;
+  #stopped = false;
 
-  constructor(shared: CheckpointShared, group: CheckpointedGroup) {
+  constructor(shared: CheckpointShared, group: CheckpointedGroup, parts: DistrustParts) {
     this.#shared = shared;
     this.#group = group;
+    this.#parts = parts;
+    group.condition.onStop = (instanceId, distrusts) => this.#replicaStopped(instanceId, distrusts);
   }
 
-  /** The instance below which checkpoints are suspect, so that no start may use them. 0 if none is suspect. */
-  get differsAt(): number {
-    return this.#shared.store.differsAt(this.#group.groupIdx);
+  get areOffered(): boolean {
+    return this.#parts.creation.without.length === 0;
   }
 
-  /** The last write of the note. The next start must not find the note while it is being removed. */
-  get noting(): Promise<void> | undefined {
-    return this.#noting;
+  get hasMade(): boolean {
+    return this.#parts.creation.hasMade;
   }
 
-  record(differsAt: number): void {
-    this.#shared.store
-      .setDiffersAt(this.#group.groupIdx, differsAt)
-      .catch((error: unknown) => this.#failed(error));
+  get isReceiving(): boolean {
+    return ['receiving', 'installing'].includes(this.#parts.transfer.state);
+  }
+
+  get note(): ForkNote | undefined {
+    return this.#shared.store.forkNote(this.#group.groupIdx);
   }
 
   writeNote(note: ForkNote | undefined): void {
-    this.#noting = this.#shared.store
-      .setForkNote(this.#group.groupIdx, note)
-      .catch((error: unknown) => this.#failed(error));
+    if (this.#stopped) return;
+    if (note?.isSuspect === true) this.#parts.transfer.withdraw();
+    this.#noting = this.#shared.store.setForkNote(this.#group.groupIdx, note).catch(this.#failed);
   }
 
-  /** The machines have the state of this checkpoint, from that node or (0) from this disk. Removes the suspect ones. */
+  async trust(): Promise<void> {
+    this.#record(0);
+    if (this.#group.condition.now.disk === 'unloaded') await this.#parts.load();
+  }
+
+  request(): void {
+    this.#parts.creation.request();
+  }
+
+  async withFolder<T>(instanceId: number, smId: number, use: (directory: string) => Promise<T>): Promise<T> {
+    const { creation } = this.#parts;
+    const made = await creation.at(instanceId);
+    const upTo = made.manifest.machines.find((each) => each.smId === smId)?.instanceId;
+    if (!creation.isExact(smId, upTo, instanceId))
+      throw new GaiosError('CHECKPOINT_AHEAD', 'the checkpoint has the state of a later instance');
+    return withPin(this.#shared.store, made, ({ folder }) => use(join(folder, machineFolder(smId))));
+  }
+
+  /** The machines have the state of this checkpoint, from that node or (0) from this disk. The suspect ones go. */
   replacedBy(checkpoint: StoredCheckpoint, from = 0): void {
-    const { manifest } = checkpoint;
-    const { groupIdx, audit } = this.#group;
-    const { differsAt } = this;
-    if (manifest.instanceId < differsAt) return;
-    const suspect = this.#shared.store.list(groupIdx).filter((each) => each.manifest.instanceId < differsAt);
-    for (const each of suspect)
+    const { store, aside } = this.#shared;
+    const { groupIdx, audit, machines } = this.#group;
+    const differsAt = store.differsAt(groupIdx);
+    if (checkpoint.manifest.instanceId < differsAt) return;
+    const suspect = (): StoredCheckpoint[] =>
+      store.list(groupIdx).filter(({ manifest }) => manifest.instanceId < differsAt);
+    // They are all that is left of a machine that cannot set its own state aside.
+    if (machines.users().some((each) => each.setAsideGroup === undefined)) aside.keepOutvoted(suspect());
+    const rest = suspect();
+    for (const each of rest)
       void setAsideCheckpoint(this.#shared, each, new Error('this replica differed from the others'));
-    if (suspect.length > 0) this.#shared.store.removeDamaged(checkpoint).catch(() => {});
-    this.record(0);
+    if (rest.length > 0) store.removeDamaged(checkpoint).catch(() => {});
+    this.#record(0);
     if (differsAt > 0 || from > 0) audit.replaced();
   }
 
-  #failed(error: unknown): void {
-    const facts = { groupIdx: this.#group.groupIdx, error };
-    this.#shared.telemetry.log(
-      'warn',
-      'could not record for the next start whether this replica differs',
-      facts,
-    );
+  /** Returns the last write of the note. The next start must not find the note while it is being removed. */
+  stop(): Promise<void> | undefined {
+    this.#stopped = true;
+    return this.#noting;
   }
+
+  #replicaStopped(instanceId: number, distrusts: boolean): void {
+    const { groupIdx, condition } = this.#group;
+    const { kind } = condition.now;
+    if (distrusts) this.#parts.transfer.withdraw();
+    if (distrusts || kind === 'damaged') this.#parts.creation.abort();
+    // Without checkpoints, only executing the log from its beginning can help.
+    if (!this.areOffered) return;
+    if (distrusts) this.#record(instanceId);
+    if (kind === 'loading') this.#shared.needs(groupIdx);
+  }
+
+  #record(differsAt: number): void {
+    this.#shared.store.setDiffersAt(this.#group.groupIdx, differsAt).catch(this.#failed);
+  }
+
+  readonly #failed = (error: unknown): void => {
+    const detail = 'could not record for the next start whether this replica differs';
+    this.#shared.telemetry.log('warn', detail, { groupIdx: this.#group.groupIdx, error });
+  };
 }

@@ -5,18 +5,8 @@
 
 import { CHECKPOINT_SM_ID, GaiosError } from '@gaios/sm-base';
 import type { StoredReplica } from '@gaios/core';
-import {
-  Alarm,
-  join,
-  machineFolder,
-  needsReplay,
-  type CheckpointMessage,
-  type ForkNote,
-  type StoredCheckpoint,
-} from '@gaios/checkpoint';
-import { HOLDERS, TIMEOUTS } from '@gaios/checkpoint/internal';
-import type { AuditedCheckpoints } from '../audits/types.ts';
-import { isSuspect } from '../execution/condition.ts';
+import { Alarm, needsReplay, type StoredCheckpoint } from '@gaios/checkpoint';
+import { HOLDERS, internalsOf, TIMEOUTS, withPin } from '@gaios/checkpoint/internal';
 import type { LocalCheckpoint } from '../execution/installation.ts';
 import { isDamagedCheckpoint } from '../execution/restore.ts';
 import type { CheckpointStatus } from '../api/checkpoint-types.ts';
@@ -34,17 +24,17 @@ import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.t
 import { CheckpointTransfer } from './transfer.ts';
 import { followLoads, followReplay } from './load-progress.ts';
 
-export class GroupCheckpoints implements AuditedCheckpoints {
+export class GroupCheckpoints {
   /** Called when the files of a machine in one of its checkpoints are found damaged. */
   onDamaged: (smId: number) => void = () => {};
+  readonly group: CheckpointedGroup;
   readonly creation: CheckpointCreation;
   readonly checks: CheckpointChecks;
   readonly cleaning: GroupCleaning;
+  readonly distrust: GroupDistrust;
   readonly replay: GroupReplay;
   readonly transfer: CheckpointTransfer;
   readonly #shared: CheckpointShared;
-  readonly #group: CheckpointedGroup;
-  readonly #distrust: GroupDistrust;
   readonly #start: GroupStart;
   readonly #replayTo: number;
   #hasBegun = false;
@@ -52,7 +42,6 @@ export class GroupCheckpoints implements AuditedCheckpoints {
   #upgradedAt = 0;
   #members: readonly number[] = [];
   readonly #replayAgain: Alarm;
-  #hasMade = false;
   #ended: Promise<void> | undefined;
 
   constructor(
@@ -62,10 +51,9 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     opened?: Promise<void>,
   ) {
     this.#shared = shared;
-    this.#group = group;
+    this.group = group;
     this.#replayTo = stored.stored?.meta.chosenUpTo ?? 0;
     const replay = (this.replay = new GroupReplay(shared, group));
-    const distrust = (this.#distrust = new GroupDistrust(shared, group));
     this.#replayAgain = new Alarm(shared.time, () => this.#beginReplay());
     const checks = (this.checks = new CheckpointChecks(shared, group, {
       checked: (checkpoint) => this.#removeDamaged(checkpoint),
@@ -74,31 +62,27 @@ export class GroupCheckpoints implements AuditedCheckpoints {
         await this.#setAside(checkpoint, error);
       },
     }));
+    const isLost = (): boolean => this.isLost;
     const installation = new GroupInstallation(shared, group, {
       replay,
       withdraw: () => this.transfer.withdraw(),
-      isLost: () => this.isLost,
+      isLost,
       installed: (checkpoint, from) => this.#installed(checkpoint, from),
     });
-    this.#start = new GroupStart(shared, group, { replay, distrust, installation, checks });
-    this.transfer = new CheckpointTransfer({
-      shared,
-      group,
-      checks,
-      has: () => this.#neededAbove,
-      // The log on disk may contain the report that this replica differs. So it must be executed first.
-      isSound: () => !isSuspect(group.condition.now) && group.hasReplayed,
-      install: (checkpoint, from) => installation.install(checkpoint, from),
-      lost: () => this.creation.owe(),
-      wanted: (above) => this.creation.wanted(above),
-    });
-    this.creation = new CheckpointCreation(shared, group, replay, (made) => {
-      this.#hasMade = true;
+    const creation = (this.creation = new CheckpointCreation(shared, group, replay, (made) => {
       checks.begin(made);
       this.cleaning.made();
-    });
+    }));
+    const transfer = (this.transfer = new CheckpointTransfer(shared, group, {
+      checks,
+      creation,
+      installation,
+      isLost,
+    }));
+    const load = (): Promise<void> => this.#start.load();
+    const distrust = (this.distrust = new GroupDistrust(shared, group, { creation, transfer, load }));
+    this.#start = new GroupStart(shared, group, { replay, distrust, installation, checks });
     this.cleaning = new GroupCleaning(shared, group, replay, checks);
-    group.condition.onStop = (instanceId, distrusts) => this.#replicaStopped(instanceId, distrusts);
     const marker = group.machines.get(CHECKPOINT_SM_ID) as CheckpointMarker;
     marker.onTake = (instanceId) => {
       group.audit.comparison.marked(instanceId);
@@ -107,24 +91,12 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     marker.onReport = (report, instanceId) => {
       if (instanceId > this.#replayTo) group.audit.comparison.checkpointRounds.heard(report);
     };
-    group.audit.attach(this);
+    group.audit.attach(distrust);
     this.#start.begin(stored, opened, () => this.#begun());
   }
 
-  get groupIdx(): number {
-    return this.#group.groupIdx;
-  }
-
-  get audit(): CheckpointedGroup['audit'] {
-    return this.#group.audit;
-  }
-
-  get isOutvoted(): boolean {
-    return this.#group.condition.now.isOutvoted;
-  }
-
   get purge(): GroupPurge {
-    return new GroupPurge(this.#shared, this.#group, this);
+    return new GroupPurge(this.#shared, this.group, this);
   }
 
   get #stopped(): boolean {
@@ -136,7 +108,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
    * executed, its next value is damaged everywhere, or its state cannot be trusted.
    */
   get isLost(): boolean {
-    const { isStopped, executor, lacksRow, condition } = this.#group;
+    const { isStopped, executor, lacksRow, condition } = this.group;
     return (
       this.#hasBegun && !isStopped && (executor.lacksLog || lacksRow || condition.now.kind === 'loading')
     );
@@ -144,16 +116,15 @@ export class GroupCheckpoints implements AuditedCheckpoints {
 
   get status(): CheckpointStatus {
     const { replayer } = this.replay;
-    const comparison = this.audit.comparison.checkpointRounds.status;
-    const holds = this.#shared.store
-      .holds(this.groupIdx)
-      .all.map((hold) => ({ ...hold, until: HOLDERS[hold.holder][1] }));
+    const comparison = this.group.audit.comparison.checkpointRounds.status;
+    const { all } = internalsOf(this.#shared.store).holds(this.group.groupIdx);
+    const holds = all.map((hold) => ({ ...hold, until: HOLDERS[hold.holder][1] }));
     return {
-      stored: this.#shared.store.list(this.groupIdx).map(infoOf),
+      stored: this.#shared.store.list(this.group.groupIdx).map(infoOf),
       making: this.creation.isUnderWay,
       ...(comparison && { comparison }),
       receiving: this.transfer.state,
-      sending: this.transfer.sending,
+      sending: this.transfer.exchange?.provider.transfers ?? 0,
       ...(holds.length > 0 && { holds }),
       holdLogCount: this.cleaning.holdLogCount,
       cleanerPaused: this.cleaning.isPaused,
@@ -162,11 +133,6 @@ export class GroupCheckpoints implements AuditedCheckpoints {
         : { replayer: { instanceId: replayer.instanceId, paused: replayer.isPaused } }),
       notOfferedBy: this.creation.without,
     };
-  }
-
-  get executedSoFar(): { readonly instances: number; readonly bytes: number } {
-    const { executedUpTo, openedBytes } = this.#group.executor;
-    return { instances: executedUpTo, bytes: openedBytes };
   }
 
   executed(): void {
@@ -185,7 +151,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
 
   #replaceOldLog(): void {
     const instanceId = this.#upgradedAt;
-    if (this.#group.executor.executedUpTo < instanceId) return;
+    if (this.group.executor.executedUpTo < instanceId) return;
     this.#upgradedAt = 0;
     if (this.#newest < instanceId) this.creation.owe();
     this.cleaning.release(instanceId);
@@ -195,17 +161,15 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     if (this.#hasBegun) this.#beginReplay();
   }
 
-  receive(from: number, message: CheckpointMessage): void {
-    if (!this.#group.isStopped) this.transfer.receive(from, message);
-  }
-
   /** Log is not kept for nodes that have left. */
   membersChanged(): void {
-    const now = this.#group.members.map(({ nodeId }) => nodeId);
-    for (const nodeId of this.#members) if (!now.includes(nodeId)) this.transfer.forget(nodeId);
+    const now = this.group.members.map(({ nodeId }) => nodeId);
+    for (const nodeId of this.#members.filter((each) => !now.includes(each))) {
+      this.transfer.exchange?.provider.forget(nodeId);
+      this.cleaning.forget(nodeId);
+    }
     this.#members = now;
-    this.cleaning.membersChanged();
-    void this.#start.setAsideForeign();
+    void this.#start.claim();
   }
 
   /** Resolves when nothing is being written any more. */
@@ -218,30 +182,20 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     this.creation.stop();
     const examined = this.checks.stop();
     this.cleaning.stop();
+    const noted = this.distrust.stop();
     const replayed = this.replay.stop();
     await this.transfer.stop();
     await this.creation.idle();
     await replayed;
     await examined;
-    if (this.#distrust.noting !== undefined) await this.#distrust.noting;
-  }
-
-  /**
-   * The instance that a checkpoint must exceed to help the group. While one is being loaded, the log after it counts.
-   */
-  get #neededAbove(): number {
-    const { view, executor } = this.#group;
-    if (!this.isLost || executor.isRestoring) return view.chosenUpTo;
-    const { differsAt } = this.#distrust;
-    const haltedAt = executor.awaitsCheckpoint ? (executor.stall?.instanceId ?? 0) : 0;
-    return Math.max(executor.executedUpTo, view.minChosen - 2, differsAt - 1, haltedAt - 1);
+    await noted;
   }
 
   // ---------------------------------------------------------------- damage
 
   /** Lines for the status about the damaged checkpoints that no later one has replaced yet. */
   get notices(): readonly string[] {
-    const { groupIdx } = this.#group;
+    const { groupIdx } = this.group;
     const remedy = !this.isLost
       ? 'The node deletes it after the next checkpoint. Check the disk'
       : `It may be the only copy of some data, so keep it. ${this.#isOnlyMember ? 'Restore' : 'If no other node has the state, restore'} a backup (docs/backups.md)`;
@@ -253,30 +207,28 @@ export class GroupCheckpoints implements AuditedCheckpoints {
   /** Calls `use` with the newest checkpoint that is sound, and from which the log continues. False: there is none. */
   async withUsable(use: (checkpoint: LocalCheckpoint) => Promise<void>): Promise<boolean> {
     const { store } = this.#shared;
-    const { view, executor } = this.#group;
-    for (const checkpoint of candidates(store.list(this.groupIdx), view).usable) {
+    const { groupIdx, executor } = this.group;
+    for (const checkpoint of this.#usable) {
       const { id, manifest } = checkpoint;
-      if (manifest.instanceId > executor.executedUpTo || store.get(this.groupIdx, id) === undefined) continue;
-      const pin = store.pin(this.groupIdx, id);
+      if (manifest.instanceId > executor.executedUpTo || store.get(groupIdx, id) === undefined) continue;
       try {
-        // Check the checkpoint first: it may be a copy of the damaged files.
-        await this.checks.check(checkpoint);
-        await use(
-          followLoads(this.#shared, checkpoint, await localCheckpoint(this.#shared, this.#group, checkpoint)),
-        );
+        await withPin(store, checkpoint, async () => {
+          // Check the checkpoint first: it may be a copy of the damaged files.
+          await this.checks.check(checkpoint);
+          const local = await localCheckpoint(this.#shared, this.group, checkpoint);
+          await use(followLoads(this.#shared, checkpoint, local));
+        });
         return true;
       } catch (error) {
         if (!isDamagedCheckpoint(error)) throw error;
         await this.#setAside(checkpoint, error);
-      } finally {
-        pin.release();
       }
     }
     return false;
   }
 
   async #setAside(checkpoint: StoredCheckpoint, error: unknown): Promise<void> {
-    if (this.#shared.store.get(this.groupIdx, checkpoint.id) === undefined) return;
+    if (this.#shared.store.get(this.group.groupIdx, checkpoint.id) === undefined) return;
     await setAsideCheckpoint(this.#shared, checkpoint, error);
     // Not at once: the machine may still be damaged.
     this.creation.oweLater();
@@ -287,70 +239,12 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     if (!this.#stopped) this.#shared.store.removeDamaged(sound).catch(() => {});
   }
 
-  // ---------------------------------------------------------------- when this replica differs
-
-  #replicaStopped(instanceId: number, distrusts: boolean): void {
-    const { kind } = this.#group.condition.now;
-    if (distrusts) this.transfer.withdraw();
-    if (distrusts || kind === 'damaged') this.creation.abort();
-    // Without checkpoints, only executing the log from its beginning can help.
-    if (!this.areOffered) return;
-    if (distrusts) this.#distrust.record(instanceId);
-    if (kind === 'loading') this.#shared.needs(this.groupIdx);
-  }
-
-  async trust(): Promise<void> {
-    this.#distrust.record(0);
-    if (this.#group.condition.now.disk === 'unloaded') await this.#start.load();
-  }
-
   /** Whether this replica can follow the log without another node's checkpoint. */
   get hasState(): boolean {
-    const { condition, executor, view, lacksRow } = this.#group;
+    const { condition, executor, view, lacksRow } = this.group;
     const { disk } = condition.now;
     if (lacksRow || view.needsFrom > 0) return false;
-    return (
-      executor.executedUpTo + 1 >= view.minChosen || (disk === 'unloaded' && this.#newestUsable !== undefined)
-    );
-  }
-
-  get areOffered(): boolean {
-    return this.creation.without.length === 0;
-  }
-
-  get hasMade(): boolean {
-    return this.#hasMade || this.creation.isUnderWay;
-  }
-
-  get isReceiving(): boolean {
-    return this.transfer.state === 'receiving' || this.transfer.state === 'installing';
-  }
-
-  get note(): ForkNote | undefined {
-    return this.#shared.store.forkNote(this.groupIdx);
-  }
-
-  writeNote(note: ForkNote | undefined): void {
-    if (this.#stopped) return;
-    if (note?.isSuspect === true) this.transfer.withdraw();
-    this.#distrust.writeNote(note);
-  }
-
-  request(): void {
-    this.creation.request();
-  }
-
-  async withFolder<T>(instanceId: number, smId: number, use: (directory: string) => Promise<T>): Promise<T> {
-    const { id, folder, manifest } = await this.creation.at(instanceId);
-    const held = manifest.machines.find((each) => each.smId === smId)?.instanceId;
-    if (!this.creation.isExact(smId, held, instanceId))
-      throw new GaiosError('CHECKPOINT_AHEAD', 'the checkpoint has the state of a later instance');
-    const pin = this.#shared.store.pin(this.groupIdx, id);
-    try {
-      return await use(join(folder, machineFolder(smId)));
-    } finally {
-      pin.release();
-    }
+    return executor.executedUpTo + 1 >= view.minChosen || (disk === 'unloaded' && this.#usable.length > 0);
   }
 
   // ---------------------------------------------------------------- the start
@@ -359,25 +253,25 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     if (this.#stopped || this.#hasBegun) return;
     this.#hasBegun = true;
     this.#beginReplay();
-    followReplay(this.#shared, this.#group, this.#replayTo);
+    followReplay(this.#shared, this.group, this.#replayTo);
     this.creation.begin(this.#newest);
     void this.creation.countTimeFrom(this.#newest);
     this.cleaning.begin();
     // This process does not know which checkpoints were checked. The later ones may all be copies of a damaged file.
-    const oldest = candidates(this.#shared.store.list(this.groupIdx), this.#group.view).usable.at(-1);
+    const oldest = this.#usable.at(-1);
     if (oldest !== undefined) this.checks.relyOn(oldest);
-    const damaged = this.#shared.store.damaged(this.groupIdx);
+    const damaged = this.#shared.store.damaged(this.group.groupIdx);
     if (damaged.length > 0) this.creation.oweLater();
-    if (this.#group.executor.lacksLog && this.#isOnlyMember) this.#stopAlone(damaged);
+    if (this.group.executor.lacksLog && this.#isOnlyMember) this.#stopAlone(damaged);
     if (this.isLost) {
-      this.#group.waitsForCheckpoint();
-      this.#shared.needs(this.groupIdx);
+      this.group.waitsForCheckpoint();
+      this.#shared.needs(this.group.groupIdx);
     }
     this.executed();
   }
 
   get #isOnlyMember(): boolean {
-    const { members } = this.#group;
+    const { members } = this.group;
     return members.length === 1 && members[0]?.nodeId === this.#shared.self.nodeId;
   }
 
@@ -386,7 +280,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
    * leader.
    */
   #stopAlone(damaged: readonly string[]): void {
-    const { groupIdx, condition, view } = this.#group;
+    const { groupIdx, condition, view } = this.group;
     const folder = this.#shared.store.groupFolder(groupIdx);
     const why =
       damaged.length > 0
@@ -400,21 +294,22 @@ export class GroupCheckpoints implements AuditedCheckpoints {
 
   /** Begins the replay if a machine needs it and it has not begun yet. */
   #beginReplay(): void {
-    const { machines, executor, view } = this.#group;
+    const { machines, executor, view } = this.group;
     if (this.replay.replayer !== undefined || executor.lacksLog || !machines.users().some(needsReplay))
       return;
-    const from = this.#newestUsable;
+    // It names every machine that had an operation up to it, so a machine that was added later has missed nothing.
+    const [from] = this.#usable;
     if (from !== undefined) void this.#beginReplayAt(from);
     else if (view.minChosen <= 1) this.replay.begin();
   }
 
   async #beginReplayAt(checkpoint: StoredCheckpoint): Promise<void> {
-    const { groupIdx } = this.#group;
+    const { groupIdx } = this.group;
     try {
-      const local = await localCheckpoint(this.#shared, this.#group, checkpoint);
+      const local = await localCheckpoint(this.#shared, this.group, checkpoint);
       if (this.#stopped || this.replay.replayer !== undefined) return;
       // If a newer checkpoint was made meanwhile, the log after this one may be deleted.
-      if (checkpoint === this.#newestUsable) this.replay.begin(local);
+      if (checkpoint === this.#usable[0]) this.replay.begin(local);
       else this.#beginReplay();
     } catch (error) {
       if (this.#stopped) return;
@@ -423,18 +318,15 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     }
   }
 
-  /**
-   * The newest checkpoint from which the log continues. It names every machine that had an operation up to it, so a
-   * machine that was added later has missed nothing.
-   */
-  get #newestUsable(): StoredCheckpoint | undefined {
-    return candidates(this.#shared.store.list(this.groupIdx), this.#group.view).usable[0];
+  /** The checkpoints from which the log continues, newest first. */
+  get #usable(): readonly StoredCheckpoint[] {
+    return candidates(this.#shared.store.list(this.group.groupIdx), this.group.view).usable;
   }
 
   get #newest(): number {
-    const { executor } = this.#group;
+    const { executor } = this.group;
     const made = this.#shared.store
-      .list(this.groupIdx)
+      .list(this.group.groupIdx)
       .filter(({ manifest }) => manifest.instanceId <= executor.executedUpTo);
     return made.at(-1)?.manifest.instanceId ?? 0;
   }
@@ -443,13 +335,18 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     if (this.#stopped) return;
     const { id, manifest } = checkpoint;
     const { instanceId } = manifest;
-    this.#distrust.replacedBy(checkpoint, from);
+    this.distrust.replacedBy(checkpoint, from);
     this.checks.relyOn(checkpoint);
     this.#removeDamaged(checkpoint);
     this.creation.begin(instanceId);
-    this.#shared.telemetry.emit('checkpointInstalled', { groupIdx: this.groupIdx, from, id, instanceId });
+    this.#shared.telemetry.emit('checkpointInstalled', {
+      groupIdx: this.group.groupIdx,
+      from,
+      id,
+      instanceId,
+    });
     this.cleaning.begin();
     // If the checkpoint was too old, ask for another one, but only after this installation has ended.
-    if (this.isLost) this.#shared.clock.defer(() => this.#shared.needs(this.groupIdx));
+    if (this.isLost) this.#shared.clock.defer(() => this.#shared.needs(this.group.groupIdx));
   }
 }

@@ -1,7 +1,7 @@
 /** Replaces the state of a running group by a checkpoint that it has received from another node. */
 
 import type { StoredCheckpoint } from '@gaios/checkpoint';
-import { mayDelete } from '@gaios/checkpoint/internal';
+import { internalsOf, mayDelete } from '@gaios/checkpoint/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { waitUntil } from '../util/sleep.ts';
 import { followLoads } from './load-progress.ts';
@@ -74,7 +74,7 @@ export class GroupInstallation {
 
   /** An installation deletes the whole log. */
   mayReplaceLog({ groupIdx, manifest: { instanceId } }: StoredCheckpoint, isChecked: boolean): boolean {
-    const { all } = this.#shared.store.holds(groupIdx);
+    const { all } = internalsOf(this.#shared.store).holds(groupIdx);
     return mayDelete(
       { kind: 'log', below: instanceId + 1 },
       { kind: 'successor', instanceId, isChecked },

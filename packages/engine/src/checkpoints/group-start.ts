@@ -2,7 +2,7 @@
 
 import type { Pin, StoredCheckpoint } from '@gaios/checkpoint';
 import { TIMEOUTS } from '@gaios/checkpoint/internal';
-import type { StoredReplica } from '@gaios/core';
+import { isStateOf, type StoredReplica } from '@gaios/core';
 import type { GaiosError, StateMachine } from '@gaios/sm-base';
 import type { LocalCheckpoint } from '../execution/installation.ts';
 import { sleep } from '../util/sleep.ts';
@@ -53,7 +53,7 @@ export class GroupStart {
     if (opened !== undefined) return void this.load(opened.then(findAhead)).then(begun);
     const ahead = findAhead();
     const minChosen = stored.stored?.meta.minChosen ?? 1;
-    const hasNothing = checkpoints.length === 0 && this.#parts.distrust.differsAt === 0;
+    const hasNothing = checkpoints.length === 0 && this.#shared.store.differsAt(groupIdx) === 0;
     if (hasNothing && minChosen <= 1 && ahead.length === 0) begun();
     else void this.load(ahead).then(begun);
   }
@@ -68,33 +68,23 @@ export class GroupStart {
     this.#release();
   }
 
-  /** Sets aside the checkpoints of other clusters and incarnations, once the log tells which these are. */
-  async setAsideForeign(): Promise<void> {
+  /** Sets aside the checkpoints that are not of this group. A log without a gid cannot tell which these are. */
+  async claim(): Promise<void> {
     const { groupIdx, view } = this.#group;
-    const { store, telemetry } = this.#shared;
-    const { foreign } = candidates(store.list(groupIdx), view);
-    // If the lost log was that of another cluster, none of its groups will claim a checkpoint. Some do not even run here.
-    const isOtherCluster = groupIdx === 0 && store.unclaimed(0).some((each) => foreign.includes(each));
-    const others = isOtherCluster ? store.groups().filter((each) => each !== 0) : [];
-    const moved = [...foreign, ...others.flatMap((each) => store.unclaimed(each))].map((checkpoint) => {
-      const error = new Error('it belongs to another cluster or incarnation of the group, and is set aside');
-      telemetry.emit('checkpointRemoved', { groupIdx: checkpoint.groupIdx, id: checkpoint.id, error });
-      return store.setAsideForeign(checkpoint);
-    });
-    if (view.configuration.gid !== 0) store.holds(groupIdx).end(({ holder }) => holder === 'lost log');
-    await Promise.allSettled(moved);
+    const { configuration } = view;
+    if (configuration.gid !== 0)
+      await this.#shared.aside.claim(groupIdx, (each) => isStateOf(configuration, each));
   }
 
   /** `tryAnother` is called if the machines then find the checkpoint damaged. */
   async #find(ahead: Ahead, tryAnother: () => void): Promise<LocalCheckpoint | undefined> {
     const { groupIdx, view, audit } = this.#group;
+    const { store } = this.#shared;
     const { distrust, replay } = this.#parts;
     await setAsideAhead(this.#group, await ahead, this.#shared);
-    await this.setAsideForeign();
-    const { differsAt } = distrust;
-    const sound = this.#shared.store
-      .list(groupIdx)
-      .filter(({ manifest }) => manifest.instanceId >= differsAt);
+    await this.claim();
+    const differsAt = store.differsAt(groupIdx);
+    const sound = store.list(groupIdx).filter(({ manifest }) => manifest.instanceId >= differsAt);
     const { above, usable } = candidates(sound, view);
     // What the only voter has accepted is chosen. If that reaches the checkpoint, the log need not be replaced.
     const hasLog = isOnlyVoter(this.#shared, this.#group) && this.#end >= (above?.manifest.instanceId ?? 0);
@@ -119,7 +109,7 @@ export class GroupStart {
   }
 
   /**
-   * Installs a checkpoint above the log. Its installation was interrupted, or it holds more than this log knows to be
+   * Installs a checkpoint above the log. Its installation was interrupted, or it has more than this log knows to be
    * chosen. Returns false if another checkpoint is needed.
    */
   async #finish(checkpoint: StoredCheckpoint): Promise<boolean> {
@@ -146,16 +136,16 @@ export class GroupStart {
    */
   async #isChecked(checkpoint: StoredCheckpoint): Promise<boolean> {
     if (!isOnlyVoter(this.#shared, this.#group)) return true;
-    for (const { store, clock } = this.#shared; !this.#group.isStopped; await sleep(clock, TIMEOUTS.pollMs)) {
-      if (
-        await this.#parts.checks.check(checkpoint).then(
-          () => true,
-          () => false,
-        )
-      )
+    const { store, clock } = this.#shared;
+    while (!this.#group.isStopped) {
+      try {
+        await this.#parts.checks.check(checkpoint);
         return true;
-      // It was found damaged.
-      if (store.get(checkpoint.groupIdx, checkpoint.id) === undefined) break;
+      } catch {
+        // It was found damaged.
+        if (store.get(checkpoint.groupIdx, checkpoint.id) === undefined) break;
+      }
+      await sleep(clock, TIMEOUTS.pollMs);
     }
     return false;
   }

@@ -15,16 +15,16 @@ import {
   TokenBucket,
   transferOptions,
   POLICY_DEFAULTS,
+  sleep,
   type CheckpointMessage,
   type Time,
 } from '@gaios/checkpoint';
-import { hasPlace, TIMEOUTS } from '@gaios/checkpoint/internal';
+import { hasPlace, isOfDisk, SetAsideCheckpoints, TIMEOUTS, withPin } from '@gaios/checkpoint/internal';
 import { storedIncarnation } from '../recovery/bootstrap.ts';
 import { manifestCodec } from '@gaios/proto';
 import { systemClock } from '../adapters/system-ports.ts';
 import { type EngineOptions, engineRows } from '../api/engine-options.ts';
 import type { CallOptions } from '../api/types.ts';
-import { delay } from '../util/deadlines.ts';
 import { isByProgress, limited } from '../util/with-timeout.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { checkAdded, endOf, machinesAhead, setAsideAhead } from './ahead-of-log.ts';
@@ -92,6 +92,12 @@ const bucketOf = (time: Time, perSecond: number): TokenBucket =>
 
 const noCheckpoint = (): undefined => undefined;
 
+const keepsNone = (facts = {}): GaiosError => {
+  const detail =
+    'this node keeps no checkpoints: it needs a `dataDir`, and the option `checkpoints` must not be false';
+  return new GaiosError('CHECKPOINT_NOT_OFFERED', detail, { facts });
+};
+
 export class CheckpointManager {
   /** Set by whoever copies the log elsewhere. */
   holdLog: CheckpointShared['holdOf'] | undefined;
@@ -99,11 +105,11 @@ export class CheckpointManager {
   readonly setAside = new Map<string, string>();
   /** The folders of damaged machines that this process has set aside. The notices of the healing name them. */
   readonly damagedFolders = new Set<string>();
+  readonly time: Time;
   readonly #node: NodeContext;
   /** The folder with a subfolder for the machines of each group. Undefined: the node has no real files. */
   readonly #machinesFolder: string | undefined;
   readonly #peers: Peers;
-  readonly #store: CheckpointStore | undefined;
   readonly #machinesOf: (groupIdx: number) => readonly StateMachine[];
   readonly #shared: CheckpointShared | undefined;
   readonly #groups = new Map<number, GroupCheckpoints>();
@@ -135,37 +141,37 @@ export class CheckpointManager {
   ) {
     this.#node = node;
     this.#peers = peers;
-    this.#store = store;
     this.#machinesOf = machinesOf;
-    const time: Time = { nowMs: () => node.clock.monotonicMs(), deadlines: node.deadlines };
-    this.#alarm = new Alarm(time, () => this.#admit());
-    const compression = filesAreGiven ? directCompression : threadCompression;
-    this.#shared = store && this.#share({ store, time, version, compression });
-    this.#setPatience(Infinity);
+    this.time = { nowMs: () => node.clock.monotonicMs(), deadlines: node.deadlines };
+    this.#alarm = new Alarm(this.time, () => this.#admit());
     const { dataDir } = node.options;
     this.#machinesFolder = filesAreGiven || dataDir === undefined ? undefined : resolve(dataDir, 'machines');
-    const hasNoLog = (groupIdx: number): boolean =>
-      storedIncarnation(stored.get(groupIdx) ?? { stored: undefined, tail: [] }).gid === 0;
-    store?.holdUnclaimed(store.groups().filter(hasNoLog));
+    if (store === undefined) return;
+    const aside = new SetAsideCheckpoints({
+      store,
+      hasLog: (groupIdx) =>
+        storedIncarnation(stored.get(groupIdx) ?? { stored: undefined, tail: [] }).gid !== 0,
+      exists: (path) => filesAreGiven || existsSync(path),
+      onSetAside: ({ groupIdx, id }, why) =>
+        node.telemetry.emit('checkpointRemoved', { groupIdx, id, error: new Error(why) }),
+    });
+    const compression = filesAreGiven ? directCompression : threadCompression;
+    this.#shared = this.#share({ store, aside, version, compression });
+    this.#setPatience(Infinity);
   }
 
   get isOn(): boolean {
     return this.#shared !== undefined;
   }
 
-  /** The folders with checkpoints that belong to no log of this node. The operator may have deleted some. */
+  /** The folders with checkpoints that were set aside. */
   get foreign(): string[] {
-    return [...(this.#store?.foreign ?? [])].filter(
-      (path) => this.#machinesFolder === undefined || existsSync(path),
-    );
+    return this.#shared?.aside.folders ?? [];
   }
 
   get store(): CheckpointStore {
-    if (this.#store !== undefined) return this.#store;
-    throw new GaiosError(
-      'CHECKPOINT_NOT_OFFERED',
-      'this node keeps no checkpoints: it needs a `dataDir`, and the option `checkpoints` must not be false',
-    );
+    if (this.#shared === undefined) throw keepsNone();
+    return this.#shared.store;
   }
 
   /** Call when a group begins to run, before it executes anything. */
@@ -229,7 +235,7 @@ export class CheckpointManager {
   /** Call before a machine is added. @throws GaiosError MACHINE_AHEAD_OF_LOG, and what the machine throws */
   checkAdded({ groupIdx, view }: Pick<CheckpointedGroup, 'groupIdx' | 'view'>, machine: StateMachine): void {
     const end = Math.max(view.chosenUpTo, this.#begun.get(groupIdx)?.end ?? 0);
-    checkAdded(groupIdx, machine, end, this.#store?.list(groupIdx) ?? []);
+    checkAdded(groupIdx, machine, end, this.#shared?.store.list(groupIdx) ?? []);
   }
 
   /** Call when a group has left this node. Its receivers are told, so that they turn to another sender at once. */
@@ -268,7 +274,8 @@ export class CheckpointManager {
       () => {},
     );
     await group?.replay.stop();
-    await this.#deleting(groupIdx, () => this.#removeCheckpoints(groupIdx));
+    this.#shared?.aside.keepUnclaimed(groupIdx);
+    await this.#deleting(groupIdx, () => this.#shared?.store.removeGroup(groupIdx));
     const own = this.#begun.get(groupIdx)?.lifecycle.group;
     // If the group has not run since the start, an earlier process had begun to delete it. Machines that are still at work
     // get their call afterwards.
@@ -277,17 +284,9 @@ export class CheckpointManager {
     this.#begun.delete(groupIdx);
   }
 
-  /** The end of a group proves nothing about checkpoints that no log on this node has claimed. */
-  async #removeCheckpoints(groupIdx: number): Promise<void> {
-    const store = this.#store;
-    for (const checkpoint of store?.unclaimed(groupIdx) ?? []) await store?.setAsideForeign(checkpoint);
-    await store?.removeGroup(groupIdx);
-  }
-
   /** Whether the disk has any checkpoint of the group, or a part of one. Rejects with STORAGE_IO. */
   async hasFiles(groupIdx: number): Promise<boolean> {
-    const store = this.#store;
-    return store !== undefined && (await store.files.list(store.groupFolder(groupIdx))).length > 0;
+    return this.isOn && (await this.store.files.list(this.store.groupFolder(groupIdx))).length > 0;
   }
 
   /** Lets these machines delete what they keep of a group that is gone. */
@@ -311,13 +310,13 @@ export class CheckpointManager {
       try {
         return await remove();
       } catch (error) {
-        const triesAgain = error instanceof GaiosError && ['STORAGE_IO', 'STORAGE_FULL'].includes(error.code);
+        const triesAgain = isOfDisk(error);
         const detail = 'the remaining files of a destroyed group could not be deleted';
         if (attempt === 1 || !triesAgain)
           this.#node.telemetry.log('error', detail, { groupIdx, error, triesAgain });
         if (!triesAgain) return;
       }
-      await delay(this.#node, TIMEOUTS.pollMs);
+      await sleep(this.time, TIMEOUTS.pollMs);
     }
   }
 
@@ -334,12 +333,7 @@ export class CheckpointManager {
     if (found !== undefined) return found;
     const facts = { groupIdx };
     // A node that is closing ends its checkpoints before its groups.
-    if (this.isOn) throw new GaiosError('CLOSED', undefined, { facts });
-    throw new GaiosError(
-      'CHECKPOINT_NOT_OFFERED',
-      'this node keeps no checkpoints: it needs a `dataDir`, and the option `checkpoints` must not be false',
-      { facts },
-    );
+    throw this.isOn ? new GaiosError('CLOSED', undefined, { facts }) : keepsNone(facts);
   }
 
   /** @throws GaiosError CHECKPOINT_NOT_OFFERED, and why the group refuses proposals */
@@ -375,11 +369,11 @@ export class CheckpointManager {
    * Rejects with REPLICA_DIFFERS, CHECKPOINT_DAMAGED, or why it could not be checked.
    */
   async checkSound(groupIdx: number, instanceId: number): Promise<void> {
-    const group = this.#groups.get(groupIdx);
+    const { checks, group } = this.#groups.get(groupIdx) ?? {};
     const stored = this.store.list(groupIdx).filter(({ manifest }) => manifest.instanceId === instanceId);
-    for (const checkpoint of stored) await group?.checks.settled(checkpoint);
+    for (const checkpoint of stored) await checks?.settled(checkpoint);
     await group?.audit.comparison.checkpointRounds.decided(instanceId);
-    if (instanceId >= this.store.differsAt(groupIdx) && group?.isOutvoted !== true) return;
+    if (instanceId >= this.store.differsAt(groupIdx) && group?.condition.now.isOutvoted !== true) return;
     const detail = `node ${this.#node.self.nodeId} differs from the majority in group ${groupIdx}: name the other nodes, too`;
     throw new GaiosError('REPLICA_DIFFERS', detail, { facts: { groupIdx, instanceId } });
   }
@@ -389,13 +383,7 @@ export class CheckpointManager {
   }
 
   async verify(groupIdx: number, id: string): Promise<void> {
-    const { store } = this;
-    const pin = store.pin(groupIdx, id);
-    try {
-      await store.verify(pin.checkpoint);
-    } finally {
-      pin.release();
-    }
+    await withPin(this.store, { groupIdx, id }, (checkpoint) => this.store.verify(checkpoint));
   }
 
   get all(): readonly GroupCheckpoints[] {
@@ -412,7 +400,7 @@ export class CheckpointManager {
     if (message.kind === 'TakeCheckpoint' && this.#left.has(groupIdx)) {
       const { transfer } = message;
       this.#peers.sender.checkpoint(from, { kind: 'RefuseCheckpoint', groupIdx, transfer, reason: 'gone' });
-    } else this.#groups.get(groupIdx)?.receive(from, message);
+    } else this.#groups.get(groupIdx)?.transfer.receive(from, message);
   }
 
   /** Call when a peer reports how far it is in a group. */
@@ -423,7 +411,7 @@ export class CheckpointManager {
   }
 
   peerUp(peer: number): void {
-    for (const group of this.#groups.values()) group.transfer.reconnected(peer);
+    for (const group of this.#groups.values()) group.transfer.exchange?.reconnected(peer);
   }
 
   /** A group lacks log, from this instance on, that nobody has any more. */
@@ -463,7 +451,7 @@ export class CheckpointManager {
   }
 
   #setPatience(patienceMs: number): void {
-    const files = this.#store?.files;
+    const files = this.#shared?.store.files;
     if (files instanceof PatientFiles) files.patienceMs = patienceMs;
   }
 
@@ -498,26 +486,27 @@ export class CheckpointManager {
     return has;
   }
 
-  #share(given: Pick<CheckpointShared, 'store' | 'time' | 'version' | 'compression'>): CheckpointShared {
+  #share(given: Pick<CheckpointShared, 'store' | 'aside' | 'version' | 'compression'>): CheckpointShared {
     const { self, clock, random, telemetry, options, longOperations } = this.#node;
     const { liveness, sender } = this.#peers;
     const { tuning, tuned } = options;
-    const { store, time, version, compression } = given;
+    const { time } = this;
     return {
+      ...given,
       self,
-      version,
-      store,
       time,
       clock,
       random,
       telemetry,
-      compression,
       longOperations,
       holdOf: (groupIdx, life) => this.holdLog?.(groupIdx, life),
       sending: tuned.includes('checkpointSendBytes')
         ? bucketOf(time, tuning.checkpointSendBytes)
         : new AdaptiveBucket(time, tuning.checkpointSendBytes, BURST_BYTES_MAX, () =>
-            this.all.map((group) => group.executedSoFar),
+            this.all.map(({ group: { executor } }) => ({
+              instances: executor.executedUpTo,
+              bytes: executor.openedBytes,
+            })),
           ),
       writing: bucketOf(time, tuning.checkpointWriteBytes),
       load: { transfers: 0 },
@@ -547,7 +536,7 @@ export class CheckpointManager {
         settleMs: tuning.cleanSettleMs,
       },
       logBytes: {
-        hold: tuning.holdLogBytes,
+        reserve: tuning.holdLogBytes,
         lag: tuning.cleanLagBytes,
         transfer: tuning.checkpointHoldBytes,
       },
@@ -559,7 +548,8 @@ export class CheckpointManager {
       isUp: (nodeId) => liveness.isUp(nodeId),
       isLossy: (nodeId) => liveness.loss.lossy.includes(nodeId),
       speaker: (nodeId) => liveness.speaker(nodeId),
-      sendFacts: (to, message) => sender.facts(to, message),
+      askHowFar: (to, { groupIdx, view: { gid, configuration } }) =>
+        sender.facts(to, { kind: 'AskForFacts', groupIdx, gid, version: configuration.version }),
       release: (groupIdx) => (this.#groups.get(groupIdx) ?? this.#ending.get(groupIdx))?.creation.release(),
       needs: (groupIdx) => this.#need(groupIdx),
       admits: (groupIdx) => this.#admits(groupIdx),

@@ -72,7 +72,7 @@ export class GroupReplay {
   readonly #group: CheckpointedGroup;
   #replayer: Replayer | undefined;
   /** The replay stops at this instance, since a checkpoint of it is being made. */
-  #heldAt = Infinity;
+  #limit = Infinity;
 
   constructor(shared: CheckpointShared, group: CheckpointedGroup) {
     this.#shared = shared;
@@ -98,7 +98,7 @@ export class GroupReplay {
         groupIdx,
         time: shared.time,
         slice: executor.slice,
-        availableUpTo: () => Math.min(executor.executedUpTo, this.#heldAt),
+        availableUpTo: () => Math.min(executor.executedUpTo, this.#limit),
         read: (range) => group.logRepair.read(range),
         open: (instanceId, value) => second.open(instanceId, value),
         machine: (smId) => group.machines.get(smId),
@@ -121,14 +121,10 @@ export class GroupReplay {
     this.#replayer?.advance();
   }
 
-  /** A checkpoint of this instance begins. The replay does not go beyond it until `letGo`. */
-  hold(instanceId: number): void {
-    this.#heldAt = instanceId;
-  }
-
-  letGo(): void {
-    this.#heldAt = Infinity;
-    this.#replayer?.advance();
+  /** The replay does not go beyond this instance. Infinity lifts the limit. */
+  limitTo(instanceId: number): void {
+    this.#limit = instanceId;
+    if (instanceId === Infinity) this.advance();
   }
 
   /** Stops the replay until it begins anew. Resolves when no machine is executing an operation any more. */

@@ -67,8 +67,6 @@ export interface Candidates {
   readonly above: StoredCheckpoint | undefined;
   /** Checkpoints from which the log continues, newest first. */
   readonly usable: readonly StoredCheckpoint[];
-  /** Checkpoints of another incarnation of the group. */
-  readonly foreign: readonly StoredCheckpoint[];
 }
 
 export const candidates = (
@@ -77,15 +75,13 @@ export const candidates = (
 ): Candidates => {
   const { configuration, chosenUpTo, minChosen } = log;
   // A node that knows of no group yet cannot tell which checkpoints belong to it. It asks the others.
-  if (configuration.gid === 0) return { above: undefined, usable: [], foreign: [] };
-  const isOwn = ({ manifest }: StoredCheckpoint): boolean => isStateOf(configuration, manifest);
-  const own = stored.filter(isOwn);
+  if (configuration.gid === 0) return { above: undefined, usable: [] };
+  const own = stored.filter(({ manifest }) => isStateOf(configuration, manifest));
   return {
     above: own.findLast(({ manifest }) => manifest.instanceId > chosenUpTo),
     usable: own
       .filter(({ manifest: { instanceId } }) => instanceId <= chosenUpTo && instanceId >= minChosen - 1)
       .toReversed(),
-    foreign: stored.filter((each) => !isOwn(each)),
   };
 };
 
@@ -97,7 +93,7 @@ export const verifiedForStart = async (
 ): Promise<LocalCheckpoint> => {
   const snapshots = new Map<number, Uint8Array[]>();
   for (const machine of machinesToLoad(checkpoint, group.machines.users())) {
-    // A `Machine` is about to hold all of it in memory anyway. A machine on bytes may not.
+    // A `Machine` is about to have all of it in memory anyway. A machine on bytes may not.
     if (isSnapshotMachine(machine) && CONTENTS in machine) snapshots.set(machine.smId, []);
     await shared.store.verify(checkpoint, [machine.smId], snapshots.get(machine.smId));
   }

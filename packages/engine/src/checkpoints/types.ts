@@ -1,7 +1,6 @@
 /** What the checkpoints of all groups of a node share, and the part of a group that its checkpoints use. */
 
 import type { Clock, Identity, Random, SMFac } from '@gaios/sm-base';
-import type { FactMessage } from '@gaios/config-sm';
 import { votersOf, type Member, type ReplicaView } from '@gaios/core';
 import type {
   CheckpointMessage,
@@ -15,6 +14,7 @@ import type {
   TokenBucket,
   TransferOptions,
 } from '@gaios/checkpoint';
+import type { SetAsideCheckpoints } from '@gaios/checkpoint/internal';
 import type { DurabilityGate } from '../driver/durability-gate.ts';
 import type { GroupState } from '../api/types.ts';
 import type { GroupAudit } from '../audits/group-audit.ts';
@@ -45,6 +45,7 @@ export interface CheckpointShared {
   /** The version of Gaios. */
   readonly version: string;
   readonly store: CheckpointStore;
+  readonly aside: SetAsideCheckpoints;
   readonly time: Time;
   readonly clock: Clock;
   readonly random: Random;
@@ -63,7 +64,7 @@ export interface CheckpointShared {
   readonly policy: PolicyOptions;
   readonly cleaner: CleanerOptions;
   /** Bounds of the log that is kept: in any case, for a live peer, and for the receiver of a checkpoint. */
-  readonly logBytes: { readonly hold: number; readonly lag: number; readonly transfer: number };
+  readonly logBytes: { readonly reserve: number; readonly lag: number; readonly transfer: number };
   readonly valueBytesMax: number;
   readonly useReplayer: boolean;
   readonly timeoutMs: number;
@@ -74,7 +75,8 @@ export interface CheckpointShared {
   readonly isLossy: (nodeId: number) => boolean;
   /** The process that answers as that node, while it is up. */
   readonly speaker: (nodeId: number) => Identity | undefined;
-  readonly sendFacts: (to: number, message: FactMessage) => void;
+  /** Asks a node how far it is in a group. `CheckpointManager.heard` gets the answer. */
+  readonly askHowFar: (nodeId: number, group: CheckpointedGroup) => void;
   /** A group lacks log that cannot be learned. */
   readonly needs: (groupIdx: number) => void;
   /** Whether the group has a place to receive a checkpoint. If not, it waits for one. */

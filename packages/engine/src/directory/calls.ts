@@ -123,7 +123,7 @@ export class DirectoryCalls {
       const now = directory.get(groupIdx);
       return (
         (now === undefined || now.life > life || now.state === 'destroyed') &&
-        !this.#reconciler.holds(groupIdx, life)
+        !this.#reconciler.hasData(groupIdx, life)
       );
     };
     await this.#wait(groupIdx, isOver, this.#left(untilMs, options), (code, cause) => {

@@ -29,7 +29,7 @@ export interface GroupHost {
   idle(group: Group): Promise<boolean>;
   /** Waits for the group's machines as long as it takes, and deletes what they left. */
   outlast(group: Group): Promise<void>;
-  /** Deletes everything that the disk holds of the group. Calls `dropped` when that is durable. */
+  /** Deletes everything that the disk has of the group. Calls `dropped` when that is durable. */
   drop(groupIdx: number, dropped: () => void): Promise<void>;
   /** The directory has a new entry for some group of the cluster. */
   listed(group: GroupInfo): void;

@@ -40,7 +40,7 @@ export class DirectoryManager {
   readonly #replayTo: number;
   #isRead = false;
 
-  /** `stored` is what the disk held at the start. */
+  /** `stored` is what was on the disk at the start. */
   constructor(
     node: NodeContext,
     liveness: DirectoryContext['liveness'],

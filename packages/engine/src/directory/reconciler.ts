@@ -1,7 +1,7 @@
 /**
  * Decides which groups run on this node: those of the options until there is a directory of groups, and then those of
  * which the directory names this node a member. Every decision follows from what the directory says now, what runs, and
- * what the disk holds. So after a crash at any step, repeating the decision completes it.
+ * what is on the disk. So after a crash at any step, repeating the decision completes it.
  *
  * The data on disk says to which incarnation of its index it belongs (docs/membership.md, "Kinds and incarnations"). An
  * older incarnation is deleted durably before the next one starts. A younger incarnation is left alone, because this
@@ -36,7 +36,7 @@ export interface GroupReconcilerParts {
    * forbid it.
    */
   readonly hadLog: boolean;
-  /** What the disk held at the start. */
+  /** What was on the disk at the start. */
   readonly stored: ReadonlyMap<number, StoredReplica>;
   readonly table: GroupTable;
   readonly telemetry: Telemetry;
@@ -117,7 +117,7 @@ export class GroupReconciler {
   }
 
   /**
-   * This node has executed what its disk holds of the directory. If there is no directory, the missing initial groups
+   * This node has executed what its disk has of the directory. If there is no directory, the missing initial groups
    * may start, once that is certain.
    */
   directoryRead(): void {
@@ -219,7 +219,7 @@ export class GroupReconciler {
   }
 
   /** Whether this node still has anything of this incarnation of a group, or of an older one. */
-  holds(groupIdx: number, incarnation: number): boolean {
+  hasData(groupIdx: number, incarnation: number): boolean {
     if (this.#leaving.has(groupIdx)) return true;
     const running = this.#parts.table.at(groupIdx);
     const disk = this.#onDisk.get(groupIdx);
@@ -247,7 +247,7 @@ export class GroupReconciler {
     const { directory, table } = this.#parts;
     const entry = directory.get(groupIdx);
     if (entry === undefined && table.at(groupIdx)?.isRemoved === true) this.#parts.found();
-    if (entry === undefined || table.at(groupIdx) !== undefined || this.holds(groupIdx, Infinity)) return;
+    if (entry === undefined || table.at(groupIdx) !== undefined || this.hasData(groupIdx, Infinity)) return;
     if (this.isOver(groupIdx, entry.life)) this.#drop(groupIdx, SETTLED);
   }
 

@@ -431,7 +431,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     const { groupIdx, view, executor, leads } = this.#group;
     const { executedUpTo, availableUpTo } = executor;
     const { gid, leader } = view;
-    // A disk is bound for what it holds, which a crash must not undo (M9).
+    // A disk is bound for what it has, which a crash must not undo (M9).
     const chosenUpTo = view.bound ? view.chosenUpTo : availableUpTo;
     const fortifiers = leads ? this.#fortifiers() : [];
     return {
@@ -478,7 +478,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     this.#work();
   }
 
-  /** The leader waits until this disk holds the present configuration (M9), and would ask again only after a while. */
+  /** The leader waits until this disk has the present configuration (M9), and would ask again only after a while. */
   #askForBinding(configuration: Configuration): void {
     const { leader, bound } = this.#group.view;
     if (bound || leader === 0 || memberOf(configuration, this.self.nodeId) === undefined) return;

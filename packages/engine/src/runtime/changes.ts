@@ -150,7 +150,7 @@ export class Changes {
     if (group.condition.now.disk === 'lost' || checkpoints.at(groupIdx)?.hasState === false)
       throw lacksState(this.#components.node.nodeId, groupIdx);
     await group.audit.keep();
-    if (checkpoints.at(groupIdx)?.areOffered !== true) return;
+    if (checkpoints.at(groupIdx)?.distrust.areOffered !== true) return;
     checkpoints.checkCanTake(group);
     await group.audit.recordKept(checked);
     await checkpoints.take(group, checked);

@@ -135,3 +135,19 @@ test('a replica sets its state aside before that of another node replaces it', a
   await cluster.until('the other state', () => world.said(3, 'checkpointInstalled').length > 0);
   expect([kept, world.machine(3).log]).toEqual([[[...right, 'only here']], right]);
 });
+
+test('a replica with a machine in memory sets its checkpoints aside instead, and its status names them', async () => {
+  world = await CheckpointCluster.start({ node: { tuning: { checkpointEveryInstances: 0 } } });
+  const { cluster } = world;
+  await world.propose(1, 3);
+  const { id } = await cluster.complete(cluster.node(3).checkpoint(0));
+  await world.propose(1, 3);
+  await cluster.waitForConvergence();
+  await cluster.complete(cluster.node(3).reloadState(0, 1));
+  await cluster.complete(node().checkpoint(0));
+  await cluster.until('the other state', () => world.said(3, 'checkpointInstalled').length > 0);
+  await cluster.advance(1_000);
+  const folder = `/checkpoints/set-aside-gid-${node().status().groups[0].gid}-outvoted-0`;
+  expect(cluster.volume(3).paths()).toContain(`${folder}/0/${id}/manifest`);
+  expect(cluster.node(3).status().notices).toEqual([expect.stringContaining(folder)]);
+});

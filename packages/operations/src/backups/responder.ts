@@ -1,8 +1,8 @@
 /** What a node does for a backup that it or one of its peers is making: it makes checkpoints, and lets them be read. */
 
-import { COPY_BYTES, readExactly, withFile, type CheckpointStore, type Pin } from '@gaios/checkpoint';
-import { TIMEOUTS } from '@gaios/checkpoint/internal';
-import { GaiosError, type Clock, type Timer } from '@gaios/sm-base';
+import { COPY_BYTES, readExactly, withFile, type CheckpointStore, type Time } from '@gaios/checkpoint';
+import { internalsOf, TIMEOUTS, withPin } from '@gaios/checkpoint/internal';
+import { GaiosError } from '@gaios/sm-base';
 import { BY_PROGRESS, type CheckpointInfo, type CheckpointOptions } from '@gaios/engine/internal';
 import type { BackupAnswer, BackupRequest, PauseMessages } from './requests.ts';
 import type { NodeStatus } from '../api/node-types.ts';
@@ -11,7 +11,6 @@ import { sourceGroups } from './ports.ts';
 
 export interface BackupResponderParts {
   readonly nodeId: number;
-  readonly clock: Pick<Clock, 'setTimer' | 'monotonicMs'>;
   readonly isUp: (nodeId: number) => boolean;
   readonly status: () => NodeStatus;
   readonly checkpoint: (groupIdx: number, options: CheckpointOptions) => Promise<CheckpointInfo>;
@@ -20,27 +19,17 @@ export interface BackupResponderParts {
   readonly examine: Examine | undefined;
   /** `store` throws if this node keeps no checkpoints; `checkSound` rejects if its state differs. */
   readonly checkpoints: {
+    readonly isOn: boolean;
     readonly store: CheckpointStore;
+    readonly time: Time;
     checkSound(groupIdx: number, instanceId: number): Promise<void>;
   };
-}
-
-/** A hold of the node `by` (0: it has not said). It lapses at `untilMs`, or when that node is down. */
-interface Held {
-  readonly by: number;
-  readonly pin: Pin;
-  readonly isRead: boolean;
-  untilMs: number;
 }
 
 export class BackupResponder {
   readonly #parts: BackupResponderParts;
   readonly #isBackingUp: () => boolean;
   readonly #making = new Set<BackupRequest>();
-  /** The checkpoints that a backup is reading or is yet to read, by node, group and id. */
-  readonly #held = new Map<string, Held>();
-  #timer: Timer | undefined;
-  #isClosed = false;
 
   constructor(parts: BackupResponderParts, isBackingUp: () => boolean) {
     this.#parts = parts;
@@ -56,42 +45,32 @@ export class BackupResponder {
     }
     if (step === 'pause') return { mark: await pauseMessages(groupIdx, { id, forMs }, { timeoutMs }) };
     if (step === 'make') return { made: await this.#make(request, timeoutMs, signal) };
-    if (step === 'close') this.#release(`${by}/${groupIdx}/${id}`);
-    // A reader renews its hold by reading, so that a backup that hangs does not hold up purges.
-    if (step === 'renew')
-      for (const held of this.#held.values())
-        if (held.by === by && !held.isRead) held.untilMs = this.#lapseMs;
-    if (step === 'close' || step === 'renew') return {};
     if (step === 'open') return this.#open(request, signal);
-    const stored = this.#hold(request, true).checkpoint;
-    const wanted = stored.manifest.files[file];
-    if (step !== 'read' || wanted === undefined || !(offset >= 0 && offset < wanted.size))
-      throw new GaiosError('INVALID_ARGUMENT', 'the node does not understand the request for a backup');
-    const bytes = new Uint8Array(Math.min(COPY_BYTES, wanted.size - offset));
-    await withFile(checkpoints.store.open(stored, wanted), (open) => readExactly(open, bytes, offset));
-    return { bytes };
+    if (step === 'close') this.#release(request);
+    if (step === 'renew') this.#renew(by);
+    if (step === 'close' || step === 'renew') return {};
+    return withPin(checkpoints.store, { groupIdx, id }, async (stored) => {
+      const wanted = stored.manifest.files[file];
+      if (step !== 'read' || wanted === undefined || !(offset >= 0 && offset < wanted.size))
+        throw new GaiosError('INVALID_ARGUMENT', 'the node does not understand the request for a backup');
+      // A reader renews its hold by reading, so that a backup that hangs does not delay purges.
+      this.#hold('reader', request);
+      const bytes = new Uint8Array(Math.min(COPY_BYTES, wanted.size - offset));
+      await withFile(checkpoints.store.open(stored, wanted), (open) => readExactly(open, bytes, offset));
+      return { bytes };
+    });
   }
 
-  close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
-    for (const key of this.#held.keys()) this.#release(key);
-  }
-
-  async #open(request: BackupRequest, signal?: AbortSignal): Promise<BackupAnswer> {
+  #open(request: BackupRequest, signal?: AbortSignal): Promise<BackupAnswer> {
     const { groupIdx, id = '', examine: examines = false } = request;
     const { checkpoints, examine } = this.#parts;
     // This pin has no time limit, since the checks may take long.
-    const pin = checkpoints.store.pin(groupIdx, id);
-    try {
-      const { folder, manifest, sealed } = pin.checkpoint;
+    return withPin(checkpoints.store, { groupIdx, id }, async ({ folder, manifest, sealed }) => {
       await checkpoints.checkSound(groupIdx, manifest.instanceId);
       const examined = examines ? await examine?.(folder, manifest, signal) : undefined;
-      this.#hold(request, true);
+      this.#hold('reader', request);
       return { bytes: sealed, examined: examined ?? {} };
-    } finally {
-      pin.release();
-    }
+    });
   }
 
   async #make(request: BackupRequest, timeoutMs: number, signal?: AbortSignal): Promise<CheckpointInfo> {
@@ -103,41 +82,36 @@ export class BackupResponder {
     };
     this.#making.add(request);
     const made = await this.#parts.checkpoint(groupIdx, options).finally(() => this.#making.delete(request));
-    const { by = 0 } = request;
     // A backup makes all checkpoints before it copies the first, and a busy group makes newer ones meanwhile.
-    for (const [key, { isRead }] of this.#held)
-      if (!isRead && key.startsWith(`${by}/${groupIdx}/`)) this.#release(key);
-    const isStored = this.#parts.checkpoints.store.get(groupIdx, made.id) !== undefined;
-    if (isStored && !this.#held.has(`${by}/${groupIdx}/${made.id}`))
-      this.#hold({ ...request, id: made.id }, false);
+    this.#hold('backup', { ...request, id: made.id });
     return made;
   }
 
-  #hold({ by = 0, groupIdx, id = '' }: BackupRequest, isRead: boolean): Pin {
-    const holder = isRead ? 'reader' : 'backup';
-    const pin = this.#parts.checkpoints.store.pin(groupIdx, id, { holder, ...(by !== 0 && { nodeId: by }) });
-    const key = `${by}/${groupIdx}/${id}`;
-    this.#release(key);
-    if (this.#isClosed) pin.release();
-    else this.#held.set(key, { by, pin, isRead, untilMs: this.#lapseMs });
-    if (this.#timer === undefined) this.#releaseLapsed();
-    return pin;
+  /** Holds a checkpoint for the node `by` (0: it has not said). A node has one `backup` hold in a group, its latest. */
+  #hold(holder: 'backup' | 'reader', { by = 0, groupIdx, id = '' }: Omit<BackupRequest, 'step'>): void {
+    const { checkpoints, nodeId, isUp } = this.#parts;
+    const key = holder === 'backup' ? `backup ${by}` : `reader ${by} ${id}`;
+    const hold = { holder, checkpoint: id, ...(by !== 0 && { nodeId: by }) };
+    const isDown = (): boolean => by !== 0 && by !== nodeId && !isUp(by);
+    internalsOf(checkpoints.store)
+      .holds(groupIdx)
+      .lease(key, hold, checkpoints.time, TIMEOUTS.backupHoldMs, isDown);
   }
 
-  get #lapseMs(): number {
-    return this.#parts.clock.monotonicMs() + TIMEOUTS.backupHoldMs;
+  #renew(by: number): void {
+    const { checkpoints } = this.#parts;
+    for (const groupIdx of checkpoints.isOn ? checkpoints.store.groups() : [])
+      for (const { holder, nodeId, checkpoint: id = '' } of internalsOf(checkpoints.store).holds(groupIdx)
+        .taken)
+        if (holder === 'backup' && nodeId === by) this.#hold(holder, { by, groupIdx, id });
   }
 
-  #releaseLapsed(): void {
-    const { clock, nodeId, isUp } = this.#parts;
-    for (const [key, { by, untilMs }] of this.#held)
-      if (clock.monotonicMs() >= untilMs || (by !== 0 && by !== nodeId && !isUp(by))) this.#release(key);
-    this.#timer =
-      this.#held.size === 0 ? undefined : clock.setTimer(TIMEOUTS.pollMs, () => this.#releaseLapsed());
-  }
-
-  #release(key: string): void {
-    this.#held.get(key)?.pin.release();
-    this.#held.delete(key);
+  /** Ends what that node's backup holds of a checkpoint. */
+  #release({ by = 0, groupIdx, id }: BackupRequest): void {
+    const holds = internalsOf(this.#parts.checkpoints.store).holds(groupIdx);
+    holds.release(`reader ${by} ${id}`);
+    holds.end(
+      ({ holder, nodeId = 0, checkpoint }) => holder === 'backup' && nodeId === by && checkpoint === id,
+    );
   }
 }

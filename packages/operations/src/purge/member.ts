@@ -197,7 +197,7 @@ export class PurgeMember {
       if (running !== undefined && !hasLeft(running)) continue;
       if (running !== undefined || (await checkpoints.hasFiles(groupIdx)))
         directory.reconciler.dropRemains(groupIdx);
-      else if (!directory.reconciler.holds(groupIdx, Infinity)) continue;
+      else if (!directory.reconciler.hasData(groupIdx, Infinity)) continue;
       left.push(groupIdx);
     }
     if (left.length > 0)

@@ -3,7 +3,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { nodeFiles } from '@gaios/checkpoint';
-import { mayDelete, TIMEOUTS } from '@gaios/checkpoint/internal';
+import { internalsOf, mayDelete, TIMEOUTS } from '@gaios/checkpoint/internal';
 import type { OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 
@@ -46,7 +46,7 @@ export class SetAsideFolders {
         const files = foreign.includes(path) ? checkpoints.store.files : nodeFiles;
         await files.remove(path);
         await files.syncFolder(dirname(path));
-        if (foreign.includes(path)) checkpoints.store.foreign.delete(path);
+        if (foreign.includes(path)) internalsOf(checkpoints.store).setAside.delete(path);
       } else if (data.ageMs >= olderThanMs) staying.push(path);
     }
     return staying;
