@@ -1,5 +1,6 @@
 /** The project of `gaios init --template sqlite`, with the assembled package and this workspace's tools. Needs a build. */
 
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { request } from 'node:http';
@@ -113,6 +114,9 @@ needs('curl')(
     const [, { token }] = await send('POST', '/session', bob('battery staple', ' Bob@example.com'));
     const headers = { authorization: `Bearer ${token}` };
     expect(await send('GET', '/orders', undefined, headers)).toEqual([200, { orders: [], next: null }]);
+    // The log and the backups have the hash, so it must not work as a token.
+    const tokenHash = createHash('sha256').update(token).digest('hex');
+    expect(await send('GET', `/orders?tokenHash=${tokenHash}`)).toEqual([401, { code: 'NOT_SIGNED_IN' }]);
     const mug = (quantity) => JSON.stringify({ sku: 'mug', quantity });
     const keyed = { ...headers, 'idempotency-key': 'cart-7' };
     expect(await send('POST', '/orders', mug(1), keyed)).toEqual([201, { id: 3 }]);
@@ -127,6 +131,7 @@ needs('curl')(
       [400, { fields: { before: expect.any(String) } }, 'GET', '/orders?before=', undefined, headers],
       [400, {}, 'POST', '/orders', '['.repeat(200) + ']'.repeat(200), headers],
       [413, { code: 'BODY_TOO_LARGE' }, 'POST', '/orders', ' '.repeat(66_000), headers],
+      [413, { code: 'BODY_TOO_LARGE' }, 'POST', '/orders', streamed(' '.repeat(200_000)), headers],
       [409, { code: 'IDEMPOTENCY_KEY_REUSED' }, 'POST', '/orders', mug(2), keyed],
       [400, {}, 'POST', '/orders', mug(2), { ...headers, 'idempotency-key': 'k'.repeat(300) }],
       [400, { fields: { limit: expect.any(String) } }, 'GET', '/orders?limit=101', undefined, headers],
