@@ -39,8 +39,12 @@ const PORTS = 'the runtime uses time and randomness only through its ports';
 const FILES = 'checkpoints use files, time and randomness only through ports';
 
 const GATE = 'data is deleted only through the gate';
+const MEMBERS = 'purges, backups and removals get members from one call';
 
 const broken: readonly (readonly [string, Sources])[] = [
+  [MEMBERS, { 'packages/operations/src/purge/x.ts': `f(groups.at(0).view.configuration);` }],
+  [MEMBERS, { 'packages/operations/src/backups/x.ts': `f(runtime.liveness.nodeIds);` }],
+  [MEMBERS, { 'packages/engine/src/directory/rollout.ts': `api.showMembership(0);` }],
   [GATE, runtime(`class X { a() { mayDelete(); } #b() { this.#group.replica.truncate(1); } }`)],
   [GATE, checkpoint(`const x = () => store.files.remove(path);`)],
   [GATE, { 'packages/sm-sqlite/src/x.ts': 'rmSync(path);' }],

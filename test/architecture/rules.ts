@@ -425,6 +425,22 @@ export const checkpointsUseTheirPorts: Rule = ({ files }) =>
       ...nodeModules(file, (specifier) => !/^(node:)?(crypto|zlib)$/.test(specifier)),
     ]);
 
+const NEEDS_MEMBERS =
+  /^packages\/(operations\/src\/(purge|backups)\/|engine\/src\/directory\/(rollout|leaving)\.ts)/;
+const VIEWS_OF_MEMBERS = [
+  'view.configuration',
+  'machine.configuration',
+  'membership.told',
+  'group.members',
+  'liveness.nodeIds',
+  '.showMembership()',
+  '.showGroups()',
+];
+
+/** Each of these views may be stale or partial. `currentMembers` and `currentGroups` know which one counts. */
+export const membersComeFromOneCall: Rule = ({ files }) =>
+  files.filter(({ path }) => NEEDS_MEMBERS.test(path)).flatMap((file) => using(file, VIEWS_OF_MEMBERS));
+
 export const rules: Readonly<Record<string, Rule>> = {
   'every package belongs to a layer': everyFolderIsKnown,
   'imports point downwards': importsPointDownwards,
@@ -446,4 +462,5 @@ export const rules: Readonly<Record<string, Rule>> = {
   'the runtime uses time and randomness only through its ports': runtimeUsesItsPorts,
   'checkpoints use files, time and randomness only through ports': checkpointsUseTheirPorts,
   'data is deleted only through the gate': deletionsPassTheGate,
+  'purges, backups and removals get members from one call': membersComeFromOneCall,
 };

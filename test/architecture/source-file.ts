@@ -112,9 +112,10 @@ const noteMember = (node: Syntax, facts: Facts): void => {
   if (isSyntax(node['object']) && node['object']['type'] === 'Identifier') {
     facts.uses.add(`${nameOf(node['object'])}.${nameOf(node['property'])}`);
   } else if (isSyntax(node['object']) && node['object']['type'] === 'MemberExpression') {
-    // Also `a.object.property`, but only for calls that delete. `a.process.x` is no use of the global.
+    // Also `a.object.property`, but only for deletions and members. `a.process.x` is no use of the global.
     const pair = `${nameOf(node['object']['property'])}.${nameOf(node['property'])}`;
-    if (/\.(remove|drop|truncate|install|start)$/.test(pair)) facts.uses.add(pair);
+    if (/\.(remove|drop|truncate|install|start|configuration|members|nodeIds|told)$/.test(pair))
+      facts.uses.add(pair);
   }
 };
 

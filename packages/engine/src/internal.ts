@@ -93,7 +93,7 @@ export { OfflineComparison } from './audits/offline-comparison.ts';
 export type { TypedMachines } from './audits/types.ts';
 export type { GroupCheckpoints } from './checkpoints/group-checkpoints.ts';
 export type { LogHold } from './checkpoints/types.ts';
-export { currentMembers } from './directory/members.ts';
+export { currentGroups, currentMembers } from './directory/members.ts';
 export { endOf } from './checkpoints/ahead-of-log.ts';
 export { dataFolderOf, openCheckpoints } from './checkpoints/manager.ts';
 export {

@@ -503,7 +503,8 @@ export class Node extends GuardedEmitter implements NodeApi {
     const groupIdxs = this.#runtime.groups.all.map(({ groupIdx }) => groupIdx);
     const memberships = groupIdxs.map((groupIdx) => this.showMembership(groupIdx));
     const continues = !isForStranger(memberships, operation);
-    return rollOut(this, operation, groupIdxs, options, async (groupIdx) => ({
+    const api = { source: this, changes: this.#changes };
+    return rollOut(api, operation, groupIdxs, options, async (groupIdx) => ({
       groupIdx,
       changed: await this.#changes.change(groupIdx, operation, options, { isPart: true, continues }),
     }));

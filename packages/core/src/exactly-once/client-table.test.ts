@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { CLIENT_RESULTS, CLIENTS_MAX, ClientTable, RESULTS_BYTES_MAX } from './client-table.ts';
+import { CLIENT_RESULTS, CLIENTS_MAX, ClientTable, RESULTS_BYTES_MAX, newInTurn } from './client-table.ts';
 
 const done = <R = number>(number: number, instanceId: number, result = instanceId as R) => ({
   number,
@@ -100,7 +100,7 @@ describe('a session', () => {
       number: 1,
       openedAt: 4,
     }));
-    const together = requests.map(table.newInTurn());
+    const together = requests.map(newInTurn(table));
     const alone = requests.map((request) => {
       const isNew = table.find(request) === undefined;
       if (isNew) table.record(request.clientId, done(1, CLIENTS_MAX + 1));

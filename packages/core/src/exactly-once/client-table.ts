@@ -51,6 +51,12 @@ export interface ClientRow<R = unknown> {
   readonly results: readonly ClientResult<R>[];
 }
 
+/**
+ * Returns a test for the requests of a batch, which are recorded only after all have run. Call it for each request in
+ * order. It is true only if `find` would not find the request, even with those before it recorded.
+ */
+export let newInTurn: <R>(table: ClientTable<R>) => (request: ClientRequest) => boolean;
+
 export class ClientTable<R = unknown> {
   /** In order of last use, the oldest first. */
   readonly #rows = new Map<string, ClientRow<R | undefined>>();
@@ -73,11 +79,11 @@ export class ClientTable<R = unknown> {
     return openedAt < lastUseOf(this.#rows.values().next().value) ? 'expired' : undefined;
   }
 
-  /**
-   * Returns a test for the requests of a batch, which are recorded only after all have run. Call it for each request in
-   * order. It is true only if `find` would not find the request, even with those before it recorded.
-   */
-  newInTurn(): (request: ClientRequest) => boolean {
+  static {
+    newInTurn = (table) => table.#newInTurn();
+  }
+
+  #newInTurn(): (request: ClientRequest) => boolean {
     const lastNumbers = new Map<string, number>();
     const oldestFirst = this.#rows.values();
     let [before, passed, oldestUse] = [-1, 0, 0];

@@ -168,6 +168,10 @@ const votersOfBoth = once(({ members, outgoing = [] }: Configuration) => [
 export const votersOf = (configuration: Configuration): readonly number[] =>
   configuration.outgoing === undefined ? votersAmong(configuration.members) : votersOfBoth(configuration);
 
+/** Whether the configuration has no voter besides this node. */
+export const isOnlyVoter = (configuration: Configuration, nodeId: number): boolean =>
+  votersOf(configuration).every((voter) => voter === nodeId);
+
 const idsOf = once((members: readonly Member[]) => members.map((member) => member.nodeId));
 const idsOfBoth = once(({ members, outgoing = [] }: Configuration) => [
   ...new Set([...members, ...outgoing].map((member) => member.nodeId)),

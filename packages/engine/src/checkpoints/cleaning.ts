@@ -6,6 +6,7 @@
 import type { Identity } from '@gaios/sm-base';
 import type { FactMessageOf } from '@gaios/config-sm';
 import { isStateOf } from '@gaios/core';
+import { isOnlyVoter } from '@gaios/core/internal';
 import { Alarm, Cleaner, sleep, type StoredCheckpoint } from '@gaios/checkpoint';
 import {
   binding,
@@ -20,7 +21,7 @@ import type { CheckpointChecks } from './checks.ts';
 import { LogSizes } from './log-sizes.ts';
 import type { GroupReplay } from './replay.ts';
 import { optionRows } from '../api/tuning.ts';
-import { isOnlyVoter, type CheckpointedGroup, type CheckpointShared } from './types.ts';
+import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 /** Sizes of the log are known to this share of the smallest bound, but within these limits. */
 const GRAIN = { share: 1 / 64, bytesMin: 256, bytesMax: 1024 * 1024 };
@@ -224,14 +225,11 @@ export class GroupCleaning {
   /** The first instance that is kept, if the log from there on is not measured and may exceed its bound. */
   get #unmeasuredFrom(): number | undefined {
     if (this.#stopped || this.#group.isStopped || this.#sizes === undefined) return undefined;
-    const { checkpointInstanceId, minChosen } = this.#facts;
+    const newest = this.#loaded.at(-1)?.manifest.instanceId ?? 0;
     const isBySize = ({ holder }: Hold): boolean =>
       holder === 'reserve' ? this.#reserveBytes < Infinity : ['peer', 'archive', 'start'].includes(holder);
-    const from = Math.max(
-      minChosen,
-      Math.min(checkpointInstanceId + 1, heldFrom(this.#implied.filter(isBySize))),
-    );
-    return checkpointInstanceId > 0 && from <= this.#sizes.unmeasuredUpTo ? from : undefined;
+    const from = Math.max(this.#group.view.minChosen, heldFrom(this.#implied.filter(isBySize)));
+    return from <= Math.min(newest, this.#sizes.unmeasuredUpTo) ? from : undefined;
   }
 
   /** Whoever has raised the count wants that log, for example to read it, and has not asked for a bound. */
@@ -276,10 +274,10 @@ export class GroupCleaning {
   get #implied(): Hold[] {
     const { view, condition, members, replica } = this.#group;
     const { replayer } = this.#replay;
+    const hasOtherVoters = !isOnlyVoter(view.configuration, this.#shared.self.nodeId);
     // A node that reaches nobody may be refused because its disk is an old copy. If such a copy gained commits of its own,
     // the others would no longer recognise it (identity/rollback-detector.ts). Its log does not grow anyway.
-    const isAlone =
-      members.length > 1 && !isOnlyVoter(this.#shared, this.#group) && replica.peersAt().size === 0;
+    const isAlone = members.length > 1 && hasOtherVoters && replica.peersAt().size === 0;
     const facts = this.#facts;
     const holds = impliedHolds(facts, { ...this.#shared.cleaner, holdCount: this.holdLogCount });
     const logFrom = view.minChosen;
@@ -308,7 +306,7 @@ export class GroupCleaning {
       lagFrom: this.#firstWithin(newest, logBytes.lag),
       archiveFrom: isWithinShare ? archiveFrom : Infinity,
       lostUpTo: logRepair.lostUpTo,
-      needsOlder: store.keep > 1 && isOnlyVoter(this.#shared, this.#group),
+      needsOlder: store.keep > 1 && isOnlyVoter(view.configuration, self.nodeId),
       startedAt: time.nowMs() < this.#settledMs ? this.#startedAt : undefined,
       holds: [],
       peers: members.flatMap(({ nodeId }) => {

@@ -3,6 +3,7 @@
 import { createHash, type Hash } from 'node:crypto';
 import { GaiosError } from '@gaios/sm-base';
 import { encodeConcluded, isDecidedAnew } from '@gaios/core';
+import { isOnlyVoter } from '@gaios/core/internal';
 import {
   Alarm,
   CheckpointPolicy,
@@ -20,7 +21,7 @@ import { reasonOf, withoutFrames } from '../util/errors.ts';
 import { keepLatest } from '../util/lists.ts';
 import type { GroupReplay } from './replay.ts';
 import { timeFrom } from './log-sizes.ts';
-import { infoOf, isOnlyVoter, type CheckpointedGroup, type CheckpointShared } from './types.ts';
+import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
 import { markerOf, type MarkerValue } from './marker.ts';
 
 /** Markers whose results are remembered. */
@@ -364,7 +365,7 @@ export class CheckpointCreation {
         this.#endWait = done;
         this.#group.gate.wait({ after, done });
       });
-      const limit = isOnlyVoter(this.#shared, this.#group)
+      const limit = isOnlyVoter(this.#group.view.configuration, this.#shared.self.nodeId)
         ? this.#shared.clock.setTimer(TIMEOUTS.flushMs, this.#endWait)
         : undefined;
       void ready.then(() => limit?.cancel());

@@ -40,7 +40,7 @@ export class GroupCheckpoints {
   #hasBegun = false;
   /** The instance of an upgrade that still has to be dealt with, or 0. */
   #upgradedAt = 0;
-  #members: readonly number[] = [];
+  #members: readonly number[];
   readonly #replayAgain: Alarm;
   #ended: Promise<void> | undefined;
 
@@ -52,6 +52,7 @@ export class GroupCheckpoints {
   ) {
     this.#shared = shared;
     this.group = group;
+    this.#members = group.members.map(({ nodeId }) => nodeId);
     this.#replayTo = stored.stored?.meta.chosenUpTo ?? 0;
     const replay = (this.replay = new GroupReplay(shared, group));
     this.#replayAgain = new Alarm(shared.time, () => this.#beginReplay());

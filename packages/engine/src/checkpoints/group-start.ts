@@ -3,6 +3,7 @@
 import type { Pin, StoredCheckpoint } from '@gaios/checkpoint';
 import { TIMEOUTS } from '@gaios/checkpoint/internal';
 import { isStateOf, type StoredReplica } from '@gaios/core';
+import { isOnlyVoter } from '@gaios/core/internal';
 import type { GaiosError, StateMachine } from '@gaios/sm-base';
 import type { LocalCheckpoint } from '../execution/installation.ts';
 import { sleep } from '../util/sleep.ts';
@@ -13,7 +14,7 @@ import type { GroupInstallation } from './group-installation.ts';
 import { followLoads, followReading } from './load-progress.ts';
 import type { GroupReplay } from './replay.ts';
 import { candidates, isUnusable, setAsideCheckpoint, verifiedForStart } from './startup.ts';
-import { isOnlyVoter, type CheckpointedGroup, type CheckpointShared } from './types.ts';
+import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 interface StartParts {
   readonly replay: GroupReplay;
@@ -79,7 +80,7 @@ export class GroupStart {
   /** `tryAnother` is called if the machines then find the checkpoint damaged. */
   async #find(ahead: Ahead, tryAnother: () => void): Promise<LocalCheckpoint | undefined> {
     const { groupIdx, view, audit } = this.#group;
-    const { store } = this.#shared;
+    const { store, self } = this.#shared;
     const { distrust, replay } = this.#parts;
     await setAsideAhead(this.#group, await ahead, this.#shared);
     await this.claim();
@@ -87,7 +88,8 @@ export class GroupStart {
     const sound = store.list(groupIdx).filter(({ manifest }) => manifest.instanceId >= differsAt);
     const { above, usable } = candidates(sound, view);
     // What the only voter has accepted is chosen. If that reaches the checkpoint, the log need not be replaced.
-    const hasLog = isOnlyVoter(this.#shared, this.#group) && this.#end >= (above?.manifest.instanceId ?? 0);
+    const hasLog =
+      isOnlyVoter(view.configuration, self.nodeId) && this.#end >= (above?.manifest.instanceId ?? 0);
     if (above !== undefined && !hasLog && (await this.#finish(above))) return undefined;
     // The log will soon rely on it.
     if (above !== undefined && hasLog) await this.#verified(above);
@@ -135,7 +137,7 @@ export class GroupStart {
    * its start waits for as long as the check cannot be made.
    */
   async #isChecked(checkpoint: StoredCheckpoint): Promise<boolean> {
-    if (!isOnlyVoter(this.#shared, this.#group)) return true;
+    if (!isOnlyVoter(this.#group.view.configuration, this.#shared.self.nodeId)) return true;
     const { store, clock } = this.#shared;
     while (!this.#group.isStopped) {
       try {

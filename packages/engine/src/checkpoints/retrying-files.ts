@@ -11,11 +11,9 @@ import {
   type OpenFile,
   type OpenMode,
 } from '@gaios/sm-base';
+import { isShortage, NO_DESCRIPTOR } from '../util/errors.ts';
 import { sleep } from '../util/sleep.ts';
 
-/** The errors for a lack of file descriptors. Only opening a file fails with them. */
-const NO_DESCRIPTOR: readonly unknown[] = ['EMFILE', 'ENFILE'];
-const SHORTAGES: readonly unknown[] = [...NO_DESCRIPTOR, 'ENOMEM', 'ENOBUFS', 'EAGAIN'];
 const RETRY_MS = 100;
 
 export class PatientFiles implements FileSystem {
@@ -82,14 +80,14 @@ export class PatientFiles implements FileSystem {
     return this.#call(async () => (await this.#inner.isSameFile?.(one, other)) ?? false);
   }
 
-  async #call<T>(act: () => Promise<T>, passing = SHORTAGES): Promise<T> {
+  async #call<T>(act: () => Promise<T>, codes?: readonly unknown[]): Promise<T> {
     let waitedMs = 0;
     try {
       for (; ; waitedMs += RETRY_MS) {
         try {
           return await act();
         } catch (error) {
-          const passes = error instanceof GaiosError && passing.includes(error.facts['systemCode']);
+          const passes = error instanceof GaiosError && isShortage(error, codes);
           if (!passes || waitedMs >= this.patienceMs) throw error;
           if (waitedMs === 0 && this.#waiting++ === 0) this.#warn(error);
         }

@@ -1,7 +1,7 @@
 /** What the checkpoints of all groups of a node share, and the part of a group that its checkpoints use. */
 
 import type { Clock, Identity, Random, SMFac } from '@gaios/sm-base';
-import { votersOf, type Member, type ReplicaView } from '@gaios/core';
+import type { Member, ReplicaView } from '@gaios/core';
 import type {
   CheckpointMessage,
   CheckpointStore,
@@ -118,10 +118,6 @@ export interface CheckpointedGroup {
   stop(error: unknown): void;
   readonly logRepair: Pick<LogRepair, 'lostUpTo' | 'read'>;
 }
-
-/** Whether no other node can be relied on for the state of this group. */
-export const isOnlyVoter = ({ self }: CheckpointShared, { view }: CheckpointedGroup): boolean =>
-  votersOf(view.configuration).every((nodeId) => nodeId === self.nodeId);
 
 export const infoOf = ({ id, manifest }: StoredCheckpoint): CheckpointInfo => ({
   id,

@@ -3,7 +3,8 @@
 import { GaiosError } from '@gaios/sm-base';
 import { boundStorage, type Configuration } from '@gaios/core';
 import { isUnfounded } from '@gaios/config-sm/internal';
-import type { GroupInfo, MembershipOperation } from '../api/types.ts';
+import type { MembershipOperation } from '../api/types.ts';
+import type { CurrentGroup } from './members.ts';
 
 /**
  * Refuses a change of group 0 that would leave a group without a voter in it. Nobody could tell the directory about new
@@ -14,7 +15,7 @@ import type { GroupInfo, MembershipOperation } from '../api/types.ts';
 export const checkLeaving = (
   operation: MembershipOperation,
   group0: Configuration,
-  entries: readonly GroupInfo[],
+  entries: readonly CurrentGroup[],
 ): void => {
   const stays = staysIn(operation);
   const isInGroup0 = (nodeId: number): boolean => boundStorage(group0, nodeId) !== '';

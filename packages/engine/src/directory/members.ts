@@ -1,8 +1,9 @@
-/** The one way to ask who the members of any group are now. */
+/** The one way for purges, backups and removals to ask who the members of any group are now. */
 
 import type { GroupDirectory, TargetMember } from '@gaios/config-sm';
-import { membersOf as nodeIdsOf, type Configuration } from '@gaios/core';
+import { membersOf, type Configuration } from '@gaios/core';
 import type { Clock } from '@gaios/sm-base';
+import type { GroupInfo } from '../api/types.ts';
 import type { OperatedGroup } from '../group/operated-group.ts';
 import { waitUntil } from '../util/sleep.ts';
 
@@ -12,7 +13,7 @@ const ANSWER_MS = 500;
 interface Sources {
   readonly node: { readonly nodeId: number; readonly clock: Clock };
   readonly groups: { at(groupIdx: number): Pick<OperatedGroup, 'membership' | 'view'> | undefined };
-  readonly directory: { readonly machine: Pick<GroupDirectory, 'get'> };
+  readonly directory: { readonly machine: Pick<GroupDirectory, 'get'>; show(): GroupInfo[] };
 }
 
 export interface Members {
@@ -24,29 +25,27 @@ export interface Members {
   readonly nodeIds: readonly number[];
 }
 
-/**
- * The newest of what the group's own log, its members and the directory say. The directory hears of a change late, and the
- * log of a node that has left ends there, so such a node asks the members.
- */
-export const currentMembers = async (sources: Sources, groupIdx: number): Promise<Members> => {
-  const { node, groups } = sources;
+export type CurrentGroup = Omit<GroupInfo, keyof Members> & Members;
+
+/** The newest configuration of a group that runs here. The log of a node that has left ends there, so it asks the members. */
+const newestOf = async ({ node, groups }: Sources, groupIdx: number): Promise<Configuration | undefined> => {
   const group = groups.at(groupIdx);
-  if (group !== undefined && !nodeIdsOf(group.view.configuration).includes(node.nodeId)) {
-    const askedMs = node.clock.monotonicMs();
-    const asked = group.membership.askHowFar();
-    const hasAnswered = (nodeId: number): boolean => group.membership.answerOf(nodeId, askedMs) !== undefined;
-    await waitUntil(node.clock, () => asked.every(hasAnswered), ANSWER_MS);
-  }
-  return knownMembers(sources, groupIdx);
+  if (group === undefined) return undefined;
+  const { membership, view } = group;
+  if (!membership.awaitsAddition && membersOf(view.configuration).includes(node.nodeId))
+    return view.configuration;
+  const askedMs = node.clock.monotonicMs();
+  const asked = membership.askHowFar();
+  const hasAnswered = (nodeId: number): boolean => membership.answerOf(nodeId, askedMs) !== undefined;
+  await waitUntil(node.clock, () => asked.every(hasAnswered), ANSWER_MS);
+  const { told = view.configuration } = membership;
+  return told.version > view.configuration.version ? told : view.configuration;
 };
 
-/** The answer of `currentMembers` without its wait. For those who have awaited that, and then check again and again. */
-export const knownMembers = ({ groups, directory }: Sources, groupIdx: number): Members => {
-  const group = groups.at(groupIdx);
-  const known: Configuration[] =
-    group === undefined ? [] : [group.view.configuration, group.membership.newest()];
-  const [own] = known.toSorted((a, b) => b.version - a.version);
-  const entry = directory.machine.get(groupIdx);
+/** The newest of what the group's own log, its members and the directory say. The directory hears of a change late. */
+export const currentMembers = async (sources: Sources, groupIdx: number): Promise<Members> => {
+  const own = await newestOf(sources, groupIdx);
+  const entry = sources.directory.machine.get(groupIdx);
   // After a repair, the log continues from an earlier version than the one that the directory has.
   const isOwnNewer =
     own !== undefined &&
@@ -58,8 +57,16 @@ export const knownMembers = ({ groups, directory }: Sources, groupIdx: number): 
       version: own.version,
       members: own.members,
       outgoing: own.outgoing ?? [],
-      nodeIds: nodeIdsOf(own),
+      nodeIds: membersOf(own),
     };
   const { version = 0, members = [] } = entry ?? {};
   return { version, members, outgoing: [], nodeIds: members.map(({ nodeId }) => nodeId) };
+};
+
+/** All groups that are not destroyed, each with its `currentMembers`. */
+export const currentGroups = (sources: Sources): Promise<CurrentGroup[]> => {
+  const entries = sources.directory.show().filter(({ state }) => state !== 'destroyed');
+  return Promise.all(
+    entries.map(async (entry) => ({ ...entry, ...(await currentMembers(sources, entry.groupIdx)) })),
+  );
 };

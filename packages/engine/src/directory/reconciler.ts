@@ -23,6 +23,7 @@ import {
 } from '../recovery/bootstrap.ts';
 import type { GroupTable } from '../group/table.ts';
 import type { Telemetry } from '../api/telemetry.ts';
+import { isShortage } from '../util/errors.ts';
 import type { GroupHost } from './context.ts';
 
 export interface GroupReconcilerParts {
@@ -56,16 +57,6 @@ const NOTHING: StoredReplica = { stored: undefined, tail: [] };
 
 /** The directory has recorded the end of the group or of this node's membership, or a quorum of the group has. */
 const SETTLED: Proof = { kind: 'removal', isSettled: true };
-
-/** SQLite does not say why it cannot open a file. */
-const SHORTAGES: readonly unknown[] = ['EMFILE', 'ENFILE', 'ENOMEM', 'SQLITE_CANTOPEN', 'SQLITE_NOMEM'];
-const CAUSES_MAX = 4;
-
-/** Whether the error, or one of its causes, is a lack of descriptors or memory that may pass. */
-const isShortage = (error: unknown, depth = 0): boolean => {
-  const { code, cause } = (error ?? {}) as { readonly code?: unknown; readonly cause?: unknown };
-  return SHORTAGES.includes(code) || (depth < CAUSES_MAX && isShortage(cause, depth + 1));
-};
 
 export class GroupReconciler {
   readonly #parts: GroupReconcilerParts;

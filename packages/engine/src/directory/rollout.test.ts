@@ -3,11 +3,17 @@ import { rollOut } from './rollout.ts';
 
 const members = [1, 2, 3, 4].map((nodeId) => ({ nodeId, role: 'voter' }));
 /** A node whose replicas never hear of a change. */
+const groups = [0, 1].map((groupIdx) => ({
+  groupIdx,
+  state: 'live',
+  runsHere: true,
+  members,
+  outgoing: [],
+  version: 1,
+}));
 const lagging = {
-  showMembership: () => ({ members, version: 1 }),
-  showGroups: () =>
-    [0, 1].map((groupIdx) => ({ groupIdx, state: 'live', runsHere: true, members, version: 1 })),
-  readBarrier: () => Promise.resolve(),
+  source: { readBarrier: () => Promise.resolve() },
+  changes: { currentGroups: () => Promise.resolve(groups) },
 };
 const leave = (change) => rollOut(lagging, { kind: 'removeMember', nodeId: 4 }, [0, 1], {}, change);
 

@@ -9,12 +9,14 @@ import { isUnfounded } from '@gaios/config-sm/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { ChangeOptions, EngineApi } from '../api/types.ts';
 import { destroyAdvice } from '../util/advice.ts';
-import type { Members } from './members.ts';
+import type { CurrentGroup } from './members.ts';
 
-interface Sight extends Pick<EngineApi, 'showGroups'> {
-  showMembership(groupIdx: number): Pick<Members, 'version' | 'members'> & Partial<Pick<Members, 'outgoing'>>;
+type Groups = readonly CurrentGroup[];
+
+interface Api {
+  readonly source: Pick<EngineApi, 'addLearner' | 'readBarrier'>;
+  readonly changes: { currentGroups(): Promise<Groups> };
 }
-type Api = Sight & Pick<EngineApi, 'addLearner' | 'readBarrier'>;
 
 export interface GroupFailure {
   readonly groupIdx: number;
@@ -39,13 +41,11 @@ const rolloutStages = (groupIdxs: readonly number[], isLeaving: boolean): (reado
  * end, because it may be the only one that can tell the directory about the new members.
  */
 const introduce = async (
-  api: Api,
+  { source }: Api,
   operation: MembershipOperation,
-  groupIdxs: readonly number[],
+  groups: Groups,
   options: ChangeOptions,
 ): Promise<void> => {
-  if (groupIdxs.length === 1 || !groupIdxs.includes(0) || inGroup0(api, leavers(api, operation)).length === 0)
-    return;
   const { kind } = operation;
   for (const node of kind === 'changeMember'
     ? [operation.to]
@@ -53,8 +53,8 @@ const introduce = async (
       ? operation.target
       : []) {
     // If the operation is invalid, each group rejects it itself.
-    if (inGroup0(api, [node?.nodeId]).length === 0)
-      await api.addLearner(0, node?.nodeId, node?.address, options).catch(() => {});
+    if (inGroup0(groups, [node?.nodeId]).length === 0)
+      await source.addLearner(0, node?.nodeId, node?.address, options).catch(() => {});
   }
 };
 
@@ -84,17 +84,23 @@ export const rollOut = async <T extends { readonly groupIdx: number }>(
   options: ChangeOptions,
   change: (groupIdx: number) => Promise<T>,
 ): Promise<(T | GroupFailure)[]> => {
-  const leaving = leavers(api, operation);
+  const { source, changes } = api;
+  const groups = await changes.currentGroups();
+  const leaving = leavers(groups, operation);
+  const leavesGroup0 = inGroup0(groups, leaving).length > 0;
   const isChecked = options.force !== true && leaving.length > 0;
   const error = isChecked ? await whyNotLeave(api, operation, options) : undefined;
   if (error !== undefined) return groupIdxs.map((groupIdx) => ({ groupIdx, error }));
-  await introduce(api, operation, groupIdxs, options);
+  if (leavesGroup0 && groupIdxs.length > 1 && groupIdxs.includes(0))
+    await introduce(api, operation, groups, options);
   // The replica of a node that leaves may hear of its own removal after the call has ended.
   const changed = new Set<number>();
   const work = async (groupIdx: number): Promise<T> => {
-    if (groupIdx === 0 && isChecked && inGroup0(api, leaving).length > 0) {
-      await api.readBarrier(0, options);
-      const stays = holdingStays(api, leaving).filter((stay) => !changed.has(stay.groupIdx));
+    if (groupIdx === 0 && isChecked && leavesGroup0) {
+      await source.readBarrier(0, options);
+      const stays = blockingStays(await changes.currentGroups(), leaving).filter(
+        (stay) => !changed.has(stay.groupIdx),
+      );
       if (stays.length > 0) throw stillMember(stays);
     }
     const end = await change(groupIdx);
@@ -103,7 +109,10 @@ export const rollOut = async <T extends { readonly groupIdx: number }>(
     return end;
   };
   const ends = await inStages(groupIdxs, work, leaving.length > 0);
-  const elsewhere = staysOf(api, leaving).filter(({ groupIdx }) => !groupIdxs.includes(groupIdx));
+  if (leaving.length === 0) return ends;
+  const elsewhere = staysOf(await changes.currentGroups(), leaving).filter(
+    ({ groupIdx }) => !groupIdxs.includes(groupIdx),
+  );
   const failures = elsewhere.map(({ groupIdx, nodeId, isFounded }) => {
     const detail = isFounded
       ? `node ${nodeId} is still a member: repeat the change at a node that runs the group`
@@ -118,16 +127,16 @@ export const rollOut = async <T extends { readonly groupIdx: number }>(
 
 /** Why a change of all groups cannot be made here: it would take a node out of group 0, but not out of all others. */
 export const whyNotLeave = async (
-  api: Api,
+  { source, changes }: Api,
   operation: MembershipOperation,
   options: ChangeOptions,
 ): Promise<GaiosError | undefined> => {
-  const elsewhere = (): Stay[] =>
-    holdingStays(api, leavers(api, operation)).filter(({ runsHere }) => !runsHere);
-  if (elsewhere().length === 0) return undefined;
+  const elsewhere = (groups: Groups): Stay[] =>
+    blockingStays(groups, leavers(groups, operation)).filter(({ runsHere }) => !runsHere);
+  if (elsewhere(await changes.currentGroups()).length === 0) return undefined;
   // This node may not have heard yet that the other one was drained.
-  await api.readBarrier(0, options).catch(() => {});
-  const stays = elsewhere();
+  await source.readBarrier(0, options).catch(() => {});
+  const stays = elsewhere(await changes.currentGroups());
   return stays.length === 0 ? undefined : stillMember(stays);
 };
 
@@ -135,21 +144,24 @@ export const whyNotLeave = async (
  * Why a change of group 0 alone must not be made: a node would leave it, and stay in other groups. Nodes outside these
  * groups could not reach it any more, and releases and purges would wait for it.
  */
-export const whyNotLeaveFirst = (api: Sight, operation: MembershipOperation): GaiosError | undefined => {
-  const stays = holdingStays(api, leavers(api, operation));
+export const whyNotLeaveFirst = (groups: Groups, operation: MembershipOperation): GaiosError | undefined => {
+  const stays = blockingStays(groups, leavers(groups, operation));
   return stays.length === 0 ? undefined : stillMember(stays);
 };
 
-const leavers = (api: Sight, operation: MembershipOperation): number[] => {
+const leavers = (groups: Groups, operation: MembershipOperation): number[] => {
   if (operation.kind === 'removeMember') return [operation.nodeId];
   if (operation.kind === 'changeMember') return [operation.from];
   if (operation.kind !== 'changeMembership' || !Array.isArray(operation.target)) return [];
-  const nodeIds = api.showMembership(0).members.map(({ nodeId }) => nodeId);
+  const nodeIds = membersOf0(groups).map(({ nodeId }) => nodeId);
   return nodeIds.filter((nodeId) => operation.target.every((member) => member?.nodeId !== nodeId));
 };
 
-const inGroup0 = (api: Sight, nodeIds: readonly number[]): number[] =>
-  nodeIds.filter((nodeId) => api.showMembership(0).members.some((member) => member.nodeId === nodeId));
+const membersOf0 = (groups: Groups): CurrentGroup['members'] =>
+  groups.find(({ groupIdx }) => groupIdx === 0)?.members ?? [];
+
+const inGroup0 = (groups: Groups, nodeIds: readonly number[]): number[] =>
+  nodeIds.filter((nodeId) => membersOf0(groups).some((member) => member.nodeId === nodeId));
 
 interface Stay {
   readonly nodeId: number;
@@ -160,19 +172,17 @@ interface Stay {
 }
 
 /** The stays that keep these nodes in group 0. A group that is not founded has no data, and keeps nobody. */
-const holdingStays = (api: Sight, nodeIds: readonly number[]): Stay[] =>
-  staysOf(api, inGroup0(api, nodeIds)).filter(({ isFounded }) => isFounded);
+const blockingStays = (groups: Groups, nodeIds: readonly number[]): Stay[] =>
+  staysOf(groups, inGroup0(groups, nodeIds)).filter(({ isFounded }) => isFounded);
 
-/** The groups besides group 0 of which these nodes are members. A group's own log knows of a change before the directory. */
-const staysOf = (api: Sight, nodeIds: readonly number[]): Stay[] =>
-  (nodeIds.length === 0 ? [] : api.showGroups()).flatMap((entry) => {
+/** The groups besides group 0 of which these nodes are members. */
+const staysOf = (groups: Groups, nodeIds: readonly number[]): Stay[] =>
+  groups.flatMap((entry) => {
     const { groupIdx, state, runsHere } = entry;
     if (groupIdx === 0 || state !== 'live') return [];
-    const own = runsHere ? api.showMembership(groupIdx) : undefined;
-    const members =
-      own && own.version >= entry.version ? [...own.members, ...(own.outgoing ?? [])] : entry.members;
+    const members = [...entry.members, ...entry.outgoing];
     const isLastVoter = members.every(({ nodeId, role }) => role !== 'voter' || nodeIds.includes(nodeId));
-    const isFounded = !isUnfounded(entry) || (own?.version ?? 0) > 0;
+    const isFounded = !isUnfounded(entry);
     return nodeIds
       .filter((nodeId) => members.some((member) => member.nodeId === nodeId))
       .map((nodeId) => ({ nodeId, groupIdx, runsHere, isLastVoter, isFounded }));

@@ -17,6 +17,7 @@ import {
   type StateMachine,
 } from '@gaios/sm-base';
 import { appended, NONE, withoutFirst, type CheckpointBase, type ClientResult } from '@gaios/core';
+import { newInTurn } from '@gaios/core/internal';
 import type { FrameworkState } from '@gaios/proto';
 import type { QueuedValue } from './execution-queue.ts';
 import { freezeFramework } from './framework-state.ts';
@@ -489,7 +490,7 @@ export class Executor {
           return found;
         if (this.#isFenced(operation)) return found;
         const { requestId } = operation;
-        if (requestId !== undefined && !(isNew ??= this.#parts.state.clients.newInTurn())(requestId))
+        if (requestId !== undefined && !(isNew ??= newInTurn(this.#parts.state.clients))(requestId))
           return found;
         if (found.push(operation) >= countMax) return found;
       }

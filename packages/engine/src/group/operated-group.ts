@@ -14,7 +14,7 @@ export interface OperatedGroup extends Readonly<Pick<Group, Facts>> {
   readonly leadership: Pick<Group['leadership'], 'isKnown'>;
   readonly membership: Pick<
     Group['membership'],
-    'steps' | 'own' | 'askHowFar' | 'answerOf' | 'newest' | 'awaitsAddition'
+    'steps' | 'own' | 'askHowFar' | 'answerOf' | 'told' | 'awaitsAddition'
   >;
   readonly disk: Pick<Group['disk'], 'lines'>;
   readonly audit: { readonly forks: Pick<Group['audit']['forks'], 'status'> };

@@ -9,6 +9,7 @@
  */
 
 import { ballotNode, membersOf, quorumSystem, votersOf, type Ballot, type Configuration } from '@gaios/core';
+import { isOnlyVoter } from '@gaios/core/internal';
 import { PRIORITY_MAX } from '../api/limits.ts';
 import type { Due } from '../util/deadlines.ts';
 import { inRank } from './ranking.ts';
@@ -204,7 +205,7 @@ export class Elections {
     const { nodeId } = this.#node;
     return (
       membersOf(view.configuration).some((member) => member !== nodeId && this.#liveness.isUp(member)) ||
-      votersOf(view.configuration).every((voter) => voter === nodeId)
+      isOnlyVoter(view.configuration, nodeId)
     );
   }
 

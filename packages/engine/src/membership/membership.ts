@@ -116,7 +116,6 @@ export class GroupMembership implements Due, MemberProbeHost {
   #onCallEnded: (() => void) | undefined;
   #planners: (() => void)[] = [];
   #nextRoundMs = Infinity;
-  #askedNewestMs = -Infinity;
   #working = false;
   #again = false;
   #ended = false;
@@ -376,21 +375,9 @@ export class GroupMembership implements Due, MemberProbeHost {
     return asked;
   }
 
-  /**
-   * The newest configuration that this node knows of. The log of a node that has left the group ends there, so such a
-   * node asks the members, and a later call has their answer.
-   */
-  newest(): Configuration {
-    if (this.awaitsAddition) return this.known;
-    const { configuration } = this.machine;
-    if (membersOf(configuration).includes(this.self.nodeId)) return configuration;
-    // Each answer may lead to another call.
-    if (this.nowMs() >= this.#askedNewestMs + this.#intervalMs) {
-      this.#askedNewestMs = this.nowMs();
-      this.askHowFar();
-    }
-    const { configuration: told = configuration } = this.#probe.facts();
-    return told.version > configuration.version ? told : configuration;
+  /** The newest configuration that a peer has sent. */
+  get told(): Configuration | undefined {
+    return this.#probe.told;
   }
 
   answerOf(nodeId: number, sinceMs: number): FactMessageOf<'Facts'> | undefined {

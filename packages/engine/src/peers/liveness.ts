@@ -145,6 +145,11 @@ export class PeerLiveness implements Due {
     return [...this.#peers.keys()];
   }
 
+  /** Whether this node keeps a link to that one, or tries to. */
+  isPeer(nodeId: number): boolean {
+    return this.#peers.has(nodeId);
+  }
+
   /**
    * Until when support is withdrawn from nobody and nobody campaigns, because this process has paused. Without a pause,
    * the time is in the past.

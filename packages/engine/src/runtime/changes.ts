@@ -15,7 +15,7 @@ import type {
   NewGroup,
   TargetMember,
 } from '../api/types.ts';
-import { currentMembers, knownMembers } from '../directory/members.ts';
+import { currentGroups, type CurrentGroup } from '../directory/members.ts';
 import { checkLeaving } from '../directory/leaving.ts';
 import type { GroupMaster } from '../leadership/master.ts';
 import { whyNotLeaveFirst } from '../directory/rollout.ts';
@@ -53,6 +53,10 @@ export class Changes {
     return membershipOf(groupIdx, this.#calls.group(groupIdx).membership.machine.configuration);
   }
 
+  currentGroups(): Promise<CurrentGroup[]> {
+    return currentGroups(this.#components);
+  }
+
   async planMembership(
     groupIdx: number,
     wanted: MembershipOperation | readonly TargetMember[],
@@ -76,7 +80,7 @@ export class Changes {
   ): Promise<ChangedMembership> {
     const checked = this.#calls.checkLong(options);
     requireOperation(operation);
-    if (groupIdx === 0 && checked.force !== true) await this.#checkLeaving(operation);
+    const groups = groupIdx === 0 && checked.force !== true ? await this.#checkLeaving(operation) : undefined;
     const { membership } = this.#calls.group(groupIdx);
     const { directory } = this.#components;
     if (directory.isUnfounded(groupIdx)) {
@@ -86,12 +90,7 @@ export class Changes {
       const detail = `group ${groupIdx} is not founded yet, so its members cannot change. ${destroyAdvice(groupIdx)}`;
       throw new GaiosError('CHANGE_UNDER_WAY', detail, { facts: { groupIdx, version: 0 } });
     }
-    // `#checkLeaving` has asked the members. The refusal is checked repeatedly, since it may pass.
-    const api = {
-      showMembership: (each: number) => knownMembers(this.#components, each),
-      showGroups: () => directory.show(),
-    };
-    const refusal = groupIdx === 0 && !isPart ? () => whyNotLeaveFirst(api, operation) : undefined;
+    const refusal = groups === undefined || isPart ? undefined : this.#refusalToLeave(operation, groups);
     const { configuration, steps } = await membership.change(operation, checked, { continues, refusal });
     const { version, members } = configuration;
     return { groupIdx, version, members, steps };
@@ -175,16 +174,26 @@ export class Changes {
     await group.audit.forks.reload(fromNodeId);
   }
 
-  /** Rejects with LAST_VOTER if all voters of some other group would leave group 0. */
-  async #checkLeaving(operation: MembershipOperation): Promise<void> {
-    const entries = this.#components.directory.show().filter(({ groupIdx }) => groupIdx !== 0);
-    const current = await Promise.all(
-      entries.map(async (entry) => ({
-        ...entry,
-        ...(await currentMembers(this.#components, entry.groupIdx)),
-      })),
-    );
-    checkLeaving(operation, this.#calls.group(0).membership.machine.configuration, current);
+  /** Rejects with LAST_VOTER if all voters of some other group would leave group 0. Resolves with the groups. */
+  async #checkLeaving(operation: MembershipOperation): Promise<CurrentGroup[]> {
+    const groups = await this.currentGroups();
+    checkLeaving(operation, this.#calls.group(0).membership.machine.configuration, groups);
+    return groups;
+  }
+
+  /** A change asks for its refusal in each round, since that may pass. Each call gets the members anew for the next one. */
+  #refusalToLeave(operation: MembershipOperation, first: CurrentGroup[]): () => GaiosError | undefined {
+    let groups = first;
+    let asking: Promise<void> | undefined;
+    const ask = async (): Promise<void> => {
+      groups = await this.currentGroups();
+      asking = undefined;
+    };
+    return () => {
+      const refusal = whyNotLeaveFirst(groups, operation);
+      if (refusal !== undefined) asking ??= ask();
+      return refusal;
+    };
   }
 }
 

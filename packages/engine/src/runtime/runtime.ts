@@ -171,7 +171,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
 
   get liveness(): Pick<
     PeerLiveness,
-    'nodeIds' | 'isUp' | 'speaker' | 'support' | 'clockOffsetMs' | 'clusterClock' | 'hasSlept'
+    'nodeIds' | 'isPeer' | 'isUp' | 'speaker' | 'support' | 'clockOffsetMs' | 'clusterClock' | 'hasSlept'
   > {
     return this.peers.liveness;
   }

@@ -32,3 +32,15 @@ export const withoutFrames = <T>(error: T): T => {
     void each.stack;
   return error;
 };
+
+/** The errors for a lack of file descriptors. Only opening a file fails with them. */
+export const NO_DESCRIPTOR: readonly unknown[] = ['EMFILE', 'ENFILE'];
+/** SQLite does not say why it cannot open a file. */
+const SHORTAGES = [...NO_DESCRIPTOR, 'ENOMEM', 'ENOBUFS', 'EAGAIN', 'SQLITE_CANTOPEN', 'SQLITE_NOMEM'];
+
+/** Whether the error, or one of its causes, is a lack of descriptors or memory that may pass. */
+export const isShortage = (error: unknown, codes: readonly unknown[] = SHORTAGES, depth = 0): boolean => {
+  const { code, cause } = (error ?? {}) as { readonly code?: unknown; readonly cause?: unknown };
+  const systemCode = error instanceof GaiosError ? error.facts['systemCode'] : code;
+  return codes.includes(systemCode) || (depth < CAUSES_MAX && isShortage(cause, codes, depth + 1));
+};

@@ -45,11 +45,11 @@ export const membershipRoutes = {
     },
   })),
 
-  '/membership/plan': post('a plan', ['group', 'operation'], async ({ source, fields }) => {
+  '/membership/plan': post('a plan', ['group', 'operation'], async ({ source, changes, fields }) => {
     const operation = operationOf(fields['operation'], source.nodeId);
     const group = chosenGroup(source, fields);
-    const alone = group === 0 ? whyNotLeaveFirst(source, operation) : undefined;
-    const refusal = group === 'all' ? await whyNotLeave(source, operation, {}) : alone;
+    const alone = group === 0 ? whyNotLeaveFirst(await changes.currentGroups(), operation) : undefined;
+    const refusal = group === 'all' ? await whyNotLeave({ source, changes }, operation, {}) : alone;
     if (refusal !== undefined) throw refusal;
     const ends = await inStages(group === 'all' ? groupsOf(source) : [group], async (groupIdx) => ({
       groupIdx,
@@ -80,7 +80,7 @@ export const membershipRoutes = {
       try {
         const change = changer(call, operation, all, options, group === 'all');
         const ends = await (group === 'all'
-          ? rollOut(source, operation, all, options, change)
+          ? rollOut(call, operation, all, options, change)
           : inStages(all, change));
         const failed = ends.filter((each) => 'error' in each);
         if (failed.length === ends.length) throw commonError(failed);

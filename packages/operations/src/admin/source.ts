@@ -38,7 +38,7 @@ export interface AdminSource
 /** What the admin port needs of its node beyond the node's public methods. */
 export interface AdminInternals {
   readonly placement: Placement;
-  readonly changes: Pick<Changes, 'change' | 'hasKnown' | 'destroyGroup'>;
+  readonly changes: Pick<Changes, 'change' | 'currentGroups' | 'hasKnown' | 'destroyGroup'>;
   readonly checkpoints: CheckpointStore | undefined;
   /** Rejects with REPLICA_DIFFERS if a checkpoint of this instance must not go into a backup. */
   readonly checkSound: (groupIdx: number, instanceId: number) => Promise<void>;

@@ -43,11 +43,10 @@ export interface NodeBackupsParts extends BackupResponderParts {
     readonly state: GroupState;
     readonly nodeIds: readonly number[];
   };
-  readonly membersOf: (groupIdx: number) => Promise<readonly number[]>;
-  /** All nodes that this node knows, also those that are not in group 0. */
-  readonly peers: () => readonly number[];
-  /** Whether the directory has this group, and it is not destroyed. */
-  readonly exists: (groupIdx: number) => boolean;
+  /** All groups that exist, each with its members. */
+  readonly groups: () => Promise<
+    readonly { readonly groupIdx: number; readonly nodeIds: readonly number[] }[]
+  >;
   readonly lookUp: RunningCluster['lookUp'];
   readonly askPeer: (nodeId: number, request: BackupRequest, options: AskOptions) => Promise<BackupAnswer>;
   readonly newArchiver: (parts: ArchiverParts) => LogArchiver;
@@ -201,13 +200,10 @@ export class NodeBackups {
 
   /** Keeps the checkpoints that a long backup has yet to read, on all nodes. Returns the function that ends this. */
   #renewHolds(): () => void {
-    const { nodeId: by, clock, peers, isUp, askPeer } = this.#parts;
+    const { nodeId: by, clock } = this.#parts;
     const request = { step: 'renew', groupIdx: 0, by } as const;
     const renew = (): void => {
-      const asked = peers()
-        .filter(isUp)
-        .map((peer) => askPeer(peer, request, { timeoutMs: PEER_MS }));
-      void Promise.allSettled([this.responder.answer(request, PEER_MS), ...asked]);
+      void Promise.allSettled([this.responder.answer(request, PEER_MS), this.#askPeers(request, () => true)]);
       timer = clock.setTimer(TIMEOUTS.backupHoldMs / 4, renew);
     };
     let timer = clock.setTimer(TIMEOUTS.backupHoldMs / 4, renew);
@@ -215,33 +211,42 @@ export class NodeBackups {
   }
 
   async #isPeerBackingUp(): Promise<boolean> {
-    const { nodeId, group0, isUp, askPeer } = this.#parts;
-    const peers = group0().nodeIds.filter((each) => each !== nodeId && isUp(each));
-    const answers = await Promise.allSettled(
-      peers.map((peer) =>
-        askPeer(peer, { step: 'groups', groupIdx: 0 }, { timeoutMs: PEER_MS, signal: this.#closing.signal }),
-      ),
-    );
+    const answers = await this.#askPeers({ step: 'groups', groupIdx: 0 }, (groupIdx) => groupIdx === 0);
     return answers.some((each) => each.status === 'fulfilled' && each.value.isBackingUp === true);
   }
 
+  /** Asks the other members of these groups, as far as they are up. */
+  async #askPeers(
+    request: BackupRequest,
+    isAsked: (groupIdx: number) => boolean,
+  ): Promise<PromiseSettledResult<BackupAnswer>[]> {
+    const { nodeId, groups, isUp, askPeer } = this.#parts;
+    const members = (await groups()).flatMap(({ groupIdx, nodeIds }) => (isAsked(groupIdx) ? nodeIds : []));
+    const peers = [...new Set(members)].filter((each) => each !== nodeId && isUp(each));
+    const options = { timeoutMs: PEER_MS, signal: this.#closing.signal };
+    return Promise.allSettled(peers.map((peer) => askPeer(peer, request, options)));
+  }
+
   async #sources(options: SourceOptions): Promise<Sources> {
-    const { nodeId, membersOf, peers, exists, isUp, lookUp } = this.#parts;
+    const { nodeId, groups, isUp, lookUp } = this.#parts;
     const silent: string[] = [];
-    const inside = new Set([nodeId, ...(await membersOf(0))]);
+    const members = new Map((await groups()).map(({ groupIdx, nodeIds }) => [groupIdx, nodeIds]));
+    const inside = new Set([nodeId, ...(members.get(0) ?? [])]);
     // A node outside group 0 may be the only member of another group. It may also have missed that a group was destroyed.
     const counts = ({ groupIdx, state }: SourceGroup): boolean =>
-      groupIdx !== 0 && state === 'running' && exists(groupIdx);
-    const sources = [...new Set([...inside, ...peers().filter(isUp)])].map(async (each) => {
-      try {
-        if (each !== nodeId && !isUp(each)) throw new GaiosError('UNAVAILABLE', 'it is down');
-        const source = await this.#source(each, options);
-        return [inside.has(each) ? source : { ...source, groups: source.groups.filter(counts) }];
-      } catch (error) {
-        silent.push(`node ${each}: ${reasonOf(error)}`);
-        return [];
-      }
-    });
+      groupIdx !== 0 && state === 'running' && members.has(groupIdx);
+    const sources = [...new Set([...inside, ...[...members.values()].flat().filter(isUp)])].map(
+      async (each) => {
+        try {
+          if (each !== nodeId && !isUp(each)) throw new GaiosError('UNAVAILABLE', 'it is down');
+          const source = await this.#source(each, options);
+          return [inside.has(each) ? source : { ...source, groups: source.groups.filter(counts) }];
+        } catch (error) {
+          silent.push(`node ${each}: ${reasonOf(error)}`);
+          return [];
+        }
+      },
+    );
     const why = (): string => ['none of the nodes that answered runs it', ...silent].join('; ');
     return {
       sources: (await Promise.all(sources)).flat(),

@@ -1,6 +1,6 @@
 /** Connects the backups to a running node, and through it to those of its peers. */
 
-import { currentMembers, type OperatedRuntime } from '@gaios/engine/internal';
+import { currentGroups, type OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import type { BackupSchedule } from '../api/backup-types.ts';
 import { LogArchiver } from '../archive/archiver.ts';
@@ -38,10 +38,7 @@ export const backupsOf = (
       return { gid, state: state.state, nodeIds: members.map((member) => member.nodeId) };
     },
     newArchiver: (given) => new LogArchiver(runtime, given),
-    membersOf: async (groupIdx) => (await currentMembers(runtime, groupIdx)).nodeIds,
-    peers: () => liveness.nodeIds,
-    exists: (groupIdx) =>
-      directory.show().some((each) => each.groupIdx === groupIdx && each.state !== 'destroyed'),
+    groups: () => currentGroups(runtime),
     lookUp: async (groupIdx) => {
       // Without a quorum the answer may be old, but a group that it calls destroyed is so.
       await calls.ownBarrier(0, BARRIER_MS).catch(() => {});

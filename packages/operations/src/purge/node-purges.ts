@@ -3,7 +3,7 @@
 import { setMaxListeners } from 'node:events';
 import { TIMEOUTS } from '@gaios/checkpoint/internal';
 import { GaiosError, type Timer } from '@gaios/sm-base';
-import { isByProgress, reasonOf, type OperatedRuntime } from '@gaios/engine/internal';
+import { currentMembers, isByProgress, reasonOf, type OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import { PURGE_DEFAULTS, purgeViolations } from '../api/purge-options.ts';
 import type { PurgeOptions, PurgeResult, PurgeSchedule } from '../api/purge-types.ts';
@@ -129,7 +129,7 @@ export class NodePurges {
     const unfinished = this.#unfinished;
     if (this.#underWay > 0) return;
     const nowMs = node.clock.monotonicMs();
-    const isBack = (nodeId: number): boolean => liveness.isUp(nodeId) || !liveness.nodeIds.includes(nodeId);
+    const isBack = (nodeId: number): boolean => liveness.isUp(nodeId) || !liveness.isPeer(nodeId);
     if (unfinished?.down.every(isBack) === true && nowMs >= this.#repeat.atMs) {
       const waitMs = Math.min(
         2 * Math.max(TIMEOUTS.purge.dueMs, this.#repeat.waitMs),
@@ -147,12 +147,10 @@ export class NodePurges {
     const member = this.#member;
     const intervalOf = (wallMs: number): number => Math.floor(wallMs / everyMs);
     const isDue = (): boolean => intervalOf(member.purgedMs) !== intervalOf(node.clock.wallMs());
-    const first = groups.at(0);
-    if (first?.leads !== true || !isDue() || node.clock.monotonicMs() < this.#retryMs) return;
+    if (groups.at(0)?.leads !== true || !isDue() || node.clock.monotonicMs() < this.#retryMs) return;
     // This process may have started after the last purge.
-    const surveys = await Promise.allSettled(
-      first.members.map(({ nodeId }) => this.#ask(nodeId, { ask: 'survey' })),
-    );
+    const { nodeIds } = await currentMembers(this.#runtime, 0);
+    const surveys = await Promise.allSettled(nodeIds.map((nodeId) => this.#ask(nodeId, { ask: 'survey' })));
     for (const each of surveys)
       if (each.status === 'fulfilled' && isDue()) member.purgedMs = each.value.purgedMs;
     if (!isDue()) return;
@@ -165,7 +163,7 @@ export class NodePurges {
     if (nodeId === node.nodeId) return this.#member.answer(request);
     if (!liveness.isUp(nodeId)) {
       const unknown = 'this node has no link to it; add it to group 0, or remove it from its groups';
-      throw new GaiosError('UNAVAILABLE', liveness.nodeIds.includes(nodeId) ? 'it is down' : unknown);
+      throw new GaiosError('UNAVAILABLE', liveness.isPeer(nodeId) ? 'it is down' : unknown);
     }
     const timeoutMs = request.ask === 'finish' ? TIMEOUTS.purge.finishMs : TIMEOUTS.purge.answerMs;
     return services.askPeer(nodeId, PURGE_TOPIC, { ...request, groupIdx: 0 }, { timeoutMs, signal });

@@ -1,0 +1,4 @@
+/** What the other packages of Gaios need of this one. Any release may change it. */
+
+export { newInTurn } from './exactly-once/client-table.ts';
+export { isOnlyVoter } from './protocol/configuration.ts';
