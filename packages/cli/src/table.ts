@@ -3,7 +3,7 @@
 import { printable } from '@gaios/sm-base';
 import { ranges } from '@gaios/operations/internal';
 
-export { groupsText, nodesText, ranges } from '@gaios/operations/internal';
+export { counted, groupsText, nodesText, ranges } from '@gaios/operations/internal';
 
 /** `null` is the NULL of SQL. */
 export type Cell = string | number | bigint | null | undefined;
@@ -30,5 +30,3 @@ const textOf = (cell: Cell): string =>
 /** The ranges of the groups of these items. */
 export const groupRanges = (items: readonly { readonly groupIdx: number }[]): string =>
   ranges(items.map(({ groupIdx }) => groupIdx));
-
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;

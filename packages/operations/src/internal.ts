@@ -102,6 +102,6 @@ export { runs } from './health/group.ts';
 export { NodeMetrics } from './metrics/node-metrics.ts';
 export { NodePurges } from './purge/node-purges.ts';
 export { clusterLoadOf, type Top, TOP_GRACE_MS, TOP_ROWS_MAX, TOP_SECONDS_MAX } from './top/cluster-load.ts';
-export { distinct, groupBy, grouped, groupsText, nodesText, ranges } from './util/lists.ts';
+export { counted, distinct, groupBy, grouped, groupsText, nodesText, ranges } from './util/lists.ts';
 export { PROGRESS_HEADER } from './admin/source.ts';
 export { Headroom } from './adapters/headroom.ts';

@@ -1,9 +1,10 @@
 /** Says in one sentence whether the cluster is healthy, and if not, why. A pure function of what one node knows. */
 
 import type { ForkStatus, GroupState, StallStatus } from '@gaios/engine/internal';
+import { nodesInWords } from '@gaios/services/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 import { isStalledOn, isStoppedByFork, outageOf, stalledByError, type Outage } from '../health/group.ts';
-import { groupBy } from '../util/lists.ts';
+import { counted, groupBy } from '../util/lists.ts';
 import type { Finding, Health, Link, NodeRow } from './data.ts';
 
 export interface GroupHealth {
@@ -133,7 +134,7 @@ const stallsOf = (facts: ClusterFacts, extent: StallStatus['extent']): Finding[]
     (group) => group.stall?.extent === extent && (extent === 'all' || stalledIn(group).length > 0),
   );
   const byNodes = groupBy(stalled, (group) =>
-    extent === 'all' && stalledIn(group).length > 1 ? 'all voters' : nodesText(stalledIn(group)),
+    extent === 'all' && stalledIn(group).length > 1 ? 'all voters' : nodesInWords(stalledIn(group)),
   );
   return [...byNodes].flatMap(([where, some]) => {
     const first = some.find(({ state }) => state === 'stalled') ?? some[0];
@@ -182,7 +183,7 @@ const memberFaults = (facts: ClusterFacts): Finding[] =>
       !isStalledOn(group, nodeId);
     const behind = facts.groups.filter((group) => lagOf(group) > 0 && runs(group));
     const most = behind.reduce((max, group) => Math.max(max, lagOf(group)), 0);
-    const by = `${behind.length > 1 ? 'up to ' : ''}${counted(most, 'instance')}`;
+    const by = `${behind.length > 1 ? 'up to ' : ''}${counted(most, 'instance', digits)}`;
     return [
       ...about(silent, facts, (name) => `node ${nodeId} does not answer for ${name}`),
       ...about(
@@ -209,16 +210,10 @@ const about = (
 };
 
 const every = (count: number, noun: string, one: string, many: string): string =>
-  count === 1 ? `its only ${noun} ${one}` : `all ${counted(count, noun)} ${many}`;
-
-const nodesText = (nodeIds: readonly number[]): string =>
-  nodeIds.length === 1
-    ? `node ${nodeIds[0]}`
-    : `nodes ${nodeIds.slice(0, -1).join(', ')} and ${nodeIds.at(-1)}`;
+  count === 1 ? `its only ${noun} ${one}` : `all ${counted(count, noun, digits)} ${many}`;
 
 const nodesAre = (nodeIds: readonly number[]): string =>
-  `${nodesText(nodeIds)} ${nodeIds.length === 1 ? 'is' : 'are'}`;
+  `${nodesInWords(nodeIds)} ${nodeIds.length === 1 ? 'is' : 'are'}`;
 
-const counted = (count: number, noun: string): string => `${digits(count)} ${noun}${count === 1 ? '' : 's'}`;
 const digits = (count: number): string => count.toLocaleString('en-US');
 const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

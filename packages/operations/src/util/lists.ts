@@ -31,6 +31,10 @@ export const ranges = (numbers: readonly number[]): string => {
   return parts.map(([from, to]) => (from === to ? `${from}` : `${from}-${to}`)).join(',');
 };
 
+/** `1 group`, or `2 groups`. */
+export const counted = (count: number, noun: string, format: (count: number) => string = String): string =>
+  `${format(count)} ${noun}${count === 1 ? '' : 's'}`;
+
 /** `group 3`, or `groups 0-3,7`. */
 export const groupsText = (groupIdxs: readonly number[]): string =>
   `${groupIdxs.length === 1 ? 'group' : 'groups'} ${ranges(groupIdxs)}`;

@@ -122,5 +122,6 @@ export const commonCommands = (codes: readonly (Code | undefined)[], definition:
 export const commonRevision = (codes: readonly (Code | undefined)[]): number =>
   Math.min(SQL_REVISION, ...codes.map((code) => revisionOf(code ?? {})));
 
-export const nodesText = (nodeIds: readonly number[]): string =>
-  `${nodeIds.length === 1 ? 'node' : 'nodes'} ${nodeIds.join(', ')}`;
+/** `node 3`, or `nodes 1, 2 and 4`. */
+export const nodesInWords = (nodeIds: readonly number[]): string =>
+  `${nodeIds.length === 1 ? 'node' : 'nodes'} ${nodeIds.join(', ').replace(/, (?=\d+$)/, ' and ')}`;

@@ -16,7 +16,7 @@ import {
   commonCommands,
   commonRevision,
   hasVersion,
-  nodesText,
+  nodesInWords,
   type Survey,
 } from '../machines/peer-code.ts';
 import type { Code, Decision, NodeAnswer, NodeRequest } from '../machines/requests.ts';
@@ -74,7 +74,7 @@ export class Upgrades extends Rollout {
       return machine.rollout.prepare(kind, name, options);
     const lacking = nodesWhere(survey, (code) => codeFor(code, definition)?.commands.includes(name) !== true);
     throw this.notDeployed(
-      `the command ${name} is new, and cannot be used until its code is running on ${nodesText(lacking)}`,
+      `the command ${name} is new, and cannot be used until its code is running on ${nodesInWords(lacking)}`,
       lacking,
     );
   }
@@ -95,7 +95,7 @@ export class Upgrades extends Rollout {
       const { waitsFor } = this.#assess(next, survey);
       if (waitsFor.length > 0)
         throw this.notDeployed(
-          `version ${next.version} cannot take effect until it is running on ${nodesText(waitsFor)}`,
+          `version ${next.version} cannot take effect until it is running on ${nodesInWords(waitsFor)}`,
           waitsFor,
         );
       await this.#upgrade(next, survey, options, true);
@@ -106,7 +106,7 @@ export class Upgrades extends Rollout {
       // After an upgrade of the class, an error would look as if nothing had changed.
       else if (machine.inForce() === before)
         throw this.notDeployed(
-          `the rules of this version of Gaios cannot take effect until it is running on ${nodesText(waitsFor)}`,
+          `the rules of this version of Gaios cannot take effect until it is running on ${nodesInWords(waitsFor)}`,
           waitsFor,
         );
     }
@@ -305,7 +305,7 @@ export class Upgrades extends Rollout {
         (code) => code !== undefined && !hasVersion(code, all[0] as Definition),
       );
       throw this.notDeployed(
-        `it is new, and cannot start until its code is running on ${nodesText(lacking)}`,
+        `it is new, and cannot start until its code is running on ${nodesInWords(lacking)}`,
         lacking,
       );
     }

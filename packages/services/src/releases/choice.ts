@@ -11,7 +11,7 @@ import type { ReleaseWait } from '../api/release-types.ts';
 import type { AllGroups } from '../machines/trials/all-groups.ts';
 import type { TrialRequests } from '../machines/trials/trial-requests.ts';
 import type { MachinesContext } from '../machines/context.ts';
-import { nodesText } from '../machines/peer-code.ts';
+import { nodesInWords } from '../machines/peer-code.ts';
 import type { Decision } from '../machines/requests.ts';
 import { OWN_WORK } from '../machines/rollout.ts';
 import type { PeerReleases, ReleaseSurvey } from './peer-releases.ts';
@@ -170,7 +170,7 @@ const deployment = (nodeIds: readonly number[]): ReleaseWait | undefined =>
     ? undefined
     : {
         reason: 'deployment',
-        message: `the release cannot take effect until it is running on ${nodesText(nodeIds)}`,
+        message: `the release cannot take effect until it is running on ${nodesInWords(nodeIds)}`,
         nodeIds,
       };
 
@@ -195,7 +195,7 @@ const waitForAdoption = (
     const obstacle = survey.get(nodeId)?.obstacle;
     return obstacle === undefined ? [] : `. Node ${nodeId} cannot delete its old log while ${obstacle}`;
   });
-  const message = `the adoption of releases waits for a checkpoint on ${nodesText(nodeIds)}; keep the classes unchanged until then${obstacles.join('')}`;
+  const message = `the adoption of releases waits for a checkpoint on ${nodesInWords(nodeIds)}; keep the classes unchanged until then${obstacles.join('')}`;
   const asksAgain = nodeIds.some(
     (nodeId) => nodeId === context.nodeId || context.peers.liveness.isUp(nodeId),
   );
@@ -209,7 +209,7 @@ const waitForAdoption = (
 const withUnreachable = ({ context }: ChoiceParts, wait: ReleaseWait): ReleaseWait => {
   const nodeIds = wait.nodeIds.filter((nodeId) => nodeId !== context.nodeId && !context.peers.has(nodeId));
   if (nodeIds.length === 0) return wait;
-  const why = `This node cannot reach ${nodesText(nodeIds)}, which must be in group 0, too`;
+  const why = `This node cannot reach ${nodesInWords(nodeIds)}, which must be in group 0, too`;
   return { ...wait, message: `${wait.message}. ${why} (docs/membership.md)` };
 };
 

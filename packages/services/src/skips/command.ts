@@ -8,7 +8,7 @@ import { reasonOf, type ServedGroup } from '@gaios/engine/internal';
 import { comparePositions, invalid, type Position } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { GivenUpHandler, SkipChoices, SkipResult } from '../api/skip-types.ts';
-import { nodesText } from '../machines/peer-code.ts';
+import { nodesInWords } from '../machines/peer-code.ts';
 import {
   isCount,
   isSame,
@@ -133,7 +133,7 @@ export class SkipCommand {
       waitsAt.some(({ nonce }) => nonce !== handlerIds[0]?.nonce),
     );
     if (risks.length > 0 && acceptLoss === true && elsewhere.length > 0) {
-      const unclear = `another entry has stopped ${nodesText(elsewhere)}, so name the entry whose loss you accept`;
+      const unclear = `another entry has stopped ${nodesInWords(elsewhere)}, so name the entry whose loss you accept`;
       return { outcome: 'at-risk', risks: [...risks, unclear] };
     }
     await this.#parts.record(await this.#agree(suspects, answers));
@@ -169,7 +169,7 @@ export class SkipCommand {
       ({ storageId }, id) => nodeIds.includes(id) && mayVote(configuration, { nodeId: id, storageId }),
     );
     if (!quorumSystem(configuration).isQuorum(new Set(voters))) {
-      const detail = `a skip needs a majority of the voters of group ${group.groupIdx}, and ${voters.length === 0 ? 'none' : `only ${nodesText(voters)}`} can take part`;
+      const detail = `a skip needs a majority of the voters of group ${group.groupIdx}, and ${voters.length === 0 ? 'none' : `only ${nodesInWords(voters)}`} can take part`;
       throw new GaiosError('NO_QUORUM', detail, {
         facts: { groupIdx: group.groupIdx },
         outcome: 'not-executed',
@@ -215,7 +215,7 @@ export class SkipCommand {
       );
     });
     if (refusing.length === 0 && missing.size === 0) return answers;
-    const nodes = nodesText([...refusing, ...missing.keys()]);
+    const nodes = nodesInWords([...refusing, ...missing.keys()]);
     const detail =
       question.step === 'retry' && missing.size === 0
         ? `a skip was begun on ${nodes}, so the handler cannot be tried again. Complete the skip`

@@ -5,7 +5,7 @@
 
 import { isBacklogFull } from '@gaios/machine';
 import type { LocalMachine } from '../local-machine.ts';
-import { nodesText } from '../peer-code.ts';
+import { nodesInWords } from '../peer-code.ts';
 
 /** The least time between two attempts to learn whether all members read the entry, ms. */
 const ASK_AGAIN_MS = 1_000;
@@ -65,7 +65,7 @@ export class Backlog {
     const doubtful = this.#doubtful;
     if (doubtful.length === 0) return;
     this.#askedMs = shared.clock.monotonicMs();
-    const message = `a full outbox refuses all commands until Gaios 0.3.0 or later is running on ${nodesText(doubtful)}`;
+    const message = `a full outbox refuses all commands until Gaios 0.3.0 or later is running on ${nodesInWords(doubtful)}`;
     if (!this.#hasWarned) shared.telemetry.log('warn', message, facts);
     this.#hasWarned = true;
   }
