@@ -120,7 +120,7 @@ their own, and so do [its calls for state machines on bytes](engine.md). ${NOTE}
         nodeMembers: words('backup purge checkpoint listCheckpoints verifyCheckpoint keepState reloadState'),
         from: 'gaios',
         names: words(
-          'BackupOptions BackupSchedule BackupStatus S3Options PurgeOptions PurgeSchedule PurgeResult',
+          'BackupOptions BackupSchedule BackupStatus S3Settings S3Options PurgeOptions PurgeSchedule PurgeResult',
         ),
       },
       {

@@ -336,10 +336,13 @@ export class Replica implements ReplicaInputs {
     return this.#truncation.truncate(below);
   }
 
-  flush(): number {
-    return this.state.stopped === undefined && this.#out.hasLazyMeta
-      ? this.#out.meta(true)
-      : this.state.writeSeq;
+  flush(): void {
+    if (this.state.stopped === undefined && this.#out.hasLazyMeta) this.#out.meta(true);
+  }
+
+  get chosenWriteSeq(): number {
+    const { stopped, writeSeq } = this.state;
+    return stopped === undefined && this.#out.hasLazyMeta ? writeSeq + 1 : writeSeq;
   }
 
   install(checkpoint: CheckpointBase): InstallVerdict {

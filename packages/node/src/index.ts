@@ -51,6 +51,7 @@ export {
   proveRequest,
   readOptions,
   type S3Options,
+  type S3Settings,
   type SettingRow,
   settingRows,
 } from '@gaios/operations/internal';

@@ -17,6 +17,7 @@ export type {
   BackupSchedule,
   BackupStatus,
   S3Options,
+  S3Settings,
 } from './api/backup-types.ts';
 export { type MetricName, metricRows } from './api/metric-rows.ts';
 export { type CheckedNodeOptions, checkOptions } from './api/node-options.ts';

@@ -268,7 +268,7 @@ export class Connection {
     // The node may have ended this connection while it judged the peer.
     if (this.#closed) return;
     if (step.message) this.#write(step.message);
-    if (step.kind === 'refuse') this.close(step.refusal.code, step.refusal.reason);
+    if (step.kind === 'refuse' && !step.isByPeer) this.close(step.refusal.code, step.refusal.reason);
     if (step.kind === 'done') this.#begin(step.result);
   }
 

@@ -58,9 +58,13 @@ export interface HandshakeResult {
 export type HandshakeStep =
   | { readonly kind: 'send'; readonly message: Buffer }
   | { readonly kind: 'done'; readonly message?: Buffer; readonly result: HandshakeResult }
-  | { readonly kind: 'refuse'; readonly message?: Buffer; readonly refusal: Refusal }
-  /** The peer is about to close the connection, with its reason. */
-  | { readonly kind: 'refused'; readonly message?: undefined };
+  /** `isByPeer`: the peer is about to close the connection with its own reason, so wait for that. */
+  | {
+      readonly kind: 'refuse';
+      readonly message?: Buffer;
+      readonly refusal: Refusal;
+      readonly isByPeer?: true;
+    };
 
 type Secret = KeyObject | Buffer | '';
 
@@ -165,7 +169,11 @@ export class Handshake {
     if (!isEqual(body, this.#derive('refusal', 'acceptor')))
       return refuse('auth', 'the shared secrets differ');
     this.#options.refusedBy?.(peer);
-    return { kind: 'refused' };
+    return {
+      kind: 'refuse',
+      refusal: { code: 'refused', reason: 'the peer refuses this node' },
+      isByPeer: true,
+    };
   }
 
   #acceptedSecrets(): Secret[] {

@@ -5,7 +5,7 @@ import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { GaiosError, printable } from '@gaios/sm-base';
-import type { S3Options } from 'gaios';
+import type { S3Settings } from 'gaios';
 import {
   Bucket,
   openSeries,
@@ -98,7 +98,7 @@ export interface Listed extends SeriesEntry {
 /** Lists the complete scheduled backups in a destination, oldest first. */
 export const wholeBackupsIn = async (
   given: string,
-  s3: S3Options | undefined,
+  s3: S3Settings | undefined,
   ports: S3Ports,
 ): Promise<Listed[]> => {
   const series = openSeries(given, s3, ports);
@@ -115,7 +115,7 @@ export const isListingDenied = (given: string, error: unknown): boolean =>
 /** The newest backup of several clusters may be that of an empty one, so a person must choose. */
 const newestIn = async (
   given: string,
-  s3: S3Options | undefined,
+  s3: S3Settings | undefined,
   ports: S3Ports,
 ): Promise<string | undefined> => {
   const whole = await wholeBackupsIn(given, s3, ports).catch((error: unknown) => {

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
-import type { S3Options } from 'gaios';
+import type { S3Settings } from 'gaios';
 import { isS3, s3Violations, withVariables } from '@gaios/operations/internal';
 import { unreadable, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
@@ -36,7 +36,7 @@ const FLAGS: Readonly<Record<string, string>> = {
 };
 
 /** Undefined if `location` is not in S3. @throws CliError usage */
-export const s3Of = (location: string, flags: S3Flags, { env }: CliIo): S3Options | undefined => {
+export const s3Of = (location: string, flags: S3Flags, { env }: CliIo): S3Settings | undefined => {
   if (!isS3(location)) return undefined;
   const setting = (flag: string | undefined, variable: string): string | undefined =>
     (flag ?? env[`GAIOS_S3_${variable}`])?.trim() || undefined;

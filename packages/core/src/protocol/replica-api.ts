@@ -258,10 +258,12 @@ export interface ReplicaInputs {
    */
   truncate(below: number): boolean;
   /**
-   * Writes `chosenUpTo` now, and returns the write that has it. Otherwise that waits for the next write, or for `retryMinMs`.
-   * `Replica` has this method. It is optional so that implementations written for 0.5.0 still compile.
+   * Writes `chosenUpTo` now. Otherwise that waits for the next write, or for `retryMinMs`. `Replica` has this member and the
+   * next. They are optional so that implementations written for earlier releases still compile.
    */
-  flush?(): number | void;
+  flush?(): void;
+  /** The write that stores the present `chosenUpTo`. It may not have begun before `flush`. */
+  readonly chosenWriteSeq?: number;
   /**
    * Lets a checkpoint replace everything up to its instance. The promise stays, and so does what is accepted above. The
    * checkpoint's machines and files must be safe on disk before; `Effects.installed` says when the installation is

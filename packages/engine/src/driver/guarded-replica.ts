@@ -195,8 +195,10 @@ export class GuardedReplica {
     return this.#input(() => this.#replica.truncate(below)) ?? false;
   }
 
+  /** Returns the write that stores the present `chosenUpTo`. */
   flush(): number {
-    return this.#input(() => this.#replica.flush()) ?? 0;
+    this.#input(() => this.#replica.flush());
+    return this.#closed ? 0 : this.#replica.chosenWriteSeq;
   }
 
   install(base: CheckpointBase): InstallVerdict {

@@ -2,7 +2,7 @@
 
 // Not `{ createRequire }`: the usual banner of an ES module bundle declares that name, too.
 import NodeModule from 'node:module';
-import type { S3Options } from '../api/backup-types.ts';
+import type { S3Settings } from '../api/backup-types.ts';
 
 export interface Credentials {
   readonly accessKeyId: string;
@@ -18,7 +18,7 @@ interface AwsSdk {
   defaultProvider(options: { parentClientConfig: { region: string | undefined } }): CredentialProvider;
 }
 
-export const providerOf = ({ credentials, region, ...keys }: S3Options): CredentialProvider => {
+export const providerOf = ({ credentials, region, ...keys }: S3Settings): CredentialProvider => {
   if (credentials === undefined) return () => Promise.resolve(keys as Credentials);
   const sdk = NodeModule.createRequire(import.meta.url)('@aws-sdk/credential-provider-node') as AwsSdk;
   // The region selects the endpoint of STS.

@@ -2,7 +2,7 @@
 
 import { GaiosError, printable, type Clock } from '@gaios/sm-base';
 import { AwsV4Signer } from 'aws4fetch';
-import type { S3Options } from '../api/backup-types.ts';
+import type { S3Settings } from '../api/backup-types.ts';
 import { providerOf, type CredentialProvider, type Credentials } from './s3-credentials.ts';
 import { textsOf } from './s3-xml.ts';
 
@@ -80,7 +80,7 @@ export interface Answer extends Pick<Response, 'ok' | 'status' | 'headers'> {
 }
 
 /** Amazon prefers the bucket in the host name, but its certificate does not cover a name with dots. */
-export const bucketUrl = (bucket: string, { endpoint, region = '' }: S3Options): string => {
+export const bucketUrl = (bucket: string, { endpoint, region = '' }: S3Settings): string => {
   if (endpoint !== undefined) return `${endpoint.replace(/\/+$/, '')}/${bucket}`;
   const host = `s3.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`;
   return /^[a-z\d-]+$/.test(bucket) ? `https://${bucket}.${host}` : `https://${host}/${bucket}`;
@@ -89,14 +89,14 @@ export const bucketUrl = (bucket: string, { endpoint, region = '' }: S3Options):
 /** Every method rejects with GaiosError S3_FAILED, or with the reason of the signal. */
 export class Requests {
   readonly #name: string;
-  readonly #options: S3Options;
+  readonly #options: S3Settings;
   readonly #ports: S3Ports;
   readonly #clock: Pick<Clock, 'setTimer'>;
   #provider: CredentialProvider | undefined;
   #lastCredentials: Credentials | undefined;
   #hasAnswered = false;
 
-  constructor(name: string, options: S3Options, ports: S3Ports) {
+  constructor(name: string, options: S3Settings, ports: S3Ports) {
     this.#name = name;
     this.#options = options;
     this.#ports = ports;

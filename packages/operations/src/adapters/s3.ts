@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { GaiosError } from '@gaios/sm-base';
-import type { S3Options } from '../api/backup-types.ts';
+import type { S3Settings } from '../api/backup-types.ts';
 import { Requests, type Answer, type S3Ports } from './s3-requests.ts';
 import { hasWhole, parsePage, textsOf } from './s3-xml.ts';
 
@@ -24,7 +24,7 @@ interface ListOptions {
 export class Bucket {
   readonly #requests: Requests;
 
-  constructor(name: string, options: S3Options, ports: S3Ports) {
+  constructor(name: string, options: S3Settings, ports: S3Ports) {
     this.#requests = new Requests(name, options, ports);
   }
 

@@ -7,7 +7,7 @@ import { GaiosError } from '@gaios/sm-base';
 import { parseUrl } from '@gaios/services/internal';
 import { checkFields, collect, must, TIMEOUT_MAX_MS, whatIs } from '@gaios/engine/internal';
 import type { Report, Rows, Violation } from '@gaios/engine/internal';
-import type { BackupOptions, BackupSchedule, S3Options } from './backup-types.ts';
+import type { BackupOptions, BackupSchedule, S3Settings } from './backup-types.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -42,7 +42,7 @@ export const backupScheduleRows: Rows<BackupSchedule> = {
 const { everyMs: _everyMs, keep: _keep, logEveryMs: _logEveryMs, ...sharedRows } = backupScheduleRows;
 const backupRows: Rows<BackupOptions> = { ...sharedRows, signal: {} };
 
-export const s3Rows: Rows<S3Options> = {
+export const s3Rows: Rows<S3Settings> = {
   endpoint: { flag: ['text', 'URL of the S3 storage; default: AWS_ENDPOINT_URL, or Amazon S3'] },
   region: { flag: ['text', 'S3 region; default: AWS_REGION'] },
   credentials: {
@@ -116,7 +116,7 @@ export const backupViolations = (options: object): Violation[] =>
       add('to', whatIs(to), 'must be a folder, s3://bucket/name, or a Writable');
   });
 
-export const s3Violations = (s3: Partial<S3Options>): Violation[] => collect('', (add) => checkS3(s3, add));
+export const s3Violations = (s3: Partial<S3Settings>): Violation[] => collect('', (add) => checkS3(s3, add));
 
 const isWithin = (path: string, folder: string): boolean => {
   const way = relative(resolve(folder), resolve(path));
@@ -132,7 +132,7 @@ const checkDestination = ({ to, s3 }: Partial<BackupSchedule>, add: Report): voi
   if (why !== undefined) add('to', to, why);
 };
 
-const checkS3 = (s3: Partial<S3Options>, add: Report): void => {
+const checkS3 = (s3: Partial<S3Settings>, add: Report): void => {
   checkFields(s3Rows, s3, (name, value, problem) => add(`s3.${name}`, value, problem));
   const { endpoint, region } = s3;
   const url = parseUrl(endpoint);
@@ -152,7 +152,7 @@ const checkS3 = (s3: Partial<S3Options>, add: Report): void => {
 const KEYS = ['accessKeyId', 'secretAccessKey', 'sessionToken'] as const;
 const AWS_SDK = '@aws-sdk/credential-provider-node';
 
-const checkAwsSdk = (s3: S3Options, add: Report): void => {
+const checkAwsSdk = (s3: S3Settings, add: Report): void => {
   // The value is not shown, since it may be a key in the wrong place.
   if (s3.credentials !== 'aws-sdk') return add('s3.credentials', undefined, 'must be aws-sdk');
   for (const name of KEYS.filter((each) => s3[each] !== undefined))
@@ -164,7 +164,7 @@ const checkAwsSdk = (s3: S3Options, add: Report): void => {
   }
 };
 
-const checkKeys = (s3: S3Options, add: Report): void => {
+const checkKeys = (s3: S3Settings, add: Report): void => {
   for (const name of KEYS) {
     const value = s3[name];
     if (value === undefined && name !== 'sessionToken')
@@ -175,7 +175,7 @@ const checkKeys = (s3: S3Options, add: Report): void => {
 };
 
 /** What the usual variables of S3 tools say. */
-const s3OfVariables = (env: Readonly<Record<string, string | undefined>>): Partial<S3Options> => {
+const s3OfVariables = (env: Readonly<Record<string, string | undefined>>): Partial<S3Settings> => {
   const first = (...names: string[]): string | undefined =>
     names.map((name) => env[name]?.trim()).find((value) => value !== undefined && value !== '');
   const found = {
@@ -190,9 +190,9 @@ const s3OfVariables = (env: Readonly<Record<string, string | undefined>>): Parti
 
 /** Credentials belong together, so the variables do not complete a different access key. The AWS SDK reads them itself. */
 export const withVariables = (
-  given: Partial<S3Options>,
+  given: Partial<S3Settings>,
   env: Readonly<Record<string, string | undefined>>,
-): Partial<S3Options> => {
+): Partial<S3Settings> => {
   const { endpoint, region, ...credentials } = s3OfVariables(env);
   const isOther =
     given.credentials !== undefined ||

@@ -3,7 +3,7 @@
 import type { Writable } from 'node:stream';
 
 /** Give either the keys or `credentials`. With keys, Gaios uses no others, and asks no metadata service. */
-export interface S3Options {
+export interface S3Settings {
   /** Such as `https://s3.example.com`. Default: Amazon S3 in `region`. */
   readonly endpoint?: string | undefined;
   /** The region of the bucket. With `endpoint`, the default is `us-east-1`. */
@@ -18,10 +18,16 @@ export interface S3Options {
   readonly sessionToken?: string | undefined;
 }
 
+/** `S3Settings` with keys. */
+export interface S3Options extends S3Settings {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+}
+
 export interface BackupOptions {
   /** A new or empty folder, `s3://bucket/name.tar`, or a stream that takes the backup as tar and is then ended. */
   readonly to: string | Writable;
-  readonly s3?: S3Options | undefined;
+  readonly s3?: S3Settings | undefined;
   /** If some groups cannot be backed up, back up the others. Default false: reject. */
   readonly partial?: boolean | undefined;
   /** The time limit for making each checkpoint, in ms. Default: five minutes without progress. */

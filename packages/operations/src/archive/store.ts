@@ -5,7 +5,7 @@ import { join, makeDurableFolder, nodeFiles, parentOf, privateFiles, withFile } 
 import { Bucket } from '../adapters/s3.ts';
 import type { S3Ports } from '../adapters/s3-requests.ts';
 import { isS3, s3Address } from '../api/backup-options.ts';
-import type { S3Options } from '../api/backup-types.ts';
+import type { S3Settings } from '../api/backup-types.ts';
 
 export interface ArchiveStore {
   /** The names of the files and folders in a folder, or in the destination itself for `''`. It may leave out those that sort before `after`. */
@@ -20,7 +20,7 @@ export interface ArchiveStore {
 const READ_BYTES = 256 * 1024;
 
 /** @throws GaiosError INVALID_ARGUMENT */
-export const openArchiveStore = (to: string, s3: S3Options | undefined, ports: S3Ports): ArchiveStore =>
+export const openArchiveStore = (to: string, s3: S3Settings | undefined, ports: S3Ports): ArchiveStore =>
   isS3(to) ? inBucket(to, s3!, ports) : inFolder(resolve(to));
 
 /** The store in a local folder. As in a backup, only the owner can read the files. */
@@ -60,7 +60,7 @@ const inFolder = (root: string): ArchiveStore => ({
   remove: (path) => nodeFiles.remove(join(root, path)),
 });
 
-const inBucket = (to: string, s3: S3Options, ports: S3Ports): ArchiveStore => {
+const inBucket = (to: string, s3: S3Settings, ports: S3Ports): ArchiveStore => {
   const { bucket: name, key } = s3Address(to);
   const bucket = new Bucket(name, s3, ports);
   const prefix = key === '' || key.endsWith('/') ? key : `${key}/`;

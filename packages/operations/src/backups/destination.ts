@@ -6,7 +6,7 @@ import { reasonOf } from '@gaios/engine/internal';
 import { Bucket } from '../adapters/s3.ts';
 import type { S3Ports } from '../adapters/s3-requests.ts';
 import { isS3, s3Address } from '../api/backup-options.ts';
-import type { BackupResult, S3Options } from '../api/backup-types.ts';
+import type { BackupResult, S3Settings } from '../api/backup-types.ts';
 import { backUp, type BackUpOptions } from './back-up.ts';
 import { writeToFolder } from './folder-writer.ts';
 import type { BackupWriter } from './ports.ts';
@@ -16,7 +16,7 @@ import { targetPath } from './target.ts';
 export interface Destination {
   /** A stream is neither ended nor destroyed. */
   readonly to: string | Writable;
-  readonly s3?: S3Options | undefined;
+  readonly s3?: S3Settings | undefined;
 }
 
 export type Sources = Pick<BackUpOptions, 'sources' | 'absent' | 'only' | 'running' | 'destroyed'>;

@@ -10,7 +10,7 @@ import { formatDate, parseDate } from '@gaios/engine/internal';
 import { Bucket } from '../adapters/s3.ts';
 import type { S3Ports } from '../adapters/s3-requests.ts';
 import { isS3, s3Address } from '../api/backup-options.ts';
-import type { BackupResult, S3Options } from '../api/backup-types.ts';
+import type { BackupResult, S3Settings } from '../api/backup-types.ts';
 import type { ArchiveStore } from '../archive/store.ts';
 
 export interface SeriesEntry {
@@ -67,7 +67,7 @@ const entriesOf = (names: readonly string[], suffix: string): SeriesEntry[] =>
     return !Number.isNaN(atMs) && backupNameOf(entry) + suffix === name ? entry : [];
   });
 
-export const openSeries = (to: string, s3: S3Options | undefined, ports: S3Ports): Series =>
+export const openSeries = (to: string, s3: S3Settings | undefined, ports: S3Ports): Series =>
   isS3(to) ? inBucket(to, s3!, ports) : inFolder(resolve(to));
 
 const inFolder = (folder: string): Series => {
@@ -90,7 +90,7 @@ const inFolder = (folder: string): Series => {
   };
 };
 
-const inBucket = (to: string, s3: S3Options, ports: S3Ports): Series => {
+const inBucket = (to: string, s3: S3Settings, ports: S3Ports): Series => {
   const { bucket: name, key } = s3Address(to);
   const bucket = new Bucket(name, s3, ports);
   const prefix = key === '' || key.endsWith('/') ? key : `${key}/`;

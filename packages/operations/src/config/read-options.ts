@@ -8,7 +8,7 @@ import { OwnCertificate, systemClock, type Violation } from '@gaios/engine/inter
 import { type ClientsOptions, tlsOf } from '@gaios/services/internal';
 import { jsonLogger } from '../adapters/json-logger.ts';
 import { isS3, withVariables } from '../api/backup-options.ts';
-import type { BackupSchedule, S3Options } from '../api/backup-types.ts';
+import type { BackupSchedule, S3Settings } from '../api/backup-types.ts';
 import { checkOptions } from '../api/node-options.ts';
 import type { NodeOptions } from '../api/node-types.ts';
 import { fileEntries } from './file.ts';
@@ -99,7 +99,7 @@ class Reading {
     if (isS3(backups?.to ?? ''))
       rest['backups'] = {
         ...backups,
-        s3: withVariables(s3 as Partial<S3Options>, this.#sources.env ?? process.env),
+        s3: withVariables(s3 as Partial<S3Settings>, this.#sources.env ?? process.env),
       };
     const nodeId = this.#nodeId();
     const { writeLog = (line: string): void => void process.stdout.write(line) } = this.#sources;
