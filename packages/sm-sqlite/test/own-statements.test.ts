@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { nonceOf } from '@gaios/machine';
 import Database from 'better-sqlite3';
+import { MemoryTable } from '../../machine/src/memory/memory-table.ts';
+import { SqliteStore } from '../src/tables/sqlite-store.ts';
 import { Bench } from './support/numbers.ts';
 import { errorOf, StrictLog } from './support/strict-log.ts';
 
@@ -124,6 +126,61 @@ test('no statement that sorts has a parameter for which SQLite would compile it 
   statements.push(...statementsOf(() => begun()).filter((sql) => sql.includes('INTO gaios_rows')));
   expect(statements.length).toBeGreaterThan(5);
   expect(statements.filter((sql) => /(=|LIMIT) [?:]/.test(sql))).toEqual([]);
+});
+
+describe('the first row of a table', () => {
+  const tableOf = (database) => new SqliteStore(database).table('any');
+  const put = (key, rank) => (database) => tableOf(database).put(key, key, rank);
+  const first = (database) => tableOf(database).first(1);
+  const firstOf = (log) => log.replica.read(0, (store) => store.table('any').first(1));
+
+  test('is not read again while rows come and go behind it', () => {
+    const log = begun();
+    log.batch([log.entry(put('a', 1), first)]);
+    const change = log.entry(put('b', 2), first, (database) => tableOf(database).delete('b'), first);
+    const statements = statementsOf(() => [log.batch([change]), firstOf(log)]);
+    expect(statements.filter((sql) => sql.includes('ORDER BY rank'))).toEqual([]);
+  });
+
+  test('is the same as in memory after any changes', () => {
+    const [log, twin] = [begun(), new MemoryTable()];
+    let seed = 1;
+    const draw = (count) => (seed = (seed * 48_271) % (2 ** 31 - 1)) % count;
+    for (let step = 0; step < 400; step++) {
+      const [key, rank] = [['a', 'b', '\ud800'][draw(3)], [0, 1, 2.5, Infinity, undefined][draw(5)]];
+      const change = (table) => (
+        rank === undefined ? table.delete(key) : table.put(key, step, rank),
+        table.first(1)
+      );
+      const expected = change(twin);
+      expect([log.call((database) => change(tableOf(database))), firstOf(log)]).toEqual([expected, expected]);
+    }
+  });
+
+  test('is forgotten with a failed batch, and with a trial', () => {
+    const log = new StrictLog(
+      bench,
+      [[NOTES], [(database) => void [put('trial', 0)(database), first(database)]]],
+      {
+        databaseBytesMax: 500_000,
+      },
+    ).upgrade();
+    log.call(put('kept', 5));
+    const fills = (database) => database.run('INSERT INTO notes VALUES (9, zeroblob(1000000))');
+    expect(errorOf(() => log.batch([log.entry(put('lost', 1), first, fills)])).code).toBe('STORAGE_FULL');
+    expect(firstOf(log)).toEqual(['kept']);
+    log.rehearse();
+    expect(firstOf(log)).toEqual(['kept']);
+  });
+
+  test('is that of a loaded checkpoint', async () => {
+    const [log, other] = [begun(), begun()];
+    log.call(put('a', 1));
+    expect(firstOf(other)).toEqual([]);
+    const { directory, files } = await checkpointOf(log, 2);
+    await other.machine.loadCheckpointState(0, directory, files, 2);
+    expect(firstOf(other)).toEqual(['a']);
+  });
 });
 
 test('a change of a header that is not written reaches no entry', () => {

@@ -28,6 +28,13 @@ SELECT total(name = 'gaios_header') AS store, total(name = 'gaios_rows') AS stri
   (${DEFINITIONS}) AS definitions
 FROM (SELECT * FROM sqlite_schema UNION ALL SELECT * FROM sqlite_temp_schema) WHERE type = 'table'`;
 
+/** The first row of a table in `gaios_rows`. An empty table has no key, no row, and the rank Infinity. */
+export interface FirstRow {
+  readonly key: string | undefined;
+  readonly rank: number;
+  readonly rows: readonly unknown[];
+}
+
 interface Transactions {
   readonly isSettled: boolean;
   restore(): void;
@@ -38,6 +45,7 @@ export class Cache {
   readonly #reads: ReadDatabase;
   #schema: SchemaFacts | undefined;
   #header: Header | undefined;
+  readonly #firstRows = new Map<string, FirstRow>();
   /** The running batch, with the header that it has written last. */
   #batch: { header?: Header } | undefined;
 
@@ -64,6 +72,15 @@ export class Cache {
   /** Call this before each statement that may change the schema. */
   forgetSchema(): void {
     this.#schema = undefined;
+    this.#firstRows.clear();
+  }
+
+  /**
+   * The first rows by the names of their tables, which row-table.ts keeps up to date. Like `schema`, this is undefined in a
+   * trial, and after `exec` until the batch ends. Only `exec` sets a savepoint whose rollback can undo a write of such a row.
+   */
+  get firstRows(): Map<string, FirstRow> | undefined {
+    return this.schema && this.#firstRows;
   }
 
   /** Each caller gets a header of its own, which it may change. */
@@ -87,6 +104,9 @@ export class Cache {
     try {
       batch();
       this.#header ??= this.#batch.header;
+    } catch (error) {
+      this.#firstRows.clear();
+      throw error;
     } finally {
       this.#batch = undefined;
     }

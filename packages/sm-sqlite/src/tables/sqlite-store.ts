@@ -8,17 +8,17 @@
  * at a bare `?` in a limit, and beside `=` if there is an order, or statistics from ANALYZE. It ignores one behind a plus.
  */
 
-import { decodeState, decodeValue, encodePooled } from '@gaios/codec';
+import { decodeValue } from '@gaios/codec';
 import { emptyHeader, type Header, type Store } from '@gaios/machine';
 import type { StoredEffect, StoredSession, StoredTimer, Table } from '@gaios/machine';
 import type { Reply, ReplyStatus } from '@gaios/machine/caller';
 import { SQL_REVISION } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 
-import { messageOf } from '../base/errors.ts';
 import type { MachineDatabase, Row } from '../base/machine-database.ts';
 import { cacheOf, type Cache } from '../sql/cache.ts';
 import { UserDatabase } from '../sql/user-database.ts';
+import { decodeStored, encoded, RowTable } from './row-table.ts';
 
 /**
  * The highest format. Format 2 has `gaios_rows`, and is written once a strict class is in force. Format 3 has a revision in
@@ -68,9 +68,6 @@ const PUT_OWNED_SESSION = `REPLACE INTO gaios_sessions VALUES (?, ${NEXT_USE}, ?
 const REPLIES_BELOW = 'FROM gaios_replies WHERE session = +? AND number < +?';
 const BYTES_OF_REPLIES = `SELECT total(length(value)) ${REPLIES_BELOW}`;
 const DELETE_REPLIES = `DELETE ${REPLIES_BELOW}`;
-
-const NEXT_POSITION = '(SELECT coalesce(max(position), 0) + 1 FROM gaios_rows WHERE name = +? AND rank = +?)';
-const PUT_ROW = `REPLACE INTO gaios_rows VALUES (?, ?, ${NEXT_POSITION}, ?, ?)`;
 
 export const hasStrictTables = (database: MachineDatabase): boolean =>
   database.value("SELECT 1 FROM sqlite_schema WHERE name = 'gaios_rows'") !== undefined;
@@ -247,46 +244,9 @@ export class SqliteStore implements Store {
   }
 
   table<T>(name: string): Table<T> {
-    const database = this.#database;
-    return {
-      get: (key) => {
-        const row = database.value(
-          'SELECT row FROM gaios_rows WHERE name = ? AND key = ?',
-          name,
-          encoded(key),
-        );
-        return row === undefined ? undefined : (decodeStored(row) as T);
-      },
-      put: (key, row, rank = 0) =>
-        void database.run(PUT_ROW, name, rank, name, rank, encoded(key), encoded(row)),
-      delete: (key) =>
-        database.run('DELETE FROM gaios_rows WHERE name = ? AND key = ?', name, encoded(key)).changes > 0,
-      lastRank: () =>
-        Number(database.value('SELECT max(rank) FROM gaios_rows WHERE name = +?', name) ?? -Infinity),
-      first: (countMax) =>
-        database
-          .all(
-            'SELECT row FROM gaios_rows WHERE name = +? ORDER BY rank, position LIMIT +?',
-            name,
-            countMax === Infinity ? -1 : countMax,
-          )
-          .map(({ row }) => decodeStored(row) as T),
-    };
+    return new RowTable(this.#database, this.#cache, name);
   }
 }
-
-/** The bytes of a value as a parameter. They may come from the pool, since SQLite and the redo log copy them. */
-const encoded = (value: unknown): Uint8Array => encodePooled(value, { bytesMax: Infinity });
-
-/** Gaios has encoded these bytes itself. @throws GaiosError STORAGE_DAMAGED */
-const decodeStored = (bytes: unknown): unknown => {
-  try {
-    return decodeState(bytes as Uint8Array);
-  } catch (cause) {
-    if (!(cause instanceof GaiosError)) throw cause;
-    throw new GaiosError('STORAGE_DAMAGED', `a row in the tables of Gaios: ${messageOf(cause)}`, { cause });
-  }
-};
 
 const timerOf = (row: Row): StoredTimer => ({
   name: row['name'] as string,
