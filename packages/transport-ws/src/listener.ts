@@ -2,7 +2,7 @@
 
 import { createServer as createHttpServer, type IncomingMessage, type Server } from 'node:http';
 import { createServer as createHttpsServer, type Server as HttpsServer } from 'node:https';
-import { lookup } from 'node:dns/promises';
+import dns from 'node:dns/promises';
 import { isIP, type AddressInfo, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
@@ -187,7 +187,7 @@ function endOf({ remoteAddress, remotePort }: Socket): string {
 async function resolve({ host, port }: HostPort): Promise<string> {
   if (isIP(host) !== 0) return host;
   try {
-    return (await lookup(host)).address;
+    return (await dns.lookup(host)).address;
   } catch (error) {
     throw new GaiosError('TRANSPORT_ADDRESS', `${formatAddress({ host, port })}: the host is unknown`, {
       cause: error,

@@ -1,6 +1,7 @@
 /** Slow and failing DNS. The lookup is replaced, so no resolver is asked. */
 
 import dns from 'node:dns';
+import { Socket } from 'node:net';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { addressOf, closeAll, eventually, identity, isUp, pause, secret, startNode } from './support.ts';
 
@@ -46,6 +47,32 @@ test('all dials to a host share one lookup, however long it takes, and the reaso
       return text.test(reason() ?? '');
     });
   }
+});
+
+test.each(['node.1', '[fe80::1%none]'])('dials a host that no URL can contain: %s', async (host) => {
+  const two = await startNode({ identity: identity(2), secret });
+  const address = addressOf(two).address.replace('127.0.0.1', host);
+  // Whatever the host, the connection goes to node 2.
+  const connect = Reflect.get(Socket.prototype, 'connect');
+  jest.spyOn(Socket.prototype, 'connect').mockImplementation(function (this: Socket) {
+    return connect.call(this, Number(address.split(':').at(-1)), '127.0.0.1');
+  });
+  const one = await startNode({ identity: identity(1), secret, peers: [{ nodeId: 2, address }] });
+  await eventually(() => {
+    asked.shift()?.(null, loopback);
+    return one.transport.peers()[0]?.state === 'refused';
+  });
+  expect(one.transport.peers()[0]?.reason).toBe('node 1 is not among the peers of node 2');
+});
+
+test('an unknown host to listen on is reported in one line', async () => {
+  jest.spyOn(dns.promises, 'lookup').mockRejectedValue(failure('ENOTFOUND'));
+  const listenAddress = 'no.such.invalid:1';
+  await expect(startNode({ identity: identity(1), secret, listenAddress })).rejects.toMatchObject({
+    code: 'TRANSPORT_ADDRESS',
+    message: 'no.such.invalid:1: the host is unknown',
+    cause: { message: 'ENOTFOUND' },
+  });
 });
 
 test.each(['hangs', 'fails'])('while the lookup %s, the last good address is dialled', async (how) => {

@@ -19,6 +19,7 @@ import {
   realClock,
   realRandom,
   secret,
+  skipTime,
   startNode,
   startPair,
   type NodeSetup,
@@ -343,16 +344,25 @@ test('a node with TLS and one without both say so', async () => {
 const never = (() => undefined) as never;
 
 test('refuses another protocol version, and clients that send nonsense, too much, too slowly or nothing', async () => {
-  const tuning = { handshakeTimeoutMs: 200, handshakesMax: 4 };
+  const tuning = { handshakeTimeoutMs: 60_000, handshakesMax: 4 };
   const one = await startNode({ identity: identity(1), secret, tuning });
   const url = `ws://${addressOf(one).address}/gaios`;
+  let opened = 0;
   const say = (bytes: Buffer | undefined): Promise<[number, string]> =>
     new Promise((resolve) => {
       const ws = new WebSocket(url, { perMessageDeflate: false });
       ws.on('error', () => {});
-      ws.on('open', () => bytes && ws.send(bytes));
+      ws.on('open', () => (bytes ? ws.send(bytes) : opened++));
       ws.on('close', (code, reason) => resolve([code, reason.toString()]));
     });
+  /** Lets clients say nothing until their time is up. */
+  const silent = async (count: number): Promise<[number, string][]> => {
+    opened = 0;
+    const ends = Array.from({ length: count }, () => say(undefined));
+    await eventually(() => opened === count);
+    skipTime(tuning.handshakeTimeoutMs);
+    return Promise.all(ends);
+  };
   const hello = {
     versions: [2, 9],
     cluster: 'test',
@@ -383,11 +393,10 @@ test('refuses another protocol version, and clients that send nonsense, too much
     'unexpected handshake message',
   ]);
   expect(await say(Buffer.from('{{{'))).toEqual([closeCodes.badHandshake, 'unexpected handshake message']);
-  expect(await say(undefined)).toEqual([closeCodes.handshakeTimeout, 'the handshake took too long']);
+  expect(await silent(1)).toEqual([[closeCodes.handshakeTimeout, 'the handshake took too long']]);
   expect((await say(Buffer.alloc(1 << 20)))[0]).not.toBe(1000);
 
-  const hanging = Array.from({ length: 8 }, () => say(undefined));
-  const reasons = (await Promise.all(hanging)).map(([, reason]) => reason);
+  const reasons = (await silent(8)).map(([, reason]) => reason);
   expect(reasons.filter((reason) => reason === 'too many handshakes are in progress')).toHaveLength(4);
   expect(reasons.filter((reason) => reason === 'the handshake took too long')).toHaveLength(4);
   expect(one.metrics.get('turned_away_total why=too-many')).toBe(4);

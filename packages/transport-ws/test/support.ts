@@ -16,6 +16,39 @@ export const realClock: Clock = {
   defer: (callback) => void setImmediate(callback),
 };
 
+/** The most that `testClock` advances between two readings, ms. Its timers read it twice as often. */
+const STEP_MS = 20;
+let [steadyMs, readMs] = [0, performance.now()];
+
+/**
+ * Real time without the pauses of this process. All nodes of a test pause together, and afterwards their timers fire
+ * before their sockets are read. On a busy machine, each would thus find the others silent.
+ */
+const testClock: Clock = {
+  ...realClock,
+  monotonicMs() {
+    const nowMs = performance.now();
+    steadyMs += Math.min(nowMs - readMs, STEP_MS);
+    readMs = nowMs;
+    return steadyMs;
+  },
+  setTimer(delayMs, callback) {
+    const dueMs = testClock.monotonicMs() + delayMs;
+    const check = (): void => {
+      const leftMs = dueMs - testClock.monotonicMs();
+      if (leftMs <= 0) return callback();
+      timer = realClock.setTimer(Math.min(leftMs, STEP_MS / 2), check);
+    };
+    let timer = realClock.setTimer(Math.min(delayMs, STEP_MS / 2), check);
+    return { cancel: () => timer.cancel() };
+  },
+};
+
+/** Moves the clock of all nodes ahead. */
+export function skipTime(ms: number): void {
+  steadyMs += ms;
+}
+
 export const realRandom: Random = {
   next: () => Math.random(),
   nextInteger: () => Math.floor(Math.random() * 2 ** 53),
@@ -90,7 +123,7 @@ export async function eventually(condition: () => boolean, what = condition.toSt
 }
 
 export function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => void setTimeout(resolve, ms));
+  return new Promise((resolve) => void testClock.setTimer(ms, resolve));
 }
 
 export const secret = 'a secret of the tests, no other';
@@ -124,7 +157,7 @@ export async function startNode(setup: NodeSetup): Promise<TestNode> {
   const options = { clusterName: 'test', listenAddress: '127.0.0.1:0', peers: [], ...rest };
   const transport = new WebSocketTransport(
     { ...options, tuning: { ...quick, ...tuning } },
-    { clock: realClock, random: realRandom, metrics },
+    { clock: testClock, random: realRandom, metrics },
   );
   running.add(transport);
   await transport.start(self, log);

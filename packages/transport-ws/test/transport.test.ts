@@ -113,15 +113,6 @@ test('another node is not taken for a peer if the address on record changes duri
   expect(one.log.ups).toEqual([]);
 });
 
-test.each(['node.1:9', '[fe80::1%none]:9'])(
-  'dials an address that no URL can contain: %s',
-  async (address) => {
-    const one = await startNode({ identity: identity(1), secret, peers: [{ nodeId: 2, address }] });
-    await eventually(() => one.transport.peers()[0]?.reason !== undefined);
-    expect(one.transport.peers()[0]?.state).not.toBe('up');
-  },
-);
-
 test('a transport that is closed while it starts has started, and is closed', async () => {
   const options = { clusterName: 'test', listenAddress: '127.0.0.1:0', peers: [], secret };
   const transport = new WebSocketTransport(options, { clock: realClock, random: realRandom });
@@ -196,7 +187,7 @@ test('a peer that vanished without closing is detected by its silence', async ()
   }
 });
 
-test('a used port, a foreign address and an unknown host are reported in one line', async () => {
+test('a used port and a foreign address are reported in one line', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   await eventually(() => server.listening);
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -210,12 +201,6 @@ test('a used port, a foreign address and an unknown host are reported in one lin
   ).rejects.toMatchObject({
     code: 'TRANSPORT_ADDRESS',
     message: '192.0.2.1:7101 is not an address of this machine',
-  });
-  await expect(
-    startNode({ identity: identity(1), secret, listenAddress: 'no.such.invalid:1' }),
-  ).rejects.toMatchObject({
-    code: 'TRANSPORT_ADDRESS',
-    message: 'no.such.invalid:1: the host is unknown',
   });
 });
 
