@@ -5,6 +5,9 @@
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 
+/** A file that takes longer belongs to the long tests. */
+const QUICK_MS = 5_000;
+
 export default class SummaryReporter {
   onRunComplete(_contexts, results) {
     const passed = results.numPassedTests;
@@ -16,8 +19,12 @@ export default class SummaryReporter {
     const failedFiles = results.testResults
       .filter((file) => file.numFailingTests > 0 || file.testExecError !== undefined)
       .map((file) => relative('.', file.testFilePath));
+    const slowFiles = results.testResults
+      .map(({ testFilePath, perfStats }) => ({ path: relative('.', testFilePath), ms: perfStats.runtime }))
+      .filter(({ ms }) => ms > QUICK_MS);
+    const summary = { passed, failed, skipped, failedFiles, slowFiles };
     const file = process.env.GAIOS_TEST_SUMMARY;
-    if (file !== undefined) writeFileSync(file, JSON.stringify({ passed, failed, skipped, failedFiles }));
+    if (file !== undefined) writeFileSync(file, JSON.stringify(summary));
     // Print at the exit, because Jest's own summary comes after this call.
     else process.once('exit', () => console.log(`${passed} passed, ${failed} failed`));
   }

@@ -3,11 +3,26 @@
 /** What test/support/needs.ts appends to the title of a test that it skips. */
 const NEEDS = / \[needs (.+)\]$/;
 
+/** On a busy machine most files are slow, and the slowest say enough. */
+const SLOW_FILES_SHOWN = 10;
+
+/** A slow file fails nothing, since its time depends on the machine. */
+const slowLines = (slowFiles) =>
+  slowFiles.length === 0
+    ? []
+    : [
+        `Files that took more than five seconds: ${slowFiles.length}. If the machine was idle, make them quicker, or name them *.long.test.ts.`,
+        ...slowFiles
+          .toSorted((a, b) => b.ms - a.ms)
+          .slice(0, SLOW_FILES_SHOWN)
+          .map(({ path, ms }) => `  ${(ms / 1000).toFixed(1)} s  ${path}`),
+      ];
+
 /**
  * `skipped` holds the titles of the skipped tests. They are listed by what they need; those that a filter left out are
  * only counted. Returns the lines, and the number of failures that the last one states.
  */
-export const closingLines = ({ passed, failed, skipped }, { skipsFail }) => {
+export const closingLines = ({ passed, failed, skipped, slowFiles = [] }, { skipsFail }) => {
   const titlesByNeed = new Map();
   for (const title of skipped) {
     const need = NEEDS.exec(title)?.[1];
@@ -20,5 +35,8 @@ export const closingLines = ({ passed, failed, skipped }, { skipsFail }) => {
   if (skipped.length > 0)
     lines.push(`${skipped.length} skipped${skipsFail ? ', which fails with CI=true' : ''}`);
   const failures = failed + (skipsFail ? skipped.length : 0);
-  return { lines: [...lines, `${passed} passed, ${failures} failed`], failed: failures };
+  return {
+    lines: [...slowLines(slowFiles), ...lines, `${passed} passed, ${failures} failed`],
+    failed: failures,
+  };
 };

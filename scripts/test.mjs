@@ -8,7 +8,16 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { closingLines } from './test-summary.mjs';
-import { build, install, runNode, SIGNALS, tool, wasInterrupted } from './workspace.mjs';
+import {
+  build,
+  compileSqlite,
+  install,
+  needsCompiler,
+  runNode,
+  SIGNALS,
+  tool,
+  wasInterrupted,
+} from './workspace.mjs';
 
 const tier = { '--long': 'long', '--full': 'full' }[process.argv[2]] ?? 'quick';
 const long = tier !== 'quick';
@@ -26,6 +35,9 @@ const longChecks = [
   ['format', [tool.prettier, '--check', '.']],
 ];
 const checks = long ? longChecks : quickChecks;
+
+/** The counts of a run that has not got as far as the tests' results. */
+const NOT_RUN = { passed: 0, failed: 1, skipped: [] };
 
 const heading = (title) => console.log(`\n== ${title}`);
 
@@ -56,10 +68,10 @@ const jest = async () => {
     };
     const code = await runNode([...args, ...jestArguments], env);
     if (wasInterrupted(code)) process.exitCode = code;
-    const { passed, failed, skipped, failedFiles = [] } = readSummary(summary);
+    const { failed, failedFiles = [], slowFiles, ...rest } = readSummary(summary);
     for (const file of failedFiles) console.log(`FAILED: ${file}`);
     // A run that ended badly has failed, even if no single test has.
-    return { passed, failed: code === 0 ? failed : Math.max(1, failed), skipped };
+    return { ...rest, failed: code === 0 ? failed : Math.max(1, failed), slowFiles: long ? [] : slowFiles };
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
@@ -69,17 +81,21 @@ const readSummary = (file) => {
   try {
     return JSON.parse(readFileSync(file, 'utf8'));
   } catch {
-    return { passed: 0, failed: 1, skipped: [] };
+    return NOT_RUN;
   }
 };
 
 const main = async () => {
-  const ready = (await step('install', install)) && (await step('build', build));
-  if (!ready) return { passed: 0, failed: 1, skipped: [] };
+  if (!(await step('install', () => install({ compile: false })))) return NOT_RUN;
+  // The compiler uses one core, and only the tests need SQLite.
+  const compiling = compileSqlite();
+  const isBuilt = await step('build', build);
   const failures = [];
-  for (const [title, args] of checks) {
+  for (const [title, args] of isBuilt ? checks : []) {
     if (!(await step(title, () => runNode(args)))) failures.push(title);
   }
+  const hasSqlite = !needsCompiler || (await step('SQLite', () => compiling));
+  if (!isBuilt || !hasSqlite) return NOT_RUN;
   heading('tests');
   const tests = await jest();
   if (failures.length > 0) console.log(`\nFAILED besides the tests: ${failures.join(', ')}`);

@@ -21,7 +21,7 @@ beforeAll(() => {
       cwd: root,
       env: { PATH: empty, GAIOS_TEST_SUMMARY: file },
     });
-    summary = JSON.parse(readFileSync(file, 'utf8'));
+    summary = { ...JSON.parse(readFileSync(file, 'utf8')), slowFiles: [] };
   } finally {
     rmSync(empty, { recursive: true });
   }
