@@ -29,9 +29,13 @@ export class LogMachine extends SnapshotStateMachine<number> {
   constructor(smId = LOG, padBytes = 0) {
     super();
     this.smId = smId;
-    let seed = 1;
-    const next = (): string => String.fromCharCode(33 + ((seed = (seed * 48_271) % 2_147_483_647) % 90));
-    this.#padding = Array.from({ length: padBytes }, next).join('');
+    const padding = Buffer.alloc(padBytes);
+    for (let at = 0, seed = 1; at < padBytes; at++) {
+      seed *= 48_271;
+      seed -= Math.floor(seed / 2_147_483_647) * 2_147_483_647;
+      padding[at] = 33 + (seed % 90);
+    }
+    this.#padding = padding.toString('latin1');
   }
 
   execute(value: Uint8Array, _context: ExecuteContext): number {

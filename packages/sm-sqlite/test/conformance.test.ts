@@ -1,14 +1,14 @@
 /** Runs the general tests for state machines: batches, replay, queries, checkpoints and determinism. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, it } from '@jest/globals';
 import { stateMachineConformance } from '@gaios/testkit';
+import { makeTemporaryFolder } from '../../../verify/src/search/temporary-folder.ts';
 import { eachOption } from './support/each-option.ts';
 import { bytes, Numbers } from './support/numbers.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'gaios-sm-sqlite-'));
+const root = makeTemporaryFolder();
 let made = 0;
 
 afterAll(() => rmSync(root, { recursive: true, force: true }));

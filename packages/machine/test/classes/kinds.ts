@@ -1,11 +1,11 @@
 /** One machine in both kinds, with members that do whatever a test asks for, and a cluster that runs it. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { afterAll, afterEach } from '@jest/globals';
 import { z } from 'zod';
+import { makeTemporaryFolder } from '../../../../verify/src/search/temporary-folder.ts';
 import { Machine, unchecked } from '../../../node/src/index.ts';
 import { SqliteMachine } from '../../../sm-sqlite/src/index.ts';
 
@@ -53,7 +53,7 @@ export const kinds = [
   ['SqliteMachine', SqliteList],
 ];
 
-const root = mkdtempSync(join(tmpdir(), 'gaios-machines-'));
+const root = makeTemporaryFolder();
 const made = [];
 afterEach(() => {
   for (const machine of made.splice(0)) machine.close?.();

@@ -3,10 +3,10 @@
  * counted.
  */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecuteContext, QueryContext } from '@gaios/sm-base';
+import { makeTemporaryFolder } from '../../../../verify/src/search/temporary-folder.ts';
 import {
   SqliteStateMachine,
   type MachineDatabase,
@@ -93,7 +93,7 @@ export class Bench {
   readonly #machines: SqliteStateMachine[] = [];
 
   folder(): string {
-    const folder = mkdtempSync(join(tmpdir(), 'gaios-sm-sqlite-'));
+    const folder = makeTemporaryFolder();
     this.#folders.push(folder);
     return folder;
   }
