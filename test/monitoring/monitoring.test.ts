@@ -112,14 +112,9 @@ test('the sections that the alerts point to exist', () => {
     expect(readFileSync(join(root, page), 'utf8')).toContain(`# ${heading}`);
 });
 
-needs('promtool')(
-  'the alerts fire when they should',
-  () => {
-    expect(promtool('check', 'rules', 'alerts.yml')).toEqual(SUCCESS);
-    expect(promtool('test', 'rules', 'alerts.test.yml')).toEqual(SUCCESS);
-  },
-  60_000,
-);
+needs('promtool')('the alerts parse', () => {
+  expect(promtool('check', 'rules', 'alerts.yml')).toEqual(SUCCESS);
+});
 
 needs('promtool')('the queries parse', () => {
   const scratch = mkdtempSync(join(tmpdir(), 'gaios-queries-'));

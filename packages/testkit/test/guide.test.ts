@@ -8,7 +8,7 @@ const read = (name: string): string => readFileSync(new URL(name, import.meta.ur
 test.each([
   './seats.ts',
   './unit-example.test.ts',
-  './machine-example.test.ts',
+  './machine-example.long.test.ts',
   './cluster-example.test.ts',
   './example.test.ts',
 ])('docs/testing.md shows %s', (name) => {
