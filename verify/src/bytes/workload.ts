@@ -16,7 +16,7 @@ const KV: SmId<KvMachine> = KV_SM_ID;
 const KEYS = ['a', 'b', 'c'];
 /** The share of the tasks that a node runs, in place of a client. */
 const OF_NODES = 0.25;
-const OF_FAULTS = new Set(['TIMEOUT', 'NO_QUORUM', 'UNAVAILABLE', 'OVERLOADED', 'RESULT_LOST']);
+const OF_FAULTS = new Set(['TIMEOUT', 'NO_QUORUM', 'UNAVAILABLE', 'RESULT_LOST']);
 /** A client passes over a node that says this. The node's own handles report it. */
 const OF_A_NODE = new Set(['CLOSED', 'GROUP_STALLED', 'GROUP_STOPPED', 'UNKNOWN_GROUP']);
 
@@ -64,7 +64,9 @@ class Workload extends HostWorkload<Task> {
     if (node === undefined || !random.chance(OF_NODES)) return this.start(host, groupIdx, burst, random);
     const task = { handle: node.stateMachine(KV, { groupIdx }), groupIdx, random, count: this.count };
     const failed = (error: unknown): void => {
-      const isExpected = error instanceof CallError && (this.isExpected(error) || OF_A_NODE.has(error.code));
+      const isExpected =
+        error instanceof CallError &&
+        (this.isJustified(error) || this.isExpected(error) || OF_A_NODE.has(error.code));
       if (!isExpected) this.world.watcher.fail(error);
     };
     process?.enter(() => void burst(task).catch(failed));

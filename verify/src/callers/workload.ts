@@ -34,14 +34,7 @@ const AUTHORIZE_MS = 2;
 /** Longer than a purge takes to erase, and shorter than most calls wait. */
 const CUT_MS = 2_500;
 /** A token may expire on a slow way to the node. */
-const OF_FAULTS = new Set([
-  'TIMEOUT',
-  'OVERLOADED',
-  'NO_QUORUM',
-  'UNAVAILABLE',
-  'SESSION_EXPIRED',
-  'UNAUTHENTICATED',
-]);
+const OF_FAULTS = new Set(['TIMEOUT', 'NO_QUORUM', 'UNAVAILABLE', 'SESSION_EXPIRED', 'UNAUTHENTICATED']);
 
 /** With checkpoints all the time, unless another mix is asked for. */
 export const drawCallersScenario = (options: ScenarioOptions): Scenario =>

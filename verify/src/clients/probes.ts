@@ -1,6 +1,7 @@
 /** Rules for the client, its port and the recipes, each checked by one fixed schedule of a cluster. */
 
 import type { CallError, Client } from '@gaios/client';
+import { decodePayload } from '@gaios/proto';
 import {
   LockMachine,
   Locks,
@@ -89,7 +90,27 @@ const loseReply = async (cluster: TestCluster, forMs: number): Promise<void> => 
   clientNetwork.heal();
 };
 
+const asksForReadIndex = (bytes: Uint8Array): boolean => {
+  const payload = decodePayload(bytes);
+  return payload.kind === 'messages' && payload.messages.some(({ message }) => message.kind.includes('Read'));
+};
+
 export const clientProbes = {
+  // Node 4 has only group 0 on its disk. After its restart, it knows the leader, but its read barrier is lost.
+  groupNotStarted: (): Promise<void> =>
+    onCluster({ clients: {}, groupCount: 2, stateMachines: () => [new MapMachine()] }, async (cluster) => {
+      await cluster.addNode(4);
+      await cluster.complete(cluster.node(1).addLearner(0, 4, cluster.addressOf(4)));
+      await cluster.advance(1_000);
+      cluster.network.filter = ({ from, payload }) => from !== 4 || !asksForReadIndex(payload);
+      await cluster.restart(4);
+      await cluster.until('node 4 knows the leader', () => cluster.node(4).status().groups[0]?.leader !== 0);
+      const map = new ReplicatedMap(await cluster.connect({ via: [4] }), { groupIdx: 1 });
+      expectEqual('the groups of node 4', cluster.node(4).status().groups.length, 1);
+      expectEqual('a call in group 1', await endOf(() => cluster.complete(map.get('key'))), undefined);
+      cluster.network.filter = undefined;
+    }),
+
   routing: staged(async ({ cluster, leader, follower }) => {
     const map = new ReplicatedMap(await cluster.connect({ via: [follower] }));
     await cluster.complete(map.set('key', 1));

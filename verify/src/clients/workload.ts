@@ -40,7 +40,6 @@ const WALL_JUMPS = ['wallJump', 'leaderWallJump'];
 /** Version 1 is in force for a while if a voter is down at the first call. */
 const OF_FAULTS = new Set([
   'TIMEOUT',
-  'OVERLOADED',
   'ABORTED',
   'NO_QUORUM',
   'UNAVAILABLE',

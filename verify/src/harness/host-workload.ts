@@ -9,6 +9,8 @@ import { Tally, type WorkloadReport } from './run.ts';
 
 /** The share of the operations that come with a fault of their client. */
 const FAULTS = 0.04;
+/** Refusals end within about one timeout after their cause (docs/overload.md). This is that of the hosts' calls, ms. */
+const RECOVERY_MS = 5_000;
 
 export interface TaskParts {
   readonly host: Host;
@@ -29,6 +31,7 @@ export abstract class HostWorkload<Task> extends Tally implements Outsiders {
   /** The number of the latest task. */
   protected last = 0;
   protected isHealed = false;
+  #healedMs = Infinity;
   readonly #running = new Set<{ readonly life: Life; readonly what: string }>();
 
   constructor(seed: number, world: World) {
@@ -61,7 +64,17 @@ export abstract class HostWorkload<Task> extends Tally implements Outsiders {
 
   heal(): void {
     this.isHealed = true;
+    this.#healedMs = this.world.nowMs;
     for (const host of this.hosts) host.heal();
+  }
+
+  /**
+   * Whether the error is a refusal that the manual allows. A handle passes on only the refusal of a call that would have
+   * timed out, and repeats all others. The load is light, so only faults can cause such a backlog.
+   */
+  protected isJustified({ code, facts, outcome }: CallError): boolean {
+    const isForWait = code === 'OVERLOADED' && Number(facts['expectedWaitMs']) > 0;
+    return isForWait && outcome === 'not-executed' && this.world.nowMs < this.#healedMs + RECOVERY_MS;
   }
 
   /** The simulator counts only the calls that it makes itself. */
@@ -109,7 +122,7 @@ export abstract class HostWorkload<Task> extends Tally implements Outsiders {
     };
     const task = this.taskOf({ host, client, groupIdx, random, count });
     const failed = (error: unknown): void =>
-      error instanceof CallError && this.isExpected(error, life)
+      error instanceof CallError && (this.isJustified(error) || this.isExpected(error, life))
         ? host.tell(`${running.what} fails with ${error.code}`)
         : this.world.watcher.fail(error);
     this.#running.add(running);

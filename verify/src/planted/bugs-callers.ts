@@ -14,6 +14,23 @@ const DERIVED = services('serving/derived-keys');
 const SUBSCRIPTIONS = services('serving/watchers/subscriptions');
 
 export const callerBugs = {
+  'unstarted-group-unknown': bug(
+    'clients',
+    'a node tells a client that a group does not exist which it has yet to start',
+    probe('groupNotStarted'),
+    {
+      file: services('clients/backend'),
+      find: '< options.groupCount) return true;',
+      replace: '< 0) return true;',
+    },
+  ),
+  'full-queue-fails-call': bug(
+    'clients',
+    'a handle fails a call that was refused for lack of room, although it has time to wait',
+    { ...inMemory, given: { ...oneVoter, tuning: { maxPending: 1 } } },
+    { file: machine('handle/errors'), find: "  'OVERLOADED',\n", replace: '' },
+  ),
+
   // A1
   'session-of-anybody': bug('callers', 'any subject can use a session whose id it has', inMemory, {
     file: SESSIONS,
