@@ -127,6 +127,8 @@ test(
     const ofNodes = await stateIn(['--admin', live.adminOf(2)]);
     expect(JSON.stringify(ofNodes)).toContain('"depth":5');
     for (const id of [1, 2, 3]) await live.stop(id);
+    // The replay would begin at the checkpoint that follows the skip.
+    rmSync(at('node-2/checkpoints/1'), { recursive: true });
     expect(await stateIn([at('node-2')])).toEqual(ofNodes);
     // The folder with the log lacks the record, and the other folder has it.
     rmSync(at('node-2/skips.json'));

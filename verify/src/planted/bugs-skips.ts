@@ -99,12 +99,22 @@ export const skipBugs = {
   'skips-lost-at-start': bug(
     'a restart forgets the skips',
     [skips('ledger'), 'skips: stored?.skips ?? []', 'skips: []'],
-    'skipLoop',
+    'skipFileLost',
   ),
   'executed-skip-kept': bug(
     'a replica keeps a state in which a skipped handler has run',
-    [skips('skips'), 'if (isApplied) return;', 'if (isApplied !== undefined) return;'],
+    [skips('skips'), 'if (isApplied) return', 'if (isApplied !== undefined) return'],
     'skipWithoutMember',
+  ),
+  'removed-node-shows-events': bug(
+    'a removed node gives a watcher the event of a handler that the group skips',
+    [services('serving/watchers/feed'), '  machine.checkBound();\n', ''],
+    'skipFinishedByRemoved',
+  ),
+  'skip-replayed': bug(
+    'no checkpoint follows a skip, so a node that has lost its skips runs the handler again',
+    [skips('skips'), 'newest < instanceId', 'newest < 0'],
+    'skipOutlastsFile',
   ),
   'overflow-uses-ids': bug(
     'a handler that overflows uses up ids, which it does not where it is skipped',

@@ -14,7 +14,7 @@ export interface Task {
 
 export const MEMBERS = ['write', 'alarm', 'notify', 'receive', 'tell'];
 
-export class Notes extends StrictMachine {
+export class Notes extends StrictMachine<{ readonly event: string }> {
   static readonly smId = 1;
   state = { notes: [] as string[] };
   write = this.command(unchecked<Task>(), ({ id, starts, groupIdx = 0 }, at): number => {
@@ -35,6 +35,7 @@ export class Notes extends StrictMachine {
 
   #note(name: string, id: number): number {
     this.state.notes.push(`${name} ${id}`);
+    this.emit(`${name} ${id}`);
     hazard(id);
     return id;
   }

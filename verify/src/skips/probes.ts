@@ -1,6 +1,7 @@
 /** Rules of giving up and skipping handlers, each checked by one fixed schedule of a cluster. */
 
 import { encodeValue } from '@gaios/codec';
+import { decodePayload } from '@gaios/proto';
 import { SKIPS_FILE } from '@gaios/testkit/internal';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import type { GivenUpHandler, GroupStatus, SkipChoices, SkipResult, Handle } from 'gaios';
@@ -56,11 +57,16 @@ class Supervised {
     );
   }
 
-  async loseSkips(...nodeIds: number[]): Promise<void> {
+  /** The nodes restart without their skips, their checkpoints, or both. */
+  async lose(lost: readonly ('skips' | 'checkpoints')[], ...nodeIds: number[]): Promise<void> {
     const { cluster } = this;
     for (const nodeId of nodeIds) cluster.crash(nodeId, 'kept');
-    for (const files of nodeIds.map((nodeId) => cluster.volume(nodeId).open()))
-      await cluster.complete(files.remove(`/${SKIPS_FILE}`).then(() => files.syncFolder('/')));
+    for (const files of nodeIds.map((nodeId) => cluster.volume(nodeId).open())) {
+      for (const name of await cluster.complete(files.list('/')))
+        if (lost.includes(name === SKIPS_FILE ? 'skips' : 'checkpoints'))
+          await cluster.complete(files.remove(`/${name}`));
+      await cluster.complete(files.syncFolder('/'));
+    }
     await this.restart(...nodeIds);
   }
 
@@ -157,6 +163,9 @@ const loseFinisher = async (run: Supervised, fate: Fate): Promise<void> => {
   await run.cluster.advance(3_000);
   await run.expectSkip('at-risk');
 };
+
+const isOfReplicas = (payload: Uint8Array): boolean =>
+  ['messages', 'coalesced'].includes(decodePayload(payload).kind);
 
 export const skipProbes = {
   skipLoop: supervised(
@@ -327,20 +336,34 @@ export const skipProbes = {
     await run.expectNotes(['write 1', 'write 2']);
   }),
 
-  // First all nodes lose the file. Then node 3 loses it, and finishes the handler at its replay.
+  // The handler could finish now, and no comparison of its outcome is in the log yet.
+  skipOutlastsFile: supervised(async (run) => {
+    run.poisons(ALL, { 'write 2': 'overflow' });
+    run.send({ id: 2 });
+    await run.givenUp();
+    await run.expectSkip('skipped');
+    await run.cluster.advance(500);
+    run.poisons(ALL, {});
+    await run.lose(['skips'], ...ALL);
+    await run.expectNotes(['write 1']);
+  }),
+
+  // No checkpoint spares the replays. First all nodes lose the file. Then node 3 loses it, and finishes the handler.
   skipFileLost: supervised(async (run) => {
     run.poisons(ALL, { 'write 2': 'overflow' });
     run.send({ id: 2 });
     await run.givenUp();
     await run.expectSkip('skipped');
     await run.expectNotes(['write 1']);
-    await run.loseSkips(...ALL);
+    await run.lose(['checkpoints'], ...ALL);
+    await run.expectNotes(['write 1']);
+    await run.lose(['skips', 'checkpoints'], ...ALL);
     await run.givenUp();
     await run.expectSkip('skipped', { acceptLoss: run.group(1)?.givenUp?.[0] });
     await run.expectNotes(['write 1']);
     run.poisons([3], {});
     run.dropsRecords(3);
-    await run.loseSkips(3);
+    await run.lose(['skips', 'checkpoints'], 3);
     run.cluster.network.filter = undefined;
     await run.cluster.advance(10_000);
     expectEqual('the state of the replica that differs', run.group(3)?.state, 'stalled');
@@ -477,6 +500,40 @@ export const skipProbes = {
       await run.expectNotes(['write 1']);
     },
     { groupCount: 2 },
+  ),
+
+  // Node 4 hears of its removal together with the handler, which it finishes. It is not asked, but still has watchers.
+  skipFinishedByRemoved: supervised(
+    async (run) => {
+      const { cluster } = run;
+      const stop = new AbortController();
+      const seen = { events: [] as unknown[], results: [] as unknown[] };
+      const follow = async (watcher: AsyncIterable<unknown>, all: unknown[]): Promise<void> => {
+        for await (const each of watcher) all.push(each);
+      };
+      void endOf(() => follow(run.notes(4).watch({ signal: stop.signal }), seen.events));
+      void endOf(() => follow(run.notes(4).live('all', { signal: stop.signal }), seen.results));
+      await cluster.until('the live view has begun', () => seen.results.length > 0);
+      await cluster.advance(50);
+      cluster.network.filter = ({ to, payload }) => to !== 4 || !isOfReplicas(payload);
+      void endOf(() => cluster.node(1).removeMember(0, 4));
+      await cluster.until(
+        'node 4 is removed',
+        () => cluster.node(1).status().groups[0]?.members.length === 3,
+      );
+      run.poisons(ALL, { 'write 2': 'overflow' });
+      run.send({ id: 2 });
+      await cluster.advance(50);
+      cluster.network.filter = undefined;
+      // A read makes it ask for the log.
+      void endOf(() => run.notes(4).all({ signal: stop.signal }));
+      await cluster.until('node 4 has finished the handler', () => run.runs.has('write 2 on 4'));
+      await run.givenUp();
+      await run.expectSkip('skipped');
+      stop.abort();
+      expectEqual('what the watchers have seen', seen, { events: [], results: [['write 1']] });
+    },
+    { learners: 1 },
   ),
 
   // The new disk is slow to take the record, and would learn the log meanwhile.

@@ -179,7 +179,8 @@ class Workload extends Tally implements Outsiders {
     if (poison === undefined) return 'finishes';
     const { victims, fate, finishedOn } = poison;
     // A skip does not ask a node that only follows the group, since it answers nobody. The checkers accept only one
-    // outcome, so here such a node is never the first to finish. The probe `skipFinishedOutside` lets it finish.
+    // outcome, so here such a node is never the first to finish. The probes `skipFinishedOutside` and
+    // `skipFinishedByRemoved` let it finish.
     const isVictim =
       (finishedOn.size === 0 && !this.#world.roster.isMember(run.nodeId, run.groupIdx)) ||
       (victims === 'replays'
@@ -219,7 +220,8 @@ class Workload extends Tally implements Outsiders {
 
   /**
    * A fault: one node loses `skips.json`, and may replay a skipped handler before its peers have told it of the skip. Here that
-   * handler fails again, since the checkers accept only one outcome. The probe `skipFileLost` lets it finish.
+   * handler fails again, since the checkers accept only one outcome. The probes `skipOutlastsFile` and `skipFileLost` let
+   * it finish.
    */
   #loseSkips(): void {
     const { living, watcher } = this.#world;

@@ -21,7 +21,7 @@ export interface ServicesContext<G extends ServedGroup = ServedGroup> extends No
   >;
   /** A machine has a new version from this instance on, so its group needs a checkpoint. */
   readonly upgraded: (groupIdx: number, instanceId: number) => void;
-  /** The log up to this instance is slow to replay. */
+  /** The log up to this instance should not be replayed again, for example because that is slow. */
   readonly wantsCheckpoint: (groupIdx: number, instanceId: number) => void;
   readonly checkpointsOf: (groupIdx: number) => CheckpointStatus | undefined;
 }

@@ -265,6 +265,7 @@ export class LiveViews implements Due {
     const { replica } = this.#machine;
     if (poll.isOver) return 0;
     if (tag !== poll.parts.seen) {
+      this.#machine.checkBound();
       poll.succeed({ cursor: tag, reply });
       return ANSWER_MS;
     }

@@ -218,6 +218,16 @@ export class LocalMachine {
     if (refusal !== undefined) throw refusal;
   }
 
+  /**
+   * Call it before a caller that has waited here is shown the state. A skip does not ask a disk that has lost its binding, so
+   * this replica may have finished a handler that the group then skips (K6). The caller's next attempt goes to a member.
+   * @throws GaiosError NOT_A_MEMBER
+   */
+  checkBound(): void {
+    const { gid, view, groupIdx } = this.group;
+    if (gid !== 0 && !view.bound) throw new GaiosError('NOT_A_MEMBER', undefined, { facts: { groupIdx } });
+  }
+
   /** Resolves when there may be a new event, or the group has ended, or `signal` aborts, or after `waitMs`. */
   nextEvent(waitMs: number, signal: AbortSignal | undefined): Promise<void> {
     if (this.#watchers.size === 0) this.#eventsEmitted = this.#countEvents();

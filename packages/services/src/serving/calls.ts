@@ -104,6 +104,7 @@ export const view = async (
       const { definition } = checked;
       const call = { machine, definition, query, unansweredAttempts: request.silences, left };
       const reply = (await machine.views.read(call)).result as Reply;
+      machine.checkBound();
       if (reply.status !== 'early' || request.checkedBy !== undefined) return reply;
     }
   } catch (error) {

@@ -192,7 +192,7 @@ export class SkipCoordinator implements Due {
       machine.peek((replica) => replica.read(groupIdx, (store) => hasApplied(store, skip)));
     if (isApplied === undefined) return;
     this.#checked.add(skip);
-    if (isApplied) return;
+    if (isApplied) return this.#endReplays(machine, skip);
     const detail = printable(
       `this replica has executed ${machine.replica.name}.${name}, which an operator has skipped, and loads the state of the others`,
     );
@@ -205,6 +205,12 @@ export class SkipCoordinator implements Due {
       this.onDue();
     };
     group.executor.between(halt).catch(() => this.#checked.delete(skip));
+  }
+
+  /** A machine in memory replays its log at each start. Behind a checkpoint, it keeps the skip even if the file is lost (K7). */
+  #endReplays({ replica }: ControlledMachine, { groupIdx, instanceId }: SkipRecord): void {
+    const newest = this.#context.checkpointsOf(groupIdx)?.stored.at(-1)?.instanceId ?? 0;
+    if (!replica.hasFiles && newest < instanceId) this.#context.wantsCheckpoint(groupIdx, instanceId);
   }
 
   async #answer(question: Question): Promise<Answer> {

@@ -109,6 +109,7 @@ const isNothing = (found: Lookup): boolean =>
 
 const lookUp = (machine: LocalMachine, source: Source, { gid, groupIdx, smId, number }: Cursor): Lookup => {
   machine.check();
+  machine.checkBound();
   const { group, replica } = machine;
   if (gid !== group.gid || groupIdx !== group.groupIdx || smId !== replica.smId) return 'foreign';
   return source.after(number);
