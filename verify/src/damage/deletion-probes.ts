@@ -1,7 +1,7 @@
 /** Rules of the gate for deletions, each with one fixed schedule. */
 
 import { SnapshotStateMachine, type Snapshot } from 'gaios';
-import { expectEqual, Stage } from '../harness/probe.ts';
+import { endOf, expectEqual, Stage } from '../harness/probe.ts';
 
 class Plain extends SnapshotStateMachine<void> {
   readonly smId = 1;
@@ -22,6 +22,25 @@ class Plain extends SnapshotStateMachine<void> {
 }
 
 export const deletionProbes = {
+  // Node 4 is only in group 1, which node 1 has left. The operator follows the advice of the error.
+  purgeWithoutLink: (): Promise<void> =>
+    new Stage<Plain>().run(
+      () => new Plain(),
+      { groupCount: 2 },
+      async ({ cluster }) => {
+        const purge = (): Promise<unknown> =>
+          endOf(async () => (await cluster.complete(cluster.node(1).purge(), 120_000)).nodeIds);
+        await cluster.complete(cluster.node(1).removeMember(1, 1));
+        await cluster.advance(5_000);
+        await cluster.complete(cluster.node(2).addLearner(1, 4, 'memory:4'));
+        expectEqual('a purge without a link to a member', await purge(), 'PURGE_INCOMPLETE');
+        await cluster.addNode(4);
+        await cluster.complete(cluster.node(1).addLearner(0, 4, cluster.addressOf(4)));
+        await cluster.advance(5_000);
+        expectEqual('the purged nodes, once it is in group 0', await purge(), [1, 2, 3, 4]);
+      },
+    ),
+
   // The node founds a new cluster beside the checkpoint of its old one.
   lostLog: (): Promise<void> =>
     new Stage<Plain>().run(

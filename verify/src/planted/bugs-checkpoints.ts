@@ -227,6 +227,16 @@ export const checkpointBugs = {
     ],
     detectors: [shipping],
   },
+  'receiver-hold-runs-ahead': bug(
+    'checkpoint',
+    'a sender gives up more log than its receiver has reported',
+    shipping,
+    {
+      file: engine('checkpoints/cleaning'),
+      find: '.advance(identity.nodeId, chosenUpTo)',
+      replace: '.advance(identity.nodeId, this.#group.view.chosenUpTo)',
+    },
+  ),
   'asks-while-receiving': {
     rule: 'checkpoint',
     does: 'a node asks for a checkpoint while it receives one',
@@ -328,6 +338,16 @@ export const purgeBugs = {
     find: 'if (!(await this.#shared.store.removeBefore(checkpoint)))',
     replace: 'if (checkpoint.groupIdx < 0)',
   }),
+  'purge-without-unlinked-member': bug(
+    'purges',
+    'a purge passes by a member to which its node has no link',
+    probe('purgeWithoutLink'),
+    {
+      file: operations('purge/purge-run'),
+      find: '        else this.#lose(nodeId, error);',
+      replace: "        else if (!reasonOf(error).includes('no link')) this.#lose(nodeId, error);",
+    },
+  ),
   'purge-without-member': bug('purges', 'a purge succeeds although a member is down', withCrashes, {
     file: operations('purge/purge-run'),
     find: 'if (this.#problems.length > 0) throw',

@@ -274,6 +274,16 @@ export const strictBugs = {
       replace: 'if (found === undefined) return this.newest;',
     },
   ),
+  'seen-voter-forgotten': bug(
+    'versions',
+    'a class with holdUpgrade begins with a version that a voter was last seen to lack',
+    probe('firstVersionHeld'),
+    {
+      file: UPGRADES,
+      find: 'return seen !== undefined && (',
+      replace: 'return nodeId < 0 && seen !== undefined && (',
+    },
+  ),
   'first-version-too-high': bug(
     'versions',
     'a new machine begins with a version that a voter which is down may lack',

@@ -6,7 +6,7 @@ import type { StateMachine } from '@gaios/sm-base';
 import type { TestCluster, TestClusterOptions } from '@gaios/testkit/cluster';
 import type { Handle } from 'gaios';
 import { endOf, expectEqual, Stage } from '../harness/probe.ts';
-import { BrokenMigration, First, More, Orders, PickyMigration, Second } from './subject.ts';
+import { BrokenMigration, First, HeldSecond, More, Orders, PickyMigration, Second } from './subject.ts';
 
 type Class = new () => StateMachine;
 
@@ -61,6 +61,28 @@ export const strictNodeProbes = {
     stage.cluster.crash(3);
     await stage.cluster.advance(SETTLE_MS);
     expectEqual('the first call while a voter is down', await stage.call((first) => first.count()), 1);
+  }),
+
+  // The others have seen the old code of node 3 before it went down.
+  firstVersionHeld: staged(First, async (stage) => {
+    await stage.deploy(HeldSecond, [1, 2]);
+    stage.cluster.crash(3);
+    await stage.cluster.advance(SETTLE_MS);
+    await stage.call((first) => first.count());
+    expectEqual('the version while a voter with old code is down', stage.status?.version, 1);
+  }),
+
+  // No running process has seen node 3. It stalls when it comes back, and serves once it has the new code.
+  firstVersionUnseen: staged(First, async (stage) => {
+    const third = (): unknown => stage.cluster.node(3).status().groups[0]?.state;
+    stage.cluster.crash(3);
+    await stage.deploy(HeldSecond, [1, 2]);
+    await stage.call((first) => first.count());
+    await stage.deploy(First, [3]);
+    expectEqual('the version, and the voter without it', [stage.status?.version, third()], [2, 'stalled']);
+    expectEqual('a call meanwhile', await stage.call((first) => first.count()), 2);
+    await stage.deploy(HeldSecond, [3]);
+    expectEqual('the voter with the new code', third(), 'running');
   }),
 
   runningVoters: staged(First, async (stage) => {

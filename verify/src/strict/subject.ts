@@ -45,6 +45,13 @@ export class Second extends First {
   override count = this.command(() => (this.state.count += this.state.fee));
 }
 
+/** Version 2, which waits for the operator. */
+export class HeldSecond extends First {
+  static readonly version = 2;
+  static readonly previous = First;
+  static readonly holdUpgrade = true;
+}
+
 export class WithoutEffects extends StrictMachine {
   static readonly smId = 1;
   static readonly version = 2;
