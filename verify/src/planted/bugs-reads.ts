@@ -17,6 +17,21 @@ const pausedLeader = scheduled([
 ]);
 
 export const readBugs = {
+  'empty-member-refuses-reads': {
+    rule: 'reads',
+    does: 'an empty replica refuses reads, although no peer has said that its node is not a member',
+    change: [
+      {
+        file: engine('group/group'),
+        find: '|| this.membership.without !== undefined\n',
+        replace:
+          '|| (forProposal ? this.membership.without !== undefined : this.membership.awaitsAddition)\n',
+      },
+    ],
+    detectors: [
+      scheduled([{ kind: 'partition', atMs: 0, durationMs: 1_000, nodes: [1], amount: 1 }], { groups: 2 }),
+    ],
+  },
   'read-unconfirmed': {
     rule: 'reads',
     does: 'a leader serves a read without confirming that it still leads',

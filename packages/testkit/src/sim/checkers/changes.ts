@@ -5,6 +5,7 @@
  * error code that is allowed.
  */
 
+import type { Target } from '@gaios/config-sm';
 import type { Member } from '@gaios/core';
 import type { MembershipOperation, ProgressEvent } from 'gaios';
 import type { AppliedChange, LogChecker } from './log.ts';
@@ -68,6 +69,8 @@ export class Changes {
   readonly #logs: readonly LogChecker[];
   readonly #open = new Map<number, Open>();
   readonly #interrupted: Open[] = [];
+  /** The target of the last plan, by life and group. */
+  readonly #targets = new Map<string, Target>();
   /** The calls that proposed something from a version, by life, group and version. */
   readonly #proposers = new Map<string, Set<number>>();
   readonly #done: { readonly call: Open; readonly version: number; readonly members: readonly Member[] }[] =
@@ -82,14 +85,15 @@ export class Changes {
   }
 
   /**
-   * A process runs one change per group at a time, and refuses any other call at once. So the proposal belongs to the
-   * latest open call.
+   * A process runs one change per group at a time. Other calls may be open meanwhile, since a call for group 0 first asks for
+   * the members of all groups. So a proposal belongs to the latest open call that wants the target of the last plan.
    */
   progress(life: string, groupIdx: number, event: ProgressEvent): void {
+    if (event.kind === 'planned') this.#targets.set(`${life}/${groupIdx}`, event.plan.target);
     if (event.kind !== 'proposing') return;
-    const call = [...this.#open.values()].findLast(
-      (each) => each.life === life && each.groupIdx === groupIdx,
-    );
+    const target = this.#targets.get(`${life}/${groupIdx}`) ?? [];
+    const open = [...this.#open.values()].filter((each) => each.life === life && each.groupIdx === groupIdx);
+    const call = open.findLast(({ operation }) => isAsAsked(operation, target)) ?? open.at(-1);
     if (call === undefined)
       violated('changes', `${life} proposes a change of group ${groupIdx} that nobody requested`);
     else {
@@ -194,7 +198,7 @@ export class Changes {
 const isBy = ({ by }: AppliedChange, { nodeId, storageId, boot }: ChangeCall): boolean =>
   by.nodeId === nodeId && by.storageId === storageId && by.boot === boot;
 
-const shapeOf = (members: readonly Member[] = []): string =>
+const shapeOf = (members: Members = []): string =>
   members
     .map(({ nodeId, address, role }) => `${nodeId} ${address} ${role}`)
     .toSorted()
@@ -210,7 +214,7 @@ const isDuty = ({ before, after }: AppliedChange): boolean =>
   same(before.members, after.members) &&
   (after.outgoing === undefined || shapeOf(before.outgoing) === shapeOf(after.outgoing));
 
-type Members = readonly Member[];
+type Members = Target;
 type Asked = {
   readonly [K in MembershipOperation['kind']]: (
     members: Members,
@@ -218,7 +222,7 @@ type Asked = {
   ) => boolean;
 };
 
-const memberIn = (members: Members, id: number): Member | undefined =>
+const memberIn = (members: Members, id: number): Members[number] | undefined =>
   members.find(({ nodeId }) => nodeId === id);
 
 const isMemberAs = (
@@ -240,7 +244,7 @@ const asked: Asked = {
   demote: (members, { nodeId }) => memberIn(members, nodeId)?.role === 'learner',
   changeAddress: (members, { nodeId, address }) => memberIn(members, nodeId)?.address === address,
   changeMembership: (members, { target }) =>
-    shapeOf(members) === shapeOf(target.map((each) => ({ ...each, storageId: '' }))),
+    shapeOf(members) === shapeOf(target),
   takeBack: () => true,
 };
 

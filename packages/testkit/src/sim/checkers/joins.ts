@@ -3,7 +3,7 @@
  * member gets its vote only when it has executed its own addition. A node that has never been a member fetches nothing.
  */
 
-import { boundStorage, isInitial, membersOf, votersOf, type Message } from '@gaios/core';
+import { boundStorage, isInitial, membersOf, votersOf, type Configuration, type Message } from '@gaios/core';
 import type { AppliedChange, LogChecker } from './log.ts';
 import type { OpenDisk } from './readmissions.ts';
 import { violated } from './violation.ts';
@@ -23,6 +23,8 @@ export class Joins {
   readonly #executedByAny: number[] = [];
   /** By node and group: how far any node had executed the group when the node first asked for its log. */
   readonly #asked = new Map<string, { nodeId: number; groupIdx: number; executed: number }>();
+  /** By life and group: the newest configuration that a peer has sent to the process. */
+  readonly #told = new Map<string, Configuration>();
   /** By group: how many of its changes are checked. */
   readonly #checked: number[] = [];
 
@@ -43,6 +45,21 @@ export class Joins {
     const key = `${nodeId}/${groupIdx}`;
     const executed = Math.max(log.length, this.#executedByAny[groupIdx] ?? 0);
     if (!this.#asked.has(key)) this.#asked.set(key, { nodeId, groupIdx, executed });
+  }
+
+  /** A peer's answer with this configuration has reached a process. */
+  told(life: string, groupIdx: number, configuration: Configuration): void {
+    const key = `${life}/${groupIdx}`;
+    if (configuration.version > (this.#told.get(key)?.version ?? 0)) this.#told.set(key, configuration);
+  }
+
+  /** Whether the peers have told this process that its node is not a member. Only then may an empty replica refuse reads. */
+  isToldOutside(
+    { nodeId, life }: { readonly nodeId: number; readonly life: string },
+    groupIdx: number,
+  ): boolean {
+    const told = this.#told.get(`${life}/${groupIdx}`);
+    return groupIdx !== 0 && told !== undefined && !membersOf(told).includes(nodeId);
   }
 
   /** A process is asked for a forced change, which waits for nobody. */

@@ -191,7 +191,7 @@ export class Clients {
 
   #read(
     planned: PlannedOperation,
-    { nodeId, process, disk }: SimNode,
+    { nodeId, life, process, disk }: SimNode,
     node: Node,
     call: ClientCall,
     { smId, query, barrier = false }: Read,
@@ -219,7 +219,8 @@ export class Clients {
       watcher.tell(nodeId, `client: #${id} ${code}`);
       // The disk has nothing of the group yet. The node has to learn from its directory or its peers that it is a member.
       const isNew =
-        (code === 'UNKNOWN_GROUP' || (code === 'NOT_A_MEMBER' && groupIdx !== 0)) &&
+        (code === 'UNKNOWN_GROUP' ||
+          (code === 'NOT_A_MEMBER' && watcher.joins.isToldOutside({ nodeId, life }, groupIdx))) &&
         watcher.logs[groupIdx]?.chosenUpTo(nodeId, disk.storageId) === 0;
       // The directory has taken the group from this node, or is just giving it back.
       const isMoved =

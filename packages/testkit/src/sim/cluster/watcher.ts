@@ -3,6 +3,7 @@
  * that a checker finds is stored and stops the run. It is never thrown into the code of the node.
  */
 
+import { decodeMembership } from '@gaios/config-sm';
 import { crc32 } from 'node:zlib';
 import type { Reply } from '@gaios/machine/caller';
 import { decodePayload } from '@gaios/proto';
@@ -283,10 +284,15 @@ export class Watcher {
 
   received(node: WatchedNode, from: number, payload: Uint8Array): void {
     this.#options.trace.payload(node.nodeId, payload, () => `<- n${from} ${textOfPayload(payload)}`);
-    const decoded = this.checkpoints.isOn ? decodePayload(payload) : undefined;
-    if (decoded?.kind === 'checkpoint') this.shipping.received(node, from, decoded.message);
-    if (decoded?.kind === 'facts' && decoded.message.kind === 'Facts')
-      this.shipping.told(node, from, decoded.message);
+    const { isOn } = this.checkpoints;
+    const lacksGroup = this.logs.some((log) => log.chosenUpTo(node.nodeId, node.disk.storageId) === 0);
+    const decoded = isOn || lacksGroup ? decodePayload(payload) : undefined;
+    if (isOn && decoded?.kind === 'checkpoint') this.shipping.received(node, from, decoded.message);
+    if (decoded?.kind !== 'facts' || decoded.message.kind !== 'Facts') return;
+    const { groupIdx, gid, chosenUpTo, configuration } = decoded.message;
+    if (configuration.length > 0) this.joins.told(node.life, groupIdx, decodeMembership(configuration));
+    // The log of another incarnation of the group is of no use to a receiver.
+    if (gid === this.logs[groupIdx]?.gid) this.shipping.told(node, from, { groupIdx, chosenUpTo });
   }
 
   written(node: WatchedNode, writes: readonly GroupWrite[]): void {
