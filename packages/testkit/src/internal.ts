@@ -7,6 +7,7 @@ export { violated } from './sim/checkers/violation.ts';
 export { clusterView } from './sim/cluster-view.ts';
 export { TOO_LITTLE } from './sim/enough.ts';
 export { clockFaultsBeyond } from './sim/faults/clock.ts';
+export { WHEN_QUIET, type InternalOptions, type Phase } from './sim/internal-options.ts';
 export { MachineClock } from './sim/machine/clock.ts';
 export { Process } from './sim/machine/process.ts';
 export type { Outsiders } from './sim/outsiders.ts';

@@ -57,10 +57,15 @@ export class FinalChecks {
     this.#groups = Array.from({ length: world.groupCount }, (_, groupIdx) => groupIdx);
   }
 
-  /** `recovered` gives the steps that come between the recovery and the last power failure; `last` follow it. */
-  *phases(recovered: () => readonly Phase[], last: readonly Phase[] = []): Iterable<Phase> {
+  /** `recovered` and then `quiet` come between the recovery and the last power failure; `last` follow it. */
+  *phases(recovered: () => readonly Phase[], last: readonly Phase[] = [], quiet?: Phase): Iterable<Phase> {
     yield { name: 'everything must come right', begin: () => this.#begin() };
     yield* recovered();
+    if (quiet !== undefined) {
+      yield quiet;
+      // The power must fail just after writes, or a late sync would go unnoticed.
+      yield { name: 'all nodes propose once more', begin: () => this.#wantFrom(this.#world.living) };
+    }
     yield { name: 'the power fails once more', begin: () => this.#powerLoss() };
     yield* last;
     if (this.#checkpoints !== undefined)

@@ -21,6 +21,7 @@ import { enoughPhases, type EnoughParts, type Minimum } from './enough.ts';
 import { errorOf } from './failure.ts';
 import type { Phase } from './cluster/phase.ts';
 import { FinalChecks } from './final-checks.ts';
+import { WHEN_QUIET, type InternalOptions } from './internal-options.ts';
 import { loadPhase } from './load-phase.ts';
 import { trueClock } from './machine/clock.ts';
 import { RealFiles } from './machine/real-files.ts';
@@ -245,6 +246,7 @@ class Simulation {
   /** Set in runs of `machines`. */
   readonly #typed: TypedRun | undefined;
   readonly #outsiders: Outsiders | undefined;
+  readonly #whenQuiet: InternalOptions[typeof WHEN_QUIET];
   readonly #files = new RealFiles();
   readonly #stores = new UserStores(this.#files);
   readonly #minimum: Minimum;
@@ -269,6 +271,7 @@ class Simulation {
     this.#minimum = options.atLeast ?? {};
     this.#mustLoad = options.stateMachine !== undefined && (this.#minimum.checkpoints ?? 0) > 0;
     this.#workload = options.workload ?? new KvWorkload({ machines: this.#plan?.machines[0]?.length ?? 1 });
+    this.#whenQuiet = (options as InternalOptions)[WHEN_QUIET];
     this.#stepsMax = options.steps ?? Infinity;
     const isBeyond = kindsOf(scenario).some((kind) => clockFaultsBeyond.includes(kind));
     this.#world = new World({
@@ -405,17 +408,17 @@ class Simulation {
     const { watcher } = world;
     const checks = new FinalChecks(world, this.#clients, this.#plan, this.#outsiders?.keepsWriting);
     const last = [...(this.#typed?.lastPhases ?? []), ...(this.#outsiders?.lastPhases ?? [])];
-    const phases = checks.phases(() => this.#lastWork(), last);
-    for (const { name, check = 'liveness', begin, lacks, goOn } of phases) {
+    const phases = checks.phases(() => this.#lastWork(), last, this.#whenQuiet?.(world));
+    for (const { name, check = 'liveness', limitMs = FinalChecks.limitMs, begin, lacks, goOn } of phases) {
       if (watcher.failure !== undefined) return;
       watcher.tell(0, name);
       begin?.();
-      const limitMs = world.nowMs + FinalChecks.limitMs;
+      const endMs = world.nowMs + limitMs;
       while (watcher.failure === undefined) {
         const isRecovered = checks.isDone();
         const lack = lacks?.();
         if (isRecovered && lack === undefined) break;
-        if (world.nowMs >= limitMs)
+        if (world.nowMs >= endMs)
           throw lack === undefined
             ? new SimViolation('liveness', checks.complaint())
             : new SimViolation(check, lack);

@@ -4,6 +4,8 @@ export interface Phase {
   readonly name: string;
   /** The check that fails if the step takes too long. Default: `liveness`. */
   readonly check?: string;
+  /** How long it may take, simulated ms. Default: `FinalChecks.limitMs`. */
+  readonly limitMs?: number;
   readonly begin?: () => void;
   /** What keeps the step from being complete, apart from the cluster's recovery. */
   readonly lacks?: () => string | undefined;

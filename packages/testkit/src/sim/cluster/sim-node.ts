@@ -97,6 +97,8 @@ export class SimNode {
   watchdog: (() => NonNullable<NodeOptions['ports']>['watchdog']) | undefined;
   /** Set in runs with scheduled backups. Gives the option of its next process. */
   backups: ((process: Process) => NonNullable<NodeOptions['backups']>) | undefined;
+  /** Set in runs with scheduled purges. */
+  purges: NodeOptions['purges'];
   /** Set in runs with clients outside the cluster. */
   clientPort:
     | { readonly options: ClientsOptions; listener(process: Process): ClientListener; crash(): void }
@@ -318,6 +320,7 @@ export class SimNode {
       },
       ...(this.clientPort && { clients: this.clientPort.options }),
       ...(this.backups && { backups: this.backups(process) }),
+      ...(this.purges && { purges: this.purges }),
       logger: watcher.loggerOf(this),
     });
   }

@@ -11,10 +11,13 @@ import type { Process } from './process.ts';
 const SOUND_ERROR = 0.01;
 const UPTIME_STEP_MS = 10;
 
-interface Alarm {
+interface Alarm extends Timer {
   readonly dueMs: number;
-  readonly fire: () => void;
+  readonly process: Process;
+  readonly callback: () => void;
+  /** Its timer in true time. */
   timer: Timer | undefined;
+  isCancelled: boolean;
 }
 
 export class MachineClock {
@@ -57,9 +60,14 @@ export class MachineClock {
       monotonicMs: () => Math.max(this.monotonicMs(), this.#workedUntilMs),
       uptimeMs: () => this.#uptimeMs(),
       wallMs: () => this.wallMs(),
-      setTimer: (delayMs, callback) => this.#setTimer(delayMs + this.#aheadMs, () => process.enter(callback)),
+      setTimer: (delayMs, callback) => this.#setTimer(delayMs + this.#aheadMs, process, callback),
       defer: (callback) => this.#clock.defer(() => process.enter(callback)),
     };
+  }
+
+  /** The timers that a process has set, and that have neither fired nor been cancelled. */
+  timersOf(process: Process): readonly Pick<Alarm, 'callback'>[] {
+    return [...this.#alarms].filter((alarm) => alarm.process === process);
   }
 
   monotonicMs(): number {
@@ -147,18 +155,19 @@ export class MachineClock {
     this.#trueMs = this.#clock.monotonicMs();
   }
 
-  #setTimer(delayMs: number, fire: () => void): Timer {
+  #setTimer(delayMs: number, process: Process, callback: () => void): Timer {
     if (Number.isNaN(delayMs)) throw new RangeError('delayMs is not a number');
-    const alarm: Alarm = { dueMs: this.monotonicMs() + Math.max(0, delayMs), fire, timer: undefined };
-    if (alarm.dueMs === Infinity) return { cancel: () => {} };
+    const dueMs = this.monotonicMs() + Math.max(0, delayMs);
+    if (dueMs === Infinity) return { cancel: () => {} };
+    const cancel = (): void => {
+      alarm.isCancelled = true;
+      alarm.timer?.cancel();
+      this.#alarms.delete(alarm);
+    };
+    const alarm: Alarm = { dueMs, process, callback, timer: undefined, isCancelled: false, cancel };
     this.#alarms.add(alarm);
     this.#arm(alarm);
-    return {
-      cancel: () => {
-        alarm.timer?.cancel();
-        this.#alarms.delete(alarm);
-      },
-    };
+    return alarm;
   }
 
   #arm(alarm: Alarm): void {
@@ -170,7 +179,8 @@ export class MachineClock {
       this.#alarms.delete(alarm);
       // Because of rounding, the local time may be slightly before the due time.
       this.#latestMs = Math.max(this.monotonicMs(), alarm.dueMs);
-      alarm.fire();
+      // A process that is paused may cancel the timer before it gets to it.
+      alarm.process.enter(() => void (alarm.isCancelled || alarm.callback()));
     });
   }
 
