@@ -55,7 +55,7 @@ test('flags override what a seed draws', () => {
     });
 });
 
-test('all kinds get the same time, however slow they are, and no seed runs twice', () => {
+test('long runs get a quarter of the time, the other kinds equal shares, and no seed runs twice', () => {
   const seeds = new FairSeeds(ANY_SEED_MIN);
   const spent = kinds.map(() => 0);
   const taken = [seeds.take()];
@@ -64,10 +64,16 @@ test('all kinds get the same time, however slow they are, and no seed runs twice
     taken.push(seeds.take());
     const seed = taken[index];
     const kind = kinds.indexOf(kindOf({ workload: 'any', seed }));
-    const cpuMs = kind % 2 === 0 ? 1 : 10;
+    const cpuMs = kinds[kind].name === 'hours' ? 50 : kind % 2 === 0 ? 1 : 10;
     spent[kind] += cpuMs;
     seeds.ran(seed, cpuMs);
   }
+  const all = spent.reduce((sum, each) => sum + each);
+  const [long] = spent.splice(
+    kinds.findIndex(({ name }) => name === 'hours'),
+    1,
+  );
+  expect(long / all).toBeCloseTo(0.25, 1);
   expect(Math.max(...spent) - Math.min(...spent)).toBeLessThanOrEqual(20);
   expect(new Set(taken).size).toBe(taken.length);
 });

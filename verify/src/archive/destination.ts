@@ -13,11 +13,18 @@ export interface KeptBackup extends BackupResult {
   readonly entry: SeriesEntry;
 }
 
+/** The times in which one node, or all, cannot reach the destination. */
+export interface Outages {
+  /** Per request. */
+  readonly chance: number;
+  readonly ms: readonly [number, number];
+  readonly begins?: (forMs: number) => void;
+}
+
 const LATENCY_MS = [1, 30] as const;
 const HANG_MS = [300, 2_500] as const;
-const OUTAGE_MS = [300, 3_000] as const;
 /** The chance of each fault, per request. */
-const CHANCES = { outage: 0.01, hang: 0.02, lostAnswer: 0.02, cutListing: 0.05 };
+const CHANCES = { hang: 0.02, lostAnswer: 0.02, cutListing: 0.05 };
 
 export const memoryStore = (files: Map<string, Uint8Array>): ArchiveStore => ({
   list: (folder) => {
@@ -41,10 +48,12 @@ export class Destination {
   readonly #world: World;
   readonly #random: SeededRandom;
   readonly #count: (what: string) => void;
+  readonly #outages: Outages;
   /** When each node can reach the destination again. The id 0 stands for all nodes. */
   readonly #awayUntilMs = new Map<number, number>();
 
-  constructor(world: World, random: SeededRandom, count: (what: string) => void) {
+  constructor(world: World, random: SeededRandom, count: (what: string) => void, outages: Outages) {
+    this.#outages = outages;
     this.#world = world;
     this.#random = random;
     this.#count = count;
@@ -118,8 +127,11 @@ export class Destination {
     const { clock, nowMs } = this.#world;
     const random = this.#random;
     const happens = (fault: keyof typeof CHANCES): boolean => !this.isHealed && random.chance(CHANCES[fault]);
-    if (happens('outage'))
-      this.#awayUntilMs.set(random.pick([0, nodeId]), nowMs + random.between(...OUTAGE_MS));
+    if (!this.isHealed && random.chance(this.#outages.chance)) {
+      const [who, forMs] = [random.pick([0, nodeId]), random.between(...this.#outages.ms)];
+      this.#awayUntilMs.set(who, nowMs + forMs);
+      this.#outages.begins?.(forMs);
+    }
     const isAway = !this.isHealed && [0, nodeId].some((each) => nowMs < (this.#awayUntilMs.get(each) ?? 0));
     const delayMs = happens('hang') ? random.between(...HANG_MS) : random.between(...LATENCY_MS);
     return new Promise((resolve, reject) => {

@@ -6,12 +6,28 @@ import { violated, type Outsiders, type World } from '@gaios/testkit/internal';
 import { drawScenario, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
 import { backupNameOf, DESTINATION, LogArchive, LogCursor, type Piece } from 'gaios/internal';
 import type { Beside } from '../harness/run.ts';
-import { Destination, memoryStore, type KeptBackup } from './destination.ts';
+import { Destination, memoryStore, type KeptBackup, type Outages } from './destination.ts';
 import { checkRestore } from './restores.ts';
 
-const SCHEDULE = { to: '/backups', everyMs: 3_000, keep: 2, logEveryMs: 200 };
-const SAMPLE_MS = 10;
-const CHECK_MS = 499;
+/** How often things happen. That depends on the length of a run. */
+export interface ArchivePace {
+  readonly schedule: { readonly everyMs: number; readonly keep: number; readonly logEveryMs: number };
+  /** Between two notes of how far the groups have been executed. */
+  readonly sampleMs: number;
+  /** Between two readings of the whole archive. */
+  readonly checkMs: number;
+  readonly outages: Outages;
+}
+
+const OF_SECONDS: ArchivePace = {
+  schedule: { everyMs: 3_000, keep: 2, logEveryMs: 200 },
+  sampleMs: 10,
+  checkMs: 499,
+  outages: { chance: 0.01, ms: [300, 3_000] },
+};
+
+/** What was executed this shortly before a time may have been given a later one. */
+const MARGIN_MS = 10;
 /** More than a jump of a monotonic clock can add to a node's estimate of the other clocks. */
 const ESTIMATE_MS = 600_000;
 
@@ -63,9 +79,9 @@ const withWrongWriter = (scenario: Scenario, random: SeededRandom): Scenario => 
 
 /** The workload adds to `resolutions` while it runs. */
 export const archiving =
-  ({ seed }: Scenario, resolutions: readonly Resolution[] = []): Beside =>
+  ({ seed }: Scenario, resolutions: readonly Resolution[] = [], pace = OF_SECONDS): Beside =>
   (world, count, others) => {
-    const destination = new Destination(world, new SeededRandom(seed + 6).fork(), count);
+    const destination = new Destination(world, new SeededRandom(seed + 6).fork(), count, pace.outages);
     const checker = new ArchiveChecker(
       world,
       destination,
@@ -73,8 +89,13 @@ export const archiving =
       new SeededRandom(seed + 7).fork(),
       resolutions,
     );
+    checker.start(pace);
     for (const node of world.nodes)
-      node.backups = (process) => ({ ...SCHEDULE, [DESTINATION]: destination.seenBy(node.nodeId, process) });
+      node.backups = (process) => ({
+        to: '/backups',
+        ...pace.schedule,
+        [DESTINATION]: destination.seenBy(node.nodeId, process),
+      });
     return {
       ...(others.call && { call: others.call.bind(others) }),
       skips: async () => {
@@ -118,8 +139,11 @@ class ArchiveChecker {
     this.#world = world;
     this.#destination = destination;
     this.#count = count;
-    this.#every(SAMPLE_MS, () => this.#sample());
-    this.#every(CHECK_MS, () => void this.#check().catch((error: unknown) => world.watcher.fail(error)));
+  }
+
+  start({ sampleMs, checkMs }: ArchivePace): void {
+    this.#every(sampleMs, () => this.#sample());
+    this.#every(checkMs, () => void this.#check().catch((error: unknown) => this.#world.watcher.fail(error)));
   }
 
   /** The last phase of a run, in which the archive must catch up with all that was executed (rule N5). */
@@ -180,7 +204,7 @@ class ArchiveChecker {
   }
 
   readonly #executedBefore = (groupIdx: number, atMs: number): number =>
-    this.#samples.findLast(({ wallMs }) => wallMs + SAMPLE_MS < atMs)?.upTo[groupIdx] ?? 0;
+    this.#samples.findLast(({ wallMs }) => wallMs + MARGIN_MS < atMs)?.upTo[groupIdx] ?? 0;
 
   #checkHas(who: string, groupIdx: number, atMs: number, instanceId: number): void {
     // N8: no single clock decides which time is promised.

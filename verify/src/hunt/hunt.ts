@@ -36,6 +36,7 @@ import type {
   ByJournal,
   ByLaboratory,
   ByLeases,
+  ByLeftovers,
   ByMasters,
   ByModel,
   BySkipModel,
@@ -53,7 +54,7 @@ import { masterChecks } from '../leases/masters.ts';
 import { drawBankScenario, runBank } from '../messages/workload.ts';
 import { probes } from '../probes.ts';
 import { drawReleasesScenario, runReleases } from '../releases/workload.ts';
-import { workloads } from '../search/workloads.ts';
+import { runChecked, workloads } from '../search/workloads.ts';
 import { drawStrictScenario, runStrict } from '../strict/workload.ts';
 
 export interface Find {
@@ -180,6 +181,10 @@ const hunters = {
     const { draw, run } = workloads[by.name];
     return byWorkload<ByArchive>(draw, (scenario) => run(scenario))(by, limits);
   },
+  leftovers: (by: ByLeftovers, limits: HuntLimits) =>
+    byWorkload<ByLeftovers>(workloads[by.name].draw, (scenario) =>
+      runChecked(by.name, scenario, { looksInside: true }),
+    )(by, limits),
   forks: byWorkload<ByForks>(drawForkScenario, (scenario) => runFork(scenario)),
   damage: byWorkload<ByDamage>(drawDamageScenario, (scenario) => runDamage(scenario)),
   skips: byWorkload<BySkips>(drawSkipScenario, (scenario) => runSkip('skip', scenario)),

@@ -38,6 +38,7 @@ const effort = ({ detector, after }: Found): string => {
     damage: 'seed',
     skips: 'seed',
     identity: 'seed',
+    leftovers: 'seed',
     probe: 'run',
   };
   return `${count(after)} ${units[detector.by]}${after === 1 ? '' : 's'}`;

@@ -104,6 +104,9 @@ export class Computer implements Endpoint {
     return groups.length === this.#site.groupCount && groups.every(({ state }) => state === 'running');
   }
 
+  /** The files on the volume of its present disk. */
+  readonly paths = (): string[] => this.#volumes.get(this.disk)?.paths() ?? [];
+
   isConnectedTo(other: Computer): boolean {
     return this.#process?.transport.connectedTo(other.nodeId) === other;
   }

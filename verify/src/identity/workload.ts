@@ -6,6 +6,7 @@
 
 import { drawScenario, type RunOptions, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
 import { Tally, type WorkloadReport } from '../harness/run.ts';
+import { searchForLeftovers } from '../leftovers/search.ts';
 import { Estate } from './estate.ts';
 import {
   copyThatRunsOn,
@@ -53,9 +54,27 @@ const drawMistakes = ({ random }: Estate): Mistake[] => {
   return [random.pick(plain), random.pick(random.chance(0.4) ? changing : plain)];
 };
 
+interface IdentityOptions extends Pick<RunOptions, 'print'> {
+  readonly only?: Mistake;
+  /** Set if production is searched for leftovers in the end. */
+  readonly leftovers?: { readonly looksInside: boolean };
+}
+
+const POLL_MS = 50;
+
+/** Production's callers never stop, and its clock does not list its timers. */
+const checkLeftovers = async (estate: Estate, looksInside: boolean): Promise<void> => {
+  const { production, clock } = estate;
+  const nodes = production.flatMap(({ node, paths }) =>
+    node === undefined ? [] : { node, paths, timers: () => [], isAtWork: () => true },
+  );
+  const isAllGone = searchForLeftovers(nodes, { looksInside, startMs: clock.monotonicMs() });
+  while (!isAllGone(clock.monotonicMs())) await estate.pass(POLL_MS);
+};
+
 export const runIdentity = async (
   { seed }: Pick<Scenario, 'seed'>,
-  { print, only }: Pick<RunOptions, 'print'> & { readonly only?: Mistake } = {},
+  { print, only, leftovers }: IdentityOptions = {},
 ): Promise<WorkloadReport> => {
   const estate = new Estate(seed, print);
   const { happened, count } = new Tally();
@@ -68,6 +87,7 @@ export const runIdentity = async (
       await estate.settle();
       count(name);
     }
+    if (leftovers !== undefined) await checkLeftovers(estate, leftovers.looksInside);
   } catch (error) {
     const { check = 'error', message, stack } = error as Error & { readonly check?: string };
     estate.fail(check, check === 'error' ? (stack ?? message) : message.replace(`${check}: `, ''));

@@ -152,6 +152,12 @@ export interface ByIdentity {
   readonly mistake: Mistake;
 }
 
+/** Simulation with the whole check for leftovers at its end. */
+export interface ByLeftovers extends Omit<ByJournal, 'by'> {
+  readonly by: 'leftovers';
+  readonly name: 'kv' | 'hours';
+}
+
 /** A fixed schedule of one machine or a cluster (../probes.ts). */
 export interface ByProbe {
   readonly by: 'probe';
@@ -172,6 +178,7 @@ export type Detector =
   | ByDamage
   | BySkips
   | ByIdentity
+  | ByLeftovers
   | ByProbe
   | BySimulator
   | ByLaboratory
@@ -227,6 +234,8 @@ export type Rule =
   | 'purges'
   | 'archive'
   | 'identity'
+  | 'leftovers'
+  | 'schedules'
   | 'locks'
   | 'recipes';
 

@@ -10,6 +10,7 @@ import { executionBugs } from './bugs-execution.ts';
 import { forkBugs } from './bugs-forks.ts';
 import { identityBugs } from './engine/bugs-identity.ts';
 import { leaseBugs, masterBugs } from './bugs-leases.ts';
+import { leftoverBugs } from './engine/bugs-leftovers.ts';
 import { machineBugs } from './bugs-machines.ts';
 import { membershipBugs } from './bugs-membership.ts';
 import { quorumBugs } from './bugs-quorum.ts';
@@ -49,6 +50,7 @@ export const plantedBugs = {
   ...purgeBugs,
   ...archiveBugs,
   ...identityBugs,
+  ...leftoverBugs,
 } as const;
 
 export type BugName = keyof typeof plantedBugs;

@@ -34,6 +34,7 @@ pnpm sim --runs R        runs so many seeds
   --workload bytes       clients and nodes call a machine on bytes through handles
   --workload purge-callers, --workload purge-messages
                          the same with purges at random moments; also sqlite-purge-callers, sqlite-purge-messages
+  --workload hours       long runs: default tuning, a light load, faults of minutes, scheduled backups and purges
   --nodes N --learners N --spares N --groups N --ms N --rate N --no-faults
                          override what the seed would draw; --rate: operations per second`;
 

@@ -12,7 +12,7 @@ export interface Order extends ScenarioOptions {
   readonly workload: WorkloadName | 'any';
 }
 
-/** A kind of run. A search gives each kind the same time, and a row of its table. */
+/** A kind of run. A search gives each kind a share of its time, and a row of its table. */
 export interface Kind {
   readonly name: string;
   readonly workload: WorkloadName;
@@ -20,19 +20,33 @@ export interface Kind {
   readonly mix?: Mix;
 }
 
-/**
- * All kinds: one for each workload, except that `kv` has one for each mix, since it tests consensus at the lowest cost.
- */
-export const kinds: readonly Kind[] = (Object.keys(workloads) as WorkloadName[]).flatMap<Kind>((workload) =>
-  workload === 'kv'
-    ? mixes.map((mix) => ({ name: `kv, ${mix}`, workload, mix }))
-    : { name: workload, workload },
-);
+const long: Kind = { name: 'hours', workload: 'hours' };
+
+/** One for each other workload, except that `kv` has one for each mix, since it tests consensus at the lowest cost. */
+const short: readonly Kind[] = (Object.keys(workloads) as WorkloadName[])
+  .filter((workload) => workload !== long.workload)
+  .flatMap<Kind>((workload) =>
+    workload === 'kv'
+      ? mixes.map((mix) => ({ name: `kv, ${mix}`, workload, mix }))
+      : { name: workload, workload },
+  );
+
+export const kinds: readonly Kind[] = [...short, long];
+
+/** The share of a search's time that long runs get, and the share of the seeds that gives them about that time. */
+const LONG = { time: 1 / 4, seeds: 1 / 128 };
+
+/** The share of a search's time that a kind gets. */
+export const shareOf = (kind: Kind): number => (kind === long ? LONG.time : (1 - LONG.time) / short.length);
 
 const streamOf = (seed: number): SeededRandom => new SeededRandom(seed + 4).fork();
 
-export const kindOf = ({ workload, seed }: Order): Kind =>
-  workload === 'any' ? streamOf(seed).pick(kinds) : { name: workload, workload };
+export const kindOf = ({ workload, seed }: Order): Kind => {
+  if (workload !== 'any') return { name: workload, workload };
+  const random = streamOf(seed);
+  const kind = random.pick(short);
+  return random.chance(LONG.seeds) ? long : kind;
+};
 
 /** The shares of runs in which replicas move, a bare majority must serve, and checkpoints are rarer than usual. */
 const SHARES = { moves: 0.2, majority: 0.4, rareCheckpoints: 0.75 };
@@ -43,6 +57,7 @@ export const scenarioOf = (order: Order): Scenario => {
   if (workload !== 'any') return workloads[workload].draw(given);
   const kind = kindOf(order);
   const { draw, needsCheckpoints }: Workload = workloads[kind.workload];
+  if (kind === long) return draw(given);
   const random = streamOf(given.seed).fork();
   const moves = random.chance(SHARES.moves);
   const majority = random.chance(SHARES.majority);

@@ -15,7 +15,10 @@ import { Search } from './search.ts';
 import { SEARCH_WORKER, serveSearch } from './search-worker.ts';
 import { makeTemporaryFolder } from './temporary-folder.ts';
 import { Totals } from './totals.ts';
-import { workloads, type WorkloadName } from './workloads.ts';
+import { runChecked, type WorkloadName } from './workloads.ts';
+
+/** Each trial of a long run may take a minute. */
+const LONG_TRIALS_MAX = 20;
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -44,8 +47,8 @@ const describeDraw = (workload: WorkloadName, scenario: Scenario): string => {
 const shrinkAndPrint = async (scenario: Scenario, workload: WorkloadName): Promise<void> => {
   say('shrinking ...');
   const trial = async (each: Scenario): Promise<string | undefined> =>
-    (await workloads[workload].run(each)).failure?.check;
-  const small = await shrink(scenario, trial);
+    (await runChecked(workload, each)).failure?.check;
+  const small = await shrink(scenario, trial, workload === 'hours' ? { trialsMax: LONG_TRIALS_MAX } : {});
   say(
     workload === 'kv'
       ? `a smaller run that fails the same check; check it in under packages/testkit/scenarios/sim, replay it with pnpm sim --scenario:`
@@ -58,7 +61,7 @@ const replay = async (scenario: Scenario, args: Arguments): Promise<boolean> => 
   const startMs = Date.now();
   const { workload } = kindOf({ workload: args.workload, seed: scenario.seed });
   if (args.workload === 'any') say(`the seed draws ${describeDraw(workload, scenario)}`);
-  const report = await workloads[workload].run(scenario, args.quiet ? {} : { print: say });
+  const report = await runChecked(workload, scenario, args.quiet ? {} : { print: say });
   const totals = new Totals();
   totals.add(report);
   say(describe(report));

@@ -2,7 +2,7 @@
 
 import type { SimulationReport } from '@gaios/testkit/sim';
 import { kindOf, scenarioOf, type Order } from './kinds.ts';
-import { workloads } from './workloads.ts';
+import { runChecked } from './workloads.ts';
 
 /** The command line argument that makes `pnpm sim` a worker. */
 export const SEARCH_WORKER = '--search-worker';
@@ -14,7 +14,7 @@ export interface WorkerAnswer {
 
 const answer = async (order: Order): Promise<WorkerAnswer> => {
   const before = process.cpuUsage();
-  const report = await workloads[kindOf(order).workload].run(scenarioOf(order));
+  const report = await runChecked(kindOf(order).workload, scenarioOf(order));
   const { user, system } = process.cpuUsage(before);
   return { report, cpuMs: (user + system) / 1000 };
 };

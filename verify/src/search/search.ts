@@ -23,7 +23,7 @@ export interface SearchOptions {
 /** Runs make many short-lived objects. A larger young generation saves about 8 % of their time. */
 const WORKER_FLAGS = ['--min-semi-space-size=64'];
 
-/** The slowest sound runs take about a minute. A run that never ends would keep its core for the rest of the search. */
+/** The slowest sound runs take a few minutes. A run that never ends would keep its core for the rest of the search. */
 const RUN_MINUTES_MAX = 10;
 
 export class Search {

@@ -1,6 +1,6 @@
 /** The order in which a search takes its seeds. */
 
-import { kindOf, kinds, type Kind } from './kinds.ts';
+import { kindOf, kinds, shareOf, type Kind } from './kinds.ts';
 
 export interface Seeds {
   take(): number;
@@ -18,23 +18,24 @@ interface Account {
   /** Where to look for this kind's next seed. Its lower seeds have been taken. */
   next: number;
   running: number;
-  cpuMs: number;
+  /** Its CPU time so far, divided by its share. */
+  spent: number;
 }
 
 /**
- * Takes the next seed of the kind that has had the least time. Some kinds are fifty times as slow as others, and with
+ * Takes the next seed of the kind that is furthest behind its share. Some kinds are fifty times as slow as others, and with
  * consecutive seeds they would get most of the time.
  */
 export class FairSeeds implements Seeds {
   readonly #accounts: readonly Account[];
 
   constructor(from: number) {
-    this.#accounts = kinds.map((kind) => ({ kind, next: from, running: 0, cpuMs: 0 }));
+    this.#accounts = kinds.map((kind) => ({ kind, next: from, running: 0, spent: 0 }));
   }
 
   take(): number {
     // The time of a run is known only at its end, so a kind that is running comes last.
-    const [account] = this.#accounts.toSorted((a, b) => a.running - b.running || a.cpuMs - b.cpuMs) as [
+    const [account] = this.#accounts.toSorted((a, b) => a.running - b.running || a.spent - b.spent) as [
       Account,
     ];
     while (this.#accountOf(account.next) !== account) account.next++;
@@ -45,7 +46,7 @@ export class FairSeeds implements Seeds {
   ran(seed: number, cpuMs: number): void {
     const account = this.#accountOf(seed);
     account.running--;
-    account.cpuMs += cpuMs;
+    account.spent += cpuMs / shareOf(account.kind);
   }
 
   #accountOf(seed: number): Account {

@@ -46,6 +46,7 @@ const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = 
   'purge-messages': ['purged', 'empty delivery'],
   archive: ['sibling', 'gap', 'extra backup', 'removed', 'cut listing', 'restore', 'refused restore'],
   'archive-fork': ['resolved'],
+  hours: ['expired session', 'expired key', 'erased answer', 'backups on schedule', 'purges on schedule'],
   identity: mistakeNames,
   'archive-skip': ['archived skip'],
   releases: [

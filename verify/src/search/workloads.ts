@@ -8,6 +8,9 @@ import { drawCallersScenario, runCallers } from '../callers/workload.ts';
 import { drawRecipesScenario, runRecipes } from '../clients/workload.ts';
 import { drawDamageScenario, runDamage } from '../damage/workload.ts';
 import { drawForkScenario, runFork } from '../forks/workload.ts';
+import { drawHoursScenario } from '../hours/scenario.ts';
+import { runHours } from '../hours/workload.ts';
+import { withLeftoverCheck } from '../leftovers/phase.ts';
 import { drawIdentityScenario, runIdentity } from '../identity/workload.ts';
 import { drawJournalScenario, runJournal } from '../machines/workload.ts';
 import { drawBankScenario, runBank } from '../messages/workload.ts';
@@ -90,6 +93,24 @@ export const workloads = {
   } as Workload,
   identity: { draw: drawIdentityScenario, run: runIdentity } as Workload,
   bytes: { draw: drawBytesScenario, run: runBytes } as Workload,
+  hours: { draw: drawHoursScenario, run: runHours } as Workload,
 } satisfies Record<string, Workload>;
 
 export type WorkloadName = keyof typeof workloads;
+
+/** One short run in this many also searches the memory of its nodes for leftovers. It is odd, since even seeds balance masters. */
+const INSIDE_EVERY = 9;
+
+interface CheckedOptions extends Pick<RunOptions, 'print'> {
+  readonly looksInside?: boolean;
+}
+
+/** Runs a scenario as `pnpm sim` does: with the check for leftovers. */
+export const runChecked = (
+  name: WorkloadName,
+  scenario: Scenario,
+  { looksInside = name === 'hours' || scenario.seed % INSIDE_EVERY === 0, ...options }: CheckedOptions = {},
+): Promise<SimulationReport> =>
+  name === 'identity'
+    ? runIdentity(scenario, { ...options, leftovers: { looksInside } })
+    : workloads[name].run(scenario, { ...options, ...withLeftoverCheck(looksInside) });

@@ -1,0 +1,83 @@
+/** The leftovers that only a node's memory shows: timers, pending requests, and tables beyond their bounds. */
+
+import { replicaOf } from '@gaios/machine';
+import type { Node } from 'gaios';
+import { contentsOf, type Held } from './contents.ts';
+import type { Leftover } from './leftover.ts';
+
+/** A timer of the simulated clock. */
+export interface Timer {
+  readonly callback: () => void;
+}
+
+/** The simulator's ports, and the data of machines, whose bounds are their limits. */
+const FOREIGN =
+  /^(Sim[A-Z]|Memory(Store|Log|Transport|Client|Network|Files)|Recorder|Process$|VirtualClock|ClockView|Addressed|UpgradableState|StateField)/;
+
+/** The classes that may keep a timer in a quiet node, each in one field. */
+const STANDING_TIMERS = new Set(
+  [
+    // The timer of the heap of deadlines, and what a node tells its peers.
+    ['Deadlines', 'PeerLiveness', 'ClientUrls'],
+    // What an option asks for: backups, the archive, purges, `checkpointEveryMs` and `balanceMasters`.
+    ['Schedule', 'LogArchiver', 'NodePurges', 'CheckpointCreation', 'Wish'],
+    // The end of a hold. Holds are judged by the status.
+    ['Holds'],
+    // What users have left running: connections, and the timers of machines.
+    ['ClientConnection', 'Ticker', 'Stopwatch'],
+  ].flat(),
+);
+
+/** A table of a quiet node has a few entries for each peer, group or machine, unless it is listed below. */
+const ENTRIES_MAX = 64;
+
+/** The tables that keep recent history, with the bounds that the product gives them. */
+const BOUNDS: Readonly<Record<string, number>> = {
+  'Holdings.#sent': 256,
+  'LinkLoss.#links[].silences': 100,
+  'Replica.state.learner.checksums': 2_048,
+};
+
+const valueOf = (object: object, name: string): unknown =>
+  Object.getOwnPropertyDescriptor(object, name)?.value;
+
+/** An entry of the heap in which the engine keeps most of its timers. */
+const isSetDeadline = (object: object): boolean =>
+  'onDue' in object && (valueOf(object, 'heapIndex') as number) >= 0;
+
+/** An entry of a table that can settle a caller's promise. Some lists keep a few that are `done`. */
+const isRequest = ({ object, place }: Held): boolean =>
+  place.endsWith('[]') &&
+  valueOf(object, 'done') !== true &&
+  ['resolve', 'reject'].some((name) => typeof valueOf(object, name) === 'function');
+
+const codeOf = (callback: unknown): string => String(callback).replaceAll(/\s+/g, ' ').slice(0, 120);
+
+const leftIn = (held: Held, timers: ReadonlySet<object>): Leftover | undefined => {
+  const { object, place, className, size = 0 } = held;
+  const bound = BOUNDS[place] ?? ENTRIES_MAX;
+  if (size > bound) return { what: `more than ${bound} entries in the table ${place}`, detail: `${size}` };
+  if (isRequest(held)) return { what: `a pending request in ${place}`, identity: object };
+  const owner = isSetDeadline(object) && !['Object', 'Alarm'].includes(className) ? className : place;
+  const isTimer = timers.has(object) || isSetDeadline(object);
+  if (!isTimer || STANDING_TIMERS.has(owner.split('.')[0] as string)) return undefined;
+  return { what: `a timer of ${owner}`, mayServeWork: true };
+};
+
+export const leftInMemory = (node: Node, pending: readonly Timer[]): Leftover[] => {
+  const timers = new Set<object>(pending);
+  const contents = contentsOf(
+    node,
+    (object, className) => FOREIGN.test(className) || 'callback' in object || isMachine(object),
+  );
+  const held = new Set(contents.map(({ object }) => object));
+  return [
+    ...contents.flatMap((each) => leftIn(each, timers) ?? []),
+    // Such as the second of two loops, after a loop was started twice.
+    ...pending
+      .filter((timer) => !held.has(timer))
+      .map(({ callback }) => ({ what: `a timer that no field holds: ${codeOf(callback)}` })),
+  ];
+};
+
+const isMachine = (object: object): boolean => 'smId' in object && replicaOf(object) !== undefined;

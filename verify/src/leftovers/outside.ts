@@ -1,0 +1,60 @@
+/** The leftovers that an operator could see: in a node's status, and on its disk. */
+
+import type { GroupStatus, NodeStatus } from 'gaios';
+import type { Leftover } from './leftover.ts';
+
+/** The holders that keep something by policy, however quiet the group is (docs/checkpoints.md, "Holds"). */
+const STANDING_HOLDERS = new Set([
+  'reserve',
+  'start',
+  'archive',
+  'only voter',
+  'isolation',
+  'check',
+  'replayer',
+]);
+
+/** A node asks how far these are only if the answer could free some log. So their holds count only then. */
+const ASKED_HOLDERS = new Set(['peer', 'receiver']);
+
+const holdsIn = ({ groupIdx, minChosen, checkpoints }: GroupStatus): Leftover[] => {
+  const { holds = [], stored = [] } = checkpoints ?? {};
+  const standing = holds.filter(({ holder }) => STANDING_HOLDERS.has(holder));
+  const keptFrom = Math.min(
+    (stored.at(-1)?.instanceId ?? 0) + 1,
+    ...standing.map(({ logFrom = Infinity }) => logFrom),
+  );
+  return holds
+    .filter((hold) => !standing.includes(hold))
+    .filter(
+      ({ holder, logFrom = 0 }) => !ASKED_HOLDERS.has(holder) || Math.max(logFrom, minChosen) < keptFrom,
+    )
+    .map(({ holder, nodeId, logFrom, checkpoint }) => {
+      const held = logFrom === undefined ? `a pin on the checkpoint ${checkpoint}` : 'a hold on the log';
+      const owner = nodeId === undefined ? holder : `${holder}, for node ${nodeId}`;
+      return { what: `${held} of group ${groupIdx} (${owner})`, isForReceiver: holder === 'receiver' };
+    });
+};
+
+const workIn = ({ groupIdx, pendingProposals, checkpoints }: GroupStatus): Leftover[] => {
+  const { receiving = 'idle', sending = 0, making = false } = checkpoints ?? {};
+  const work = {
+    'an incoming transfer': receiving !== 'idle',
+    'an outgoing transfer': sending > 0,
+    'a checkpoint in the making': making,
+    'a pending proposal': pendingProposals > 0,
+  };
+  return Object.entries(work).flatMap(([what, has]) => (has ? { what: `${what} in group ${groupIdx}` } : []));
+};
+
+export const leftInStatus = ({ groups, progress = [] }: NodeStatus): Leftover[] => [
+  ...groups.flatMap(holdsIn),
+  ...groups.flatMap(workIn),
+  ...progress.map(({ kind, text }) => ({ what: `a long operation (${kind})`, detail: text })),
+];
+
+/** The names of temporary files and folders begin with a dot, or end with `.new`. */
+export const leftOnDisk = (paths: readonly string[]): Leftover[] => {
+  const temporary = paths.flatMap((path) => /^.*?(?:\/\.[^/]+|\.new$)/.exec(path)?.[0] ?? []);
+  return [...new Set(temporary)].map((path) => ({ what: `the temporary folder or file ${path}` }));
+};

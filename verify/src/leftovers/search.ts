@@ -1,0 +1,88 @@
+/**
+ * Searches nodes for leftovers (docs/internals/invariants.md, "Leftovers"). Schedules and clients may keep causing new
+ * work, so there need be no moment at which a node has nothing. But all that the first look finds must be absent at some
+ * later look.
+ */
+
+import { violated } from '@gaios/testkit/internal';
+import type { Node } from 'gaios';
+import { leftInMemory, type Timer } from './inside.ts';
+import type { Leftover } from './leftover.ts';
+import { leftInStatus, leftOnDisk } from './outside.ts';
+
+/** A node that runs, and what its simulated computer knows about it. */
+export interface Searched {
+  readonly node: Node;
+  /** The files on its volume. */
+  paths(): readonly string[];
+  timers(): readonly Timer[];
+  /** Whether something outside of the node keeps it from coming to rest. It is asked once at each look into memory. */
+  isAtWork(): boolean;
+}
+
+/** Longer than the hold of a backup whose node has died. */
+const LIMIT_MS = 150_000;
+/** The default of `checkpointHoldMs`. A sender may keep log for so long if its receiver has turned to another sender. */
+const RECEIVER_HOLD_MS = 600_000;
+const WAIT_MS_MAX = 40_000;
+
+/** Each wait between two looks is longer than the last, so that looks cannot keep step with a schedule. */
+interface Pace {
+  readonly firstMs: number;
+  readonly growth: number;
+}
+
+const OUTSIDE: Pace = { firstMs: 53, growth: 1.15 };
+const INSIDE: Pace = { firstMs: 2_310, growth: 1.5 };
+
+/** Returns a function that says what `look` has found every time so far. It looks again if that is due. */
+const persisting = (look: () => Leftover[], { firstMs, growth }: Pace): ((nowMs: number) => Leftover[]) => {
+  let left: Leftover[] | undefined;
+  let [nextMs, waitMs] = [0, firstMs];
+  const wasThere = ({ what, identity }: Leftover): boolean =>
+    left?.some((each) => each.what === what && each.identity === identity) ?? true;
+  return (nowMs) => {
+    if (left !== undefined && (left.length === 0 || nowMs < nextMs)) return left;
+    [nextMs, waitMs] = [nowMs + waitMs, Math.min(waitMs * growth, WAIT_MS_MAX)];
+    return (left = look().filter(wasThere));
+  };
+};
+
+const lookInside = (searched: Searched): Leftover[] => {
+  const isAtWork = searched.isAtWork();
+  return leftInMemory(searched.node, searched.timers()).filter(
+    ({ mayServeWork }) => !(mayServeWork && isAtWork),
+  );
+};
+
+const lookOutside = (searched: Searched): Leftover[] => [
+  ...leftInStatus(searched.node.status()),
+  ...leftOnDisk(searched.paths()),
+];
+
+/**
+ * Returns a function to poll, which says whether all is gone, and throws a SimViolation if that takes too long.
+ * `looksInside` costs more time than all the rest of a short run.
+ */
+export const searchForLeftovers = (
+  nodes: readonly Searched[],
+  { looksInside, startMs }: { readonly looksInside: boolean; readonly startMs: number },
+): ((nowMs: number) => boolean) => {
+  const searches = nodes.flatMap((each) =>
+    [
+      persisting(() => lookOutside(each), OUTSIDE),
+      ...(looksInside ? [persisting(() => lookInside(each), INSIDE)] : []),
+    ].map((left) => ({ nodeId: each.node.nodeId, left })),
+  );
+  let sinceMs = startMs;
+  return (nowMs) => {
+    const all = searches.flatMap(({ nodeId, left }) => left(nowMs).map((each) => ({ nodeId, ...each })));
+    // What waits for such a hold gets its time afterwards.
+    if (all.some(({ isForReceiver }) => isForReceiver) && nowMs < startMs + RECEIVER_HOLD_MS) sinceMs = nowMs;
+    if (all.length === 0 || nowMs < sinceMs + LIMIT_MS) return all.length === 0;
+    const lines = all.map(
+      ({ nodeId, what, detail }) => `node ${nodeId} still has ${what}${detail ? `: ${detail}` : ''}`,
+    );
+    return violated('leftovers', [...new Set(lines)].join('\n'));
+  };
+};
