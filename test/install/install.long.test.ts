@@ -12,8 +12,8 @@ import { needs } from '../support/needs.ts';
 import { oldAndNewNode } from '../support/other-node.ts';
 import { freePort } from '../support/ports.ts';
 import { isFull } from '../support/share.ts';
-import { Image } from './dockerfile.ts';
 import { followGuide } from './guide.ts';
+import { Images, type Container } from './images.ts';
 import { engineCopies, exportedNames, threeNodes, typed } from './programs.ts';
 import { codeBlocks, freePorts, offerCompiledSqlite, Project, root, withoutCompiler } from './project.ts';
 
@@ -31,18 +31,6 @@ const envOf = (node: string): NodeJS.ProcessEnv => ({
   npm_config_audit: 'false',
   npm_config_prefer_offline: 'true',
 });
-
-/** The images have Node.js 26, whose npm obeys `allowScripts`. */
-const imageIn = (name: string): Image => {
-  const { path, major } = needsCompiler
-    ? oldAndNewNode()[1]
-    : { path: process.execPath, major: Number.parseInt(process.versions.node) };
-  return new Image(join(scratch, name), {
-    ...envOf(path),
-    ...(major < 26 && { npm_config_ignore_scripts: 'true' }),
-  });
-};
-const FOR_IMAGES = needsCompiler ? (['other-node'] as const) : [];
 
 beforeAll(() => {
   scratch = realpathSync(mkdtempSync(join(tmpdir(), 'gaios-install-')));
@@ -69,10 +57,54 @@ const command = (file: string, words: string): string => {
 /** The class of the README, and the programs that run it. */
 const embedded = (): string[] => [codeBlocks('README.md', 'js')[0], ...codeBlocks(EMBEDDING, 'js')];
 
-const optionsOfDockerRun = async (): Promise<Record<string, string>> => {
+/** The images have Node.js 26, whose npm obeys `allowScripts`. */
+const images = lazy(() =>
+  Images.in(join(scratch, 'images'), needsCompiler ? oldAndNewNode()[1].path : process.execPath),
+);
+const FOR_IMAGES = ['buildah', 'root', ...(needsCompiler ? (['other-node'] as const) : [])] as const;
+
+/** Builds an image with the command of the manual, and gives a container the manual's options, and a port for clients. */
+const containerOf = async (building: string, context: Project): Promise<Container> => {
+  const tag = await (await images()).build(command(DEPLOYING, building), context.folder);
   const line = command(DEPLOYING, 'docker run').replace(':7100', `:${await freePort()}`);
-  return Object.fromEntries([...line.matchAll(/-e (\w+)=(\S+)/g)].map((match) => match.slice(1)));
+  const clients = `127.0.0.1:${await freePort()}`;
+  return (await images()).container(tag, {
+    ...Object.fromEntries([...line.matchAll(/-e (\w+)=(\S+)/g)].map((match) => match.slice(1))),
+    GAIOS_CLIENTS_ADDRESS: clients,
+    GAIOS_CLIENTS: clients,
+  });
 };
+
+const outputOf = async (container: Container, line: string): Promise<string> => {
+  const running = container.exec(['sh', '-ec', line]);
+  if ((await running.exitCode) !== 0) throw new Error(`${line} failed:\n${running.stdout}${running.stderr}`);
+  return running.stdout;
+};
+
+/** Expects that the image's own command serves as user 1000, stops at SIGTERM, and keeps its data in the volume. */
+const expectServes = async (
+  container: Container,
+  write: string,
+  read: string,
+  value: string,
+): Promise<void> => {
+  expect(await outputOf(container, 'id -u; test ! -w /app')).toBe('1000\n');
+  for (const line of [`${write} >/dev/null; ${read}`, read]) {
+    const server = container.start();
+    await server.prints(/node runs/);
+    expect(await outputOf(container, line)).toBe(`${value}\n`);
+    await container.stop();
+    expect(await server.exitCode).toBe(0);
+  }
+};
+
+const expectWallet = (container: Container): Promise<void> =>
+  expectServes(
+    container,
+    `gaios call Wallet deposit '{"to": "ann", "cents": 7}'`,
+    `gaios call Wallet balance '"ann"'`,
+    '7',
+  );
 
 const clone = lazy(async () => {
   const project = new Project(join(scratch, 'clone'), env);
@@ -174,16 +206,12 @@ needs('git')(
 );
 
 needs('git', ...FOR_IMAGES)(
-  'the steps of the image serve the recipes',
+  'the image of deploy/Dockerfile serves the recipes',
   async () => {
-    const image = imageIn('image');
-    const dockerfile = readFileSync(join(root, 'deploy/Dockerfile'), 'utf8')
-      // The archive is there already.
-      .replace('COPY . .\n', '')
-      .replace('npm pack --pack-destination', `cp ${await archive()}`);
-    await image.build(dockerfile, root);
-    expect(await image.run({}).exitCode).toBe(2);
-    await image.run(await optionsOfDockerRun()).prints(/node runs/);
+    const container = await containerOf('docker build -f', await clone());
+    await expectServes(container, 'gaios map set limit 7', 'gaios map get limit', '7');
+    const withoutOptions = await (await images()).container(container.tag);
+    expect(await withoutOptions.start().exitCode).toBe(2);
   },
   LONG_MS,
 );
@@ -245,25 +273,22 @@ needs('git')(
 );
 
 needs('git', ...FOR_IMAGES)(
-  'the project of gaios init follows the guide to its second release, and starts as its Dockerfile says',
+  'the project of gaios init follows the guide to its second release, and its image serves',
   async () => {
     const project = await fromGit();
     // From a lockfile, npm would run node-gyp even for the SQLite that comes compiled.
     await project.run('npm ci');
     await followGuide(project);
 
-    const image = imageIn('own-image');
-    await image.build(readFileSync(join(project.folder, 'Dockerfile'), 'utf8'), project.folder);
+    const container = await containerOf('docker build --build-arg', project);
     const [, module] = /module=(\S+)/.exec(command(DEPLOYING, '--set module='))!;
-    await image
-      .run(await optionsOfDockerRun(), ['serve', module, '--check'])
-      .prints(/are valid[^]*release: /);
-    await image.run(await optionsOfDockerRun()).prints(/node runs/);
+    await container.start(['serve', module, '--check']).prints(/are valid[^]*release: /);
+    await expectWallet(container);
   },
   LONG_MS,
 );
 
-needs('git', 'other-node')(
+needs('git', 'other-node', ...FOR_IMAGES)(
   'on Node.js 20, a new project gets the SQLite that is compiled already, and its image gets version 13',
   async () => {
     const on20 = envOf(oldAndNewNode()[0].path);
@@ -280,9 +305,7 @@ needs('git', 'other-node')(
     await project.run('npm install');
     await expectThreeNodes(project, 'gaios/sqlite');
 
-    const image = imageIn('image-of-20');
-    await image.build(readFileSync(join(project.folder, 'Dockerfile'), 'utf8'), project.folder);
-    await image.run(await optionsOfDockerRun()).prints(/node runs/);
+    await expectWallet(await containerOf('docker build --build-arg', project));
   },
   LONG_MS,
 );
