@@ -80,9 +80,12 @@ export class Images {
 
     const programs = await lines(`for each in ${PROGRAMS}; do command -v $each; done`);
     for (const program of programs) copy(program, join('/bin', basename(program)));
-    const libraries = await lines(`ldd ${[node, ...programs].join(' ')} | grep -o '/[^ ]* (' | tr -d ' (' | sort -u`);
+    const libraries = await lines(
+      `ldd ${[node, ...programs].join(' ')} | grep -o '/[^ ]* (' | tr -d ' (' | sort -u`,
+    );
     const system = dirname(libraries.find((each) => each.endsWith('/libc.so.6'))!);
-    for (const library of [...libraries, ...LIBRARIES.split(' ').map((each) => join(system, each))]) copy(library);
+    for (const library of [...libraries, ...LIBRARIES.split(' ').map((each) => join(system, each))])
+      copy(library);
     // Node.js may find its libraries relative to its own path, so it keeps that path.
     const npm = dirname(dirname(realpathSync(join(dirname(node), 'npm'))));
     copy(node);
