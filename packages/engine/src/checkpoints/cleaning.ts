@@ -40,7 +40,7 @@ export class GroupCleaning {
    * What peers have reported. A follower hears nothing from other followers, so it asks them while there is something
    * to delete.
    */
-  readonly #told = new Map<number, { readonly identity: Identity; readonly chosenUpTo: number }>();
+  readonly #reports = new Map<number, { readonly identity: Identity; readonly chosenUpTo: number }>();
   /** The sizes of the log's stretches. Undefined until the group has a state. */
   #sizes: LogSizes | undefined;
   /**
@@ -134,7 +134,7 @@ export class GroupCleaning {
   /** Call when a peer reports how far it is. */
   heard(identity: Identity, { gid, chosenUpTo }: FactMessageOf<'Facts'>): void {
     if (this.#stopped || gid !== this.#group.view.gid || !this.#isMember(identity.nodeId)) return;
-    this.#told.set(identity.nodeId, { identity, chosenUpTo });
+    this.#reports.set(identity.nodeId, { identity, chosenUpTo });
     // A receiver that has restarted never reports that it has caught up.
     this.#holds.advance(identity.nodeId, chosenUpTo);
     if (this.#alarm.isSet) this.check();
@@ -142,7 +142,7 @@ export class GroupCleaning {
 
   /** Forgets the report of a node that has left. If it comes back, it starts anew, even within one process. */
   forget(nodeId: number): void {
-    this.#told.delete(nodeId);
+    this.#reports.delete(nodeId);
   }
 
   /** Call when more log may have become useless, or when it is time. */
@@ -232,7 +232,10 @@ export class GroupCleaning {
     return from <= Math.min(newest, this.#sizes.unmeasuredUpTo) ? from : undefined;
   }
 
-  /** Whoever has raised the count wants that log, for example to read it, and has not asked for a bound. */
+  /**
+   * The limit on the reserve's size. A user who has raised only `holdLogCount` wants that many instances, so the default of
+   * `holdLogBytes` does not apply.
+   */
   get #reserveBytes(): number {
     const { reserve } = this.#shared.logBytes;
     const { holdLogCount, holdLogBytes } = optionRows;
@@ -310,7 +313,7 @@ export class GroupCleaning {
       startedAt: time.nowMs() < this.#settledMs ? this.#startedAt : undefined,
       holds: [],
       peers: members.flatMap(({ nodeId }) => {
-        const chosenUpTo = Math.max(heard.get(nodeId) ?? 0, this.#toldBy(nodeId));
+        const chosenUpTo = Math.max(heard.get(nodeId) ?? 0, this.#reportedBy(nodeId));
         return nodeId === self.nodeId ? [] : { nodeId, chosenUpTo, isLive: heard.has(nodeId) };
       }),
     };
@@ -321,11 +324,11 @@ export class GroupCleaning {
   }
 
   /** A report counts only for the process that runs there now. Another process may have lost some of the log. */
-  #toldBy(nodeId: number): number {
-    const told = this.#told.get(nodeId);
+  #reportedBy(nodeId: number): number {
+    const report = this.#reports.get(nodeId);
     const now = this.#shared.speaker(nodeId);
-    const isSame = now?.storageId === told?.identity.storageId && now?.boot === told?.identity.boot;
-    return told !== undefined && isSame ? told.chosenUpTo : 0;
+    const isSame = now?.storageId === report?.identity.storageId && now?.boot === report?.identity.boot;
+    return report !== undefined && isSame ? report.chosenUpTo : 0;
   }
 
   #isMember(nodeId: number): boolean {

@@ -63,10 +63,10 @@ export class Gate implements SkipSource {
   get givenUp(): readonly StuckHandler[] {
     const { groupIdx, smId } = this.machine.facts;
     const own = gatesIn(this.#ledger.newest, groupIdx).filter((each) => each.smId === smId);
-    const held = this.#isHolding
+    const awaited = this.#awaitsSkip
       ? this.#overflows.filter((each) => !own.some((gate) => isSame(gate, each)))
       : [];
-    return [...own, ...held].toSorted((a, b) => comparePositions(a, b) || a.handler - b.handler);
+    return [...own, ...awaited].toSorted((a, b) => comparePositions(a, b) || a.handler - b.handler);
   }
 
   /** The stuck handlers of the entry at which the replica waits. It may never reach the others, for example after a repair. */
@@ -74,7 +74,7 @@ export class Gate implements SkipSource {
     return this.givenUp.filter(({ nonce }) => nonce === this.#stopped?.nonce);
   }
 
-  get #isHolding(): boolean {
+  get #awaitsSkip(): boolean {
     return this.machine.replica.skipping.heldBy !== undefined;
   }
 
