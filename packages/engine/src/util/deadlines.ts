@@ -3,6 +3,7 @@
  * more than the work that it guards.
  */
 
+import { sleep } from '@gaios/checkpoint';
 import { Heap, type Clock, type Timer } from '@gaios/sm-base';
 
 /** Something with a deadline. `dueMs` and `heapIndex` belong to `Deadlines`. */
@@ -83,7 +84,4 @@ export class Deadlines {
 export const delay = (
   { clock, deadlines }: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly deadlines: Deadlines },
   ms: number,
-): Promise<void> =>
-  new Promise((resolve) =>
-    deadlines.set({ dueMs: Infinity, heapIndex: -1, onDue: () => resolve() }, clock.monotonicMs() + ms),
-  );
+): Promise<void> => sleep({ nowMs: () => clock.monotonicMs(), deadlines }, ms);
