@@ -19,7 +19,7 @@ afterEach(() => ServerProcess.killAll());
 
 const LIMIT = { limitMs: 120_000 };
 const [MEMORY, ROWS, BYTES] = [1, 2, 3];
-const CREATED = 5;
+const [STALLED, CREATED] = [1, 5];
 
 interface Caller {
   readonly groupIdx: number;
@@ -53,7 +53,20 @@ const loseSite = async (folder: string, { to, env, setAway }: Destination): Prom
 
   const callers: Caller[] = [];
   const failures: unknown[] = [];
-  let isLost = false;
+  let [isLost, mayStall] = [false, false];
+  /** On a busy machine, a client may give up on the stall before it is skipped, or repeat a command after the purge. */
+  const command = async (groupIdx: number, smId: number, name: string, id: number): Promise<number> => {
+    const machine = client.machine(smId, { groupIdx });
+    const idempotencyKey = mayStall && groupIdx === STALLED ? `${name} ${id}` : undefined;
+    for (; ; await sleep(40)) {
+      try {
+        return await machine[name](id, { idempotencyKey });
+      } catch (error) {
+        if (error.facts?.reason === 'PURGED') return new Map<number, number>(await machine.all()).get(id);
+        if (idempotencyKey === undefined || error.code !== 'GROUP_STALLED') throw error;
+      }
+    }
+  };
   const load = (groupIdx: number): void => {
     for (const smId of [MEMORY, ROWS, BYTES]) {
       const answers: Caller['answers'] = [];
@@ -61,7 +74,7 @@ const loseSite = async (folder: string, { to, env, setAway }: Destination): Prom
       const call = (id: number): Promise<number> =>
         smId === BYTES
           ? askBytes(ports, `${groupIdx}/${id}`, () => isLost)
-          : (client.machine(smId, { groupIdx }) as never as { note(id): Promise<number> }).note(id);
+          : command(groupIdx, smId, 'note', id);
       const run = async (): Promise<void> => {
         for (let id = 1; ; id++, await sleep(40))
           answers.push({ note: [id, await call(id)], atMs: Date.now() });
@@ -81,7 +94,7 @@ const loseSite = async (folder: string, { to, env, setAway }: Destination): Prom
   let [purgeMs, lostMs] = [0, 0];
   const beginMs = Date.now();
   try {
-    for (const groupIdx of [0, 1]) load(groupIdx);
+    for (const groupIdx of [0, STALLED]) load(groupIdx);
     await progress();
 
     setAway(true);
@@ -91,12 +104,14 @@ const loseSite = async (folder: string, { to, env, setAway }: Destination): Prom
     await progress();
     setAway(false);
 
-    const memory = client.machine(MEMORY, { groupIdx: 1 }) as never as { nest(levels): Promise<number> };
-    const nested = memory.nest(1_000_000).catch(({ code }) => code);
-    await old.untilStatus('the stall', ({ groups }) => groups[1].state === 'stalled');
+    mayStall = true;
+    await progress();
+    const nested = command(STALLED, MEMORY, 'nest', 1_000_000).catch(({ code }) => code);
+    await old.untilStatus('the stall', ({ groups }) => groups[STALLED].state === 'stalled');
     expect(await old.admin(['machine', 'skip'])).toContain('skipped the command Memory.nest');
     expect(await nested).toBe('COMMAND_FAILED');
     await progress();
+    mayStall = false;
 
     // Each node is killed, so also the one that copies the log, and comes back with the new release.
     for (const nodeId of old.nodeIds) {
