@@ -1,8 +1,20 @@
 /** Planted leaks, and schedules that stop (docs/internals/invariants.md, "Leftovers" and "Long runs"). */
 
-import { bug, master, operations, services, type ByLeftovers, type PlantedBug } from '../bug.ts';
+import { bug, checkpoint, master, operations, services, type ByLeftovers, type PlantedBug } from '../bug.ts';
 
 const three = { voters: 3, learners: 0, spares: 0, groups: 1 } as const;
+
+/** Nodes fall behind all the time, and get checkpoints. */
+const shipping: ByLeftovers = {
+  by: 'leftovers',
+  name: 'kv',
+  given: {
+    ...three,
+    mix: 'checkpoints',
+    simulatedMs: 6_000,
+    faults: { kinds: ['leftBehind'], everyMs: 1_500 },
+  },
+};
 
 /** Long enough for the first backup and the first purge, and for 256 heartbeats. */
 const halfMinute: ByLeftovers = {
@@ -18,9 +30,36 @@ const alone: ByLeftovers = {
   given: { ...three, voters: 1, simulatedMs: 900_000, faults: false },
 };
 
+const FETCHER = checkpoint('transfer/fetcher');
 const PURGES = operations('purge/node-purges');
 
 export const leftoverBugs = {
+  // Q1
+  'offer-held-for-ever': bug('leftovers', 'the hold of an offer that is not taken never lapses', shipping, {
+    file: checkpoint('base/timeouts'),
+    find: 'offerHoldMs: 2_000,',
+    replace: 'offerHoldMs: Infinity,',
+  }),
+  'installed-checkpoint-stays-pinned': bug('leftovers', 'an installation keeps its pin', shipping, {
+    file: FETCHER,
+    find: 'this.#ready?.release();',
+    replace: '',
+  }),
+
+  // Q2
+  'transfer-never-ends': bug('leftovers', 'a receiver that has caught up does not become idle', shipping, {
+    file: FETCHER,
+    find: "groupIdx, from, id });\n    this.#state = 'idle';",
+    replace: 'groupIdx, from, id });',
+  }),
+
+  // Q3
+  'removed-checkpoint-stays': bug('leftovers', 'an old checkpoint is only renamed', shipping, {
+    file: checkpoint('store/store'),
+    find: 'if (to === goneOf(from)) await this.files.remove(to);',
+    replace: '',
+  }),
+
   // Q4
   'purge-doubles-its-timer': bug('leftovers', 'each purge starts another loop of timers', halfMinute, {
     file: PURGES,
