@@ -44,7 +44,7 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
     'checkpoint/store/fork-note',
     'checkpoint/store/writer',
     'checkpoint/transfer/staging',
-    ...inFile('checkpoint/store/store', '#scan', '#adopt', 'removeBefore', 'setDiffersAt'),
+    ...inFile('checkpoint/store/store', '#scan', '#adopt', '#removePartial', 'setDiffersAt'),
     ...inFile('engine/stores/store-folder', 'makeEmpty', 'removeCopy'),
     'engine/threads/switch',
     'services/skips/ledger-file',

@@ -81,6 +81,8 @@ interface Group {
   differsAt: number;
   forkNote?: ForkNote | undefined;
   readonly holds: Holds;
+  /** The instance of the checkpoint that an earlier process has received in part; 0 if that is unreadable. */
+  partialAt?: number | undefined;
   /** The last removal of the side folder of a transfer. Never rejects. */
   clearing?: Promise<void>;
 }
@@ -95,7 +97,10 @@ interface StoreInternals {
   readonly groups: () => number[];
   /** Moves a sound or damaged checkpoint from this folder to `set-aside-gid-<suffix>`. */
   readonly moveAside: (groupIdx: number, folder: string, suffix: string) => Promise<void>;
-  /** The paths of those folders. Whoever deletes one takes it out. */
+  readonly partialAt: (groupIdx: number) => Group['partialAt'];
+  /** Removes the checkpoint that was being received. */
+  readonly removePartial: (groupIdx: number) => Promise<void>;
+  /** The paths of the folders that were set aside. Whoever deletes one takes it out. */
   readonly setAside: Set<string>;
 }
 
@@ -127,6 +132,8 @@ export class CheckpointStore {
       groups: () => [...store.#groups.keys()],
       moveAside: (groupIdx, folder, suffix) =>
         store.#move(groupIdx, folder, join(store.#root, FOREIGN + suffix, String(groupIdx), nameOf(folder))),
+      partialAt: (groupIdx) => store.#groups.get(groupIdx)?.partialAt,
+      removePartial: (groupIdx) => store.#removePartial(groupIdx),
       setAside: store.#setAside,
     });
   }
@@ -362,15 +369,20 @@ export class CheckpointStore {
     if (older.length === checkpoints.length)
       throw new GaiosError('CHECKPOINT_NOT_FOUND', undefined, { facts: { groupIdx, id } });
     // This comes first, since a transfer may begin while the rest is being removed.
-    const clearing = this.files.remove(join(this.groupFolder(groupIdx), RECEIVING));
-    this.#group(groupIdx).clearing = clearing.catch(() => {});
+    const clearing = this.#removePartial(groupIdx);
     const [, areGone] = await Promise.all([clearing, this.#replace(older, checkpoint, 'purge')]);
     await this.removeDamaged(checkpoint);
     await this.#afterRemovals(() => this.#finishMoves(groupIdx));
     return areGone;
   }
 
-  /** Resolves when `removeBefore` no longer touches the folder into which a checkpoint is received. */
+  #removePartial(groupIdx: number): Promise<void> {
+    const clearing = this.files.remove(join(this.groupFolder(groupIdx), RECEIVING));
+    Object.assign(this.#group(groupIdx), { clearing: clearing.catch(() => {}), partialAt: undefined });
+    return clearing;
+  }
+
+  /** Resolves when no removal touches the folder into which a checkpoint is received any more. */
   async cleared(groupIdx: number): Promise<void> {
     await this.#groups.get(groupIdx)?.clearing;
   }
@@ -506,8 +518,14 @@ export class CheckpointStore {
       else if (name.startsWith(DIFFERS)) this.#noteDiffers(groupIdx, Number(name.slice(DIFFERS.length)));
       else if (name === FORK_NOTE) this.#group(groupIdx).forkNote = await readForkNote(this.files, folder);
       else if (name === MAKING || name.startsWith(GONE)) await this.files.remove(join(folder, name));
-      // `ReceivingFolder.resume` handles `.receiving`. Other names are not ours.
+      else if (name === RECEIVING) await this.#notePartial(groupIdx, join(folder, name));
+      // Other names are not ours.
     }
+  }
+
+  async #notePartial(groupIdx: number, folder: string): Promise<void> {
+    const found = await readManifest(this, folder).catch(() => undefined);
+    this.#group(groupIdx).partialAt = found?.manifest.instanceId ?? 0;
   }
 
   #noteDamaged(groupIdx: number, id: string): void {

@@ -15,7 +15,7 @@ import type { CheckpointMessageOf } from './messages.ts';
 import type { TransferOptions } from '../base/options.ts';
 import { Receiver, timesOf, type ReceiverEnd, type ReceiverPorts } from './receiver.ts';
 import { ReceivingFolder } from './staging.ts';
-import { pinFor, type Pin, type StoredCheckpoint } from '../store/store.ts';
+import { internalsOf, pinFor, type Pin, type StoredCheckpoint } from '../store/store.ts';
 import { Alarm } from '../base/time.ts';
 
 export interface FetcherPorts extends ReceiverPorts {
@@ -270,7 +270,12 @@ export class Fetcher {
 
   /** Removes a partly received checkpoint, which may be large, and which no later transfer may ever continue. */
   async #removePartial(): Promise<void> {
-    await this.#folder?.remove().catch(() => {});
+    const { store, groupIdx } = this.#ports;
+    await this.#folder?.close();
+    // A transfer that has failed at its beginning leaves files, but no `#folder`.
+    await internalsOf(store)
+      .removePartial(groupIdx)
+      .catch(() => {});
     this.#folder = undefined;
   }
 

@@ -40,6 +40,8 @@ export class GroupCheckpoints {
   #hasBegun = false;
   /** The instance of an upgrade that still has to be dealt with, or 0. */
   #upgradedAt = 0;
+  /** The instance of the checkpoint that an earlier process has received in part. */
+  #partialAt: number;
   #members: readonly number[];
   readonly #replayAgain: Alarm;
   #ended: Promise<void> | undefined;
@@ -52,6 +54,7 @@ export class GroupCheckpoints {
   ) {
     this.#shared = shared;
     this.group = group;
+    this.#partialAt = internalsOf(shared.store).partialAt(group.groupIdx) ?? Infinity;
     this.#members = group.members.map(({ nodeId }) => nodeId);
     this.#replayTo = stored.stored?.meta.chosenUpTo ?? 0;
     const replay = (this.replay = new GroupReplay(shared, group));
@@ -142,6 +145,17 @@ export class GroupCheckpoints {
     this.cleaning.executed();
     this.creation.executed();
     if (this.#upgradedAt > 0) this.#replaceOldLog();
+    if (this.group.executor.executedUpTo >= this.#partialAt) this.#removePartial();
+  }
+
+  /** The group has got past the checkpoint that was received in part, so no transfer will continue it. */
+  #removePartial(): void {
+    if (this.isLost || this.transfer.state !== 'idle') return;
+    this.#partialAt = Infinity;
+    // After a failure, the next start or purge tries again.
+    internalsOf(this.#shared.store)
+      .removePartial(this.group.groupIdx)
+      .catch(() => {});
   }
 
   /** The log up to this instance needs an older version of a machine, which the user will want to delete. */
