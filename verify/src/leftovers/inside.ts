@@ -36,6 +36,8 @@ const BOUNDS: Readonly<Record<string, number>> = {
   'Holdings.#sent': 256,
   'LinkLoss.#links[].silences': 100,
   'Replica.state.learner.checksums': 2_048,
+  // Its bound is a time: the steps of ten minutes. While a member is down, a long run tries a purge every 24 s.
+  'PurgeMember.#steps': 256,
 };
 
 const valueOf = (object: object, name: string): unknown =>
