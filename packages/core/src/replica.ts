@@ -90,7 +90,7 @@ export class Replica implements ReplicaInputs {
     this.#options = options;
     this.state = state ?? restoreState(options, stored);
     this.#out = new EffectBuffer(this.state);
-    this.#acceptor = new Acceptor(this.state, this.#out, tuning);
+    this.#acceptor = new Acceptor(this.state, this.#out, tuning, options.budget);
     this.#learner = new Learner(this.state, this.#out, tuning, {
       chain: (checksum, value) => ports.chain(checksum, value),
       concluded: (instanceId, ballot, value) => this.#concluded(instanceId, ballot, value),

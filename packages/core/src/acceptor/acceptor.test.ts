@@ -151,6 +151,12 @@ describe('accept', () => {
     expect(accept(two, b1, [2, 'dddddd'], [3, 'eeeeee']).instanceIds).toEqual([2, 3]);
     expect(accept(three, b2, [4, 'fff'], [6, 'c']).instanceIds).toEqual([4]);
   });
+
+  test('accepts beyond the window only what the node has room for', () => {
+    const limits = { ...tuning, windowInstances: 2, acceptAheadBytes: 100 };
+    acceptor = new Acceptor(s.state, s.out, limits, { admits: (_, size) => size <= 3 });
+    expect(accept(two, b1, [4, 'aa'], [5, 'bb'], [6, 'c'], [2, 'dddddd']).instanceIds).toEqual([4, 6, 2]);
+  });
 });
 
 describe('a promise', () => {

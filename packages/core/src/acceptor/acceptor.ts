@@ -7,6 +7,7 @@
 import type { Ballot } from '../protocol/ballot.ts';
 import type { InstanceValue, MessageMap, MessageOf, Reported, Speaker } from '../protocol/messages.ts';
 import type { EffectBuffer } from '../state/effect-buffer.ts';
+import type { ReplicaOptions } from '../protocol/replica-api.ts';
 import { appended } from '../util/lists.ts';
 import { sameBytes } from '../util/bytes.ts';
 import type { ReplicaState } from '../state/state.ts';
@@ -23,11 +24,18 @@ export class Acceptor {
   readonly #state: ReplicaState;
   readonly #out: EffectBuffer;
   readonly #limits: AcceptorLimits;
+  readonly #budget: ReplicaOptions['budget'];
 
-  constructor(state: ReplicaState, out: EffectBuffer, limits: AcceptorLimits) {
+  constructor(
+    state: ReplicaState,
+    out: EffectBuffer,
+    limits: AcceptorLimits,
+    budget?: ReplicaOptions['budget'],
+  ) {
     this.#state = state;
     this.#out = out;
     this.#limits = limits;
+    this.#budget = budget;
   }
 
   /** Whether this acceptor would promise to the candidate. Changes nothing. */
@@ -143,7 +151,7 @@ export class Acceptor {
     const { windowInstances, acceptAheadBytes } = this.#limits;
     if (instanceId <= learner.chosenUpTo + windowInstances || acceptAheadBytes === undefined) return true;
     const bytes = acceptor.accepted.values().reduce((sum, held) => sum + held.value.length, value.length);
-    return bytes <= acceptAheadBytes;
+    return bytes <= acceptAheadBytes && (this.#budget?.admits(instanceId, bytes) ?? true);
   }
 
   #report(from: number): { page: Reported[]; next: number } {

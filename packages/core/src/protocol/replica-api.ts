@@ -87,6 +87,11 @@ export interface ReplicaOptions {
    * have changed. Absent: the `wallMs` of the turn.
    */
   readonly timestamps?: { next(): number | undefined };
+  /**
+   * Whether the node has room for this instance, which is beyond the window. With it, the replica's accepted values would
+   * have so many bytes. Absent: only `acceptAheadBytes` limits them.
+   */
+  readonly budget?: { admits(instanceId: number, bytes: number): boolean };
   readonly ports: ReplicaPorts;
 }
 

@@ -360,7 +360,7 @@ export const optionRows = {
     min: 0,
     max: 16 * 1024 * MiB,
     reason:
-      'Like `acceptAheadInstances`, for the total size of these entries. The first `windowInstances` entries are always accepted.',
+      'Like `acceptAheadInstances`, for the total size of these entries in all groups of a node. The first `windowInstances` entries of a group are always accepted.',
   },
   pageBytes: {
     unit: 'bytes',

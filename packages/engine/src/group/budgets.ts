@@ -1,6 +1,7 @@
 /** The memory that all groups of a node share (docs/overload.md, "Memory"). */
 
 import type { NodeContext } from '../context/node-context.ts';
+import { AcceptBudget } from '../driver/accept-budget.ts';
 import { LearnBudget } from '../driver/learn-budget.ts';
 import { ByteBudget } from '../util/byte-budget.ts';
 
@@ -11,10 +12,13 @@ export interface Budgets {
   readonly execution: ByteBudget;
   /** Log on its way to peers that catch up. */
   readonly learning: LearnBudget;
+  /** Values that this node has accepted while it catches up. */
+  readonly accepting: AcceptBudget;
 }
 
 export const budgetsOf = ({ clock, deadlines, options: { tuning } }: NodeContext): Budgets => ({
   proposals: new ByteBudget(tuning.pendingBytesMax),
   execution: new ByteBudget(tuning.executeQueueBytes),
   learning: new LearnBudget({ clock, deadlines, tuning }),
+  accepting: new AcceptBudget(tuning.acceptAheadBytes),
 });

@@ -19,6 +19,7 @@ import { encodeMasterRecord } from '@gaios/master';
 import { VALUE_BYTES_MAX } from '@gaios/proto';
 import { chainChecksum } from '../adapters/checksum.ts';
 import { allocateUnsafe } from '../adapters/memory.ts';
+import type { LaggingGroup } from '../driver/accept-budget.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { Tuning } from '../api/tuning.ts';
 import { abandon } from '../api/hooks.ts';
@@ -26,7 +27,7 @@ import { isBytes } from '../requests/validate-proposal.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import type { GroupShared } from './types.ts';
 
-interface ReplicatedGroup {
+interface ReplicatedGroup extends LaggingGroup {
   readonly groupIdx: number;
   readonly bootstrap: GroupBootstrap;
   readonly tuning: Tuning;
@@ -58,6 +59,7 @@ export const replicaOptions = (group: ReplicatedGroup, shared: GroupShared): Rep
     activity: shared.driver.commits,
     damage: group.logRepair,
     timestamps: group.timestamps,
+    budget: { admits: (instanceId, bytes) => shared.budgets.accepting.admits(group, instanceId, bytes) },
     ...(followNodeId === undefined ? {} : { followNodeId }),
     ports: {
       frame: (batch) => encodeBatch(changeValueBeforePropose ? change(batch) : batch, allocateUnsafe),
