@@ -249,7 +249,7 @@ export class Schedule {
   }
 
   async #prune(gid: number): Promise<void> {
-    const { series, nodeId, clock, archiver } = this.#parts;
+    const { series, nodeId, clock, archiver, isPeerBackingUp } = this.#parts;
     const all = await this.#list(gid);
     const doomed = surplus(all, {
       keep: this.#keep,
@@ -259,7 +259,10 @@ export class Schedule {
     });
     for (const entry of doomed) await series.remove(entry);
     const oldestMs = all.find((entry) => isWhole(entry) && !doomed.has(entry))?.atMs ?? -Infinity;
-    await series.sweep((each) => each.gid === gid && (each.nodeId === nodeId || each.atMs < oldestMs));
+    // The age of a peer's unfinished backup is no proof that the peer has given it up.
+    const isLeftByPeer = async ({ atMs }: SeriesEntry): Promise<boolean> =>
+      atMs < oldestMs && !(await isPeerBackingUp());
+    await series.sweep((each) => each.gid === gid && (each.nodeId === nodeId || isLeftByPeer(each)));
     // Nothing tells a slow backup from a failed one. So each counts for as long as it would be kept. Names sort by time.
     const nameAt = (atMs: number): string => backupNameOf({ atMs, gid, nodeId: 0, isPartial: false });
     const from = nameAt(Math.max(0, this.#intervalOf(clock.wallMs()) - this.#keep + 1) * this.#everyMs);

@@ -35,7 +35,7 @@ export interface Series {
   locationOf(entry: SeriesEntry): string;
   remove(entry: SeriesEntry): Promise<void>;
   /** Removes what a killed process has left of those backups that nobody can be making any more. */
-  sweep(isAbandoned: (entry: SeriesEntry) => boolean): Promise<void>;
+  sweep(isAbandoned: (entry: SeriesEntry) => boolean | Promise<boolean>): Promise<void>;
 }
 
 /** Under this key of the option `backups`, the simulator gives what takes the place of `to`. */
@@ -85,7 +85,7 @@ const inFolder = (folder: string): Series => {
     },
     sweep: async (isAbandoned) => {
       for (const entry of entriesOf(await files.list(folder), '.part'))
-        if (isAbandoned(entry)) await files.remove(`${locationOf(entry)}.part`);
+        if (await isAbandoned(entry)) await files.remove(`${locationOf(entry)}.part`);
     },
   };
 };

@@ -13,6 +13,7 @@ const GID = 7;
 let clock: VirtualClock;
 let startMs: number;
 let shared: SeriesEntry[];
+let unfinished: Set<SeriesEntry>;
 let made: number[];
 let world: { takesMs: number; failure?: Error; isUnreachable?: boolean };
 let running: Set<Schedule>;
@@ -21,6 +22,7 @@ beforeEach(async () => {
   clock = new VirtualClock();
   await clock.advance(100 * HOUR - (clock.wallMs() % HOUR));
   startMs = clock.wallMs();
+  unfinished = new Set();
   [shared, made, world, running] = [[], [], { takesMs: MINUTE }, new Set()];
 });
 
@@ -43,7 +45,9 @@ const start = (nodeId: number, options = {}, entries = shared, archiver?) => {
       locationOf: (entry) => JSON.stringify(entry),
       remove: (entry) =>
         Promise.resolve(void (entries.includes(entry) && entries.splice(entries.indexOf(entry), 1))),
-      sweep: () => Promise.resolve(),
+      sweep: async (isAbandoned) => {
+        for (const entry of unfinished) if (await isAbandoned(entry)) unfinished.delete(entry);
+      },
     },
     isPeerBackingUp: async () => {
       // All nodes that look at this moment have begun to ask before one gets its answer.
@@ -95,6 +99,20 @@ test('the next node stands in for one that is down, and a restart makes no secon
     [1, 2, 1],
     [0, 70, 120],
   ]);
+});
+
+test("a peer's unfinished backup stays while that peer is at work, however old it is", async () => {
+  world.takesMs = 100 * HOUR;
+  const slow = start(1, { keep: 1 });
+  await clock.advance(MINUTE);
+  unfinished.add({ atMs: startMs, gid: GID, nodeId: 1, isPartial: false });
+  world.takesMs = MINUTE;
+  start(2, { keep: 1 });
+  await clock.advance(3 * HOUR);
+  expect([made.includes(2), unfinished.size]).toEqual([true, 1]);
+  slow.stop();
+  await clock.advance(HOUR);
+  expect(unfinished.size).toBe(0);
 });
 
 test('nodes with folders of their own each make all backups', async () => {
