@@ -159,15 +159,22 @@ describe('callers that leave without having named a timeout do not take the capa
     await startStore();
     const admission = new HttpAdmission(cluster.clock, () => {});
     const { share, failedLate } = await offer(() => {
-      const exchange = { isOver: false };
+      const exchange = { isNew: true, hasLeft: false };
       const closed = sleep(PATIENCE_MS).then(() => {
-        exchange.isOver = true;
+        exchange.hasLeft = true;
         throw new Error('closed');
       });
-      return Promise.race([admission.run('0', exchange, () => cluster.node(1).propose(0, VALUE, 1)), closed]);
+      return Promise.race([
+        admission.run('0', 10_000, exchange, () => cluster.node(1).propose(0, VALUE, 1)),
+        closed,
+      ]);
     });
     expect(share).toBeGreaterThan(0.6);
     expect(failedLate).toBe(0);
+    // What the port has learned from them does not apply to callers that name a longer timeout.
+    const propose = () => cluster.node(1).propose(0, VALUE, 1, { timeoutMs: 60_000 });
+    const patient = () => admission.run('0', 60_000, { isNew: false, hasLeft: false }, propose);
+    expect(await offer(patient)).toMatchObject({ refused: 0, others: 0 });
   });
 });
 

@@ -36,7 +36,7 @@ export interface HttpApiParts {
   readonly openApi: OpenApiOptions;
   readonly buffers: Buffers;
   readonly sockets: Sockets;
-  readonly clock: Pick<Clock, 'setTimer' | 'monotonicMs'>;
+  readonly clock: Pick<Clock, 'setTimer' | 'monotonicMs' | 'defer'>;
   /** For requests that name none. */
   readonly timeoutMs: number;
 }
@@ -70,6 +70,7 @@ export class HttpApi {
   async respond(request: IncomingMessage, response: ServerResponse, url: string): Promise<void> {
     try {
       const exchange = new HttpExchange(request, response, this.#parts.buffers, this.#parts.clock);
+      exchange.isNew = !this.#latest.has(request.socket);
       await this.#respond(exchange, url).catch((thrown: unknown) => exchange.fail(failureOf(thrown)));
     } catch {
       // Somebody else has answered, such as a listener for the streams of an HTTP/2 server.
@@ -152,7 +153,7 @@ export class HttpApi {
       traceparent: request.headers['traceparent'] as string | undefined,
     };
     const queue = member.kind === 'view' ? `${groupIdx}/${machine.smId}/${name}` : `${groupIdx}`;
-    const { status, value } = await this.#admission.run(queue, exchange, () => ask(call));
+    const { status, value } = await this.#admission.run(queue, target.timeoutMs, exchange, () => ask(call));
     exchange.answer(status === 'rejected' ? 422 : 200, bodyOf(resultOf(name, status, value), isStrict));
   }
 

@@ -58,6 +58,8 @@ export class HttpExchange implements Holder {
   readonly #clock: Pick<Clock, 'setTimer'>;
   #bodyBytes = 0;
   isOver = false;
+  /** Whether this is the first request of its connection. */
+  isNew = false;
 
   constructor(
     request: IncomingMessage,
@@ -72,6 +74,11 @@ export class HttpExchange implements Holder {
     response.setHeader('cache-control', 'no-store');
     response.setHeader('x-content-type-options', 'nosniff');
     response.once('close', () => this.#forget());
+  }
+
+  /** Known a moment before `isOver`. */
+  get hasLeft(): boolean {
+    return this.isOver || !this.request.socket.writable;
   }
 
   get bufferedBytes(): number {

@@ -107,6 +107,7 @@ export class ClientPort {
     const webSockets = new WebSockets(parts);
     const http = new HttpApi({
       ...parts,
+      clock: ports.clock,
       list: new MachineList(this.#runtime, parts.backend),
       openApi: { path: pathOf(options), version: this.#version },
       timeoutMs: this.#runtime.options.tuning.timeoutMs,

@@ -1,5 +1,6 @@
 /** HTTP as real clients and proxies speak it. */
 
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { Agent, createServer, request, type IncomingMessage } from 'node:http';
 import { connect as dial } from 'node:net';
@@ -123,4 +124,25 @@ test('an EventSource gets a status other than 200 only if asking again would not
     status: 503,
     text: expect.stringContaining('"code":"GROUP_STALLED"'),
   });
+});
+
+test('a busy port drops the call of a connection that was closed before it was accepted', async () => {
+  const seen: unknown[] = [];
+  let letGo: (isAllowed: true) => void;
+  const authorize = ({ argument }) => {
+    seen.push(argument);
+    return argument !== 'slow' || new Promise<true>((resolve) => (letGo = resolve));
+  };
+  const clients = { address: '127.0.0.1:0', path: '/gaios', authorize };
+  const { port, caller, ask } = await serve(false, { clients });
+  const slow = ask('append', '"slow"');
+  await until('the first call waits', () => seen.includes('slow'));
+  // This process accepts nothing until the other has sent its call and left.
+  const head = 'POST /gaios/machines/1/append HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-length: 6\r\n\r\n';
+  const leave = `require('net').connect(${port}, '127.0.0.1').end(process.argv[1], () => process.exit())`;
+  execFileSync(process.execPath, ['-e', leave, `${head}"gone"`]);
+  expect((await caller()('append', '"new"')).status).toBe(200);
+  letGo(true);
+  await slow;
+  expect((await ask('entries')).text).toBe('{"result":["new","slow"]}');
 });
