@@ -1,6 +1,7 @@
 /** Writes a backup into a folder, durably, and so that only its owner can read it. */
 
 import { join, makeDurableFolder, nodeFiles, parentOf, privateFiles, withFile } from '@gaios/checkpoint';
+import { GaiosError } from '@gaios/sm-base';
 import type { BackupWriter } from './ports.ts';
 import { fillTarget } from './target.ts';
 
@@ -26,5 +27,24 @@ export const folderWriter = (root: string): BackupWriter => ({
 export const writeToFolder = <T>(path: string, write: (writer: BackupWriter) => Promise<T>): Promise<T> =>
   fillTarget(path, async (part) => {
     await makeDurableFolder(nodeFiles, parentOf(part));
-    return write(folderWriter(part));
+    const writer = folderWriter(part);
+    const written = new Set<string>();
+    const result = await write({
+      ...writer,
+      put: (name, ...rest) => {
+        written.add(name);
+        return writer.put(name, ...rest);
+      },
+      discard: (folder) => {
+        for (const name of written) if (name.startsWith(`${folder}/`)) written.delete(name);
+        return writer.discard(folder);
+      },
+    });
+    // A peer that cannot reach this node may have taken the folder for abandoned, and later files have made it anew.
+    for (const name of written) {
+      if ((await nodeFiles.stat(join(part, name))) !== undefined) continue;
+      const detail = `${part} was deleted while the backup was being written: make another backup`;
+      throw new GaiosError('CHECKPOINT_TARGET', detail, { facts: { path } });
+    }
+    return result;
   });
