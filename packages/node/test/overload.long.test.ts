@@ -158,14 +158,14 @@ describe('callers that leave without having named a timeout do not take the capa
   test('over HTTP', async () => {
     await startStore();
     const admission = new HttpAdmission(cluster.clock, () => {});
-    const { share, failedLate } = await offer(() => {
+    const { share, failedLate } = await offer((number) => {
       const exchange = { isNew: true, hasLeft: false };
       const closed = sleep(PATIENCE_MS).then(() => {
         exchange.hasLeft = true;
         throw new Error('closed');
       });
       return Promise.race([
-        admission.run('0', 10_000, exchange, () => cluster.node(1).propose(0, VALUE, 1)),
+        admission.run('0', 10_000 + number, exchange, () => cluster.node(1).propose(0, VALUE, 1)),
         closed,
       ]);
     });

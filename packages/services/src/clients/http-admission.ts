@@ -29,8 +29,9 @@ export class HttpAdmission {
 
   /** `queue` is the same for calls that wait for each other. Rejects with OVERLOADED or ABORTED, and as `call` does. */
   async run<T>(queue: string, timeoutMs: number, caller: Caller, call: () => Promise<T>): Promise<T> {
-    // Callers that leave early say nothing about those that have named another timeout.
-    const key = `${timeoutMs}/${queue}`;
+    // Callers that leave early say nothing about those that have named a much longer timeout. A gateway may pass on
+    // the time that is left, which differs for each call.
+    const key = `${Math.ceil(Math.log2(timeoutMs))}/${queue}`;
     let backlog = this.#backlogs.get(key);
     if (backlog === undefined) keepLatest(this.#backlogs, key, (backlog = new WaitEstimate()), QUEUES_MAX);
     if (caller.isNew && backlog.size > 0) {
