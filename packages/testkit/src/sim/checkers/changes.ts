@@ -243,8 +243,7 @@ const asked: Asked = {
   promote: (members, { nodeId }) => memberIn(members, nodeId)?.role === 'voter',
   demote: (members, { nodeId }) => memberIn(members, nodeId)?.role === 'learner',
   changeAddress: (members, { nodeId, address }) => memberIn(members, nodeId)?.address === address,
-  changeMembership: (members, { target }) =>
-    shapeOf(members) === shapeOf(target),
+  changeMembership: (members, { target }) => shapeOf(members) === shapeOf(target),
   takeBack: () => true,
 };
 
