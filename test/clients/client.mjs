@@ -21,23 +21,28 @@ process.on('message', (order) => orders.add(order)).on('disconnect', () => proce
 const client = await connect(address, { timeoutMs: 60_000 });
 const [map, locks, queue] = [new ReplicatedMap(client), new Locks(client), new Queue(client, 'jobs')];
 
+/** A timeout that is shorter than a fail-over, so that calls end with each outcome. */
+const SHORT_MS = 500;
+
 /** Any other error ends the process, and so fails the test. */
-const outcomeOf = (error) => {
-  if (error instanceof CallError && ['TIMEOUT', 'UNAVAILABLE', 'NO_QUORUM'].includes(error.code))
-    return error.outcome;
+const outcomeOf = (error, timeoutMs) => {
+  const codes = ['TIMEOUT', 'UNAVAILABLE', 'NO_QUORUM'];
+  // A call that has spent most of its time in a fault is refused if the rest is too little (docs/overload.md).
+  if (timeoutMs === SHORT_MS) codes.push('OVERLOADED');
+  if (error instanceof CallError && codes.includes(error.code)) return error.outcome;
   throw error;
 };
 
-/** Some deadlines are shorter than a fail-over, so that calls end with each outcome. */
 const call = async (facts, send) => {
   const id = unique();
+  const timeoutMs = pick(SHORT_MS, 20_000);
   print('call', { id, ...facts });
   try {
-    const result = await send(id, { timeoutMs: pick(500, 20_000) });
+    const result = await send(id, { timeoutMs });
     print('return', { id, result });
     return result;
   } catch (error) {
-    return print('failure', { id, outcome: outcomeOf(error) });
+    return print('failure', { id, outcome: outcomeOf(error, timeoutMs) });
   }
 };
 
