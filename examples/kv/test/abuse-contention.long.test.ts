@@ -58,3 +58,21 @@ describe('the checker finds histories that are not linearizable', () => {
     expect(verdict(call(6, Infinity, undefined, 'a'), call(2, 3, 'a'))).toBe('not-linearizable');
   });
 });
+
+test('the checker decides at once if many reads overlap a write', () => {
+  const reads = (result: string, calledAt: number, count: number) =>
+    Array.from({ length: count }, (_, at) => ({
+      result,
+      calledAt: calledAt + at,
+      returnedAt: 200 + calledAt + at,
+    }));
+  // The write is called first, but one read must come before it.
+  const calls = [
+    { write: 'a', result: '', calledAt: 1, returnedAt: 100 },
+    ...reads('', 2, 1),
+    ...reads('a', 3, 25),
+  ];
+  const { verdict, steps } = checkRegister(calls);
+  expect(verdict).toBe('linearizable');
+  expect(steps).toBeLessThan(100);
+});

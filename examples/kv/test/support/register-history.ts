@@ -22,12 +22,28 @@ export const EMPTY = '';
 /** Limit for the search in one piece, which has some hundreds of operations. */
 const STEPS_MAX = 5_000_000;
 
-const model = (initial: string): Model<string, RegisterCall> => ({
-  initial,
-  key: (state) => state,
-  step: (state, { write, result }) =>
-    result !== undefined && result !== state ? undefined : (write ?? state),
-});
+/** The value, and how many of the calls that have answered with it are not ordered yet. */
+type State = readonly [value: string, awaited: number];
+
+/**
+ * A value never comes back, so a write can only follow all other calls that have seen the value which it replaces. Without
+ * this rule, the search tries each subset of the reads that overlap a write which it has ordered too early.
+ */
+const model = (initial: string, piece: readonly RegisterCall[]): Model<State, RegisterCall> => {
+  const counts = new Map<string | undefined, number>();
+  for (const { result } of piece) counts.set(result, (counts.get(result) ?? 0) + 1);
+  const stateOf = (value: string): State => [value, counts.get(value) ?? 0];
+  return {
+    initial: stateOf(initial),
+    key: ([value]) => value,
+    step: ([value, awaited], { write, result }) => {
+      if (result !== undefined && result !== value) return undefined;
+      const left = result === undefined ? awaited : awaited - 1;
+      if (write === undefined) return [value, left];
+      return left === 0 ? stateOf(write) : undefined;
+    },
+  };
+};
 
 /** `calls` must not include refused calls. The verdict is `unknown` if a piece needs more than `STEPS_MAX` steps. */
 export const checkRegister = (
@@ -42,7 +58,7 @@ export const checkRegister = (
       calledAt: call.calledAt,
       returnedAt: call.returnedAt,
     }));
-    const checked = checkLinearizable(model(initial), entries, STEPS_MAX);
+    const checked = checkLinearizable(model(initial, piece), entries, STEPS_MAX);
     steps += checked.steps;
     if (checked.verdict !== 'linearizable') return { verdict: checked.verdict, steps, pieces: pieces.length };
     initial = piece.at(-1)?.result ?? initial;
