@@ -4,9 +4,18 @@
  */
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 
 /** A file that takes longer belongs to the long tests. */
 const QUICK_MS = 5_000;
+const REASON_CHARS_MAX = 600;
+
+/** The beginning of a file's first failure, in one line. It is repeated at the end of a log, which may be cut short. */
+const reasonOf = ({ failureMessage }) =>
+  stripVTControlCharacters(failureMessage ?? '')
+    .replaceAll(/\s+/g, ' ')
+    .trim()
+    .slice(0, REASON_CHARS_MAX);
 
 export default class SummaryReporter {
   onRunComplete(_contexts, results) {
@@ -18,7 +27,7 @@ export default class SummaryReporter {
       .map(({ fullName }) => fullName);
     const failedFiles = results.testResults
       .filter((file) => file.numFailingTests > 0 || file.testExecError !== undefined)
-      .map((file) => relative('.', file.testFilePath));
+      .map((file) => `${relative('.', file.testFilePath)} ${reasonOf(file)}`);
     const slowFiles = results.testResults
       .map(({ testFilePath, perfStats }) => ({ path: relative('.', testFilePath), ms: perfStats.runtime }))
       .filter(({ ms }) => ms > QUICK_MS);
