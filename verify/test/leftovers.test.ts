@@ -1,8 +1,9 @@
-/** The walk through a node's memory, on which the search for leftovers depends. */
+/** The search for leftovers, and the walk through a node's memory on which it depends. */
 
 import { expect, test } from '@jest/globals';
 import { contentsOf } from '../src/leftovers/contents.ts';
-import { leftOnDisk } from '../src/leftovers/outside.ts';
+import { leftInStatus, leftOnDisk } from '../src/leftovers/outside.ts';
+import { searchForLeftovers } from '../src/leftovers/search.ts';
 
 test('the walk finds tables in private and inherited fields, calls no getter, and stops at foreign objects', () => {
   class Port {
@@ -33,4 +34,25 @@ test('each temporary folder or file is named once', () => {
     '/c/0/.making',
     '/skips.json.new',
   ]);
+});
+
+const statusWith = (holder: string, gid: number) => ({
+  groups: [{ groupIdx: 1, gid, minChosen: 1, checkpoints: { holds: [{ holder, checkpoint: '7-a' }] } }],
+});
+
+test('the checkpoint of a lost log may stay pinned only until the group has a log', () => {
+  expect(leftInStatus(statusWith('lost log', 0))).toEqual([]);
+  expect(leftInStatus(statusWith('lost log', 9))).toHaveLength(1);
+  expect(leftInStatus(statusWith('reader', 0))).toHaveLength(1);
+});
+
+test('what a node holds counts only as long as its process runs', () => {
+  let isRunning = true;
+  const node = { nodeId: 4, status: () => statusWith('reader', 9) };
+  const searched = { node, isRunning: () => isRunning, paths: () => [] };
+  const isAllGone = searchForLeftovers([searched], { looksInside: false, startMs: 0 });
+  expect(isAllGone(0)).toBe(false);
+  expect(() => isAllGone(200_000)).toThrow('node 4 still has a pin on the checkpoint 7-a');
+  isRunning = false;
+  expect(isAllGone(200_000)).toBe(true);
 });

@@ -3,6 +3,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { encodeChange, encodeConcluded, type Member, type Message } from '@gaios/core';
 import { LabWatch } from '../src/lab/checker.ts';
+import { waitsForOperator } from '../src/sim/cluster-view.ts';
 import { encodeBatch, SYSTEM_SM_ID, type GroupMeta, type LogRecord, type Proposal } from '@gaios/sm-base';
 import {
   Calls,
@@ -627,4 +628,12 @@ describe('the workload', () => {
       /^reads:/,
     );
   });
+});
+
+test('a replica that lags need not lead only if all that are ahead of it wait for the operator', () => {
+  const [lagging, ahead, stalled] = [{ chosenUpTo: 3 }, { chosenUpTo: 5 }, { chosenUpTo: 5, givenUp: [{}] }];
+  expect(waitsForOperator(stalled, [stalled, ahead])).toBe(true);
+  expect(waitsForOperator(lagging, [lagging, stalled])).toBe(true);
+  expect(waitsForOperator(lagging, [lagging, stalled, ahead])).toBe(false);
+  expect(waitsForOperator(ahead, [ahead, stalled])).toBe(false);
 });

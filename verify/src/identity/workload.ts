@@ -66,7 +66,7 @@ const POLL_MS = 50;
 const checkLeftovers = async (estate: Estate, looksInside: boolean): Promise<void> => {
   const { production, clock } = estate;
   const nodes = production.flatMap(({ node, paths }) =>
-    node === undefined ? [] : { node, paths, timers: () => [], isAtWork: () => true },
+    node === undefined ? [] : { node, isRunning: () => true, paths, timers: () => [], isAtWork: () => true },
   );
   const isAllGone = searchForLeftovers(nodes, { looksInside, startMs: clock.monotonicMs() });
   while (!isAllGone(clock.monotonicMs())) await estate.pass(POLL_MS);

@@ -1,7 +1,7 @@
 /** The leftovers that only a node's memory shows: timers, pending requests, and tables beyond their bounds. */
 
 import { replicaOf } from '@gaios/machine';
-import type { Node } from 'gaios';
+import type { Node, NodeStatus } from 'gaios';
 import { contentsOf, type Held } from './contents.ts';
 import type { Leftover } from './leftover.ts';
 
@@ -19,6 +19,8 @@ const STANDING_TIMERS = new Set(
   [
     // The timer of the heap of deadlines, and what a node tells its peers.
     ['Deadlines', 'PeerLiveness', 'ClientUrls'],
+    // While the options name a node that is no member, it may be needed for a quorum.
+    ['Admission'],
     // What an option asks for: backups, the archive, purges, `checkpointEveryMs` and `balanceMasters`.
     ['Schedule', 'LogArchiver', 'NodePurges', 'CheckpointCreation', 'Wish'],
     // The end of a hold. Holds are judged by the status.
@@ -31,14 +33,18 @@ const STANDING_TIMERS = new Set(
 /** A table of a quiet node has a few entries for each peer, group or machine, unless it is listed below. */
 const ENTRIES_MAX = 64;
 
+type Bounds = Readonly<Record<string, number>>;
+
 /** The tables that keep recent history, with the bounds that the product gives them. */
-const BOUNDS: Readonly<Record<string, number>> = {
+const boundsOf = ({ groups }: NodeStatus): Bounds => ({
   'Holdings.#sent': 256,
   'LinkLoss.#links[].silences': 100,
   'Replica.state.learner.checksums': 2_048,
   // Its bound is a time: the steps of ten minutes. While a member is down, a long run tries a purge every 24 s.
   'PurgeMember.#steps': 256,
-};
+  // At most one for each instance that the log keeps, and one at each end.
+  'LogSizes.#marks': Math.max(ENTRIES_MAX, ...groups.map((each) => each.chosenUpTo - each.minChosen + 3)),
+});
 
 const valueOf = (object: object, name: string): unknown =>
   Object.getOwnPropertyDescriptor(object, name)?.value;
@@ -55,9 +61,9 @@ const isRequest = ({ object, place }: Held): boolean =>
 
 const codeOf = (callback: unknown): string => String(callback).replaceAll(/\s+/g, ' ').slice(0, 120);
 
-const leftIn = (held: Held, timers: ReadonlySet<object>): Leftover | undefined => {
+const leftIn = (held: Held, timers: ReadonlySet<object>, bounds: Bounds): Leftover | undefined => {
   const { object, place, className, size = 0 } = held;
-  const bound = BOUNDS[place] ?? ENTRIES_MAX;
+  const bound = bounds[place] ?? ENTRIES_MAX;
   if (size > bound) return { what: `more than ${bound} entries in the table ${place}`, detail: `${size}` };
   if (isRequest(held)) return { what: `a pending request in ${place}`, identity: object };
   const owner = isSetDeadline(object) && !['Object', 'Alarm'].includes(className) ? className : place;
@@ -72,9 +78,10 @@ export const leftInMemory = (node: Node, pending: readonly Timer[]): Leftover[] 
     node,
     (object, className) => FOREIGN.test(className) || 'callback' in object || isMachine(object),
   );
+  const bounds = boundsOf(node.status());
   const held = new Set(contents.map(({ object }) => object));
   return [
-    ...contents.flatMap((each) => leftIn(each, timers) ?? []),
+    ...contents.flatMap((each) => leftIn(each, timers, bounds) ?? []),
     // Such as the second of two loops, after a loop was started twice.
     ...pending
       .filter((timer) => !held.has(timer))

@@ -17,9 +17,12 @@ const STANDING_HOLDERS = new Set([
 /** A node asks how far these are only if the answer could free some log. So their holds count only then. */
 const ASKED_HOLDERS = new Set(['peer', 'receiver']);
 
-const holdsIn = ({ groupIdx, minChosen, checkpoints }: GroupStatus): Leftover[] => {
+const holdsIn = ({ groupIdx, gid, minChosen, checkpoints }: GroupStatus): Leftover[] => {
   const { holds = [], stored = [] } = checkpoints ?? {};
-  const standing = holds.filter(({ holder }) => STANDING_HOLDERS.has(holder));
+  // Only a log can tell whose the checkpoints of a lost one are, and a node that was removed meanwhile gets none.
+  const standing = holds.filter(
+    ({ holder }) => STANDING_HOLDERS.has(holder) || (holder === 'lost log' && gid === 0),
+  );
   const keptFrom = Math.min(
     (stored.at(-1)?.instanceId ?? 0) + 1,
     ...standing.map(({ logFrom = Infinity }) => logFrom),

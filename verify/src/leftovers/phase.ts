@@ -20,7 +20,8 @@ const searchedOf = ({ roster, watcher }: World, simNode: SimNode): Searched[] =>
     return isGrowing || [...watcher.logs.keys()].some(isLeftOut);
   };
   const paths = (): string[] => disk.volume?.paths() ?? [];
-  return [{ node, paths, timers: () => machineClock.timersOf(process), isAtWork }];
+  const isRunning = (): boolean => simNode.isUp && simNode.process === process;
+  return [{ node, isRunning, paths, timers: () => machineClock.timersOf(process), isAtWork }];
 };
 
 const phaseOf = (world: World, looksInside: boolean): Phase => {

@@ -13,6 +13,8 @@ import { leftInStatus, leftOnDisk } from './outside.ts';
 /** A node that runs, and what its simulated computer knows about it. */
 export interface Searched {
   readonly node: Node;
+  /** False once its process has ended, for example because the operator has stopped a node that was removed. */
+  isRunning(): boolean;
   /** The files on its volume. */
   paths(): readonly string[];
   timers(): readonly Timer[];
@@ -72,11 +74,15 @@ export const searchForLeftovers = (
     [
       persisting(() => lookOutside(each), OUTSIDE),
       ...(looksInside ? [persisting(() => lookInside(each), INSIDE)] : []),
-    ].map((left) => ({ nodeId: each.node.nodeId, left })),
+    ].map((left) => ({ searched: each, left })),
   );
   let sinceMs = startMs;
   return (nowMs) => {
-    const all = searches.flatMap(({ nodeId, left }) => left(nowMs).map((each) => ({ nodeId, ...each })));
+    const all = searches
+      .filter(({ searched }) => searched.isRunning())
+      .flatMap(({ searched, left }) =>
+        left(nowMs).map((each) => ({ nodeId: searched.node.nodeId, ...each })),
+      );
     // What waits for such a hold gets its time afterwards.
     if (all.some(({ isForReceiver }) => isForReceiver) && nowMs < startMs + RECEIVER_HOLD_MS) sinceMs = nowMs;
     if (all.length === 0 || nowMs < sinceMs + LIMIT_MS) return all.length === 0;

@@ -1,5 +1,6 @@
 /** A view of the whole cluster for the checkers of leaders and leases. No node knows as much. */
 
+import type { GroupStatus } from 'gaios';
 import type { LagSeen, ReplicaSeen } from './checkers/lag.ts';
 import type { GroupSeen, WorldSeen } from './checkers/leadership.ts';
 import { votersIn } from './cluster/roster.ts';
@@ -70,6 +71,18 @@ const isUnsettled = ({ roster, nodes }: World, statuses: Statuses, groupIdx: num
   });
 };
 
+type Standing = Partial<Pick<GroupStatus, 'givenUp' | 'condition' | 'chosenUpTo'>>;
+
+/**
+ * Whether a replica cannot lead until the operator acts. That includes one that could only learn from replicas which have
+ * given up a handler, since they let nobody learn while a skip is undecided.
+ */
+export const waitsForOperator = (own: Standing, around: readonly Standing[]): boolean => {
+  if (own.givenUp !== undefined || own.condition === 'waiting') return true;
+  const ahead = around.filter(({ chosenUpTo = 0 }) => chosenUpTo > (own.chosenUpTo ?? 0));
+  return ahead.length > 0 && ahead.every(({ givenUp }) => givenUp !== undefined);
+};
+
 const groupOf = (world: World, statuses: Statuses, groupIdx: number): GroupSeen => {
   const { nodes, watcher } = world;
   const log = watcher.logs[groupIdx];
@@ -80,12 +93,12 @@ const groupOf = (world: World, statuses: Statuses, groupIdx: number): GroupSeen 
   const sound = nodes.filter((node) => node.isSound && isMember(node));
   const mayBeLed = sound.some((centre) => {
     const around = clearTo(world, centre, sound);
-    // A replica that waits for the operator does not lead.
-    const mayLead = (): boolean => {
-      const { givenUp, condition } = statuses.ofGroup(centre, groupIdx) ?? {};
-      return givenUp === undefined && condition !== 'waiting';
-    };
-    return isMajority(world, groupIdx, around) && isFounded(around) && mayLead();
+    const statusOf = (node: SimNode): Standing => statuses.ofGroup(node, groupIdx) ?? {};
+    return (
+      isMajority(world, groupIdx, around) &&
+      isFounded(around) &&
+      !waitsForOperator(statusOf(centre), around.map(statusOf))
+    );
   });
   // A leader may also rely on nodes that are slow or whose clocks drift. It need not give way to a candidate with a
   // sound quorum.
