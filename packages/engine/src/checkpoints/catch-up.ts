@@ -46,7 +46,9 @@ export class CatchingUp {
   }
 
   get isDone(): boolean {
-    const { view, leads } = this.#group;
+    const { view, leads, isRemoved } = this.#group;
+    // The members no longer answer it.
+    if (isRemoved) return true;
     const { cleaner, logBytes, valueBytesMax } = this.#shared;
     // The sender may not know yet how far this node is. So what is still missing must be log that every node keeps.
     const within = Math.min(

@@ -102,6 +102,7 @@ export interface CheckpointedGroup {
   readonly proposals: Pick<Proposals, 'propose'>;
   readonly state: { readonly state: GroupState };
   readonly isStopped: boolean;
+  readonly isRemoved: boolean;
   /** The log that this node had on disk at its start is executed, or never will be. */
   readonly hasReplayed: boolean;
   /** The value that the group has to execute next is damaged, and nobody has it any more. */
