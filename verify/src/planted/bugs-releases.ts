@@ -339,7 +339,7 @@ export const releaseBugs = {
     'releases',
     'an adoption waits for a replica that has left its group',
     probe('removedReplica'),
-    { file: services('previous/adoption'), find: 'return !isRemoved;', replace: 'return true;' },
+    { file: services('previous/adoption'), find: 'return !isLeftOut;', replace: 'return true;' },
   ),
   'adoption-waits-for-receiver': bug(
     'releases',

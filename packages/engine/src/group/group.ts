@@ -331,6 +331,10 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
     return this.#isRemoved;
   }
 
+  get isLeftOut(): boolean {
+    return this.#isRemoved || this.membership.without !== undefined;
+  }
+
   get whyBehind(): string | undefined {
     if (this.leads || !this.leadership.isKnown) return undefined;
     const { executor, view } = this;

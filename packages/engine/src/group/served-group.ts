@@ -41,8 +41,8 @@ export interface ServedGroup {
   readonly timestamps: Pick<Timestamps, 'next'>;
 
   readonly isStopped: boolean;
-  /** This node has been removed from the group, so its replica may never learn anything more. */
-  readonly isRemoved: boolean;
+  /** This node has been removed from the group, or was never added. So its replica may never learn anything more. */
+  readonly isLeftOut: boolean;
   readonly stall: GaiosError | undefined;
   /** The error with which every call would fail now, if any. Check it before you propose or read. */
   refusal(forProposal: boolean): GaiosError | undefined;

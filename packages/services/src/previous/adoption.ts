@@ -29,10 +29,10 @@ export class AdoptingSwitches extends Switches implements ReleasedReplica {
   }
 
   get needsClasses(): boolean {
-    const { view, isRemoved } = this.machine.group;
+    const { view, isLeftOut } = this.machine.group;
     const history = this.machine.peek((replica, at) => replica.history(at)) ?? [];
-    // A removed replica may never see the adoption. Once the members have cut their logs, it can only load a checkpoint.
-    if (history.at(-1)?.release === undefined) return !isRemoved;
+    // A replica that is no member may never see the adoption. Once the members have cut their logs, it can only load a checkpoint.
+    if (history.at(-1)?.release === undefined) return !isLeftOut;
     return history.some(({ isAdoption, instanceId }) => isAdoption === true && instanceId >= view.minChosen);
   }
 

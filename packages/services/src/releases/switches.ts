@@ -184,7 +184,7 @@ export class Switches extends Rollout {
   get #pending(): Pending | undefined {
     const { replica, group } = this.machine;
     const to = this.#kept?.number ?? 0;
-    if (to <= this.#version || group.isRemoved) return undefined;
+    if (to <= this.#version || group.isLeftOut) return undefined;
     if (this.#failedTrial?.to === to && group.leads) return this.#failedTrial;
     if (replica.voidSwitch(group.groupIdx)?.to !== to) return { to, ...(this.#cost && { cost: this.#cost }) };
     return { to, error: this.#voidReason ?? 'the switch was void' };

@@ -1,4 +1,4 @@
-/** Releases in a cluster whose nodes have left some of their groups. */
+/** Releases in a cluster whose nodes are not members of all groups. */
 
 import { describe, expect, test } from '@jest/globals';
 import type { StateMachine } from '@gaios/sm-base';
@@ -44,6 +44,22 @@ describe('a replica that was removed from its group', () => {
     await cluster.until('the adoption is done', () => fleet.releases?.adoption === 'done');
     expect(fleet.errors).toEqual([]);
   });
+});
+
+// Its options name all initial groups, so it runs an empty replica of the others.
+test('a node that was added only to group 0 holds back neither an adoption nor the next release', async () => {
+  const fleet = await start({ groupCount: 2, stateMachines: asClasses(FIRST) });
+  const { cluster } = fleet;
+  await fleet.call('add', 1, { groupIdx: 1 });
+  await cluster.addNode(4);
+  await cluster.complete(cluster.node(1).addMember(0, 4, cluster.addressOf(4)));
+  await cluster.deploy(FIRST, NONE);
+  await cluster.until('the adoption is done', () => fleet.releases?.adoption === 'done');
+  await cluster.deploy(EDITED, NONE);
+  await cluster.waitForRelease();
+  expect(fleet.machine(4, 1)).not.toHaveProperty('pendingSwitch');
+  expect(await fleet.call('add', 1, { groupIdx: 1 })).toBe(11);
+  expect(fleet.errors).toEqual([]);
 });
 
 test('a release says why it cannot reach a voter that has left group 0', async () => {
