@@ -42,6 +42,8 @@ const boundsOf = ({ groups }: NodeStatus): Bounds => ({
   'Replica.state.learner.checksums': 2_048,
   // Its bound is a time: the steps of ten minutes. While a member is down, a long run tries a purge every 24 s.
   'PurgeMember.#steps': 256,
+  // At most one for each event that is kept, and one more. A long run keeps up to 200.
+  'EventTimes.#marks': 201,
   // At most one for each instance that the log keeps, and one at each end.
   'LogSizes.#marks': Math.max(ENTRIES_MAX, ...groups.map((each) => each.chosenUpTo - each.minChosen + 3)),
 });
