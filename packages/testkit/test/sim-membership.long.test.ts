@@ -132,6 +132,16 @@ describe('the outcome that callers receive', () => {
     expect(() => changes.ended(1, { kind: 'failed', code: 'QUORUM_AT_RISK', done: [] })).toThrow(/proposed/);
   });
 
+  test('a proposal belongs to the open call that wants its target, although another call is later', () => {
+    const changes = begun();
+    changes.began({ ...call, id: 2, operation: { kind: 'removeMember', nodeId: 2 } });
+    changes.progress('1.1', 0, { kind: 'planned', plan: { target: [member(1), member(2)] } });
+    changes.progress('1.1', 0, { kind: 'proposing', step: 'dropVoter', fromVersion: 5 });
+    const refusal = { kind: 'failed', code: 'CHANGE_UNDER_WAY', done: [] };
+    expect(() => changes.ended(2, refusal)).not.toThrow();
+    expect(() => changes.ended(1, refusal)).toThrow(/proposed/);
+  });
+
   test('a successful change has the requested members', () => {
     const members = [member(1), member(2), member(3)];
     expect(() => begun().ended(1, { kind: 'ok', version: 6, members })).toThrow(/members are/);
