@@ -56,3 +56,18 @@ test('what a node holds counts only as long as its process runs', () => {
   isRunning = false;
   expect(isAllGone(200_000)).toBe(true);
 });
+
+test.each([
+  ['advances', 9, true],
+  ['stays', 5, false],
+])('a hold for a peer that %s', (_, later, isGone) => {
+  const hold = { holder: 'peer', nodeId: 3, logFrom: 5 };
+  const groups = [
+    { groupIdx: 0, minChosen: 1, checkpoints: { holds: [hold], stored: [{ instanceId: 20 }] } },
+  ];
+  const searched = { node: { status: () => ({ groups }) }, isRunning: () => true, paths: () => [] };
+  const isAllGone = searchForLeftovers([searched], { looksInside: false, startMs: 0 });
+  expect(isAllGone(0)).toBe(false);
+  hold.logFrom = later;
+  expect(isAllGone(1_000)).toBe(isGone);
+});

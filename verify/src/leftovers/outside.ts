@@ -35,7 +35,12 @@ const holdsIn = ({ groupIdx, gid, minChosen, checkpoints }: GroupStatus): Leftov
     .map(({ holder, nodeId, logFrom, checkpoint }) => {
       const held = logFrom === undefined ? `a pin on the checkpoint ${checkpoint}` : 'a hold on the log';
       const owner = nodeId === undefined ? holder : `${holder}, for node ${nodeId}`;
-      return { what: `${held} of group ${groupIdx} (${owner})`, isForReceiver: holder === 'receiver' };
+      // While the log grows, there is nearly always such a hold. It is a leftover only if it stays where it is.
+      const position = ASKED_HOLDERS.has(holder) ? `, from instance ${logFrom}` : '';
+      return {
+        what: `${held} of group ${groupIdx} (${owner})${position}`,
+        isForReceiver: holder === 'receiver',
+      };
     });
 };
 
