@@ -34,7 +34,7 @@ const fieldsOf = (object: object): Field[] => [
 ];
 
 /** Classes that only store entries. Their entries count as those of whoever has them. */
-const CONTAINERS = new Set(['Object', 'Heap']);
+const CONTAINERS = new Set(['Object', 'Heap', 'Queue']);
 
 /** Everything that the root leads to, nearest first. It does not look into objects for which `isForeign` holds. */
 export const contentsOf = (
