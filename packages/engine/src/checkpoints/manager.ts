@@ -19,7 +19,14 @@ import {
   type CheckpointMessage,
   type Time,
 } from '@gaios/checkpoint';
-import { hasPlace, isOfDisk, SetAsideCheckpoints, TIMEOUTS, withPin } from '@gaios/checkpoint/internal';
+import {
+  hasPlace,
+  internalsOf,
+  isOfDisk,
+  SetAsideCheckpoints,
+  TIMEOUTS,
+  withPin,
+} from '@gaios/checkpoint/internal';
 import { storedIncarnation } from '../recovery/bootstrap.ts';
 import { manifestCodec } from '@gaios/proto';
 import { systemClock } from '../adapters/system-ports.ts';
@@ -284,6 +291,15 @@ export class CheckpointManager {
     this.#begun.delete(groupIdx);
   }
 
+  /** Deletes the checkpoint that an earlier process has received in part, unless the group runs again and may continue it. */
+  removePartial(groupIdx: number): void {
+    const store = this.#shared && internalsOf(this.#shared.store);
+    if (store?.partialAt(groupIdx) === undefined) return;
+    void this.#deleting(groupIdx, () =>
+      this.#begun.has(groupIdx) ? undefined : store.removePartial(groupIdx),
+    );
+  }
+
   /** Whether the disk has any checkpoint of the group, or a part of one. Rejects with STORAGE_IO. */
   async hasFiles(groupIdx: number): Promise<boolean> {
     return this.isOn && (await this.store.files.list(this.store.groupFolder(groupIdx))).length > 0;
@@ -311,7 +327,7 @@ export class CheckpointManager {
         return await remove();
       } catch (error) {
         const triesAgain = isOfDisk(error);
-        const detail = 'the remaining files of a destroyed group could not be deleted';
+        const detail = 'the remaining files of a group that has ended on this node could not be deleted';
         if (attempt === 1 || !triesAgain)
           this.#node.telemetry.log('error', detail, { groupIdx, error, triesAgain });
         if (!triesAgain) return;

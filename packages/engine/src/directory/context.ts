@@ -31,6 +31,8 @@ export interface GroupHost {
   outlast(group: Group): Promise<void>;
   /** Deletes everything that the disk has of the group. Calls `dropped` when that is durable. */
   drop(groupIdx: number, dropped: () => void): Promise<void>;
+  /** Deletes a checkpoint of the group that an earlier process has received in part. */
+  dropPartial(groupIdx: number): void;
   /** The directory has a new entry for some group of the cluster. */
   listed(group: GroupInfo): void;
 }

@@ -174,6 +174,10 @@ export class GroupLifecycle implements GroupHost, GroupListener {
     driver.begin();
   }
 
+  dropPartial(groupIdx: number): void {
+    this.#components.checkpoints.removePartial(groupIdx);
+  }
+
   listed(group: GroupInfo): void {
     this.#components.services.listed(group);
     this.#user.groupChanged(group);

@@ -3,26 +3,27 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { CheckpointCluster } from '../../../node/test/checkpoint-cluster.ts';
 
-const SIDE = '/checkpoints/0/.receiving';
+const sideOf = (groupIdx: number) => `/checkpoints/${groupIdx}/.receiving`;
 
 let world: CheckpointCluster;
 
 afterEach(() => world.close());
 
-const hasPartial = () =>
+const hasPartial = (groupIdx = 0) =>
   world.cluster
     .volume(3)
     .paths()
-    .some((path) => path.startsWith(SIDE));
+    .some((path) => path.startsWith(sideOf(groupIdx)));
 
-const leavePartial = async (manifest: Uint8Array) => {
+const leavePartial = async (manifest: Uint8Array, groupIdx = 0) => {
+  const side = sideOf(groupIdx);
   const files = world.cluster.volume(3).open();
-  await files.makeFolder(SIDE);
-  const file = await files.open(`${SIDE}/manifest`, 'create');
+  await files.makeFolder(side);
+  const file = await files.open(`${side}/manifest`, 'create');
   await file.write(manifest, 0);
   await file.sync();
   await file.close();
-  for (const folder of [SIDE, '/checkpoints/0', '/checkpoints']) await files.syncFolder(folder);
+  for (const folder of [side, `/checkpoints/${groupIdx}`, '/checkpoints']) await files.syncFolder(folder);
 };
 
 test('a partial checkpoint stays while it may help, and goes once the log has led past it', async () => {
@@ -53,4 +54,15 @@ test('one without a whole manifest goes at the start', async () => {
   expect(hasPartial()).toBe(true);
   await world.cluster.restart(3);
   await world.cluster.until('it is gone', () => !hasPartial());
+});
+
+test('one of a group that has no log on the node goes if the node is not a member', async () => {
+  world = await CheckpointCluster.start();
+  const { cluster } = world;
+  await cluster.complete(cluster.node(1).createGroup({ groupIdx: 1, members: [1], kind: '' }));
+  await cluster.stop(3);
+  await leavePartial(new Uint8Array(3), 1);
+  expect(hasPartial(1)).toBe(true);
+  await cluster.restart(3);
+  await cluster.until('it is gone', () => !hasPartial(1));
 });

@@ -1,6 +1,8 @@
 /** Purges after a member has returned or left. */
 
+import { dirname } from 'node:path/posix';
 import { expect, test } from '@jest/globals';
+import { readFile, writeFile } from '../../../checkpoint/src/base/file-io.ts';
 import { StrictMachine } from '../../../node/src/index.ts';
 import { TestCluster } from '../../../testkit/src/cluster.ts';
 
@@ -71,10 +73,16 @@ test('a purge deletes the checkpoint of a group of which a node has no log, unle
   const cluster = await TestCluster.start({ stateMachines: () => [new Counter()] });
   const node = cluster.node(1);
   await cluster.complete(node.createGroup({ groupIdx: 1, members: [2], kind: '' }));
-  // What a crash leaves of a transfer to a node that is then removed from the group.
+  // What a crash leaves on a node that has received a checkpoint, and is then removed from the group.
+  await cluster.waitForLeaders();
+  const { id } = await cluster.complete(cluster.node(2).checkpoint(1));
   await cluster.stop(3);
-  const files = cluster.volume(3).open();
-  await files.makeFolder('/checkpoints/1/.receiving');
+  const [from, to] = [cluster.volume(2).open(), cluster.volume(3).open()];
+  for (const path of cluster.volume(2).paths()) {
+    if (!path.startsWith(`/checkpoints/1/${id}/`) || (await from.stat(path))?.kind !== 'file') continue;
+    await to.makeFolder(dirname(path));
+    await writeFile(to, path, await readFile(from, path, 1 << 20));
+  }
   await cluster.restart(3);
   const remains = async () => {
     await cluster.stop(3);
@@ -85,7 +93,7 @@ test('a purge deletes the checkpoint of a group of which a node has no log, unle
 
   await cluster.stop(2);
   await expect(cluster.complete(node.purge(), 120_000)).rejects.toMatchObject({ code: 'PURGE_INCOMPLETE' });
-  expect(await remains()).toEqual(['.receiving']);
+  expect(await remains()).toEqual([id]);
   await cluster.restart(2);
   await cluster.advance(1_000);
   expect(await cluster.complete(node.purge())).toEqual({ nodeIds: [1, 2, 3] });
