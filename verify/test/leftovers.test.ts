@@ -71,3 +71,14 @@ test.each([
   hold.logFrom = later;
   expect(isAllGone(1_000)).toBe(isGone);
 });
+
+test.each([
+  ['asking', true, 0],
+  ['waiting', true, 0],
+  ['waiting', false, 1],
+  ['receiving', true, 1],
+  ['catching-up', true, 1],
+])('a fetcher that is %s, with a replica that is left out: %s', (receiving, isLeftOut, count) => {
+  const groups = [{ groupIdx: 0, checkpoints: { receiving } }];
+  expect(leftInStatus({ groups }, () => isLeftOut)).toHaveLength(count);
+});

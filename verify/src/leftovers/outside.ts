@@ -44,10 +44,17 @@ const holdsIn = ({ groupIdx, gid, minChosen, checkpoints }: GroupStatus): Leftov
     });
 };
 
-const workIn = ({ groupIdx, pendingProposals, checkpoints }: GroupStatus): Leftover[] => {
+type IsLeftOut = (groupIdx: number) => boolean;
+
+const workIn = (
+  { groupIdx, pendingProposals, checkpoints }: GroupStatus,
+  isLeftOut?: IsLeftOut,
+): Leftover[] => {
   const { receiving = 'idle', sending = 0, making = false } = checkpoints ?? {};
+  // A removed replica that lacks its state keeps asking for it, in case it is added again. No member answers.
+  const asksInVain = (receiving === 'asking' || receiving === 'waiting') && isLeftOut?.(groupIdx) === true;
   const work = {
-    'an incoming transfer': receiving !== 'idle',
+    'an incoming transfer': receiving !== 'idle' && !asksInVain,
     'an outgoing transfer': sending > 0,
     'a checkpoint in the making': making,
     'a pending proposal': pendingProposals > 0,
@@ -55,9 +62,9 @@ const workIn = ({ groupIdx, pendingProposals, checkpoints }: GroupStatus): Lefto
   return Object.entries(work).flatMap(([what, has]) => (has ? { what: `${what} in group ${groupIdx}` } : []));
 };
 
-export const leftInStatus = ({ groups, progress = [] }: NodeStatus): Leftover[] => [
+export const leftInStatus = ({ groups, progress = [] }: NodeStatus, isLeftOut?: IsLeftOut): Leftover[] => [
   ...groups.flatMap(holdsIn),
-  ...groups.flatMap(workIn),
+  ...groups.flatMap((group) => workIn(group, isLeftOut)),
   ...progress.map(({ kind, text }) => ({ what: `a long operation (${kind})`, detail: text })),
 ];
 

@@ -21,7 +21,7 @@ const searchedOf = ({ roster, watcher }: World, simNode: SimNode): Searched[] =>
   };
   const paths = (): string[] => disk.volume?.paths() ?? [];
   const isRunning = (): boolean => simNode.isUp && simNode.process === process;
-  return [{ node, isRunning, paths, timers: () => machineClock.timersOf(process), isAtWork }];
+  return [{ node, isRunning, paths, timers: () => machineClock.timersOf(process), isAtWork, isLeftOut }];
 };
 
 const phaseOf = (world: World, looksInside: boolean): Phase => {

@@ -20,6 +20,8 @@ export interface Searched {
   timers(): readonly Timer[];
   /** Whether something outside of the node keeps it from coming to rest. It is asked once at each look into memory. */
   isAtWork(): boolean;
+  /** Whether it runs a group in which it has no part. */
+  readonly isLeftOut?: (groupIdx: number) => boolean;
 }
 
 /** Longer than the hold of a backup whose node has died. */
@@ -58,7 +60,7 @@ const lookInside = (searched: Searched): Leftover[] => {
 };
 
 const lookOutside = (searched: Searched): Leftover[] => [
-  ...leftInStatus(searched.node.status()),
+  ...leftInStatus(searched.node.status(), searched.isLeftOut),
   ...leftOnDisk(searched.paths()),
 ];
 
