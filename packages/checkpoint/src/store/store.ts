@@ -81,7 +81,7 @@ interface Group {
   differsAt: number;
   forkNote?: ForkNote | undefined;
   readonly holds: Holds;
-  /** The instance of the checkpoint that an earlier process has received in part; 0 if that is unreadable. */
+  /** The instance of the checkpoint that an earlier process has received in part. 0: the part is of no use. */
   partialAt?: number | undefined;
   /** The last removal of the side folder of a transfer. Never rejects. */
   clearing?: Promise<void>;
@@ -100,6 +100,10 @@ interface StoreInternals {
   readonly partialAt: (groupIdx: number) => Group['partialAt'];
   /** Removes the checkpoint that was being received. */
   readonly removePartial: (groupIdx: number) => Promise<void>;
+  /** Repeats the removals and moves of the group's checkpoints that have failed. */
+  readonly finishMoves: (groupIdx: number) => Promise<void>;
+  /** Sets whom to call when `finishMoves` or `removePartial` has to be repeated. */
+  readonly onFailedRemoval: (listener: () => void) => void;
   /** The paths of the folders that were set aside. Whoever deletes one takes it out. */
   readonly setAside: Set<string>;
 }
@@ -125,6 +129,7 @@ export class CheckpointStore {
    * id.
    */
   #adopting: Promise<unknown> = Promise.resolve();
+  #onFailedRemoval = (): void => {};
 
   static {
     internalsOf = (store) => ({
@@ -134,6 +139,8 @@ export class CheckpointStore {
         store.#move(groupIdx, folder, join(store.#root, FOREIGN + suffix, String(groupIdx), nameOf(folder))),
       partialAt: (groupIdx) => store.#groups.get(groupIdx)?.partialAt,
       removePartial: (groupIdx) => store.#removePartial(groupIdx),
+      finishMoves: (groupIdx) => store.#afterRemovals(() => store.#finishMoves(groupIdx)),
+      onFailedRemoval: (listener) => void (store.#onFailedRemoval = listener),
       setAside: store.#setAside,
     });
   }
@@ -336,7 +343,7 @@ export class CheckpointStore {
     }
     this.#insert({ ...identified, groupIdx, folder });
     const pin = this.pin(groupIdx, id);
-    // The new checkpoint is valid even if older ones cannot be removed. The next start removes their remains.
+    // The new checkpoint is valid even if older ones cannot be removed.
     await this.retain(groupIdx).catch(() => {});
     return pin;
   }
@@ -378,7 +385,12 @@ export class CheckpointStore {
 
   #removePartial(groupIdx: number): Promise<void> {
     const clearing = this.files.remove(join(this.groupFolder(groupIdx), RECEIVING));
-    Object.assign(this.#group(groupIdx), { clearing: clearing.catch(() => {}), partialAt: undefined });
+    const group = this.#group(groupIdx);
+    group.partialAt = undefined;
+    group.clearing = clearing.catch(() => {
+      group.partialAt = 0;
+      this.#onFailedRemoval();
+    });
     return clearing;
   }
 
@@ -445,7 +457,9 @@ export class CheckpointStore {
 
   #afterRemovals(act: () => Promise<void>): Promise<void> {
     const done = this.#removing.then(act);
-    this.#removing = done.catch(() => {});
+    this.#removing = done.catch(() => {
+      if (this.#moves.size > 0) this.#onFailedRemoval();
+    });
     return done;
   }
 

@@ -118,6 +118,11 @@ export class GroupCheckpoints {
     );
   }
 
+  /** Whether a transfer to this group is under way, or may begin at any moment. */
+  get mayReceive(): boolean {
+    return this.isLost || this.transfer.state !== 'idle';
+  }
+
   get status(): CheckpointStatus {
     const { replayer } = this.replay;
     const comparison = this.group.audit.comparison.checkpointRounds.status;
@@ -145,17 +150,10 @@ export class GroupCheckpoints {
     this.cleaning.executed();
     this.creation.executed();
     if (this.#upgradedAt > 0) this.#replaceOldLog();
-    if (this.group.executor.executedUpTo >= this.#partialAt) this.#removePartial();
-  }
-
-  /** The group has got past the checkpoint that was received in part, so no transfer will continue it. */
-  #removePartial(): void {
-    if (this.isLost || this.transfer.state !== 'idle') return;
-    this.#partialAt = Infinity;
-    // After a failure, the next start or purge tries again.
-    internalsOf(this.#shared.store)
-      .removePartial(this.group.groupIdx)
-      .catch(() => {});
+    const { groupIdx, executor } = this.group;
+    // The group has got past the checkpoint that was received in part.
+    if (executor.executedUpTo >= this.#partialAt && this.#shared.removals.removePartial(groupIdx))
+      this.#partialAt = Infinity;
   }
 
   /** The log up to this instance needs an older version of a machine, which the user will want to delete. */

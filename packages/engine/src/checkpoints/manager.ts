@@ -19,14 +19,7 @@ import {
   type CheckpointMessage,
   type Time,
 } from '@gaios/checkpoint';
-import {
-  hasPlace,
-  internalsOf,
-  isOfDisk,
-  SetAsideCheckpoints,
-  TIMEOUTS,
-  withPin,
-} from '@gaios/checkpoint/internal';
+import { hasPlace, isOfDisk, SetAsideCheckpoints, TIMEOUTS, withPin } from '@gaios/checkpoint/internal';
 import { storedIncarnation } from '../recovery/bootstrap.ts';
 import { manifestCodec } from '@gaios/proto';
 import { systemClock } from '../adapters/system-ports.ts';
@@ -39,6 +32,7 @@ import type { CheckpointInfo, CheckpointStatus } from '../api/checkpoint-types.t
 import { GroupCheckpoints } from './group-checkpoints.ts';
 import { MachineLifecycle } from './machine-lifecycle.ts';
 import { markerOf } from './marker.ts';
+import { CheckpointRemovals } from './removals.ts';
 import { PatientFiles } from './retrying-files.ts';
 import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
 import { Semaphore } from '../util/semaphore.ts';
@@ -291,13 +285,9 @@ export class CheckpointManager {
     this.#begun.delete(groupIdx);
   }
 
-  /** Deletes the checkpoint that an earlier process has received in part, unless the group runs again and may continue it. */
+  /** Deletes the checkpoint that an earlier process has received in part, for a group that does not run here. */
   removePartial(groupIdx: number): void {
-    const store = this.#shared && internalsOf(this.#shared.store);
-    if (store?.partialAt(groupIdx) === undefined) return;
-    void this.#deleting(groupIdx, () =>
-      this.#begun.has(groupIdx) ? undefined : store.removePartial(groupIdx),
-    );
+    this.#shared?.removals.removePartial(groupIdx);
   }
 
   /** Whether the disk has any checkpoint of the group, or a part of one. Rejects with STORAGE_IO. */
@@ -452,6 +442,7 @@ export class CheckpointManager {
 
   async stop(): Promise<void> {
     this.#alarm.cancel();
+    this.#shared?.removals.stop();
     this.#setPatience(0);
     for (const groupIdx of this.#groups.keys()) this.#end(groupIdx);
     for (const groupIdx of this.#begun.keys()) this.#closeMachines(groupIdx);
@@ -515,6 +506,7 @@ export class CheckpointManager {
       random,
       telemetry,
       longOperations,
+      removals: new CheckpointRemovals(given.store, time, (idx) => this.at(idx)?.mayReceive === true),
       holdOf: (groupIdx, life) => this.holdLog?.(groupIdx, life),
       sending: tuned.includes('checkpointSendBytes')
         ? bucketOf(time, tuning.checkpointSendBytes)

@@ -28,6 +28,7 @@ import type { Telemetry } from '../api/telemetry.ts';
 import type { CheckpointInfo } from '../api/checkpoint-types.ts';
 import type { Semaphore } from '../util/semaphore.ts';
 import type { LongOperations } from '../context/long-operations.ts';
+import type { CheckpointRemovals } from './removals.ts';
 
 /** Log that is being copied elsewhere is kept as for a lagging peer, but within this share of the limit in bytes. */
 export interface LogHold {
@@ -46,6 +47,7 @@ export interface CheckpointShared {
   readonly version: string;
   readonly store: CheckpointStore;
   readonly aside: SetAsideCheckpoints;
+  readonly removals: CheckpointRemovals;
   readonly time: Time;
   readonly clock: Clock;
   readonly random: Random;
