@@ -82,3 +82,17 @@ test.each([
   const groups = [{ groupIdx: 0, checkpoints: { receiving } }];
   expect(leftInStatus({ groups }, () => isLeftOut)).toHaveLength(count);
 });
+
+test.each([
+  ['times out, and the next one follows soon', 80, true],
+  ['never ends', 0, false],
+])('a proposal that %s', (_, gapMs, isGone) => {
+  let nowMs = 0;
+  const status = () => ({
+    groups: [{ groupIdx: 0, pendingProposals: Number(nowMs % 9_080 < 9_080 - gapMs) }],
+  });
+  const searched = { node: { status }, isRunning: () => true, paths: () => [] };
+  const isAllGone = searchForLeftovers([searched], { looksInside: false, startMs: 0 });
+  while (!isAllGone(nowMs) && nowMs < 149_000) nowMs += 25;
+  expect(isAllGone(nowMs)).toBe(isGone);
+});

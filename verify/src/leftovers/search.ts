@@ -34,19 +34,24 @@ const WAIT_MS_MAX = 40_000;
 interface Pace {
   readonly firstMs: number;
   readonly growth: number;
+  /** For this long before the limit, it looks at every poll. Work that fails slowly and is retried at once leaves short gaps. */
+  readonly lastMs: number;
 }
 
-const OUTSIDE: Pace = { firstMs: 53, growth: 1.15 };
-const INSIDE: Pace = { firstMs: 2_310, growth: 1.5 };
+const OUTSIDE: Pace = { firstMs: 53, growth: 1.15, lastMs: 30_000 };
+const INSIDE: Pace = { firstMs: 2_310, growth: 1.5, lastMs: -Infinity };
+
+type Look = (nowMs: number, limitMs: number) => Leftover[];
 
 /** Returns a function that says what `look` has found every time so far. It looks again if that is due. */
-const persisting = (look: () => Leftover[], { firstMs, growth }: Pace): ((nowMs: number) => Leftover[]) => {
+const persisting = (look: () => Leftover[], { firstMs, growth, lastMs }: Pace): Look => {
   let left: Leftover[] | undefined;
   let [nextMs, waitMs] = [0, firstMs];
   const wasThere = ({ what, identity }: Leftover): boolean =>
     left?.some((each) => each.what === what && each.identity === identity) ?? true;
-  return (nowMs) => {
-    if (left !== undefined && (left.length === 0 || nowMs < nextMs)) return left;
+  return (nowMs, limitMs) => {
+    const isDue = nowMs >= Math.min(nextMs, limitMs - lastMs);
+    if (left !== undefined && (left.length === 0 || !isDue)) return left;
     [nextMs, waitMs] = [nowMs + waitMs, Math.min(waitMs * growth, WAIT_MS_MAX)];
     return (left = look().filter(wasThere));
   };
@@ -83,7 +88,7 @@ export const searchForLeftovers = (
     const all = searches
       .filter(({ searched }) => searched.isRunning())
       .flatMap(({ searched, left }) =>
-        left(nowMs).map((each) => ({ nodeId: searched.node.nodeId, ...each })),
+        left(nowMs, sinceMs + LIMIT_MS).map((each) => ({ nodeId: searched.node.nodeId, ...each })),
       );
     // What waits for such a hold gets its time afterwards.
     if (all.some(({ isForReceiver }) => isForReceiver) && nowMs < startMs + RECEIVER_HOLD_MS) sinceMs = nowMs;
