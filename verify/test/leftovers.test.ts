@@ -77,7 +77,8 @@ test.each([
   ['waiting', true, 0],
   ['waiting', false, 1],
   ['receiving', true, 1],
-  ['catching-up', true, 1],
+  ['catching-up', true, 0],
+  ['catching-up', false, 1],
 ])('a fetcher that is %s, with a replica that is left out: %s', (receiving, isLeftOut, count) => {
   const groups = [{ groupIdx: 0, checkpoints: { receiving } }];
   expect(leftInStatus({ groups }, () => isLeftOut)).toHaveLength(count);

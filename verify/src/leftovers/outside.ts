@@ -44,6 +44,9 @@ const holdsIn = ({ groupIdx, gid, minChosen, checkpoints }: GroupStatus): Leftov
     });
 };
 
+/** The states of a fetcher that only an answer of a peer can end. */
+const ASKING = new Set(['asking', 'waiting', 'catching-up']);
+
 type IsLeftOut = (groupIdx: number) => boolean;
 
 const workIn = (
@@ -51,8 +54,7 @@ const workIn = (
   isLeftOut?: IsLeftOut,
 ): Leftover[] => {
   const { receiving = 'idle', sending = 0, making = false } = checkpoints ?? {};
-  // A removed replica that lacks its state keeps asking for it, in case it is added again. No member answers.
-  const asksInVain = (receiving === 'asking' || receiving === 'waiting') && isLeftOut?.(groupIdx) === true;
+  const asksInVain = ASKING.has(receiving) && isLeftOut?.(groupIdx) === true;
   const work = {
     'an incoming transfer': receiving !== 'idle' && !asksInVain,
     'an outgoing transfer': sending > 0,
