@@ -5,6 +5,7 @@ export { impliedHolds, type LogFacts } from './retention/cleaner.ts';
 export { mayDelete, type Proof } from './retention/gate.ts';
 export { binding, heldFrom, HOLDERS, type Cause, type Hold, type Holds } from './retention/holds.ts';
 export { backdate } from './retention/policy.ts';
+export { CheckpointRemovals } from './store/removals.ts';
 export { SetAsideCheckpoints } from './store/set-aside.ts';
 export { internalsOf, isOfDisk, pinFor, withPin } from './store/store.ts';
 export type { InternalWriterOptions } from './store/writer.ts';

@@ -19,7 +19,14 @@ import {
   type CheckpointMessage,
   type Time,
 } from '@gaios/checkpoint';
-import { hasPlace, isOfDisk, SetAsideCheckpoints, TIMEOUTS, withPin } from '@gaios/checkpoint/internal';
+import {
+  CheckpointRemovals,
+  hasPlace,
+  isOfDisk,
+  SetAsideCheckpoints,
+  TIMEOUTS,
+  withPin,
+} from '@gaios/checkpoint/internal';
 import { storedIncarnation } from '../recovery/bootstrap.ts';
 import { manifestCodec } from '@gaios/proto';
 import { systemClock } from '../adapters/system-ports.ts';
@@ -32,7 +39,6 @@ import type { CheckpointInfo, CheckpointStatus } from '../api/checkpoint-types.t
 import { GroupCheckpoints } from './group-checkpoints.ts';
 import { MachineLifecycle } from './machine-lifecycle.ts';
 import { markerOf } from './marker.ts';
-import { CheckpointRemovals } from './removals.ts';
 import { PatientFiles } from './retrying-files.ts';
 import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
 import { Semaphore } from '../util/semaphore.ts';

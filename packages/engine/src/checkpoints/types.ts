@@ -14,7 +14,7 @@ import type {
   TokenBucket,
   TransferOptions,
 } from '@gaios/checkpoint';
-import type { SetAsideCheckpoints } from '@gaios/checkpoint/internal';
+import type { CheckpointRemovals, SetAsideCheckpoints } from '@gaios/checkpoint/internal';
 import type { DurabilityGate } from '../driver/durability-gate.ts';
 import type { GroupState } from '../api/types.ts';
 import type { GroupAudit } from '../audits/group-audit.ts';
@@ -28,7 +28,6 @@ import type { Telemetry } from '../api/telemetry.ts';
 import type { CheckpointInfo } from '../api/checkpoint-types.ts';
 import type { Semaphore } from '../util/semaphore.ts';
 import type { LongOperations } from '../context/long-operations.ts';
-import type { CheckpointRemovals } from './removals.ts';
 
 /** Log that is being copied elsewhere is kept as for a lagging peer, but within this share of the limit in bytes. */
 export interface LogHold {

@@ -3,8 +3,9 @@
  * as large as the state, and a quiet group does nothing that would lead to another attempt.
  */
 
-import { Alarm, type CheckpointStore, type Time } from '@gaios/checkpoint';
-import { internalsOf, TIMEOUTS } from '@gaios/checkpoint/internal';
+import { Alarm, type Time } from '../base/time.ts';
+import { TIMEOUTS } from '../base/timeouts.ts';
+import { internalsOf, type CheckpointStore } from './store.ts';
 
 export class CheckpointRemovals {
   readonly #store: ReturnType<typeof internalsOf>;
