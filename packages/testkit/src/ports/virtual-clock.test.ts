@@ -92,3 +92,18 @@ describe('VirtualClock', () => {
     await expect(clock.complete(new Promise(() => {}), 50)).rejects.toThrow('still open after 50 ms');
   });
 });
+
+it('a chain of ticks ends at the same time on each new clock', async () => {
+  const endMs = async (): Promise<number> => {
+    const clock = new VirtualClock();
+    let left = 6_000;
+    // A promise between two ticks makes the chain take one turn of the clock for each link.
+    const link = (): void => void (--left > 0 && Promise.resolve().then(() => process.nextTick(link)));
+    const beat = (): void => void clock.setTimer(1, beat);
+    clock.defer(link);
+    beat();
+    await clock.runUntil(() => left === 0, 10_000);
+    return clock.monotonicMs();
+  };
+  expect(await endMs()).toBe(await endMs());
+});

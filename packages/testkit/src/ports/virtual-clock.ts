@@ -32,6 +32,7 @@ export class VirtualClock implements Clock {
   #ready: Entry[] = [];
   #readyNext = 0;
   #half: 'timers' | 'deferred' = 'deferred';
+  #turns = 0;
 
   constructor(options: VirtualClockOptions = {}) {
     this.#nowMs = options.startMs ?? 1000;
@@ -95,8 +96,8 @@ export class VirtualClock implements Clock {
   async advance(ms: number): Promise<void> {
     const endMs = this.#nowMs + ms;
     await promiseTurn;
-    await microtasks();
-    while (this.step(endMs)) await microtasks();
+    await this.#microtasks();
+    while (this.step(endMs)) await this.#microtasks();
     this.#nowMs = endMs;
   }
 
@@ -112,13 +113,13 @@ export class VirtualClock implements Clock {
   async runUntil(condition: () => boolean, limitMs: number): Promise<boolean> {
     const endMs = this.#nowMs + limitMs;
     await promiseTurn;
-    await microtasks();
+    await this.#microtasks();
     while (!condition()) {
       if (!this.step(endMs)) {
         this.#nowMs = endMs;
         return condition();
       }
-      await microtasks();
+      await this.#microtasks();
     }
     return true;
   }
@@ -130,6 +131,16 @@ export class VirtualClock implements Clock {
     promise.then(closed, closed);
     if (!(await this.runUntil(() => !open, limitMs))) throw new Error(`still open after ${limitMs} ms`);
     return promise;
+  }
+
+  /**
+   * Resolves when all promise callbacks have run, however long their chains. A tick that one of them requests comes after
+   * all the others. An immediate would work as well, but costs ten times as much. It also lets chains of ticks end, such as
+   * those of streams. So each clock counts its own turns, or a run would depend on the runs before it.
+   */
+  #microtasks(): Promise<void> {
+    if (++this.#turns % BREATHE_EVERY === 0) return new Promise((resolve) => void immediate(resolve));
+    return new Promise((resolve) => nextTick(resolve));
   }
 
   #entry(dueMs: number, callback: () => void): Entry {
@@ -203,13 +214,3 @@ const nextTick = process.nextTick.bind(process);
 const immediate = setImmediate;
 /** After this many turns, yield to the real event loop, so that the timers of the test runner go on. */
 const BREATHE_EVERY = 4096;
-let breath = 0;
-
-/**
- * Resolves when all promise callbacks have run, however long their chains. A tick that one of them requests comes after
- * all the others. An immediate would work as well, but costs ten times as much.
- */
-function microtasks(): Promise<void> {
-  if (++breath % BREATHE_EVERY === 0) return new Promise((resolve) => void immediate(resolve));
-  return new Promise((resolve) => nextTick(resolve));
-}
