@@ -19,6 +19,8 @@ const PAUSE_MS = [200, 2_000] as const;
 const AGES_MS = [0, 0, 0, 500, 2_500];
 const TIMEOUT_MS = 20_000;
 const RETRY_MS = 1_000;
+/** The last purge may first have to wait two minutes for the hold of a backup whose node has restarted. */
+const LAST_LIMIT_MS = 120_000 + 2 * TIMEOUT_MS;
 
 /** The scenario of a workload, in a size that suits purges. */
 export const withPurges =
@@ -46,7 +48,12 @@ export class Purger {
   constructor(parts: PurgerParts) {
     this.#parts = parts;
     this.#random = new SeededRandom(parts.scenario.seed + 2).fork();
-    const last = { name: 'a purge must succeed', lacks: () => this.#lack, goOn: () => this.#purgeLast() };
+    const last = {
+      name: 'a purge must succeed',
+      limitMs: LAST_LIMIT_MS,
+      lacks: () => this.#lack,
+      goOn: () => this.#purgeLast(),
+    };
     // Without checkpoints, no purge can succeed.
     this.phases = parts.scenario.checkpoints === undefined ? [] : [last];
     // Without a directory, a purge reaches every member, and the last one excuses those that have left a group.
