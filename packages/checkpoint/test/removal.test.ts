@@ -3,7 +3,7 @@
 import { expect, jest, test } from '@jest/globals';
 import { MemoryVolume } from '@gaios/testkit';
 import { Making } from '../src/index.ts';
-import { internalsOf, SetAsideCheckpoints } from '../src/internal.ts';
+import { CheckpointRemovals, internalsOf, SetAsideCheckpoints } from '../src/internal.ts';
 import { ReceivingFolder } from '../src/transfer/staging.ts';
 import { Bytes, frozen } from './machines.ts';
 import { openStore } from './world.ts';
@@ -86,4 +86,23 @@ test('a replica that is outvoted again sets aside no further checkpoints', async
   await store.removeBefore(await make(store, 300));
   expect(aside.folders).toHaveLength(1);
   expect(await store.files.list(`${aside.folders[0]}/${first.groupIdx}`)).toEqual([first.id]);
+});
+
+test('a partial checkpoint stays for as long as a transfer may continue it', async () => {
+  const volume = new MemoryVolume();
+  const first = await openStore(volume);
+  const made = await make(first, 100);
+  const { groupIdx } = made;
+  await ReceivingFolder.begin(first, groupIdx, made);
+  const store = await openStore(volume);
+  let mayContinue = true;
+  const removals = new CheckpointRemovals(store, {}, () => mayContinue);
+  const isLeft = async () => {
+    removals.removePartial(groupIdx);
+    await store.cleared(groupIdx);
+    return (await store.files.list(store.groupFolder(groupIdx))).includes('.receiving');
+  };
+  expect(await isLeft()).toBe(true);
+  mayContinue = false;
+  expect(await isLeft()).toBe(false);
 });

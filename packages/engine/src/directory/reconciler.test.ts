@@ -176,3 +176,21 @@ test('a group that ends during a membership change is deleted only once, so that
   reconciler.reconcile(GROUP);
   expect(dropped).toEqual([GROUP]);
 });
+
+test.each([
+  ['is a member, and may continue the transfer', 'live', [1, SELF], false],
+  ['is not a member', 'live', [1, 2], true],
+  ['was a member of the destroyed group', 'destroyed', [1, SELF], true],
+])('the partial checkpoint of a node that has no log, and %s', (_name, state, nodeIds, isDeleted) => {
+  const entry = { groupIdx: GROUP, gid: 500, life: 1, state, version: 50, members: members(...nodeIds) };
+  const deleted: number[] = [];
+  new GroupReconciler({
+    nodeId: SELF,
+    stored: new Map(),
+    table: new GroupTable(),
+    directory: { get: () => entry },
+    awaitBarrier: () => {},
+    host: { dropPartial: (groupIdx: number) => deleted.push(groupIdx) },
+  } as unknown as GroupReconcilerParts).reconcile(GROUP);
+  expect(deleted).toEqual(isDeleted ? [GROUP] : []);
+});
