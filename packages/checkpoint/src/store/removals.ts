@@ -1,5 +1,5 @@
 /**
- * Deletes the parts of checkpoints that nobody needs any more, and repeats the store's removals that have failed. Each may be
+ * Deletes partial checkpoints that nobody needs any more, and repeats the store's removals that have failed. Each may be
  * as large as the state, and a quiet group does nothing that would lead to another attempt.
  */
 

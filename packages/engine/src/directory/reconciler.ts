@@ -264,8 +264,8 @@ export class GroupReconciler {
     const { groupIdx } = entry;
     const stored = this.#onDisk.get(groupIdx);
     const disk = stored === undefined ? undefined : storedIncarnation(stored);
-    // A new replica has no log until its first checkpoint is installed. A part of one is never the last copy of anything,
-    // so the directory need not be current.
+    // A new replica has no log until its first checkpoint is installed. A partial checkpoint is never the last copy of
+    // anything, so the directory need not be current.
     if (disk === undefined && this.isOver(groupIdx, entry.life)) this.#parts.host.dropPartial(groupIdx);
     const isOld = disk !== undefined && !isSameIncarnation(disk, entry);
     if (isOld && disk.life > entry.life) return;
