@@ -30,7 +30,7 @@ const withArchive = () =>
   (installing ??= (async () => {
     const project = new Project(join(scratch, 'alone'), { DENO_NO_UPDATE_CHECK: '1', DO_NOT_TRACK: '1' });
     project.write('package.json', '{ "type": "module" }');
-    await project.run(`npm install --prefer-offline --no-audit "$(node ${root}scripts/pack-client.mjs)"`);
+    await project.run(`npm install --no-audit "$(node ${root}scripts/pack-client.mjs)"`);
     return project;
   })());
 

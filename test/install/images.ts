@@ -111,7 +111,6 @@ export class Images {
     const env = {
       PATH: '/usr/local/bin:/usr/bin:/bin',
       npm_config_registry: await setting('registry'),
-      npm_config_prefer_offline: 'true',
       npm_config_audit: 'false',
       ...certificates,
     };

@@ -26,10 +26,13 @@ const DEPLOYING = 'docs/kubernetes.md';
 let scratch: string;
 let env: NodeJS.ProcessEnv;
 
+/**
+ * A user's environment on this Node.js. It leaves `prefer-offline` off, because npm would then never refresh its cached
+ * lists of versions, and would fail on a lockfile that names a later version.
+ */
 const envOf = (node: string): NodeJS.ProcessEnv => ({
   ...withoutCompiler(scratch, node),
   npm_config_audit: 'false',
-  npm_config_prefer_offline: 'true',
 });
 
 beforeAll(() => {
