@@ -62,6 +62,42 @@ describe('operations', () => {
     expect(operations.countOf('1.2', 0)).toBe(operations.count(0));
   });
 
+  describe('a machine commits the start of a batch, throws, and restarts', () => {
+    const ofMachine = (instanceId, value, more = {}) => operation(instanceId, value, { smId: 1, ...more });
+    const batch = ['a', 'b', 'c'].map((value, at) =>
+      ofMachine(at + 1, value, { result: 'executed before', state: '' }),
+    );
+    const valuesOf = (operations) => operations.history(0).map(({ value }) => value);
+    const restarted = (meanwhile = (_: Operations) => {}): Operations => {
+      const operations = proposed('a', 'b', 'c', 'd');
+      operations.failed(0, batch);
+      meanwhile(operations);
+      operations.loaded('1.2', 0, { smId: 1, instanceId: 2, state: '' });
+      return operations;
+    };
+
+    test('only what it holds enters the history, and gets its results from the next replica', () => {
+      const operations = restarted();
+      expect(valuesOf(operations)).toEqual(['a', 'b']);
+      operations.executed('1.2', ofMachine(3, 'c'));
+      for (const [at, value] of ['a', 'b', 'c'].entries())
+        operations.executed('2.1', ofMachine(at + 1, value));
+      expect(operations.history(0)).toEqual([ofMachine(1, 'a'), ofMachine(2, 'b'), ofMachine(3, 'c')]);
+    });
+
+    test('what another replica has reported meanwhile does not enter it twice', () => {
+      expect(valuesOf(restarted((all) => all.executed('2.1', ofMachine(1, 'a'))))).toEqual(['a', 'b']);
+    });
+
+    test('a shorter batch that fails later hides nothing', () => {
+      expect(valuesOf(restarted((all) => all.failed(0, batch.slice(0, 1))))).toEqual(['a', 'b']);
+    });
+
+    test('a replica that executes something else there is found', () => {
+      expect(() => restarted().executed('2.1', ofMachine(1, 'd'))).toThrow(/^history:/);
+    });
+  });
+
   test('replicas may execute the same operations in any interleaving, and again after a restart', () => {
     const operations = proposed('a', 'b');
     for (const [life, instanceId, value] of [

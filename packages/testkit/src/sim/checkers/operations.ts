@@ -54,6 +54,11 @@ interface Proposed {
 const before = (a: Place, b: Place): boolean =>
   a.instanceId === b.instanceId ? a.batchIndex < b.batchIndex : a.instanceId < b.instanceId;
 
+const comesAfter = (places: readonly Place[], place: Place): boolean => {
+  const last = places.at(-1);
+  return last === undefined || before(last, place);
+};
+
 const name = ({ groupIdx, instanceId, batchIndex }: Place): string =>
   `${groupIdx}/${instanceId}.${batchIndex}`;
 
@@ -67,6 +72,8 @@ export class Operations {
   onTyped: ((operation: ExecutedOperation) => void) | undefined;
   /** The common history of each group. */
   readonly #canonical = new Map<number, ExecutedOperation[]>();
+  /** The failed batch that reaches furthest into the log, by group. */
+  readonly #failed = new Map<number, readonly ExecutedOperation[]>();
   readonly #proposed = new Map<string, Proposed>();
   /** The values that `Machine`s have executed. Their nonces make them unique. */
   readonly #entries = new Set<string>();
@@ -118,6 +125,10 @@ export class Operations {
     this.begins(life, instanceId, smId);
     const isOf = (operation: ExecutedOperation): boolean =>
       operation.smId === smId && operation.instanceId <= instanceId;
+    for (const operation of this.#failed.get(groupIdx)?.filter(isOf) ?? []) {
+      const history = this.#historyOf(groupIdx);
+      if (comesAfter(history, operation)) this.#extend(history, operation);
+    }
     const last = this.history(groupIdx).findLast(isOf);
     if (last === undefined || state === '' || last.state === '' || last.state === state) return;
     violated(
@@ -129,8 +140,7 @@ export class Operations {
   /** `life` identifies one life of one replica. */
   executed(life: string, operation: ExecutedOperation): void {
     const { groupIdx } = operation;
-    const history = this.#canonical.get(groupIdx) ?? [];
-    this.#canonical.set(groupIdx, history);
+    const history = this.#historyOf(groupIdx);
     const index = this.#position(life, groupIdx);
     this.#progress.set(life, index + 1);
     const canonical = history[index];
@@ -138,6 +148,16 @@ export class Operations {
     this.#match(life, canonical, operation);
     // The first replica may have committed a part of a batch, and died before it reported any result.
     if (canonical.result === NO_RESULT) history[index] = operation;
+  }
+
+  /**
+   * A machine has thrown in this batch, and so has reported none of its operations. It may have committed the first ones,
+   * though. They enter the history if a machine turns out to hold them before any replica has reported them.
+   * @internal
+   */
+  failed(groupIdx: number, batch: readonly ExecutedOperation[]): void {
+    const known = this.#failed.get(groupIdx) ?? [];
+    if (batch.some((operation) => comesAfter(known, operation))) this.#failed.set(groupIdx, batch);
   }
 
   /** Number of operations in the history of a group. */
@@ -182,6 +202,12 @@ export class Operations {
     }
     this.#progress.set(life, index);
     return index;
+  }
+
+  #historyOf(groupIdx: number): ExecutedOperation[] {
+    const history = this.#canonical.get(groupIdx) ?? [];
+    this.#canonical.set(groupIdx, history);
+    return history;
   }
 
   #heldBy(life: string, smId = 0): number {

@@ -16,7 +16,7 @@ import { Calls } from '../checkers/calls.ts';
 import { Joins } from '../checkers/joins.ts';
 import { LogChecker } from '../checkers/log.ts';
 import { Masters } from '../checkers/masters.ts';
-import { NO_RESULT, Operations } from '../checkers/operations.ts';
+import { NO_RESULT, Operations, type ExecutedOperation } from '../checkers/operations.ts';
 import { checkOverlaps } from '../checkers/overlaps.ts';
 import { Progress } from '../checkers/progress.ts';
 import { Readmissions } from '../checkers/readmissions.ts';
@@ -331,13 +331,19 @@ export class Watcher {
   /** Wraps a machine before the node receives it. */
   witness(node: WatchedNode, groupIdx: number, machine: StateMachine): Recorder {
     const life = node.life;
+    const { smId } = machine;
     const recorder = new Recorder(machine, {
       before: ({ instanceId }) =>
         this.check(() => this.logs[groupIdx]?.executing(node.nodeId, node.disk.storageId, instanceId)),
       executed: (execution) => this.#executed(node, life, execution),
+      failed: (values, contexts) => {
+        const batch = contexts.map((context, at) =>
+          operationOf({ smId, value: values[at] as Uint8Array, context, state: '' }, NO_RESULT),
+        );
+        this.operations.failed(groupIdx, batch);
+      },
       loaded: (loaded) => this.#loaded(node, life, loaded),
     });
-    const { smId } = machine;
     checkOverlaps(recorder, (violation) => this.fail(violation));
     const instanceId = recorder.getCheckpointInstanceId(groupIdx);
     const state = recorder.state(groupIdx);
@@ -371,32 +377,26 @@ export class Watcher {
     this.check(() => this.operations.loaded(`${life}/${groupIdx}`, groupIdx, loaded));
   }
 
-  #executed(
-    node: WatchedNode,
-    life: string,
-    { smId, value, context, result, state }: RecordedExecution,
-  ): void {
-    const { groupIdx, instanceId, batchIndex, nowMs } = context;
+  #executed(node: WatchedNode, life: string, execution: RecordedExecution): void {
+    const { smId, value, context, result } = execution;
+    const { groupIdx, instanceId, batchIndex } = context;
     const textOf = this.operations.typed.has(smId) ? textOfReply : textOfResult;
     const text = result === EXECUTED_BEFORE ? NO_RESULT : textOf(result);
     this.tell(node.nodeId, `executes ${groupIdx}/${instanceId}.${batchIndex}: ${text}`);
     this.reads.seen(groupIdx, instanceId, this.#options.nowMs());
     this.check(() => this.logs[groupIdx]?.executed(node.nodeId, instanceId, value));
     this.check(() => this.#options.time?.executed(context, textOfValue(value)));
-    this.check(() =>
-      this.operations.executed(`${life}/${groupIdx}`, {
-        groupIdx,
-        instanceId,
-        batchIndex,
-        nowMs,
-        value: textOfValue(value),
-        result: text,
-        state,
-        smId,
-      }),
-    );
+    this.check(() => this.operations.executed(`${life}/${groupIdx}`, operationOf(execution, text)));
   }
 }
+
+const operationOf = (
+  { smId, value, context, state }: Omit<RecordedExecution, 'result'>,
+  result: string,
+): ExecutedOperation => {
+  const { groupIdx, instanceId, batchIndex, nowMs } = context;
+  return { groupIdx, instanceId, batchIndex, nowMs, value: textOfValue(value), result, state, smId };
+};
 
 /** Plans are left out, because they are long. */
 const textOfProgress = (event: NodeEvents['membershipProgress'][0]): string =>

@@ -36,6 +36,8 @@ export interface RecorderListener {
   /** Called before an operation is executed. */
   before(context: ExecuteContext): void;
   executed(execution: RecordedExecution): void;
+  /** Called instead of `executed` if the machine throws or rejects. */
+  failed(values: readonly Uint8Array[], contexts: readonly ExecuteContext[]): void;
   loaded(loaded: Loaded): void;
 }
 
@@ -144,12 +146,11 @@ export class Recorder extends StateMachine {
   execute(value: Uint8Array, context: ExecuteContext): unknown {
     this.#listener.before(context);
     this.works();
-    const result = this.inner.execute(value, context);
     const record = (done: unknown): unknown => {
       this.#record(value, context, done, true);
       return done;
     };
-    return this.#late(isPromise(result) ? result.then(record) : record(result));
+    return this.#late(this.#recording([value], [context], () => this.inner.execute(value, context), record));
   }
 
   /** Typed machines answer at once, since their services read the state between turns. */
@@ -179,7 +180,6 @@ export class Recorder extends StateMachine {
       this.#listener.before(context);
       this.works();
     }
-    const results = this.inner.executeBatch?.(values, contexts) ?? [];
     const record = (done: unknown[]): unknown[] => {
       // No states are reported here. Only the state after the whole batch is known, and replicas may cut batches
       // differently.
@@ -188,7 +188,27 @@ export class Recorder extends StateMachine {
       }
       return done;
     };
-    return isPromise(results) ? results.then(record) : record(results);
+    return this.#recording(values, contexts, () => this.inner.executeBatch?.(values, contexts) ?? [], record);
+  }
+
+  /** Executes the operations, and passes the result to `record`, or the failure to the listener. */
+  #recording<T>(
+    values: readonly Uint8Array[],
+    contexts: readonly ExecuteContext[],
+    execute: () => T | Promise<T>,
+    record: (done: T) => T,
+  ): T | Promise<T> {
+    const fail = (error: unknown): never => {
+      this.#listener.failed(values, contexts);
+      throw error;
+    };
+    let result: T | Promise<T>;
+    try {
+      result = execute();
+    } catch (error) {
+      return fail(error);
+    }
+    return isPromise(result) ? result.then(record, fail) : record(result);
   }
 
   #loaded(groupIdx: number, instanceId: number, loading: void | Promise<void>): void | Promise<void> {
