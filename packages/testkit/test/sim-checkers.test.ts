@@ -68,10 +68,10 @@ describe('operations', () => {
       ofMachine(at + 1, value, { result: 'executed before', state: '' }),
     );
     const valuesOf = (operations) => operations.history(0).map(({ value }) => value);
-    const restarted = (meanwhile = (_: Operations) => {}): Operations => {
+    const restarted = (meanwhile?: (operations: Operations) => void): Operations => {
       const operations = proposed('a', 'b', 'c', 'd');
       operations.failed(0, batch);
-      meanwhile(operations);
+      meanwhile?.(operations);
       operations.loaded('1.2', 0, { smId: 1, instanceId: 2, state: '' });
       return operations;
     };
