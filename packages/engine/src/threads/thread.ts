@@ -59,7 +59,7 @@ export class Thread {
   }
 
   call<T>(request: Request): Promise<T> {
-    if (this.#timer === undefined) this.#checkLater(0);
+    if (this.#timer === undefined) this.#checkLater();
     return this.#channel.call(request);
   }
 
@@ -92,21 +92,24 @@ export class Thread {
     for (const listener of this.onEnd) listener(error);
   }
 
-  /** `silences`: how many checks in a row have found that the worker has sent nothing. */
-  #checkLater(silences: number): void {
+  /**
+   * `silences`: how many checks in a row have found that the worker has sent nothing. `limited`: how many of them have found
+   * it at work to which the limit applies. Only those count, or the time of a slow load would end the work that follows it.
+   */
+  #checkLater(silences = 0, limited = 0): void {
     const { received } = this.#channel;
     const limitMs = this.#parts.limitMs();
     const checkMs = Math.min(CHECK_MS, limitMs / CHECKS_MIN || Infinity);
     this.#timer = systemClock.setTimer(checkMs, () => {
       this.#timer = undefined;
       if (!this.#channel.isWaiting) return;
-      if (this.#channel.received > received) return this.#checkLater(0);
+      if (this.#channel.received > received) return this.#checkLater();
       // A worker that only waits for a promise answers this.
       if (silences === 0) this.#channel.call(PING).catch(() => {});
       const { groupIdx, isLimited } = this.#activity.work;
       if (silences === REPORTED_CHECKS && groupIdx !== undefined) this.#parts.blocked(groupIdx);
-      if (isLimited && limitMs > 0 && silences * checkMs >= limitMs) this.#interrupt(limitMs);
-      this.#checkLater(silences + 1);
+      if (isLimited && limitMs > 0 && limited * checkMs >= limitMs) this.#interrupt(limitMs);
+      this.#checkLater(silences + 1, isLimited ? limited + 1 : limited);
     });
   }
 
