@@ -34,7 +34,7 @@ const prepare = async () => {
   const installed = await install({ ...options, compile: !isPacking && !isGitDependency });
   if (installed !== 0) return installed;
   announce('building the package');
-  const built = await build(options);
+  const built = await build({ ...options, check: false });
   if (built !== 0) return built;
   // It imports what has only just been installed.
   const { assemble } = await import('./assemble.mjs');

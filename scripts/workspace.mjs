@@ -144,4 +144,6 @@ const nodeHeaders = () => {
   return there ? { npm_config_nodedir: prefix } : {};
 };
 
-export const build = ({ stdout } = {}) => run(process.execPath, [tool.tsc, '-b'], {}, stdout);
+/** With `check: false`, the compiler writes the same files sooner, and leaves the check of types to the next build. */
+export const build = ({ check = true, stdout } = {}) =>
+  run(process.execPath, [tool.tsc, '-b', ...(check ? [] : ['--noCheck'])], {}, stdout);

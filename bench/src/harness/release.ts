@@ -15,8 +15,8 @@ const thisCheckout = fileURLToPath(new URL('../../..', import.meta.url));
 const run = promisify(execFile);
 
 /**
- * Resolves with the checkout. The release installs itself from its own lockfile; pnpm takes the compiled SQLite from its
- * store, where the installation of this workspace has left it.
+ * Resolves with the checkout. The release installs itself from its own lockfile. Those up to 0.4.0 compile SQLite, unless
+ * pnpm has the result in its store. Types are not checked again.
  */
 export const buildRelease = async (commit: string): Promise<string> => {
   const cache = join(thisCheckout, 'node_modules', '.cache');
@@ -31,8 +31,8 @@ export const buildRelease = async (commit: string): Promise<string> => {
     throw new Error(`the history lacks ${commit}; in a shallow clone, run git fetch --unshallow`, { cause });
   });
   await run('tar', ['-xf', archive, '-C', checkout]);
-  const script = `import { install, build } from './scripts/workspace.mjs';
-    process.exitCode = (await install()) || (await build());`;
+  const script = `import { install, runNode, tool } from './scripts/workspace.mjs';
+    process.exitCode = (await install()) || (await runNode([tool.tsc, '-b', '--noCheck']));`;
   await run(process.execPath, ['--input-type=module', '--eval', script], { cwd: checkout }).catch((cause) => {
     throw new Error(`${commit} could not be built:\n${cause.stdout}${cause.stderr}`, { cause });
   });
