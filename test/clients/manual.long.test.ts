@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { codeBlocks, Project, root } from '../install/project.ts';
-import { freePort } from '../support/ports.ts';
+import { freeDevPort, freePort } from '../support/ports.ts';
 
 const LONG_MS = 120_000;
 const folder = mkdtempSync(join(tmpdir(), 'gaios-recipes-'));
@@ -38,7 +38,7 @@ afterAll(async () => {
 test(
   'its code runs against `gaios dev` without a module, prints what it says, and ends',
   async () => {
-    const dev = project.start('node node_modules/gaios/dist/bin.js dev --port 0');
+    const dev = project.start(`node node_modules/gaios/dist/bin.js dev --port ${await freeDevPort()}`);
     const [address] = /ws:\/\/\S+/.exec(await dev.prints(/ws:\/\/\S+\n/))!;
     project.write('main.mjs', codeBlocks('docs/recipes.md', 'js').join('\n'));
     expect(await project.run(`node main.mjs ${address}`)).toBe(

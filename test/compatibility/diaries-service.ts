@@ -3,7 +3,7 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ServerProcess } from '../../packages/cli/test/server-process.ts';
-import { freePorts } from '../support/ports.ts';
+import { freeDevPort, freePorts } from '../support/ports.ts';
 import { SECRET } from './ledgers-service.ts';
 import { alone, EAGER_CLEANING, gaios, Service } from './processes.ts';
 
@@ -66,7 +66,14 @@ export const importRows = (checkout: string, project: string, { address }: Diari
 export const startCopy = async (checkout: string, project: string, ...flags: string[]) => {
   const module = join(project, 'server.mjs');
   writeFileSync(module, "export const machines = new URL('diaries-2.release', import.meta.url);");
-  const command = [join(checkout, 'packages/cli/dist/main.js'), 'dev', module, '--port', '0', ...flags];
+  const command = [
+    join(checkout, 'packages/cli/dist/main.js'),
+    'dev',
+    module,
+    '--port',
+    `${await freeDevPort()}`,
+    ...flags,
+  ];
   const dev = new ServerProcess([process.execPath, ...command, '--data-dir', join(project, 'copy')]);
   await dev.prints('GAIOS_SECRET_FILE');
   return Object.assign(dev, { address: /ws:..(\S+)/.exec(dev.out)![1] });

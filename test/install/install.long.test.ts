@@ -10,7 +10,7 @@ import { afterAll, afterEach, beforeAll, expect } from '@jest/globals';
 import { needsCompiler, sqlite12 } from '../../scripts/workspace.mjs';
 import { needs } from '../support/needs.ts';
 import { oldAndNewNode } from '../support/other-node.ts';
-import { freePort } from '../support/ports.ts';
+import { freeDevPort, freePort } from '../support/ports.ts';
 import { isFull } from '../support/share.ts';
 import { followGuide } from './guide.ts';
 import { Images, type Container } from './images.ts';
@@ -342,7 +342,7 @@ needs('git')(
     const [seats, server, client] = codeBlocks('README.md', 'js').map(await freePorts());
     folder.write('seats.mjs', seats);
     folder.write('server.mjs', server);
-    const dev = folder.start('npx --no -- gaios dev server.mjs --port 0');
+    const dev = folder.start(`npx --no -- gaios dev server.mjs --port ${await freeDevPort()}`);
     const [address] = /ws:\/\/\S+/.exec(await dev.prints(/ws:\/\/\S+\n/))!;
     folder.write('client.mjs', client.replace(/127\.0\.0\.1:\d+/, address));
     const first = folder.start('node client.mjs');

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { freePort } from '../../../test/support/ports.ts';
+import { freeDevPort, freePort } from '../../../test/support/ports.ts';
 import { connect } from '../../client/src/index.ts';
 import { until } from '../../node/test/sockets.ts';
 import { DebuggerClient } from './debugger-client.ts';
@@ -62,7 +62,7 @@ afterEach(async () => {
 });
 
 const dev = async (flags: string[], env = {}) => {
-  const args = ['dev', 'server.mjs', '--port', '0', '--data-dir', 'data'];
+  const args = ['dev', 'server.mjs', '--port', `${await freeDevPort()}`, '--data-dir', 'data'];
   project.process = new ServerProcess([GAIOS[0], ...flags, GAIOS[1], ...args], env, project.folder);
   await project.process.prints('GAIOS_SECRET_FILE');
   await client?.close();

@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, realpathSync, renameSync, symlinkSync, writeFil
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { freeDevPort } from '../../../test/support/ports.ts';
 import { until } from '../../node/test/sockets.ts';
 import { GAIOS, ServerProcess } from './server-process.ts';
 
@@ -43,7 +44,7 @@ export class DevProject {
   }
 
   async start(...args: string[]): Promise<void> {
-    this.process = this.gaios('dev', this.module, '--port', '0', ...args);
+    this.process = this.gaios('dev', this.module, '--port', `${await freeDevPort()}`, ...args);
     await this.process.prints('GAIOS_SECRET_FILE');
     [, this.address] = /ws:\/\/(\S+)/.exec(this.process.out)!;
   }

@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { freePort } from '../../../test/support/ports.ts';
+import { freeDevPort, freePort } from '../../../test/support/ports.ts';
 import { GAIOS, ServerProcess } from './server-process.ts';
 import { gaios } from './support.ts';
 
@@ -177,7 +177,10 @@ test('the module may have a copy of Gaios of its own', async () => {
 });
 
 test('dev runs three nodes, says where they are, and leaves nothing behind', async () => {
-  const dev = new ServerProcess([...GAIOS, 'dev', COUNTER, '--port', '0'], { ...env, TMPDIR: folder });
+  const dev = new ServerProcess([...GAIOS, 'dev', COUNTER, '--port', `${await freeDevPort()}`], {
+    ...env,
+    TMPDIR: folder,
+  });
   await dev.prints('GAIOS_SECRET_FILE');
   await dev.prints('{"counted":[3,');
   expect(dev.out).toMatch(/console +http:\/\/127\.0\.0\.1:\d+\/console/);
@@ -200,7 +203,7 @@ test('dev keeps its data in --data-dir', async () => {
       'dev',
       COUNTER,
       '--port',
-      '0',
+      `${await freeDevPort()}`,
       '--data-dir',
       join(folder, 'kept'),
     ]);

@@ -5,7 +5,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { freePort } from '../../../test/support/ports.ts';
+import { freeDevPort, freePort } from '../../../test/support/ports.ts';
 import { DevProject } from './dev-project.ts';
 import { GAIOS, ServerProcess } from './server-process.ts';
 
@@ -93,7 +93,7 @@ test('a copy performs no effect until it is told to, and touches neither the bac
 
 test('a copy starts from a stream, under changed code', async () => {
   project.write('machines.ts', MACHINES.replace('return this', 'return 100 + this'));
-  const line = 'exec "$0" "$1" dev server.ts --port 0 --from-backup - < backup.tar';
+  const line = `exec "$0" "$1" dev server.ts --port ${await freeDevPort()} --from-backup - < backup.tar`;
   project.process = new ServerProcess(['sh', '-c', line, ...GAIOS], {}, project.folder);
   await project.process.prints('GAIOS_SECRET_FILE');
   expect(await place(/ws:..(\S+)/.exec(project.process.out)[1])).toMatchObject({ result: 102 });
@@ -105,7 +105,15 @@ test.each([
   ['backup', 'backup/copy', 'outside the backup'],
   ['missing', 'new', 'missing'],
 ])('a copy of %s in %s is refused', async (backup, folder, message) => {
-  const process = project.gaios('dev', '--port', '0', '--from-backup', backup, '--data-dir', folder);
+  const process = project.gaios(
+    'dev',
+    '--port',
+    `${await freeDevPort()}`,
+    '--from-backup',
+    backup,
+    '--data-dir',
+    folder,
+  );
   expect(await process.ended).not.toBe(0);
   expect(process.err).toContain(message);
 });

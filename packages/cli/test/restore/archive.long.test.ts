@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { LogArchive, openArchiveStore } from '@gaios/operations/internal';
 import { systemClock } from '@gaios/engine/internal';
 import { Node } from 'gaios';
+import { freeDevPort } from '../../../../test/support/ports.ts';
 import { localAddresses } from '../../../node/test/socket-nodes.ts';
 import { until } from '../../../node/test/sockets.ts';
 import { CALL, fingerprint, logJson, moduleOf, newFolder, write } from '../log/support.ts';
@@ -452,7 +453,7 @@ test('the log of a running cluster needs the secret', async () => {
 });
 
 test('`gaios dev` starts on the data of a time', async () => {
-  const flags = ['--from-backup', to, '--at', times.b, '--port', '0'];
+  const flags = ['--from-backup', to, '--at', times.b, '--port', `${await freeDevPort()}`];
   const dev = new ServerProcess([...GAIOS, 'dev', join(project, 'server.mjs'), ...flags]);
   await dev.prints('GAIOS_SECRET_FILE');
   const answer = await fetch(`http://${/ws:\/\/(\S+)/.exec(dev.out)[1]}/machines/2/all`);
