@@ -46,6 +46,6 @@ export const start = async (node) => {
       () => print({ acknowledged: entry }),
       ({ code }) => print({ failed: code }),
     );
-    await sleep(50);
+    await sleep(200);
   }
 };

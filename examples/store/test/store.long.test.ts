@@ -30,7 +30,8 @@ const basePort = await freePorts(3 * NODE_IDS.length);
 const [peers, admins, ports] = [0, 1, 2].map((kind) =>
   NODE_IDS.map((_, at) => `127.0.0.1:${basePort + 5 * kind + at}`),
 );
-const env = { PATH: process.env['PATH'], GAIOS_SECRET_FILE: join(root, 'secret') };
+const { PATH, NODE_COMPILE_CACHE } = process.env;
+const env = { PATH, NODE_COMPILE_CACHE, GAIOS_SECRET_FILE: join(root, 'secret') };
 writeFileSync(env.GAIOS_SECRET_FILE, randomBytes(16).toString('hex'), { mode: 0o600 });
 
 const run = async (...args: string[]) => {
@@ -133,7 +134,7 @@ test('every write is applied once, while nodes are killed and groups move', asyn
   const write = async (key: string) => {
     const shard = client.stateMachine(SHARD, { key });
     let version = 0;
-    for (; !writing.signal.aborted; await sleep(250)) {
+    for (; !writing.signal.aborted; await sleep(share(500, 250))) {
       const value = randomBytes(1_000).toString('hex');
       const expected = { status: 'ok', version: ++version };
       const written = await shard.propose(encode({ key, value })).catch((error: CallError) => {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@gaios/client';
 import { freePort } from '../../../../test/support/ports.ts';
+import { share } from '../../../../test/support/share.ts';
 import { until } from '../../../node/test/sockets.ts';
 import { ServerProcess } from '../server-process.ts';
 import { gaios } from '../support.ts';
@@ -148,8 +149,8 @@ type Client = Awaited<ReturnType<typeof connect>>;
 export type Sale = [number, number];
 
 export const PRICE = 100;
-/** Keeps the callers from using up a core. */
-const PAUSE_MS = 40;
+/** Keeps the load from taking the cores that a restarting node needs. */
+export const PAUSE_MS = share(160, 40);
 
 export const tillsOf = (client: Client) =>
   GROUPS.flatMap((groupIdx) =>

@@ -9,7 +9,7 @@ import { needs } from '../../../../test/support/needs.ts';
 import { freePort } from '../../../../test/support/ports.ts';
 import { until } from '../../../node/test/sockets.ts';
 import { newFolder } from '../log/support.ts';
-import { Served } from '../releases/served.ts';
+import { PAUSE_MS, Served } from '../releases/served.ts';
 import { ServerProcess } from '../server-process.ts';
 import { gaios } from '../support.ts';
 import { askBytes, inFolder, inS3, writeSite, type Destination, type Note } from './site.ts';
@@ -76,7 +76,7 @@ const loseSite = async (folder: string, { to, env, setAway }: Destination): Prom
           ? askBytes(ports, `${groupIdx}/${id}`, () => isLost)
           : command(groupIdx, smId, 'note', id);
       const run = async (): Promise<void> => {
-        for (let id = 1; ; id++, await sleep(40))
+        for (let id = 1; ; id++, await sleep(PAUSE_MS))
           answers.push({ note: [id, await call(id)], atMs: Date.now() });
       };
       run().catch((error) => isLost || failures.push(error));
