@@ -1,13 +1,15 @@
 import inspector from 'node:inspector';
 import { availableParallelism } from 'node:os';
 
+const tier = process.env.GAIOS_TESTS ?? 'all';
+
 /** `npm test` runs the quick tests and `test:long` and `test:full` the others. Jest by itself finds both. */
 const testMatch = {
   all: ['<rootDir>/**/*.test.ts'],
   quick: ['<rootDir>/**/*.test.ts', '!**/*.long.test.ts'],
   long: ['<rootDir>/**/*.long.test.ts'],
   full: ['<rootDir>/**/*.long.test.ts'],
-}[process.env.GAIOS_TESTS ?? 'all'];
+}[tier];
 
 export default {
   // One project, because each would compile the sources that it imports anew. What concerns the workspace as a whole is
@@ -31,8 +33,8 @@ export default {
       },
     ],
   },
-  // Jest would leave one core of two idle; tests that run real processes leave enough of both.
-  maxWorkers: Math.max(2, Math.floor(availableParallelism() / 2)),
+  // Jest would leave one core of two idle. Many long tests wait for real timers, so it takes three of them to keep both busy.
+  maxWorkers: Math.max(tier === 'quick' ? 2 : 3, Math.floor(availableParallelism() / 2)),
   // On Node 20, a worker keeps the modules of every test file that it has run, some 10 MB each, and would run out of
   // memory near the end. So it is replaced when it has grown this much. Nodes that run in a worker share its heap, and at
   // a fifth of the limit they add a warning to their status.

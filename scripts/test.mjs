@@ -54,6 +54,12 @@ const step = async (title, action) => {
   return code === 0;
 };
 
+/** Runs the checks side by side, since most of them use one core. Returns the titles of those that failed. */
+const runChecks = async () => {
+  const results = await Promise.all(checks.map(([title, args]) => step(title, () => runNode(args))));
+  return checks.filter((_, at) => !results[at]).map(([title]) => title);
+};
+
 /** Runs Jest. Returns its counts, as written by its reporter (jest-summary.js). */
 const jest = async () => {
   const directory = mkdtempSync(join(tmpdir(), 'gaios-test-'));
@@ -90,10 +96,7 @@ const main = async () => {
   // The compiler uses one core, and only the tests need SQLite.
   const compiling = compileSqlite();
   const isBuilt = await step('build', build);
-  const failures = [];
-  for (const [title, args] of isBuilt ? checks : []) {
-    if (!(await step(title, () => runNode(args)))) failures.push(title);
-  }
+  const failures = isBuilt ? await runChecks() : [];
   const hasSqlite = !needsCompiler || (await step('SQLite', () => compiling));
   if (!isBuilt || !hasSqlite) return NOT_RUN;
   heading('tests');
