@@ -13,8 +13,12 @@ const RELATIVE_IMPORT = /(?:\bfrom |\bimport |\bimport\()['"](\.[^'"\n]+)['"]/g;
 const USES_META = /^(?!\s*(?:\*|\/[*/])).*\bimport\.meta\b/m;
 const ONLY_TYPES = /^export \{\};$/m;
 
+/** The file that marks a package whose build is bundled already (bundle-in-place.mjs). */
+export const BUNDLED = 'dist/.bundled';
+
 /** `entries` are the files that other packages import. They keep their paths and exports. */
 export const bundle = async (folder, entries) => {
+  if (existsSync(join(folder, BUNDLED))) return;
   const dist = join(folder, 'dist');
   const texts = modulesOf(folder);
   const files = [...texts.keys()];

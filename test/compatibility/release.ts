@@ -1,8 +1,8 @@
 /** The benchmarks compare with releases too, and share the built checkouts with these tests. */
 
-import { FIRST_RELEASE } from '../../bench/src/harness/release.ts';
+import { buildRelease, FIRST_RELEASE } from '../../bench/src/harness/release.ts';
 
-export { buildRelease } from '../../bench/src/harness/release.ts';
+export { buildRelease };
 
 export const COMMITS = {
   '0.1.0': FIRST_RELEASE,
@@ -11,4 +11,9 @@ export const COMMITS = {
   '0.4.0': '5276a2d9',
   '0.5.0': '0bc09a2a',
   '0.6.0': 'e355d73c',
+};
+
+/** Builds one release after the other, so that only the first compiles SQLite. */
+export const buildReleases = async (): Promise<void> => {
+  for (const commit of Object.values(COMMITS)) await buildRelease(commit);
 };

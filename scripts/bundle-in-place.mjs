@@ -1,0 +1,23 @@
+/**
+ * Replaces the modules of a built checkout with bundles like those that users get. The long tests start Gaios hundreds of
+ * times, and bundles load in half the time.
+ *
+ * The compiler cannot update such a build, so this is only for a copy that is thrown away, as in `.ci/run`.
+ */
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { bundle, BUNDLED } from './bundle.mjs';
+import { publishedFolders, root } from './workspace.mjs';
+
+/** The modules that a manifest, a script or a test names by their path. They keep that path. */
+const named = execFileSync('git', ['grep', '--untracked', '-IohE', String.raw`dist/[a-z0-9/-]+\.js`], {
+  cwd: root,
+  encoding: 'utf8',
+}).split('\n');
+
+for (const folder of publishedFolders()) {
+  const entries = named.map((path) => join(folder, path));
+  await bundle(folder, entries);
+  writeFileSync(join(folder, BUNDLED), '');
+}
