@@ -40,7 +40,7 @@ export default {
   // a fifth of the limit they add a warning to their status.
   workerIdleMemoryLimit: '400MB',
   // A bound for what hangs, not a promise: shared machines pause for seconds.
-  testTimeout: 30_000,
+  testTimeout: tier === 'quick' ? 30_000 : 120_000,
   coverageProvider: 'v8',
   reporters: ['default', '<rootDir>/scripts/jest-summary.js'],
 };

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { reject, StrictMachine, unchecked } from 'gaios';
 import { closeAll, closesLater, runAlone } from '../../node/test/alone.ts';
@@ -16,7 +16,6 @@ import { run } from '../src/index.ts';
 import { LiveNodes } from './nodes.ts';
 import { gaios } from './support.ts';
 
-jest.setTimeout(60_000);
 afterEach(closeAll);
 
 const HOSTILE = 'a\u001B[2J\u009B\u202E\r\nb';

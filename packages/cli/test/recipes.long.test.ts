@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { LockMachine, Locks, MapMachine, Queue, QueueMachine, ReplicatedMap } from '@gaios/recipes';
 import { freePort } from '../../../test/support/ports.ts';
 import { closeAll, closesLater, runAlone } from '../../node/test/alone.ts';
@@ -14,8 +14,6 @@ import { Authority } from '../../transport-ws/test/certificates.ts';
 import { run } from '../src/index.ts';
 import { GAIOS, ServerProcess } from './server-process.ts';
 import { gaios } from './support.ts';
-
-jest.setTimeout(60_000);
 
 const RAW = 'a\u001b[2J\r\nb\u009b\u202e';
 const SHOWN = String.raw`a\u001b[2J\r\nb\u009b\u202e`;

@@ -1,12 +1,9 @@
-import { describe, it, jest } from '@jest/globals';
+import { describe, it } from '@jest/globals';
 import type { LogStorage } from '@gaios/sm-base';
 import { storageConformance } from '@gaios/testkit/storage-conformance';
 import type { StorageFixture } from '@gaios/testkit/storage-conformance';
 import { SqliteLogStorage } from '../src/index.ts';
 import { copyFolder, damageValue, removeFolder, temporaryFolder } from './folders.ts';
-
-// Each opening in a worker has to load TypeScript first.
-jest.setTimeout(60_000);
 
 type Thread = 'main' | 'worker';
 

@@ -1,6 +1,6 @@
 /** The store as an operator meets it: refused openings, failures, and damaged rows. */
 
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
@@ -21,9 +21,6 @@ import Database from 'better-sqlite3';
 import { describeDisk, SqliteLogStorage } from '../src/index.ts';
 import type { SqliteStorageOptions } from '../src/index.ts';
 import { copyFolder, damageValue, removeFolder, temporaryFolder } from './folders.ts';
-
-// Some tests start processes, which have to load TypeScript first.
-jest.setTimeout(60_000);
 
 let dataDir = '';
 const opened: SqliteLogStorage[] = [];

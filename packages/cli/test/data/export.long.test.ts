@@ -2,15 +2,13 @@
 
 import { mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { StrictMachine, unchecked } from 'gaios';
 import { newFolder } from '../log/support.ts';
 import { LiveNodes } from '../nodes.ts';
 import { gaios } from '../support.ts';
-
-jest.setTimeout(60_000);
 
 class Notes extends StrictSqliteMachine {
   static smId = 1;

@@ -4,13 +4,11 @@ import { createHash } from 'node:crypto';
 import { chmodSync, copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, beforeEach, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
 import { temporaryFolder } from '../repair-folders.ts';
 import { gaios } from '../support.ts';
-
-jest.setTimeout(60_000);
 
 const page = readFileSync(new URL('../../../../docs/import-export.md', import.meta.url), 'utf8');
 const section = page.slice(page.indexOf('### Keys that form a cycle'), page.indexOf('## Export'));

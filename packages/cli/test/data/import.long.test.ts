@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { reject, StrictMachine, unchecked } from 'gaios';
 import { z } from '../../../node/node_modules/zod/index.js';
 import { closeAll, closesLater } from '../../../node/test/alone.ts';
@@ -14,8 +14,6 @@ import { LiveNodes } from '../nodes.ts';
 import { GAIOS, ServerProcess } from '../server-process.ts';
 import { gaios } from '../support.ts';
 import * as postgres from './postgres.ts';
-
-jest.setTimeout(60_000);
 
 const Payment = z.object({
   id: z.bigint(),
