@@ -4,10 +4,11 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from '@jest/globals';
+import { share } from '../../test/support/share.ts';
 
 const program = fileURLToPath(new URL('../dist/cli/model.js', import.meta.url));
 
-test.each(['rivals', 'retry', 'restart', 'wipe', 'loss', 'loss-wipe'])(
+test.each(['rivals', 'restart', 'wipe', 'loss', 'loss-wipe', ...share([], ['retry'])])(
   'no schedule of "%s" decides two skips, or skips a finished handler unasked',
   async (name) => {
     const { stdout } = await promisify(execFile)(process.execPath, [program, '--skip', name]);

@@ -281,7 +281,7 @@ const goUnnoticed = async (cluster, each) => {
 const wanted = process.env['GAIOS_DAMAGE'];
 // The step has no divisor in common with the numbers of ways, moments and roles.
 const chosen = CASES.filter(({ name }, at) =>
-  wanted ? new RegExp(wanted).test(name) : at % share(7, 1) === 0,
+  wanted ? new RegExp(wanted).test(name) : at % share(19, 1) === 0,
 );
 
 test.concurrent.each(chosen.map((each) => [each.name, each]))('%s', async (_name, each) => {

@@ -7,6 +7,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 import { needs } from '../../../../test/support/needs.ts';
 import { freePort } from '../../../../test/support/ports.ts';
+import { share } from '../../../../test/support/share.ts';
 import { until } from '../../../node/test/sockets.ts';
 import { newFolder } from '../log/support.ts';
 import { PAUSE_MS, Served } from '../releases/served.ts';
@@ -20,6 +21,8 @@ afterEach(() => ServerProcess.killAll());
 const LIMIT = { limitMs: 120_000 };
 const [MEMORY, ROWS, BYTES] = [1, 2, 3];
 const [STALLED, CREATED] = [1, 5];
+/** At how many random times the archive is exported. */
+const EXPORTS = share(3, 10);
 
 interface Caller {
   readonly groupIdx: number;
@@ -167,8 +170,8 @@ const loseSite = async (folder: string, { to, env, setAway }: Destination): Prom
   // Up to the last answer of each caller, the model knows all commands.
   const endMs = Math.min(lastMs, ...callers.map(({ answers }) => answers.at(-1).note[1] - 1));
   const fromMs = Math.max(beginMs, ...callers.slice(0, 3).map(({ answers }) => answers[0].note[1]));
-  for (let round = 0; round < 10; round++) {
-    const atMs = Math.floor(fromMs + ((round + Math.random()) / 10) * (endMs - fromMs));
+  for (let round = 0; round < EXPORTS; round++) {
+    const atMs = Math.floor(fromMs + ((round + Math.random()) / EXPORTS) * (endMs - fromMs));
     for (const [smId, ...machine] of [
       [MEMORY, 'Memory'],
       [ROWS, 'rows'],
