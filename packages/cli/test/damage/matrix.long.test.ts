@@ -103,7 +103,7 @@ const TARGETS = {
   "the machine's lock": { file: (cluster, id) => join(cluster.machineFolder(id), 'lock'), at: () => 0 },
 };
 
-const CASES = Object.entries(TARGETS).flatMap(([what, target]) =>
+const CASES_BY_TARGET = Object.entries(TARGETS).map(([what, target]) =>
   (target.ways ?? Object.keys(WAYS)).flatMap((way) =>
     (target.moments ?? ['at rest', 'running']).flatMap((moment) =>
       ['a follower', 'the leader', 'a single node'].map((role) => {
@@ -279,10 +279,10 @@ const goUnnoticed = async (cluster, each) => {
 };
 
 const wanted = process.env['GAIOS_DAMAGE'];
-// The step has no divisor in common with the numbers of ways, moments and roles.
-const chosen = CASES.filter(({ name }, at) =>
-  wanted ? new RegExp(wanted).test(name) : at % share(19, 1) === 0,
-);
+const all = CASES_BY_TARGET.flat();
+// One case for each target. The step has no divisor in common with the numbers of ways, moments and roles.
+const sample = CASES_BY_TARGET.map((cases, at) => cases[(7 * at) % cases.length]);
+const chosen = wanted ? all.filter(({ name }) => new RegExp(wanted).test(name)) : share(sample, all);
 
 test.concurrent.each(chosen.map((each) => [each.name, each]))('%s', async (_name, each) => {
   const cluster = await prepare(each.role);
