@@ -11,6 +11,7 @@ export const COMMITS = {
   '0.4.0': '5276a2d9',
   '0.5.0': '0bc09a2a',
   '0.6.0': 'e355d73c',
+  '0.7.0': '62843ede',
 };
 
 /** Builds one release after the other, so that only the first compiles SQLite. */

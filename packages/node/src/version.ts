@@ -1,2 +1,2 @@
 /** The version of Gaios. `test/architecture/version.test.ts` keeps it equal to that of the manifests and the chart. */
-export const version: string = '0.7.0';
+export const version: string = '0.8.0';
