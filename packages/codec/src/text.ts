@@ -36,9 +36,14 @@ export const byteLengthOf = (text: string): number => {
   return length;
 };
 
+/**
+ * Writes a text that has no lone surrogate. Since Node.js 25.4, `encodeInto` can stop before the end of a text that fits
+ * (nodejs/node#65994). The loop then writes the whole text again.
+ */
 export const writeUtf8 = (text: string, bytes: Uint8Array, offset: number): void => {
-  if (text.length > WRITE_LOOP_MAX) encoder.encodeInto(text, bytes.subarray(offset));
-  else writeWtf8(text, bytes, offset);
+  const isWritten =
+    text.length > WRITE_LOOP_MAX && encoder.encodeInto(text, bytes.subarray(offset)).read === text.length;
+  if (!isWritten) writeWtf8(text, bytes, offset);
 };
 
 export const writeWtf8 = (text: string, bytes: Uint8Array, offset: number): void => {
