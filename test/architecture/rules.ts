@@ -123,6 +123,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/cli',
     '@gaios/engine',
     '@gaios/operations',
+    '@gaios/operations/client/internal',
     '@gaios/services',
     '@gaios/client',
     '@gaios/recipes',
@@ -370,8 +371,9 @@ const nodeModules = (file: SourceFile, forbidden: (specifier: string) => boolean
     .filter(({ specifier }) => isBuiltin(specifier) && forbidden(specifier))
     .map(({ specifier }) => `${file.path} imports ${specifier}`);
 
-/** The codec recognises and makes dates and buffers. It reads no clock, and nothing else of the runtime. */
+/** These files recognise and make dates and buffers. They read no clock, and nothing else of the runtime. */
 const AS_VALUES: Readonly<Record<string, readonly string[]>> = {
+  'packages/sm-base/src/dates.ts': ['Date'],
   'packages/codec/src/date-text.ts': ['Date'],
   'packages/codec/src/kinds.ts': ['Date'],
   'packages/codec/src/reader.ts': ['Date', 'globalThis'],

@@ -1,60 +1,43 @@
-/** All sub-commands, in the order of the help. */
+/** The table of all sub-commands. Each is loaded only when it is needed, since some of them load all of Gaios. */
 
-import { registerCall } from './commands/call.ts';
-import { registerWatch } from './commands/watch.ts';
 import type { Register } from './command.ts';
-import { registerBackup } from './commands/backup.ts';
-import { registerBuild } from './commands/build.ts';
-import { registerCheckpoint } from './commands/checkpoint/checkpoint.ts';
-import { registerDev } from './commands/dev.ts';
-import { registerDisk } from './commands/disk/disk.ts';
-import { registerFork } from './commands/fork.ts';
-import { registerLog } from './commands/log/log.ts';
-import { registerMachine } from './commands/machine/machine.ts';
-import { registerMaster } from './commands/master.ts';
-import { registerGroup, registerMember } from './commands/member/member.ts';
-import { registerPurge } from './commands/purge.ts';
-import { registerReady } from './commands/ready.ts';
-import { registerDrain, registerRebalance } from './commands/rebalance.ts';
-import { registerRepair } from './commands/repair.ts';
-import { registerServe } from './commands/serve.ts';
-import { registerStatus } from './commands/status.ts';
-import { registerTop } from './commands/top.ts';
-import { registerExport } from './commands/export.ts';
-import { registerImport } from './commands/import.ts';
-import { registerInit } from './commands/init.ts';
-import { registerSql } from './commands/sql.ts';
-import { registerLock } from './commands/recipes/lock.ts';
-import { registerMap } from './commands/recipes/map.ts';
-import { registerQueue } from './commands/recipes/queue.ts';
 
-export const commands: readonly Register[] = [
-  registerInit,
-  registerDev,
-  registerBuild,
-  registerServe,
-  registerCall,
-  registerWatch,
-  registerMap,
-  registerQueue,
-  registerLock,
-  registerStatus,
-  registerTop,
-  registerReady,
-  registerMachine,
-  registerSql,
-  registerImport,
-  registerExport,
-  registerMember,
-  registerGroup,
-  registerMaster,
-  registerRebalance,
-  registerDrain,
-  registerDisk,
-  registerBackup,
-  registerCheckpoint,
-  registerPurge,
-  registerLog,
-  registerFork,
-  registerRepair,
-];
+/** By name, in the order of the help. */
+const commands: Readonly<Record<string, () => Promise<Register>>> = {
+  init: async () => (await import('./commands/init.ts')).registerInit,
+  dev: async () => (await import('./commands/dev.ts')).registerDev,
+  build: async () => (await import('./commands/build.ts')).registerBuild,
+  serve: async () => (await import('./commands/serve.ts')).registerServe,
+  call: async () => (await import('./commands/call.ts')).registerCall,
+  watch: async () => (await import('./commands/watch.ts')).registerWatch,
+  map: async () => (await import('./commands/recipes/map.ts')).registerMap,
+  queue: async () => (await import('./commands/recipes/queue.ts')).registerQueue,
+  lock: async () => (await import('./commands/recipes/lock.ts')).registerLock,
+  status: async () => (await import('./commands/status.ts')).registerStatus,
+  top: async () => (await import('./commands/top.ts')).registerTop,
+  ready: async () => (await import('./commands/ready.ts')).registerReady,
+  machine: async () => (await import('./commands/machine/machine.ts')).registerMachine,
+  sql: async () => (await import('./commands/sql.ts')).registerSql,
+  import: async () => (await import('./commands/import.ts')).registerImport,
+  export: async () => (await import('./commands/export.ts')).registerExport,
+  member: async () => (await import('./commands/member/member.ts')).registerMember,
+  group: async () => (await import('./commands/member/member.ts')).registerGroup,
+  master: async () => (await import('./commands/master.ts')).registerMaster,
+  rebalance: async () => (await import('./commands/rebalance.ts')).registerRebalance,
+  drain: async () => (await import('./commands/rebalance.ts')).registerDrain,
+  disk: async () => (await import('./commands/disk/disk.ts')).registerDisk,
+  backup: async () => (await import('./commands/backup.ts')).registerBackup,
+  checkpoint: async () => (await import('./commands/checkpoint/checkpoint.ts')).registerCheckpoint,
+  purge: async () => (await import('./commands/purge.ts')).registerPurge,
+  log: async () => (await import('./commands/log/log.ts')).registerLog,
+  fork: async () => (await import('./commands/fork.ts')).registerFork,
+  repair: async () => (await import('./commands/repair.ts')).registerRepair,
+};
+
+export const commandNames: readonly string[] = Object.keys(commands);
+
+/** Loads the command with which the line begins. Any other line gets all commands, for the help and for suggestions. */
+export const loadCommands = ([first]: readonly string[]): Promise<Register[]> => {
+  const named = Object.entries(commands).find(([name]) => name === first)?.[1];
+  return Promise.all((named === undefined ? Object.values(commands) : [named]).map((load) => load()));
+};

@@ -1,7 +1,7 @@
 /** Failures of a command: an exit code for scripts, and a message for people. */
 
 import { getSystemErrorMap } from 'node:util';
-import { GaiosError, printable } from 'gaios';
+import { GaiosError, printable } from '@gaios/sm-base';
 import type { CliIo } from './io.ts';
 
 export const exitCodes = {

@@ -1,13 +1,17 @@
 #!/usr/bin/env node
 /** Entry point of the `gaios` command. */
 
+import { loadCommands } from './commands.ts';
 import { processIo } from './io.ts';
 import { enableTypeScript } from './module/typescript.ts';
 import { run } from './program.ts';
 
-await enableTypeScript(process.argv.slice(2));
+const argv = process.argv.slice(2);
+// The hooks for the user's modules would slow down the loading of Gaios itself.
+await loadCommands(argv);
+await enableTypeScript(argv);
 const io = processIo();
-process.exitCode = await run(process.argv.slice(2), io);
+process.exitCode = await run(argv, io);
 
 /** How long the process may take to end by itself. */
 const LINGER_MS = 1_000;

@@ -1,8 +1,8 @@
 /** Parsers for command line arguments. They reject invalid arguments before any node is asked. */
 
 import { InvalidArgumentError, Option } from 'commander';
-import { isCheckpointId } from '@gaios/checkpoint';
-import { parseAddress, type TargetMember } from 'gaios';
+import type { TargetMember } from 'gaios';
+import { parseAddress } from '@gaios/sm-base';
 
 const NODE_ID_MAX = 65_535;
 const GROUP_MAX = 65_535;
@@ -60,9 +60,4 @@ export const member = (text: string): TargetMember => {
     throw new InvalidArgumentError(`"${text}" is not of the form id=host:port or id=host:port/learner.`);
   }
   return { nodeId: nodeId(id), address: address(at), role: role as TargetMember['role'] };
-};
-
-export const checkpointId = (text: string): string => {
-  if (isCheckpointId(text)) return text;
-  throw new InvalidArgumentError('It must be an id from `gaios checkpoint list`.');
 };

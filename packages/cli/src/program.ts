@@ -1,8 +1,8 @@
 /** Parses the command line, runs the command that it names, and returns the exit code. */
 
 import { Command, CommanderError } from 'commander';
-import { version } from 'gaios';
-import { commands } from './commands.ts';
+import { version } from '@gaios/sm-base/internal';
+import { loadCommands } from './commands.ts';
 import { CliError, exitCodes, tellFailure } from './failure.ts';
 import { textOnly, type CliIo } from './io.ts';
 import { withoutCredentials } from './parse.ts';
@@ -20,6 +20,7 @@ const runWith = async (argv: readonly string[], io: CliIo): Promise<number> => {
   const json = argv.slice(0, argv.includes('--') ? argv.indexOf('--') : undefined).includes('--json');
   const program = build(io, json, argv);
   try {
+    for (const register of await loadCommands(argv)) register(program, io);
     await program.parseAsync([...argv], { from: 'user' });
     return exitCodes.ok;
   } catch (error) {
@@ -53,6 +54,5 @@ const build = (io: CliIo, json: boolean, argv: readonly string[]): Command => {
     outputError: (text, write) => write(redacted(text, argv)),
   });
   program.exitOverride();
-  for (const register of commands) register(program, io);
   return program;
 };

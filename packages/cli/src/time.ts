@@ -1,7 +1,7 @@
 /** Parses a point in time as people type it (docs/point-in-time.md, "Times"). */
 
 import { InvalidArgumentError } from 'commander';
-import { quantity } from '@gaios/operations/internal';
+import { quantity } from '@gaios/operations/client/internal';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;

@@ -1,6 +1,5 @@
 /** What the services, operations and `gaios` need of the engine. Users get their part of it from `gaios`. */
 export { chainChecksum } from './adapters/checksum.ts';
-export { formatDate, parseDate } from './adapters/dates.ts';
 export { systemClock, systemRandom } from './adapters/system-ports.ts';
 export { NO_OPTIONS } from './api/call-options.ts';
 export type {

@@ -22,7 +22,7 @@ export type {
   SwitchTrial,
   VoidSwitch,
 } from './replica/releases.ts';
-export { costText, highestCost, measureCost } from './strict/migration-cost.ts';
+export { highestCost, measureCost } from './strict/migration-cost.ts';
 export type { ClassState, MigrationsCompared, Takeover, TakeoverPlan } from './strict/user-state.ts';
 export { checksOrder } from './strict/user-state.ts';
 export { NO_OBSERVER, type HandlerKind, type Operation, type Warning } from './replica/rules.ts';

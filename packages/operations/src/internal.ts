@@ -22,7 +22,6 @@ export type {
 export { type MetricName, metricRows } from './api/metric-rows.ts';
 export { type CheckedNodeOptions, checkOptions } from './api/node-options.ts';
 export type { NodeApi, NodeEvents, NodeOptions, NodePorts, NodeStatus } from './api/node-types.ts';
-export { PURGE_DEFAULTS } from './api/purge-options.ts';
 export type { PurgeOptions, PurgeResult, PurgeSchedule } from './api/purge-types.ts';
 export { parsePage } from './adapters/s3-xml.ts';
 export { LogArchive } from './archive/archive.ts';
@@ -71,7 +70,6 @@ export {
 } from './backups/series.ts';
 export { readTar } from './backups/tar.ts';
 export { fillTarget, followed, targetPath } from './backups/target.ts';
-export { quantity } from './config/quantities.ts';
 export { type OptionSources, readOptions } from './config/read-options.ts';
 export { type SettingRow, settingRows } from './config/settings.ts';
 export { archiveProblems, summarizeBackups } from './console/backups.ts';
@@ -102,7 +100,6 @@ export { clusterHealth, lacksQuorum } from './health/cluster.ts';
 export { runs } from './health/group.ts';
 export { NodeMetrics } from './metrics/node-metrics.ts';
 export { NodePurges } from './purge/node-purges.ts';
-export { clusterLoadOf, type Top, TOP_GRACE_MS, TOP_ROWS_MAX, TOP_SECONDS_MAX } from './top/cluster-load.ts';
+export { clusterLoadOf, type Top } from './top/cluster-load.ts';
 export { counted, distinct, groupBy, grouped, groupsText, nodesText, ranges } from './util/lists.ts';
-export { PROGRESS_HEADER } from './admin/source.ts';
 export { Headroom } from './adapters/headroom.ts';

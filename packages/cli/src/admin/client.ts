@@ -14,9 +14,10 @@ import { request as httpsRequest } from 'node:https';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { checkServerIdentity as checkHost, type PeerCertificate } from 'node:tls';
-import { parseAddress, proveRequest, type NodeStatus, type Progress } from 'gaios';
-import { PROGRESS_HEADER, type ActionPath, type AnswerOf, type QueryPath } from '@gaios/operations/internal';
-import { parseJson, printable } from '@gaios/sm-base';
+import type { NodeStatus, Progress } from 'gaios';
+import type { ActionPath, AnswerOf, QueryPath } from '@gaios/operations/internal';
+import { PROGRESS_HEADER, proveRequest } from '@gaios/operations/client/internal';
+import { parseAddress, parseJson, printable } from '@gaios/sm-base';
 import { CliError, usageError, TooOldError } from '../failure.ts';
 
 export interface Credentials {

@@ -1,7 +1,7 @@
 /** What the named nodes know of their cluster, for commands that must cover all groups or say what they have missed. */
 
 import type { NodeStatus } from 'gaios';
-import { distinct } from '@gaios/operations/internal';
+import { distinct } from '@gaios/operations/client/internal';
 import type { CliError } from '../failure.ts';
 import { answersOf, askAll, errorsOf } from './ask.ts';
 import type { AdminClient } from './client.ts';

@@ -1,7 +1,7 @@
 /** The lines of `gaios status` that say why a log is larger than usual (docs/checkpoints.md, "Holds"). */
 
 import type { GroupStatus, NodeStatus } from 'gaios';
-import { grouped } from '@gaios/operations/internal';
+import { grouped } from '@gaios/operations/client/internal';
 import { groupRanges } from '../table.ts';
 
 /** Every healthy node has these. */

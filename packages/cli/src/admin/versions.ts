@@ -2,7 +2,7 @@
 
 import { printable } from '@gaios/sm-base';
 import type { NodeStatus } from 'gaios';
-import { distinct } from '@gaios/operations/internal';
+import { distinct } from '@gaios/operations/client/internal';
 import { nodesText } from '../table.ts';
 
 type Known = readonly { readonly version: string; readonly nodes: readonly number[] }[];

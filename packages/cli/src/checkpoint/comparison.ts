@@ -1,7 +1,7 @@
 /** Waits until the replicas have compared the checkpoints that they have just made. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { nodesText } from '@gaios/operations/internal';
+import { nodesText } from '@gaios/operations/client/internal';
 import { answersOf, askEach } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
 import type { CheckpointAnswer } from '../admin/wire.ts';

@@ -1,13 +1,8 @@
 /** Whether a backup has all groups: those in its own list, and those that its checkpoint of group 0 names. */
 
 import { GaiosError, printable } from '@gaios/sm-base';
-import {
-  distinct,
-  grouped,
-  groupsNamedBy,
-  type ListedGroup,
-  type OldGroup,
-} from '@gaios/operations/internal';
+import { groupsNamedBy, type ListedGroup, type OldGroup } from '@gaios/operations/internal';
+import { distinct, grouped } from '@gaios/operations/client/internal';
 import { groupRanges } from '../table.ts';
 import type { Found } from './find.ts';
 

@@ -3,7 +3,7 @@
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, format, parse, resolve } from 'node:path';
 import { isSource, warningsOf } from '@gaios/releases/internal';
-import { printable } from 'gaios';
+import { printable } from '@gaios/sm-base';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import { checkRelease } from '../server/check.ts';

@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { printable } from 'gaios';
+import { printable } from '@gaios/sm-base';
 import { BACKUP } from '../checkpoint/fetch.ts';
 import { withS3 } from '../checkpoint/s3-options.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { GroupStatus, NodeStatus } from 'gaios';
-import { distinct } from '@gaios/operations/internal';
+import { distinct } from '@gaios/operations/client/internal';
 import { answersOf, askAll } from '../admin/ask.ts';
 import type { AnsweringNode } from '../admin/cluster.ts';
 import { clientsOf, finishAdmin } from '../admin/options.ts';

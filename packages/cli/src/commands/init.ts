@@ -5,7 +5,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { printable } from '@gaios/sm-base';
 import { Option } from 'commander';
-import { version } from 'gaios';
+import { version } from '@gaios/sm-base/internal';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import { installProject, needsCompiler } from '../init/install.ts';

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import type { AnswerOf } from '@gaios/operations/internal';
-import { grouped } from '@gaios/operations/internal';
+import { grouped } from '@gaios/operations/client/internal';
 import { askAll, askFirst } from '../admin/ask.ts';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { clientsOf, finishAdmin, withAdmin, type AdminFlags, type TimedFlags } from '../admin/options.ts';

@@ -3,7 +3,8 @@
 import { InvalidArgumentError } from 'commander';
 import { printable } from '@gaios/sm-base';
 import type { PurgeResult } from 'gaios';
-import { nodesText, PURGE_DEFAULTS, quantity } from '@gaios/operations/internal';
+import { PURGE_DEFAULTS, quantity } from '@gaios/operations/client/internal';
+import { nodesText } from '@gaios/operations/client/internal';
 import { askFirst } from '../admin/ask.ts';
 import { clientsOf, finishAdmin } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';

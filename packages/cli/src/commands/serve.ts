@@ -1,7 +1,7 @@
 /** `gaios serve`: runs one node in the foreground (docs/server.md). */
 
 import { warningsOf } from '@gaios/releases/internal';
-import { printable } from 'gaios';
+import { printable } from '@gaios/sm-base';
 import { checkStart } from 'gaios/internal';
 import { RELEASE_DEFAULTS } from '@gaios/services/internal';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';

@@ -10,7 +10,7 @@ import {
   lacksQuorum,
   summarizeBackups,
   summarizeReleases,
-} from '@gaios/operations/internal';
+} from '@gaios/operations/client/internal';
 import { answersOf, askAll, errorsOf, type Heard } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
 import { holdLines } from '../admin/holds.ts';

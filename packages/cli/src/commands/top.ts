@@ -2,7 +2,8 @@
 
 import { Option } from 'commander';
 import { printable } from '@gaios/sm-base';
-import { TOP_GRACE_MS, TOP_ROWS_MAX, TOP_SECONDS_MAX, type Top } from '@gaios/operations/internal';
+import type { Top } from '@gaios/operations/internal';
+import { TOP_GRACE_MS, TOP_ROWS_MAX, TOP_SECONDS_MAX } from '@gaios/operations/client/internal';
 import type { AdminClient } from '../admin/client.ts';
 import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';

@@ -8,7 +8,7 @@ import { KEEP_STORE_IN } from '@gaios/sm-base/internal';
 import { findGroup } from '../checkpoint/find.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { timeText } from '../log/decode.ts';
+import { timeText } from '../table.ts';
 import { isSqlite, stateOf } from '../log/inspect.ts';
 import { jsonPieces } from '../log/json.ts';
 import { classNameOf } from '../log/machines.ts';

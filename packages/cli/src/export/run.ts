@@ -18,7 +18,7 @@ import { jsonLine } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import { locate } from '../inspect/ask.ts';
 import type { CliIo } from '../io.ts';
-import { timeText } from '../log/decode.ts';
+import { timeText } from '../table.ts';
 import { withNodes } from '../log/nodes.ts';
 import { unknownGroup, type LogSource } from '../log/source.ts';
 import { loadBesideReleases } from '../module/machines-module.ts';

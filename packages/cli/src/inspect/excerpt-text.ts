@@ -2,7 +2,7 @@
 
 import { printable } from '@gaios/sm-base';
 import type { Excerpt, ExcerptContainer } from '@gaios/services/internal';
-import { timeText } from '../log/decode.ts';
+import { timeText } from '../table.ts';
 import { faithfulJson } from '../log/json.ts';
 
 /** A container that is longer gets a line for each entry. */

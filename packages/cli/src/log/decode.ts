@@ -97,6 +97,3 @@ const cutOff = (line: string): string =>
 /** Formats a value in full, on as many lines as it takes. */
 export const linesOf = (value: unknown): string =>
   inspect(value, { depth: Infinity, maxArrayLength: Infinity, maxStringLength: Infinity, breakLength: 110 });
-
-export const timeText = (ms: number): string =>
-  Number.isNaN(new Date(ms).getTime()) ? String(ms) : new Date(ms).toISOString();

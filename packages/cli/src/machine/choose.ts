@@ -1,7 +1,7 @@
 /** The machines and groups that a command of `gaios machine` is about, and the nodes to ask for them. */
 
 import { printable } from '@gaios/sm-base';
-import { runs } from '@gaios/operations/internal';
+import { runs } from '@gaios/operations/client/internal';
 import type { AdminClient } from '../admin/client.ts';
 import { askCluster, type Cluster } from '../admin/cluster.ts';
 import { clientsOf, type AdminFlags } from '../admin/options.ts';

@@ -1,7 +1,7 @@
 /** What `gaios status` and `gaios machine list` say about releases. */
 
 import type { ReleaseSummary } from '@gaios/operations/internal';
-import { timeText } from '../log/decode.ts';
+import { timeText } from '../table.ts';
 import { table } from '../table.ts';
 import type { Chosen } from './choose.ts';
 

@@ -1,9 +1,9 @@
 /** What `gaios status` and `gaios machine list` say about each machine. */
 
-import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { printable } from '@gaios/sm-base';
 import type { NodeStatus } from 'gaios';
-import { summarizeMachines, type MachineSummary, type WaitingUpgrade } from '@gaios/operations/internal';
+import type { MachineSummary, WaitingUpgrade } from '@gaios/operations/internal';
+import { summarizeMachines } from '@gaios/operations/client/internal';
 import { counted, groupsText, nodesText, ranges } from '../table.ts';
 import { oldClassesOf, type LogKept, type OldClasses } from '../previous/old-classes.ts';
 
@@ -29,9 +29,15 @@ export const machinesOf = (answers: readonly NodeStatus[]): MachineReport[] => {
   });
 };
 
+/** The ids of the recipes, by the names of their classes. Importing those classes would slow down `gaios status`. */
+export const RECIPE_IDS: Readonly<Record<string, number>> = {
+  LockMachine: 99_000_001,
+  QueueMachine: 99_000_002,
+  MapMachine: 99_000_003,
+};
+
 /** The old classes of the recipes are part of Gaios, so a user can neither delete nor keep them. */
-const isRecipe = ({ smId, name }: MachineSummary): boolean =>
-  [LockMachine, MapMachine, QueueMachine].some((each) => each.smId === smId && each.name === name);
+const isRecipe = ({ smId, name }: MachineSummary): boolean => RECIPE_IDS[name] === smId;
 
 /** A command of `gaios machine` for this machine, as one can paste it into a shell. */
 export const commandFor = (verb: string, { name, smId }: Pick<MachineSummary, 'name' | 'smId'>): string =>

@@ -2,7 +2,7 @@
 
 import { printable } from '@gaios/sm-base';
 import type { Membership } from 'gaios';
-import { groupBy, grouped } from '@gaios/operations/internal';
+import { groupBy, grouped } from '@gaios/operations/client/internal';
 import type { AnswerOf, WireError } from '@gaios/operations/internal';
 import type { ChangeAnswer, PlanAnswer, WirePlan } from '../admin/wire.ts';
 import { groupRanges, table } from '../table.ts';

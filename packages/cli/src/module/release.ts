@@ -3,7 +3,7 @@
 import { dirname, resolve } from 'node:path';
 import type { LoadRelease } from '@gaios/machine/internal';
 import { ownRelease, type BuildOptions, type LabelledRelease } from '@gaios/releases/internal';
-import { GaiosError } from 'gaios';
+import { GaiosError } from '@gaios/sm-base';
 import { nodeLoader } from 'gaios/internal';
 import { usageError } from '../failure.ts';
 

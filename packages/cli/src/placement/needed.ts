@@ -2,7 +2,7 @@
 
 import { quorumSystem } from '@gaios/core';
 import type { Membership, NodeStatus } from 'gaios';
-import { runs } from '@gaios/operations/internal';
+import { runs } from '@gaios/operations/client/internal';
 
 export interface Witness {
   readonly status: NodeStatus;

@@ -1,6 +1,6 @@
 /** Plans and layouts for people. */
 
-import { groupBy } from '@gaios/operations/internal';
+import { groupBy } from '@gaios/operations/client/internal';
 import { groupRanges, ranges, table } from '../table.ts';
 import type { GroupPlan, NodeLayout, Placement } from './plan.ts';
 

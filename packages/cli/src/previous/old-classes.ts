@@ -1,7 +1,8 @@
 /** Whether the old classes of a machine can be deleted. A wrong yes would stall a replica, so each doubt is a no. */
 
 import type { GroupStatus, MachineStatus, NodeStatus } from 'gaios';
-import { distinct, runs, type MachineSummary } from '@gaios/operations/internal';
+import type { MachineSummary } from '@gaios/operations/internal';
+import { distinct, runs } from '@gaios/operations/client/internal';
 
 export type LogKept = 'no-checkpoints' | 'cleaner-paused' | 'checkpoint-due' | 'in-use';
 

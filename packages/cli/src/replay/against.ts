@@ -1,6 +1,7 @@
 /** `gaios log replay --against`: checks all groups before a deployment, and says what it has found and what it has left out. */
 
-import { costText, highestCost } from '@gaios/machine/internal';
+import { highestCost } from '@gaios/machine/internal';
+import { costText } from '@gaios/operations/client/internal';
 import { printable } from '@gaios/sm-base';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';

@@ -2,9 +2,8 @@
 
 import { printable } from '@gaios/sm-base';
 import { reachOf, type FollowedLog, type ReaderOptions } from '@gaios/operations/internal';
-import { timeText } from '../log/decode.ts';
 import { LogFolder } from '../log/folder.ts';
-import { groupsText } from '../table.ts';
+import { groupsText, timeText } from '../table.ts';
 import { afterBackup, withArchivedLogs } from './archived-logs.ts';
 import { startFor, type Context, type History, type Start } from './destination.ts';
 import { pointIn, untilOf, type Limits } from './point-in-log.ts';

@@ -7,12 +7,12 @@ import { GaiosError, printable } from '@gaios/sm-base';
 import {
   backupNameOf,
   directoryOf,
-  groupBy,
   isS3,
   LogArchive,
   openArchiveStore,
   Pieces,
 } from '@gaios/operations/internal';
+import { groupBy } from '@gaios/operations/client/internal';
 import {
   fetchBackup,
   isListingDenied,
@@ -26,7 +26,7 @@ import { readGroup } from '../checkpoint/read.ts';
 import { s3Of } from '../checkpoint/s3-options.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { timeText } from '../log/decode.ts';
+import { timeText } from '../table.ts';
 import { isUpTo, untilOf, type Limits } from './point-in-log.ts';
 
 export interface Context {

@@ -1,7 +1,7 @@
 /** What a restore does if its replay does not lead to the state that the cluster had. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { timeText } from '../log/decode.ts';
+import { timeText } from '../table.ts';
 import type { PointFlags } from './point-flags.ts';
 
 export const differenceHandler =

@@ -2,7 +2,7 @@
 
 import { decodeBatch } from '@gaios/sm-base';
 import { ArchiveReader, isOfPiece, keyOf, reachOf, type FollowedLog } from '@gaios/operations/internal';
-import { timeText } from '../log/decode.ts';
+import { timeText } from '../table.ts';
 import { LogFolder } from '../log/folder.ts';
 import { GroupLog } from '../log/group-log.ts';
 import type { LogSource } from '../log/source.ts';

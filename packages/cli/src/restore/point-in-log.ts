@@ -2,7 +2,7 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { OfflineState } from '@gaios/engine/internal';
-import { timeText } from '../log/decode.ts';
+import { timeText } from '../table.ts';
 import type { GroupLog } from '../log/group-log.ts';
 import type { PointFlags } from './point-flags.ts';
 

@@ -2,7 +2,7 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { reachOf, type ArchiveReader, type FollowedLog } from '@gaios/operations/internal';
-import { timeText } from '../log/decode.ts';
+import { timeText } from '../table.ts';
 import { groupsText } from '../table.ts';
 import type { History, Start } from './destination.ts';
 import { untilOf, type Limits } from './point-in-log.ts';

@@ -6,7 +6,7 @@
 
 import { decodeBatch, GaiosError } from '@gaios/sm-base';
 import { believed, type FollowedLog, type Pieces, type ReaderOptions } from '@gaios/operations/internal';
-import { timeText } from '../log/decode.ts';
+import { timeText } from '../table.ts';
 import type { Start } from './destination.ts';
 
 /** How many later pieces are looked at for a clock that was corrected. */

@@ -6,7 +6,7 @@ import { isOfPiece, keyOf, reachOf, type GroupLife } from '@gaios/operations/int
 import type { Listed } from '../checkpoint/fetch.ts';
 import type { Found } from '../checkpoint/find.ts';
 import { verify } from '../checkpoint/read.ts';
-import { timeText } from '../log/decode.ts';
+import { timeText } from '../table.ts';
 import { afterBackup, readArchive } from './archived-logs.ts';
 import { fetchStart, startOf, type Context, type History, type Start } from './destination.ts';
 

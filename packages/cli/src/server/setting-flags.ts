@@ -1,14 +1,8 @@
 /** Shows the settings of a node as the flags of a command. `readOptions` reads and checks their values. */
 
 import { Option, type Command } from 'commander';
-import {
-  GaiosError,
-  readOptions,
-  settingRows,
-  type NodeOptions,
-  type OptionSources,
-  type SettingRow,
-} from 'gaios';
+import { readOptions, settingRows, type NodeOptions, type OptionSources, type SettingRow } from 'gaios';
+import { GaiosError } from '@gaios/sm-base';
 import { usageError } from '../failure.ts';
 
 const PLACEHOLDERS: Partial<Record<SettingRow['type'], string>> = {

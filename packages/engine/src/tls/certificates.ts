@@ -6,7 +6,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Clock, Timer } from '@gaios/sm-base';
 import { namesNode } from '@gaios/transport-ws';
-import { formatDate, parseDate } from '../adapters/dates.ts';
+import { formatDate, parseDate } from '@gaios/sm-base/internal';
 import type { Reading } from '../api/metrics.ts';
 import type { TlsSource } from '../api/tls-source.ts';
 import type { EngineOptions } from '../api/engine-options.ts';

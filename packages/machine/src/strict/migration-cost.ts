@@ -32,6 +32,3 @@ export const highestCost = (
     memoryBytes: Math.max(a.memoryBytes, b.memoryBytes),
   }));
 };
-
-export const costText = ({ durationMs, memoryBytes }: MigrationCost): string =>
-  `a pause of about ${(durationMs / 1000).toFixed(1)} s, and ${Math.ceil(memoryBytes / 1e6)} MB of extra memory`;

@@ -27,7 +27,8 @@ import { Gate, type GateOptions } from './access/gate.ts';
 import { answerStranger } from './probes.ts';
 import { Reply } from './reply.ts';
 import { notFound, routes } from './routes.ts';
-import { PROGRESS_HEADER, type Action, type AdminInternals, type AdminSource } from './source.ts';
+import type { Action, AdminInternals, AdminSource } from './source.ts';
+import { PROGRESS_HEADER } from '../api/progress-header.ts';
 import { refusesValues, valuesNeedOf, type ReadingRules } from './values.ts';
 
 /** How often an action reports the node's long operations, ms, and how many of them. */

@@ -106,13 +106,6 @@ export const post = <Result>(
   act: Action<Result>['post'],
 ): Action<Result> => ({ what, fields, post: act });
 
-/**
- * The header by which a request asks for progress. With `show`, the answer to an action has lines `{"underWay": …}`.
- * With `extend`, its `timeoutMs` also limits only the time without progress. It is a header because older nodes refuse
- * a field that they do not know.
- */
-export const PROGRESS_HEADER = 'gaios-progress';
-
 export const timeoutOf = (fields: Fields): { readonly timeoutMs?: number } => {
   const timeoutMs = integerField(fields, 'timeoutMs', 0, TIMEOUT_MAX_MS);
   return timeoutMs === undefined ? {} : { timeoutMs, ...(isByProgress(fields) && { [BY_PROGRESS]: true }) };

@@ -1,6 +1,7 @@
 /** `/top`: who makes the load of the cluster, for `gaios top` and the console. */
 
-import { isTopSeconds, TOP_SECONDS_MAX, type Top } from '../top/cluster-load.ts';
+import { isTopSeconds, type Top } from '../top/cluster-load.ts';
+import { TOP_SECONDS_MAX } from '../top/limits.ts';
 import { failure } from './answer.ts';
 import type { Query } from './source.ts';
 

@@ -6,8 +6,6 @@ import type { PurgeOptions, PurgeSchedule } from './purge-types.ts';
 
 const DAY_MS = 86_400_000;
 
-export const PURGE_DEFAULTS = { everyMs: DAY_MS, timeoutMs: 600_000 } as const;
-
 export const purgeScheduleRows: Rows<PurgeSchedule> = {
   olderThanMs: {
     check: must.beInteger(0, 36_500 * DAY_MS),

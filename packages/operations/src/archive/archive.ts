@@ -8,7 +8,7 @@
  */
 
 import { GaiosError } from '@gaios/sm-base';
-import { formatDate, parseDate } from '@gaios/engine/internal';
+import { formatDate, parseDate } from '@gaios/sm-base/internal';
 import { eachAtOnce } from '../util/at-once.ts';
 import { believedAt, decodeHeader, decodePiece, encodePiece, headerEnd } from './piece.ts';
 import type { Header, Piece, PieceName, Position } from './piece.ts';

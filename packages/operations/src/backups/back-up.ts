@@ -21,7 +21,7 @@ import type { DirectoryState } from '@gaios/config-sm';
 import { decodeConcluded } from '@gaios/core';
 import { manifestCodec } from '@gaios/proto';
 import { GaiosError } from '@gaios/sm-base';
-import { formatDate } from '@gaios/engine/internal';
+import { formatDate } from '@gaios/sm-base/internal';
 import type { BackupResult } from '../api/backup-types.ts';
 import { CONTENTS_NAME, encodeContents } from './contents.ts';
 import { Cut, type Chosen, type CutGroup, type CutOptions } from './cut.ts';

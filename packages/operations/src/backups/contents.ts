@@ -7,7 +7,8 @@
 import { createHash } from 'node:crypto';
 import { isCheckpointId } from '@gaios/checkpoint';
 import { GaiosError } from '@gaios/sm-base';
-import { GROUP_MAX, parseDate } from '@gaios/engine/internal';
+import { GROUP_MAX } from '@gaios/engine/internal';
+import { parseDate } from '@gaios/sm-base/internal';
 
 export const CONTENTS_NAME = 'backup.json';
 /** Room for a problem of each group. */

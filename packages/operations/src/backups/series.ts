@@ -6,7 +6,7 @@
 import { resolve } from 'node:path';
 import type { Writable } from 'node:stream';
 import { join, nodeFiles as files } from '@gaios/checkpoint';
-import { formatDate, parseDate } from '@gaios/engine/internal';
+import { formatDate, parseDate } from '@gaios/sm-base/internal';
 import { Bucket } from '../adapters/s3.ts';
 import type { S3Ports } from '../adapters/s3-requests.ts';
 import { isS3, s3Address } from '../api/backup-options.ts';

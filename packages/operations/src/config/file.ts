@@ -11,15 +11,8 @@ import {
   type Document,
   type YAMLMap,
 } from 'yaml';
-import {
-  attempt,
-  CONFIG,
-  settingRows,
-  Unreadable,
-  type Complain,
-  type Entry,
-  type Written,
-} from './settings.ts';
+import { attempt, CONFIG, settingRows, type Complain, type Entry, type Written } from './settings.ts';
+import { Unreadable } from './unreadable.ts';
 import { readText } from './small-files.ts';
 import { whyUnknown } from './unknown.ts';
 

@@ -1,7 +1,7 @@
 /** The id of a node from its host name, and its peers from a pattern: so that all nodes can share one configuration. */
 
 import type { NodeAddress } from '@gaios/engine/internal';
-import { Unreadable } from './settings.ts';
+import { Unreadable } from './unreadable.ts';
 
 /**
  * The number at the end of the host name, without its domain, is an ordinal: it counts from 0, as the pods of a

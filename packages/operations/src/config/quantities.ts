@@ -1,6 +1,6 @@
 /** Numbers as people write them: `10_000`, `5s`, `1m30s`, `64MiB`, `10%`. */
 
-import { Unreadable } from './settings.ts';
+import { Unreadable } from './unreadable.ts';
 
 interface Quantity {
   /** By the unit in lower case. */

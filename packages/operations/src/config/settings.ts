@@ -3,6 +3,7 @@
 import { optionRows, type Rows, type SettingType } from '@gaios/engine/internal';
 import { s3Rows } from '../api/backup-options.ts';
 import { nodeRows } from '../api/node-options.ts';
+import { Unreadable } from './unreadable.ts';
 
 export interface SettingRow {
   /** `tls.caFile` */
@@ -70,9 +71,6 @@ export interface Entry {
 
 /** Notes what is wrong. It takes no value, since a misplaced one may be a secret. */
 export type Complain = (where: string, problem: string) => void;
-
-/** Thrown by the parsers. The message goes after the name of the setting or file. */
-export class Unreadable extends Error {}
 
 /** Returns undefined, after a complaint, if `read` throws Unreadable. */
 export const attempt = <T>(complain: Complain, where: string, read: () => T): T | undefined => {

@@ -2,7 +2,7 @@
 
 import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
-import { Unreadable } from './settings.ts';
+import { Unreadable } from './unreadable.ts';
 
 const FILE_BYTES_MAX = 64 * 1024;
 

@@ -5,7 +5,8 @@ import { LOG_LEVELS } from '../adapters/json-logger.ts';
 import type { SettingType } from '@gaios/engine/internal';
 import { isS3, whyNoFolder } from '../api/backup-options.ts';
 import { quantity } from './quantities.ts';
-import { Unreadable, type Entry, type Written } from './settings.ts';
+import type { Entry, Written } from './settings.ts';
+import { Unreadable } from './unreadable.ts';
 import { readSecret, readToken } from './small-files.ts';
 
 const text = (written: Written): string => {

@@ -1,7 +1,7 @@
 /** The last good backup and the newest time that can be restored, in words, for the console and for `gaios status`. */
 
 import { printable } from '@gaios/sm-base';
-import { formatDate } from '@gaios/engine/internal';
+import { formatDate } from '@gaios/sm-base/internal';
 import type { BackupStatus } from '../api/backup-types.ts';
 import type { NodeStatus } from '../api/node-types.ts';
 import { nodesText } from '../util/lists.ts';

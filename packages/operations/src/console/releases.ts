@@ -1,6 +1,6 @@
 /** The releases of a cluster in a table and a few sentences, for the console, `gaios status` and `gaios machine list`. */
 
-import { costText } from '@gaios/machine/internal';
+import type { MigrationCost } from '@gaios/machine/internal';
 import { printable } from '@gaios/sm-base';
 import type { GroupStatus, ReleasesStatus, ReleaseTarget, ReleaseWait } from '@gaios/services/internal';
 import { distinct, grouped, groupsText, nodesText } from '../util/lists.ts';
@@ -167,3 +167,6 @@ const adoptionRemarks = ({ adoption, target }: ReleasesStatus): ReleaseRemark[] 
   adoption === undefined || (adoption === 'done' && target?.isAdoption !== true)
     ? []
     : [{ level: adoption === 'done' ? 'info' : 'warn', text: ADOPTION[adoption] }];
+
+export const costText = ({ durationMs, memoryBytes }: MigrationCost): string =>
+  `a pause of about ${(durationMs / 1000).toFixed(1)} s, and ${Math.ceil(memoryBytes / 1e6)} MB of extra memory`;

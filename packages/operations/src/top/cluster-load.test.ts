@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { GaiosError } from '@gaios/sm-base';
 import { VirtualClock } from '../../../testkit/src/ports/virtual-clock.ts';
-import { ClusterLoad, TOP_ROWS_MAX } from './cluster-load.ts';
+import { ClusterLoad } from './cluster-load.ts';
+import { TOP_ROWS_MAX } from './limits.ts';
 
 const row = (name, callsPerSecond, msPerSecond) => ({ machine: 'Shop', name, callsPerSecond, msPerSecond });
 const loadOf = (members) => ({ members, subjects: [], keys: [] });

@@ -7,6 +7,7 @@
 import { GaiosError, type Clock, type Random } from '@gaios/sm-base';
 import { sleep, type OperatedRuntime } from '@gaios/engine/internal';
 import { byTable, type Load, type LoadRow, type MachineServices } from '@gaios/services/internal';
+import { TOP_GRACE_MS, TOP_ROWS_MAX, TOP_SECONDS_MAX } from './limits.ts';
 
 /** The answer of `GET /top`. Each table has the rows with the most time and those with the most calls, by time. */
 export interface Top extends Pick<Load, 'members'>, Partial<Omit<Load, 'members'>> {
@@ -15,11 +16,6 @@ export interface Top extends Pick<Load, 'members'>, Partial<Omit<Load, 'members'
   readonly nodeIds: readonly number[];
   readonly missing: readonly { readonly nodeId: number; readonly reason: string }[];
 }
-
-export const TOP_SECONDS_MAX = 60;
-/** A node that is held up may answer this much later, ms. */
-export const TOP_GRACE_MS = 10_000;
-export const TOP_ROWS_MAX = 100;
 
 /** Names these requests between nodes. Releases before 0.4.0 refuse them. */
 const TOPIC = 'top';

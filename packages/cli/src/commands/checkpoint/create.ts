@@ -1,6 +1,6 @@
 /** `gaios checkpoint create`: makes a checkpoint of a group at the same instance on all replicas. */
 
-import { distinct } from '@gaios/operations/internal';
+import { distinct } from '@gaios/operations/client/internal';
 import { answersOf, askAll, askFirst } from '../../admin/ask.ts';
 import type { AdminClient } from '../../admin/client.ts';
 import { clientsOf, finishAdmin } from '../../admin/options.ts';

@@ -15,11 +15,10 @@ import { seededDisk } from '../../checkpoint/seed.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../../command.ts';
 import { usageError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
-import { timeText } from '../../log/decode.ts';
 import { member, repeated } from '../../parse.ts';
 import { withPoint, type PointFlags } from '../../restore/point-flags.ts';
 import { restoreToPoint, type Point, type Restored } from '../../restore/point-in-time.ts';
-import { table } from '../../table.ts';
+import { table, timeText } from '../../table.ts';
 
 interface Flags extends FetchFlags, PointFlags {
   readonly node: readonly TargetMember[];

@@ -2,13 +2,13 @@
 
 import type { Command } from 'commander';
 import { printable } from '@gaios/sm-base';
-import { summarizeReleases, type FailureText, type MachineSummary } from '@gaios/operations/internal';
+import type { FailureText, MachineSummary } from '@gaios/operations/internal';
+import { summarizeReleases } from '@gaios/operations/client/internal';
 import { answersOf, askAll } from '../../admin/ask.ts';
 import { finishAdmin } from '../../admin/options.ts';
 import { jsonLine, type Register } from '../../command.ts';
 import { registerShow } from './show.ts';
 import type { CliIo } from '../../io.ts';
-import { timeText } from '../../log/decode.ts';
 import { choose, gapsText, VALUES_HIDDEN } from '../../machine/choose.ts';
 import type { MachineFlags } from '../../machine/choose.ts';
 import { registerDeadLetters } from './dead-letters.ts';
@@ -17,7 +17,7 @@ import { failingSwitches, releasesText, type FailingSwitch } from '../../machine
 import { machineLines } from '../../machine/report.ts';
 import { registerSkip } from './skip.ts';
 import { registerUpgrade } from './upgrade.ts';
-import { counted, ranges, table } from '../../table.ts';
+import { counted, ranges, table, timeText } from '../../table.ts';
 
 const MACHINE = "the machine's class name or id (default: all machines)";
 

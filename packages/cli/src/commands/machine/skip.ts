@@ -3,7 +3,7 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { printable } from '@gaios/sm-base';
 import type { GivenUpHandler, NodeStatus, SkipResult } from 'gaios';
-import { grouped } from '@gaios/operations/internal';
+import { grouped } from '@gaios/operations/client/internal';
 import { answersOf, askEach, askFirst, type Heard } from '../../admin/ask.ts';
 import type { AdminClient } from '../../admin/client.ts';
 import { finishAdmin, type TimedFlags } from '../../admin/options.ts';

@@ -1,4 +1,6 @@
-/** Dates as text. They are here because the rest of the runtime may not use `Date`, which is also a clock. */
+/** Dates as text. They are here because most of Gaios may not use `Date`, which is also a clock. */
+
+/* oxlint-disable no-restricted-globals -- nothing here reads the clock */
 
 /** Returns ms since 1970. */
 export const parseDate = (text: string): number => Date.parse(text);

@@ -1,0 +1,6 @@
+/**
+ * The header by which a request asks for progress. With `show`, the answer to an action has lines `{"underWay": …}`.
+ * With `extend`, its `timeoutMs` also limits only the time without progress. It is a header because older nodes refuse
+ * a field that they do not know.
+ */
+export const PROGRESS_HEADER = 'gaios-progress';

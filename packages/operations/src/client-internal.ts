@@ -1,0 +1,15 @@
+/**
+ * `@gaios/operations/client/internal`: what a client of the admin port needs to ask a node, and to sum up its answers.
+ * Nothing here may import the engine, so that commands such as `gaios status` start quickly.
+ */
+export { proveRequest } from './admin/access/proof.ts';
+export { PROGRESS_HEADER } from './api/progress-header.ts';
+export { PURGE_DEFAULTS } from './api/purge-defaults.ts';
+export { quantity } from './config/quantities.ts';
+export { archiveProblems, summarizeBackups } from './console/backups.ts';
+export { summarizeMachines } from './console/machines.ts';
+export { costText, summarizeReleases } from './console/releases.ts';
+export { clusterHealth, lacksQuorum } from './health/cluster.ts';
+export { runs } from './health/group.ts';
+export { TOP_GRACE_MS, TOP_ROWS_MAX, TOP_SECONDS_MAX } from './top/limits.ts';
+export { counted, distinct, groupBy, grouped, groupsText, nodesText, ranges } from './util/lists.ts';

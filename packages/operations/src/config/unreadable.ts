@@ -1,0 +1,2 @@
+/** Thrown by the parsers. The message goes after the name of the setting or file. */
+export class Unreadable extends Error {}
