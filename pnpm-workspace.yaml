@@ -31,10 +31,11 @@ overrides:
   better-sqlite3: link:scripts/better-sqlite3
 
 # openapi-typescript needs the compiler's JavaScript API, which TypeScript 7 does not have. So `packages/services` has
-# TypeScript 6 for its tests.
+# TypeScript 6 for its tests. rolldown-plugin-dts only joins declarations here, for which it loads no compiler.
 peerDependencyRules:
   allowedVersions:
     openapi-typescript>typescript: '6'
+    rolldown-plugin-dts>typescript: '7'
 
 catalog:
   aws4fetch: ^1.0.20

@@ -1,10 +1,10 @@
 /**
  * Assembles the package that the root manifest describes: all published packages of the workspace as one, `gaios`. Each
- * is copied and bundled by itself, so each class exists once, and their imports of each other become relative. Needs a build.
+ * is bundled by itself, so each class exists once, and their imports of each other become relative. Needs a build.
  */
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { bundle } from './bundle.mjs';
+import { bundle, BUNDLED, modulesOf } from './bundle.mjs';
 import { manifestOf, publishedExports, publishedFolders } from './workspace.mjs';
 
 /** `gaios/sqlite` is `@gaios/sm-sqlite`. A package's own subpaths come along, as in `gaios/testkit/cluster`. */
@@ -36,7 +36,26 @@ export const subpathEntries = () => {
 /** A module's name in an import, an export, a dynamic import or `import.meta.resolve`. */
 const SPECIFIER = /(\bfrom |\bimport |\bimport\(|\bimport\.meta\.resolve\()(['"])([^'"\n]+)\2/g;
 
+/** Files that users do not get as they are: declarations are joined, and source maps need no sources to name a line. */
+const LEFT_OUT = /^src\/|\.d\.ts(\.map)?$|^dist\/\./;
+/** The only sources that users get. Releases bundle the adapter for Drizzle from these (packages/releases/src/bundle.ts). */
+const ADAPTER = /\/sm-sqlite\/src\/drizzle(\.ts$|\/)/;
+
+/** Each entry of the assembled package, as its file without the extension, and the entry of the workspace that it stands for. */
+const entryFiles = () => [
+  ['index', 'gaios'],
+  ...subpathEntries().map(([subpath, entry]) => [join('subpaths', subpath), entry]),
+];
+
 export const assemble = async (destination) => {
+  await assembleCode(destination);
+  // It takes a while to load, and other scripts import this module only for the subpaths.
+  const { joinDeclarations } = await import('./join-declarations.mjs');
+  await joinDeclarations(entryFiles(), destination);
+};
+
+/** Assembles all except the declarations. */
+export const assembleCode = async (destination) => {
   const packages = publishedFolders().map((folder) => ({
     folder,
     manifest: manifestOf(folder),
@@ -44,16 +63,12 @@ export const assemble = async (destination) => {
   }));
   const entries = new Map(packages.flatMap((each) => targetsOf(each, 'exports')));
   rmSync(destination, { recursive: true, force: true });
-  for (const each of packages) copy(each, new Map([...entries, ...targetsOf(each, 'imports')]), destination);
-  await Promise.all(packages.map((each) => bundle(each.copy, [...entries.values()])));
+  await Promise.all(packages.map((each) => copy(each, entries, destination)));
 
-  const writeEntry = (name, target) => {
-    const file = join(destination, name);
-    const text = `export * from '${specifierOf(target, file, destination)}';\n`;
-    for (const extension of ['.js', '.d.ts']) write(file + extension, text);
-  };
-  writeEntry('index', entries.get('gaios'));
-  for (const [subpath, entry] of subpathEntries()) writeEntry(join('subpaths', subpath), entries.get(entry));
+  for (const [name, entry] of entryFiles()) {
+    const file = join(destination, `${name}.js`);
+    write(file, `export * from '${specifierOf(entries.get(entry), file, destination)}';\n`);
+  }
 
   const cli = packages.find(({ manifest }) => manifest.bin?.gaios !== undefined);
   const bin = join(destination, 'bin.js');
@@ -80,25 +95,44 @@ const targetsOf = ({ manifest, copy }, field) =>
 const specifierOf = (target, importer, destination) =>
   `${relative(dirname(importer), destination) || '.'}/${relative(destination, target)}`;
 
-const copy = ({ folder, manifest, copy: to }, targets, destination) => {
-  for (const file of filesOf(folder, manifest.files)) {
-    const importer = join(to, file);
-    const relink = (whole, keyword, quote, specifier) =>
+/** Copies one package, with bundles in the place of its modules. */
+const copy = async (each, entries, destination) => {
+  const { folder, manifest, copy: to } = each;
+  const targets = new Map([...entries, ...targetsOf(each, 'imports')]);
+  const relinked = (code, importer) =>
+    code.replace(SPECIFIER, (whole, keyword, quote, specifier) =>
       targets.has(specifier)
         ? keyword + quote + specifierOf(targets.get(specifier), importer, destination) + quote
-        : whole;
+        : whole,
+    );
+  const isPublished = selectorOf(manifest.files);
+  const isBundled = existsSync(join(folder, BUNDLED));
+  const patterns = manifest.files.filter((pattern) => isBundled || pattern !== 'dist');
+  for (const file of filesIn(folder, patterns).filter(isPublished)) {
+    if (LEFT_OUT.test(file) && !ADAPTER.test(join(folder, file))) continue;
     const bytes = readFileSync(join(folder, file));
-    write(importer, /\.(m?js|d\.ts)$/.test(file) ? bytes.toString().replace(SPECIFIER, relink) : bytes);
+    write(join(to, file), /\.m?js$/.test(file) ? relinked(bytes.toString(), join(to, file)) : bytes);
   }
+  if (isBundled) return;
+  const dist = join(to, 'dist');
+  const modules = modulesOf(folder)
+    .filter(({ name }) => isPublished(join('dist', name)))
+    .map(({ name, code, map }) => ({ name, map, code: relinked(code, join(dist, name)) }));
+  await bundle(modules, dist, [...entries.values()]);
 };
 
-/** What the `files` of a manifest select: folders, less the patterns that begin with `!`. */
-const filesOf = (folder, patterns) => {
-  const excluded = patterns.filter((each) => each.startsWith('!')).map((each) => toRegExp(each.slice(1)));
-  return patterns
+/** The files in the folders that the `files` of a manifest name. */
+const filesIn = (folder, patterns) =>
+  patterns
     .filter((each) => !each.startsWith('!'))
-    .flatMap((each) => readdirSync(join(folder, each), { recursive: true }).map((file) => join(each, file)))
-    .filter((file) => statSync(join(folder, file)).isFile() && !excluded.some((each) => each.test(file)));
+    .flatMap((each) => readdirSync(join(folder, each), { recursive: true, withFileTypes: true }))
+    .filter((each) => each.isFile())
+    .map((each) => relative(folder, join(each.parentPath, each.name)));
+
+/** Returns a test of whether a file escapes all patterns that begin with `!`. */
+const selectorOf = (patterns) => {
+  const excluded = patterns.filter((each) => each.startsWith('!')).map((each) => toRegExp(each.slice(1)));
+  return (file) => !excluded.some((each) => each.test(file));
 };
 
 const toRegExp = (pattern) => {

@@ -5,9 +5,9 @@
  * The compiler cannot update such a build, so this is only for a copy that is thrown away, as in `.ci/run`.
  */
 import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bundle, BUNDLED } from './bundle.mjs';
+import { bundle, BUNDLED, modulesOf } from './bundle.mjs';
 import { publishedFolders, root } from './workspace.mjs';
 
 /** The modules that a manifest, a script or a test names by their path. They keep that path. */
@@ -17,7 +17,11 @@ const named = execFileSync('git', ['grep', '--untracked', '-IohE', String.raw`di
 }).split('\n');
 
 for (const folder of publishedFolders()) {
+  if (existsSync(join(folder, BUNDLED))) continue;
+  const dist = join(folder, 'dist');
+  const modules = modulesOf(folder);
+  for (const { name } of modules) for (const file of [name, `${name}.map`]) rmSync(join(dist, file));
   const entries = named.map((path) => join(folder, path));
-  await bundle(folder, entries);
+  await bundle(modules, dist, entries);
   writeFileSync(join(folder, BUNDLED), '');
 }

@@ -1,10 +1,10 @@
 /**
- * Joins the modules of one copied package into a few files, because Node.js spends more time on finding and linking a module
- * than on running it. Each module ends up in exactly one file. Nothing is minified, and source maps lead to the sources.
+ * Joins the modules of one package into a few files, because Node.js spends more time on finding and linking a module
+ * than on running it. Each module ends up in exactly one file. Nothing is minified, and source maps name the lines of the sources.
  *
  * Rolldown does this rather than esbuild, which renames classes, or else sets the name of every closure at run time.
  */
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { rolldown } from 'rolldown';
 
@@ -16,42 +16,60 @@ const ONLY_TYPES = /^export \{\};$/m;
 /** The file that marks a package whose build is bundled already (bundle-in-place.mjs). */
 export const BUNDLED = 'dist/.bundled';
 
-/** `entries` are the files that other packages import. They keep their paths and exports. */
-export const bundle = async (folder, entries) => {
-  if (existsSync(join(folder, BUNDLED))) return;
-  const dist = join(folder, 'dist');
-  const texts = modulesOf(folder);
-  const files = [...texts.keys()];
+/**
+ * The code and source map of each compiled module of a package, by its path in `dist`. The compiler leaves the output of a
+ * deleted source behind, which does not count.
+ */
+export const modulesOf = (folder) =>
+  readdirSync(join(folder, 'dist'), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.js') && existsSync(join(folder, 'src', name.replace(/js$/, 'ts'))))
+    .toSorted()
+    .map((name) => ({
+      name,
+      code: readFileSync(join(folder, 'dist', name), 'utf8'),
+      map: readFileSync(join(folder, 'dist', `${name}.map`), 'utf8'),
+    }));
+
+/** Writes the modules to the folder `dist`. `entries` are the files that other packages import. They keep their paths and exports. */
+export const bundle = async (modules, dist, entries) => {
+  const byFile = new Map(modules.map((each) => [join(dist, each.name), each]));
+  const files = [...byFile.keys()];
+  const codeOf = (file) => byFile.get(file).code;
   const importsOf = (file) =>
-    [...texts.get(file).matchAll(RELATIVE_IMPORT)].map(([, path]) => resolve(dirname(file), path));
+    [...codeOf(file).matchAll(RELATIVE_IMPORT)].map(([, path]) => resolve(dirname(file), path));
 
   // A module that finds files by its own place stays as it is.
-  const unmoved = files.filter((file) => USES_META.test(texts.get(file)));
+  const unmoved = files.filter((file) => USES_META.test(codeOf(file)));
   const joined = new Set(files.filter((file) => !unmoved.includes(file)));
   // What no module imports is the program of a process or a thread.
   const imported = new Set(files.flatMap(importsOf));
-  const programs = files.filter((file) => !imported.has(file) && !ONLY_TYPES.test(texts.get(file)));
+  const programs = files.filter((file) => !imported.has(file) && !ONLY_TYPES.test(codeOf(file)));
   const inputs = [...entries, ...programs, ...unmoved.flatMap(importsOf)].filter((file) => joined.has(file));
 
-  const maps = new Map([...joined].map((file) => [file, readFileSync(`${file}.map`, 'utf8')]));
-  for (const file of joined) for (const each of [file, `${file}.map`]) rmSync(each);
-  const modules = {
+  mkdirSync(dist, { recursive: true });
+  for (const file of unmoved) {
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, codeOf(file));
+    writeFileSync(`${file}.map`, byFile.get(file).map);
+  }
+  const plugin = {
     name: 'modules',
     resolveId: (name, importer) => {
       const id = name.startsWith('.') ? resolve(dirname(importer), name) : name;
       return { id, external: !joined.has(id) };
     },
-    load: (id) => ({ code: texts.get(id), map: maps.get(id) }),
+    load: (id) => ({ code: codeOf(id), map: byFile.get(id).map }),
   };
   const build = await rolldown({
     input: Object.fromEntries(inputs.map((file) => [relative(dist, file).slice(0, -'.js'.length), file])),
     cwd: dist,
     platform: 'neutral',
     tsconfig: false,
+    checks: { bundlerTimings: false },
     treeshake: false,
     preserveEntrySignatures: 'strict',
     makeAbsoluteExternalsRelative: true,
-    plugins: [modules],
+    plugins: [plugin],
   });
   await build.write({
     dir: dist,
@@ -64,13 +82,3 @@ export const bundle = async (folder, entries) => {
   });
   await build.close();
 };
-
-/** The text of each compiled module. The compiler leaves the output of a deleted source behind, which does not count. */
-const modulesOf = (folder) =>
-  new Map(
-    readdirSync(join(folder, 'dist'), { recursive: true, encoding: 'utf8' })
-      .filter((name) => name.endsWith('.js') && existsSync(join(folder, 'src', name.replace(/js$/, 'ts'))))
-      .toSorted()
-      .map((name) => join(folder, 'dist', name))
-      .map((file) => [file, readFileSync(file, 'utf8')]),
-  );

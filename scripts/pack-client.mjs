@@ -6,7 +6,6 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { assemble } from './assemble.mjs';
 import { build, install, manifestOf, root } from './workspace.mjs';
 
 const PACKAGES = ['client', 'codec', 'machine', 'proto', 'sm-base'];
@@ -14,7 +13,10 @@ const LIBRARIES = ['long', 'protobufjs', 'ws'];
 
 const pack = async (folder, destination) => {
   const dist = join(folder, 'dist');
-  await assemble(dist);
+  // These import what may only just have been installed.
+  const { assembleCode } = await import('./assemble.mjs');
+  const { joinDeclarations } = await import('./join-declarations.mjs');
+  await assembleCode(dist);
   const keep = (parent, names) => {
     for (const name of readdirSync(parent))
       if (!names.includes(name)) rmSync(join(parent, name), { recursive: true });
@@ -27,6 +29,11 @@ const pack = async (folder, destination) => {
   const exports = JSON.parse(
     JSON.stringify(publishConfig.exports).replaceAll('./dist/', './dist/packages/client/dist/'),
   );
+  const entries = Object.entries(exports).map(([subpath, { types }]) => [
+    types.slice('./dist/'.length, -'.d.ts'.length),
+    join(name, subpath),
+  ]);
+  await joinDeclarations(entries, dist);
   const dependencies = Object.fromEntries(
     LIBRARIES.map((each) => [each, manifestOf(root).dependencies[each]]),
   );

@@ -22,12 +22,12 @@ const sourcesOf = (folder: string): SourceFile[] =>
 
 interface Manifest {
   readonly dependencies?: Readonly<Record<string, string>>;
-  readonly peerDependencies?: Readonly<Record<string, string>>;
+  readonly peerDependenciesMeta?: Readonly<Record<string, unknown>>;
 }
 
 const dependenciesOf = (folder: string): string[] => {
   const manifest = JSON.parse(readFileSync(`${root}${folder}/package.json`, 'utf8')) as Manifest;
-  return Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
+  return Object.keys({ ...manifest.dependencies, ...manifest.peerDependenciesMeta });
 };
 
 export const readWorkspace = (): Workspace => {

@@ -25,7 +25,7 @@ beforeAll(async () => {
     symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
   project.write(
     'assemble.mjs',
-    `import { assemble } from '${root}scripts/assemble.mjs'; assemble('${gaios}/dist');`,
+    `import { assembleCode } from '${root}scripts/assemble.mjs'; assembleCode('${gaios}/dist');`,
   );
   await project.run(`cp ${root}package.json ${gaios} && node assemble.mjs`);
 }, LONG_MS);

@@ -12,7 +12,7 @@ import { Journal, stateMachines, TOKEN } from '../../packages/services/test/clie
 import { Authority } from '../../packages/transport-ws/test/certificates.ts';
 import { launchBrowser } from '../support/browser.ts';
 import { needs } from '../support/needs.ts';
-import { codeBlocks, Project, root } from './project.ts';
+import { codeBlocks, Project, root, typeCheck } from './project.ts';
 
 const LONG_MS = 240_000;
 const scratch = mkdtempSync(join(tmpdir(), 'gaios-client-'));
@@ -58,6 +58,23 @@ test(
     await running.prints(/first/);
     await node.machine(Journal).append('second');
     expect([await running.exitCode, running.stdout]).toEqual([0, "1\n[ 'first' ]\nsecond\n"]);
+  },
+  LONG_MS,
+);
+
+test(
+  'its archive has the types of each entry',
+  async () => {
+    const project = await withArchive();
+    project.write(
+      'typed.ts',
+      `import { connect } from '@gaios/client';
+      export * as browser from '@gaios/client/browser';
+      export * as react from '@gaios/client/react';
+      // @ts-expect-error the types are not any
+      await connect(7);`,
+    );
+    expect(await project.run(typeCheck('typed.ts'))).toBe('');
   },
   LONG_MS,
 );
@@ -129,10 +146,10 @@ needs('chromium')(
       symlinkSync(join(root, 'node_modules', name), join(project.folder, 'node_modules', name));
     project.write(
       'assemble.mjs',
-      `import { assemble } from '${root}scripts/assemble.mjs';
+      `import { assembleCode } from '${root}scripts/assemble.mjs';
       import { build } from '${root}scripts/workspace.mjs';
       process.exitCode = await build();
-      assemble('${gaios}/dist');`,
+      assembleCode('${gaios}/dist');`,
     );
     await project.run(`cp ${root}package.json ${gaios} && node assemble.mjs`);
     const contents = `import { connect, isRejection } from 'gaios/client';

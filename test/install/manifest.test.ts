@@ -25,11 +25,22 @@ test.each(['dependencies', 'peerDependencies'])('its %s are those of the publish
   expect(new Set(declared)).toEqual(new Set(needed));
 });
 
+test('its optional peers are those of the published packages', () => {
+  const optional = publishedFolders().map((folder) => manifestOf(folder).peerDependenciesMeta);
+  expect(manifest.peerDependenciesMeta).toEqual(Object.assign({}, ...optional));
+});
+
+// npm looks up every peer that has a range, and the peers of that peer, even if it installs none. Drizzle has dozens.
+test('an optional peer that may have any version is named without a range', () => {
+  expect(Object.values(manifest.peerDependencies)).not.toContain('*');
+});
+
 // To build a git dependency, npm installs a temporary clone, where the range for development wins. Version 12 would compile.
-test('its SQLite for development is the one that comes compiled', () => {
-  expect(manifest.devDependencies['better-sqlite3']).toBe(
-    manifest.dependencies['better-sqlite3'].split(' || ')[1],
-  );
+// All other development dependencies belong under `tools` (.pnpmfile.cjs).
+test('its only development dependency is the SQLite that comes compiled', () => {
+  expect(manifest.devDependencies).toEqual({
+    'better-sqlite3': manifest.dependencies['better-sqlite3'].split(' || ')[1],
+  });
 });
 
 test('it has no range that only pnpm understands', () => {

@@ -16,6 +16,10 @@ export const codeBlocks = (file: string, language: string): string[] =>
     .filter((match) => match[1] === language)
     .map((match) => match[2] ?? '');
 
+/** The command that checks the types of a file as a strict user does, without `skipLibCheck`. */
+export const typeCheck = (file: string): string =>
+  `node ${root}node_modules/typescript/bin/tsc --ignoreConfig --noEmit --strict --module nodenext --types node --typeRoots ${root}node_modules/@types ${file}`;
+
 /**
  * What `npm test` says about this repository must not reach the user's npm, nor `gaios serve`, which refuses unknown
  * `GAIOS_*` variables. Settings of the machine must.

@@ -5,7 +5,7 @@ import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { assemble } from '../../scripts/assemble.mjs';
+import { assembleCode } from '../../scripts/assemble.mjs';
 import { root } from '../../scripts/workspace.mjs';
 import { freePort } from '../support/ports.ts';
 
@@ -31,7 +31,7 @@ await node.close();`;
 
 test('a view runs in a reader, and the program ends by itself', async () => {
   const gaios = join(folder, 'node_modules/gaios');
-  await assemble(join(gaios, 'dist'));
+  await assembleCode(join(gaios, 'dist'));
   cpSync(join(root, 'package.json'), join(gaios, 'package.json'));
   symlinkSync(join(root, 'node_modules'), join(gaios, 'node_modules'));
   writeFileSync(join(folder, 'machines.mjs'), MACHINES);

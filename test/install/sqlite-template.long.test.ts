@@ -51,8 +51,8 @@ test(
       JSON.parse(text),
     );
     for (const name of ['drizzle-orm', 'hono', '@hono/node-server'])
-      expect(own.dependencies[name]).toBe(`^${tested.devDependencies[name]}`);
-    expect(own.devDependencies['drizzle-kit']).toBe(`^${tested.devDependencies['drizzle-kit']}`);
+      expect(own.dependencies[name]).toBe(`^${tested.tools[name]}`);
+    expect(own.devDependencies['drizzle-kit']).toBe(`^${tested.tools['drizzle-kit']}`);
   },
   LONG_MS,
 );

@@ -22,7 +22,8 @@ export const packOwnPackage = async (): Promise<Uint8Array> => {
   // The scripts build the repository, and npm would ask whether it may run them.
   const {
     scripts: _scripts,
-    devDependencies: _tools,
+    devDependencies: _development,
+    tools: _tools,
     ...manifest
   } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as Record<string, unknown>;
   const sources = ['README.md', 'LICENSE', 'NOTICE', ...(manifest['files'] as string[])]

@@ -1,0 +1,49 @@
+/** Installs Gaios from a git URL, for which npm builds a clone. */
+
+import { join } from 'node:path';
+import { expect } from '@jest/globals';
+import { needs } from '../support/needs.ts';
+import { isFull } from '../support/share.ts';
+import {
+  clone,
+  command,
+  env,
+  expectWholePackage,
+  install,
+  INSTALLING,
+  LONG_MS,
+  scratch,
+} from './installation.ts';
+import { Project } from './project.ts';
+
+const GUIDE = 'docs/getting-started.md';
+
+/** The project that the one command of the README makes. */
+const fromGit = async (): Promise<Project> => {
+  await clone();
+  // npx keeps what it installs, so it gets a cache of its own.
+  const parent = new Project(scratch, { ...env, npm_config_cache: join(scratch, 'cache') });
+  await parent.run(command('README.md', 'npx --yes git+').replace('wallet', `'My Wallet'`));
+  return new Project(join(scratch, 'My Wallet'), env);
+};
+
+needs('git')(
+  'the git URL gives the whole package',
+  async () => {
+    expect(command(GUIDE, 'npx --yes git+')).toBe(
+      command('README.md', 'npx --yes git+').replace(/ +#.*/, ''),
+    );
+    await expectWholePackage(await fromGit());
+  },
+  LONG_MS,
+);
+
+if (isFull)
+  needs('git')(
+    'an existing project can depend on the git URL',
+    async () => {
+      await clone();
+      await expectWholePackage(await install('from-git', command(INSTALLING, 'npm install git+')));
+    },
+    LONG_MS,
+  );
