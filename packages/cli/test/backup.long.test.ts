@@ -7,11 +7,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { Node, proveRequest, type QueryContext } from 'gaios';
+import { ReplicatedMap, StrictMapMachine } from '@gaios/recipes';
+import { Node, proveRequest, StrictMachine, unchecked, type QueryContext } from 'gaios';
 import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
+import { ATTACHMENT_KINDS, attachmentOf } from '../../../verify/src/harness/attachments.ts';
 import { localAddresses } from '../../node/test/socket-nodes.ts';
 import { until } from '../../node/test/sockets.ts';
 import { List } from './list.ts';
+import { SqliteJournal } from './modules/journals.ts';
 import { LiveNodes, SECRET } from './nodes.ts';
 import { gaios } from './support.ts';
 
@@ -208,6 +211,70 @@ test(
     ]);
     // The copy may have been taken before any group was complete.
     expect(imported.err).toMatch(/no checkpoint of group 0|no complete checkpoint/);
+  },
+  LONG_MS,
+);
+
+class Outbox extends StrictMachine {
+  static smId = 1;
+  state = {};
+  post = this.command(unchecked(), (letter) => void this.letter.add(letter));
+  letter = this.effect();
+}
+
+test(
+  'long texts and bytes are restored as they were sent: in a map, in rows and in effects',
+  async () => {
+    const sent = Array.from({ length: ATTACHMENT_KINDS }, (_, number) => attachmentOf(number));
+    const optionsOf = (name: string) => ({
+      timeoutMs: CALL.timeoutMs,
+      stateMachines: () => [new Outbox(), new SqliteJournal({ directory: at(name) }), new StrictMapMachine()],
+    });
+    const first = await LiveNodes.start({ ids: [1], groupCount: 1, options: () => optionsOf('first') });
+    try {
+      const [node, map] = [first.node(1), new ReplicatedMap(first.node(1))];
+      await Promise.all(
+        sent.flatMap((each) => [
+          map.set(`${each.number}`, each),
+          node.machine(SqliteJournal).add(each.text),
+          node.machine(Outbox).post(each),
+        ]),
+      );
+      expect(await first.run(['backup', '--to', at('texts')])).toMatchObject({ code: 0 });
+    } finally {
+      await first.close();
+    }
+
+    const nodes = await localAddresses([1]);
+    const args = [
+      'checkpoint',
+      'import',
+      at('texts'),
+      '--node',
+      `1=${nodes[0].address}`,
+      '--out',
+      at('second'),
+    ];
+    expect(await gaios(args)).toMatchObject({ code: 0 });
+    const node = await Node.run({
+      nodeId: 1,
+      nodes,
+      dataDir: at('second', 'node-1'),
+      ...optionsOf('second-rows'),
+    });
+    try {
+      const performed = new Map();
+      node.perform(Outbox, 'letter', (letter) => void performed.set(letter.number, letter));
+      const map = new ReplicatedMap(node);
+      expect(await Promise.all(sent.map(async ({ number }) => (await map.get(`${number}`))?.value))).toEqual(
+        sent,
+      );
+      expect(await node.machine(SqliteJournal).texts()).toEqual(sent.map(({ text }) => text));
+      await until('the effects', () => performed.size === sent.length, CALL.timeoutMs);
+      expect(sent.map(({ number }) => performed.get(number))).toEqual(sent);
+    } finally {
+      await node.close();
+    }
   },
   LONG_MS,
 );

@@ -8,6 +8,7 @@ import { Readable } from 'node:stream';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { reject, StrictMachine, unchecked } from 'gaios';
+import { attachmentOf } from '../../../verify/src/harness/attachments.ts';
 import { closeAll, closesLater, runAlone } from '../../node/test/alone.ts';
 import { Journal, TOKEN } from '../../services/test/clients/journal.ts';
 import { Wallet } from '../../services/test/clients/wallet.ts';
@@ -130,6 +131,33 @@ describe('gaios call', () => {
     expect((await call('Journal', 'entries', '--group', 1)).out).toBe('[\n  -5\n]\n');
     expect((await call(1, 'entries', '--key', 'a', '--groups', 2)).code).toBe(0);
     expect(await call('chat', 'say', '{}')).toEqual({ code: 0, out: '', err: '' });
+  });
+
+  test('passes long texts and bytes on, as does gaios watch', async () => {
+    const sent = [1, 5, 6, 49]
+      .map(attachmentOf)
+      .map(({ text, bytes }) => ({
+        room: 'long',
+        text,
+        bytes: { $bytes: Buffer.from(bytes).toString('base64') },
+      }));
+    const { ended } = await watch(['chat', 'room', '"long"', '--count', `${sent.length}`]);
+    for (const line of sent) {
+      const json = JSON.stringify(line);
+      expect(JSON.parse((await call(1, 'mirror', json)).out)).toEqual(line);
+      // The pieces end within characters.
+      const pieces = Buffer.from(json)
+        .toString('hex')
+        .match(/.{1,202}/g)
+        .map((hex) => Buffer.from(hex, 'hex'));
+      await gaios(['call', 'chat', 'say', '-'], { env: envOf(live), input: Readable.from(pieces) });
+    }
+    expect(
+      (await ended).out
+        .trimEnd()
+        .split('\n')
+        .map((line) => JSON.parse(line)),
+    ).toEqual(sent);
   });
 
   test('reads the argument from a file as people save it', async () => {

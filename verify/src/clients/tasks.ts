@@ -13,6 +13,8 @@ import {
 } from '@gaios/recipes';
 import type { SeededRandom } from '@gaios/testkit';
 import { violated } from '@gaios/testkit/internal';
+import { checkAttachment } from '../harness/attachment-checker.ts';
+import { attachmentOf, type Attachment } from '../harness/attachments.ts';
 import { checkAlone, type Trust } from './checkers.ts';
 import type { CommandSeen, LifeSeen, MapCallSeen, Seen, WatchSeen } from './seen.ts';
 
@@ -38,7 +40,7 @@ export interface Task {
 const KEYS = ['key/a', 'key/b', 'key/c'];
 
 const mapOf = ({ client, where }: Task): ReplicatedMap<number> => new ReplicatedMap(client, where);
-const queueOf = ({ client, where }: Task): Queue<number> => new Queue(client, 'jobs', where);
+const queueOf = ({ client, where }: Task): Queue<number | Attachment> => new Queue(client, 'jobs', where);
 const timeoutOf = ({ random }: Task): number => random.pick([3, 100, 1_000, 5_000, 5_000]);
 
 const sleep = ({ client }: Task, ms: number): Promise<void> =>
@@ -109,13 +111,16 @@ const setEphemeral = async (task: Task): Promise<void> => {
   count('ephemeral');
 };
 
-/** Two keys that change only together. */
+/** Two keys that change only together. Each change gives them the next attachment. */
 const setPair = async (task: Task): Promise<void> => {
-  const { entries } = await mapOf(task).range('pair/');
+  const map = new ReplicatedMap<Attachment>(task.client, task.where);
+  const { entries } = await map.range('pair/');
+  for (const { key, value } of entries) checkAttachment(`the key ${key}`, value);
   const [a, b] = entries;
-  if (a?.value !== b?.value) violated('map', `a transaction shows in part: ${JSON.stringify(entries)}`);
-  const value = (a?.value ?? 0) + 1;
-  const versions = await mapOf(task).transaction({
+  if (a?.value.number !== b?.value.number)
+    violated('map', `a transaction shows in part: ${a?.value.number} and ${b?.value.number}`);
+  const value = attachmentOf((a?.value.number ?? 0) + 1);
+  const versions = await map.transaction({
     conditions: [{ key: 'pair/b', version: b?.version ?? 0 }],
     changes: ['pair/a', 'pair/b'].map((key) => ({ type: 'set', key, value })),
   });
@@ -204,7 +209,7 @@ const add = (task: Task): Promise<unknown> => {
 
 const addAll = (task: Task): Promise<unknown> => {
   const id = task.next();
-  const jobs = [0, 2].map((priority) => ({ body: id, priority, attemptsMax: 2 }));
+  const jobs = [id, attachmentOf(id)].map((body, index) => ({ body, priority: 2 * index, attemptsMax: 2 }));
   return command(task, id, async (options) => (await queueOf(task).addAll(jobs, options))[0]);
 };
 
@@ -235,7 +240,14 @@ const cancel = async (task: Task): Promise<void> => {
   if (job !== undefined && (await queueOf(task).cancel(job.id))) task.count('cancelled');
 };
 
-const received = ({ seen, count }: Task, { id, attempt }: { id: number; attempt: number }): void => {
+interface Received {
+  readonly id: number;
+  readonly attempt: number;
+  readonly body: number | Attachment;
+}
+
+const received = ({ seen, count }: Task, { id, attempt, body }: Received): void => {
+  if (typeof body !== 'number') checkAttachment(`job ${id}`, body);
   if (seen.attempts.has(`${id}/${attempt}`))
     violated('queue', `two workers get attempt ${attempt} at job ${id}`);
   seen.attempts.add(`${id}/${attempt}`);
@@ -256,7 +268,7 @@ const take = async (task: Task): Promise<void> => {
 
 const work = (task: Task): Promise<void> => {
   const { random, count } = task;
-  const handler = async (job: { id: number; attempt: number }): Promise<void> => {
+  const handler = async (job: Received): Promise<void> => {
     received(task, job);
     await sleep(task, random.pick([1, 20, 700]));
     if (random.chance(0.1)) throw new Error('as planned');

@@ -2,6 +2,8 @@
 
 import type { Outcome } from '@gaios/sm-base';
 import { violated } from '@gaios/testkit/internal';
+import { checkDigest } from '../harness/attachment-checker.ts';
+import { attachedTo, type Digest } from '../harness/attachments.ts';
 import type { Line } from './journal.ts';
 
 export interface CommandSeen {
@@ -29,7 +31,11 @@ export interface WatchSeen {
   readonly known: number;
   /** A command that was called through the same handle, after `watch`. */
   command?: number;
-  readonly events: { readonly number: number; readonly position: number }[];
+  readonly events: {
+    readonly number: number;
+    readonly position: number;
+    readonly digest: Digest | undefined;
+  }[];
   /** How many events a view counted after the watcher had got COMPACTED. */
   compactedAt?: number;
 }
@@ -61,6 +67,9 @@ export const checkCommands = (journal: readonly Line[], { commands }: Seen): voi
   for (const [position, line] of journal.entries()) {
     if (line.kind !== 'command') continue;
     if (positions.has(line.id)) violated('commands', `command ${line.id} has run twice`);
+    checkDigest(`command ${line.id}`, line.digest);
+    if (line.digest?.[0] !== attachedTo(line.id).attachment?.number)
+      violated('values', `command ${line.id} has run without its own attachment`);
     positions.set(line.id, position);
   }
   const last = new Map<object, number>();
@@ -121,7 +130,8 @@ export const checkWatchers = (journal: readonly Line[], { watches }: Seen, event
   for (const { after, known, command, events, compactedAt } of watches) {
     const [first] = events;
     const start = after ?? (first?.number ?? 1) - 1;
-    for (const [index, { number, position }] of events.entries()) {
+    for (const [index, { number, position, digest }] of events.entries()) {
+      checkDigest(`event ${number}`, digest);
       if (number !== start + index + 1 || emitted[number - 1] !== position)
         violated(
           'watchers',

@@ -4,6 +4,7 @@ import { parseCursor } from '@gaios/machine/caller';
 import type { SeededRandom } from '@gaios/testkit';
 import type { ClientContext, PerformerContext } from '@gaios/testkit/sim';
 import { CallError, isRejection, type Handle } from 'gaios';
+import { attachedTo, digestOf } from '../harness/attachments.ts';
 import { Tally } from '../harness/run.ts';
 import { Seen, type CommandSeen, type WatchSeen } from './checkers.ts';
 import { MemoryJournal, type Order } from './journal.ts';
@@ -60,9 +61,10 @@ export class JournalClients extends Tally {
     }
     try {
       for await (const { event, cursor } of events) {
-        watch.events.push({ number: numberOf(cursor), position: event });
+        const { position, attachment } = event;
+        watch.events.push({ number: numberOf(cursor), position, digest: attachment && digestOf(attachment) });
         seen.cursor = cursor;
-        seen.known = Math.max(seen.known, event + 1);
+        seen.known = Math.max(seen.known, position + 1);
         this.count('watched');
         if (random.chance(0.1)) break;
         if (random.chance(0.1)) await sleep(random.below(500));
@@ -92,8 +94,9 @@ export class JournalClients extends Tally {
     { client: { random, timing }, handle, seen }: Target,
     drawOrder = this.#drawOrder,
   ): Promise<CommandSeen> {
-    const order = drawOrder(++this.#lastId, random) as Order;
-    const { id, rejects } = order;
+    const id = ++this.#lastId;
+    const order = { ...drawOrder(id, random), ...attachedTo(id) } as Order;
+    const { rejects } = order;
     const command: CommandSeen = { id, rejects, caller: timing.clock, known: seen.known };
     seen.commands.push(command);
     // Only commands without a signal share an entry.

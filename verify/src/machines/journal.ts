@@ -6,6 +6,7 @@
 import { SqliteMachine } from '@gaios/sm-sqlite';
 import { Machine, reject, unchecked } from 'gaios';
 import type { MachineEffect, MachineLimits, MachineTimer, Rejection } from 'gaios';
+import { digestOf, type Attachment, type Digest } from '../harness/attachments.ts';
 
 /** The argument of the command. */
 export interface Order {
@@ -17,11 +18,18 @@ export interface Order {
   readonly events: number;
   readonly effects: number;
   readonly rejects: boolean;
+  readonly attachment?: Attachment;
+}
+
+/** The position of the line that emitted it, and the attachment of its handler. */
+export interface JournalEvent {
+  readonly position: number;
+  readonly attachment?: Attachment;
 }
 
 /** Timers, events and effects carry the position of the line that made them. */
 export type Line =
-  | { readonly kind: 'command'; readonly id: number; readonly nowMs: number }
+  | { readonly kind: 'command'; readonly id: number; readonly nowMs: number; readonly digest?: Digest }
   | { readonly kind: 'set'; readonly key: string; readonly dueMs: number }
   | { readonly kind: 'cancel'; readonly key: string; readonly existed: boolean }
   | { readonly kind: 'fire'; readonly key: string; readonly set: number; readonly nowMs: number }
@@ -38,7 +46,7 @@ interface Alarm {
 interface Parts {
   readonly length: () => number;
   readonly append: (text: string) => void;
-  readonly emit: (position: number) => void;
+  readonly emit: (event: JournalEvent) => void;
   readonly alarm: MachineTimer<Alarm>;
   readonly notify: MachineEffect<number>;
 }
@@ -54,19 +62,20 @@ const set = (parts: Parts, key: string, nowMs: number, inMs: number, again: bool
 
 const add = (parts: Parts): void => write(parts, { kind: 'add', id: parts.notify.add(parts.length()) });
 
-const emit = (parts: Parts): void => {
-  parts.emit(parts.length());
+const emit = (parts: Parts, attachment?: Attachment): void => {
+  parts.emit({ position: parts.length(), ...(attachment && { attachment }) });
   write(parts, { kind: 'emit' });
 };
 
 /** Answers with the position of its line. */
 const run = (parts: Parts, order: Order, nowMs: number): number | Rejection<'AS_ORDERED', number> => {
   const position = parts.length();
-  write(parts, { kind: 'command', id: order.id, nowMs });
+  const { id, attachment } = order;
+  write(parts, { kind: 'command', id, nowMs, ...(attachment && { digest: digestOf(attachment) }) });
   for (const { key, inMs, again } of order.timers) set(parts, key, nowMs, inMs, again);
   if (order.cancel !== undefined)
     write(parts, { kind: 'cancel', key: order.cancel, existed: parts.alarm.cancel(order.cancel) });
-  for (let count = 0; count < order.events; count++) emit(parts);
+  for (let count = 0; count < order.events; count++) emit(parts, attachment);
   for (let count = 0; count < order.effects; count++) add(parts);
   return order.rejects ? reject('AS_ORDERED', position) : position;
 };
@@ -79,7 +88,7 @@ const fire = (parts: Parts, alarm: Alarm, nowMs: number): void => {
   set(parts, alarm.key, nowMs, AGAIN_MS, false);
 };
 
-export class MemoryJournal extends Machine<number> {
+export class MemoryJournal extends Machine<JournalEvent> {
   static readonly smId = 1;
   /** One string, which is hashed much faster than many. */
   state = { length: 0, text: '' };
@@ -98,13 +107,13 @@ export class MemoryJournal extends Machine<number> {
       this.state.length++;
       this.state.text += `${text}\n`;
     },
-    emit: (position) => this.emit(position),
+    emit: (event) => this.emit(event),
     alarm: this.alarm,
     notify: this.notify,
   };
 }
 
-export class SqliteJournal extends SqliteMachine<number> {
+export class SqliteJournal extends SqliteMachine<JournalEvent> {
   static readonly smId = 1;
   migrations = ['CREATE TABLE journal (line TEXT NOT NULL)'];
 
@@ -119,7 +128,7 @@ export class SqliteJournal extends SqliteMachine<number> {
   readonly #parts: Parts = {
     length: () => Number(this.database.value('SELECT max(rowid) FROM journal')),
     append: (text) => void this.database.run('INSERT INTO journal VALUES (?)', text),
-    emit: (position) => this.emit(position),
+    emit: (event) => this.emit(event),
     alarm: this.alarm,
     notify: this.notify,
   };

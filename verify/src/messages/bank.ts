@@ -6,6 +6,7 @@
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { reject, StrictMachine, unchecked } from 'gaios';
 import type { MachineMessage, MessageOutcome, Rejection, StrictTimer } from 'gaios';
+import { digestOf, type Attachment, type Digest } from '../harness/attachments.ts';
 
 export interface Payment {
   readonly cents: number;
@@ -13,6 +14,8 @@ export interface Payment {
   readonly path: readonly number[];
   /** What the last one does after it has booked the money. */
   readonly ending: 'returns' | 'rejects' | 'throws';
+  /** It goes to the first group, which keeps the latest one. */
+  readonly attachment?: Attachment;
 }
 
 export interface Order {
@@ -30,6 +33,8 @@ export interface Letter extends Payment {
   readonly version: number;
 }
 
+export type NotedLetter = Omit<Letter, 'attachment'> & { readonly digest?: Digest };
+
 export interface Lease {
   readonly id: number;
   /** A later lease with the same key replaces it. */
@@ -40,9 +45,9 @@ export interface Lease {
 export type Credited = number | Rejection;
 
 export type Line =
-  | { readonly kind: 'sent'; readonly letter: Letter }
-  | { readonly kind: 'took'; readonly letter: Letter; readonly version: number }
-  | { readonly kind: 'answered'; readonly letter: Letter; readonly outcome: MessageOutcome<Credited> }
+  | { readonly kind: 'sent'; readonly letter: NotedLetter }
+  | { readonly kind: 'took'; readonly letter: NotedLetter; readonly version: number }
+  | { readonly kind: 'answered'; readonly letter: NotedLetter; readonly outcome: MessageOutcome<Credited> }
   | { readonly kind: 'granted' | 'expired'; readonly lease: Lease };
 
 /** What the two kinds of machine give to the handlers that they share. */
@@ -51,14 +56,31 @@ interface Parts {
   /** Returns the new value of the counter. */
   readonly add: (counter: string, amount: number) => number;
   readonly write: (line: Line) => void;
+  readonly keep: (attachment: Attachment) => void;
   readonly pay: MachineMessage<Letter, Credited>;
 }
 
-const send = ({ version, add, write, pay }: Parts, from: number, { cents, path, ending }: Payment): void => {
+/** A letter as the journal has it. */
+const noted = ({ attachment, ...letter }: Letter): NotedLetter =>
+  attachment === undefined ? letter : { ...letter, digest: digestOf(attachment) };
+
+const send = (
+  { version, add, write, pay }: Parts,
+  from: number,
+  { cents, path, ending, attachment }: Payment,
+): void => {
   const groupIdx = path[0] as number;
-  const letter = { cents, path, ending, from, number: add(`to ${groupIdx}`, 1), version };
+  const letter = {
+    cents,
+    path,
+    ending,
+    from,
+    number: add(`to ${groupIdx}`, 1),
+    version,
+    ...(attachment && { attachment }),
+  };
   add('cents', -cents);
-  write({ kind: 'sent', letter });
+  write({ kind: 'sent', letter: noted(letter) });
   pay.send(letter, { groupIdx });
 };
 
@@ -70,15 +92,16 @@ const transfer = (parts: Parts, { groupIdx, payments, rejects }: Order): unknown
 const credit = (parts: Parts, letter: Letter): Credited => {
   const [here = 0, ...path] = letter.path;
   parts.add('cents', letter.cents);
-  parts.write({ kind: 'took', letter, version: parts.version });
-  if (path.length > 0) send(parts, here, { ...letter, path });
+  parts.write({ kind: 'took', letter: noted(letter), version: parts.version });
+  if (letter.attachment !== undefined) parts.keep(letter.attachment);
+  if (path.length > 0) send(parts, here, { cents: letter.cents, path, ending: letter.ending });
   else if (letter.ending === 'rejects') return reject('NO');
   else if (letter.ending === 'throws') throw new Error('the credit fails');
   return letter.number;
 };
 
 const answered = ({ add, write }: Parts, outcome: MessageOutcome<Credited>, letter: Letter): void => {
-  write({ kind: 'answered', letter, outcome });
+  write({ kind: 'answered', letter: noted(letter), outcome });
   if (outcome.status === 'refused') add('cents', letter.cents);
 };
 
@@ -91,7 +114,7 @@ const versionOf = (machine: object): number => (machine.constructor as { version
 
 class MemoryV1 extends StrictMachine {
   static readonly smId = 1;
-  state = { counters: new Map<string, number>(), text: '' };
+  state = { counters: new Map<string, number>(), text: '', kept: undefined as Attachment | undefined };
 
   transfer = this.command(unchecked<Order>(), (order) => {
     this.setLimits({ effectsMax: order.effectsMax });
@@ -114,6 +137,7 @@ class MemoryV1 extends StrictMachine {
       return value;
     },
     write: (line) => void (this.state.text += `${JSON.stringify(line)}\n`),
+    keep: (attachment) => void (this.state.kept = attachment),
     pay: this.pay,
   };
 }
@@ -121,7 +145,8 @@ class MemoryV1 extends StrictMachine {
 class SqliteV1 extends StrictSqliteMachine {
   static readonly smId = 1;
   migrations = [
-    'CREATE TABLE counters (name TEXT PRIMARY KEY, value INTEGER NOT NULL); CREATE TABLE journal (line TEXT NOT NULL)',
+    'CREATE TABLE counters (name TEXT PRIMARY KEY, value INTEGER NOT NULL); CREATE TABLE journal (line TEXT NOT NULL); ' +
+      'CREATE TABLE kept (number INTEGER, text TEXT, bytes BLOB)',
   ];
 
   transfer = this.command(unchecked<Order>(), (order) => {
@@ -146,6 +171,13 @@ class SqliteV1 extends StrictSqliteMachine {
       return Number(this.database.value('SELECT value FROM counters WHERE name = ?', counter));
     },
     write: (line) => void this.database.run('INSERT INTO journal VALUES (?)', JSON.stringify(line)),
+    keep: ({ number, text, bytes }) =>
+      void this.database.run(
+        'REPLACE INTO kept (rowid, number, text, bytes) VALUES (1, ?, ?, ?)',
+        number,
+        text,
+        bytes,
+      ),
     pay: this.pay,
   };
 }
@@ -170,6 +202,14 @@ export const centsIn = (state: BankState): number =>
   'text' in state
     ? (state.counters.get('cents') ?? 0)
     : Number(state.value("SELECT value FROM counters WHERE name = 'cents'") ?? 0);
+
+export const keptIn = (state: BankState): Attachment | undefined => {
+  if ('text' in state) return state.kept;
+  const [number, text, bytes] = ['number', 'text', 'bytes'].map((name) =>
+    state.value(`SELECT ${name} FROM kept`),
+  );
+  return typeof text === 'string' ? { number: Number(number), text, bytes: bytes as Uint8Array } : undefined;
+};
 
 /** The journal, without its first `count` lines. */
 export const linesAfter = (state: BankState, count: number): Line[] => {

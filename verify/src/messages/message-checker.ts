@@ -3,18 +3,19 @@
 import { isDeepStrictEqual } from 'node:util';
 import { violated } from '@gaios/testkit/internal';
 import type { MessageOutcome } from 'gaios';
-import type { Credited, Letter, Line } from './bank.ts';
+import { checkDigest } from '../harness/attachment-checker.ts';
+import type { Credited, Line, NotedLetter } from './bank.ts';
 
 /** What has happened to the letters from one group to another. */
 interface Pair {
-  readonly sent: Letter[];
+  readonly sent: NotedLetter[];
   /** How many the receiver has got through, and how many have had their continuations. */
   taken: number;
   answered: number;
 }
 
 /** The outcome that a letter must have. */
-const outcomeOf = ({ path, ending, number }: Letter): MessageOutcome<Credited> => {
+const outcomeOf = ({ path, ending, number }: NotedLetter): MessageOutcome<Credited> => {
   if (path.length > 1 || ending === 'returns') return { status: 'done', value: number };
   return {
     status: 'refused',
@@ -22,9 +23,9 @@ const outcomeOf = ({ path, ending, number }: Letter): MessageOutcome<Credited> =
   } as MessageOutcome<Credited>;
 };
 
-const isDone = (letter: Letter): boolean => outcomeOf(letter).status === 'done';
+const isDone = (letter: NotedLetter): boolean => outcomeOf(letter).status === 'done';
 
-const nameOf = ({ from, path, number }: Letter): string =>
+const nameOf = ({ from, path, number }: NotedLetter): string =>
   `message ${number} from group ${from} to ${path[0]}`;
 
 export class MessageChecker {
@@ -34,6 +35,7 @@ export class MessageChecker {
   see(groupIdx: number, line: Line): void {
     if (!('letter' in line)) return;
     const { letter } = line;
+    checkDigest(nameOf(letter), letter.digest);
     const key = `${letter.from}/${letter.path[0]}`;
     const pair = this.#pairs.get(key) ?? { sent: [], taken: 0, answered: 0 };
     this.#pairs.set(key, pair);
@@ -49,12 +51,12 @@ export class MessageChecker {
   finish(): void {
     for (const { sent, answered: count } of this.#pairs.values())
       if (count < sent.length)
-        violated('continuations', `${nameOf(sent[count] as Letter)} has had no continuation`);
+        violated('continuations', `${nameOf(sent[count] as NotedLetter)} has had no continuation`);
   }
 }
 
 /** A letter that is refused leaves no line at its receiver. */
-const took = (pair: Pair, letter: Letter, version: number): void => {
+const took = (pair: Pair, letter: NotedLetter, version: number): void => {
   if (letter.number <= pair.taken) violated('messages', `${nameOf(letter)} runs again, or after a later one`);
   const skipped = pair.sent.slice(pair.taken, letter.number - 1).find(isDone);
   if (skipped !== undefined) violated('messages', `${nameOf(letter)} runs before ${nameOf(skipped)}`);
@@ -64,7 +66,7 @@ const took = (pair: Pair, letter: Letter, version: number): void => {
   pair.taken = letter.number;
 };
 
-const answered = (pair: Pair, letter: Letter, outcome: MessageOutcome<Credited>): void => {
+const answered = (pair: Pair, letter: NotedLetter, outcome: MessageOutcome<Credited>): void => {
   if (letter.number !== ++pair.answered)
     violated('continuations', `that of ${nameOf(letter)} runs in place of that of message ${pair.answered}`);
   if (!isDeepStrictEqual(outcome, outcomeOf(letter)))

@@ -14,7 +14,8 @@ import type { StateMachine } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
 import { construct, stateIn, violated, type World } from '@gaios/testkit/internal';
 import type { BackupResult } from 'gaios';
-import { banks, centsIn, linesAfter, type BankName, type BankState, type Line } from './bank.ts';
+import { checkAttachment } from '../harness/attachment-checker.ts';
+import { banks, centsIn, keptIn, linesAfter, type BankName, type BankState, type Line } from './bank.ts';
 import { MessageChecker } from './message-checker.ts';
 
 /** Returns how many messages were under way in the backup. @throws SimViolation */
@@ -29,6 +30,8 @@ export const checkRestore = (world: World, name: BankName, { checkpoints }: Back
     while (groups.some(({ messages }) => messages > 0))
       for (const sender of groups) for (const channel of sender.channels) deliver(sender, channel, groups);
     checkJournals(groups.map(({ state }) => linesAfter(state, 0)));
+    for (const { groupIdx, state } of groups)
+      checkAttachment(`the restored group ${groupIdx}`, keptIn(state));
     const cents = groups.reduce((sum, { state }) => sum + centsIn(state), 0);
     if (cents !== 0) violated('restore', `the groups have ${cents} cents together`);
     return underWay;

@@ -23,9 +23,11 @@ import type {
   ScenarioOptions,
 } from '@gaios/testkit/sim';
 import { CallError, optionRows, type BackupResult } from 'gaios';
+import { checkAttachment } from '../harness/attachment-checker.ts';
+import { attachedTo } from '../harness/attachments.ts';
 import { nothingBeside, Tally, type Beside, type WorkloadReport } from '../harness/run.ts';
 import { Purger } from '../purges/operator.ts';
-import { banks, centsIn, linesAfter, MemoryBank, type BankName, type Payment } from './bank.ts';
+import { banks, centsIn, keptIn, linesAfter, MemoryBank, type BankName, type Payment } from './bank.ts';
 import { DurationChecker } from './duration-checker.ts';
 import { MessageChecker } from './message-checker.ts';
 import { checkRestore } from './restore.ts';
@@ -127,6 +129,7 @@ class Workload extends Tally {
   /** The group whose entry is being executed. */
   #groupIdx = 0;
   #lastId = 0;
+  #payments = 0;
 
   constructor(name: BankName, { seed, groups, faults, tuning }: Scenario) {
     super();
@@ -153,6 +156,7 @@ class Workload extends Tally {
         cents: 1 + random.below(99),
         path,
         ending: random.pick(['returns', 'returns', 'rejects', 'throws']),
+        ...attachedTo(++this.#payments),
       };
     };
     const payments = Array.from({ length: random.pick([1, 1, 3]) }, payment);
@@ -211,13 +215,16 @@ class Workload extends Tally {
   executed({ states, messages }: GlobalState<typeof MemoryBank>): void {
     const all = states(MemoryBank);
     const group = this.#groups[this.#groupIdx] as { durations: DurationChecker; lines: number };
-    for (const line of linesAfter(all[this.#groupIdx] as (typeof all)[number], group.lines)) {
+    const state = all[this.#groupIdx] as (typeof all)[number];
+    for (const line of linesAfter(state, group.lines)) {
       group.lines++;
       this.count(line.kind === 'answered' ? line.outcome.status : line.kind);
       this.#messages.see(this.#groupIdx, line);
       group.durations.see(line, this.#world.nowMs);
+      if (line.kind === 'took' && line.letter.digest !== undefined)
+        checkAttachment(`the state of group ${this.#groupIdx}`, keptIn(state));
     }
-    const booked = all.reduce((sum, state) => sum + centsIn(state), 0);
+    const booked = all.reduce((sum, each) => sum + centsIn(each), 0);
     const underWay = messages(MemoryBank, 'pay').reduce((sum, { payload }) => sum + payload.cents, 0);
     if (booked + underWay !== 0)
       violated('money', `the groups have ${booked} cents, and ${underWay} are under way`);

@@ -25,6 +25,19 @@ const UPGRADES = services('previous/upgrades');
 const BACKLOG = services('machines/legacy/backlog');
 
 export const strictBugs = {
+  // S9
+
+  'long-text-loses-its-end': bug(
+    'integrity',
+    'a text that fills the buffer of the encoder loses its last character',
+    handlers,
+    {
+      file: 'packages/codec/src/text.ts',
+      find: 'bytes.subarray(offset)).read === text.length',
+      replace: 'bytes.subarray(offset, -1)).read > 0',
+    },
+  ),
+
   // T1
 
   'rejection-commits': bug('transactions', 'a handler that rejects keeps its changes', handlers, {

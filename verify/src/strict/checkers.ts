@@ -4,6 +4,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { listDeadLetters, type MachineReplica } from '@gaios/machine';
 import { violated } from '@gaios/testkit/internal';
 import type { DeadLetter, EffectOutcome } from 'gaios';
+import { checkAttachment, checkDigest } from '../harness/attachment-checker.ts';
+import type { Digest } from '../harness/attachments.ts';
 import type { Model } from './model.ts';
 import type { Line, Payload } from './tasks.ts';
 
@@ -11,6 +13,7 @@ export interface Attempt {
   readonly id: string;
   /** The position of the line that added the effect. */
   readonly from: number;
+  readonly digest: Digest | undefined;
   /** What the performer has returned before its signal aborted. */
   outcome?: EffectOutcome;
 }
@@ -46,7 +49,8 @@ export const checkDraws = (journal: readonly Line[]): void => {
 
 /** An effect leaves the outbox only with the outcome of one of its own attempts. */
 export const checkOutcomes = (model: Model, journal: readonly Line[], attempts: readonly Attempt[]): void => {
-  for (const { id, from } of attempts) {
+  for (const { id, from, digest } of attempts) {
+    checkDigest(`the effect of line ${from}`, digest);
     if (!isDeepStrictEqual(journal[from], { kind: 'add', id }))
       violated('effects', `${id} is performed, but line ${from} did not add it`);
   }
@@ -72,6 +76,7 @@ export const checkListed = (model: Model, listed: readonly DeadLetter[]): void =
     const expected = model.deadLetters[letter.id - 1];
     if (expected === undefined || brief(letter) !== brief(expected))
       violated('dead letters', `an operator is shown ${brief(letter)}, which never was one`);
+    checkAttachment(`dead letter ${letter.id}`, (letter.payload as Payload).attachment);
   }
 };
 

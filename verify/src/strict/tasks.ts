@@ -7,6 +7,7 @@
 
 import type { SeededRandom } from '@gaios/testkit';
 import { reject, type EffectOutcome, type MachineLimits } from 'gaios';
+import { digestOf, type Attachment, type Digest } from '../harness/attachments.ts';
 
 /** Version 1 is not strict. Version 3 lacks the members whose names begin with `old`. */
 export const VERSIONS = { plain: 1, newest: 3 } as const;
@@ -17,6 +18,8 @@ export type EffectName = 'notify' | 'oldNotify';
 export interface Task {
   readonly steps: readonly Step[];
   readonly ending: keyof typeof endings;
+  /** The first step passes it on to its timer, effect or event. */
+  readonly attachment?: Attachment;
 }
 
 /** The argument of the command. */
@@ -51,7 +54,7 @@ export interface Drawn {
 
 /** `id` and `values` cannot be foreseen, so the model leaves them empty. */
 export type Line =
-  | (Cause & { readonly version: number; readonly nowMs: number })
+  | (Cause & { readonly version: number; readonly nowMs: number; readonly digest?: Digest })
   | { readonly kind: 'set' | 'emit' }
   | { readonly kind: 'cancel'; readonly existed: boolean }
   | { readonly kind: 'add'; readonly id: string }
@@ -92,7 +95,7 @@ interface StepRow<Fields> {
   readonly weight: number;
   /** `inner` draws the task of a timer or an effect. */
   readonly draw: (random: SeededRandom, inner: () => Task) => Fields;
-  readonly run: (parts: Parts, step: Fields) => Line;
+  readonly run: (parts: Parts, step: Fields, attached: Pick<Task, 'attachment'>) => Line;
 }
 
 const KEYS = ['a', 'b', 'c', 'd'];
@@ -109,8 +112,8 @@ const steps: { readonly [K in keyof StepFields]: StepRow<StepFields[K]> } = {
       inMs: random.pick([-5, 0, 20, 20, 100, 400, 1_500]),
       task: inner(),
     }),
-    run: (parts, step) => {
-      const payload = { ...step.task, from: parts.length() };
+    run: (parts, step, attached) => {
+      const payload = { ...step.task, ...attached, from: parts.length() };
       parts.set(hasOld(parts, step) ? 'oldAlarm' : 'alarm', step.key, parts.nowMs + step.inMs, payload);
       return { kind: 'set' };
     },
@@ -126,16 +129,16 @@ const steps: { readonly [K in keyof StepFields]: StepRow<StepFields[K]> } = {
   add: {
     weight: 3,
     draw: (random, inner) => ({ isOld: random.chance(0.3), books: random.chance(0.25), task: inner() }),
-    run: (parts, step) => {
-      const payload = { ...step.task, from: parts.length(), books: step.books };
+    run: (parts, step, attached) => {
+      const payload = { ...step.task, ...attached, from: parts.length(), books: step.books };
       return { kind: 'add', id: parts.add(hasOld(parts, step) ? 'oldNotify' : 'notify', payload) };
     },
   },
   emit: {
     weight: 3,
     draw: () => ({}),
-    run: (parts) => {
-      parts.emit(parts.length());
+    run: (parts, _, attached) => {
+      parts.emit({ position: parts.length(), ...attached });
       return { kind: 'emit' };
     },
   },
@@ -175,11 +178,14 @@ const endings = {
 } as const satisfies Readonly<Record<string, (parts: Parts, position: number) => unknown>>;
 
 /** The body of every handler. */
-export const runTask = (parts: Parts, cause: Cause, { steps: all, ending }: Task): unknown => {
+export const runTask = (parts: Parts, cause: Cause, { steps: all, ending, attachment }: Task): unknown => {
   const { version, nowMs } = parts;
   const position = parts.length();
-  parts.write({ ...cause, version, nowMs });
-  for (const step of all) parts.write((steps[step.kind] as StepRow<Step>).run(parts, step));
+  parts.write({ ...cause, version, nowMs, ...(attachment && { digest: digestOf(attachment) }) });
+  for (const [index, step] of all.entries()) {
+    const attached = index === 0 && attachment !== undefined ? { attachment } : {};
+    parts.write((steps[step.kind] as StepRow<Step>).run(parts, step, attached));
+  }
   if (version > VERSIONS.plain) return endings[ending](parts, position);
   return ending === 'rejects' ? reject('AS_ORDERED', position) : position;
 };

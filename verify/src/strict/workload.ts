@@ -9,6 +9,7 @@ import { drawScenario, faultAtlas } from '@gaios/testkit/sim';
 import type { ClientContext, FaultRow, PerformerContext, RunOptions } from '@gaios/testkit/sim';
 import type { Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import { giveUp, type DeadLetter, type EffectContext, type MachineLimits } from 'gaios';
+import { digestOf } from '../harness/attachments.ts';
 import { replicasIn, type WorkloadReport } from '../harness/run.ts';
 import { checkCommands, checkViews, checkWatchers } from '../machines/checkers.ts';
 import { JournalClients } from '../machines/clients.ts';
@@ -140,11 +141,11 @@ class Workload {
   /** Some attempts fail, some take longer than they may, and some give up. */
   async #attempt(
     context: PerformerContext,
-    { from, books }: Payload,
+    { from, books, attachment }: Payload,
     { id, groupIdx, signal }: EffectContext,
   ): Promise<unknown> {
     const { random, sleep } = context;
-    const attempt: Attempt = { id, from };
+    const attempt: Attempt = { id, from, digest: attachment && digestOf(attachment) };
     const value = this.#groups[groupIdx]?.attempts.push(attempt);
     await sleep(random.chance(0.05) ? 2 * PERFORM_MS : random.below(80));
     if (random.chance(0.2)) throw new Error('the effect fails');

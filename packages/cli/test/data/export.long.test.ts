@@ -6,6 +6,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { StrictMachine, unchecked } from 'gaios';
+import { ATTACHMENT_KINDS, attachmentOf } from '../../../../verify/src/harness/attachments.ts';
 import { newFolder } from '../log/support.ts';
 import { LiveNodes } from '../nodes.ts';
 import { gaios } from '../support.ts';
@@ -30,16 +31,18 @@ class Notes extends StrictSqliteMachine {
   });
 }
 
+const textOf = (id) => (id < ATTACHMENT_KINDS ? attachmentOf(id).text : `${id}€`.repeat(100));
+
 class Texts extends StrictMachine {
   static smId = 2;
   static groups = 2;
   state = { texts: new Map() };
   add = this.command(unchecked(), (count) => {
-    for (let id = 0; id < count; id++) this.state.texts.set(BigInt(id), `${id}€`.repeat(100));
+    for (let id = 0; id < count; id++) this.state.texts.set(BigInt(id), textOf(id));
   });
 }
 const textsOf = (length) => ({
-  texts: { $map: Array.from({ length }, (_, id) => [{ $bigint: `${id}` }, `${id}€`.repeat(100)]) },
+  texts: { $map: Array.from({ length }, (_, id) => [{ $bigint: `${id}` }, textOf(id)]) },
 });
 
 let live: LiveNodes;

@@ -8,6 +8,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { reject, StrictMachine, unchecked } from 'gaios';
+import { ATTACHMENT_KINDS, attachmentOf } from '../../../../verify/src/harness/attachments.ts';
 import { z } from '../../../node/node_modules/zod/index.js';
 import { closeAll, closesLater } from '../../../node/test/alone.ts';
 import { LiveNodes } from '../nodes.ts';
@@ -103,6 +104,13 @@ describe('reading', () => {
       [2n, '', false, new Date('1900-01-01T00:00Z'), '0.50', 1e-300, new Uint8Array(), '5'],
       [3n, ...Array(7).fill(null)],
     ]);
+  });
+
+  test('long texts and bytes', async () => {
+    const sent = Array.from({ length: ATTACHMENT_KINDS }, (_, number) => attachmentOf(number));
+    const lines = sent.map(({ number, text, bytes }) => `${number},"${text}",\\x${Buffer.from(bytes).toString('hex')},,,,,`);
+    expect(await load('payments', ['id,note,photo,isPaid,paidAt,price,ratio,extra', ...lines].join('\n'))).toMatchObject({ code: 0, err: '' });
+    expect((await machine().all()).map(({ id, note, photo }) => ({ number: Number(id), text: note, bytes: photo }))).toEqual(sent);
   });
 
   test("PostgreSQL's text format is refused", async () => {

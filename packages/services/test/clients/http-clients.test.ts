@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { Agent, createServer, request, type IncomingMessage } from 'node:http';
 import { connect as dial } from 'node:net';
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { ATTACHMENT_KINDS, attachmentOf } from '../../../../verify/src/harness/attachments.ts';
 import { connect } from '../../../client/src/index.ts';
 import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
 import { until } from '../../../node/test/sockets.ts';
@@ -38,6 +39,28 @@ const serve = async (isShared: boolean, more = {}) => {
   };
   return { server, node, port: Number(port), held, caller, ask: caller() };
 };
+
+test('long texts and bytes come back as they were sent, over WebSocket and HTTP', async () => {
+  const { node, port } = await serve(false);
+  const client = await connect(node.clientUrl!);
+  closesLater(() => client.close());
+  const journal = client.machine<Journal>(1);
+  const sent = upTo(ATTACHMENT_KINDS).map(attachmentOf);
+  const events = journal.watch();
+  await Promise.all(sent.map((each) => journal.append(each)));
+  for (const each of sent) expect((await events.next()).value.event).toEqual(each);
+  expect(await journal.entries()).toEqual(sent);
+
+  const result = sent.map((each) => ({
+    ...each,
+    bytes: { $bytes: Buffer.from(each.bytes).toString('base64') },
+  }));
+  const url = `http://127.0.0.1:${port}/gaios/machines/1`;
+  const answerTo = async (name: string, init = {}) =>
+    JSON.parse(await (await fetch(`${url}/${name}`, init)).text());
+  expect(await answerTo('entries')).toEqual({ result });
+  expect(await answerTo('echo', { method: 'POST', body: JSON.stringify(result) })).toEqual({ result });
+}, 60_000);
 
 describe('an offer of h2c', () => {
   const offer = { connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c', 'http2-settings': 'AAMAAABk' };
