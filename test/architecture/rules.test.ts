@@ -40,8 +40,16 @@ const FILES = 'checkpoints use files, time and randomness only through ports';
 
 const GATE = 'data is deleted only through the gate';
 const MEMBERS = 'purges, backups and removals get members from one call';
+const SHORT = 'a call that may do less than it was asked is checked';
 
 const broken: readonly (readonly [string, Sources])[] = [
+  [SHORT, runtime(`if (isLong) encoder.encodeInto(text, bytes);`)],
+  [SHORT, runtime(`tried(() => fs.writeSync(fd, text));`)],
+  [SHORT, runtime(`void readSync(fd, header);`)],
+  [SHORT, runtime(`const { buffer } = await file.read(bytes, 0, 100, 0);`)],
+  [SHORT, runtime(`await file.write(bytes, 0, 100, 0);`)],
+  [SHORT, runtime(`class X { #input; a() { this.#input.write(text, 4); } }`)],
+  [SHORT, runtime(`salt.copy(bytes, at);`)],
   [MEMBERS, { 'packages/operations/src/purge/x.ts': `f(groups.at(0).view.configuration);` }],
   [MEMBERS, { 'packages/operations/src/backups/x.ts': `f(runtime.liveness.nodeIds);` }],
   [MEMBERS, { 'packages/engine/src/directory/rollout.ts': `api.showMembership(0);` }],
@@ -112,6 +120,14 @@ const broken: readonly (readonly [string, Sources])[] = [
 ];
 
 const kept: readonly (readonly [string, Sources])[] = [
+  [SHORT, runtime(`const { read } = encoder.encodeInto(text, bytes); done += writeSync(fd, bytes);`)],
+  [SHORT, runtime(`const { buffer, bytesRead } = await file.read(bytes, 0, 100, 0);`)],
+  [
+    SHORT,
+    runtime(
+      `await file.write(bytes, 0); stream.write(text, 'latin1'); f(() => state.copy()); copy(from, to);`,
+    ),
+  ],
   [PLACE, core('')],
   [DOWNWARDS, core(`import type { Batch } from '@gaios/sm-base';`)],
   [

@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { isBuiltin } from 'node:module';
 import { deletionsPassTheGate } from './deletions.ts';
 import { folders } from './folders.ts';
+import { shortCallsAreChecked } from './short-calls.ts';
 import type { SourceFile } from './source-file.ts';
 
 export interface Workspace {
@@ -465,4 +466,5 @@ export const rules: Readonly<Record<string, Rule>> = {
   'checkpoints use files, time and randomness only through ports': checkpointsUseTheirPorts,
   'data is deleted only through the gate': deletionsPassTheGate,
   'purges, backups and removals get members from one call': membersComeFromOneCall,
+  'a call that may do less than it was asked is checked': shortCallsAreChecked,
 };

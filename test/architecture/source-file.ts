@@ -14,6 +14,16 @@ export interface Import {
   readonly typeOnly: boolean;
 }
 
+/** A call whose result is dropped, or of which only some fields are taken. */
+export interface UnusedResult {
+  readonly name: string;
+  /** The last name before the dot, if there is one. */
+  readonly receiver: string;
+  readonly argumentCount: number;
+  readonly isAwaited: boolean;
+  readonly taken: readonly string[];
+}
+
 export interface SourceFile {
   /** The path from the root of the workspace, with slashes. */
   readonly path: string;
@@ -28,6 +38,7 @@ export interface SourceFile {
   /** What is used outside of all methods. */
   readonly outside: ReadonlySet<string>;
   readonly forms: ReadonlySet<'default export' | 'enum' | 'namespace'>;
+  readonly unusedResults: readonly UnusedResult[];
 }
 
 type Syntax = Readonly<Record<string, unknown>>;
@@ -37,10 +48,17 @@ interface Facts {
   readonly uses: Set<string>;
   readonly methods: Map<string, Set<string>>;
   readonly forms: Set<'default export' | 'enum' | 'namespace'>;
+  readonly unusedResults: UnusedResult[];
 }
 
 export const parseSource = (path: string, text: string): SourceFile => {
-  const facts: Facts = { imports: [], uses: new Set(), methods: new Map(), forms: new Set() };
+  const facts: Facts = {
+    imports: [],
+    uses: new Set(),
+    methods: new Map(),
+    forms: new Set(),
+    unusedResults: [],
+  };
   visit(parseSync(text, { syntax: 'typescript', tsx: path.endsWith('.tsx'), target: 'es2022' }), facts);
   const uses = new Set([facts.uses, ...facts.methods.values()].flatMap((each) => [...each]));
   return { path, ...facts, outside: facts.uses, uses };
@@ -129,6 +147,34 @@ const noteCall = (node: Syntax, facts: Facts): void => {
   facts.imports.push({ specifier: nameOf(first?.['expression']), typeOnly: false });
 };
 
+/** Of `a`, `a.b` or `a.#b`. */
+const lastNameOf = (node: unknown): string => {
+  if (!isSyntax(node)) return '';
+  const last = isSyntax(node['property']) ? node['property'] : node;
+  return nameOf(last['id'] ?? last);
+};
+
+const noteUnused = (node: unknown, facts: Facts, taken: readonly string[] = [], isAwaited = false): void => {
+  if (!isSyntax(node)) return;
+  if (node['type'] === 'AwaitExpression') return noteUnused(node['argument'], facts, taken, true);
+  if (node['type'] === 'ParenthesisExpression')
+    return noteUnused(node['expression'], facts, taken, isAwaited);
+  const { callee } = node;
+  if (node['type'] !== 'CallExpression' || !isSyntax(callee)) return;
+  const argumentCount = (node['arguments'] as Syntax[]).length;
+  const [name, receiver] = [lastNameOf(callee), lastNameOf(callee['object'])];
+  facts.unusedResults.push({ name, receiver, argumentCount, isAwaited, taken });
+};
+
+const noteDeclarator = ({ id, init }: Syntax, facts: Facts): void => {
+  if (!isSyntax(id) || id['type'] !== 'ObjectPattern') return;
+  noteUnused(
+    init,
+    facts,
+    (id['properties'] as Syntax[]).map(({ key }) => nameOf(key)),
+  );
+};
+
 /** Handlers by type of syntax node. */
 const note: Readonly<Record<string, (node: Syntax, facts: Facts) => void>> = {
   ImportDeclaration: noteImport,
@@ -136,6 +182,13 @@ const note: Readonly<Record<string, (node: Syntax, facts: Facts) => void>> = {
   ExportNamedDeclaration: noteImport,
   CallExpression: noteCall,
   MemberExpression: noteMember,
+  ExpressionStatement: (node, facts) => noteUnused(node['expression'], facts),
+  UnaryExpression: (node, facts) => {
+    if (node['operator'] === 'void') noteUnused(node['argument'], facts);
+  },
+  // Who calls a callback may drop its result.
+  ArrowFunctionExpression: (node, facts) => noteUnused(node['body'], facts),
+  VariableDeclarator: noteDeclarator,
   Identifier: (node, { uses }) => uses.add(nameOf(node)),
   TsTypeReference: (node, { uses }) => uses.add(`type ${nameOf(node['typeName'])}`),
   TsImportType: (node, { imports }) => imports.push({ specifier: nameOf(node['argument']), typeOnly: true }),

@@ -1,9 +1,9 @@
 /** Everything that a command uses of its process: output, environment, signals. Tests pass their own. */
 
 import { once, setMaxListeners } from 'node:events';
-import { closeSync } from 'node:fs';
+import { closeSync, fstatSync, writeFileSync, writeSync } from 'node:fs';
 import { isatty } from 'node:tty';
-import type { Readable, Writable } from 'node:stream';
+import { Writable, type Readable } from 'node:stream';
 import { printable } from '@gaios/sm-base';
 
 export interface CliIo {
@@ -47,6 +47,43 @@ export const textOnly = (io: CliIo): CliIo => ({
   onSignal: (name, listener) => io.onSignal?.(name, listener) ?? (() => {}),
 });
 
+/**
+ * Standard output, if it is a file. When the disk fills up, a write takes what fits and reports no error, and
+ * `process.stdout` ignores that. If that write is the last, nothing would show that the end of the output is missing.
+ */
+const fileOutput = (signal: AbortSignal): Pick<CliIo, 'out' | 'output'> => {
+  let isCut = false;
+  process.on('exit', (code) => {
+    // A server that is told to stop does not fail for a line of its log.
+    if (!isCut || code !== 0 || signal.aborted) return;
+    process.stderr.write('error: the output is incomplete, since its file could not grow\n');
+    process.exitCode = 1;
+  });
+  const stream = new Writable({
+    write: (bytes: Buffer, _encoding, done) => {
+      try {
+        writeFileSync(1, bytes);
+      } catch (error) {
+        return done(error as Error);
+      }
+      done();
+    },
+  });
+  // Who writes bytes sees each failed write, and reports it.
+  stream.on('error', () => {});
+  return {
+    out: (text) => {
+      try {
+        if (writeSync(1, text) < Buffer.byteLength(text)) isCut = true;
+      } catch {
+        // Nothing was written. The stream reports the failure.
+        process.stdout.write(text);
+      }
+    },
+    output: () => stream,
+  };
+};
+
 export const processIo = (): CliIo => {
   const stop = new AbortController();
   // Each request under way listens to it, and Node.js would take the eleventh listener for a leak.
@@ -84,6 +121,7 @@ export const processIo = (): CliIo => {
       writesBytes = true;
       return process.stdout.isTTY ? undefined : process.stdout;
     },
+    ...(fstatSync(1).isFile() && fileOutput(stop.signal)),
     isTerminal: process.stderr.isTTY,
     env: process.env,
     signal: stop.signal,

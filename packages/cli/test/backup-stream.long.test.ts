@@ -1,6 +1,6 @@
 /** A backup as one stream, on checkpoints that were written by hand. */
 
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
@@ -15,6 +15,7 @@ import { needs } from '../../../test/support/needs.ts';
 import { folderSource } from '../src/checkpoint/folder-source.ts';
 import { openStore, writeCheckpoint } from './checkpoint-folders.ts';
 import { temporaryFolder } from './repair-folders.ts';
+import { GAIOS } from './server-process.ts';
 import { gaios } from './support.ts';
 
 const directory = temporaryFolder();
@@ -66,6 +67,26 @@ needs('tar')('tar unpacks it to a backup, and what tar makes of a backup is one,
     });
   }
 });
+
+test('a command fails if the file of its standard output has no room for the end', () => {
+  const intoFile = (blocksMax: number | 'unlimited', ...args: string[]) => {
+    const script = `ulimit -f ${blocksMax}; exec "$@" > "$0"`;
+    const { status, stderr } = spawnSync('sh', ['-c', script, at('output'), ...GAIOS, ...args]);
+    return { status, err: String(stderr), bytes: fs.statSync(at('output')).size };
+  };
+  const [blocks, backup] = [archive.length / 512, ['checkpoint', 'export', at('data'), '--to', '-']];
+  expect(intoFile(blocks, ...backup)).toMatchObject({ status: 0, bytes: archive.length });
+  expect(intoFile(blocks - 1, ...backup)).toMatchObject({
+    status: 1,
+    err: expect.stringContaining('did not accept the whole backup'),
+  });
+  expect(intoFile('unlimited', 'serve', '--help-tuning')).toMatchObject({ status: 0, err: '' });
+  expect(intoFile(1, 'serve', '--help-tuning')).toEqual({
+    status: 1,
+    err: expect.stringContaining('the output is incomplete'),
+    bytes: 512,
+  });
+}, 120_000);
 
 test('a stream that was cut off is never taken for a backup, not even a partial one', async () => {
   // Each header and each end of a file is at such a place.

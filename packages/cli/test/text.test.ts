@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
 import { StateMachine, type Node } from 'gaios';
 import { closeAll, closesLater, runAlone } from '../../node/test/alone.ts';
+import { AdminClient } from '../src/admin/client.ts';
 import { gaios } from './support.ts';
 
 const RAW = 'bad\u001b[2J\r\nforged\u009b\u202e';
@@ -29,9 +30,11 @@ const stalledNode = async (): Promise<Node> => {
   return node;
 };
 
-/** An admin port that always gives the same answer. */
-const answering = async (status: number, body: string): Promise<string> => {
-  const server = createServer((_request, response) => response.writeHead(status).end(body));
+/** An admin port that gives the same answer to all requests, except that for a challenge. */
+const answering = async (status: number, body: string, headers = {}): Promise<string> => {
+  const server = createServer(({ url }, response) =>
+    url === '/challenge' ? response.end('{"challenge":"c"}') : response.writeHead(status, headers).end(body),
+  );
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   closesLater(() => void server.close());
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -61,6 +64,21 @@ test.each([[{ code: 'GROUP_STALLED', message: RAW }], [{ message: RAW }], [RAW]]
     expect(err.trimEnd()).not.toContain('\n');
   },
 );
+
+test('a separator of lines in a text does not end a line of an answer', async () => {
+  const text = 'ж\u2028语\u2029'.repeat(20_000);
+  const lines = [{ progress: text }, { done: { text } }].map((line) => `${JSON.stringify(line)}\n`);
+  const admin = await answering(200, lines.join(''), { 'content-type': 'application/x-ndjson' });
+  const credentials = { secrets: [new Uint8Array(32)] };
+  const steps: unknown[] = [];
+  const options = {
+    signal: new AbortController().signal,
+    timeoutMs: 30_000,
+    onProgress: steps.push.bind(steps),
+  };
+  expect(await new AdminClient(admin, credentials).post('/checkpoint/create', {}, options)).toEqual({ text });
+  expect(steps).toEqual([text]);
+});
 
 test('an argument that is quoted in a message has no control characters', async () => {
   expect((await gaios(['\u001b[2J'])).err).toContain(String.raw`\u001b[2J`);

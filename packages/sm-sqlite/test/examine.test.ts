@@ -1,9 +1,10 @@
 /** What counts as damage in the database of a checkpoint, and what does not. */
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 
 import { examineDatabase } from '../src/checkpoints/examine.ts';
@@ -146,6 +147,18 @@ test.each([
   change(how);
   expect(await examineDatabase(path)).toEqual(expect.any(String));
   expect(readdirSync(folder)).toEqual(['state.db']);
+});
+
+test('a file whose header takes several reads is not called damaged', async () => {
+  create(TABLE);
+  const file = await open(path);
+  await file.close();
+  const handles = Object.getPrototypeOf(file);
+  const { read } = handles;
+  const short = jest.spyOn(handles, 'read').mockImplementation(function (buffer, at, length, position) {
+    return read.call(this, buffer, at, Math.min(length, 7), position);
+  });
+  expect(await examineDatabase(path).finally(() => short.mockRestore())).toBeUndefined();
 });
 
 test('a file that cannot be read is not called damaged', async () => {

@@ -79,7 +79,7 @@ function writeHeader(frame: Buffer, fields: FrameFields): void {
   frame.writeUInt32BE(continued(body, checksum), crcAt);
   if (key) {
     const sealed = mac(key, frame.subarray(0, plainHeaderBytes), prefix ?? nothing, body);
-    sealed.copy(frame, plainHeaderBytes, 0, macBytes);
+    frame.set(sealed.subarray(0, macBytes), plainHeaderBytes);
   }
 }
 

@@ -98,7 +98,7 @@ export class FrameReceiver {
     const end = offset + body.length - chunkHeaderBytes;
     if (!assembly || assembly.payload.length !== total || assembly.received !== offset || end > total)
       return fault('chunk');
-    body.copy(assembly.payload, offset, chunkHeaderBytes);
+    assembly.payload.set(body.subarray(chunkHeaderBytes), offset);
     assembly.received = end;
     if (end < total) return none;
     this.#assembly = undefined;

@@ -11,7 +11,6 @@ import {
   type RequestOptions,
 } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { checkServerIdentity as checkHost, type PeerCertificate } from 'node:tls';
 import type { NodeStatus, Progress } from 'gaios';
@@ -19,6 +18,7 @@ import type { ActionPath, AnswerOf, QueryPath } from '@gaios/operations/internal
 import { PROGRESS_HEADER, proveRequest } from '@gaios/operations/client/internal';
 import { parseAddress, parseJson, printable } from '@gaios/sm-base';
 import { CliError, usageError, TooOldError } from '../failure.ts';
+import { linesIn } from './lines.ts';
 
 export interface Credentials {
   /** What the shared secret of the nodes may be. They are tried in turn. */
@@ -188,7 +188,7 @@ export class AdminClient {
     let last: unknown;
     let hasSteps = false;
     try {
-      for await (const line of createInterface({ input: response, crlfDelay: Infinity })) {
+      for await (const line of linesIn(response)) {
         last = parseJson(line);
         const { progress, underWay } = last as { progress?: unknown; underWay?: Progress[] };
         hasSteps ||= underWay === undefined;

@@ -24,7 +24,8 @@ const SUFFIXES = ['', '-wal', '-journal'];
 const headerOf = (path: string): Buffer => {
   const [header, file] = [Buffer.alloc(HEADER.readVersionAt + 1), openSync(path, 'r')];
   try {
-    readSync(file, header);
+    for (let at = 0, count = 1; at < header.length && count > 0; at += count)
+      count = readSync(file, header, at, header.length - at, at);
     return header;
   } finally {
     closeSync(file);

@@ -3,9 +3,9 @@
  * (docs/internals/protocol.md, "Exactly once"). These results are part of the replicated state and of every checkpoint,
  * so equal results have equal bytes on every replica.
  *
- * Plain data decodes to an equal value, except that the order of an object's keys may change and a Buffer becomes a
- * Uint8Array. Everything else is not encoded: functions, instances of classes such as Date, and values that are too
- * large or too deep. A repeat of such a request is told that it was executed and that its result is lost.
+ * Plain data decodes to an equal value, except that the order of an object's keys may change, a Buffer becomes a
+ * Uint8Array, and a lone surrogate becomes U+FFFD. Everything else is not encoded: functions, instances of classes such
+ * as Date, and values that are too large or too deep. A repeat of such a request is told that it was executed and that its result is lost.
  */
 
 import { GaiosError } from '@gaios/sm-base';

@@ -47,7 +47,7 @@ export class SeededRandom {
   bytes(count: number): Buffer {
     const bytes = Buffer.alloc(count);
     for (let at = 0; at < count; at += BLOCK_BYTES)
-      bytes.write(this.#take(2 * Math.min(BLOCK_BYTES, count - at)), at, 'hex');
+      bytes.set(Buffer.from(this.#take(2 * Math.min(BLOCK_BYTES, count - at)), 'hex'), at);
     return bytes;
   }
 
@@ -59,11 +59,11 @@ export class SeededRandom {
 
   #nextBlock(): string {
     if (this.#input === undefined) {
-      const seed = this.#seed;
-      this.#input = Buffer.alloc(HEAD_BYTES + seed.length + Buffer.byteLength(this.#stream));
+      const [seed, stream] = [this.#seed, Buffer.from(this.#stream)];
+      this.#input = Buffer.alloc(HEAD_BYTES + seed.length + stream.length);
       this.#input.writeUInt32BE(seed.length, COUNTER_BYTES);
       this.#input.set(seed, HEAD_BYTES);
-      this.#input.write(this.#stream, HEAD_BYTES + seed.length);
+      this.#input.set(stream, HEAD_BYTES + seed.length);
     }
     this.#input.writeUIntBE(this.#counter++, COUNTER_BYTES - 6, 6);
     return hash('sha512', this.#input, 'hex');

@@ -1,5 +1,6 @@
 /** Reads and checks the bodies of requests to the admin port. */
 
+import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
 import { GaiosError, parseJson } from '@gaios/sm-base';
 
@@ -28,6 +29,7 @@ export type Fields = Readonly<Record<string, unknown>>;
 
 /** @throws GaiosError INVALID_ARGUMENT */
 export const parseBody = (body: Buffer): Fields => {
+  if (!isUtf8(body)) throw invalid('the request body is not valid UTF-8');
   let value: unknown;
   try {
     value = parseJson(body.toString('utf8'));

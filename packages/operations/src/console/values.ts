@@ -1,6 +1,7 @@
 /** Turns a value of the log into one short line. */
 
 import { isUtf8 } from 'node:buffer';
+import { StringDecoder } from 'node:string_decoder';
 import { inspect } from 'node:util';
 import { describeEntry, replicaOf } from '@gaios/machine';
 import { printable, type StateMachine } from '@gaios/sm-base';
@@ -33,7 +34,8 @@ const oneLine = (value: unknown): string =>
 const showBytes = (payload: Uint8Array): ShownValue => {
   const start = Buffer.from(payload.subarray(0, SHOWN_MAX));
   const isCut = payload.length > start.length;
+  // The decoder leaves out a character that the cut has split.
   if (isUtf8(payload) && (start[0] ?? 0x20) >= 0x20)
-    return { form: 'text', text: printable(start.toString()), isCut };
+    return { form: 'text', text: printable(new StringDecoder().write(start)), isCut };
   return { form: 'hex', text: start.toString('hex').replace(/..(?!$)/g, '$& '), isCut };
 };

@@ -144,13 +144,13 @@ test('shows the newest entries first, and bounds their number and size', async (
   const values = [
     ...Array.from({ length: 40 }, () => text('a\u202eb')),
     Uint8Array.of(0, 255),
-    text('x'.repeat(5000)),
+    text(`x${'ж'.repeat(2500)}`),
   ];
   await node.batchPropose(0, values, COUNTER);
   const { entries } = JSON.parse((await ask(node, VALUES)).body);
   expect(entries).toHaveLength(25);
   expect(entries.slice(0, 3)).toMatchObject([
-    { batchIndex: 41, bytes: 5000, value: { form: 'text', text: 'x'.repeat(1024), isCut: true } },
+    { batchIndex: 41, bytes: 5001, value: { form: 'text', text: `x${'ж'.repeat(511)}`, isCut: true } },
     { batchIndex: 40, value: { form: 'hex', text: '00 ff', isCut: false } },
     { batchIndex: 39, value: { form: 'text', text: 'a\\u202eb' } },
   ]);

@@ -99,14 +99,29 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
       }
     },
 
+    /** A write may take only a part. Without a position, it appends. */
+    writeAll(to: number, text: string, position?: number): void {
+      const bytes = Buffer.from(text);
+      for (let done = 0, count = 1; done < bytes.length && count > 0; done += count)
+        count = fs.writeSync(
+          to,
+          bytes,
+          done,
+          bytes.length - done,
+          position === undefined ? null : position + done,
+        );
+    },
+
     note(facts: object): void {
       const note = { ...facts, ...origin };
       const checked = JSON.stringify({ ...note, crc32: crc32(JSON.stringify(note)) });
-      thread.tried(() => fs.writeSync(fd, checked.padEnd(2048), 0));
+      thread.tried(() => thread.writeAll(fd, checked.padEnd(2048), 0));
     },
 
     log(level: 'info' | 'error', msg: string, facts: object): void {
-      thread.tried(() => fs.writeSync(2, `${JSON.stringify({ time: new Date(), level, msg, ...facts })}\n`));
+      thread.tried(() =>
+        thread.writeAll(2, `${JSON.stringify({ time: new Date(), level, msg, ...facts })}\n`),
+      );
     },
 
     /** Process 1 of a container ignores its own SIGKILL, and a thread may not abort, so there a check of V8 fails. */

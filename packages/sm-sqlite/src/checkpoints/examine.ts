@@ -87,7 +87,9 @@ const checkHeader = async (path: string, mustBeOurs: boolean): Promise<string | 
   const file = await open(path, 'r');
   try {
     const { size } = await file.stat();
-    const { buffer: header } = await file.read(Buffer.alloc(100), 0, 100, 0);
+    const header = Buffer.alloc(100);
+    for (let at = 0, count = 1; at < header.length && count > 0; at += count)
+      count = (await file.read(header, at, header.length - at, at)).bytesRead;
     const isOurs = header.readUInt32BE(68) === APPLICATION_ID;
     if (!isOurs && !mustBeOurs) return undefined;
     if (size === 0) return 'the file is empty';

@@ -29,6 +29,10 @@ export const pagesInWal = (
 };
 
 export const readFully = (descriptor: number, into: Buffer, position: number): Buffer => {
-  if (readSync(descriptor, into, 0, into.length, position) === into.length) return into;
-  throw new GaiosError('STORAGE_IO', 'a file of the database has become shorter');
+  for (let done = 0; done < into.length;) {
+    const count = readSync(descriptor, into, done, into.length - done, position + done);
+    if (count === 0) throw new GaiosError('STORAGE_IO', 'a file of the database has become shorter');
+    done += count;
+  }
+  return into;
 };

@@ -72,7 +72,7 @@ export function lostMarker(path: string, how: 'damaged' | 'missing'): GaiosError
 /** Creates the marker durably, including its name. The database must be durable already. */
 export function createMarker(path: string, facts: MarkerFacts, commit: number): void {
   const bytes = Buffer.alloc(3 * sectorBytes);
-  bytes.write(`${lineOf(facts)}\n`, 'latin1');
+  bytes.set(Buffer.from(`${lineOf(facts)}\n`, 'latin1'));
   for (const slot of [1, 2]) writeSlot(bytes, slot * sectorBytes, commit, facts.storageId);
   // Replaced atomically: a partial marker would not say whose folder it is, and the folder would be refused.
   replaceFile(path, bytes, true);

@@ -64,7 +64,7 @@ export class DirectWriter {
     const memory = (this.#memory ??= this.#findMemory(descriptor, position));
     if (memory === undefined) return false;
     const padded = Math.ceil(length / pageBytes) * pageBytes;
-    bytes.copy(memory, 0, at, at + length);
+    memory.set(bytes.subarray(at, at + length));
     memory.fill(0, length, padded);
     return this.#attempt(descriptor, { bytes: memory, at: 0, length: padded }, position);
   }

@@ -139,7 +139,7 @@ export class FrameEncoder {
     const end = this.#writeValues(encoded, slice, headsEnd);
     const length = Math.ceil((end - at) / frameAlignment) * frameAlignment;
     bytes.fill(0, end, at + length);
-    this.#parts.salt.copy(bytes, at);
+    bytes.set(this.#parts.salt, at);
     view.setUint32(at + 12, headsEnd - at, true);
     view.setUint32(at + 16, length, true);
     view.setUint32(at + 20, encoded.writes.length + (encoded.nodeRecord ? 1 : 0), true);
