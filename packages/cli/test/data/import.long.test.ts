@@ -108,7 +108,7 @@ describe('reading', () => {
 
   test('long texts and bytes', async () => {
     const sent = Array.from({ length: ATTACHMENT_KINDS }, (_, number) => attachmentOf(number));
-    const lines = sent.map(({ number, text, bytes }) => `${number},"${text}",\\x${Buffer.from(bytes).toString('hex')},,,,,`);
+    const lines = sent.map(({ number, text: note, bytes }) => `${number},"${note}",\\x${Buffer.from(bytes).toString('hex')},,,,,`);
     expect(await load('payments', ['id,note,photo,isPaid,paidAt,price,ratio,extra', ...lines].join('\n'))).toMatchObject({ code: 0, err: '' });
     expect((await machine().all()).map(({ id, note, photo }) => ({ number: Number(id), text: note, bytes: photo }))).toEqual(sent);
   });
