@@ -60,7 +60,7 @@ export const freePorts = (count: number): Promise<number> =>
 export const freePort = (): Promise<number> => freePorts(1);
 
 /**
- * A value for `gaios dev --port`. With 0, another test could take a chosen port before its node listens. The port itself is
+ * A value for `gaios dev --port`, for a test that must know the ports in advance. The port itself is
  * reserved too, though the nodes leave it unused.
  */
 export const freeDevPort = (): Promise<number> => freePortsAt([0, 1, 2, 3, 101, 102, 103, 201, 202, 203]);

@@ -1,6 +1,8 @@
 /** `gaios dev` with TypeScript, and while its module is edited. */
 
+import { once } from 'node:events';
 import { readFileSync, rmSync } from 'node:fs';
+import { createServer, type AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { connect, type Client } from '../../client/src/index.ts';
 import { DevProject } from './dev-project.ts';
@@ -276,4 +278,40 @@ test('with authenticate, gaios call gets in by the variables that the command pr
   expect(await call(printed)).toBe('0');
   expect(await call({ ...printed, GAIOS_TOKEN: 'of ann' })).toBe('"ann"');
   expect(await call({ GAIOS_CLIENTS: printed.GAIOS_CLIENTS })).toContain('refused this client');
+});
+
+/** The ports that the system gives to other programs. On Linux, so many attempts almost surely meet one of nine free ports. */
+const portsOnOffer = async (): Promise<Set<number>> => {
+  const ports = new Set<number>();
+  for (let attempt = 0; attempt < 8_000; attempt++) {
+    const server = createServer().listen({ port: 0, host: '127.0.0.1' });
+    await once(server, 'listening');
+    ports.add((server.address() as AddressInfo).port);
+    server.close();
+  }
+  return ports;
+};
+
+test('with --port 0, no other program gets a port while its node does not listen', async () => {
+  const counter = `export class Counter extends StrictMachine { static smId = 1; state = {}; }`;
+  project.write(
+    'machines.ts',
+    `import { existsSync } from 'node:fs';
+    console.error('loading');
+    while (!existsSync('go')) await new Promise((resolve) => setTimeout(resolve, 20));
+    ${counter}`,
+  );
+  project.process = project.gaios('dev', project.module, '--port', '0', '--json');
+  await project.says('loading', () => {});
+  const beforeStart = await portsOnOffer();
+  project.write('go', '');
+  await project.process.prints('secretFile');
+  const ports = Array.from(project.process.out.matchAll(/"127\.0\.0\.1:(\d+)"/g), ([, port]) => Number(port));
+  expect(ports).toHaveLength(9);
+
+  const failing = `${counter} export const start = () => { throw new Error('not now'); };`;
+  await project.says('The nodes have stopped', () => project.write('machines.ts', failing));
+  const inReload = await portsOnOffer();
+  expect([beforeStart, inReload].map((offered) => ports.filter((port) => offered.has(port)))).toEqual([[], []]);
+  await project.says('The nodes serve the new code', () => project.write('machines.ts', counter));
 });

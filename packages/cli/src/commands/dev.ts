@@ -9,6 +9,7 @@ import { withS3 } from '../checkpoint/s3-options.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { DEV_PORT, DEV_PORT_MAX, devNodes, devSecret, type DevNode } from '../dev/cluster.ts';
 import { handOverInspector } from '../dev/inspector.ts';
+import { ReservedPorts } from '../dev/ports.ts';
 import { restoreCopy, type StagingFlags } from '../dev/staging.ts';
 import { Supervisor } from '../dev/supervisor.ts';
 import { usageError } from '../failure.ts';
@@ -50,12 +51,12 @@ export const registerDev: Register = (parent, io) => {
   const args = withSettings(withS3(command), ({ key }) =>
     ['groupCount', 'logLevel', 'clients.origins', 'performEffects'].includes(key),
   );
-  command.action(async (path: string | undefined, flags: Flags) => {
+  const run = async (path: string | undefined, flags: Flags, ports: ReservedPorts): Promise<void> => {
     const { fromBackup } = flags;
     if (flags.at !== undefined && fromBackup === undefined) throw usageError('--at needs --from-backup');
-    const inspector = await handOverInspector();
+    const inspector = await handOverInspector(ports);
     // Each replica would stop at the same breakpoint.
-    const nodes = await devNodes(flags.port, inspector && 1);
+    const nodes = await devNodes(ports, flags.port, inspector && 1);
     const isKept = flags.dataDir !== undefined;
     const folder = resolve(flags.dataDir ?? mkdtempSync(join(tmpdir(), 'gaios-dev-')));
     try {
@@ -73,6 +74,10 @@ export const registerDev: Register = (parent, io) => {
     } finally {
       if (!isKept) rmSync(folder, { recursive: true, force: true });
     }
+  };
+  command.action((path: string | undefined, flags: Flags) => {
+    const ports = new ReservedPorts();
+    return run(path, flags, ports).finally(() => ports.release());
   });
   withExamples(
     withJson(command),

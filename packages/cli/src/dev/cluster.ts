@@ -2,11 +2,10 @@
 
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { createServer, type AddressInfo, type Server } from 'node:net';
 import { join } from 'node:path';
 import { CliError, usageError } from '../failure.ts';
+import { HOST, type ReservedPorts } from './ports.ts';
 
-const HOST = '127.0.0.1';
 export const NODE_IDS = [1, 2, 3];
 /** How far each kind of port is from `--port`, to which the node's id is added as well. */
 const OFFSETS = { peer: 0, admin: 100, clients: 200 };
@@ -16,33 +15,25 @@ export const DEV_PORT_MAX = 65_000;
 
 export type DevNode = { readonly nodeId: number } & Readonly<Record<keyof typeof OFFSETS, string>>;
 
-/** Tries all ports before any node starts. With port 0, the system chooses them. Rejects with CliError. */
-export const devNodes = async (port: number, count = NODE_IDS.length): Promise<DevNode[]> => {
-  const held: Server[] = [];
-  const take = (wanted: number): Promise<string> =>
-    new Promise((resolve, reject) => {
-      const server = createServer();
-      held.push(server);
-      server.once('error', ({ message }) =>
-        reject(new CliError(`${message}: choose other ports with --port`)),
+/** Reserves all ports before any node starts. With port 0, the system chooses them. Rejects with CliError. */
+export const devNodes = async (ports: ReservedPorts, port: number, count = NODE_IDS.length): Promise<DevNode[]> => {
+  const nodes: DevNode[] = [];
+  for (const nodeId of NODE_IDS.slice(0, count)) {
+    const at = (offset: number): Promise<string> =>
+      ports.reserve(port === 0 ? 0 : port + offset + nodeId).then(
+        (reserved) => `${HOST}:${reserved}`,
+        (error: unknown) => {
+          throw new CliError(`${(error as Error).message}: choose other ports with --port`);
+        },
       );
-      server.listen(wanted, HOST, () => resolve(`${HOST}:${(server.address() as AddressInfo).port}`));
+    nodes.push({
+      nodeId,
+      peer: await at(OFFSETS.peer),
+      admin: await at(OFFSETS.admin),
+      clients: await at(OFFSETS.clients),
     });
-  try {
-    const nodes: DevNode[] = [];
-    for (const nodeId of NODE_IDS.slice(0, count)) {
-      const at = (offset: number): Promise<string> => take(port === 0 ? 0 : port + offset + nodeId);
-      nodes.push({
-        nodeId,
-        peer: await at(OFFSETS.peer),
-        admin: await at(OFFSETS.admin),
-        clients: await at(OFFSETS.clients),
-      });
-    }
-    return nodes;
-  } finally {
-    await Promise.all(held.map((server) => new Promise((resolve) => void server.close(resolve))));
   }
+  return nodes;
 };
 
 /**

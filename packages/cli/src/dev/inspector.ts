@@ -1,9 +1,8 @@
 /** Passes the debugger's port from `gaios dev` to the process that runs the machines, and on to the next after a reload. */
 
 import type { ForkOptions } from 'node:child_process';
-import { once } from 'node:events';
 import inspector from 'node:inspector';
-import { createServer, type AddressInfo } from 'node:net';
+import { HOST, type ReservedPorts } from './ports.ts';
 
 export interface InspectorSettings {
   readonly host: string;
@@ -12,28 +11,18 @@ export interface InspectorSettings {
   readonly waits: boolean;
 }
 
-const HOST = '127.0.0.1';
 const FLAG = /^"?--inspect([-_]brk|[-_]wait)?(=\S*|")?$/;
 
 const nodeOptions = (): string[] => process.env['NODE_OPTIONS']?.split(' ') ?? [];
 
-/** Chosen once, so that a debugger finds the next process after a reload. */
-const freePort = async (): Promise<number> => {
-  const server = createServer().listen(0, HOST);
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
-};
-
-/** Undefined without a debugger. */
-export const handOverInspector = async (): Promise<InspectorSettings | undefined> => {
+/** Undefined without a debugger. The port is chosen once, so that a debugger finds the next process after a reload. */
+export const handOverInspector = async (ports: ReservedPorts): Promise<InspectorSettings | undefined> => {
   const url = inspector.url();
   const flags = [...process.execArgv, ...nodeOptions()].filter((each) => FLAG.test(each));
   if (url === undefined && flags.length === 0) return undefined;
   const waits = flags.some((each) => FLAG.exec(each)?.[1] !== undefined);
   // Either `npm` has taken the port, or an editor's preload has opened it, and will open another in each child.
-  if (url === undefined || flags.length === 0) return { host: HOST, port: await freePort(), waits };
+  if (url === undefined || flags.length === 0) return { host: HOST, port: await ports.reserve(0), waits };
   inspector.close();
   const { hostname, port } = new URL(url);
   return { host: hostname.replaceAll(/[[\]]/g, ''), port: Number(port), waits };
