@@ -1,20 +1,16 @@
 /** Gaios's side of `bench shop`: the project of `gaios init --template sqlite`, unchanged, on three nodes. */
 
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, realpathSync, symlinkSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { connect } from '@gaios/client';
 import { startGaiosServers } from '../clients/gaios-servers.ts';
-import { commandOf, type Build } from '../harness/builds.ts';
+import type { Build } from '../harness/builds.ts';
 import { orStop } from '../harness/turns.ts';
-import { freePorts, makeFolder } from '../harness/work-dir.ts';
+import { freePorts } from '../harness/work-dir.ts';
 import type { Servers } from '../peers/servers.ts';
-import { installGaios, INSTALLED_COMMAND, THIS_CHECKOUT } from '../start/install.ts';
+import { INSTALLED_COMMAND } from '../start/install.ts';
 import { emailOf, hashToken, PRODUCTS, tokenOf } from './data.ts';
 
-/** The template's dependencies, by the folder of this checkout that has them. */
-const LIBRARIES = { '@hono/node-server': '.', hono: '.', 'drizzle-orm': 'bench', zod: 'bench' };
 const SIGN_UPS_AT_ONCE = 200;
 
 interface Staff {
@@ -22,20 +18,6 @@ interface Staff {
   signUp(account: { email: string; passwordHash: string }): Promise<number>;
   openSession(session: { tokenHash: string; accountId: number }): Promise<unknown>;
 }
-
-/** Another version gets its own template. Returns the folder. */
-export const makeProject = (build: Build, parentFolder: string): string => {
-  const project = realpathSync(makeFolder(parentFolder));
-  const init = ['init', project, '--template', 'sqlite', '--gaios', 'unused'];
-  execFileSync(process.execPath, [commandOf(build), ...init]);
-  installGaios(build.root ?? THIS_CHECKOUT, project);
-  for (const [name, folder] of Object.entries(LIBRARIES)) {
-    const link = join(project, 'node_modules', name);
-    mkdirSync(dirname(link), { recursive: true });
-    symlinkSync(join(THIS_CHECKOUT, folder, 'node_modules', name), link);
-  }
-  return project;
-};
 
 /** Uses the client port, because the routes would hash a password for each user. */
 const fill = async (address: string, users: number): Promise<void> => {

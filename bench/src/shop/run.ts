@@ -8,7 +8,8 @@ import { compareInTurns, ownSides, type Running } from '../harness/turns.ts';
 import { postgresOf } from '../peers/postgres.ts';
 import type { Servers } from '../peers/servers.ts';
 import type { Shop, Work } from './caller-child.ts';
-import { makeProject, startGaiosShop } from './gaios.ts';
+import { startGaiosShop } from './gaios.ts';
+import { makeProject } from '../start/template.ts';
 import { startPostgresShop } from './postgres.ts';
 
 interface Row {

@@ -9,8 +9,10 @@ import type { Plan } from '../harness/plan.ts';
 import { buildRelease, LAST_RELEASE } from '../harness/release.ts';
 import { noFigures, type Samples } from '../harness/samples.ts';
 import { median } from '../harness/statistics.ts';
-import { freePorts, makeFolder } from '../harness/work-dir.ts';
-import { installGaios, INSTALLED_COMMAND as GAIOS, THIS_CHECKOUT } from './install.ts';
+import { childrenOf, endedChildrenCpuMs, usageOf } from '../harness/usage.ts';
+import { freePorts } from '../harness/work-dir.ts';
+import { INSTALLED_COMMAND as GAIOS, THIS_CHECKOUT } from './install.ts';
+import { buildAsImage, makeProject } from './template.ts';
 
 const COUNTER = `import { StrictMachine } from 'gaios';
   export class Counter extends StrictMachine {
@@ -19,15 +21,37 @@ const COUNTER = `import { StrictMachine } from 'gaios';
     add = this.command(() => ++this.state.count);
   }`;
 
-/** Returns a project that has the checkout as its package `gaios`. */
-const projectOf = (checkout: string, parent: string): string => {
-  const project = makeFolder(parent);
-  installGaios(checkout, project);
-  writeFileSync(join(project, 'counter.mjs'), COUNTER);
-  writeFileSync(
-    join(project, 'server.mjs'),
-    "export const machines = new URL('counter.mjs', import.meta.url);",
-  );
+/** The SQLite template of one version, with a counter beside it. */
+interface Project {
+  readonly folder: string;
+  /** The arguments of `gaios` in the image. */
+  readonly command: readonly string[];
+  /** The options of its single node, which keeps its data. */
+  readonly env: Variables;
+}
+
+type Variables = Readonly<Record<string, string>>;
+
+const variablesOf = async (folder: string): Promise<Variables> => {
+  const [peer, admin, api] = await freePorts(3);
+  return {
+    NODE_ENV: 'production',
+    API_PORT: String(api),
+    GAIOS_NODE_ID: '1',
+    GAIOS_NODES: `1=127.0.0.1:${peer}`,
+    GAIOS_ADMIN_ADDRESS: `127.0.0.1:${admin}`,
+    GAIOS_DATA_DIR: mkdtempSync(join(folder, 'data-')),
+  };
+};
+
+const projectOf = async (root: string, parent: string): Promise<Project> => {
+  // With the libraries of another checkout, `gaios/drizzle` would load a second Drizzle.
+  const folder = makeProject({ name: root, root }, parent, root);
+  writeFileSync(join(folder, 'counter.mjs'), COUNTER);
+  writeFileSync(join(folder, 'server.mjs'), "export const machines = new URL('counter.mjs', import.meta.url);");
+  const project = { folder, command: buildAsImage(folder), env: await variablesOf(folder) };
+  // This founds the cluster, and fills the cache of tsx.
+  await restartCpuMs(project);
   return project;
 };
 
@@ -37,46 +61,66 @@ const runMs = (cwd: string, ...args: string[]): number => {
   return performance.now() - startMs;
 };
 
-const importMs = (cwd: string): number => runMs(cwd, '-e', "import('gaios/engine')");
+const importMs = ({ folder }: Project): number => runMs(folder, '-e', "import('gaios/engine')");
 
-/** From the start of a single node without data until it is ready. */
-const readyMs = async (cwd: string): Promise<number> => {
-  const [peer, admin] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
-  const env = {
-    GAIOS_NODE_ID: '1',
-    GAIOS_NODES: `1=${peer}`,
-    GAIOS_ADMIN_ADDRESS: admin,
-    GAIOS_DATA_DIR: mkdtempSync(join(cwd, 'data-')),
-  };
-  const startMs = performance.now();
-  const node = spawn(process.execPath, [GAIOS, 'serve', 'server.mjs'], {
-    cwd,
-    env,
-    stdio: 'ignore',
-    timeout: 60_000,
-  });
-  while ((await fetch(`http://${admin}/ready`).catch(() => {}))?.ok !== true) {
-    if (node.killed || node.exitCode !== null) throw new Error('the node has not become ready');
-    await sleep(10);
+/** Starts a node, measures when it is ready and `urls` answer, and stops it. */
+const withNode = async (
+  { folder, command, env }: Project,
+  urls: readonly string[],
+  measure: (pid: number) => number,
+): Promise<number> => {
+  const options = { cwd: folder, env, stdio: 'ignore', timeout: 300_000 } as const;
+  const node = spawn(process.execPath, [GAIOS, ...command], options);
+  const ended = once(node, 'exit');
+  try {
+    for (const url of [`http://${env['GAIOS_ADMIN_ADDRESS']}/ready`, ...urls])
+      while ((await fetch(url).catch(() => {}))?.ok !== true) {
+        if (node.killed || node.exitCode !== null) throw new Error(`the node has not answered ${url}`);
+        await sleep(10);
+      }
+    return measure(node.pid ?? 0);
+  } finally {
+    node.kill();
+    await ended;
   }
-  const ms = performance.now() - startMs;
-  node.kill('SIGKILL');
-  await once(node, 'exit');
-  return ms;
 };
 
+/** From the start of a single node without data until it is ready. */
+const readyMs = async ({ folder }: Project): Promise<number> => {
+  const counter = { folder, command: ['serve', 'server.mjs'], env: await variablesOf(folder) };
+  const startMs = performance.now();
+  return withNode(counter, [], () => performance.now() - startMs);
+};
+
+/** Until a route of the template has answered. The children are the processes of esbuild. */
+const restartCpuMs = (project: Project): Promise<number> =>
+  withNode(
+    project,
+    [`http://127.0.0.1:${project.env['API_PORT']}/products`],
+    (pid) => usageOf([pid, ...childrenOf(pid)]).cpuMs,
+  );
+
+const statusCpuMs = (project: Project): Promise<number> =>
+  withNode(project, [], () => {
+    const beforeMs = endedChildrenCpuMs();
+    runMs(project.folder, GAIOS, 'status', `--admin=${project.env['GAIOS_ADMIN_ADDRESS']}`);
+    return endedChildrenCpuMs() - beforeMs;
+  });
+
 /** Each row measures this version, and then what it is compared with. */
-const rows: Record<string, (own: string, last: string) => [number, number] | Promise<[number, number]>> = {
-  'start/version': (own) => [runMs(own, GAIOS, '--version'), runMs(own, '-e', '0')],
+const rows: Record<string, (own: Project, last: Project) => [number, number] | Promise<[number, number]>> = {
+  'start/version': ({ folder }) => [runMs(folder, GAIOS, '--version'), runMs(folder, '-e', '0')],
   'start/import': (own, last) => [importMs(own), importMs(last)],
   'start/node': async (own, last) => [await readyMs(own), await readyMs(last)],
+  'start/restart': async (own, last) => [await restartCpuMs(own), await restartCpuMs(last)],
+  'start/status': async (own, last) => [await statusCpuMs(own), await statusCpuMs(last)],
 };
 
 export const runStart = async (plan: Plan, samples: Samples): Promise<void> => {
   const wanted = Object.entries(rows).filter(([row]) => plan.wants(row));
   if (wanted.length === 0) return;
-  const own = projectOf(THIS_CHECKOUT, plan.folder);
-  const last = projectOf(await buildRelease(LAST_RELEASE), plan.folder);
+  const own = await projectOf(THIS_CHECKOUT, plan.folder);
+  const last = await projectOf(await buildRelease(LAST_RELEASE), plan.folder);
   for (let round = 0; round < plan.rounds; round++)
     for (const [row, measure] of wanted) {
       const turns: [number, number][] = [];
