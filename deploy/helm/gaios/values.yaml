@@ -11,7 +11,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# The module for `gaios serve` in the image, such as /app/src/server.ts, or a built release. Default: the recipes.
+# The module for `gaios serve` in the image, such as /app/dist/server.mjs, or a built release. Default: the recipes.
 module: ''
 
 # The number of pods. Members are added and removed by command: see docs/kubernetes.md, "Scaling".

@@ -1,19 +1,22 @@
 /** `gaios build`, and modules that name a release. No node is started. */
 
+import { execFileSync } from 'node:child_process';
 import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   realpathSync,
+  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from '@jest/globals';
+import { GAIOS } from './server-process.ts';
 import { gaios } from './support.ts';
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'gaios-build-')));
@@ -131,4 +134,72 @@ test('the build and the check warn of migrations that a constructor reads from f
   };
   expect(await gaios(['build', module])).toMatchObject(warned);
   expect(await check(join(folder, 'reads.release'))).toMatchObject(warned);
+});
+
+/** A server whose modules find files by their own place, and whose library has a CommonJS dependency of its own. */
+const SERVER_PROJECT = {
+  'package.json': '{ "type": "module", "sideEffects": false }',
+  'src/machines.js': `export { Counter } from '../../machines.mjs';`,
+  'src/server.js': `import './parts/settings.js';
+    import { facts } from 'library';
+    console.log(facts, /\\w+.server.\\w+:\\d+:\\d+/.exec(new Error().stack)[0]);
+    export * from './machines.js';
+    export const later = () => import('not-installed');\nexport const machines = new URL('./machines.js', import.meta.url);`,
+  'src/parts/settings.js': `import { readFileSync } from 'node:fs';
+    import sql from './1.sql';
+    const urls = [new URL('a.txt', import.meta.url), new URL(import.meta.resolve('./a.txt'))];
+    console.log(sql, ...[...urls, import.meta.dirname + '/a.txt'].map((each) => readFileSync(each, 'utf8')));`,
+  'src/parts/a.txt': 'found',
+  'src/parts/1.sql': 'SELECT 1',
+  'node_modules/library/package.json':
+    '{ "type": "module", "exports": { "module": "./for-bundlers.js", "default": "./index.js" } }',
+  'node_modules/library/index.js': `import old from 'old';
+    class Counter {}
+    export const facts = [old, Counter.name, import.meta.filename.split('/').at(-2)].join();`,
+  'node_modules/library/node_modules/old/index.js': `module.exports = require('path').basename(__dirname);`,
+  'node_modules/library/node_modules/old/package.json': '{}',
+};
+
+test('a built server does what its sources do, also after its project has moved', async () => {
+  const [first, moved] = [join(folder, 'first'), join(folder, 'moved #%')];
+  for (const [name, text] of Object.entries(SERVER_PROJECT)) {
+    mkdirSync(dirname(join(first, name)), { recursive: true });
+    writeFileSync(join(first, name), text);
+  }
+  const checked = (cwd: string, module: string): string =>
+    execFileSync(
+      GAIOS[0],
+      [GAIOS[1], 'serve', module, ...'--check --node-id=1 --nodes=1=127.0.0.1:7100 --data-dir=../data'.split(' ')],
+      { cwd, env: {}, encoding: 'utf8' },
+    );
+  const fromSources = checked(first, 'src/server.js');
+  expect(fromSources).toMatch(/^SELECT 1 found found found\nold,Counter,library src\/server\.js:3:\d+\n.*release: /s);
+
+  const build = ['build', join(first, 'src/server.js'), '--out', join(first, 'dist/server.mjs')];
+  expect(await gaios(build)).toMatchObject({ code: 0, err: '' });
+  // It may replace its own file.
+  expect(await gaios(build)).toMatchObject({ code: 0, err: '' });
+  expect(readdirSync(join(first, 'dist'))).toEqual(['server.mjs', 'server.mjs.map', 'server.release']);
+  renameSync(first, moved);
+  for (const name of ['src/machines.js', 'src/server.js', 'node_modules/library/index.js']) rmSync(join(moved, name));
+  expect(checked(moved, 'dist/server.mjs')).toBe(fromSources);
+});
+
+test.each([
+  ['none.mjs', `export * from './machines.mjs';`, 'needs exactly one line'],
+  ['threads.mjs', `${NAMES_RELEASE} export const threads = {};`, 'exports `threads` cannot be built'],
+  ['missing.mjs', `${NAMES_RELEASE}\nimport 'nothing';`, 'missing.mjs:3: Could not resolve "nothing"'],
+  ['script.cjs', NAMES_RELEASE, 'only ES modules'],
+])('the server %s is not built', async (name, text, message) => {
+  const built = await gaios(['build', saved(name, text), '--out', join(folder, 'out/server.mjs')]);
+  expect(built).toMatchObject({ code: 2, err: expect.stringContaining(message) });
+  expect(readdirSync(folder)).not.toContain('out');
+});
+
+test('the build of a server warns of an import by a computed name', async () => {
+  const server = saved('computed.mjs', `${NAMES_RELEASE}\nexport const start = (name) => import(name);`);
+  expect(await gaios(['build', server, '--out', join(folder, 'computed/server.mjs')])).toMatchObject({
+    code: 0,
+    err: expect.stringMatching(/^warning: \S*computed\.mjs:3: this imports a module by a computed name/),
+  });
 });

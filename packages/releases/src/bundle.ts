@@ -41,10 +41,13 @@ const SYNTAX = {
 /** The line on which esbuild wraps a module. It names the function after the path, which depends on the package manager. */
 const WRAPPER = /^(var \S+ = __(?:commonJS|esm)\w*\(\{\n {2})".*"(?=\([\w$, ]*\) \{$)/gm;
 
+/** The name is computed, so that a user's bundler leaves esbuild out. A node that is given a built file does not need it. */
+export const loadEsbuild = async (): Promise<typeof Esbuild> =>
+  (await import(import.meta.resolve('esbuild'))) as typeof Esbuild;
+
 /** `entry` is a real path. @throws GaiosError INVALID_RELEASE */
 export const bundle = async (entry: string, onSource?: (path: string) => void): Promise<ReleaseParts> => {
-  // The name is computed, so that a user's bundler leaves esbuild out. A node that is given a built file does not need it.
-  const esbuild = (await import(import.meta.resolve('esbuild'))) as typeof Esbuild;
+  const esbuild = await loadEsbuild();
   const root = projectOf(dirname(entry));
   const source = readFileSync(entry, 'utf8');
   const exported = exportLines(source);
@@ -132,7 +135,7 @@ const imports: Esbuild.Plugin = {
 };
 
 /** The adapter is bundled from its source, which is the same however Gaios was installed. It gets its importer's Drizzle. */
-const drizzle: Esbuild.Plugin = {
+export const drizzle: Esbuild.Plugin = {
   name: 'drizzle',
   setup: (build) => {
     // The adapter is a file and a folder with this name.
@@ -153,7 +156,7 @@ const drizzle: Esbuild.Plugin = {
   },
 };
 
-const sqlFiles: Esbuild.Plugin = {
+export const sqlFiles: Esbuild.Plugin = {
   name: 'sql',
   setup: (build) =>
     build.onLoad({ filter: /\.sql$/i, namespace: 'file' }, ({ path, with: { type = 'text' } }) => {
@@ -175,7 +178,7 @@ const telling = (onSource: (path: string) => void): Esbuild.Plugin => ({
 });
 
 /** Paths in stacks start at the nearest folder with a package.json. */
-const projectOf = (start: string): string => {
+export const projectOf = (start: string): string => {
   for (let folder = start; folder !== dirname(folder); folder = dirname(folder))
     if (existsSync(join(folder, 'package.json'))) return folder;
   return start;
@@ -198,10 +201,10 @@ const exportLines = (source: string): [string, number][] =>
     ]),
   );
 
-const refusal = (mistakes: readonly Mistake[], root: string): GaiosError =>
+export const refusal = (mistakes: readonly Mistake[], root: string): GaiosError =>
   new GaiosError('INVALID_RELEASE', linesOf(mistakes, (file) => shownPath(join(root, file))).join('\n'));
 
-const linesOf = (mistakes: readonly Mistake[], pathOf: (file: string) => string): string[] => {
+export const linesOf = (mistakes: readonly Mistake[], pathOf: (file: string) => string): string[] => {
   const lines = new Set(
     mistakes.map(({ file, line, text }) => {
       if (file === undefined) return printable(text);

@@ -6,5 +6,6 @@ export { exportsOf, type Exports, type ModuleExports } from './exports.ts';
 export { releaseLoader } from './loader.ts';
 export { buildOwnRelease, ownRelease, warningsOf, type LabelledRelease } from './own-release.ts';
 export { describeRelease, packRelease, type ReleaseDescription } from './pack.ts';
+export { bundleServer, SERVER_BANNER, type ServerBundle } from './server-bundle.ts';
 export { tsconfigOf } from './tsconfig.ts';
 export { readSqlFile } from './sql-files.ts';

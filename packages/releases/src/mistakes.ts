@@ -16,7 +16,7 @@ export interface Mistake {
 export const NO_ENVIRONMENT =
   'a release sees no environment variables, because they can differ between nodes. Write the value in the code, or keep it in the state and set it with a command';
 export const OF_THE_SERVER =
-  'this is the module of the server, which is no part of a release. Name the module that exports your machines, in a file of its own';
+  'this is the module of the server, which is no part of a release. Name the module that exports your machines, in a file of its own. To build the server as well, add --out dist/server.mjs';
 const NO_FILES =
   'a release has no file or folder of its own, because the cluster keeps only its code. Import the data as a .json or .sql file';
 const DYNAMIC = 'the name of this module is computed, so it cannot be bundled. Import it by a fixed name';

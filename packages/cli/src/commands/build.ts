@@ -1,13 +1,14 @@
-/** `gaios build`: writes a release to a file (docs/changing-machines.md). */
+/** `gaios build`: writes a release to a file (docs/changing-machines.md), and on request its server (docs/server.md). */
 
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, format, parse, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { isSource, warningsOf } from '@gaios/releases/internal';
 import { printable } from '@gaios/sm-base';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import { checkRelease } from '../server/check.ts';
-import { BUILT_SUFFIX, builtRelease } from '../module/release.ts';
+import { builtServer, SERVER_SUFFIX } from '../module/built-server.ts';
+import { BUILT_SUFFIX, builtRelease, releaseBeside } from '../module/release.ts';
 
 interface Flags {
   readonly out?: string;
@@ -19,34 +20,50 @@ export const registerBuild: Register = (parent, io) => {
   const command = parent
     .command('build')
     .description('bundle your machines into a release, and report what a release cannot contain')
-    .argument('<module>', 'JavaScript or TypeScript file that exports the machines')
-    .option('--out <file>', `where to write the release (default: beside the module, as NAME${BUILT_SUFFIX})`)
+    .argument('<module>', 'JavaScript or TypeScript file that exports the machines, or the module of a server')
+    .option(
+      '--out <file>',
+      `where to write the release (default: beside the module, as NAME${BUILT_SUFFIX}); for a server, a file NAME${SERVER_SUFFIX}`,
+    )
     .option('--label <text>', 'what `gaios status` shows beside the hash, such as a commit')
     .action(async (module: string, flags: Flags) => {
-      const { dir, name } = parse(module);
-      const file = flags.out ?? format({ dir, name, ext: BUILT_SUFFIX });
+      const { out } = flags;
+      const server = out?.endsWith(SERVER_SUFFIX) ? await builtServer(module, out) : undefined;
+      const file = server === undefined ? (out ?? releaseBeside(module)) : releaseBeside(server.file);
       if (isSource(file))
-        throw usageError(`--out: a release is not a module, so give it a name that ends in ${BUILT_SUFFIX}`);
-      const release = await builtRelease(module, { label: flags.label });
+        throw usageError(
+          `--out: give a release a name that ends in ${BUILT_SUFFIX}, and a server one that ends in ${SERVER_SUFFIX}`,
+        );
+      const release = await builtRelease(server?.machines ?? module, { label: flags.label });
       await checkRelease(release);
-      const warnings = warningsOf(release);
+      const warnings = [...warningsOf(release), ...(server?.warnings ?? [])];
       for (const warning of warnings) io.err(`warning: ${warning}\n`);
       const { hash, label, bytes, classes } = release;
       write(file, bytes);
+      if (server !== undefined) {
+        write(`${server.file}.map`, server.map);
+        write(server.file, server.code);
+      }
       const machines = [...classes.values()].map((each) => each.name);
       const text = `${file}: release ${hash.slice(0, 12)}${label === undefined ? '' : ` (${label})`}, ${Math.ceil(bytes.length / 1000)} kB, with ${machines.join(', ')}`;
       const facts = { file: resolve(file), hash, label, bytes: bytes.length, machines, warnings };
-      io.out(flags.json ? jsonLine(facts) : `${printable(text)}\n`);
+      const lines = server === undefined ? [text] : [text, `${server.file}: the server, with that release`];
+      io.out(
+        flags.json
+          ? jsonLine({ ...facts, server: server && resolve(server.file) })
+          : lines.map((line) => `${printable(line)}\n`).join(''),
+      );
     });
   withExamples(
     withJson(command),
     'gaios build src/machines.ts',
     'gaios build src/machines.ts --out machines.release --label "$(git rev-parse --short HEAD)"',
+    'gaios build src/server.ts --out dist/server.mjs',
   );
 };
 
 /** A node that starts meanwhile finds the old file or the new one. */
-const write = (file: string, bytes: Uint8Array): void => {
+const write = (file: string, bytes: Uint8Array | string): void => {
   const partial = `${file}.${process.pid}.partial`;
   try {
     mkdirSync(dirname(file), { recursive: true });

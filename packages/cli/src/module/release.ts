@@ -1,6 +1,6 @@
 /** Builds the release that a command is given, and loads it, so that all its mistakes show at once. */
 
-import { dirname, resolve } from 'node:path';
+import { dirname, format, parse, resolve } from 'node:path';
 import type { LoadRelease } from '@gaios/machine/internal';
 import { ownRelease, type BuildOptions, type LabelledRelease } from '@gaios/releases/internal';
 import { GaiosError } from '@gaios/sm-base';
@@ -9,6 +9,12 @@ import { usageError } from '../failure.ts';
 
 /** A command that is given a file with this ending serves or replays that release, and nothing else. */
 export const BUILT_SUFFIX = '.release';
+
+/** The file with the same name, but the ending of a built release. */
+export const releaseBeside = (file: string): string => {
+  const { dir, name } = parse(file);
+  return format({ dir, name, ext: BUILT_SUFFIX });
+};
 
 export interface BuiltRelease extends LabelledRelease {
   /** The loader that has it. */
