@@ -320,3 +320,33 @@ test.each([
   },
   LONG_MS,
 );
+
+test(
+  "the server that its Dockerfile builds has the release of the sources, and serves the sources' data",
+  async () => {
+    const dockerfile = read('Dockerfile');
+    await project.run(/^RUN (\S*gaios build .*)$/m.exec(dockerfile)[1]);
+    const url = moved('http://127.0.0.1:7401');
+    const body = JSON.stringify({ email: 'ann@example.com', password: 'correct horse' });
+    const hashes = [];
+    for (const [command, path] of [
+      ['serve src/server.ts', '/accounts'],
+      [JSON.parse(/^CMD (.*)$/m.exec(dockerfile)[1]).join(' '), '/session'],
+    ]) {
+      const node = project.start(
+        moved(
+          `exec gaios ${command} --node-id 1 --nodes 1=127.0.0.1:7101 --admin-address 127.0.0.1:7201 --data-dir built`,
+        ),
+      );
+      await node.prints(/node runs/);
+      while (!(await fetch(`${url}/products`).catch(() => {}))?.ok) await sleep(50);
+      expect((await fetch(url + path, { method: 'POST', body })).status).toBe(201);
+      const status = await (await fetch(moved('http://127.0.0.1:7201/status'))).json();
+      hashes.push(status.releases.own.hash);
+      await node.kill();
+    }
+    expect(hashes).toEqual([expect.stringMatching(/^[0-9a-f]{12}/), hashes[0]]);
+    expect(read('dist/server.mjs')).not.toMatch(/from "(gaios\/drizzle|drizzle-orm|hono|zod)/);
+  },
+  LONG_MS,
+);

@@ -13,6 +13,8 @@ export const installGaios = (checkout: string, project: string): void => {
   const gaios = join(project, 'node_modules/gaios');
   cpSync(join(checkout, 'package.json'), join(gaios, 'package.json'));
   symlinkSync(join(checkout, 'node_modules'), join(gaios, 'node_modules'));
-  const script = "import('./scripts/assemble.mjs').then(({ assemble }) => assemble(process.argv[1]))";
+  // Nothing here needs the declarations, which later versions can leave out.
+  const script =
+    "import('./scripts/assemble.mjs').then((its) => (its.assembleCode ?? its.assemble)(process.argv[1]))";
   execFileSync(process.execPath, ['-e', script, join(gaios, 'dist')], { cwd: checkout });
 };

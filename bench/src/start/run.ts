@@ -48,7 +48,10 @@ const projectOf = async (root: string, parent: string): Promise<Project> => {
   // With the libraries of another checkout, `gaios/drizzle` would load a second Drizzle.
   const folder = makeProject({ name: root, root }, parent, root);
   writeFileSync(join(folder, 'counter.mjs'), COUNTER);
-  writeFileSync(join(folder, 'server.mjs'), "export const machines = new URL('counter.mjs', import.meta.url);");
+  writeFileSync(
+    join(folder, 'server.mjs'),
+    "export const machines = new URL('counter.mjs', import.meta.url);",
+  );
   const project = { folder, command: buildAsImage(folder), env: await variablesOf(folder) };
   // This founds the cluster, and fills the cache of tsx.
   await restartCpuMs(project);

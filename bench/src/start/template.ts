@@ -29,7 +29,8 @@ export const buildAsImage = (project: string): string[] => {
   const dockerfile = readFileSync(join(project, 'Dockerfile'), 'utf8');
   const build = /^RUN \S*gaios (build .*)$/m.exec(dockerfile)?.[1];
   const command = /^CMD (.*)$/m.exec(dockerfile)?.[1];
-  if (build === undefined || command === undefined) throw new Error('the Dockerfile lacks `gaios build` or CMD');
+  if (build === undefined || command === undefined)
+    throw new Error('the Dockerfile lacks `gaios build` or CMD');
   execFileSync(process.execPath, [INSTALLED_COMMAND, ...build.split(' ')], { cwd: project });
   return JSON.parse(command) as string[];
 };

@@ -169,11 +169,18 @@ test('a built server does what its sources do, also after its project has moved'
   const checked = (cwd: string, module: string): string =>
     execFileSync(
       GAIOS[0],
-      [GAIOS[1], 'serve', module, ...'--check --node-id=1 --nodes=1=127.0.0.1:7100 --data-dir=../data'.split(' ')],
+      [
+        GAIOS[1],
+        'serve',
+        module,
+        ...'--check --node-id=1 --nodes=1=127.0.0.1:7100 --data-dir=../data'.split(' '),
+      ],
       { cwd, env: {}, encoding: 'utf8' },
     );
   const fromSources = checked(first, 'src/server.js');
-  expect(fromSources).toMatch(/^SELECT 1 found found found\nold,Counter,library src\/server\.js:3:\d+\n.*release: /s);
+  expect(fromSources).toMatch(
+    /^SELECT 1 found found found\nold,Counter,library src\/server\.js:3:\d+\n.*release: /s,
+  );
 
   const build = ['build', join(first, 'src/server.js'), '--out', join(first, 'dist/server.mjs')];
   expect(await gaios(build)).toMatchObject({ code: 0, err: '' });
@@ -181,7 +188,8 @@ test('a built server does what its sources do, also after its project has moved'
   expect(await gaios(build)).toMatchObject({ code: 0, err: '' });
   expect(readdirSync(join(first, 'dist'))).toEqual(['server.mjs', 'server.mjs.map', 'server.release']);
   renameSync(first, moved);
-  for (const name of ['src/machines.js', 'src/server.js', 'node_modules/library/index.js']) rmSync(join(moved, name));
+  for (const name of ['src/machines.js', 'src/server.js', 'node_modules/library/index.js'])
+    rmSync(join(moved, name));
   expect(checked(moved, 'dist/server.mjs')).toBe(fromSources);
 });
 

@@ -312,6 +312,9 @@ test('with --port 0, no other program gets a port while its node does not listen
   const failing = `${counter} export const start = () => { throw new Error('not now'); };`;
   await project.says('The nodes have stopped', () => project.write('machines.ts', failing));
   const inReload = await portsOnOffer();
-  expect([beforeStart, inReload].map((offered) => ports.filter((port) => offered.has(port)))).toEqual([[], []]);
+  expect([beforeStart, inReload].map((offered) => ports.filter((port) => offered.has(port)))).toEqual([
+    [],
+    [],
+  ]);
   await project.says('The nodes serve the new code', () => project.write('machines.ts', counter));
 });

@@ -20,7 +20,10 @@ export const registerBuild: Register = (parent, io) => {
   const command = parent
     .command('build')
     .description('bundle your machines into a release, and report what a release cannot contain')
-    .argument('<module>', 'JavaScript or TypeScript file that exports the machines, or the module of a server')
+    .argument(
+      '<module>',
+      'JavaScript or TypeScript file that exports the machines, or the module of a server',
+    )
     .option(
       '--out <file>',
       `where to write the release (default: beside the module, as NAME${BUILT_SUFFIX}); for a server, a file NAME${SERVER_SUFFIX}`,

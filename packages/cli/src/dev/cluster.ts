@@ -16,7 +16,11 @@ export const DEV_PORT_MAX = 65_000;
 export type DevNode = { readonly nodeId: number } & Readonly<Record<keyof typeof OFFSETS, string>>;
 
 /** Reserves all ports before any node starts. With port 0, the system chooses them. Rejects with CliError. */
-export const devNodes = async (ports: ReservedPorts, port: number, count = NODE_IDS.length): Promise<DevNode[]> => {
+export const devNodes = async (
+  ports: ReservedPorts,
+  port: number,
+  count = NODE_IDS.length,
+): Promise<DevNode[]> => {
   const nodes: DevNode[] = [];
   for (const nodeId of NODE_IDS.slice(0, count)) {
     const at = (offset: number): Promise<string> =>

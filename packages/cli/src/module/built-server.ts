@@ -18,7 +18,9 @@ export interface BuiltServer extends ServerBundle {
 export const builtServer = async (module: string, file: string): Promise<BuiltServer> => {
   if (!isFile(module)) throw usageError(`${printable(module)} cannot be built: there is no such file`);
   if (isFile(file) && !readFileSync(file, 'utf8').startsWith(SERVER_BANNER))
-    throw usageError(`--out: ${printable(file)} is not a built server, so it is not replaced. Name another file`);
+    throw usageError(
+      `--out: ${printable(file)} is not a built server, so it is not replaced. Name another file`,
+    );
   const out = join(realFolder(dirname(resolve(file))), basename(file));
   try {
     return { ...(await bundleServer(module, { out, release: releaseBeside(out) })), file };

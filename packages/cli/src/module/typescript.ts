@@ -11,7 +11,8 @@ export const enableTypeScript = async (args: readonly string[]): Promise<void> =
   const module = args.find((arg) => /\.([cm]?ts|[jt]sx)$/.test(arg));
   if (module !== undefined) await registerTsx(resolve(module.replace(/^--[\w-]+=/, '')));
   // The stack traces of a built server name its sources. For TypeScript, tsx does the same.
-  if (args.some((arg) => arg.endsWith('.mjs') && existsSync(`${arg}.map`))) process.setSourceMapsEnabled(true);
+  if (args.some((arg) => arg.endsWith('.mjs') && existsSync(`${arg}.map`)))
+    process.setSourceMapsEnabled(true);
   // The hooks that are registered last are asked first.
   if (args.some((arg) => /\.[cm]?[jt]sx?$/.test(arg))) await import('@gaios/releases/register');
 };
