@@ -66,11 +66,12 @@ const runMs = (cwd: string, ...args: string[]): number => {
 
 const importMs = ({ folder }: Project): number => runMs(folder, '-e', "import('gaios/engine')");
 
-/** Starts a node, measures when it is ready and `urls` answer, and stops it. */
+/** Starts a node, measures when it is ready and `urls` answer, and stops it. Each question costs the node CPU time. */
 const withNode = async (
   { folder, command, env }: Project,
   urls: readonly string[],
   measure: (pid: number) => number,
+  askEveryMs = 100,
 ): Promise<number> => {
   const options = { cwd: folder, env, stdio: 'ignore', timeout: 300_000 } as const;
   const node = spawn(process.execPath, [GAIOS, ...command], options);
@@ -79,7 +80,7 @@ const withNode = async (
     for (const url of [`http://${env['GAIOS_ADMIN_ADDRESS']}/ready`, ...urls])
       while ((await fetch(url).catch(() => {}))?.ok !== true) {
         if (node.killed || node.exitCode !== null) throw new Error(`the node has not answered ${url}`);
-        await sleep(10);
+        await sleep(askEveryMs);
       }
     return measure(node.pid ?? 0);
   } finally {
@@ -92,7 +93,7 @@ const withNode = async (
 const readyMs = async ({ folder }: Project): Promise<number> => {
   const counter = { folder, command: ['serve', 'server.mjs'], env: await variablesOf(folder) };
   const startMs = performance.now();
-  return withNode(counter, [], () => performance.now() - startMs);
+  return withNode(counter, [], () => performance.now() - startMs, 10);
 };
 
 /** Until a route of the template has answered. The children are the processes of esbuild. */
