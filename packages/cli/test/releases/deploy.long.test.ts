@@ -1,30 +1,38 @@
-/** The life of a service that is changed only by edits and rolling restarts, with real processes under load. */
+/**
+ * The life of a service that is changed only by edits and rolling restarts, under load. Real processes go through one edit,
+ * and nodes on virtual time through all of them.
+ */
 
 import { renameSync } from 'node:fs';
 import { join } from 'node:path';
+import { inspect } from 'node:util';
+import { clusterHealth } from '@gaios/operations/internal';
+import { buildRelease } from '@gaios/releases/internal';
 import { afterEach, expect, test } from '@jest/globals';
+import { poll } from '../../../../test/support/poll.ts';
+import { TestCluster } from '../../../testkit/src/cluster.ts';
 import { ServerProcess } from '../server-process.ts';
-import { gaios, repairFolders } from '../support.ts';
+import { repairFolders } from '../support.ts';
 import { directory } from '../temporary-folder.ts';
-import { chargesOf, Load, PRICE, Served, tillsOf, type Code } from './served.ts';
-import { NOTES, shop, writeProject, type Edits } from './shop.ts';
+import { chargesOf, GROUPS, Load, PRICE, runsVersion, Served, tillsOf } from './served.ts';
+import { HISTORY, NOTES, shop, writeProject } from './shop.ts';
 
 afterEach(() => ServerProcess.killAll());
 
-const WITH_INDEX = { hasField: true, hasIndex: true, lacksNotes: true };
-const EDITS: readonly Edits[] = [
-  { extra: -1 },
-  {},
-  { hasField: true, lacksNotes: true },
-  WITH_INDEX,
-  { ...WITH_INDEX, extra: 30 },
-  WITH_INDEX,
-];
 /** With these, a node deletes all log that a checkpoint covers. */
-const CUTS_LOG = {
+const CUTS_LOG = { holdLogCount: 0, cleanSettleMs: 0, checkpointKeep: 1 };
+const CUTS_LOG_ENV = {
   GAIOS_TUNING_HOLD_LOG_COUNT: '0',
   GAIOS_TUNING_CLEAN_SETTLE_MS: '0',
   GAIOS_TUNING_CHECKPOINT_KEEP: '1',
+};
+
+const isLogCut = ({ groups }): boolean => groups.every(({ minChosen }) => minChosen > 1);
+/** On an empty node, group 1 may meet the notes before group 0 has brought their code. */
+const isUnexpected = (error: string): boolean => !/group 1 has no state machine [34]/.test(error);
+
+const addNotes = async (client): Promise<void> => {
+  for (const smId of NOTES) await client.machine(smId, { groupIdx: 1 }).add('keep me');
 };
 
 const expectShop = async (client, sales): Promise<void> => {
@@ -34,62 +42,33 @@ const expectShop = async (client, sales): Promise<void> => {
   for (const smId of NOTES) expect(await client.machine(smId, { groupIdx: 1 }).all()).toEqual(['keep me']);
 };
 
-const withClient = async (served: Served, act: (client) => Promise<void>): Promise<void> => {
-  const client = await served.connect();
-  try {
-    await act(client);
-  } finally {
-    await client.close();
-  }
-};
-
-test('five edits, three empty nodes, a repair, and a restore to the time two releases ago', async () => {
-  const codes: Code[] = EDITS.map((edits, at) => ({
+test('processes go through an edit, an empty node, and a repair from its folder', async () => {
+  const [oldest, newest] = [HISTORY[0], HISTORY.at(-1)].map((edits, at) => ({
     module: writeProject(join(directory, `code-${at}`), shop(edits)),
+    env: CUTS_LOG_ENV,
   }));
-  const newest = codes.at(-1)!;
-  const [backup, oldDisk] = [join(directory, 'backup'), (nodeId) => join(directory, `disk-${nodeId}`)];
   const served = await Served.in(join(directory, 'cluster'));
-  await served.startAll(codes[0]);
+  await served.startAll(oldest);
   const client = await served.connect();
-  for (const smId of NOTES) await client.machine(smId, { groupIdx: 1 }).add('keep me');
+  await addNotes(client);
   const load = new Load(client);
-  let point;
   try {
     await load.progress();
-    await served.admin(['backup', '--to', backup]);
-    for (const [at, code] of codes.entries()) {
-      if (at === 0) continue;
-      await served.roll(code);
-      await served.untilVersion(at + 1);
-      await load.progress();
-      if (at === codes.length - 3)
-        point = { time: new Date().toISOString(), sold: load.sales.map(({ length }) => length) };
-    }
+    await served.roll(newest);
+    await served.untilVersion(2);
+    await load.progress();
 
-    // The first two learn the whole log. The third finds it deleted, and gets checkpoints.
-    for (const nodeId of served.nodeIds) {
-      if (nodeId === 3) {
-        await served.admin(['checkpoint', 'create']);
-        await served.untilStatus(
-          'the log is cut',
-          ({ groups }) => groups.every(({ minChosen }) => minChosen > 1),
-          [1, 2],
-        );
-      }
-      await served.restart(nodeId, { ...newest, env: CUTS_LOG }, () =>
-        renameSync(served.dataDir(nodeId), oldDisk(nodeId)),
-      );
-      await load.progress();
-    }
+    await served.admin(['checkpoint', 'create']);
+    await served.untilStatus('the log is cut', isLogCut, [1, 2]);
+    await served.restart(3, newest, () => renameSync(served.dataDir(3), join(directory, 'old-disk')));
+    await load.progress();
     await served.admin(['ready', '--for-restart', '--wait', 120]);
     await load.stop();
     expect(load.failures).toEqual([]);
-    for (const sales of load.sales) expect(chargesOf(sales)).toEqual([PRICE - 1, PRICE, PRICE + 30, PRICE]);
+    for (const sales of load.sales) expect(chargesOf(sales)).toEqual([PRICE - 1, PRICE]);
     await expectShop(client, load.sales);
     await served.admin(['status', '--check']);
-    // On an empty node, group 1 may meet the notes before group 0 has brought their code.
-    expect(served.errors.filter((line) => !/group 1 has no state machine [34]/.test(line))).toEqual([]);
+    expect(served.errors.filter(isUnexpected)).toEqual([]);
   } finally {
     await Promise.all([load.stop(), client.close()]);
   }
@@ -98,30 +77,78 @@ test('five edits, three empty nodes, a repair, and a restore to the time two rel
   await repairFolders([served.dataDir(3)]);
   served.start(3, newest);
   await served.admin(['ready', '--wait', 120], [3]);
-  await withClient(served, (each) => expectShop(each, load.sales));
-
-  const restored = await Served.in(join(directory, 'restored'), [1]);
-  const flags = ['--log', oldDisk(1), '--module', newest.module, '--until-time', point.time];
-  const imported = await gaios([
-    'checkpoint',
-    'import',
-    backup,
-    ...flags,
-    '--node',
-    ...restored.nodes,
-    '--out',
-    restored.folder,
-  ]);
-  expect(imported).toMatchObject({ code: 0, err: '' });
-  await restored.startAll(newest);
-  await restored.untilVersion(codes.length - 2);
-  await withClient(restored, async (other) => {
-    const counts = await Promise.all(tillsOf(other).map(async (till) => (await till.sales()).length));
-    // A sale that was under way at that time may be there, too.
-    for (const [at, count] of counts.entries()) expect([0, 1]).toContain(count - point.sold[at]);
-    await expectShop(
-      other,
-      load.sales.map((sales, at) => sales.slice(0, counts[at])),
-    );
-  });
+  const other = await served.connect();
+  try {
+    await expectShop(other, load.sales);
+  } finally {
+    await other.close();
+  }
 }, 900_000);
+
+test('five edits and three empty nodes, on virtual time', async () => {
+  const [oldest, ...edited] = await Promise.all(
+    HISTORY.map((edits, at) =>
+      buildRelease(writeProject(join(directory, `code-${at}`), shop(edits), { usesReleases: false })),
+    ),
+  );
+  const errors: string[] = [];
+  const log = (level: string, message: string, fields): void =>
+    void (level === 'error' && errors.push(`${message} ${inspect(fields, { breakLength: Infinity })}`));
+  const tuning = { compareIntervalMs: 500 };
+  const cluster = await TestCluster.start({
+    machines: oldest,
+    groupCount: GROUPS.length,
+    clients: {},
+    node: { development: false, tuning, logger: { log } },
+  });
+  const untilReady = (purpose, nodes = cluster.nodes): Promise<void> =>
+    poll(cluster, 'the nodes are ready', () => nodes.every((node) => node.readiness(purpose).ready));
+  const restart = async (nodeId: number, act: () => Promise<unknown>): Promise<void> => {
+    await untilReady({ forRestart: true });
+    await act();
+    await untilReady({ forTraffic: true }, [cluster.node(nodeId)]);
+  };
+  try {
+    const client = await cluster.connect({ timeoutMs: 120_000 });
+    await cluster.complete(addNotes(client));
+    const load = new Load(client, {
+      pause: () => new Promise((resolve) => void cluster.clock.setTimer(100, resolve)),
+      until: (what, condition) => cluster.until(what, condition),
+    });
+    await load.progress();
+    for (const [at, release] of edited.entries()) {
+      for (const nodeId of cluster.nodeIds)
+        await restart(nodeId, () => cluster.deploy(release, { nodeIds: [nodeId] }));
+      await poll(cluster, 'the switches', () =>
+        cluster.nodes.every((node) => runsVersion(node.status(), at + 2)),
+      );
+      await load.progress();
+    }
+
+    // The first two learn the whole log. The third finds it deleted, and gets checkpoints.
+    for (const nodeId of cluster.nodeIds) {
+      if (nodeId === 3)
+        for (const node of cluster.nodes.slice(0, 2)) {
+          for (const groupIdx of GROUPS) await cluster.complete(node.checkpoint(groupIdx));
+          await poll(cluster, 'the log is cut', () => isLogCut(node.status()));
+        }
+      await restart(nodeId, async () => {
+        await cluster.stop(nodeId);
+        cluster.loseDisk(nodeId);
+        await cluster.complete(cluster.boot(nodeId, { tuning: { ...tuning, ...CUTS_LOG } }));
+      });
+      await load.progress();
+    }
+    await untilReady({ forRestart: true });
+    await cluster.complete(load.stop());
+    expect(load.failures).toEqual([]);
+    for (const sales of load.sales) expect(chargesOf(sales)).toEqual([PRICE - 1, PRICE, PRICE + 30, PRICE]);
+    await cluster.complete(expectShop(client, load.sales));
+    for (const node of cluster.nodes) await cluster.complete(expectShop(node, load.sales));
+    expect(clusterHealth(cluster.nodes.map((node) => node.status())).problems).toEqual([]);
+    expect(errors.filter(isUnexpected)).toEqual([]);
+    await cluster.complete(client.close());
+  } finally {
+    await cluster.close();
+  }
+}, 300_000);

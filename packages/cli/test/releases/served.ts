@@ -22,6 +22,14 @@ export interface Code {
   readonly env?: Readonly<Record<string, string>>;
 }
 
+/** Whether all tills of a node run this version or release. */
+export const runsVersion = ({ groups }, version: number): boolean =>
+  groups.every(({ machines = [] }) =>
+    TILLS.every((id) =>
+      machines.some((each: { smId; version }) => each.smId === id && each.version === version),
+    ),
+  );
+
 export class Served {
   readonly processes = new Map<number, ServerProcess>();
   /** Including those that have ended. */
@@ -124,11 +132,7 @@ export class Served {
 
   /** Waits until all tills run this version or release. */
   untilVersion(version: number): Promise<void> {
-    const runs = ({ machines = [] }): boolean =>
-      TILLS.every((id) =>
-        machines.some((each: { smId; version }) => each.smId === id && each.version === version),
-      );
-    return this.untilStatus(`version ${version}`, ({ groups }) => groups.every(runs));
+    return this.untilStatus(`version ${version}`, (status) => runsVersion(status, version));
   }
 
   #logOf(nodeId: number): string {
@@ -160,21 +164,34 @@ export const tillsOf = (client: Client) =>
     ),
   );
 
+/** How a load waits, in real or in virtual time. */
+export interface Waits {
+  pause(): Promise<unknown>;
+  until(what: string, condition: () => boolean): Promise<void>;
+}
+
+const IN_REAL_TIME: Waits = {
+  pause: () => sleep(PAUSE_MS),
+  until: (what, condition) => until(what, condition, { limitMs: WAIT_MS }),
+};
+
 /** One caller for each till of each group. */
 export class Load {
   /** By till: the sales as they were acknowledged. */
   readonly sales: Sale[][];
   readonly failures: unknown[] = [];
   readonly #ended: Promise<unknown>;
+  readonly #waits: Waits;
   #isOver = false;
 
-  constructor(client: Client) {
+  constructor(client: Client, waits = IN_REAL_TIME) {
+    this.#waits = waits;
     const tills = tillsOf(client);
     this.sales = tills.map(() => []);
     const sell = async (till: (typeof tills)[number], at: number): Promise<void> => {
       for (let id = 1; !this.#isOver; id++) {
         this.sales[at].push([id, await till['sell']({ id, cents: PRICE })]);
-        await sleep(PAUSE_MS);
+        await waits.pause();
       }
     };
     this.#ended = Promise.all(
@@ -186,7 +203,7 @@ export class Load {
   async progress(): Promise<void> {
     const before = this.sales.map(({ length }) => length);
     const hasSold = (): boolean => this.sales.every(({ length }, at) => length > before[at] + 3);
-    await until('more sales', () => hasSold() || this.failures.length > 0, { limitMs: WAIT_MS });
+    await this.#waits.until('more sales', () => hasSold() || this.failures.length > 0);
     if (this.failures.length > 0) throw this.failures[0];
   }
 

@@ -18,6 +18,17 @@ export interface Edits {
   readonly lacksNotes?: boolean;
 }
 
+const WITH_INDEX: Edits = { hasField: true, hasIndex: true, lacksNotes: true };
+/** The shop's code over time. The last edit takes back the one before it. */
+export const HISTORY: readonly Edits[] = [
+  { extra: -1 },
+  {},
+  { hasField: true, lacksNotes: true },
+  WITH_INDEX,
+  { ...WITH_INDEX, extra: 30 },
+  WITH_INDEX,
+];
+
 export const IMPORTS = `
 import { StrictMachine, unchecked } from 'gaios';
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';`;

@@ -2,13 +2,15 @@
 
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import type { Node } from 'gaios';
 import { freePort } from '../../../../test/support/ports.ts';
 import { until } from '../../../node/test/sockets.ts';
 import { CALL, logJson, newFolder, withNode } from '../log/support.ts';
 import { gaios } from '../support.ts';
-import { IMPORTS, NOTES, shop, TILLS, writeProject, type Edits } from './shop.ts';
+import { GROUPS, PRICE, runsVersion, tillsOf } from './served.ts';
+import { HISTORY, IMPORTS, NOTES, shop, TILLS, writeProject, type Edits } from './shop.ts';
 
 jest.setTimeout(120_000);
 
@@ -160,6 +162,35 @@ describe("today's code alone continues", () => {
       `1=${secondSaleAt}`,
     );
     await expectServed(folder, SALES.slice(0, 2));
+  });
+
+  test('from the time two releases ago, which is three releases after the backup', async () => {
+    const [log, from, out] = [newFolder(), join(newFolder(), 'backup'), newFolder()];
+    const times: string[] = [];
+    for (const [id, edits] of HISTORY.entries())
+      await withRelease(log, shop(edits), async (node) => {
+        if (id === 0) {
+          for (const smId of NOTES) await at(node, smId).add('keep me');
+          await node.backup({ to: from });
+        }
+        await Promise.all(tillsOf(node).map((till) => till.sell({ id, cents: PRICE })));
+        await sleep(5);
+        times.push(new Date().toISOString());
+      });
+    const newest = shop(HISTORY.at(-1));
+    const source = [from, '--log', log, '--module', project(newest), '--until-time', times.at(-3)];
+    expect(
+      await gaios(['checkpoint', 'import', ...source, '--node', '1=127.0.0.1:7101', '--out', out]),
+    ).toMatchObject({ code: 0, err: '' });
+    await withRelease(join(out, 'node-1'), newest, async (node) => {
+      for (const groupIdx of GROUPS) await node.readBarrier(groupIdx);
+      expect(runsVersion(node.status(), HISTORY.length - 2)).toBe(true);
+      for (const till of tillsOf(node)) {
+        expect(await till.sales()).toEqual([PRICE - 1, PRICE, PRICE, PRICE].map((cents, id) => [id, cents]));
+        expect(await till.shape()).toEqual({ hasField: true, hasIndex: true });
+      }
+      for (const smId of NOTES) expect(await at(node, smId).all()).toEqual(['keep me']);
+    });
   });
 });
 
