@@ -19,9 +19,8 @@ class Process {
   readonly #ended: Promise<unknown>;
 
   constructor(nodeId: number) {
-    const main = fileURLToPath(new URL('../src/main.ts', import.meta.url));
-    const flags = ['--conditions=@gaios/source', '--import', 'tsx'];
-    this.#process = spawn(process.execPath, [...flags, main, `${nodeId}`, folder, `${firstPort}`]);
+    const main = fileURLToPath(new URL('../dist/main.js', import.meta.url));
+    this.#process = spawn(process.execPath, [main, `${nodeId}`, folder, `${firstPort}`]);
     createInterface({ input: this.#process.stdout }).on('line', (line) => this.said.push(line));
     this.#process.stderr.on('data', (bytes: Buffer) => this.said.push(bytes.toString()));
     this.#ended = new Promise((resolve) => {

@@ -11,6 +11,7 @@ import { needs } from '../../../test/support/needs.ts';
 import { freePorts } from '../../../test/support/ports.ts';
 
 const source = fileURLToPath(new URL('../src/', import.meta.url));
+const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 const WAIT_MS = 90_000;
 
 const until = async (condition: () => unknown) => {
@@ -39,8 +40,7 @@ needs('chromium', '/proc')(
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'gaios-jobs-'));
     const firstPort = await freePorts(7);
-    const flags = ['--conditions=@gaios/source', '--import', 'tsx'];
-    const main = spawn(process.execPath, [...flags, join(source, 'main.ts'), folder, `${firstPort}`]);
+    const main = spawn(process.execPath, [MAIN, folder, `${firstPort}`]);
     const ended = once(main, 'exit');
     let output = '';
     for (const stream of [main.stdout, main.stderr]) stream.on('data', (bytes) => (output += bytes));

@@ -61,8 +61,8 @@ test('an unreachable node ends with exit code 3, and a JSON error with --json', 
 });
 
 test('the reader of a pipe may close it early', async () => {
-  const main = fileURLToPath(new URL('../src/main.ts', import.meta.url));
-  const child = spawn(process.execPath, ['--conditions=@gaios/source', '--import', 'tsx', main, '--help']);
+  const main = fileURLToPath(new URL('../dist/main.js', import.meta.url));
+  const child = spawn(process.execPath, [main, '--help']);
   child.stdout.destroy();
   const ended = new Promise((resolve) => {
     child.once('exit', resolve);

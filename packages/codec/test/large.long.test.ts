@@ -18,14 +18,7 @@ test('a doubly linked list of a million comes back', () => {
 const outputOf = async (script: string, heapMiB: number): Promise<string> => {
   const { stdout } = await promisify(execFile)(
     process.execPath,
-    [
-      `--max-old-space-size=${heapMiB}`,
-      '--conditions=@gaios/source',
-      '--import=tsx',
-      '--input-type=module',
-      '-e',
-      script,
-    ],
+    [`--max-old-space-size=${heapMiB}`, '--input-type=module', '-e', script],
     { cwd: fileURLToPath(new URL('..', import.meta.url)), timeout: 100_000 },
   );
   return stdout;
@@ -33,7 +26,7 @@ const outputOf = async (script: string, heapMiB: number): Promise<string> => {
 
 test('in pieces, neither the limit of entries nor that of a bigint applies', async () => {
   const script = `
-    import { encodeInPieces, measureState, PieceDecoder } from './src/index.ts';
+    import { encodeInPieces, measureState, PieceDecoder } from './dist/index.js';
     const list = [1n << BigInt(8 * 2 ** 20)];
     while (list.length <= 2 ** 24) list.push(0);
     const steps = measureState(list);
@@ -48,7 +41,7 @@ test('in pieces, neither the limit of entries nor that of a bigint applies', asy
 
 test('the costliest inputs of 1 MiB are decoded or refused within a heap of 384 MiB', async () => {
   const script = `
-    import { decodeState, decodeValue } from './src/index.ts';
+    import { decodeState, decodeValue } from './dist/index.js';
     const filled = (item) => Buffer.from('9f' + item.repeat(Math.floor(2 ** 21 / item.length) - 2) + 'ff', 'hex');
     // Empty bytes, empty objects, empty maps, { 1000: 0 }, and nested arrays that each claim 65535 elements.
     for (const item of ['40', 'a0', 'd90103a0', 'a1643130303000', '99ffff'])

@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { builtProgram } from '../../../test/support/built-program.ts';
 import { needs } from '../../../test/support/needs.ts';
 import { closesLater } from '../../node/test/alone.ts';
 import { localAddresses } from '../../node/test/socket-nodes.ts';
@@ -17,6 +18,7 @@ const startCluster = async () => {
   const folder = mkdtempSync(join(tmpdir(), 'gaios-console-'));
   const [nodes, admins] = [await localAddresses(NODE_IDS), await localAddresses(NODE_IDS)];
   const adminOf = (nodeId: number) => admins[nodeId - 1]?.address;
+  const program = await builtProgram(new URL('node-main.ts', import.meta.url));
   const running = new Map<number, ChildProcess>();
   const start = async (nodeId: number) => {
     const own = { nodeId, dataDir: join(folder, String(nodeId)), adminAddress: adminOf(nodeId) };
@@ -28,8 +30,7 @@ const startCluster = async () => {
       masterPriority: nodeId === 3 ? 10 : 8,
       ...own,
     };
-    const execArgv = ['--conditions=@gaios/source', '--import', 'tsx'];
-    const child = fork(join(import.meta.dirname, 'node-main.ts'), [JSON.stringify(options)], { execArgv });
+    const child = fork(program, [JSON.stringify(options)], { execArgv: [] });
     running.set(nodeId, child);
     await once(child, 'message');
   };

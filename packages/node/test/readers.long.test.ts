@@ -6,16 +6,23 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { readerStarter } from '@gaios/services/internal';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { builtProgram } from '../../../test/support/built-program.ts';
 import { connect } from '../../client/src/index.ts';
-import { Node } from '../src/index.ts';
-import { closeAll, closesLater, runAlone } from './alone.ts';
-import { Reports } from './reports.ts';
 import { localAddresses } from './socket-nodes.ts';
 import { until } from './sockets.ts';
 
+// Readers run the build, because they would take three times as long to start from the sources.
+const READER = fileURLToPath(new URL('../dist/reader-main.js', import.meta.url));
+jest.unstable_mockModule('../src/readers.ts', () => ({ findReader: () => readerStarter([READER]) }));
+const { Node } = await import('../src/index.ts');
+const { closeAll, closesLater, runAlone } = await import('./alone.ts');
+const { Reports } = await import('./reports.ts');
+
 jest.setTimeout(180_000);
 const timeoutMs = 120_000;
+const NODE_PROGRAM = await builtProgram(new URL('reports-node.ts', import.meta.url));
 
 let folder: string;
 /** The file in which views tell their processes. */
@@ -80,8 +87,8 @@ const startProcess = async (nodeId: number, nodes: unknown) => {
   const dataDir = join(folder, `data-${nodeId}`);
   const clients = { address: '127.0.0.1:0' };
   const options = { nodeId, nodes, dataDir, clients, synchronous: 'off', secret: 'x'.repeat(32) };
-  const child = fork(new URL('reports-node.ts', import.meta.url), [JSON.stringify(options)], {
-    execArgv: ['--conditions=@gaios/source', '--import', 'tsx'],
+  const child = fork(NODE_PROGRAM, [JSON.stringify(options)], {
+    execArgv: [],
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });
   const exited = once(child, 'exit');
@@ -159,7 +166,7 @@ test('a reader of a follower sees every command that the leader has answered', a
   );
   closesLater(async () => void (await Promise.all(running.map((node) => node.close()))));
   await running[0].machine(Reports).sell(1);
-  const isLeader = (node: Node): boolean => node.status().groups[0].leader === node.nodeId;
+  const isLeader = (node): boolean => node.status().groups[0].leader === node.nodeId;
   const [follower, , leader] = running.toSorted((a, b) => Number(isLeader(a)) - Number(isLeader(b)));
   for (let each = 0; each < 30; each++) {
     const count = await leader.machine(Reports).sell(1);

@@ -16,6 +16,7 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
 import { EXECUTED_BEFORE, GaiosError, type CheckpointFiles } from '@gaios/sm-base';
 import Database from 'better-sqlite3';
+import { builtProgram } from '../../../test/support/built-program.ts';
 import {
   addMany,
   at,
@@ -310,15 +311,16 @@ test('a checkpoint is not installed if the disk becomes full during its migratio
   const donor = bench.open();
   fill(donor, 1, 2000);
   const { directory, files, instanceId } = await checkpointOf(donor);
+  const numbers = await builtProgram(new URL('support/numbers.ts', import.meta.url));
   // The limit for file sizes leaves room for the new table in the write-ahead log, but not in the database.
   const script = `
-    const { FIRST_STEPS, Numbers } = await import(${JSON.stringify(import.meta.resolve('./support/numbers.ts'))});
+    const { FIRST_STEPS, Numbers } = await import(${JSON.stringify(numbers)});
     const steps = [...FIRST_STEPS, 'CREATE TABLE more AS SELECT zeroblob(300000) AS blob'];
     const heir = new Numbers({ directory: ${JSON.stringify(bench.folder())} }, steps);
     const load = () => heir.loadCheckpointState(0, ...${JSON.stringify([directory, files, instanceId])});
     const outcome = await load().then(() => 'loaded', ({ facts }) => facts.cause);
     console.log(outcome, heir.count());`;
-  const argv = ['--conditions=@gaios/source', '--import', 'tsx', '--input-type=module', '--eval', script];
+  const argv = ['--input-type=module', '--eval', script];
   const shell = `trap '' XFSZ; ulimit -f 800; exec "$0" "$@"`;
   const output = execFileSync('/bin/sh', ['-c', shell, process.execPath, ...argv], { encoding: 'utf8' });
   expect(output).toMatch(/^SQLITE_(FULL|IOERR_WRITE) 0$/m);

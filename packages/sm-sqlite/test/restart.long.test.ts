@@ -10,7 +10,6 @@ import { NodeProcess } from './support/restarts.ts';
 /** The number of operations that are acknowledged before the kill under load. */
 const SOME = 2000;
 const OPERATIONS = 3000;
-/** Long, since each start compiles the sources. */
 const LONG_MS = 120_000;
 
 const folders: string[] = [];

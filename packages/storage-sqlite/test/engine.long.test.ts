@@ -90,7 +90,7 @@ describe('refused openings', () => {
   it('is locked until the process with the lock is killed, even if that process copied its folder', async () => {
     const script = `
       const { readFileSync } = await import('node:fs');
-      const { SqliteLogStorage } = await import(${JSON.stringify(new URL('../src/index.ts', import.meta.url).href)});
+      const { SqliteLogStorage } = await import(${JSON.stringify(new URL('../dist/index.js', import.meta.url).href)});
       const storage = await SqliteLogStorage.open({ dataDir: ${JSON.stringify(dataDir)}, nodeId: 1, thread: 'main' });
       const meta = { promised: 77, promisedTo: '', chosenUpTo: 0, checksum: 0, minChosen: 1, configuration: new Uint8Array(0) };
       await storage.commit([{ groupIdx: 0, meta }]);
@@ -98,7 +98,7 @@ describe('refused openings', () => {
       if (process.platform === 'linux') readFileSync(${JSON.stringify(file('gaios.lock'))});
       console.log('committed');
       setInterval(() => {}, 1000);`;
-    const argv = ['--conditions=@gaios/source', '--import', 'tsx', '--input-type=module', '--eval', script];
+    const argv = ['--input-type=module', '--eval', script];
     const child = spawn(process.execPath, argv, { stdio: ['ignore', 'pipe', 'inherit'] });
     const exit = once(child, 'exit');
     try {
@@ -250,7 +250,7 @@ describe('failures', () => {
     // The kernel refuses writes beyond the file size limit like a failing disk would: with EFBIG, which SQLite reports
     // as EIO.
     const script = `
-      const { SqliteLogStorage } = await import(${JSON.stringify(new URL('../src/index.ts', import.meta.url).href)});
+      const { SqliteLogStorage } = await import(${JSON.stringify(new URL('../dist/index.js', import.meta.url).href)});
       const storage = await SqliteLogStorage.open({ dataDir: ${JSON.stringify(dataDir)}, nodeId: 1, thread: 'main' });
       const codes = [];
       for (const bytes of [1000, 900_000, 10]) {
@@ -259,7 +259,7 @@ describe('failures', () => {
       }
       console.log(codes.join());
       await storage.close();`;
-    const argv = ['--conditions=@gaios/source', '--import', 'tsx', '--input-type=module', '--eval', script];
+    const argv = ['--input-type=module', '--eval', script];
     const shell = `trap '' XFSZ; ulimit -f 800; exec "$0" "$@"`;
     const child = spawn('/bin/sh', ['-c', shell, process.execPath, ...argv], {
       stdio: ['ignore', 'pipe', 'inherit'],

@@ -7,19 +7,20 @@ import { dirname } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { builtProgram } from '../../../../test/support/built-program.ts';
 import { freePort } from '../../../../test/support/ports.ts';
 import { needs } from '../../../../test/support/needs.ts';
 import { gaios } from '../support.ts';
 import { fingerprint, logJson, moduleOf, newFolder } from './support.ts';
 
 const LONG_MS = 120_000;
-const NODE = ['--conditions=@gaios/source', '--import', 'tsx'];
 const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 const folder = newFolder();
 let writer: ReturnType<typeof spawn>;
 
 beforeAll(async () => {
-  writer = spawn(process.execPath, [...NODE, moduleOf('writer'), folder, `127.0.0.1:${await freePort()}`]);
+  const program = await builtProgram(new URL('writer.ts', import.meta.url));
+  writer = spawn(process.execPath, [program, folder, `127.0.0.1:${await freePort()}`]);
   await once(writer.stdout, 'data');
 }, LONG_MS);
 

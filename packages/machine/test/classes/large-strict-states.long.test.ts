@@ -74,7 +74,7 @@ test('calls go on while states are hashed, and a damaged replica is mended even 
 
 test('a snapshot that does not fit into the heap fails, and succeeds once data is deleted', async () => {
   const script = `
-    import { Machine } from './src/index.ts';
+    import { Machine } from './dist/index.js';
     class Shop extends Machine { static smId = 1; state = []; }
     const shop = new Shop();
     const write = async () => {
@@ -85,12 +85,7 @@ test('a snapshot that does not fit into the heap fails, and succeeds once data i
     console.log(await write().catch(({ code, stack }) => code + ' ' + stack));
     shop.state.length = 400;
     console.log(await write());`;
-  const flags = [
-    '--max-old-space-size=64',
-    '--conditions=@gaios/source',
-    '--import=tsx',
-    '--input-type=module',
-  ];
+  const flags = ['--max-old-space-size=64', '--input-type=module'];
   const cwd = fileURLToPath(new URL('../..', import.meta.url));
   const { stdout } = await promisify(execFile)(process.execPath, [...flags, '-e', script], {
     cwd,

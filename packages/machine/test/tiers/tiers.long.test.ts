@@ -1,12 +1,12 @@
 /** Replicas differ in what V8 has optimized, so no byte and no hash may depend on that. */
 
 import { execFile } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from '@jest/globals';
+import { builtProgram } from '../../../../test/support/built-program.ts';
 import { share } from '../../../../test/support/share.ts';
 
-const PROGRAM = fileURLToPath(new URL('properties.ts', import.meta.url));
+const PROGRAM = await builtProgram(new URL('properties.ts', import.meta.url));
 
 const TIERS = {
   ignition: ['--max-opt=0'],
@@ -17,8 +17,7 @@ const TIERS = {
 };
 
 const digestUnder = async (flags, seed) => {
-  const loading = ['--conditions=@gaios/source', '--import', 'tsx'];
-  const args = [...flags, '--no-concurrent-recompilation', ...loading, PROGRAM, String(seed)];
+  const args = [...flags, '--no-concurrent-recompilation', PROGRAM, String(seed)];
   return (await promisify(execFile)(process.execPath, args)).stdout;
 };
 

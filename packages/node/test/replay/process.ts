@@ -8,7 +8,7 @@ import { delayCommits } from '@gaios/machine/internal';
 import { describeRelease } from '@gaios/releases/internal';
 import { makeReleased } from '@gaios/services/internal';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { nodeLoader } from '../../src/release-loader.ts';
+import { nodeLoader } from 'gaios/internal';
 
 const viewOf = (machine) =>
   decodeValue(replicaOf(machine).view(0, { name: 'all', argument: encodeValue(undefined), gid: 1 }).value);

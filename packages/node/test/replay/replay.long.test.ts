@@ -1,9 +1,8 @@
 /** An entry's outcome depends on the state, the entry and the release in force. These replays differ in everything else. */
 
 import { fork } from 'node:child_process';
-import { createRequire } from 'node:module';
-import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, test } from '@jest/globals';
+import { builtProgram } from '../../../../test/support/built-program.ts';
 import { needs } from '../../../../test/support/needs.ts';
 import { findOtherNode } from '../../../../test/support/other-node.ts';
 import { build, project } from '../../../releases/test/project.ts';
@@ -11,8 +10,7 @@ import { eachOption } from '../../../sm-sqlite/test/support/each-option.ts';
 import { shop } from './shop.ts';
 
 const LIMIT_MS = 120_000;
-const MAIN = fileURLToPath(new URL('process.ts', import.meta.url));
-const SOURCES = ['--conditions=@gaios/source', '--import', createRequire(MAIN).resolve('tsx')];
+const MAIN = await builtProgram(new URL('process.ts', import.meta.url));
 const PRELOAD =
   "import { z } from 'zod'; z.config({ customError: () => 'preloaded' }); globalThis.setting = 'preloaded';";
 
@@ -20,7 +18,7 @@ const PRELOAD =
 const run = (job, { env = {}, preload = '', execPath = process.execPath } = {}) =>
   new Promise((resolve, reject) => {
     const cwd = project({ 'preload.mjs': preload }, ['zod']);
-    const execArgv = [...SOURCES, '--import', './preload.mjs'];
+    const execArgv = ['--import', './preload.mjs'];
     fork(MAIN, {
       cwd,
       execPath,

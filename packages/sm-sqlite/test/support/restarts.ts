@@ -1,10 +1,10 @@
 /** Starts and ends the process of a node, and reports what it has executed. */
 
 import { fork, type ChildProcess } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
+import { builtProgram } from '../../../../test/support/built-program.ts';
 import type { Counts, Job } from './node-process.ts';
 
-const ENTRY = fileURLToPath(new URL('node-process.ts', import.meta.url));
+const ENTRY = await builtProgram(new URL('node-process.ts', import.meta.url));
 
 export class NodeProcess {
   readonly #process: ChildProcess;
@@ -15,7 +15,7 @@ export class NodeProcess {
 
   constructor(job: Job) {
     this.#process = fork(ENTRY, [JSON.stringify(job)], {
-      execArgv: ['--conditions=@gaios/source', '--import', 'tsx'],
+      execArgv: [],
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     });
     this.#process.stderr?.on('data', (chunk: Buffer) => {
