@@ -3,3 +3,4 @@ export { examineDatabase, isMachineDatabase, rebuildIndexes } from './checkpoint
 export { CHECKPOINT_FILE } from './database/folder.ts';
 export { querySnapshot } from './snapshot-queries.ts';
 export { snapshotViews } from './snapshot-views.ts';
+export { findUndecodable } from './checkpoints/examine-own.ts';

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 
+import { findUndecodable } from '../src/checkpoints/examine-own.ts';
 import { examineDatabase } from '../src/checkpoints/examine.ts';
 import { createOwnTable } from '../src/database/schema.ts';
 import { violationDetector } from '../src/sql/deferred-keys.ts';
@@ -164,4 +165,23 @@ test('a file whose header takes several reads is not called damaged', async () =
 test('a file that cannot be read is not called damaged', async () => {
   await expect(examineDatabase(path)).rejects.toMatchObject({ code: 'STORAGE_IO' });
   await expect(examineDatabase(folder)).rejects.toMatchObject({ code: 'STORAGE_IO' });
+});
+
+test.each([
+  ['a stored reply', 'gaios_replies (value)', ''],
+  ['an event', 'gaios_events (event)', ''],
+  ['the payload of an effect', 'gaios_effects (payload)', ''],
+  ['the payload of a timer', 'gaios_timers (payload)', ''],
+  // { value: <two bytes> }
+  ['a value in the tables of Gaios', 'gaios_rows (row)', 'a16576616c756542'],
+])('%s that cannot be decoded is found', async (what, column, before) => {
+  const insert = (hex: string): void =>
+    void new Database(path).exec(`INSERT INTO ${column} VALUES (x'${before}${hex}')`).close();
+  create(`CREATE TABLE gaios_header (id, format, header); CREATE TABLE gaios_replies (value);
+    CREATE TABLE gaios_events (event); CREATE TABLE gaios_effects (payload);
+    CREATE TABLE gaios_timers (key DEFAULT x'60', payload); CREATE TABLE gaios_rows (key DEFAULT x'60', row)`);
+  insert('6161');
+  expect(await findUndecodable(path, undefined)).toBeUndefined();
+  insert('61ff');
+  expect(await findUndecodable(path, undefined)).toContain(`${what} cannot be read`);
 });

@@ -41,6 +41,8 @@ const copyOf = async (
 export interface LoadableOptions extends Workplace {
   /** Given if damaged indexes may be built anew from their tables. */
   readonly onRebuilt?: ((path: string, why: string) => void) | undefined;
+  /** The checkpoint loads, but has a value that cannot be decoded. It may be the only copy of all the others. */
+  readonly onUndecodable?: ((path: string, why: string) => void) | undefined;
 }
 
 /** Returns the checkpoint, or a copy with rebuilt indexes. @throws GaiosError CHECKPOINT_DAMAGED, STORAGE_… */
@@ -50,8 +52,10 @@ export const loadable = async (
 ): Promise<FoundCheckpoint> => {
   const rebuilt = new Set<string>();
   for (let checkpoint = given; ;) {
-    const { damage = checkpoint.problems[0] } =
+    const { damage = checkpoint.problems[0], undecodable } =
       checkpoint.problems.length > 0 ? {} : await examine(checkpoint, options);
+    if (undecodable !== undefined)
+      options.onUndecodable?.(`${given.groupIdx}/${given.id}/${undecodable.path}`, undecodable.why);
     if (damage === undefined) return checkpoint;
     const [changed] = await verify(checkpoint, { signal: options.signal, onBytes: () => {} });
     const { path, why } = changed ?? damage;

@@ -29,7 +29,7 @@ import { readGroup, verifiedPieces, type Progress } from './read.ts';
 import { drawing, seededDisk, seededGids } from './seed.ts';
 import { newest } from './select.ts';
 
-export interface ImportOptions extends Pick<LoadableOptions, 'onRebuilt'> {
+export interface ImportOptions extends Pick<LoadableOptions, 'onRebuilt' | 'onUndecodable'> {
   /** Returns the folder of the backup. `scratch` is a place for folders that are removed afterwards. */
   readonly fetch: (scratch: string) => Promise<string>;
   /** The new folder, with a data folder for each node. */

@@ -60,6 +60,7 @@ export const save = async (
     const saved = await backUpTo(destination, findSources, {
       examine: examineCheckpoint,
       onUnexamined: (groupIdx, why) => unexamined.set(groupIdx, { groupIdx, why }),
+      onUndecodable: (groupIdx, why) => io.err(`warning: group ${groupIdx}: ${printable(why)}\n`),
       partial: flags.partial,
       signal: io.signal,
       nowMs: Date.now(),

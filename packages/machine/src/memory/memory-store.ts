@@ -2,6 +2,7 @@
 
 import { LazyArray } from '@gaios/codec';
 import type { Reply, ReplyStatus } from '../protocol/service.ts';
+import { encodedInRow, type EncodedValue } from '../replica/encoded-values.ts';
 import { emptyHeader, timerKey } from '../replica/store.ts';
 import type { Header, Store, StoredEffect, StoredSession, StoredTimer, Table } from '../replica/store.ts';
 import { MemoryTable } from './memory-table.ts';
@@ -101,6 +102,16 @@ export class MemoryStore implements Store {
       effects: rowsOf(this.#effects, (e) => [e.position, e.id, e.name, e.addedMs, e.payload]),
       ...(strict === undefined ? {} : { tables: this.#tableRows() }),
     };
+  }
+
+  *encodedValues(): Generator<EncodedValue> {
+    for (const { replies } of this.#sessions.values())
+      for (const [, , value] of replies) yield ['a stored reply', value];
+    for (const { value } of this.#timers.all().values()) yield ['the payload of a timer', value.payload];
+    for (const event of this.#events.values()) yield ['an event', event];
+    for (const { payload } of this.#effects.values()) yield ['the payload of an effect', payload];
+    for (const [name, table] of this.#tables)
+      for (const { value } of table.all().values()) yield* encodedInRow(name, value);
   }
 
   *#sessionRows(): Generator<SessionRow> {

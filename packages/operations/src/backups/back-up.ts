@@ -41,6 +41,8 @@ export interface BackUpOptions extends CutOptions {
   /** Examines the databases in a checkpoint. Without it, the files are only compared with their hashes. */
   readonly examine?: Examine | undefined;
   readonly onUnexamined?: (groupIdx: number, why: string) => void;
+  /** The backup has a stored reply, event or payload that cannot be decoded. No user could mend that, so it goes on. */
+  readonly onUndecodable?: (groupIdx: number, why: string) => void;
 }
 
 /** @throws GaiosError CHECKPOINT_INCOMPLETE, the last error of a group's sources, and what `writer` throws */
@@ -183,7 +185,7 @@ class Copier {
     directory: DirectoryState['entries'] | undefined,
   ): Promise<Copied | undefined> {
     const { groupIdx } = cutGroup;
-    const [{ examine, onUnexamined }, { root }] = [this.#options, this.#writer];
+    const [{ examine, onUnexamined, onUndecodable }, { root }] = [this.#options, this.#writer];
     const asked = { bytes: chosen.bytes, examine: examine !== undefined && root === undefined };
     const open = await fromSource(() => chosen.source.open(groupIdx, chosen.id, asked));
     try {
@@ -197,11 +199,15 @@ class Copier {
         await this.#writer.put(path, file.size, this.#verified(open, chosen, file, kept));
       }
       const copy = root && join(root, String(groupIdx), chosen.id);
-      const { damage, skipped } =
+      const { damage, undecodable, skipped } =
         (copy ? await examine?.(copy, manifest, this.#signal) : open.examined) ?? {};
       if (skipped !== undefined) onUnexamined?.(groupIdx, skipped);
+      if (undecodable?.isOfRecipe === false)
+        onUndecodable?.(groupIdx, `in ${undecodable.path}, ${undecodable.why}`);
       return await fromSource(() => {
         if (damage !== undefined) throw damaged(chosen, `${damage.path} cannot be loaded: ${damage.why}`);
+        // The reason names users' keys, and this error may get into the status and the log.
+        if (undecodable?.isOfRecipe === true) throw damaged(chosen, `${undecodable.path} ${HAS_UNDECODABLE}`);
         const group = oldGroup(manifest, Buffer.concat(framework));
         return { identified, group, directory: directoryOf(group) };
       });
@@ -262,6 +268,9 @@ const identify = (groupIdx: number, chosen: Chosen, sealed: Uint8Array): Identif
   if (!isLevel(manifest)) throw ahead(id, manifest);
   return identified;
 };
+
+const HAS_UNDECODABLE =
+  "has values that cannot be read. `gaios checkpoint verify` on the node's data folder names them; replace or delete them";
 
 const damaged = ({ source, id }: Chosen, why: string): GaiosError =>
   new GaiosError('CHECKPOINT_DAMAGED', `at ${source.name}, ${why}`, { facts: { id } });

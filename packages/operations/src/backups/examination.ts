@@ -9,9 +9,16 @@ export interface DamagedFile {
   readonly why: string;
 }
 
+export interface UndecodableValue extends DamagedFile {
+  /** A user can replace the value of a recipe. A stored reply, event or payload goes away only with time. */
+  readonly isOfRecipe: boolean;
+}
+
 export interface Examined {
   /** The first file that could not be loaded. */
   readonly damage?: DamagedFile;
+  /** A value that a machine decodes only on use, and that it cannot decode. The checkpoint loads. Absent before 0.8.0. */
+  readonly undecodable?: UndecodableValue;
   /** Why not all files could be examined. */
   readonly skipped?: string;
 }

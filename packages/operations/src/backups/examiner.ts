@@ -1,16 +1,17 @@
 /**
- * Makes the checks on a checkpoint's files that loading them will make, as far as that needs no class of the user. A
- * checkpoint does not say what kind each machine is, so a file counts as Gaios's own by its name and its contents.
+ * Makes the checks on a checkpoint's files that loading and using them will make, as far as that needs no class of the
+ * user. A checkpoint does not say what kind each machine is, so a file counts as Gaios's own by its name and its contents.
  */
 
 import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { join, machineFolder, SNAPSHOT_PATH } from '@gaios/checkpoint';
-import { processHeap, readSnapshot } from '@gaios/machine/internal';
+import { processHeap, readSnapshot, whyUndecodable, type EncodedValue } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { Examine, Examined } from './examination.ts';
 
-export interface Databases {
+export interface MachineKinds {
   /** `head` is the first 4 KiB of the file. */
   readonly isDatabase: (name: string, head: Buffer) => boolean;
   /** Resolves with the damage. */
@@ -21,13 +22,19 @@ export interface Databases {
       signal: AbortSignal | undefined;
     },
   ) => Promise<string | undefined>;
+  /** Resolves with a value in a sound database that cannot be decoded. */
+  readonly findUndecodable: (path: string, signal: AbortSignal | undefined) => Promise<string | undefined>;
+  /** The encoded values in the state of a recipe. */
+  readonly packedValues: (smId: number, state: unknown) => Iterable<EncodedValue>;
 }
+
+type Contents = Awaited<ReturnType<typeof readSnapshot>>;
 
 /** Decoding this much takes a few milliseconds. */
 const PIECE_BYTES = 32 * 1024;
 
 export const examinerWith =
-  ({ isDatabase, examineDatabase }: Databases): Examine =>
+  ({ isDatabase, examineDatabase, findUndecodable, packedValues }: MachineKinds): Examine =>
   async (folder, manifest, signal) => {
     const { groupIdx, machines, files } = manifest;
     let result: Examined = {};
@@ -36,21 +43,30 @@ export const examinerWith =
       if (file === undefined || other !== undefined) continue;
       const name = join(machineFolder(smId), file.path);
       const path = join(folder, name);
+      const note = (why: string | undefined, isOfRecipe: boolean): void => {
+        if (why !== undefined && result.undecodable?.isOfRecipe !== true)
+          result = { ...result, undecodable: { path: name, why, isOfRecipe } };
+      };
       try {
-        let why: string | undefined;
         const head = await headOf(path);
-        if (file.path === SNAPSHOT_PATH && SNAPSHOT_HEAD.test(head.toString('hex', 0, 8)))
-          why = await examineSnapshot(path, signal);
-        else if (isDatabase(file.path, head))
-          why = await examineDatabase(path, { expected: { groupIdx, smId, instanceId }, signal });
-        if (why !== undefined) return { damage: { path: name, why } };
+        if (file.path === SNAPSHOT_PATH && SNAPSHOT_HEAD.test(head.toString('hex', 0, 8))) {
+          const found = await examineSnapshot(path, signal);
+          if (typeof found === 'string') return { damage: { path: name, why: found } };
+          if (found === undefined) continue;
+          note(await undecodableOf(packedValues(smId, found.state), signal), true);
+          note(await undecodableOf(found.store.encodedValues(), signal), false);
+        } else if (isDatabase(file.path, head)) {
+          const why = await examineDatabase(path, { expected: { groupIdx, smId, instanceId }, signal });
+          if (why !== undefined) return { damage: { path: name, why } };
+          note(await findUndecodable(path, signal), false);
+        }
       } catch (error) {
         signal?.throwIfAborted();
         if (!(error instanceof GaiosError))
           throw new GaiosError('STORAGE_IO', `cannot read ${path}: ${String(error)}`, { cause: error });
         if (error.code !== 'CHECKPOINT_TOO_LARGE') throw error;
         const why = `the state of machine ${smId} does not fit into the free heap; raise --max-old-space-size in NODE_OPTIONS`;
-        result = { skipped: why };
+        result = { ...result, skipped: why };
       }
     }
     return result;
@@ -71,18 +87,38 @@ const SNAPSHOT_HEAD = /^8[45]0[1-3](0.|1[0-7]|18..|19.{4}|1a.{8})[45]/;
 /** The rows of the store follow the state, and begin with this key and an object. */
 const STORE_HEAD = /[\xa5-\xb7]fheader[\xa1-\xb8]/;
 
+/** Resolves with the contents, with the damage, or with undefined if the file is not of Gaios. */
 const examineSnapshot = async (
   path: string,
   signal: AbortSignal | undefined,
-): Promise<string | undefined> => {
+): Promise<Contents | string | undefined> => {
   try {
-    await readSnapshot('a machine', piecesOf(path, signal));
-    return undefined;
+    return await readSnapshot('a machine', piecesOf(path, signal));
   } catch (error) {
     const isOfFile = !(error instanceof GaiosError) && error instanceof Error && 'code' in error;
     if (isOfFile || (error instanceof GaiosError && error.code === 'CHECKPOINT_TOO_LARGE')) throw error;
     return (await hasStore(path, signal)) ? (error as Error).message : undefined;
   }
+};
+
+/** The most values that one message names. */
+const NAMED_MAX = 10;
+
+const undecodableOf = async (
+  values: Iterable<EncodedValue>,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> => {
+  const named: string[] = [];
+  let [count, bytes] = [0, 0];
+  for (const value of values) {
+    const why = whyUndecodable(value);
+    if (why !== undefined && count++ < NAMED_MAX) named.push(count === 1 ? why : `nor can ${value[0]}`);
+    if ((bytes += value[1].length) < PIECE_BYTES) continue;
+    bytes = 0;
+    await nextTurn(undefined, { signal });
+  }
+  if (count > NAMED_MAX) named.push(`nor can ${count - NAMED_MAX} more`);
+  return count === 0 ? undefined : named.join(', ');
 };
 
 /** Tells a snapshot of Gaios from a user's own bytes that begin like one. */

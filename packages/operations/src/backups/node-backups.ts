@@ -181,6 +181,11 @@ export class NodeBackups {
             groupIdx,
             reason,
           }),
+        onUndecodable: (groupIdx, reason) =>
+          this.#parts.telemetry.log('warn', 'the backup has a value that cannot be read', {
+            groupIdx,
+            reason,
+          }),
         clock: this.#parts.clock,
         onS3Retry: this.#onS3Retry,
       });

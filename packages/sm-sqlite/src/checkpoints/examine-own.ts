@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { readingFile } from '../base/read-only.ts';
 import { damageOfPosition } from '../database/position.ts';
-import { damageOfHeader, damageOfRows } from '../tables/own-damage.ts';
+import { damageOfHeader, damageOfRows, undecodableValue } from '../tables/own-damage.ts';
 
 /** The pages of the file must be sound. Rejects with SQLite's error, or the reason of the signal. */
 export const examineOwnTables = async (
@@ -16,6 +16,14 @@ export const examineOwnTables = async (
     const found = damageOfPosition(raw) ?? damageOfHeader(raw);
     return found ?? (decodesRows ? yield* damageOfRows(raw) : undefined);
   });
+  return inTurns(steps, signal);
+};
+
+/** Describes a reply, event or payload that cannot be decoded. Rejects as `examineOwnTables` does. */
+export const findUndecodable = (path: string, signal: AbortSignal | undefined): Promise<string | undefined> =>
+  inTurns(readingFile(path, undecodableValue), signal);
+
+const inTurns = async <T>(steps: Generator<unknown, T>, signal: AbortSignal | undefined): Promise<T> => {
   for (;;) {
     const step = signal?.aborted === true ? steps.throw(signal.reason) : steps.next();
     if (step.done === true) return step.value;

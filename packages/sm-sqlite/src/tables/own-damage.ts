@@ -1,12 +1,13 @@
 /**
  * Finds damage in the tables of a `SqliteMachine` that SQLite cannot see, since it knows neither their columns nor what
- * their bytes mean. Only what every version of Gaios writes is demanded. Replies, events and payloads are left out:
- * versions before 0.6.0 could write some that do not decode.
+ * their bytes mean. Only what every version of Gaios writes is demanded. Replies, events and payloads that do not decode
+ * are no damage of the file, since earlier versions could write them. Only a backup looks for them.
  */
 
 import type Database from 'better-sqlite3';
 import { decodeState, decodeValue } from '@gaios/codec';
 import type { Header } from '@gaios/machine';
+import { encodedInRow, whyUndecodable, type EncodedValue } from '@gaios/machine/internal';
 
 import { messageOf } from '../base/errors.ts';
 import { FORMAT, formatOf } from './sqlite-store.ts';
@@ -74,6 +75,42 @@ export function* damageOfRows(raw: Database.Database): Generator<void, string | 
         bytes = 0;
         yield;
       }
+  }
+  return undefined;
+}
+
+const VALUES = [
+  ['gaios_replies', 'value', 'a stored reply'],
+  ['gaios_timers', 'key', 'the key of a timer'],
+  ['gaios_timers', 'payload', 'the payload of a timer'],
+  ['gaios_events', 'event', 'an event'],
+  ['gaios_effects', 'payload', 'the payload of an effect'],
+  ['gaios_rows', 'key', 'a key in the tables of Gaios'],
+  ['gaios_rows', 'row', 'a row in the tables of Gaios'],
+] as const;
+
+/** The values that a machine decodes only when it uses them. Stop at the first that cannot be decoded. */
+function* encodedValues(raw: Database.Database): Generator<EncodedValue> {
+  for (const [table, column, what] of VALUES) {
+    if (columnsOf(raw, table).length === 0) continue;
+    const select = raw.prepare<[], Uint8Array>(`SELECT CAST(${column} AS BLOB) FROM ${table}`);
+    for (const bytes of select.pluck().iterate()) {
+      yield [what, bytes];
+      if (column === 'row' && bytes.length > 0) yield* encodedInRow('tables of Gaios', decodeState(bytes));
+    }
+  }
+}
+
+/** Describes the first of those values that cannot be decoded. Yields after each step. */
+export function* undecodableValue(raw: Database.Database): Generator<void, string | undefined> {
+  if (!hasOwnTables(raw) || headerRow(raw)[0] > FORMAT) return undefined;
+  let bytes = 0;
+  for (const value of encodedValues(raw)) {
+    const why = whyUndecodable(value);
+    if (why !== undefined) return why;
+    if ((bytes += value[1].length) < STEP_BYTES) continue;
+    bytes = 0;
+    yield;
   }
   return undefined;
 }

@@ -166,9 +166,11 @@ const problemText = ({ path, why }: Problem): string => `${path}: ${why}`;
 
 /** Finds what would keep a checkpoint from loading, although its files match their hashes. */
 const loadProblems = async (checkpoint: FoundCheckpoint, place: Workplace, io: CliIo): Promise<Problem[]> => {
-  const { damage, skipped } = await examine(checkpoint, place);
+  const { damage, undecodable, skipped } = await examine(checkpoint, place);
   if (skipped !== undefined) io.err(`warning: group ${checkpoint.groupIdx} was not examined: ${skipped}\n`);
   if (damage !== undefined) return [{ code: 'CHECKPOINT_DAMAGED', ...damage }];
+  if (undecodable !== undefined)
+    return [{ code: 'CHECKPOINT_DAMAGED', path: undecodable.path, why: undecodable.why }];
   return readGroup(checkpoint).then(
     () => [],
     (error: unknown) => [problemOf(pathOf(checkpoint.manifest.files[0]!), error)],

@@ -104,6 +104,7 @@ const runImport = async (backup: string, flags: Flags, io: CliIo): Promise<void>
     only,
     nodes,
     partial: flags.partial === true,
+    onUndecodable: (path, why) => io.err(`warning: in ${path}, ${why}\n`),
     onRebuilt:
       flags.rebuildIndexes &&
       ((path, why) =>
