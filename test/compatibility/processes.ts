@@ -147,6 +147,11 @@ export class Service {
 /** Tuning with which a node deletes all log that a checkpoint covers, even if a peer still needs it. */
 export const EAGER_CLEANING = { checkpointKeep: 1, holdLogCount: 0, cleanLagMax: 0, cleanSettleMs: 0 };
 
+/** The options with which `service.mjs` also has a machine on a thread. */
+export const ON_THREADS = {
+  threads: { module: fileURLToPath(new URL('on-thread.mjs', import.meta.url)), count: 1 },
+};
+
 /** The options of a node without peers. It listens on any free port, since nobody dials the address on record. */
 export const alone = (dataDir: string) => ({
   nodeId: 1,

@@ -17,6 +17,8 @@ import { serveParent } from './parent.mjs';
 
 const [checkout, optionsJson] = process.argv.slice(2);
 const { hasFolder, hasLedgers, walletCode, ...options } = JSON.parse(optionsJson);
+// For `on-thread.mjs`. A thread has other arguments.
+process.env.SERVICE_CHECKOUT = checkout;
 
 // The example depends on both packages, so they are found wherever a checkout keeps them.
 const require = createRequire(join(checkout, 'examples/kv/package.json'));

@@ -1,6 +1,6 @@
 /** This build opens what releases wrote, and finds every value. See README.md. */
 
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,8 +12,9 @@ import { expectContinued, expectReadmitted, expectSeen } from './ledgers-checks.
 import { upgradeRecipes } from './ledgers-service.ts';
 import { expectArchivedLog } from './log-archive-checks.ts';
 import { expectMachines } from './machines-checks.ts';
-import { alone, gaios, killAll, run, Service, startKv, thisCheckout } from './processes.ts';
+import { alone, gaios, killAll, ON_THREADS, run, Service, startKv, thisCheckout } from './processes.ts';
 import { expectSafes } from './safes-checks.ts';
+import { expectBackupRefuted, expectDamageNamed, expectRecovered } from './texts-checks.ts';
 import { expectFork, expectWallets } from './wallets-checks.ts';
 
 const DATA = fileURLToPath(new URL('data', import.meta.url));
@@ -126,6 +127,26 @@ const expectByKind = {
     );
   },
 
+  async handles(folder, written) {
+    await adopt(folder, written);
+    expect(existsSync(join(folder, 'on-threads'))).toBe(true);
+    const service = await Service.start(thisCheckout, { ...alone(folder), ...ON_THREADS });
+    expect(await service.call('proposeByHandle', Buffer.from('new'), 1)).toBe(written.values.length + 1);
+    expect((await service.list(0, 1)).map(atob)).toEqual([...written.values, 'new']);
+    expect(service.faults).toEqual([]);
+  },
+
+  async lostLog(folder, written) {
+    await adopt(folder, written);
+    const service = await Service.start(thisCheckout, alone(folder));
+    expect(JSON.stringify(await service.call('status'))).toContain(written.name);
+    await service.close();
+    const aside = join(folder, 'checkpoints', written.name);
+    await expectState(await Service.start(thisCheckout, await restore(aside)), written.operations);
+    // Only the operator deletes it.
+    rmSync(aside, { recursive: true });
+  },
+
   async ledgers(folder, written) {
     await adopt(folder, written);
     // Without their databases, machines on SQLite execute the old entries, too.
@@ -206,6 +227,13 @@ const expectByKind = {
     await adopt(join(project, 'node'), written);
     await expectCutTexts(project, written);
     await expectCutTexts(project, written, await restore(join(project, 'backup')));
+  },
+
+  async shortWrites(project) {
+    for (const name of ['stalled', 'cleaned']) await adopt(join(project, name), { killed: true });
+    await expectRecovered(join(project, 'stalled'));
+    await expectDamageNamed(join(project, 'cleaned'));
+    await expectBackupRefuted(project, restore);
   },
 
   async fork(folder, written) {

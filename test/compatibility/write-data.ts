@@ -3,7 +3,7 @@
  * Each archive holds the folder `data`, and in `written.json` what was acknowledged to the writer.
  */
 
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ServerProcess } from '../../packages/cli/test/server-process.ts';
@@ -11,17 +11,27 @@ import { writeCutTexts, writeDiaries, writeHang, writeStaging, writeTrial } from
 import { writeFounders } from './founders.ts';
 import { writeLedgers, writeLedgersBackup, writeReadmitted } from './ledgers-archive.ts';
 import { writeMachines } from './machines-archive.ts';
-import { alone, EAGER_CLEANING, gaios, killAll, run, Service, startKv } from './processes.ts';
+import {
+  alone,
+  EAGER_CLEANING,
+  gaios,
+  killAll,
+  ON_THREADS,
+  run,
+  Service,
+  startKv,
+  until,
+} from './processes.ts';
 import { buildRelease } from './release.ts';
 import { writeSafes, writeSafesBackup } from './safes-archive.ts';
 import { writeTags, writeTagsLogArchive } from './tags-archive.ts';
+import { writeShortWrites } from './texts-archive.ts';
 import { writeFork, writeWallets, writeWalletsBackup } from './wallets-archive.ts';
 
 const commit = process.argv[2] ?? '';
 if (!/^[\da-f]{7,40}$/.test(commit))
   throw new Error('usage: write-data.ts COMMIT [NAME...], with the hash of the commit');
 const target = join(import.meta.dirname, 'data', commit);
-if (existsSync(target)) throw new Error(`${target} exists, and what a release wrote is never replaced`);
 const checkout = await buildRelease(commit);
 
 const GROUPS = [0, 1, 5];
@@ -135,6 +145,32 @@ const writeLogArchive = async (to: string, { idleGroups = 0 } = {}) => {
   return { kind: 'logArchive', operations };
 };
 
+/** The session of a handle for a machine on bytes, in a checkpoint and in the log after it. The node runs with threads. */
+const writeHandles = async (dataDir: string) => {
+  const service = await Service.start(checkout, { ...alone(dataDir), ...ON_THREADS, tuning: EAGER_CLEANING });
+  const values = ['in the checkpoint', 'in the log'];
+  await service.call('proposeByHandle', Buffer.from(values[0]), 1);
+  await service.deleteLog(0, 1);
+  await service.call('proposeByHandle', Buffer.from(values[1]), 1);
+  await service.close();
+  return { kind: 'handles', values };
+};
+
+/** A node has lost its log and its databases, and has set the checkpoints aside. */
+const writeLostLog = async (dataDir: string) => {
+  const { operations, checkpointed } = await writeService(dataDir, { checkpoints: true, ending: 'close' });
+  for (const name of readdirSync(dataDir).filter((each) => each !== 'checkpoints'))
+    rmSync(join(dataDir, name), { recursive: true });
+  const service = await Service.start(checkout, alone(dataDir));
+  const isMoved = (groupIdx: number): boolean =>
+    !existsSync(join(dataDir, 'checkpoints', `${groupIdx}`)) ||
+    readdirSync(join(dataDir, 'checkpoints', `${groupIdx}`)).length === 0;
+  await until('all checkpoints are set aside', () => GROUPS.every(isMoved));
+  await service.close();
+  const [name] = readdirSync(join(dataDir, 'checkpoints')).filter((each) => each.startsWith('set-aside'));
+  return { kind: 'lostLog', name, operations: operations.slice(0, checkpointed) };
+};
+
 /** A deadline in the year 2096. */
 const FAR_SECONDS = 4_000_000_000;
 
@@ -219,6 +255,8 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'folder-backup': (folder) => writeBackup(folder, true),
   'log-archive': writeLogArchive,
   'sparse-log-archive': (folder) => writeLogArchive(folder, { idleGroups: 32 }),
+  handles: writeHandles,
+  'lost-log': writeLostLog,
   'kv-memory': (folder) => writeKv(folder, 'memory'),
   'kv-sqlite': (folder) => writeKv(folder, 'sqlite'),
   'kv-memory-expiry': (folder) => writeKv(folder, 'memory', { expiry: true }),
@@ -245,8 +283,11 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   hang: (folder) => writeHang(checkout, folder),
   trial: (folder) => writeTrial(checkout, folder),
   'cut-texts': (folder) => writeCutTexts(checkout, folder),
+  'short-writes': (folder) => writeShortWrites(checkout, folder),
 };
 const names = process.argv.length > 3 ? process.argv.slice(3) : Object.keys(writers);
+for (const path of names.flatMap((name) => ['gz', 'xz'].map((end) => join(target, `${name}.tar.${end}`))))
+  if (existsSync(path)) throw new Error(`${path} exists, and what a release wrote is never replaced`);
 
 const scratch = mkdtempSync(join(tmpdir(), 'gaios-data-'));
 const unfinished = `${target}.unfinished`;
@@ -261,7 +302,8 @@ try {
     // A folder has many copies of each release, which are too far apart for gzip.
     await run('tar', ['-cJf', join(unfinished, `${name}.tar.xz`), '-C', folder, 'written.json', 'data']);
   }
-  renameSync(unfinished, target);
+  mkdirSync(target, { recursive: true });
+  for (const file of readdirSync(unfinished)) renameSync(join(unfinished, file), join(target, file));
 } finally {
   await Promise.all([killAll(), ServerProcess.killAll()]);
   for (const folder of [scratch, unfinished]) rmSync(folder, { recursive: true, force: true });

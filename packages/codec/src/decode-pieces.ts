@@ -17,15 +17,19 @@ class Shortage extends Error {
   string: { readonly length: number; readonly isText: boolean } | undefined;
 }
 
+type OnText = (text: string, end: number) => void;
+
 class PieceReader extends Reader {
   override repairsText = true;
   /** The contents of the string that is being read again. They are no longer among the bytes. */
   gathered: Uint8Array | string | undefined;
   /** There is one, since a stack trace takes long to make. */
   private readonly shortage = new Shortage();
+  private readonly onText: OnText | undefined;
 
-  constructor() {
+  constructor(onText: OnText | undefined) {
     super(new Uint8Array(0), false);
+    this.onText = onText;
   }
 
   /** The offset in the whole input. */
@@ -55,7 +59,9 @@ class PieceReader extends Reader {
   }
 
   override text(initial: number): string {
-    return (this.crossing(initial, true) as string | undefined) ?? super.text(initial);
+    const text = (this.crossing(initial, true) as string | undefined) ?? super.text(initial);
+    this.onText?.(text, this.position);
+    return text;
   }
 
   protected override endsTooEarly(string?: Shortage['string']): never {
@@ -86,7 +92,12 @@ export type Reading<T> = Generator<void, T, Uint8Array | undefined>;
  * time.
  */
 export class PieceDecoder {
-  readonly #reader = new PieceReader();
+  readonly #reader: PieceReader;
+
+  /** `onText` gets each text string that is read, and the offset of its end. */
+  constructor(onText?: (text: string, end: number) => void) {
+    this.#reader = new PieceReader(onText);
+  }
 
   *value(): Reading<unknown> {
     return (yield* this.values(1))[0];

@@ -81,7 +81,7 @@ export function* longString(text: string, writer: Writer): Generator<Uint8Array>
 }
 
 /** Splits a long text into pieces, but never within a pair of surrogates. */
-function* partsOf(text: string): Generator<string> {
+export function* partsOf(text: string): Generator<string> {
   for (let start = 0; start < text.length;) {
     const end = start + PIECE_BYTES;
     const cutsPair = end < text.length && pointAt(text, end - 1) > 0xffff;

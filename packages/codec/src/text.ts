@@ -8,7 +8,7 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** Up to these lengths, a loop is faster than a call into the engine. */
-const WRITE_LOOP_MAX = 48;
+export const WRITE_LOOP_MAX = 48;
 const READ_LOOP_MAX = 32;
 
 export const hasLoneSurrogate = (text: string): boolean => /\p{Cs}/u.test(text);
@@ -36,14 +36,24 @@ export const byteLengthOf = (text: string): number => {
   return length;
 };
 
+let exactFits = 0;
+
+/**
+ * How many texts this thread has written at which `encodeInto` can stop early: they are not ASCII, and end where the buffer
+ * does. The count is the same on every version of Node.js.
+ */
+export const countExactFits = (): number => exactFits;
+
 /**
  * Writes a text that has no lone surrogate. Since Node.js 25.4, `encodeInto` can stop before the end of a text that fits
  * (nodejs/node#65994). The loop then writes the whole text again.
  */
 export const writeUtf8 = (text: string, bytes: Uint8Array, offset: number): void => {
-  const isWritten =
-    text.length > WRITE_LOOP_MAX && encoder.encodeInto(text, bytes.subarray(offset)).read === text.length;
-  if (!isWritten) writeWtf8(text, bytes, offset);
+  if (text.length <= WRITE_LOOP_MAX) return writeWtf8(text, bytes, offset);
+  const { read, written } = encoder.encodeInto(text, bytes.subarray(offset));
+  const isShort = read < text.length;
+  if (isShort || (written > read && offset + written === bytes.length)) exactFits++;
+  if (isShort) writeWtf8(text, bytes, offset);
 };
 
 export const writeWtf8 = (text: string, bytes: Uint8Array, offset: number): void => {

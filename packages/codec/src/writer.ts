@@ -14,7 +14,7 @@ export class LimitExceeded extends Error {
   }
 }
 
-const INITIAL_BYTES = 8192;
+export const INITIAL_BYTES = 8192;
 const float = new DataView(new ArrayBuffer(8));
 
 /** Allocating a buffer takes longer than encoding a small value, so one is kept. A writer that uses it takes it away. */

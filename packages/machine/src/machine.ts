@@ -1,5 +1,6 @@
 /** `Machine`, the class that users extend for a state that fits into memory (docs/machines.md). */
 
+import { isProneToShortWrite, SHORT_WRITE_BYTES_MIN } from '@gaios/codec/internal';
 import {
   CONTENTS,
   GaiosError,
@@ -12,6 +13,7 @@ import { hashState } from './hashes/state.ts';
 import { legacyVersionOf, migratedState } from './legacy/migration.ts';
 import { adaptSnapshot } from './memory/adapt.ts';
 import { MemoryStore } from './memory/memory-store.ts';
+import { hasShortWrite } from './memory/short-writes.ts';
 import { hashSnapshot, readSnapshot, writeSnapshot, type SnapshotContents } from './memory/snapshot.ts';
 import { unguarded } from './memory/state-field.ts';
 import { StateWalk } from './memory/state-walk.ts';
@@ -114,6 +116,12 @@ export abstract class Machine<Event = never> extends SnapshotStateMachine implem
         const walk = this.#walk(slices);
         return walk.finish(hashState(state, walk.pin));
       },
+      hasShortWrite: async (pieces, slices) => {
+        const isFound = await hasShortWrite(pieces, slices);
+        // The hashes in the log may be those of a process that has loaded this snapshot.
+        this.#replica.isProneToShortWrites ||= isFound;
+        return isFound;
+      },
     };
   }
 
@@ -147,7 +155,11 @@ export abstract class Machine<Event = never> extends SnapshotStateMachine implem
     slices?: Slices,
   ): Promise<void> {
     const { name, adapted } = this.#replica;
-    const contents = await readSnapshot(name, pieces, slices);
+    let isProne = false;
+    const contents = await readSnapshot(name, pieces, slices, (text, end) => {
+      isProne ||= end >= SHORT_WRITE_BYTES_MIN && isProneToShortWrite(text);
+    });
+    this.#replica.isProneToShortWrites ||= isProne;
     this.#adopt(adapted === undefined ? contents : adaptSnapshot(contents, this.#replica, adapted));
   }
 

@@ -19,6 +19,8 @@ export interface Contents {
   readonly inCheckpoint?: (directory: string) => Hashing;
   /** Hashes what `inCheckpoint` leaves out, so that damage to it is noticed. */
   readonly restInCheckpoint?: (directory: string) => Hashing;
+  /** Whether a snapshot has a text that looks as if Gaios 0.7.0 or earlier had written it wrongly. */
+  readonly hasShortWrite?: (snapshot: Iterable<Uint8Array>, slices: Slices) => Promise<boolean>;
 }
 
 /** The key of a machine's method `(groupIdx) => Contents`. Registered, for machines of another copy of Gaios. */

@@ -29,6 +29,8 @@ export interface Hashes {
   readonly code: Readonly<Record<string, string>>;
   /** The version of SQLite, if a machine uses it. Like `code`, it only explains a difference. */
   readonly sqlite?: string | undefined;
+  /** Absent before 0.8.0, when the codec could write a text wrongly. */
+  readonly hasWholeTexts?: true | undefined;
 }
 
 /** All differences that one process knows of its own replica. */

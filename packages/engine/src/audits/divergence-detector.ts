@@ -3,7 +3,7 @@
 import { sleep } from '../util/sleep.ts';
 import type { ComparedMachines } from './compared-machine.ts';
 import type { Forks } from './forks.ts';
-import { DATABASE, FILES, STATE, type Round, type RowVerdict } from './round.ts';
+import { DATABASE, excusedText, FILES, STATE, type Round, type RowVerdict } from './round.ts';
 import type { AuditParts } from './types.ts';
 import { isMajority } from './verdict.ts';
 
@@ -25,6 +25,8 @@ export class DivergenceDetector {
   readonly #agreedAt = new Map<string, number>();
   /** The last round in which each machine differed, by smId. */
   readonly #differedAt = new Map<number, number>();
+  /** The machines of which this process has said that they differ from an earlier version. */
+  readonly #excused = new Set<number>();
 
   constructor(parts: AuditParts, machines: ComparedMachines, forks: Forks) {
     this.#parts = parts;
@@ -40,6 +42,7 @@ export class DivergenceDetector {
 
   /** Call when a round has a new hash, from this replica or from another. */
   check(round: Round, occasion: Occasion = {}): void {
+    for (const smId of round.excused) this.#warnOfExcused(smId, round);
     const verdicts = round.verdicts().filter((each) => !this.isHint(each) && !this.#isOvertaken(each, round));
     for (const smId of new Set(verdicts.map((each) => each.smId))) {
       const ofMachine = verdicts.filter((each) => each.smId === smId);
@@ -57,6 +60,13 @@ export class DivergenceDetector {
     if (aspect === DATABASE) return kind !== 'outvoted';
     const differs = kind !== 'agreed' && kind !== 'unknown';
     return aspect === FILES && differs && this.#machines.get(smId)?.hashesState === true;
+  }
+
+  #warnOfExcused(smId: number, { instanceId }: Round): void {
+    if (this.#excused.has(smId)) return;
+    this.#excused.add(smId);
+    const { groupIdx } = this.#parts.group;
+    this.#parts.telemetry.log('warn', excusedText(smId), { groupIdx, smId, instanceId });
   }
 
   /** A report may come late, when a later round has found the difference mended. */

@@ -181,7 +181,9 @@ export class Forks implements Due {
     if (machine?.replica === undefined) return 'minority';
     const majority = verdicts.flatMap((verdict) => verdict.majority);
     const hadOther = majority.some(({ storageId }) => storageId === self.storageId);
-    if (hadOther || (isReplayed && machine.replays)) return 'replay';
+    // Such a replay may have begun with a checkpoint that an earlier version wrote wrongly, and a reload mends that.
+    const blamesCheckpoint = machine.replica.isProneToShortWrites === true;
+    if (hadOther || (isReplayed && machine.replays && !blamesCheckpoint)) return 'replay';
     if (!isReleased(finding) && majority.every(({ code }) => code[smId] !== machine.code)) return 'code';
     return this.#hasJustReloaded ? 'repeated' : 'minority';
   }

@@ -2,7 +2,7 @@
 
 import { contentsOf, type Contents, type Hashing, type StateMachine } from '@gaios/sm-base';
 import type { HashRow } from './comparison-values.ts';
-import { RELEASE, STATE } from './round.ts';
+import { RELEASE, STATE, WHOLE_TEXTS } from './round.ts';
 import type { TypedMachine, TypedMachines } from './types.ts';
 
 /** Raise this when equal outcomes or states get other hashes than in the last release. */
@@ -41,7 +41,8 @@ export class HashedMachine {
 
   get scheme(): string {
     const version = this.safely(() => this.replica?.version(this.groupIdx) ?? 0);
-    return `${SCHEME}/${version}.${this.contents?.schemaVersion ?? 0}`;
+    const texts = this.replica?.isProneToShortWrites === true ? WHOLE_TEXTS : '';
+    return `${texts}${SCHEME}/${version}.${this.contents?.schemaVersion ?? 0}`;
   }
 
   /**

@@ -10,7 +10,7 @@ import { decodeJson } from './encoding.ts';
 import { subjectOf } from './fork.ts';
 import { HashedMachine } from './hashed-machine.ts';
 import { hasKeptState } from './kept-state.ts';
-import { Round, ROUNDS_KEPT } from './round.ts';
+import { excusedText, Round, ROUNDS_KEPT } from './round.ts';
 import { NODE_WORK } from './round-budget.ts';
 import type { TypedMachines } from './types.ts';
 import { decodeAudit } from './values.ts';
@@ -44,6 +44,8 @@ interface TimedRound {
 export class OfflineComparison {
   readonly #parts: OfflineComparisonParts;
   readonly #machines = new Map<number, HashedMachine>();
+  /** The machines of which it has said that they differ from an earlier version. */
+  readonly #excused = new Set<number>();
   #rounds: readonly TimedRound[] = [];
   /** The agreed time of the last round that nothing has contradicted, or else of the start. */
   #soundMs: number;
@@ -124,6 +126,10 @@ export class OfflineComparison {
   /** Without a majority, the replay is sound if some replica had the same. */
   #judge({ round, nowMs }: TimedRound): void {
     const { instanceId, voters } = round;
+    for (const smId of round.excused) {
+      if (!this.#excused.has(smId)) this.#parts.warn(excusedText(smId));
+      this.#excused.add(smId);
+    }
     const wrong = round
       .verdicts()
       .filter(

@@ -54,5 +54,6 @@ export const report = (
     rows,
     code,
     sqlite,
+    hasWholeTexts: true,
   });
 };

@@ -11,12 +11,18 @@ export const DATABASE = 'database';
 /** The number of the release in force. */
 export const RELEASE = 'release';
 
+/**
+ * Begins the scheme of a machine that has met a text which Gaios 0.7.0 and earlier could write wrongly. What those versions
+ * have hashed then proves no difference, in either direction. Later versions compare their hashes regardless.
+ */
+export const WHOLE_TEXTS = 'texts/';
+
 /** Reports count for this many of the latest rounds, and of the latest checkpoints, which take longer to report. */
 export const ROUNDS_KEPT = 8;
 /** How long a node waits for the hashes of others, who may be of a release that sends none. */
 export const PATIENCE_MS = 10_000;
 
-export type HashReport = Pick<Hashes, 'nodeId' | 'storageId' | 'rows' | 'code' | 'sqlite'>;
+export type HashReport = Pick<Hashes, 'nodeId' | 'storageId' | 'rows' | 'code' | 'sqlite' | 'hasWholeTexts'>;
 
 export interface RowVerdict {
   readonly smId: number;
@@ -72,9 +78,21 @@ export class Round {
   /** Whether a voter has this process's hash. Undefined if either of them has none that can be compared. */
   agreesWith(nodeId: number, smId: number, aspect: string): boolean | undefined {
     const own = this.mine.find((row) => row[0] === smId && row[1] === aspect);
-    const said = this.#heard.flatMap((each) => (each.nodeId === nodeId ? each.rows : []));
-    const theirs = own && said.find((each) => isLike(each, own));
-    return theirs && theirs[3] === own?.[3];
+    const said = this.#heard.filter((each) => each.nodeId === nodeId);
+    const [theirs] = said.flatMap((report) => (own && hashLike(own, report)) ?? []);
+    return theirs === undefined ? undefined : theirs === own?.[3];
+  }
+
+  /** The machines of which an earlier version has another hash, and which only `WHOLE_TEXTS` keeps from differing. */
+  get excused(): number[] {
+    const isExcused = ([smId, aspect, scheme, hash]: HashRow): boolean =>
+      scheme.startsWith(WHOLE_TEXTS) &&
+      this.#heard.some(
+        (report) =>
+          report.hasWholeTexts !== true &&
+          (hashLike([smId, aspect, plain(scheme), hash], report) ?? hash) !== hash,
+      );
+    return this.mine.filter(isExcused).map(([smId]) => smId);
   }
 
   verdicts(): RowVerdict[] {
@@ -86,7 +104,7 @@ export class Round {
     const sides = new Map<string, HashReport[]>();
     const counted = new Set<number>();
     for (const report of this.#heard) {
-      const hash = report.rows.find((each) => isLike(each, row))?.[3];
+      const hash = hashLike(row, report);
       // A node that has restarted may report again. What it said first is what it had then.
       if (hash === undefined || counted.has(report.nodeId)) continue;
       counted.add(report.nodeId);
@@ -101,6 +119,17 @@ export class Round {
   }
 }
 
-/** Unlike schemes prove no difference, but their hashes may happen to agree. */
-const isLike = ([smId, aspect, scheme, hash]: HashRow, mine: HashRow): boolean =>
-  smId === mine[0] && aspect === mine[1] && (scheme === mine[2] || hash === mine[3]);
+const plain = (scheme: string): string =>
+  scheme.startsWith(WHOLE_TEXTS) ? scheme.slice(WHOLE_TEXTS.length) : scheme;
+
+/** The hash in a report that compares with this row. Unlike schemes prove no difference, but their hashes may agree. */
+const hashLike = (mine: HashRow, { rows, hasWholeTexts }: HashReport): string | undefined =>
+  rows.find(
+    ([smId, aspect, scheme, hash]) =>
+      smId === mine[0] &&
+      aspect === mine[1] &&
+      (hash === mine[3] || (hasWholeTexts === true ? plain(scheme) === plain(mine[2]) : scheme === mine[2])),
+  )?.[3];
+
+export const excusedText = (smId: number): string =>
+  `machine ${smId} differs from what Gaios 0.7.0 or earlier has recorded. Those versions could change long texts, so this does not count as a fork. Check the texts (docs/upgrading.md, "Changed texts")`;

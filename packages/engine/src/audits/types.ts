@@ -34,6 +34,8 @@ export interface AuditedGroup extends ConfirmingGroup {
 export interface TypedMachine {
   readonly name: string;
   readonly hasFiles: boolean;
+  /** Whether it has met a text that Gaios 0.7.0 and earlier could write wrongly. */
+  readonly isProneToShortWrites?: boolean;
   /** Hashes of what its entries have led to, by aspect. `take` starts them anew. */
   readonly outcomes: {
     isOn: boolean;

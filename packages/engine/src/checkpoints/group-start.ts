@@ -13,6 +13,7 @@ import type { GroupDistrust } from './distrust.ts';
 import type { GroupInstallation } from './group-installation.ts';
 import { followLoads, followReading } from './load-progress.ts';
 import type { GroupReplay } from './replay.ts';
+import { proneMachines, setAsideShortWrites } from './short-writes.ts';
 import { candidates, isUnusable, setAsideCheckpoint, verifiedForStart } from './startup.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
@@ -85,6 +86,9 @@ export class GroupStart {
     await setAsideAhead(this.#group, await ahead, this.#shared);
     await this.claim();
     const differsAt = store.differsAt(groupIdx);
+    const all = candidates(store.list(groupIdx), view).usable;
+    if (differsAt === 0 && all[0] !== undefined && proneMachines(this.#group, all[0]).length > 0)
+      await setAsideShortWrites(this.#shared, this.#group, all);
     const sound = store.list(groupIdx).filter(({ manifest }) => manifest.instanceId >= differsAt);
     const { above, usable } = candidates(sound, view);
     // What the only voter has accepted is chosen. If that reaches the checkpoint, the log need not be replaced.

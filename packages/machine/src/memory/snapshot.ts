@@ -131,14 +131,15 @@ async function* joined(pieces: Uint8Array[]): AsyncGenerator<Uint8Array> {
 
 /**
  * Reads a snapshot of any version of the class. `name` is that of the class, for errors.
- * Rejects with MACHINE_VERSION_NEWER (the format is unknown) or NOT_DECODABLE.
+ * `onText` gets each of its texts. Rejects with MACHINE_VERSION_NEWER (the format is unknown) or NOT_DECODABLE.
  */
 export const readSnapshot = async (
   name: string,
-  pieces: AsyncIterable<Uint8Array>,
+  pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   slices?: Slices,
+  onText?: (text: string, end: number) => void,
 ): Promise<SnapshotContents> => {
-  const reading = readElements(name, new PieceDecoder());
+  const reading = readElements(name, new PieceDecoder(onText));
   reading.next();
   for await (const piece of pieces) {
     for (let at = 0; at < piece.length; at += READ_STEP_BYTES) {

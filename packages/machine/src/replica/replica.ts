@@ -4,6 +4,7 @@
  */
 
 import { decodeValue } from '@gaios/codec';
+import { countExactFits } from '@gaios/codec/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { withTestClock } from '../determinism/test-clock.ts';
 import { LegacyDefinition } from '../legacy/definition.ts';
@@ -94,6 +95,11 @@ export class MachineReplica {
   /** How often this object's state may have changed, and how often it was replaced. Other replicas have other counts. */
   changes = 0;
   loads = 0;
+  /**
+   * Whether it has written or loaded a text that Gaios 0.7.0 and earlier could write wrongly. Its hashes may then rightly
+   * differ from theirs.
+   */
+  isProneToShortWrites = false;
   readonly #parts: ReplicaParts;
   #versions: Versions | undefined;
   /** The version in force as last read, so that a call need not read the state to find out. */
@@ -210,7 +216,9 @@ export class MachineReplica {
     this.changes++;
     const held = this.skipping.begin(store, value, instanceId, batchIndex);
     if (held !== undefined) return held;
+    const exactFits = countExactFits();
     const reply = this.outcomes.end(this.#execute(this.outcomes.begin(store), value, nowMs, instanceId));
+    if (countExactFits() !== exactFits) this.isProneToShortWrites = true;
     return this.skipping.end(store, value, reply);
   }
 
