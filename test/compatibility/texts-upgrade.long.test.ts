@@ -38,7 +38,12 @@ needs('git')(
     const services = await Promise.all(nodes.map(({ nodeId }) => start(release, nodeId)));
     await writeFiles(services[0]);
     expect((await writeLetters(services[0])) > 0).toBe(hasShortWrites);
-    await Promise.all(services.map((service) => service.checkpoint(0)));
+    await services[0].checkpoint(0);
+    for (const service of services)
+      await until(
+        'each has its checkpoint',
+        async () => (await service.call('listCheckpoints', 0)).length > 0,
+      );
 
     let rounds = 1;
     for (const { nodeId } of nodes) {

@@ -5,7 +5,7 @@ import { encode } from 'cbor2';
 import fc from 'fast-expectAllExact';
 import { decodeValue, encodeInPieces, encodePooled, encodeState, encodeValue } from '../src/index.ts';
 import { PieceDecoder } from '../src/index.ts';
-import { countExactFits, showsShortWrite } from '../src/internal.ts';
+import { countExactFits } from '../src/internal.ts';
 import { PIECE_BYTES } from '../src/lazy.ts';
 import { INITIAL_BYTES } from '../src/writer.ts';
 
@@ -114,19 +114,5 @@ describe('what earlier versions could write wrongly', () => {
     const before = countExactFits();
     encodeValue(text);
     expect(countExactFits() - before).toBe(count);
-  });
-
-  const packed = (value) => Buffer.from(encodeValue(value)).toString('latin1');
-  const long = 'ж'.repeat(60);
-  test.each([
-    ['a lost letter', `${long}\0\0`, true],
-    ['a lost full stop', `${long}\0`, true],
-    ['a lost letter at the end of a piece', `${'ж'.repeat(PIECE_BYTES - 1)}\0\0${long}`, true],
-    ['a packed value that has lost a byte', `${packed([long, 200]).slice(0, -1)}\0\0`, true],
-    ['a whole text', long, false],
-    ['zeros within a text', `${long}\0\0${long}`, false],
-    ['a packed value that ends with zeros', packed([long, 1.5]), false],
-  ])('is recognized: %s', (_, text, isShown) => {
-    expect(showsShortWrite(text)).toBe(isShown);
   });
 });

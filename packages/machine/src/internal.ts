@@ -47,4 +47,4 @@ export { noteQuery, watchingQueries } from './strict/unrun-queries.ts';
 export { labelLateWork, lateWorkLabel } from './strict/late-work.ts';
 export { setTestClock, withTestClock } from './determinism/test-clock.ts';
 export { commandReply } from './replica/replies.ts';
-export { encodedInRow, whyUndecodable, type EncodedValue } from './replica/encoded-values.ts';
+export { encodedInRow, whyUndecodable, type EncodedValue } from './protocol/encoded-values.ts';

@@ -1,6 +1,5 @@
 /** `Machine`, the class that users extend for a state that fits into memory (docs/machines.md). */
 
-import { isProneToShortWrite, SHORT_WRITE_BYTES_MIN } from '@gaios/codec/internal';
 import {
   CONTENTS,
   GaiosError,
@@ -13,7 +12,7 @@ import { hashState } from './hashes/state.ts';
 import { legacyVersionOf, migratedState } from './legacy/migration.ts';
 import { adaptSnapshot } from './memory/adapt.ts';
 import { MemoryStore } from './memory/memory-store.ts';
-import { hasShortWrite } from './memory/short-writes.ts';
+import { hasShortWrite, isProneToShortWrite, SHORT_WRITE_BYTES_MIN } from './memory/short-writes.ts';
 import { hashSnapshot, readSnapshot, writeSnapshot, type SnapshotContents } from './memory/snapshot.ts';
 import { unguarded } from './memory/state-field.ts';
 import { StateWalk } from './memory/state-walk.ts';

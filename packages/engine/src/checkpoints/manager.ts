@@ -44,7 +44,7 @@ import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.t
 import { Semaphore } from '../util/semaphore.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { Peers } from '../peers/peers.ts';
-import { AdaptiveBucket } from './send-rate.ts';
+import { AdaptiveBucket } from '../util/send-rate.ts';
 
 /** What may be written or sent at once after a pause: a few chunks, and no more than in a quarter of a second. */
 const BURST_BYTES_MAX = 1024 * 1024;

@@ -17,7 +17,7 @@ import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 const PAGE_BYTES = 256 * 1024;
 /** A voter reports its hashes right after a checkpoint's marker. A node that does not report must not read its whole log. */
 const REPORT_WITHIN_BYTES = 16 * 1024 * 1024;
-/** A smaller snapshot was always written whole (`SHORT_WRITE_BYTES_MIN` of the codec). */
+/** A smaller snapshot was always written whole (`SHORT_WRITE_BYTES_MIN` of `machine`). */
 const SNAPSHOT_BYTES_MIN = 8192;
 
 const DAMAGE = 'Gaios 0.7.0 or earlier seems to have changed a long text in it';

@@ -3,7 +3,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { CheckpointPolicy, TokenBucket } from '@gaios/checkpoint';
 import { CheckpointCluster } from '../../../node/test/checkpoint-cluster.ts';
-import { AdaptiveBucket } from '../../src/checkpoints/send-rate.ts';
+import { AdaptiveBucket } from '../../src/util/send-rate.ts';
 
 const MiB = 1024 * 1024;
 

@@ -2,7 +2,7 @@
 
 import { LazyArray } from '@gaios/codec';
 import type { Reply, ReplyStatus } from '../protocol/service.ts';
-import { encodedInRow, type EncodedValue } from '../replica/encoded-values.ts';
+import { encodedInRow, type EncodedValue } from '../protocol/encoded-values.ts';
 import { emptyHeader, timerKey } from '../replica/store.ts';
 import type { Header, Store, StoredEffect, StoredSession, StoredTimer, Table } from '../replica/store.ts';
 import { MemoryTable } from './memory-table.ts';

@@ -5,8 +5,8 @@
 
 import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { join, machineFolder, SNAPSHOT_PATH } from '@gaios/checkpoint';
+import { systemClock } from '@gaios/engine/internal';
 import { processHeap, readSnapshot, whyUndecodable, type EncodedValue } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { Examine, Examined } from './examination.ts';
@@ -115,7 +115,8 @@ const undecodableOf = async (
     if (why !== undefined && count++ < NAMED_MAX) named.push(count === 1 ? why : `nor can ${value[0]}`);
     if ((bytes += value[1].length) < PIECE_BYTES) continue;
     bytes = 0;
-    await nextTurn(undefined, { signal });
+    await new Promise<void>((resolve) => systemClock.defer(resolve));
+    signal?.throwIfAborted();
   }
   if (count > NAMED_MAX) named.push(`nor can ${count - NAMED_MAX} more`);
   return count === 0 ? undefined : named.join(', ');
