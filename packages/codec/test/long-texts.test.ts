@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from '@jest/globals';
 import { encode } from 'cbor2';
-import fc from 'fast-expectAllExact';
+import fc from 'fast-check';
 import { decodeValue, encodeInPieces, encodePooled, encodeState, encodeValue } from '../src/index.ts';
 import { PieceDecoder } from '../src/index.ts';
 import { countExactFits } from '../src/internal.ts';
