@@ -194,7 +194,7 @@ test('a built server does what its sources do, also after its project has moved'
 });
 
 test.each([
-  ['none.mjs', `export * from './machines.mjs';`, 'needs exactly one line'],
+  ['none.mjs', `export * from './machines.mjs';`, 'name the module of the server'],
   ['threads.mjs', `${NAMES_RELEASE} export const threads = {};`, 'exports `threads` cannot be built'],
   ['missing.mjs', `${NAMES_RELEASE}\nimport 'nothing';`, 'missing.mjs:3: Could not resolve "nothing"'],
   ['script.cjs', NAMES_RELEASE, 'only ES modules'],
@@ -204,10 +204,26 @@ test.each([
   expect(readdirSync(folder)).not.toContain('out');
 });
 
-test('the build of a server warns of an import by a computed name', async () => {
-  const server = saved('computed.mjs', `${NAMES_RELEASE}\nexport const start = (name) => import(name);`);
-  expect(await gaios(['build', server, '--out', join(folder, 'computed/server.mjs')])).toMatchObject({
+test.each([
+  ['computed', 'name', /^warning: \S*computed\.mjs:3: this imports a module by a computed name/],
+  // The bundler takes this for a pattern of files, which does not match a source that ends in `.ts`.
+  ['pattern', '`./job-${name}.js`', /^warning: \S*pattern\.mjs: this imports a module by a computed name/],
+])('the build of the server %s warns of an import of %s', async (name, imported, warning) => {
+  const server = saved(
+    `${name}.mjs`,
+    `${NAMES_RELEASE}\nexport const start = (name) => import(${imported});`,
+  );
+  expect(await gaios(['build', server, '--out', join(folder, name, 'server.mjs')])).toMatchObject({
     code: 0,
-    err: expect.stringMatching(/^warning: \S*computed\.mjs:3: this imports a module by a computed name/),
+    err: expect.stringMatching(warning),
+  });
+});
+
+test('a server is built although its file begins with a byte order mark', async () => {
+  const server = join(folder, 'marked.mjs');
+  writeFileSync(server, `\uFEFF${NAMES_RELEASE}\r\n`);
+  expect(await gaios(['build', server, '--out', join(folder, 'marked/server.mjs')])).toMatchObject({
+    code: 0,
+    err: '',
   });
 });

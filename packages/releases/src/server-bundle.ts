@@ -10,6 +10,7 @@ import { dirname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as Esbuild from 'esbuild';
 import { drizzle, linesOf, loadEsbuild, projectOf, refusal, sqlFiles } from './bundle.ts';
+import { isLibrary, type Mistake } from './mistakes.ts';
 
 /** The first line of each bundle. */
 export const SERVER_BANNER = '// Written by `gaios build`. Do not edit it.';
@@ -34,11 +35,10 @@ const MACHINES =
   /^(export const machines(?:: URL)? =\s+new URL\(\s*)(['"])(.+?)\2(?=,\s*import\.meta\.url,?\s*\))/gm;
 
 const SERVE_SOURCES = 'or serve the sources';
-const NO_MACHINES = `to be built, the module of a server needs exactly one line such as \`export const machines = new URL('./machines.ts', import.meta.url)\`. Write it so, ${SERVE_SOURCES}`;
+const NO_MACHINES = `to build a server, name the module of the server, not that of the machines. It needs exactly one line such as \`export const machines = new URL('./machines.ts', import.meta.url)\`. Write it so, ${SERVE_SOURCES}`;
 const NOT_A_MODULE = `only ES modules can be built into a server. Add "type": "module" to package.json, ${SERVE_SOURCES}`;
 const HAS_THREADS = 'a server that exports `threads` cannot be built, so serve the sources';
-const COMPUTED =
-  'this imports a module by a computed name. The built server looks for that module from its own folder, and cannot load TypeScript';
+const COMPUTED = `this imports a module by a computed name, so the built server may not find it. Import each module by a fixed name, ${SERVE_SOURCES}`;
 
 /** None of the code runs. @throws GaiosError INVALID_RELEASE */
 export const bundleServer = async (module: string, { out, release }: ServerPaths): Promise<ServerBundle> => {
@@ -48,7 +48,7 @@ export const bundleServer = async (module: string, { out, release }: ServerPaths
     throw refusal([{ file: relative(root, entry), text }], root);
   };
   if (!isEsModule(entry)) refuse(NOT_A_MODULE);
-  const source = readFileSync(entry, 'utf8');
+  const source = readFileSync(entry, 'utf8').replace(/^\uFEFF/, '');
   const [named, other] = source.matchAll(MACHINES);
   if (named === undefined || other !== undefined) return refuse(NO_MACHINES);
   const built = JSON.stringify(relativeUrl(entry, release));
@@ -82,8 +82,17 @@ export const bundleServer = async (module: string, { out, release }: ServerPaths
     .filter(({ id }) => id === 'unsupported-dynamic-import')
     .map(({ location }) => ({ file: location?.file, line: location?.line, text: COMPUTED }));
   const machines = fileURLToPath(new URL(named[3] ?? '', pathToFileURL(entry)));
-  return { code, map, machines, warnings: linesOf(computed, (file) => file) };
+  return { code, map, machines, warnings: linesOf([...computed, ...patternsIn(metafile)], (file) => file) };
 };
+
+/**
+ * esbuild takes a computed name that begins with a relative path for a pattern, and bundles the files that match it. Each is
+ * then found only by its exact name, so `./a.js` does not find `a.ts`. Libraries use exact names.
+ */
+const patternsIn = ({ inputs }: Esbuild.Metafile): Mistake[] =>
+  Object.entries(inputs)
+    .filter(([file, { imports }]) => !isLibrary(file) && imports.some(({ path }) => path.includes('*')))
+    .map(([file]) => ({ file, text: COMPUTED }));
 
 /** By default, esbuild prefers other files of a package than Node.js, renames classes, and trusts `sideEffects`. */
 const AS_NODE_DOES = {
