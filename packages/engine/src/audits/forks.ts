@@ -47,6 +47,8 @@ const isReleased = ({ smId, machine, verdicts }: Finding): boolean =>
 export class Forks implements Due {
   dueMs = Infinity;
   heapIndex = -1;
+  /** Whether the start has found a checkpoint that Gaios 0.7.0 or earlier may have written, with texts in it. */
+  mayHaveShortWrites = false;
   readonly #parts: AuditParts;
   readonly #own = new Map<number, OwnFork>();
   /** Machines whose fork an earlier process has found, and this one has not. */
@@ -182,7 +184,7 @@ export class Forks implements Due {
     const majority = verdicts.flatMap((verdict) => verdict.majority);
     const hadOther = majority.some(({ storageId }) => storageId === self.storageId);
     // Such a replay may have begun with a checkpoint that an earlier version wrote wrongly, and a reload mends that.
-    const blamesCheckpoint = machine.replica.isProneToShortWrites === true;
+    const blamesCheckpoint = this.mayHaveShortWrites && machine.replica.isProneToShortWrites === true;
     if (hadOther || (isReplayed && machine.replays && !blamesCheckpoint)) return 'replay';
     if (!isReleased(finding) && majority.every(({ code }) => code[smId] !== machine.code)) return 'code';
     return this.#hasJustReloaded ? 'repeated' : 'minority';

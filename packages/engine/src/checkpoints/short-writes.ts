@@ -7,6 +7,7 @@
 import type { StoredCheckpoint } from '@gaios/checkpoint';
 import { withPin } from '@gaios/checkpoint/internal';
 import { AUDIT_SM_ID, contentsOf, decodeBatch, GaiosError, type StateMachine } from '@gaios/sm-base';
+import { RELEASED } from '../audits/compared-machine.ts';
 import type { Hashes } from '../audits/comparison-values.ts';
 import { hasKeptState } from '../audits/kept-state.ts';
 import { decodeAudit } from '../audits/values.ts';
@@ -17,6 +18,10 @@ import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 const PAGE_BYTES = 256 * 1024;
 /** A voter reports its hashes right after a checkpoint's marker. A node that does not report must not read its whole log. */
 const REPORT_WITHIN_BYTES = 16 * 1024 * 1024;
+/** In a group that has been idle since a checkpoint, the last report is among so many instances before it. */
+const REPORT_BEFORE_INSTANCES = 64;
+/** The ids of the lock, the queue and the map. Their sources change with Gaios, but their old entries keep their outcomes. */
+const RECIPE_SM_IDS = new Set([99_000_001, 99_000_002, 99_000_003]);
 /** A smaller snapshot was always written whole (`SHORT_WRITE_BYTES_MIN` of `machine`). */
 const SNAPSHOT_BYTES_MIN = 8192;
 
@@ -38,19 +43,19 @@ export const setAsideShortWrites = async (
   group: CheckpointedGroup,
   usable: readonly StoredCheckpoint[],
 ): Promise<void> => {
-  const { store, telemetry } = shared;
-  const { groupIdx, view } = group;
+  const { store, telemetry, self } = shared;
+  const { groupIdx } = group;
   try {
     const wrong: StoredCheckpoint[] = [];
     for (const checkpoint of usable) {
+      const report = await ownReportNear(group, self.nodeId, checkpoint);
+      if (checkpoint === usable[0]) group.audit.forks.mayHaveShortWrites = report?.hasWholeTexts !== true;
+      if (report === undefined || report.hasWholeTexts === true) break;
       if (!(await withPin(store, checkpoint, () => hasShortWrite(shared, group, checkpoint)))) break;
       wrong.push(checkpoint);
     }
     if (wrong[0] === undefined) return;
-    const older = usable[wrong.length];
-    const from = (older?.manifest.instanceId ?? 0) + 1;
-    if (older !== undefined) await store.verify(older);
-    if (view.minChosen > from || !(await canReplay(group, from))) {
+    if (!(await canReplay(shared, group, usable[wrong.length]).catch(() => false))) {
       const detail = `a checkpoint is loaded although ${DAMAGE}, since the log cannot take its place. Check your long texts and values (docs/upgrading.md, "Changed texts")`;
       return telemetry.log('error', detail, { groupIdx, id: wrong[0].id });
     }
@@ -65,14 +70,12 @@ export const setAsideShortWrites = async (
 };
 
 const hasShortWrite = async (
-  { store, self }: CheckpointShared,
+  { store }: CheckpointShared,
   group: CheckpointedGroup,
   checkpoint: StoredCheckpoint,
 ): Promise<boolean> => {
-  const machines = proneMachines(group, checkpoint);
-  if (machines.length === 0 || !(await isOfEarlierVersion(group, self.nodeId, checkpoint))) return false;
   let isFound = false;
-  for (const machine of machines) {
+  for (const machine of proneMachines(group, checkpoint)) {
     const pieces: Uint8Array[] = [];
     await store.verify(checkpoint, [machine.smId], pieces);
     await group.executor.inSlices(async (slices) => {
@@ -83,33 +86,46 @@ const hasShortWrite = async (
   return isFound;
 };
 
-/** A manifest does not say which version has made it. This node's next report in the log does. */
-const isOfEarlierVersion = async (
+/** A manifest does not say which version has made it. This node's next report in the log does, or else its last one. */
+const ownReportNear = async (
   group: CheckpointedGroup,
   self: number,
-  { manifest }: StoredCheckpoint,
-): Promise<boolean> => {
+  { manifest: { instanceId } }: StoredCheckpoint,
+): Promise<Hashes | undefined> => {
+  const ownIn = (value: Uint8Array): Hashes | undefined =>
+    reportsIn(value).find(({ nodeId }) => nodeId === self);
   let bytes = 0;
-  for await (const value of logFrom(group, manifest.instanceId + 1)) {
-    const own = reportsIn(value).find(({ nodeId }) => nodeId === self);
-    if (own !== undefined) return own.hasWholeTexts !== true;
-    if ((bytes += value.length) > REPORT_WITHIN_BYTES) break;
+  for await (const value of logBetween(group, instanceId + 1, group.view.chosenUpTo)) {
+    const own = ownIn(value);
+    if (own !== undefined || (bytes += value.length) > REPORT_WITHIN_BYTES) return own;
   }
-  return false;
+  let last: Hashes | undefined;
+  const from = Math.max(group.view.minChosen, instanceId + 1 - REPORT_BEFORE_INSTANCES);
+  for await (const value of logBetween(group, from, instanceId)) last = ownIn(value) ?? last;
+  return last;
 };
 
-/** Whether the state follows from the log: no operator has chosen it, and no class has changed on the way. */
-const canReplay = async (group: CheckpointedGroup, from: number): Promise<boolean> => {
-  const sources = new Map<string, string>();
-  for await (const value of logFrom(group, from)) {
-    if (hasKeptState(value)) return false;
-    for (const { nodeId, code } of reportsIn(value))
-      for (const [smId, source] of Object.entries(code)) {
-        const key = `${nodeId}/${smId}`;
-        if ((sources.get(key) ?? source) !== source) return false;
-        sources.set(key, source);
-      }
-  }
+/**
+ * Whether the state follows from the log after `older`, or from the whole log: no operator has chosen it, and the classes
+ * that would execute the log again are those that have executed it. Rejects if the checkpoint or the log is damaged.
+ */
+const canReplay = async (
+  { store }: CheckpointShared,
+  group: CheckpointedGroup,
+  older: StoredCheckpoint | undefined,
+): Promise<boolean> => {
+  const { view, audit } = group;
+  const from = (older?.manifest.instanceId ?? 0) + 1;
+  if (view.minChosen > from) return false;
+  if (older !== undefined) await store.verify(older);
+  const hasChanged = ([smId, source]: readonly [string, string]): boolean => {
+    if (source === RELEASED || RECIPE_SM_IDS.has(Number(smId))) return false;
+    const machine = audit.comparison.machines.get(Number(smId));
+    return machine === undefined || (machine.replays && machine.code !== source);
+  };
+  for await (const value of logBetween(group, from, view.chosenUpTo))
+    if (hasKeptState(value) || reportsIn(value).some(({ code }) => Object.entries(code).some(hasChanged)))
+      return false;
   return true;
 };
 
@@ -119,8 +135,12 @@ const reportsIn = (value: Uint8Array): Hashes[] =>
     return said?.kind === 'hashes' ? [said] : [];
   });
 
-async function* logFrom({ view, logRepair }: CheckpointedGroup, from: number): AsyncGenerator<Uint8Array> {
-  for (let [next, to] = [from, view.chosenUpTo]; next <= to;) {
+async function* logBetween(
+  { logRepair }: CheckpointedGroup,
+  from: number,
+  to: number,
+): AsyncGenerator<Uint8Array> {
+  for (let next = from; next <= to;) {
     const page = await logRepair.read({ from: next, to, bytesMax: PAGE_BYTES });
     if (page[0]?.instanceId !== next)
       throw new GaiosError('STORAGE_DAMAGED', `the log lacks instance ${next}`);

@@ -75,8 +75,11 @@ export const examinerWith =
 const headOf = async (path: string): Promise<Buffer> => {
   const file = await open(path, 'r');
   try {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(4096), 0, 4096, 0);
-    return buffer.subarray(0, bytesRead);
+    const head = Buffer.alloc(4096);
+    let at = 0;
+    for (let count = 1; at < head.length && count > 0; at += count)
+      count = (await file.read(head, at, head.length - at, at)).bytesRead;
+    return head.subarray(0, at);
   } finally {
     await file.close();
   }
