@@ -14,7 +14,7 @@ import { expectArchivedLog } from './log-archive-checks.ts';
 import { expectMachines } from './machines-checks.ts';
 import { alone, gaios, killAll, ON_THREADS, run, Service, startKv, thisCheckout } from './processes.ts';
 import { expectSafes } from './safes-checks.ts';
-import { expectBackupRefuted, expectDamageNamed, expectRecovered } from './texts-checks.ts';
+import { expectBackupRefuted, expectDamageNamed, expectRecovered, expectWholeTexts } from './texts-checks.ts';
 import { expectFork, expectWallets } from './wallets-checks.ts';
 
 const DATA = fileURLToPath(new URL('data', import.meta.url));
@@ -234,6 +234,11 @@ const expectByKind = {
     await expectRecovered(join(project, 'stalled'));
     await expectDamageNamed(join(project, 'cleaned'));
     await expectBackupRefuted(project, restore);
+  },
+
+  async wholeTexts(folder) {
+    await adopt(folder, { killed: true });
+    await expectWholeTexts(folder);
   },
 
   async fork(folder, written) {

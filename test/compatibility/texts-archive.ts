@@ -1,4 +1,4 @@
-/** What the tests of `texts.mjs` share, and the writer of its archive. */
+/** What the tests of `texts.mjs` share, and the writers of its archives. */
 
 import { equal, ok } from 'node:assert/strict';
 import { join } from 'node:path';
@@ -74,4 +74,15 @@ export const writeShortWrites = async (checkout: string, project: string) => {
   await until('the replay differs', async () => (await again.call('status')).groups[0].state === 'stalled');
   await again.close();
   return { kind: 'shortWrites' };
+};
+
+/** From 0.8.0 on: reports with `hasWholeTexts`, and with schemes that begin with `texts/`, before and after a checkpoint. */
+export const writeWholeTexts = async (checkout: string, dataDir: string) => {
+  const service = await startAlone(checkout, dataDir);
+  await writeFiles(service);
+  equal(await writeLetters(service), 0);
+  await service.checkpoint(0);
+  await writeLetters(service);
+  await service.close();
+  return { kind: 'wholeTexts' };
 };

@@ -1,5 +1,7 @@
 /** Finds what `texts-archive.ts` has written. */
 
+import { cpSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import { gaios, thisCheckout, until } from './processes.ts';
@@ -56,4 +58,21 @@ export const expectBackupRefuted = async (project, restore) => {
   const backup = join(project, 'backup');
   await expect(gaios(thisCheckout, 'checkpoint', 'verify', backup)).rejects.toMatchObject(NAMES_A_KEY);
   await expectServing(await startTexts(thisCheckout, { ...(await restore(backup)), groupCount: 1 }), 1);
+};
+
+/** The replay agrees with the reports in the log. A copy with a changed row shows that they are still compared. */
+export const expectWholeTexts = async (dataDir) => {
+  const changed = `${dataDir}-changed`;
+  cpSync(dataDir, changed, { recursive: true });
+  const service = await startAlone(thisCheckout, dataDir);
+  await expectServing(service, 2);
+  expect([await wrongFiles(service), await service.call('use', LETTERS, 'wrong')]).toEqual([0, 0]);
+  expect([service.faults, await service.call('warnings')]).toEqual([[], []]);
+  await service.close();
+
+  const Database = createRequire(join(thisCheckout, 'packages/sm-sqlite/package.json'))('better-sqlite3');
+  const database = new Database(join(changed, `machines/group-0-sm-${SQLITE_LETTERS}/state-1.db`));
+  database.exec("UPDATE letters SET letter = 'changed' WHERE rowid = 1").close();
+  const forked = await startAlone(thisCheckout, changed);
+  await until('the replay differs', async () => (await forked.call('status')).groups[0].state === 'stalled');
 };

@@ -25,7 +25,7 @@ import {
 import { buildRelease } from './release.ts';
 import { writeSafes, writeSafesBackup } from './safes-archive.ts';
 import { writeTags, writeTagsLogArchive } from './tags-archive.ts';
-import { writeShortWrites } from './texts-archive.ts';
+import { writeShortWrites, writeWholeTexts } from './texts-archive.ts';
 import { writeFork, writeWallets, writeWalletsBackup } from './wallets-archive.ts';
 
 const commit = process.argv[2] ?? '';
@@ -284,6 +284,7 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   trial: (folder) => writeTrial(checkout, folder),
   'cut-texts': (folder) => writeCutTexts(checkout, folder),
   'short-writes': (folder) => writeShortWrites(checkout, folder),
+  'whole-texts': (folder) => writeWholeTexts(checkout, folder),
 };
 const names = process.argv.length > 3 ? process.argv.slice(3) : Object.keys(writers);
 for (const path of names.flatMap((name) => ['gz', 'xz'].map((end) => join(target, `${name}.tar.${end}`))))
