@@ -33,8 +33,8 @@ export const strictBugs = {
     handlers,
     {
       file: 'packages/codec/src/text.ts',
-      find: 'bytes.subarray(offset)).read === text.length',
-      replace: 'bytes.subarray(offset, -1)).read > 0',
+      find: 'bytes.subarray(offset));\n  const isShort = read < text.length;',
+      replace: 'bytes.subarray(offset, -1));\n  const isShort = read === 0;',
     },
   ),
 
