@@ -227,3 +227,10 @@ test('a server is built although its file begins with a byte order mark', async 
     err: '',
   });
 });
+
+test('a server that begins with #! can be built again', async () => {
+  const server = join(folder, 'program.mjs');
+  writeFileSync(server, `#!/usr/bin/env node\r\n${NAMES_RELEASE}\r\n`);
+  const build = () => gaios(['build', server, '--out', join(folder, 'program/server.mjs')]);
+  expect([await build(), await build()]).toMatchObject([{ code: 0 }, { code: 0 }]);
+});

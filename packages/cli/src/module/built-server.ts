@@ -14,10 +14,16 @@ export interface BuiltServer extends ServerBundle {
   readonly file: string;
 }
 
+/** esbuild keeps the `#!` line of the source above the banner. */
+const isBuiltServer = (file: string): boolean =>
+  readFileSync(file, 'utf8')
+    .replace(/^#!.*\n/, '')
+    .startsWith(SERVER_BANNER);
+
 /** Writes nothing. The bundle expects its release beside `file`. Rejects with CliError `usage`. */
 export const builtServer = async (module: string, file: string): Promise<BuiltServer> => {
   if (!isFile(module)) throw usageError(`${printable(module)} cannot be built: there is no such file`);
-  if (isFile(file) && !readFileSync(file, 'utf8').startsWith(SERVER_BANNER))
+  if (isFile(file) && !isBuiltServer(file))
     throw usageError(
       `--out: ${printable(file)} is not a built server, so it is not replaced. Name another file`,
     );

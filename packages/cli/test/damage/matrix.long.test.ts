@@ -9,6 +9,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
+import { committedNumber, positionOf } from '../../../../scripts/turns.mjs';
 import { share } from '../../../../test/support/share.ts';
 import { gaios } from '../support.ts';
 import { Cluster, contentsOf } from './cluster.ts';
@@ -280,8 +281,10 @@ const goUnnoticed = async (cluster, each) => {
 
 const wanted = process.env['GAIOS_DAMAGE'];
 const all = CASES_BY_TARGET.flat();
-// One case for each target. The step has no divisor in common with the numbers of ways, moments and roles.
-const sample = CASES_BY_TARGET.map((cases, at) => cases[(7 * at) % cases.length]);
+// One case for each target, and another one in each cycle of CI's turns. The step has no divisor in common with the
+// numbers of ways, moments and roles.
+const { cycle } = positionOf(committedNumber());
+const sample = CASES_BY_TARGET.map((cases, at) => cases[(7 * (at + cycle)) % cases.length]);
 const chosen = wanted ? all.filter(({ name }) => new RegExp(wanted).test(name)) : share(sample, all);
 
 test.concurrent.each(chosen.map((each) => [each.name, each]))('%s', async (_name, each) => {
