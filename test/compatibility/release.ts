@@ -1,5 +1,6 @@
 /** The benchmarks compare with releases too, and share the built checkouts with these tests. */
 
+import { readFileSync } from 'node:fs';
 import { buildRelease, FIRST_RELEASE } from '../../bench/src/harness/release.ts';
 
 export { buildRelease };
@@ -14,7 +15,12 @@ export const COMMITS = {
   '0.7.0': '62843ede',
 };
 
-/** Builds one release after the other, so that only the first compiles SQLite. */
-export const buildReleases = async (): Promise<void> => {
-  for (const commit of Object.values(COMMITS)) await buildRelease(commit);
+/**
+ * Builds the releases that these test files name as `COMMITS['0.1.0']`. It builds one after the other, so that only the first
+ * compiles SQLite.
+ */
+export const buildReleasesOf = async (testFiles: readonly string[]): Promise<void> => {
+  const sources = testFiles.map((file) => readFileSync(file, 'utf8')).join('');
+  for (const [version, commit] of Object.entries(COMMITS))
+    if (sources.includes(`COMMITS['${version}']`)) await buildRelease(commit);
 };
