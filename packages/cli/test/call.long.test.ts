@@ -134,13 +134,11 @@ describe('gaios call', () => {
   });
 
   test('passes long texts and bytes on, as does gaios watch', async () => {
-    const sent = [1, 5, 6, 49]
-      .map(attachmentOf)
-      .map(({ text, bytes }) => ({
-        room: 'long',
-        text,
-        bytes: { $bytes: Buffer.from(bytes).toString('base64') },
-      }));
+    const sent = [1, 5, 6, 49].map(attachmentOf).map(({ text, bytes }) => ({
+      room: 'long',
+      text,
+      bytes: { $bytes: Buffer.from(bytes).toString('base64') },
+    }));
     const { ended } = await watch(['chat', 'room', '"long"', '--count', `${sent.length}`]);
     for (const line of sent) {
       const json = JSON.stringify(line);
