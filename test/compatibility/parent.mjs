@@ -18,10 +18,16 @@ const FAULTS = [
   'storageError',
 ];
 
+/** Reports installed checkpoints. A listener would miss one that a group installs while `Node.run` waits for another group. */
+export const logger = {
+  log: (_level, message, installed) => {
+    if (message === 'checkpoint installed') process.send({ installed });
+  },
+};
+
 /** Reports the node's faults to the parent, and lets it call the node's methods and `ownMethods`. */
 export const serveParent = (node, ownMethods) => {
   for (const name of FAULTS) node.on(name, (event) => process.send({ fault: { name, event } }));
-  node.on('checkpointInstalled', (installed) => process.send({ installed }));
   answerParent(ownMethods, node);
 };
 

@@ -117,11 +117,12 @@ export const replace = async (cluster, nodeId, checkout, progress) => {
   await cluster.mayRestart();
   expect(await service.call('status')).toMatchObject({ storageId });
   if (nodeId === 1) {
+    const fromPeers = () => service.installed.filter(({ from }) => from > 1).map(({ groupIdx }) => groupIdx);
     await until('node 1 has installed a checkpoint of each group from a peer', () =>
-      GROUPS.every((groupIdx) =>
-        service.installed.some((each) => each.groupIdx === groupIdx && each.from > 1),
-      ),
-    );
+      GROUPS.every((groupIdx) => fromPeers().includes(groupIdx)),
+    ).catch((cause) => {
+      throw new Error(`node 1 has installed only ${JSON.stringify(service.installed)}`, { cause });
+    });
   }
   // Each node leads a group, so each build leads the other and follows it.
   for (const groupIdx of GROUPS)

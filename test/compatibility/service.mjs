@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import { folderListOf } from './folder-list.mjs';
-import { serveParent } from './parent.mjs';
+import { logger, serveParent } from './parent.mjs';
 
 const [checkout, optionsJson] = process.argv.slice(2);
 const { hasFolder, hasLedgers, walletCode, ...options } = JSON.parse(optionsJson);
@@ -92,6 +92,7 @@ const secondList = (groupIdx, life) =>
     : sqliteList;
 const node = await Node.run({
   ...options,
+  logger,
   stateMachines: (groupIdx, _kind, life) => [new MemoryList(), secondList(groupIdx, life), ...more()],
 });
 
