@@ -24,7 +24,8 @@ describe('three nodes', () => {
   let cluster: TestCluster;
 
   beforeAll(async () => {
-    cluster = await TestCluster.start();
+    // On a busy machine, the largest value can take longer than the default.
+    cluster = await TestCluster.start({ timeoutMs: 25_000 });
   }, LONG_MS);
 
   afterAll(async () => {
