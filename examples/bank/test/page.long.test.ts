@@ -114,7 +114,9 @@ needs('chromium')(
       expect((await ann.texts()).slice(0, 2)).toEqual(['Transfer to <b>bob</b>', 'Fee']);
       expect(await (await fetch(`${url}/total`)).json()).toEqual({ cents: 5_475 });
     } catch (error) {
-      throw new Error(`${error.message}\n${output}`, { cause: error });
+      const pages = browser.contexts().flatMap((context) => context.pages());
+      const said = await Promise.all(pages.map((page) => page.locator('#status').allTextContents()));
+      throw new Error(`${error.message}\nThe pages say: ${said.join(' | ')}\n${output}`, { cause: error });
     } finally {
       await browser.close();
       await stop();
