@@ -11,6 +11,6 @@ test('a smoke run measures all rows of the shop', () => {
     encoding: 'utf8',
     timeout: 600_000,
   });
-  expect({ status, stderr }).toMatchObject({ status: 0 });
+  expect(status === 0 ? '' : `exit code ${status}: ${stderr}`).toBe('');
   for (const row of ['order/c50', 'list/c50', 'order/c1', 'list/c1']) expect(stdout).toContain(`shop/${row}`);
 });
