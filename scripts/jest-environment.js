@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import vm from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
 import { cacheCodeOf } from './jest-code-cache.js';
+import { measureCpuTime } from './jest-cpu-time.js';
 
 /** The storages that the present test file has enabled. Jest itself makes one for each file, and never disables it. */
 const storages = new Set();
@@ -24,6 +25,7 @@ const resetSqlite = () => {
 
 export default class Environment extends TestEnvironment {
   #endCaching;
+  #endMeasuring;
 
   /**
    * Jest's global object is a proxy behind interceptors, so each use of `Math` or `Map` takes a hundred times as long as
@@ -37,6 +39,7 @@ export default class Environment extends TestEnvironment {
     } finally {
       vm.createContext = createContext;
     }
+    this.#endMeasuring = measureCpuTime(context.testPath);
     // Cached bytecode has no counters for coverage.
     if (!config.globalConfig.collectCoverage) this.#endCaching = cacheCodeOf(this.getVmContext());
   }
@@ -48,5 +51,6 @@ export default class Environment extends TestEnvironment {
     for (const storage of storages) storage.disable();
     storages.clear();
     resetSqlite();
+    this.#endMeasuring();
   }
 }
