@@ -37,7 +37,10 @@ const commands: Readonly<Record<string, () => Promise<Register>>> = {
 export const commandNames: readonly string[] = Object.keys(commands);
 
 /** Loads the command with which the line begins. Any other line gets all commands, for the help and for suggestions. */
-export const loadCommands = ([first]: readonly string[]): Promise<Register[]> => {
+export const loadCommands = async ([first]: readonly string[]): Promise<Register[]> => {
   const named = Object.entries(commands).find(([name]) => name === first)?.[1];
-  return Promise.all((named === undefined ? Object.values(commands) : [named]).map((load) => load()));
+  const loaded: Register[] = [];
+  // One after the other, since Jest on Node.js 20 cannot link two imports at once that share a module.
+  for (const load of named === undefined ? Object.values(commands) : [named]) loaded.push(await load());
+  return loaded;
 };
