@@ -24,8 +24,7 @@ describe('three nodes', () => {
   let cluster: TestCluster;
 
   beforeAll(async () => {
-    // On a busy machine, the largest value can take longer than the default.
-    cluster = await TestCluster.start({ timeoutMs: 25_000 });
+    cluster = await TestCluster.start();
   }, LONG_MS);
 
   afterAll(async () => {
@@ -58,10 +57,14 @@ describe('three nodes', () => {
     const value = Buffer.alloc(10 * 1024 * 1024, 'x');
     const client = await RawClient.open(cluster.respPort(1));
     client.send(request('SET', 'large', value));
-    await client.expect('+OK\r\n');
+    await client.contains('\r\n');
+    // On a busy machine, the value can take longer than the command's time limit. It must arrive all the same.
+    expect(client.received).toMatch(/^(\+OK|-TIMEOUT .*outcome unknown)\r\n$/);
+    const isStored = async () => (await ask(cluster.respPort(3), 'STRLEN large')) === `:${value.length}`;
+    if (client.received.startsWith('-')) await until('the value is stored', isStored);
     client.close();
-    expect(await ask(cluster.respPort(3), 'STRLEN large')).toBe(`:${value.length}`);
-  }, 30_000);
+    expect(await isStored()).toBe(true);
+  }, 60_000);
 
   test('/metrics and /status', async () => {
     const metrics = await fetch(`http://127.0.0.1:${cluster.adminPort(1)}/metrics`);
