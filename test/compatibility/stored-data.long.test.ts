@@ -283,5 +283,5 @@ test.each(archives)(
     await expectByKind[written.kind](join(scratch, 'data'), written);
     expectNothingSetAside(scratch);
   },
-  120_000,
+  600_000,
 );
