@@ -38,6 +38,7 @@ peerDependencyRules:
     rolldown-plugin-dts>typescript: '7'
 
 catalog:
+  age-encryption: ^0.3.1
   aws4fetch: ^1.0.20
   # npm chooses by `engines`. Version 13 needs no compiler, but Node.js 22.
   better-sqlite3: ^12.11.1 || ^13.2.0

@@ -25,6 +25,7 @@ export const postgresFolder = (): string =>
 
 /** `.ci/run` installs the packages that are named here. */
 const requirements = {
+  age: program('age', 'age', '--version'),
   buildah: program('buildah', 'buildah', '--version'),
   bun: program('bun of conda-forge', 'bun', '--version'),
   chromium: program('chromium', 'chromium', '--version'),
