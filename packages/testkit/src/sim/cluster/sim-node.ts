@@ -88,6 +88,8 @@ export class SimNode {
   crashAt: CrashAtCommit | undefined;
   /** The share of arriving payloads that are also delivered to the wrong group. */
   strayRate = 0;
+  /** For how long the operation with this value holds the thread, ms. It applies to every process of this machine. */
+  operationMs = (_value: Uint8Array): number => 0;
   readonly checkpoints: CheckpointVolume;
   /** How long its processes support a peer, ms, if that differs from the other nodes. */
   supportMs: number | undefined;
@@ -301,7 +303,7 @@ export class SimNode {
       stateMachines: (groupIdx) => {
         const made = stateMachines(this, groupIdx);
         for (const recorder of made) {
-          recorder.works = () => this.#work(process);
+          recorder.works = (value) => this.#work(process, value);
           recorder.waits = () => this.#wait(process);
         }
         this.checkpoints.witnesses.set(groupIdx, made);
@@ -313,7 +315,9 @@ export class SimNode {
         clock: machineClock.of(process),
         random: random.fork(),
         releasedMachine: (groupIdx, smId, make) =>
-          Object.assign(released(this, groupIdx, smId, make), { works: () => this.#work(process) }),
+          Object.assign(released(this, groupIdx, smId, make), {
+            works: (value?: Uint8Array) => this.#work(process, value),
+          }),
         watchdog: this.watchdog?.(),
         ...(files === undefined ? {} : { files }),
         ...(this.clientPort && { clients: this.clientPort.listener(process) }),
@@ -360,10 +364,10 @@ export class SimNode {
     }
   }
 
-  #work(process: Process): void {
+  #work(process: Process, value: Uint8Array | undefined): void {
+    const ms = process.machineMs + (value === undefined ? 0 : this.operationMs(value));
     // A clock that stands still would never catch up.
-    if (process.machineMs > 0 && this.machineClock.isSound)
-      process.pause(this.machineClock.work(process.machineMs));
+    if (ms > 0 && this.machineClock.isSound) process.pause(this.machineClock.work(ms));
   }
 
   #wait(process: Process): Promise<void> | undefined {

@@ -60,8 +60,8 @@ type LoadState = NonNullable<StateMachine['loadCheckpointState']>;
 export class Recorder extends StateMachine {
   readonly smId: number;
   readonly inner: StateMachine;
-  /** Called for each operation and query, so that they can take time. */
-  works = (): void => {};
+  /** Called for each operation, with its value, and for each query, so that they can take time. */
+  works = (_value?: Uint8Array): void => {};
   /** Called after each operation or batch. Its result is held back until the promise resolves. */
   waits = (): Promise<void> | undefined => undefined;
   hasLoaded = false;
@@ -145,7 +145,7 @@ export class Recorder extends StateMachine {
 
   execute(value: Uint8Array, context: ExecuteContext): unknown {
     this.#listener.before(context);
-    this.works();
+    this.works(value);
     const record = (done: unknown): unknown => {
       this.#record(value, context, done, true);
       return done;
@@ -176,9 +176,9 @@ export class Recorder extends StateMachine {
     values: readonly Uint8Array[],
     contexts: readonly ExecuteContext[],
   ): unknown[] | Promise<unknown[]> {
-    for (const context of contexts) {
+    for (const [index, context] of contexts.entries()) {
       this.#listener.before(context);
-      this.works();
+      this.works(values[index]);
     }
     const record = (done: unknown[]): unknown[] => {
       // No states are reported here. Only the state after the whole batch is known, and replicas may cut batches
