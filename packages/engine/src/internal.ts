@@ -95,12 +95,8 @@ export type { LogHold } from './checkpoints/types.ts';
 export { currentGroups, currentMembers } from './directory/members.ts';
 export { endOf } from './checkpoints/ahead-of-log.ts';
 export { dataFolderOf, openCheckpoints } from './checkpoints/manager.ts';
-export {
-  executeOne,
-  OfflineDirectory,
-  OfflineState,
-  usableCheckpoints,
-} from './checkpoints/offline-replay.ts';
+export { OfflineDirectory, OfflineState, usableCheckpoints } from './checkpoints/offline-replay.ts';
+export { executeOne } from './execution/feeder.ts';
 export type { NodeContext, RuntimePorts } from './context/node-context.ts';
 export { encodeResult } from './execution/result-bytes.ts';
 export type { Group } from './group/group.ts';

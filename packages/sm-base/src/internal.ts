@@ -1,6 +1,7 @@
 /** What the other packages of Gaios need of this one. Any release may change it. */
 
 export { EXAMINER, examinerOf, type Examiner, type SetAside } from './examiner.ts';
+export { contextOf, type LoggedOperation } from './logged-operation.ts';
 export { PINNED_FILE, pinnedFileOf, type PinnedFile } from './pinned-file.ts';
 export { WHILE_READABLE, whileReadable } from './state-machine.ts';
 export type { TypedSmId } from './sm-ctx.ts';

@@ -120,7 +120,7 @@ export const damageBugs = {
   ),
   'rebuild-ends-early': bug('damage', 'a rebuilt machine lacks its last operations', quiet, {
     file: engine('healing/rebuild'),
-    find: 'await execute(task, due);',
-    replace: '',
+    find: '  }\n  await executeDue();',
+    replace: '  }',
   }),
 } as const satisfies Readonly<Record<string, PlantedBug>>;

@@ -4,7 +4,8 @@
  * until the checkpoint is made.
  */
 
-import { GaiosError, type ExecuteContext, type LogRecord, type StateMachine } from '@gaios/sm-base';
+import { GaiosError, type LogRecord, type StateMachine } from '@gaios/sm-base';
+import { contextOf } from '@gaios/sm-base/internal';
 import { instanceOf } from './machine-results.ts';
 import { Alarm, sleep, type Time } from '../base/time.ts';
 
@@ -259,9 +260,10 @@ export class Replayer {
   }
 
   async #one(first: ReplayOperation): Promise<number> {
+    const { groupIdx } = this.#ports;
     const machine = this.#ports.machine(first.smId);
     if (machine?.executeBatchForCheckpoint === undefined) {
-      await machine?.executeForCheckpoint?.(copyOf(first), this.#context(first));
+      await machine?.executeForCheckpoint?.(copyOf(first), contextOf(groupIdx, first));
       return 1;
     }
     const limit = this.#batchLimits.get(first.smId) ?? this.#ports.slice?.newBatchLimit();
@@ -273,7 +275,7 @@ export class Replayer {
     limit?.begin();
     await machine.executeBatchForCheckpoint(
       operations.map(copyOf),
-      operations.map((operation) => this.#context(operation)),
+      operations.map((operation) => contextOf(groupIdx, operation)),
     );
     limit?.end(operations.length);
     return operations.length;
@@ -295,10 +297,6 @@ export class Replayer {
       this.#containedUpTo.set(smId, upTo);
     }
     return instanceId > upTo;
-  }
-
-  #context({ instanceId, batchIndex, nowMs }: ReplayOperation): ExecuteContext {
-    return { groupIdx: this.#ports.groupIdx, instanceId, batchIndex, nowMs };
   }
 
   #reached(instanceId: number): void {

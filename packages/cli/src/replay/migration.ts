@@ -80,7 +80,7 @@ export const upgrade = async (machine: StateMachine, at: ReplayPosition): Promis
   for (const to of first === undefined ? [newest] : all.slice(all.indexOf(first) + 1)) {
     const entry = to.rules.prepareUpgrade!(at, from?.version ?? 0, to.commands);
     const value = encodeEntry({ ...entry, version: from?.isStrict === true ? from.version : 0 }, RANDOM);
-    await executeOne(machine, value, { groupIdx, instanceId: ++instanceId, batchIndex: 0, nowMs });
+    await executeOne(machine, groupIdx, { value, instanceId: ++instanceId, batchIndex: 0, nowMs });
     from = to;
   }
   return { from: first?.version ?? 0, to: newest.version, deadLetters: countLetters() - lettersBefore };

@@ -198,12 +198,12 @@ export class Replay {
   }
 
   /** Executes an operation on a copy of its value. Resolves with undefined if its machine is left out of the replay. */
-  async execute({ smId, value, instanceId, batchIndex, nowMs }: Operation): Promise<Outcome | undefined> {
-    const machine = this.#machine(smId, instanceId);
+  async execute(operation: Operation): Promise<Outcome | undefined> {
+    const machine = this.#machine(operation.smId, operation.instanceId);
     if (machine === undefined) return undefined;
-    const context = { groupIdx: this.#options.log.groupIdx, instanceId, batchIndex, nowMs };
+    const copy = { ...operation, value: Uint8Array.from(operation.value) };
     try {
-      this.#result = await executeOne(machine, Uint8Array.from(value), context);
+      this.#result = await executeOne(machine, this.#options.log.groupIdx, copy);
       return { result: this.#result };
     } catch (thrown) {
       return { thrown };

@@ -41,7 +41,7 @@ export const switchTo = async (
   let reason: string | undefined;
   replica.observer = { ...observer, warned, switchFailed: ({ message }) => void (reason = message) };
   try {
-    await executeOne(machine, value, { groupIdx, instanceId, batchIndex: 0, nowMs });
+    await executeOne(machine, groupIdx, { value, instanceId, batchIndex: 0, nowMs });
   } finally {
     replica.observer = observer;
   }

@@ -3,12 +3,11 @@
  * without replica, transport and clock.
  */
 
-import { DIRECTORY_SM_ID, SYSTEM_SM_ID, type ExecuteContext, type StateMachine } from '@gaios/sm-base';
+import { DIRECTORY_SM_ID, SYSTEM_SM_ID } from '@gaios/sm-base';
 import { encodeConcluded, type Configuration, type ReplicaView } from '@gaios/core';
 import { encodeMembership, GroupDirectory } from '@gaios/config-sm';
 import { frameworkPieces } from '@gaios/proto';
 import type { FrozenGroup, ReplayOperation, StoredCheckpoint } from '@gaios/checkpoint';
-import { checkResults } from '../api/machine-results.ts';
 import { freezeFramework, restoreFramework } from '../execution/framework-state.ts';
 import { ReplayState } from '../execution/replay-state.ts';
 import { encodeResult } from '../execution/result-bytes.ts';
@@ -135,14 +134,3 @@ export class OfflineDirectory {
     return entry?.life === life ? entry.kind : undefined;
   }
 }
-
-/** Calls the method that a node would call, with a batch of one. */
-export const executeOne = async (
-  machine: StateMachine,
-  value: Uint8Array,
-  context: ExecuteContext,
-): Promise<unknown> => {
-  if (machine.executeBatch === undefined) return machine.execute(value, context);
-  const asked = { groupIdx: context.groupIdx, smId: machine.smId };
-  return checkResults(await machine.executeBatch([value], [context]), 1, asked)[0];
-};

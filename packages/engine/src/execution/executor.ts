@@ -11,20 +11,21 @@ import {
   EXECUTED_BEFORE,
   InvariantViolation,
   OPEN_GROUP,
-  type ExecuteContext,
   type RequestId,
   type Slices,
+  type SMCtx,
   type StateMachine,
 } from '@gaios/sm-base';
 import { appended, NONE, withoutFirst, type CheckpointBase, type ClientResult } from '@gaios/core';
 import { newInTurn } from '@gaios/core/internal';
 import type { FrameworkState } from '@gaios/proto';
 import type { QueuedValue } from './execution-queue.ts';
+import { Feeder } from './feeder.ts';
 import { freezeFramework } from './framework-state.ts';
 import type { ExecutorParts, Skip } from './types.ts';
 import { RestoreQueue, missingMachine, type Restore } from './restore.ts';
 import { LogFeed } from './log-feed.ts';
-import { checkpointInstanceOf, checkResults } from '../api/machine-results.ts';
+import { checkpointInstanceOf } from '../api/machine-results.ts';
 import { MachineRecords } from './machine-records.ts';
 import { OwnProposals, type Remembered } from './own-proposals.ts';
 import { Queries, type Query } from './queries.ts';
@@ -417,8 +418,7 @@ export class Executor {
     // The machine's own state already contains this operation. Its result is lost, but no caller of this process waits
     // for it.
     if (this.contains(smId, operation.instanceId)) return this.#settleOne(operation, EXECUTED_BEFORE);
-    const goesOn =
-      machine.executeBatch === undefined ? this.#single(machine, operation) : this.#batch(machine, operation);
+    const goesOn = this.#execute(machine, operation);
     this.#worked();
     return goesOn;
   }
@@ -436,41 +436,26 @@ export class Executor {
     return true;
   }
 
-  #single(machine: StateMachine, operation: Operation): boolean {
-    let result: unknown;
+  /** Executes this operation, and those that can share its call. Returns whether there may be more to do. */
+  #execute(machine: StateMachine, first: Operation): boolean {
+    const { host, limits, slice } = this.#parts;
+    const record = this.#records.of(first.smId);
+    if (record.feeder?.machine !== machine) record.feeder = new Feeder(machine, host.groupIdx, slice);
+    const { feeder } = record;
+    const countMax = Math.min(feeder.countMax, limits.executeBatchMax);
+    const operations = countMax === 1 ? [first] : this.#sameMachine(first, countMax);
+    let answer: unknown;
     try {
-      result = machine.execute(operation.value, this.#context(operation));
+      answer = feeder.call(operations, this.#smCtxOf);
     } catch (error) {
       // A difference between replicas does not go away by trying again.
-      return this.#fail(operation, error, operation.smId === AUDIT_SM_ID ? 'checkpoint' : undefined);
+      return this.#fail(first, error, first.smId === AUDIT_SM_ID ? 'checkpoint' : undefined);
     }
-    if (!isThenable(result)) return this.#settleOne(operation, result);
-    return this.#await(result, operation, (value) => [value]);
-  }
-
-  #batch(machine: StateMachine, first: Operation): boolean {
-    const limit = (this.#records.of(first.smId).batches ??= this.slice.newBatchLimit());
-    const operations = this.#sameMachine(first, Math.min(limit.count, this.#parts.limits.executeBatchMax));
-    const values = operations.map((operation) => operation.value);
-    const contexts = operations.map((operation) => this.#context(operation));
-    let results: unknown;
-    limit.begin();
-    try {
-      results = machine.executeBatch?.(values, contexts);
-    } catch (error) {
-      return this.#fail(first, error);
-    }
-    const count = operations.length;
-    this.#countLeft -= count - 1;
-    const ended = (value: unknown): readonly unknown[] => {
-      limit.end(count);
-      // The machine has changed its state, so the batch cannot be tried again: the error stops the group.
-      return checkResults(value, count, { groupIdx: this.#parts.host.groupIdx, smId: first.smId });
-    };
-    if (!isThenable(results)) return this.#settle(ended(results));
-    // The machine may have used up the time slice before it returned the promise.
-    this.#parts.slice.read();
-    return this.#await(results, first, ended);
+    this.#countLeft -= operations.length - 1;
+    if (!isThenable(answer)) return this.#settle(feeder.resultsOf(answer));
+    // A batch may have used up the time slice before it returned the promise.
+    if (feeder.takesBatches) slice.read();
+    return this.#await(answer, first, feeder);
   }
 
   /** Consecutive operations of one machine, also across instances. They end before a request that may be a repeat. */
@@ -498,19 +483,10 @@ export class Executor {
     return found;
   }
 
-  #context({ instanceId, batchIndex, nowMs, ownSeq }: Operation): ExecuteContext {
-    const { groupIdx } = this.#parts.host;
-    const smCtx = ownSeq > 0 ? this.#parts.proposals.contextOf(ownSeq) : undefined;
-    return smCtx === undefined
-      ? { groupIdx, instanceId, batchIndex, nowMs }
-      : { groupIdx, instanceId, batchIndex, nowMs, smCtx };
-  }
+  readonly #smCtxOf = ({ ownSeq }: Operation): SMCtx | undefined =>
+    ownSeq > 0 ? this.#parts.proposals.contextOf(ownSeq) : undefined;
 
-  #await(
-    promise: PromiseLike<unknown>,
-    first: Operation,
-    toResults: (value: unknown) => readonly unknown[],
-  ): false {
+  #await(promise: PromiseLike<unknown>, first: Operation, feeder: Feeder): false {
     this.#awaited = first;
     this.#stalls.watch();
     const settled = (end: () => void): void => {
@@ -525,7 +501,7 @@ export class Executor {
       this.#continue();
     };
     promise.then(
-      (value) => settled(() => this.#settle(toResults(value))),
+      (answer) => settled(() => this.#settle(feeder.resultsOf(answer))),
       (error: unknown) => settled(() => this.#fail(first, error)),
     );
     return false;

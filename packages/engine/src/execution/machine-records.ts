@@ -1,6 +1,6 @@
 /** What an executor remembers of each state machine, in one object that nearly every operation finds at once. */
 
-import type { BatchLimit } from '../util/time-slice.ts';
+import type { Feeder } from './feeder.ts';
 
 export interface MachineRecord {
   readonly smId: number;
@@ -14,8 +14,8 @@ export interface MachineRecord {
    * or a checkpoint contained them all. Undefined: the machine never had an operation.
    */
   lastOperation: number | undefined;
-  /** Undefined: the machine never had a batch. */
-  batches: BatchLimit | undefined;
+  /** Undefined: this process has not called the machine yet. */
+  feeder: Feeder | undefined;
 }
 
 export class MachineRecords {
@@ -28,7 +28,7 @@ export class MachineRecords {
     if (record === undefined)
       this.#records.set(
         smId,
-        (record = { smId, containsUpTo: 0, lastOperation: undefined, batches: undefined }),
+        (record = { smId, containsUpTo: 0, lastOperation: undefined, feeder: undefined }),
       );
     this.#latest = record;
     return record;

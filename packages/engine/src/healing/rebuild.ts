@@ -5,7 +5,7 @@
 
 import type { ReplayOperation } from '@gaios/checkpoint';
 import { GaiosError, type Identity, type Slices, type StateMachine } from '@gaios/sm-base';
-import { checkResults } from '../api/machine-results.ts';
+import { Feeder } from '../execution/feeder.ts';
 import type { LocalCheckpoint } from '../execution/installation.ts';
 import { ReplayState } from '../execution/replay-state.ts';
 import { SecondState } from '../checkpoints/replay.ts';
@@ -13,7 +13,7 @@ import type { CheckpointedGroup } from '../checkpoints/types.ts';
 
 /** How much log is read at a time. */
 const PAGE_BYTES = 1024 * 1024;
-/** How many operations the machine gets at a time. The event loop waits for them. */
+/** The most operations that the machine gets at a time. */
 const BATCH_MAX = 64;
 
 export interface Rebuild {
@@ -49,7 +49,14 @@ export const rebuild = async (task: Rebuild, from: LocalCheckpoint | undefined):
     operation.smId === smId &&
     operation.instanceId > containsUpTo &&
     (operation.instanceId < end.instanceId || operation.batchIndex < end.batchIndex);
+  const feeder = new Feeder(machine, groupIdx, executor.slice);
   const due: ReplayOperation[] = [];
+  const executeDue = async (): Promise<void> => {
+    while (due.length > 0) {
+      due.splice(0, (await feeder.feed(due)).length);
+      await slices.pause();
+    }
+  };
   for (let next = (from?.base.instanceId ?? 0) + 1; next <= to;) {
     const page = await logRepair.read({ from: next, to, bytesMax: PAGE_BYTES });
     if (page[0]?.instanceId !== next)
@@ -57,26 +64,10 @@ export const rebuild = async (task: Rebuild, from: LocalCheckpoint | undefined):
     for (const { instanceId, value } of page) {
       reached(instanceId);
       for (const operation of second.open(instanceId, value))
-        if (isDue(operation) && due.push(operation) === BATCH_MAX) await execute(task, due.splice(0));
+        if (isDue(operation) && due.push(operation) === BATCH_MAX) await executeDue();
       await slices.pause();
       next = instanceId + 1;
     }
   }
-  await execute(task, due);
-};
-
-const execute = async (
-  { group, machine, slices }: Rebuild,
-  operations: readonly ReplayOperation[],
-): Promise<void> => {
-  const { groupIdx } = group;
-  // A machine on a thread may execute only the first operations of a batch.
-  for (let rest = operations; rest.length > 0;) {
-    const results = await machine.executeBatch?.(
-      rest.map(({ value }) => value),
-      rest.map(({ instanceId, batchIndex, nowMs }) => ({ groupIdx, instanceId, batchIndex, nowMs })),
-    );
-    rest = rest.slice(checkResults(results, rest.length, { groupIdx, smId: machine.smId }).length);
-  }
-  await slices.pause();
+  await executeDue();
 };

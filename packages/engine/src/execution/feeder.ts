@@ -1,0 +1,80 @@
+/**
+ * Gives operations to a user's machine. Executing, rebuilding and replaying a log all go through here, so they call the same
+ * method, with the same context, and read its answer in the same way.
+ */
+
+import type { SMCtx, StateMachine } from '@gaios/sm-base';
+import { contextOf, type LoggedOperation } from '@gaios/sm-base/internal';
+import { checkResults } from '../api/machine-results.ts';
+import type { BatchLimit, TimeSlice } from '../util/time-slice.ts';
+
+export class Feeder {
+  readonly machine: StateMachine;
+  readonly #groupIdx: number;
+  readonly #limit: BatchLimit | undefined;
+  /** How many operations the machine got in its last batch. 0: its last call was `execute`. */
+  #batchCount = 0;
+
+  /** Without a `slice`, the machine gets one operation at a time. */
+  constructor(machine: StateMachine, groupIdx: number, slice?: TimeSlice) {
+    this.machine = machine;
+    this.#groupIdx = groupIdx;
+    this.#limit = slice?.newBatchLimit();
+  }
+
+  get takesBatches(): boolean {
+    return this.machine.executeBatch !== undefined;
+  }
+
+  /** The most operations for the next call; at least 1. */
+  get countMax(): number {
+    return this.takesBatches ? (this.#limit?.count ?? 1) : 1;
+  }
+
+  /**
+   * Calls the machine with 1 to `countMax` operations, and returns its answer, which may be a promise. If that fails, the
+   * machine has executed none of them. `smCtxOf` gives the object of a caller in this process.
+   */
+  call<O extends LoggedOperation>(
+    operations: readonly O[],
+    smCtxOf?: (operation: O) => SMCtx | undefined,
+  ): unknown {
+    const { machine } = this;
+    if (machine.executeBatch === undefined) {
+      const operation = operations[0] as O;
+      this.#batchCount = 0;
+      return machine.execute(operation.value, contextOf(this.#groupIdx, operation, smCtxOf?.(operation)));
+    }
+    const values = operations.map(({ value }) => value);
+    const contexts = operations.map((each) => contextOf(this.#groupIdx, each, smCtxOf?.(each)));
+    this.#batchCount = operations.length;
+    this.#limit?.begin();
+    return machine.executeBatch(values, contexts);
+  }
+
+  /**
+   * The results in the answer to the last call. There is at least one. A machine on a thread may execute only the first
+   * operations of a batch, and must then be given the others again.
+   *
+   * @throws GaiosError INVALID_ARGUMENT. The machine has changed its state by then, so the call must not be repeated.
+   */
+  resultsOf(answer: unknown): readonly unknown[] {
+    if (this.#batchCount === 0) return [answer];
+    const asked = { groupIdx: this.#groupIdx, smId: this.machine.smId };
+    const results = checkResults(answer, this.#batchCount, asked);
+    this.#limit?.end(results.length);
+    return results;
+  }
+
+  /** Executes the first of the operations, as many as suit one call, and resolves with their results. */
+  async feed(operations: readonly LoggedOperation[]): Promise<readonly unknown[]> {
+    return this.resultsOf(await this.call(operations.slice(0, this.countMax)));
+  }
+}
+
+/** Executes one operation as a node would, for a log that is read without a node. */
+export const executeOne = async (
+  machine: StateMachine,
+  groupIdx: number,
+  operation: LoggedOperation,
+): Promise<unknown> => (await new Feeder(machine, groupIdx).feed([operation]))[0];
