@@ -27,3 +27,17 @@ export const replicasIn = ({ living, roster }: World, groupIdx: number): Machine
   living
     .filter(({ nodeId }) => roster.isMember(nodeId, groupIdx))
     .flatMap(({ checkpoints }) => replicaOf(checkpoints.witnesses.get(groupIdx)?.[0]) ?? []);
+
+/** For the report of a workload that has a cluster of its own: what only the others count. */
+export const NOTHING_ELSE = {
+  steps: 0,
+  clients: { proposals: 0, acknowledged: 0, notExecuted: 0, unknown: 0, reads: 0, skipped: 0 },
+  changes: { asked: 0, done: 0, failed: {} },
+  configurations: 0,
+  readmissions: 0,
+  checkpoints: { made: 0, sent: 0, installed: 0, failed: 0, cleanings: 0 },
+  leaseChanges: 0,
+  leaderlessMs: 0,
+  answers: { linearizable: 0, lease: 0, bounded: 0, session: 0, local: 0 },
+  faults: {},
+};

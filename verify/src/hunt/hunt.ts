@@ -47,6 +47,7 @@ import type {
   BySimulator,
   ByStrict,
   ByTranscript,
+  ByTrouble,
   Call,
   Detector,
 } from '../planted/bug.ts';
@@ -56,6 +57,7 @@ import { probes } from '../probes.ts';
 import { drawReleasesScenario, runReleases } from '../releases/workload.ts';
 import { runChecked, workloads } from '../search/workloads.ts';
 import { drawStrictScenario, runStrict } from '../strict/workload.ts';
+import { runTrouble } from '../trouble/workload.ts';
 
 export interface Find {
   /** The message of the check that failed. */
@@ -194,6 +196,8 @@ const hunters = {
       limits,
       async (seed) => (await runIdentity({ seed }, { only: mistake })).failure?.message,
     ),
+  trouble: (only: ByTrouble, limits: HuntLimits) =>
+    bySeeds(SEEDS, limits, async (seed) => (await runTrouble({ seed }, { only })).failure?.message),
 
   probe: ({ name }: ByProbe, limits: HuntLimits) => bySeeds(1, limits, () => rejectionOf(probes[name])),
 

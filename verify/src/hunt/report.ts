@@ -38,6 +38,7 @@ const effort = ({ detector, after }: Found): string => {
     damage: 'seed',
     skips: 'seed',
     identity: 'seed',
+    trouble: 'seed',
     leftovers: 'seed',
     probe: 'run',
   };

@@ -5,7 +5,7 @@
  */
 
 import { drawScenario, type RunOptions, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
-import { Tally, type WorkloadReport } from '../harness/run.ts';
+import { NOTHING_ELSE, Tally, type WorkloadReport } from '../harness/run.ts';
 import { searchForLeftovers } from '../leftovers/search.ts';
 import { Estate } from './estate.ts';
 import {
@@ -104,18 +104,4 @@ export const runIdentity = async (
     clients: { ...NOTHING_ELSE.clients, proposals: calls, acknowledged: ledger.size },
     happened,
   };
-};
-
-/** What the other workloads count. */
-const NOTHING_ELSE = {
-  steps: 0,
-  clients: { proposals: 0, acknowledged: 0, notExecuted: 0, unknown: 0, reads: 0, skipped: 0 },
-  changes: { asked: 0, done: 0, failed: {} },
-  configurations: 0,
-  readmissions: 0,
-  checkpoints: { made: 0, sent: 0, installed: 0, failed: 0, cleanings: 0 },
-  leaseChanges: 0,
-  leaderlessMs: 0,
-  answers: { linearizable: 0, lease: 0, bounded: 0, session: 0, local: 0 },
-  faults: {},
 };

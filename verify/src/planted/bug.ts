@@ -12,6 +12,7 @@ import type { Mutation } from '../mutation/loader.ts';
 import type { MasterCheck } from '../leases/masters.ts';
 import type { ProbeName } from '../probes.ts';
 import type { Change, ReleasesName } from '../releases/editions.ts';
+import type { Trouble } from '../trouble/workload.ts';
 
 /** A write, or a read by the lease. */
 export interface Call {
@@ -152,6 +153,9 @@ export interface ByIdentity {
   readonly mistake: Mistake;
 }
 
+/** Simulation of one cause of trouble: `pnpm sim --workload trouble`. */
+export type ByTrouble = Trouble & { readonly by: 'trouble' };
+
 /** Simulation with the whole check for leftovers at its end. */
 export interface ByLeftovers extends Omit<ByJournal, 'by'> {
   readonly by: 'leftovers';
@@ -178,6 +182,7 @@ export type Detector =
   | ByDamage
   | BySkips
   | ByIdentity
+  | ByTrouble
   | ByLeftovers
   | ByProbe
   | BySimulator
@@ -234,6 +239,7 @@ export type Rule =
   | 'purges'
   | 'archive'
   | 'identity'
+  | 'trouble'
   | 'leftovers'
   | 'schedules'
   | 'locks'

@@ -2,6 +2,8 @@
 
 import type { SimulationReport } from '@gaios/testkit/sim';
 import { mistakeNames } from '../identity/workload.ts';
+import { hardships } from '../trouble/burst.ts';
+import { causeNames } from '../trouble/workload.ts';
 import type { WorkloadName } from './workloads.ts';
 
 /** The situations of the cluster, each with how often a run has reached it. */
@@ -48,6 +50,7 @@ const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = 
   'archive-fork': ['resolved'],
   hours: ['expired session', 'expired key', 'erased answer', 'backups on schedule', 'purges on schedule'],
   identity: mistakeNames,
+  trouble: [...causeNames, ...hardships],
   'archive-skip': ['archived skip'],
   releases: [
     ['adoption', 'added machine', 'rollback', 'void switch', 'migration failed', 'confirmation'],

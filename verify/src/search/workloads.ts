@@ -19,6 +19,7 @@ import { drawSkipScenario, runSkip } from '../skips/workload.ts';
 import { checkRestore } from '../releases/restore.ts';
 import { drawReleasesScenario, runReleases } from '../releases/workload.ts';
 import { drawStrictScenario, runStrict } from '../strict/workload.ts';
+import { drawTroubleScenario, runTrouble } from '../trouble/workload.ts';
 
 export interface Workload {
   readonly draw: (options: ScenarioOptions) => Scenario;
@@ -93,6 +94,7 @@ export const workloads = {
   } as Workload,
   identity: { draw: drawIdentityScenario, run: runIdentity } as Workload,
   bytes: { draw: drawBytesScenario, run: runBytes } as Workload,
+  trouble: { draw: drawTroubleScenario, run: runTrouble } as Workload,
   hours: { draw: drawHoursScenario, run: runHours } as Workload,
 } satisfies Record<string, Workload>;
 

@@ -1,0 +1,63 @@
+/** One run of the workload `trouble`: its random stream, its trace, and a calm cluster whose leaders are all on node 1. */
+
+import { crc32 } from 'node:zlib';
+import { StateMachine } from '@gaios/sm-base';
+import { SeededRandom } from '@gaios/testkit';
+import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
+import { Tally } from '../harness/run.ts';
+import { TroubleChecker } from './checker.ts';
+import { Wires } from './wires.ts';
+
+class Sink extends StateMachine<undefined> {
+  readonly smId = 1;
+  execute(): undefined {}
+}
+
+export class TroubleRun {
+  readonly random: SeededRandom;
+  readonly tally = new Tally();
+  traceHash = 0;
+  /** `start` makes the first two, and `watch` the checker. */
+  cluster!: TestCluster;
+  wires!: Wires;
+  checker!: TroubleChecker;
+  readonly #seed: number;
+  readonly #print: ((line: string) => void) | undefined;
+
+  constructor(seed: number, print?: (line: string) => void) {
+    this.#seed = seed;
+    this.#print = print;
+    this.random = new SeededRandom(seed).fork();
+  }
+
+  get nowMs(): number {
+    return (this.cluster as TestCluster | undefined)?.clock.monotonicMs() ?? 0;
+  }
+
+  readonly tell = (text: string): void => {
+    const line = `${this.nowMs.toFixed(1)} ${text}`;
+    this.traceHash = crc32(line, this.traceHash);
+    this.#print?.(line);
+  };
+
+  /** Founds the cluster on links without a limit. By default, its machine has the id 1 and does nothing. */
+  async start(options: TestClusterOptions): Promise<void> {
+    const cluster = new TestCluster({ seed: this.#seed, stateMachines: () => [new Sink()], ...options });
+    this.cluster = cluster;
+    this.wires = new Wires(cluster);
+    await cluster.startAll();
+    await cluster.waitForLeaders();
+    await cluster.advance(500);
+    const groups = cluster.node(1).status().groups;
+    const elsewhere = groups.filter(({ leader }) => leader !== 1);
+    await cluster.complete(
+      Promise.all(elsewhere.map(({ groupIdx, leader }) => cluster.node(leader).transferMaster(groupIdx, 1))),
+    );
+    await cluster.advance(500);
+  }
+
+  /** Begins the checks. Call it just before the trouble begins. */
+  watch(): TroubleChecker {
+    return (this.checker = new TroubleChecker(this.cluster, this.wires, this.tell));
+  }
+}

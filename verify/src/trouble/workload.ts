@@ -1,0 +1,59 @@
+/**
+ * The workload `trouble`: something is slow for a while, and the trouble must end with its cause (docs/internals/invariants.md).
+ * Everything follows from the seed, so the faults and operations of a scenario do not apply.
+ */
+
+import { drawScenario, type RunOptions, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
+import { NOTHING_ELSE, type WorkloadReport } from '../harness/run.ts';
+import { burst } from './burst.ts';
+import { TroubleRun } from './run.ts';
+
+/** Each cause starts the cluster of its run, makes the trouble, and asks the run's checker. It draws what is not given. */
+const causes = { burst } satisfies Record<string, (run: TroubleRun, given?: never) => Promise<void>>;
+
+type Causes = typeof causes;
+
+/** A cause, and what it need not draw. */
+export type Trouble = {
+  [Name in keyof Causes]: { readonly cause: Name; readonly given?: Parameters<Causes[Name]>[1] };
+}[keyof Causes];
+
+export const causeNames = Object.keys(causes) as (keyof Causes)[];
+
+export const drawTroubleScenario = (options: ScenarioOptions): Scenario => ({
+  ...drawScenario(options),
+  faults: [],
+  operations: [],
+});
+
+export const runTrouble = async (
+  { seed }: Pick<Scenario, 'seed'>,
+  { print, only }: Pick<RunOptions, 'print'> & { readonly only?: Trouble } = {},
+): Promise<WorkloadReport> => {
+  const run = new TroubleRun(seed, print);
+  const drawn = run.random.pick(causeNames);
+  const { cause, given } = only ?? { cause: drawn };
+  let failure: WorkloadReport['failure'];
+  try {
+    await causes[cause](run, given as never);
+    run.tally.count(cause);
+  } catch (error) {
+    const { check, message, stack = message } = error as Error & { readonly check?: string };
+    failure = { check: check ?? 'error', message: check === undefined ? stack : message, atMs: run.nowMs };
+  }
+  const { cluster, checker, traceHash, nowMs, tally } = run as Partial<TroubleRun> &
+    Omit<TroubleRun, 'cluster' | 'checker'>;
+  for (const nodeId of cluster?.nodeIds ?? []) cluster?.crash(nodeId);
+  await cluster?.close();
+  const calls = checker?.calls ?? 0;
+  return {
+    ...NOTHING_ELSE,
+    seed,
+    failure,
+    traceHash,
+    simulatedMs: nowMs,
+    executed: calls,
+    clients: { ...NOTHING_ELSE.clients, proposals: calls, acknowledged: failure === undefined ? calls : 0 },
+    happened: tally.happened,
+  };
+};
