@@ -656,6 +656,9 @@ export namespace gaios {
                 /** Request routedKind. */
                 routedKind: gaios.client.v1.Request.Kind;
 
+                /** Request minVersion. */
+                minVersion: number;
+
                 /**
                  * Encodes the specified Request message. Does not implicitly {@link gaios.client.v1.Request.verify|verify} messages.
                  * @param message Request message or plain object to encode
@@ -734,6 +737,9 @@ export namespace gaios {
                     /** Request routedKind */
                     routedKind?: gaios.client.v1.Request.Kind;
 
+                    /** Request minVersion */
+                    minVersion?: number;
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
@@ -781,7 +787,10 @@ export namespace gaios {
                     LIVE = 11,
 
                     /** ROUTE value */
-                    ROUTE = 12
+                    ROUTE = 12,
+
+                    /** VERSIONED_COMMAND value */
+                    VERSIONED_COMMAND = 13
                 }
             }
 

@@ -1598,6 +1598,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {string} [key] Request key
                  * @property {string} [traceparent] Request traceparent
                  * @property {gaios.client.v1.Request.Kind} [routedKind] Request routedKind
+                 * @property {number} [minVersion] Request minVersion
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -1774,6 +1775,14 @@ export const gaios = $root.gaios = (() => {
                 Request.prototype.routedKind = 0;
 
                 /**
+                 * Request minVersion.
+                 * @member {number} minVersion
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.minVersion = 0;
+
+                /**
                  * Encodes the specified Request message. Does not implicitly {@link gaios.client.v1.Request.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.Request
@@ -1825,6 +1834,8 @@ export const gaios = $root.gaios = (() => {
                         writer.uint32(/* id 17, wireType 2 =*/138).string(message.traceparent);
                     if (message.routedKind != null && $Object.hasOwnProperty.call(message, "routedKind") && message.routedKind !== 0)
                         writer.uint32(/* id 18, wireType 0 =*/144).int32(message.routedKind);
+                    if (message.minVersion != null && $Object.hasOwnProperty.call(message, "minVersion") && !$Object.is(message.minVersion, 0))
+                        writer.uint32(/* id 19, wireType 1 =*/153).double(message.minVersion);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -2031,6 +2042,15 @@ export const gaios = $root.gaios = (() => {
                                     delete message.routedKind;
                                 continue;
                             }
+                        case 19: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.minVersion = value;
+                                else
+                                    delete message.minVersion;
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -2065,6 +2085,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {number} BOUNDED_VIEW=10 BOUNDED_VIEW value
                  * @property {number} LIVE=11 LIVE value
                  * @property {number} ROUTE=12 ROUTE value
+                 * @property {number} VERSIONED_COMMAND=13 VERSIONED_COMMAND value
                  */
                 Request.Kind = (function() {
                     const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -2081,6 +2102,7 @@ export const gaios = $root.gaios = (() => {
                     values[valuesById[10] = "BOUNDED_VIEW"] = 10;
                     values[valuesById[11] = "LIVE"] = 11;
                     values[valuesById[12] = "ROUTE"] = 12;
+                    values[valuesById[13] = "VERSIONED_COMMAND"] = 13;
                     return values;
                 })();
 

@@ -29,8 +29,10 @@ const KINDS = [
   'view',
   'live',
   'route',
+  'command',
 ] as const;
-const KEYED_COMMAND = KINDS.lastIndexOf('command');
+const KEYED_COMMAND = KINDS.indexOf('command', KINDS.indexOf('command') + 1);
+const VERSIONED_COMMAND = KINDS.lastIndexOf('command');
 const BOUNDED_VIEW = KINDS.lastIndexOf('view');
 const STATUSES: readonly ReplyStatus[] = [
   'result',
@@ -60,6 +62,10 @@ export const isUnknownKind = ({ message }: GaiosError): boolean => message.start
 
 export const requestToWire = (id: number, request: MachineRequest, timeoutMs: number): RequestFields => {
   const fields = fieldsOf(id, request, timeoutMs);
+  if (request.kind === 'command' && (request.minVersion ?? 1) > 1) {
+    const { minVersion = 1, idempotencyKey = '' } = request;
+    return { ...fields, kind: VERSIONED_COMMAND, minVersion, idempotencyKey };
+  }
   return isKeyed(request)
     ? { ...fields, kind: KEYED_COMMAND, idempotencyKey: request.idempotencyKey }
     : fields;
@@ -150,7 +156,11 @@ export const requestFromWire = (wire: WireRequest): MachineRequest => {
   if (kind === 'command') {
     const sequence = id === '' ? undefined : { session: { gid, id }, number: wire.number, floor: wire.floor };
     const idempotencyKey = (wire.kind as number) === KEYED_COMMAND ? wire.idempotencyKey : undefined;
-    return { kind, groupIdx, smId, name, argument, sequence, idempotencyKey, key, traceparent };
+    const command = { kind, groupIdx, smId, name, argument, sequence, idempotencyKey, key, traceparent };
+    if ((wire.kind as number) !== VERSIONED_COMMAND) return command;
+    if (!Number.isSafeInteger(wire.minVersion) || wire.minVersion < 1)
+      throw invalid('minVersion must be an integer from 1');
+    return { ...command, minVersion: wire.minVersion, idempotencyKey: wire.idempotencyKey || undefined };
   }
   if (kind === 'live')
     return { kind, groupIdx, smId, name, argument, after, silences: Math.max(0, wire.viewRound - 1) };

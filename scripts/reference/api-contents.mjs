@@ -213,7 +213,9 @@ them. \`onMasterChange\` and \`onMembershipChange\` are [options](options.md). $
         heading: 'State machines',
         from: 'gaios/engine',
         names: [
-          ...words('StateMachine ExecuteContext QueryContext CheckpointFiles OPEN_GROUP CLOSE_GROUP'),
+          ...words(
+            'StateMachine ExecuteContext QueryContext CheckpointFiles OPEN_GROUP CLOSE_GROUP CHECK_VALUE',
+          ),
           { name: 'SnapshotStateMachine', members: words('beginSnapshot loadSnapshot') },
           {
             name: 'FolderStateMachine',

@@ -7,6 +7,7 @@ export {
   AUDIT_SM_ID,
   BATCH_OVERHEAD_BYTES,
   changesConfiguration,
+  CHECK_VALUE,
   CHECKPOINT_SM_ID,
   checkRequestId,
   CLOSE_GROUP,

@@ -49,6 +49,7 @@ export {
 } from './snapshot-state-machine.ts';
 export {
   AUDIT_SM_ID,
+  CHECK_VALUE,
   CHECKPOINT_SM_ID,
   CLOSE_GROUP,
   DIRECTORY_SM_ID,

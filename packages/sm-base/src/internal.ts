@@ -3,7 +3,7 @@
 export { EXAMINER, examinerOf, type Examiner, type SetAside } from './examiner.ts';
 export { contextOf, type LoggedOperation } from './logged-operation.ts';
 export { PINNED_FILE, pinnedFileOf, type PinnedFile } from './pinned-file.ts';
-export { WHILE_READABLE, whileReadable } from './state-machine.ts';
+export { STATIC_VERSION, versionOf, WHILE_READABLE, whileReadable } from './state-machine.ts';
 export type { TypedSmId } from './sm-ctx.ts';
 
 /** The key of the method with which `gaios log replay` gives a `FolderStateMachine` another directory. */

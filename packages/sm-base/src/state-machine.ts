@@ -18,6 +18,11 @@ export interface ExecuteContext<C = unknown> {
    * other voters (`tuning.maxClockSkewMs`). Never decreases within a group.
    */
   readonly nowMs: number;
+  /**
+   * The `static version` of the machine that is in force at this operation, also in a replay. It is 1 until all members of
+   * the group have a higher one. Gaios always sets it; a context that your own test makes may leave it out.
+   */
+  readonly version?: number;
   /** The proposer's object; set only in the process that proposed the operation. */
   readonly smCtx?: SMCtx<C>;
 }
@@ -26,6 +31,8 @@ export interface QueryContext {
   readonly groupIdx: number;
   /** The last instance that was executed before the query. */
   readonly instanceId: number;
+  /** The `static version` of the machine that is in force, as in `ExecuteContext`. */
+  readonly version?: number;
 }
 
 export interface CheckpointFiles {
@@ -73,11 +80,16 @@ export type ExecutedBefore = typeof EXECUTED_BEFORE;
 export const OPEN_GROUP: unique symbol = Symbol.for('gaios.openGroup');
 /** The key of the method that closes a state machine's store. */
 export const CLOSE_GROUP: unique symbol = Symbol.for('gaios.closeGroup');
+/** The key of the method with which a state machine refuses a value before it is written to the log. */
+export const CHECK_VALUE: unique symbol = Symbol.for('gaios.checkValue');
 
 /**
  * A replicated state machine. If an operation is invalid, return that as a *result*. A thrown error means that this
  * replica cannot execute the operation now: it is retried, never skipped. docs/state-machines.md says which methods may
  * overlap.
+ *
+ * To change what `execute` does, raise the class's `static version`, and keep the old behaviour for operations with a lower
+ * `context.version`. A class without one has version 1.
  */
 export abstract class StateMachine<R = unknown> {
   /** Identifies the state machine in the log. It is a number from 1 to 99,999,999, and unique within the group. */
@@ -94,6 +106,13 @@ export abstract class StateMachine<R = unknown> {
    * by then, and only `removeGroup` may follow. It is not called if the opening has failed.
    */
   [CLOSE_GROUP]?(groupIdx: number): void | Promise<void>;
+
+  /**
+   * Called for each value before it is proposed, on one node. To refuse the value, throw, or return the reason as a string.
+   * The caller then gets `INVALID_ARGUMENT` with that reason, and nothing is executed. Look only at the value: this may
+   * run at any time, also while the state is being loaded.
+   */
+  [CHECK_VALUE]?(value: Uint8Array): string | void | Promise<string | void>;
 
   /**
    * Applies one operation. The proposer gets the returned value. A group executes one operation at a time, so `execute`
@@ -213,6 +232,16 @@ export abstract class StateMachine<R = unknown> {
    */
   stateHash?(groupIdx: number, slices?: Slices): Uint8Array | Promise<Uint8Array>;
 }
+
+/** The key under which an object that stands for a user's machine has the `static version` of the user's class. */
+export const STATIC_VERSION: unique symbol = Symbol.for('gaios.staticVersion');
+
+/** The newest version of a machine on bytes that its code can execute: its `static version`, or 1. */
+export const versionOf = (machine: StateMachine): number => {
+  const { constructor } = Object.getPrototypeOf(machine) as object;
+  const version: unknown = Reflect.get(machine, STATIC_VERSION) ?? Reflect.get(constructor, 'version');
+  return Number.isSafeInteger(version) ? Math.max(1, version as number) : 1;
+};
 
 /** The key of the method with which a `FolderStateMachine` makes a read wait while its store is copied or replaced. */
 export const WHILE_READABLE: unique symbol = Symbol.for('gaios.whileReadable');

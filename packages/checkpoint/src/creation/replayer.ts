@@ -13,6 +13,8 @@ export interface ReplayOperation {
   readonly instanceId: number;
   readonly batchIndex: number;
   readonly nowMs: number;
+  /** The version in force of its machine. Default 1. */
+  readonly version?: number;
   readonly smId: number;
   readonly value: Uint8Array;
 }

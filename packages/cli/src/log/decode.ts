@@ -16,6 +16,7 @@ import {
 import { decodeChange } from '@gaios/core';
 import { decodeCommand } from '@gaios/config-sm';
 import { decodeMasterRecord } from '@gaios/master';
+import { VERSIONS_SM_ID } from '@gaios/engine/internal';
 import { entryText } from '@gaios/operations/internal';
 import { describeRegistryEntry, RELEASES_SM_ID } from '@gaios/services/internal';
 import { MachineEntry } from './typed-machines.ts';
@@ -33,6 +34,7 @@ const BUILT_IN: ReadonlyMap<number, { readonly name: string; readonly decode: De
   [CHECKPOINT_SM_ID, { name: 'checkpoint', decode: fromJson }],
   [RELEASES_SM_ID, { name: 'releases', decode: describeRegistryEntry }],
   [AUDIT_SM_ID, { name: 'audit', decode: fromJson }],
+  [VERSIONS_SM_ID, { name: 'versions', decode: fromJson }],
 ]);
 
 export const machineName = (smId: number): string => BUILT_IN.get(smId)?.name ?? String(smId);

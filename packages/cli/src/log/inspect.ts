@@ -101,7 +101,11 @@ const explained = async (
   }
 };
 
-const queryOf = (machine: StateMachine, query: unknown, { groupIdx, instanceId }: QueryContext): unknown => {
+const queryOf = (
+  machine: StateMachine,
+  query: unknown,
+  { groupIdx, instanceId, version = 1 }: QueryContext,
+): unknown => {
   if (machine.query === undefined) throw new Error('this machine has no query()');
-  return machine.query(query, { groupIdx, instanceId });
+  return machine.query(query, { groupIdx, instanceId, version });
 };

@@ -210,9 +210,9 @@ class Comparison {
   async #compareStates(instanceId: number): Promise<Difference | undefined> {
     const { log, warn } = this.#options;
     const { groupIdx, gid } = log;
-    const at = { groupIdx, gid, instanceId };
     const beganMs = performance.now();
     for (const smId of this.#changed) {
+      const at = { groupIdx, gid, instanceId, version: this.#replays[0].versionOf(smId) };
       const [a, b] = this.#machines(smId);
       const probe = this.#probeOf(b);
       const migrates = probe === undefined && isMigrated(a, b, groupIdx);

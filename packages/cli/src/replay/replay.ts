@@ -5,11 +5,12 @@
 
 import { types } from 'node:util';
 import { GaiosError, printable, type SMFac, type StateMachine } from '@gaios/sm-base';
+import { contextOf } from '@gaios/sm-base/internal';
 import { CheckpointStore, join, loadMachine, Making, nodeFiles as files } from '@gaios/checkpoint';
 import type { ReplayOperation } from '@gaios/checkpoint';
 import { delayCommits } from '@gaios/machine/internal';
 import { manifestCodec } from '@gaios/proto';
-import { executeOne, OfflineComparison, OfflineState, systemClock } from '@gaios/engine/internal';
+import { executeOne, OfflineComparison, OfflineState, systemClock, whyTooOld } from '@gaios/engine/internal';
 import { ReleaseRegistry, typedMachines } from '@gaios/services/internal';
 import { ProgressBar } from '../checkpoint/bar.ts';
 import type { FoundCheckpoint } from '../checkpoint/find.ts';
@@ -51,7 +52,10 @@ export interface ReplayOptions {
 }
 
 /** `loggedAt`: it is executed at another place than the one that it has in the log. */
-export type Operation = Pick<ReplayOperation, 'smId' | 'value' | 'instanceId' | 'batchIndex' | 'nowMs'> & {
+export type Operation = Pick<
+  ReplayOperation,
+  'smId' | 'value' | 'instanceId' | 'batchIndex' | 'nowMs' | 'version'
+> & {
   readonly loggedAt?: Pick<ReplayOperation, 'instanceId' | 'batchIndex'>;
 };
 
@@ -146,6 +150,11 @@ export class Replay {
     return this.#state.nowMs;
   }
 
+  /** The version of a machine on bytes that is in force after the last instance. */
+  versionOf(smId: number): number {
+    return this.#state.versionOf(smId);
+  }
+
   /** The machines that have loaded a checkpoint, or have executed an operation of `run`. */
   get used(): StateMachine[] {
     return this.machines.users().filter(({ smId }) => this.#lastOperations.has(smId));
@@ -201,6 +210,7 @@ export class Replay {
   async execute(operation: Operation): Promise<Outcome | undefined> {
     const machine = this.#machine(operation.smId, operation.instanceId);
     if (machine === undefined) return undefined;
+    this.#checkVersion(machine, operation.version ?? 1);
     const copy = { ...operation, value: Uint8Array.from(operation.value) };
     try {
       this.#result = await executeOne(machine, this.#options.log.groupIdx, copy);
@@ -237,8 +247,9 @@ export class Replay {
     const { log } = this.#options;
     // As on a node, many entries share one transaction of SQLite.
     for (const machine of this.machines.users()) delayCommits(machine, systemClock);
-    for await (const { smId, value, instanceId, batchIndex, nowMs } of this.run()) {
-      const context = { groupIdx: log.groupIdx, instanceId, batchIndex, nowMs };
+    for await (const operation of this.run()) {
+      const { smId, value } = operation;
+      const context = contextOf(log.groupIdx, operation);
       const machine = this.machines.get(smId);
       if (machine?.executeBatchForCheckpoint === undefined)
         await machine?.executeForCheckpoint?.(value, context);
@@ -286,6 +297,12 @@ export class Replay {
     throw new GaiosError('UNKNOWN_STATE_MACHINE', detail, { facts: { groupIdx, smId, instanceId } });
   }
 
+  /** @throws GaiosError MACHINE_VERSION_NEWER */
+  #checkVersion(machine: StateMachine, inForce: number): void {
+    const error = inForce === 1 ? undefined : whyTooOld(machine, inForce, this.#options.log.groupIdx);
+    if (error !== undefined) throw error;
+  }
+
   /** Returns whether the replay may go on without the data of this machine. */
   #leaveOut(smId: number): boolean {
     const { lenient } = this.#options;
@@ -314,6 +331,7 @@ export class Replay {
       this.#containsUpTo.set(smId, instanceId);
       const machine = this.#machine(smId, instanceId);
       if (machine === undefined) continue;
+      this.#checkVersion(machine, this.versionOf(smId));
       this.#lastOperations.set(smId, 0);
       await loadMachine(store, store.get(groupIdx, id)!, machine).catch((cause: unknown) => {
         if (isOfAnotherKind(cause) && this.#leaveOut(smId)) return;

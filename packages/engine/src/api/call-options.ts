@@ -19,6 +19,7 @@ const optionNames: Names<ProposeOptions & ReadOptions & ChangeOptions> = {
   waitForRoom: true,
   requestId: true,
   ifMasterVersion: true,
+  minVersion: true,
   confirm: true,
   consistency: true,
   version: true,
@@ -27,7 +28,9 @@ const optionNames: Names<ProposeOptions & ReadOptions & ChangeOptions> = {
 const targetNames: Names<WaitTarget> = { groupIdx: true, executedUpTo: true, leader: true, master: true };
 
 /** @throws GaiosError INVALID_ARGUMENT */
-export const checkCallOptions = (options: CallOptions & Pick<ProposeOptions, 'confirm'>): void => {
+export const checkCallOptions = (
+  options: CallOptions & Pick<ProposeOptions, 'confirm' | 'minVersion'>,
+): void => {
   if (options === NO_OPTIONS) return;
   checkNames('an option', options, optionNames);
   const { timeoutMs = 0, signal } = options;
@@ -36,7 +39,9 @@ export const checkCallOptions = (options: CallOptions & Pick<ProposeOptions, 'co
   }
   if (signal !== undefined && !isSignal(signal)) throw invalid('signal is not an AbortSignal');
   if (signal !== undefined) allowSharing(signal);
-  const { confirm = 'majority' } = options;
+  const { confirm = 'majority', minVersion = 1 } = options;
+  if (!Number.isSafeInteger(minVersion) || minVersion < 1)
+    throw invalid(`minVersion must be an integer from 1, not ${String(minVersion)}`);
   if (confirm !== 'majority') throw invalid(`confirm must be 'majority', not ${String(confirm)}`);
 };
 

@@ -3,7 +3,9 @@
  * never. What has only one meaning is accepted.
  */
 
-import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import { CHECK_VALUE, GaiosError, type StateMachine } from '@gaios/sm-base';
+import { reasonOf } from '../util/errors.ts';
+import { isThenable } from '../util/thenable.ts';
 import { abandon } from './hooks.ts';
 import { whatIs } from './option-rows.ts';
 
@@ -73,6 +75,22 @@ export const checkResults = (results: unknown, count: number, asked: Asked): rea
   if (Array.isArray(results) && results.length > 0 && IS_PREFIX in results) return results;
   const got = Array.isArray(results) ? `an array of ${results.length}` : whatIs(results);
   throw wrongAnswer(asked, 'executeBatch', `an array with one result for each operation, here ${count}`, got);
+};
+
+const reasonIn = (answer: unknown): string | undefined =>
+  typeof answer === 'string' ? answer : answer === false ? 'its check has returned false' : undefined;
+
+/** Why a machine refuses a value, if it does. Neither throws nor rejects. */
+export const refusalOf = (
+  machine: StateMachine,
+  value: Uint8Array,
+): string | undefined | Promise<string | undefined> => {
+  try {
+    const answer = machine[CHECK_VALUE]?.(value);
+    return isThenable(answer) ? Promise.resolve(answer).then(reasonIn, reasonOf) : reasonIn(answer);
+  } catch (error) {
+    return reasonOf(error);
+  }
 };
 
 /** Text is hashed as UTF-8. @throws GaiosError INVALID_ARGUMENT */

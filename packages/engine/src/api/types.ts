@@ -94,6 +94,11 @@ export interface ProposeOptions extends CallOptions {
    */
   readonly ifMasterVersion?: number | undefined;
   /**
+   * The `static version` of the machine that the value needs. Until that version is in force in the group, the call fails
+   * with NOT_DEPLOYED, and nothing is executed. Default 1.
+   */
+  readonly minVersion?: number | undefined;
+  /**
    * Resolve only when a majority has executed the operation with the same result as this node. The voters report their
    * results through the log, so this costs a second round. Rejects with NOT_CONFIRMED if no majority can agree with
    * this node any more; the operation is executed all the same.

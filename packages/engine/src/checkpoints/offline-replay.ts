@@ -8,6 +8,7 @@ import { encodeConcluded, type Configuration, type ReplicaView } from '@gaios/co
 import { encodeMembership, GroupDirectory } from '@gaios/config-sm';
 import { frameworkPieces } from '@gaios/proto';
 import type { FrozenGroup, ReplayOperation, StoredCheckpoint } from '@gaios/checkpoint';
+import { declarationOf } from '../execution/declarations.ts';
 import { freezeFramework, restoreFramework } from '../execution/framework-state.ts';
 import { ReplayState } from '../execution/replay-state.ts';
 import { encodeResult } from '../execution/result-bytes.ts';
@@ -52,6 +53,11 @@ export class OfflineState {
 
   get configuration(): Configuration {
     return this.#state.configuration;
+  }
+
+  /** The version of a machine that is in force after the last instance. */
+  versionOf(smId: number): number {
+    return declarationOf(this.#state.declarations, smId).version;
   }
 
   get checksum(): number {

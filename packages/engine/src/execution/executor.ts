@@ -11,6 +11,7 @@ import {
   EXECUTED_BEFORE,
   InvariantViolation,
   OPEN_GROUP,
+  type QueryContext,
   type RequestId,
   type Slices,
   type SMCtx,
@@ -19,6 +20,13 @@ import {
 import { appended, NONE, withoutFirst, type CheckpointBase, type ClientResult } from '@gaios/core';
 import { newInTurn } from '@gaios/core/internal';
 import type { FrameworkState } from '@gaios/proto';
+import {
+  declarationOf,
+  mismatchOf,
+  type Declaration,
+  type Declarations,
+  type Mismatch,
+} from './declarations.ts';
 import type { QueuedValue } from './execution-queue.ts';
 import { Feeder } from './feeder.ts';
 import { freezeFramework } from './framework-state.ts';
@@ -51,6 +59,10 @@ export class Executor {
   #next = 0;
   #executedUpTo = 0;
   #checksum = 0;
+  /** As of `executedUpTo`. */
+  #declarations: Declarations = NONE;
+  /** While a machine's code does not fit them, nothing is executed or answered. */
+  #mismatch: Mismatch | undefined;
   /** Instances executed since the last report. Those that a checkpoint has replaced are not among them. */
   #finished = 0;
   /** The instance after which execution last waited for queries. */
@@ -84,7 +96,7 @@ export class Executor {
     const { host, machines, limits, deadlines, chosenUpTo } = parts;
     this.#own = new OwnProposals(parts.proposals);
     this.#feed = new LogFeed(host, limits, chosenUpTo);
-    this.#queries = new Queries(host.groupIdx, machines, () => this.#queryEnded());
+    this.#queries = new Queries(machines, () => this.#queryEnded());
     const awaited = (): StallPoint | undefined =>
       this.#awaited ?? this.#restores.awaited ?? this.#queries.awaited;
     const stalled = (): void => this.#endWaiting();
@@ -145,6 +157,16 @@ export class Executor {
    */
   get lastOperations(): ReadonlyMap<number, number> {
     return this.#records.lastOperations;
+  }
+
+  /** As in `lastOperations`. Undefined: the machine never had an operation. */
+  lastOperationOf(smId: number): number | undefined {
+    return this.#records.of(smId).lastOperation;
+  }
+
+  /** What the log up to `executedUpTo` has fixed about a machine on bytes. */
+  declarationOf(smId: number): Omit<Declaration, 'smId'> {
+    return declarationOf(this.#declarations, smId);
   }
 
   /** The log begins after the next instance to execute. A checkpoint has to come first. */
@@ -288,6 +310,7 @@ export class Executor {
 
   machineAdded(machine: StateMachine): void {
     this.#noteCheckpoint(machine);
+    this.#declare(this.#declarations);
     this.#stalls.retry();
   }
 
@@ -356,6 +379,10 @@ export class Executor {
     if (this.#restores.isUnderWay) {
       // The restore waits for queries that are under way.
       if (this.#queries.awaited !== undefined) this.#stalls.watch();
+      return false;
+    }
+    if (this.#mismatch !== undefined) {
+      if (!this.#stalls.isBlocked) this.lacksMachine(this.#mismatch.smId, this.#mismatch.error);
       return false;
     }
     if (this.#open.length === 0) this.#barriers.take(this.#executedUpTo);
@@ -473,7 +500,7 @@ export class Executor {
         const operation = instance.operations[i];
         if (operation === undefined || operation.smId !== first.smId || operation.instanceId <= containsUpTo)
           return found;
-        if (this.#isFenced(operation)) return found;
+        if (this.#isFenced(operation) || operation.version !== first.version) return found;
         const { requestId } = operation;
         if (requestId !== undefined && !(isNew ??= newInTurn(this.#parts.state.clients))(requestId))
           return found;
@@ -565,10 +592,16 @@ export class Executor {
     this.#executedUpTo = instance.instanceId;
     this.#finished++;
     this.#checksum = instance.checksum;
+    if (instance.declarations !== this.#declarations) this.#declare(instance.declarations);
     for (const { seq, why } of instance.ownSkips) {
       if (why === 'early') this.#own.early(seq);
       else this.#own.skipped(seq, why);
     }
+  }
+
+  #declare(declarations: Declarations): void {
+    this.#declarations = declarations;
+    this.#mismatch = mismatchOf(declarations, this.#parts.machines, this.#parts.host.groupIdx);
   }
 
   #openNext(): OpenInstance | undefined {
@@ -605,7 +638,7 @@ export class Executor {
    */
   get #refusesQueries(): boolean {
     if (!this.isStalled) return false;
-    if (this.#stalls.isForked) return true;
+    if (this.#stalls.isForked || this.#mismatch !== undefined) return true;
     return (
       this.#next > 0 || this.#restores.isUnderWay || (this.#awaited !== undefined && this.#stalls.isSilent)
     );
@@ -625,6 +658,7 @@ export class Executor {
     this.#next = 0;
     this.#executedUpTo = instanceId;
     this.#checksum = checksum;
+    this.#declare(this.#parts.state.declarations);
     this.#feed.restore(instanceId);
     this.#stalls.end();
     this.#parts.audit?.restored();
@@ -653,11 +687,12 @@ export class Executor {
   }
 
   /**
-   * The instance that a query of this machine sees. After a start, a machine's own state may contain more than the log
+   * What a query of this machine sees. After a start, a machine's own state may contain more than the log
    * knows to be chosen.
    */
-  #stateAt(smId: number): number {
-    return Math.max(this.#executedUpTo, this.#records.of(smId).containsUpTo);
+  #stateAt(smId: number): QueryContext {
+    const instanceId = Math.max(this.#executedUpTo, this.#records.of(smId).containsUpTo);
+    return { groupIdx: this.#parts.host.groupIdx, instanceId, version: this.declarationOf(smId).version };
   }
 
   #noteCheckpoint(machine: StateMachine): void {

@@ -7,7 +7,7 @@
  */
 
 import { DIRECTORY_SM_ID, GaiosError, NO_BYTES } from '@gaios/sm-base';
-import type { CheckpointBase } from '@gaios/core';
+import { NONE, type CheckpointBase } from '@gaios/core';
 import { decodeMembership, encodeMembership } from '@gaios/config-sm';
 import { comparableDirectory } from '@gaios/config-sm/internal';
 import {
@@ -17,6 +17,7 @@ import {
   type FrameworkState,
   type StoredClient,
 } from '@gaios/proto';
+import { decodeDeclarations, encodeDeclarations, VERSIONS_SM_ID, type Declarations } from './declarations.ts';
 import type { ReplaySnapshot, ReplayState } from './replay-state.ts';
 
 /** A machine of Gaios's own, which every replica of a group has. */
@@ -35,8 +36,10 @@ export interface FrameworkMachine {
   previewState?(bytes: Uint8Array): void;
 }
 
-/** Increase this when older versions cannot read what this one writes. */
-const FORMAT = 1;
+/** A version above 1 is in force. Gaios 0.7.0 would overlook that, and execute what follows as version 1. */
+const FORMAT_OF_VERSIONS = 2;
+/** The newest format. Increase this when older versions cannot read what this one writes. */
+const FORMAT = FORMAT_OF_VERSIONS;
 
 /**
  * The state at `instanceId`. `state` and `machines` must have executed exactly up to there. The result stays valid
@@ -48,16 +51,21 @@ export const freezeFramework = (
   state: ReplayState,
   machines: readonly FrameworkMachine[],
 ): FrameworkState => {
-  const { configuration, executions, clients, nowMs, checksum } = state.snapshot();
+  const { configuration, executions, clients, nowMs, checksum, declarations } = state.snapshot();
+  const declared = {
+    smId: VERSIONS_SM_ID,
+    encodeState: () => encodeDeclarations(declarations),
+    mayBeAbsent: true,
+  };
   return {
-    format: FORMAT,
+    format: declarations.some(({ version }) => version > 1) ? FORMAT_OF_VERSIONS : 1,
     instanceId,
     checksum,
     nowMs,
     configuration: encodeMembership(configuration),
     executions: executions.map(([nodeId, { storageId, boot, last }]) => ({ nodeId, storageId, boot, last })),
     clients,
-    machines: machines
+    machines: [...machines, declared]
       .toSorted((a, b) => a.smId - b.smId)
       .flatMap((machine) => {
         const bytes = machine.encodeState();
@@ -71,12 +79,15 @@ export const freezeFramework = (
 /**
  * The encoded state in pieces, without the results of clients' requests. A replica whose machine was ahead of its log
  * does not know these results any more. The founders of new groups are left out, too (`DirectoryState.founders`).
+ * So are the declarations, since a node of Gaios 0.7.0 records no number of groups.
  * Everything else is equal on all replicas at the same instance.
  */
 export const comparablePieces = (state: FrameworkState): Generator<Uint8Array, void> => {
-  const machines = state.machines.map((each) =>
-    each.smId === DIRECTORY_SM_ID ? { ...each, state: comparableDirectory(each.state) } : each,
-  );
+  const machines = state.machines
+    .filter(({ smId }) => smId !== VERSIONS_SM_ID)
+    .map((each) =>
+      each.smId === DIRECTORY_SM_ID ? { ...each, state: comparableDirectory(each.state) } : each,
+    );
   return frameworkPieces({ ...state, machines }, ({ results, ...row }) => ({
     ...row,
     results: results.map((each) => ({ ...each, result: undefined })),
@@ -101,11 +112,23 @@ export const restoreFramework = (
   for (const machine of machines) machine.loadState(stored.get(machine.smId) ?? NO_BYTES);
 };
 
-/** @throws GaiosError STORAGE_DAMAGED, STORAGE_NEWER_FORMAT */
-export const previewFramework = (encoded: Uint8Array, machines: readonly FrameworkMachine[]): void => {
-  if (machines.every((machine) => machine.previewState === undefined)) return;
-  for (const { smId, state } of parse(encoded).machines)
+/**
+ * Call this before the users' machines are loaded. Returns the declarations that their code must fit.
+ * @throws GaiosError STORAGE_DAMAGED, STORAGE_NEWER_FORMAT
+ */
+export const previewFramework = (
+  encoded: Uint8Array,
+  machines: readonly FrameworkMachine[],
+): Declarations => {
+  const stored = parse(encoded).machines;
+  for (const { smId, state } of stored)
     machines.find((machine) => machine.smId === smId)?.previewState?.(state);
+  return declarationsIn(stored);
+};
+
+const declarationsIn = (machines: FrameworkState['machines']): Declarations => {
+  const stored = machines.find(({ smId }) => smId === VERSIONS_SM_ID);
+  return stored === undefined ? NONE : decodeDeclarations(stored.state);
 };
 
 /**
@@ -128,6 +151,7 @@ export const decodeFramework = (
     configurationBallot: base.ballot,
     checksum,
     nowMs,
+    declarations: declarationsIn(machines),
     executions: executions.map(({ nodeId, ...row }) => [nodeId, row]),
     clients: clients.map(toRow),
     machines,

@@ -23,9 +23,9 @@ const play = async (thread: 'blocks' | 'overlaps', leaveMs = Infinity) => {
   const slice = new TimeSlice({ monotonicMs: () => nowMs }, 10, () => {});
   const run = () => {
     slice.renew();
-    queries.run(slice, () => 0);
+    queries.run(slice, () => ({ groupIdx: 0, instanceId: 0 }));
   };
-  const queries = new Queries(0, new SMFac(0, [new OnThread()], []), run);
+  const queries = new Queries(new SMFac(0, [new OnThread()], []), run);
   const query = {
     smId: 1,
     query: 0,

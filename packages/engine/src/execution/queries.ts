@@ -21,7 +21,6 @@ export interface Query {
 }
 
 export class Queries {
-  readonly #groupIdx: number;
   readonly #machines: SMFac;
   /** Called when an asynchronous query has ended. */
   readonly #ended: () => void;
@@ -34,8 +33,7 @@ export class Queries {
    */
   #underWay: Set<StallPoint> | undefined;
 
-  constructor(groupIdx: number, machines: SMFac, ended: () => void) {
-    this.#groupIdx = groupIdx;
+  constructor(machines: SMFac, ended: () => void) {
     this.#machines = machines;
     this.#ended = ended;
   }
@@ -57,9 +55,9 @@ export class Queries {
 
   /**
    * Starts the waiting reads, the oldest first, until the slice is over or the group's thread has enough. `stateAt`
-   * returns the last instance that is part of a machine's state.
+   * describes a machine's state.
    */
-  run(slice: TimeSlice, stateAt: (smId: number) => number): void {
+  run(slice: TimeSlice, stateAt: (smId: number) => QueryContext): void {
     // A query may add further ones. They wait for the next run.
     for (let left = this.#waiting.length; left > 0 && slice.mayWork(); left--) {
       const query = this.#waiting.first;
@@ -75,8 +73,8 @@ export class Queries {
     for (const query of this.#waiting.takeAll()) query.fail(error);
   }
 
-  #run(query: Query, instanceId: number, slice: TimeSlice): void {
-    const at: QueryContext = { groupIdx: this.#groupIdx, instanceId };
+  #run(query: Query, at: QueryContext, slice: TimeSlice): void {
+    const { instanceId } = at;
     if (query.smId === 0) return query.answer(instanceId, undefined);
     const machine = this.#machines.get(query.smId);
     let result: unknown;

@@ -7,6 +7,7 @@ import {
   decodeBatch,
   isWrapped,
   MASTER_SM_ID,
+  RESERVED_SM_ID,
   SYSTEM_SM_ID,
   unwrapRequest,
   type Identity,
@@ -19,6 +20,7 @@ import {
   ClientTable,
   configurationAfter,
   initialConfiguration,
+  NONE,
   type Admission,
   type ClientRequest,
   type ClientRow,
@@ -29,6 +31,7 @@ import {
 import { chainChecksum } from '../adapters/checksum.ts';
 import { ofCopy } from '../adapters/memory.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
+import { declarationOf, declarationsAfter, VERSIONS_SM_ID, type Declarations } from './declarations.ts';
 
 /** A proposal that is to be executed. */
 export interface Operation {
@@ -36,6 +39,8 @@ export interface Operation {
   readonly batchIndex: number;
   readonly nowMs: number;
   readonly smId: number;
+  /** The version in force of its machine. */
+  readonly version: number;
   readonly value: Uint8Array;
   /** The proposal's seq if this process made it, else 0. */
   readonly ownSeq: number;
@@ -59,6 +64,8 @@ export interface OpenInstance {
   readonly operations: readonly Operation[];
   readonly ownSkips: readonly OwnSkip[];
   readonly checksum: number;
+  /** As of its end. */
+  readonly declarations: Declarations;
 }
 
 /**
@@ -74,6 +81,7 @@ export interface ReplaySnapshot {
   readonly configurationBallot: number;
   readonly nowMs: number;
   readonly checksum: number;
+  readonly declarations: Declarations;
   /** The rows of the execution table, sorted by node id. */
   readonly executions: readonly (readonly [nodeId: number, row: Readonly<ExecutionRow>])[];
   readonly clients: readonly ClientRow<Uint8Array | undefined>[];
@@ -104,6 +112,7 @@ export class ReplayState {
   #configurationBallot = 0;
   #nowMs = 0;
   #checksum = 0;
+  #declarations: Declarations = NONE;
 
   constructor(self: Identity, { members, life }: Pick<GroupBootstrap, 'members' | 'life'>) {
     this.#self = self;
@@ -132,12 +141,18 @@ export class ReplayState {
     return this.#checksum;
   }
 
+  /** As of the end of that instance. */
+  get declarations(): Declarations {
+    return this.#declarations;
+  }
+
   snapshot(): ReplaySnapshot {
     return {
       configuration: this.#configuration,
       configurationBallot: this.#configurationBallot,
       nowMs: this.#nowMs,
       checksum: this.#checksum,
+      declarations: this.#declarations,
       executions: [...this.table].toSorted(([a], [b]) => a - b),
       clients: this.clients.state(),
     };
@@ -149,6 +164,7 @@ export class ReplayState {
     this.#configurationBallot = snapshot.configurationBallot;
     this.#nowMs = snapshot.nowMs;
     this.#checksum = snapshot.checksum;
+    this.#declarations = snapshot.declarations;
     this.table.clear();
     for (const [nodeId, row] of snapshot.executions) this.table.set(nodeId, { ...row });
     this.clients.restore(snapshot.clients);
@@ -168,6 +184,7 @@ export class ReplayState {
     let operations: Operation[] = [];
     let ownSkips = noSkips as OwnSkip[];
     let mayChange = false;
+    let declarations = this.#declarations;
     let batchIndex = -1;
     for (const proposal of batch.proposals) {
       batchIndex++;
@@ -188,10 +205,13 @@ export class ReplayState {
         const waitedFor = admission === 'execute' ? ownSeq : 0;
         operations = appended(operations, this.#operation(proposal, instanceId, batchIndex, waitedFor));
       }
+      if (admission === 'execute' && proposal.smId > RESERVED_SM_ID)
+        declarations = declarationsAfter(declarations, proposal);
       if (admission !== 'execute' && ownSeq > 0) ownSkips = [...ownSkips, { seq: ownSeq, why: admission }];
     }
     if (mayChange) this.#configurationAfter(instanceId, batch.proposals, ballot);
-    return { instanceId, value, operations, ownSkips, checksum: this.#checksum };
+    this.#declarations = declarations;
+    return { instanceId, value, operations, ownSkips, checksum: this.#checksum, declarations };
   }
 
   #configurationAfter(instanceId: number, proposals: readonly Proposal[], ballot: number): void {
@@ -210,12 +230,15 @@ export class ReplayState {
       // The core ignores a wrapped change, so the membership machine must not execute it either.
       if (smId === SYSTEM_SM_ID) smId = 0;
     }
+    // No machine executes this entry: `open` has read it.
+    if (smId === VERSIONS_SM_ID) smId = 0;
     const nowMs = this.#nowMs;
     return {
       instanceId,
       batchIndex,
       nowMs,
       smId,
+      version: declarationOf(this.#declarations, smId).version,
       value,
       ownSeq,
       requestId,

@@ -6,6 +6,7 @@
 
 import { GaiosError, unwrapRequest, type Slices, type SMFac, type StateMachine } from '@gaios/sm-base';
 import type { CheckpointBase, ProposalRequest } from '@gaios/core';
+import { declarationOf, whyTooOld } from './declarations.ts';
 import { previewFramework, restoreFramework, type FrameworkMachine } from './framework-state.ts';
 import type { MachineRecords } from './machine-records.ts';
 import type { Operation, ReplayState } from './replay-state.ts';
@@ -171,9 +172,10 @@ export class RestoreQueue {
       await restore?.ready;
       await executor.whenIdle();
       if (restore !== undefined && restore.base.instanceId > executor.executedUpTo) {
-        previewFramework(restore.state, this.#parts.builtIn);
+        const declarations = previewFramework(restore.state, this.#parts.builtIn);
         let isLoaded = true;
-        for (const load of restore.loads) isLoaded &&= await this.#load(restore, load);
+        for (const load of restore.loads)
+          isLoaded &&= await this.#load(restore, load, declarationOf(declarations, load.smId).version);
         if (isLoaded && !this.#stopped) this.#finish(restore, there);
       }
     } catch (error) {
@@ -184,14 +186,15 @@ export class RestoreQueue {
   }
 
   /** Tries until it succeeds. Resolves with false if the restore is given up. */
-  async #load({ base, onDamaged }: Restore, machineLoad: MachineLoad): Promise<boolean> {
+  async #load({ base, onDamaged }: Restore, machineLoad: MachineLoad, version: number): Promise<boolean> {
     const { machines, records, stalls, fail, host } = this.#parts;
     const { smId, instanceId } = machineLoad;
     const at = { instanceId: base.instanceId, smId };
     while (!this.#stopped && records.of(smId).containsUpTo < base.instanceId) {
-      const isMissing = machines.get(smId) === undefined;
+      const machine = machines.get(smId);
+      const lack = machine ? whyTooOld(machine, version, host.groupIdx) : missingMachine(host.groupIdx, at);
       try {
-        if (isMissing) throw missingMachine(host.groupIdx, at);
+        if (lack !== undefined) throw lack;
         this.#loading = { ...at, isLoad: true };
         stalls.watch();
         await this.#parts.executor.inSlices((slices) => machineLoad.load?.(slices));
@@ -204,7 +207,7 @@ export class RestoreQueue {
           onDamaged(error);
           return false;
         }
-        fail(at, error, isMissing ? 'machine' : undefined);
+        fail(at, error, lack && 'machine');
         await stalls.passed();
       }
     }

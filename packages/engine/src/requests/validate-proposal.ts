@@ -94,7 +94,7 @@ const checkSize = ({ tuning: { valueBytesMax } }: ProposingGroup, bytes: number)
 /**
  * Checked because callers in JavaScript may pass anything, and a context is written to when the operation is executed.
  */
-const smIdOf = (target: number | SMCtx | null | undefined): number => {
+export const smIdOf = (target: number | SMCtx | null | undefined): number => {
   const smId = typeof target === 'object' ? target?.smId : target;
   if (typeof smId === 'number') return smId;
   throw new GaiosError('INVALID_ARGUMENT', 'the target of a value must be an smId or an SMCtx');

@@ -14,14 +14,27 @@ import type {
   WaitTarget,
 } from '../api/types.ts';
 import type { Group } from '../group/group.ts';
+import { HeldCalls } from '../requests/held-calls.ts';
 import { readInstances } from '../requests/log-reader.ts';
 import type { ProposeCall } from '../requests/proposals.ts';
-import { contextsOf, noMachine, requestOf, requestsOf, targetsOf } from '../requests/validate-proposal.ts';
+import {
+  contextsOf,
+  noMachine,
+  requestOf,
+  requestsOf,
+  smIdOf,
+  targetsOf,
+} from '../requests/validate-proposal.ts';
 import { notExecuted } from '../util/errors.ts';
 import type { Components } from './components.ts';
 import { BY_PROGRESS } from '../util/with-timeout.ts';
 
 const NO_CONTEXTS: readonly undefined[] = [];
+
+/** Undefined if the values may be proposed at once. */
+type Admitted = Promise<unknown> | undefined;
+/** Options that have passed `check`. */
+type WithTimeout = ProposeOptions & { readonly timeoutMs: number };
 
 export class Calls {
   /** For calls that name none. */
@@ -30,10 +43,12 @@ export class Calls {
   isTimeoutSet: boolean;
   isClosed = false;
   readonly #components: Components;
+  readonly #held: HeldCalls;
   #defaults: CallOptions = {};
 
   constructor(components: Components) {
     this.#components = components;
+    this.#held = new HeldCalls(components.node.clock);
     this.timeoutMs = components.node.options.tuning.timeoutMs;
     this.isTimeoutSet = components.node.options.tuned.includes('timeoutMs');
   }
@@ -71,7 +86,8 @@ export class Calls {
       const group = this.#proposingGroup(groupIdx, options);
       const requests = [requestOf(group, value, smIdOrSMCtx, options)];
       const contexts = typeof smIdOrSMCtx === 'number' ? NO_CONTEXTS : [smIdOrSMCtx];
-      return this.#propose(group, { requests, contexts, options: checked, single: true }, options);
+      const admitted = this.#admit(group, smIdOf(smIdOrSMCtx), [value], checked);
+      return this.#propose(group, { requests, contexts, options: checked, single: true }, admitted);
     } catch (error) {
       return Promise.reject(notExecuted(error));
     }
@@ -89,7 +105,8 @@ export class Calls {
       const targets = targetsOf(values, smIdOrSMCtxs);
       const requests = requestsOf(group, values, targets, options);
       const contexts = contextsOf(targets);
-      return this.#propose(group, { requests, contexts, options: checked, single: false }, options);
+      const admitted = this.#admitBatch(group, targets.map(smIdOf), values, checked);
+      return this.#propose(group, { requests, contexts, options: checked, single: false }, admitted);
     } catch (error) {
       return Promise.reject(notExecuted(error));
     }
@@ -155,10 +172,42 @@ export class Calls {
     return group;
   }
 
-  /** May also throw. */
-  #propose<T>(group: Group, call: ProposeCall, { confirm }: ProposeOptions): Promise<T> {
+  /** As `Services.admit`. */
+  #admit(group: Group, smId: number, values: readonly Uint8Array[], options: ProposeOptions): Admitted {
     const refusal = group.refusal(true);
     if (refusal !== undefined) throw refusal;
+    this.#held.checkRoom(group);
+    return this.#components.services.admit(group, smId, values, options as WithTimeout);
+  }
+
+  #admitBatch(
+    group: Group,
+    smIds: readonly number[],
+    values: readonly Uint8Array[],
+    options: ProposeOptions,
+  ): Admitted {
+    const waits: Promise<unknown>[] = [];
+    for (const smId of new Set(smIds)) {
+      const own = values.filter((_, at) => smIds[at] === smId);
+      const admitted = this.#admit(group, smId, own, options);
+      // The next machine may refuse at once, and then nobody waits for this one.
+      admitted?.catch(() => {});
+      if (admitted !== undefined) waits.push(admitted);
+    }
+    return waits.length === 0 ? undefined : Promise.all(waits);
+  }
+
+  #propose<T>(group: Group, call: ProposeCall, admitted: Admitted): Promise<T> {
+    if (admitted === undefined && !this.#held.has(group)) return this.#start(group, call);
+    return this.#held.add(group, admitted, call.options as WithTimeout, (left) => {
+      const refusal = this.isClosed ? new GaiosError('CLOSED') : group.refusal(true);
+      if (refusal !== undefined) throw refusal;
+      return this.#start(group, { ...call, options: { ...call.options, ...left } });
+    });
+  }
+
+  #start<T>(group: Group, call: ProposeCall): Promise<T> {
+    const { confirm } = call.options;
     const result = confirm === undefined ? group.proposals.start(call) : group.audit.confirmations.run(call);
     return result as Promise<T>;
   }

@@ -3,7 +3,7 @@
 import type { ForwardMessage } from '@gaios/proto';
 import type { StateMachine } from '@gaios/sm-base';
 import type { CheckpointStatus } from '../api/checkpoint-types.ts';
-import type { GroupInfo } from '../api/types.ts';
+import type { GroupInfo, ProposeOptions } from '../api/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { DirectoryManager } from '../directory/manager.ts';
 import type { ControlledGroup, ServedGroup } from '../group/served-group.ts';
@@ -34,6 +34,16 @@ export interface Services {
   /** A group that is about to start loads and executes nothing until this resolves. Undefined: it need not wait. */
   hasAllMachines(groupIdx: number): Promise<undefined> | undefined;
   started(group: ControlledGroup): void;
+  /**
+   * Decides whether a user's values for one machine may be proposed. Returns undefined if they may at once. Throws or
+   * rejects if the machine refuses one, or if the group lacks the code that they need.
+   */
+  admit(
+    group: ControlledGroup,
+    smId: number,
+    values: readonly Uint8Array[],
+    options: Pick<ProposeOptions, 'signal' | 'minVersion'> & { readonly timeoutMs: number },
+  ): Promise<unknown> | undefined;
   /** The group has executed something, or its leader may have changed. */
   changed(groupIdx: number): void;
   stalled(groupIdx: number): void;

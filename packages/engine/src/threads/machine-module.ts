@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { SMFac, StateMachine, type GaiosError } from '@gaios/sm-base';
+import { CHECK_VALUE, SMFac, StateMachine, type GaiosError } from '@gaios/sm-base';
 import { invalidOptions } from '../api/options.ts';
 
 interface Given {
@@ -39,7 +39,13 @@ const asBuffers = (value: unknown): unknown => {
 
 /** A machine of this module gets its values as Buffers wherever it runs: on a thread, in a test, or in a replay of the log. */
 const takingBuffers = (machine: StateMachine): StateMachine => {
-  for (const name of ['execute', 'executeBatch', 'executeForCheckpoint', 'executeBatchForCheckpoint']) {
+  for (const name of [
+    'execute',
+    'executeBatch',
+    'executeForCheckpoint',
+    'executeBatchForCheckpoint',
+    CHECK_VALUE,
+  ]) {
     const own = Reflect.get(machine, name) as ((...given: unknown[]) => unknown) | undefined;
     if (own === undefined) continue;
     const value = (values: unknown, ...rest: unknown[]): unknown =>

@@ -42,6 +42,10 @@ export interface Shape {
   readonly methods: readonly OptionalMethod[];
   /** The `static groups` of its class, or 0. */
   readonly groups: number;
+  /** The `static version` of its class, or 1. */
+  readonly version: number;
+  /** Whether it has `CHECK_VALUE`. */
+  readonly checksValues: boolean;
 }
 
 /** The answer to `describe`. */
@@ -66,6 +70,7 @@ export interface Request {
     | 'describe'
     | 'open'
     | 'close'
+    | 'checkValue'
     | 'executeBatch'
     | 'readSnapshot'
     | 'abortSnapshot'
@@ -100,7 +105,7 @@ export interface SnapshotPiece {
 /** A batch in two arrays, which is several times faster to copy than an object for each operation. */
 export interface PackedBatch {
   readonly bytes: Uint8Array;
-  /** For each operation: instance, position in it, time and length. */
+  /** For each operation: instance, position in it, time, length and version. */
   readonly numbers: Float64Array;
   /** The `ctx` of each operation with an `SMCtx`, by its position in the batch. */
   readonly ctxs: ReadonlyMap<number, unknown>;
@@ -115,7 +120,7 @@ export interface BatchResults {
   readonly ctxs: ReadonlyMap<number, Uint8Array>;
 }
 
-const NUMBERS = 4;
+const NUMBERS = 5;
 
 export const packBatch = (
   values: readonly Uint8Array[],
@@ -123,11 +128,12 @@ export const packBatch = (
   ctxs: PackedBatch['ctxs'],
 ): PackedBatch => {
   const numbers = new Float64Array(NUMBERS * values.length);
-  for (const [at, { instanceId, batchIndex, nowMs }] of contexts.entries()) {
+  for (const [at, { instanceId, batchIndex, nowMs, version = 1 }] of contexts.entries()) {
     numbers[NUMBERS * at] = instanceId;
     numbers[NUMBERS * at + 1] = batchIndex;
     numbers[NUMBERS * at + 2] = nowMs;
     numbers[NUMBERS * at + 3] = values[at]!.length;
+    numbers[NUMBERS * at + 4] = version;
   }
   return { bytes: Buffer.concat(values), numbers, ctxs };
 };
@@ -146,6 +152,7 @@ export const unpackBatch = (
       instanceId: numbers[first]!,
       batchIndex: numbers[first + 1]!,
       nowMs: numbers[first + 2]!,
+      version: numbers[first + 4]!,
     };
     values.push(bytes.subarray(offset, (offset += numbers[first + 3]!)));
     contexts.push(ctxs.has(at) ? { ...context, smCtx: new SMCtx(smId, ctxs.get(at)) } : context);

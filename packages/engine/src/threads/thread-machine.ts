@@ -1,6 +1,7 @@
 /** Stands on the main thread for a user's machine in a worker. To the rest of the node, it is an asynchronous machine. */
 
 import {
+  CHECK_VALUE,
   CLOSE_GROUP,
   EXECUTED_BEFORE,
   GaiosError,
@@ -11,6 +12,7 @@ import {
   type SMCtx,
   type Snapshot,
 } from '@gaios/sm-base';
+import { STATIC_VERSION } from '@gaios/sm-base/internal';
 import { asPrefix, STATIC_GROUPS, WATCH_LOSS } from '../api/machine-results.ts';
 import { canCross, isCopyOf, unpacked } from './channel.ts';
 import {
@@ -59,6 +61,7 @@ const handBack = (smCtx: SMCtx, copy: unknown): void => {
 export class ThreadMachine extends StateMachine {
   readonly smId: number;
   readonly [STATIC_GROUPS]: number;
+  readonly [STATIC_VERSION]: number;
   readonly #parts: ThreadMachineParts;
   /** The thread that has the state. If it ends, or the machine is closed, all calls fail until the node has opened this machine again. */
   #thread: Thread | undefined;
@@ -72,7 +75,11 @@ export class ThreadMachine extends StateMachine {
     super();
     this.smId = parts.shape.smId;
     this[STATIC_GROUPS] = parts.shape.groups;
+    this[STATIC_VERSION] = parts.shape.version;
     this.#parts = parts;
+    // The copy leaves out the rest of the value's buffer.
+    if (parts.shape.checksValues)
+      this[CHECK_VALUE] = (value) => this.#call('checkValue', [new Uint8Array(value)]);
     const methods = this.#optionalMethods();
     for (const name of parts.shape.methods) Reflect.set(this, name, methods[name]);
   }

@@ -2,6 +2,7 @@
 
 import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 import {
+  CHECK_VALUE,
   CLOSE_GROUP,
   CONTENTS,
   EXECUTED_BEFORE,
@@ -13,9 +14,9 @@ import {
   type SnapshotStateMachine,
   type StateMachine,
 } from '@gaios/sm-base';
-import { whileReadable } from '@gaios/sm-base/internal';
+import { versionOf, whileReadable } from '@gaios/sm-base/internal';
 import { systemClock } from '../adapters/system-ports.ts';
-import { checkpointInstanceOf, checkResults, keyGroupsOf } from '../api/machine-results.ts';
+import { checkpointInstanceOf, checkResults, keyGroupsOf, refusalOf } from '../api/machine-results.ts';
 import { isThenable } from '../util/thenable.ts';
 import { Activity, type Work } from './activity.ts';
 import { Channel, packed, Salvageable, type Port } from './channel.ts';
@@ -96,7 +97,7 @@ export class WorkerSide {
     const { incarnation, method } = request;
     const work = {
       groupIdx: incarnation.groupIdx,
-      isLimited: method === 'executeBatch' || method === 'query',
+      isLimited: method === 'executeBatch' || method === 'query' || method === 'checkValue',
     };
     this.#activity.work = work;
     return this.#work.run(work, () => this.#serve(request));
@@ -119,6 +120,8 @@ export class WorkerSide {
     switch (method) {
       case 'executeBatch':
         return executeBatch(machine, unpackBatch(given[0] as PackedBatch, groupIdx, smId));
+      case 'checkValue':
+        return refusalOf(machine, given[0] as Uint8Array);
       case 'open':
         return positioned(call(OPEN_GROUP, groupIdx));
       case 'close':
@@ -242,6 +245,8 @@ const shapeOf = (machine: StateMachine): Shape => ({
   smId: machine.smId,
   methods: OPTIONAL.filter((name) => typeof Reflect.get(machine, name) === 'function'),
   groups: keyGroupsOf(machine),
+  version: versionOf(machine),
+  checksValues: machine[CHECK_VALUE] !== undefined,
 });
 
 /** The node cannot look into a database on a thread, and its files may differ although its rows are equal. */

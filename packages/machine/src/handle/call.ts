@@ -32,6 +32,7 @@ export class Call {
   /** The encoded `Caller` for whom a node acts. */
   caller: Uint8Array | undefined;
   idempotencyKey: string | undefined;
+  minVersion: number | undefined;
   key: string | undefined;
   traceparent: string | undefined;
   /** It was made by a performer of this node. */

@@ -32,11 +32,13 @@ const whyInvalid = (options: unknown, known: readonly string[]): string | undefi
     return 'signal must be an AbortSignal';
   if (timeoutMs !== undefined && !isWithin(timeoutMs, 1, TIMEOUT_MAX_MS))
     return `timeoutMs must be a number from 1 to ${TIMEOUT_MAX_MS}`;
+  const { minVersion = 1 } = options as { readonly minVersion?: number };
+  if (!Number.isSafeInteger(minVersion) || minVersion < 1) return 'minVersion must be an integer from 1';
   return idempotencyKey === undefined ? undefined : whyNoIdempotencyKey(idempotencyKey);
 };
 
 export const whyNoCallOptions = (options: unknown): string | undefined =>
-  whyInvalid(options, ['timeoutMs', 'signal', 'idempotencyKey']);
+  whyInvalid(options, ['timeoutMs', 'signal', 'idempotencyKey', 'minVersion']);
 
 /** @throws GaiosError INVALID_ARGUMENT */
 export const checkWatchOptions = (options: WatchOptions, isOfFeed: boolean): void => {

@@ -158,7 +158,7 @@ export class Session {
   #send(slot: Slot): void {
     const { call, number } = slot;
     const { groupIdx, smId } = this.#target;
-    const { name, argument, caller, idempotencyKey, isOfPerformer, key, traceparent } = call;
+    const { name, argument, caller, idempotencyKey, minVersion, isOfPerformer, key, traceparent } = call;
     const sequence = { session: this.#id as SessionId, number, floor: this.#floor() };
     if (number - sequence.floor >= this.#window)
       throw new InvariantViolation('H4: a command is sent only within the window of its session');
@@ -176,6 +176,7 @@ export class Session {
           sequence,
           caller,
           idempotencyKey,
+          minVersion,
           isOfPerformer,
           key,
           traceparent,

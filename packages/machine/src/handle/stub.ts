@@ -367,7 +367,9 @@ export class Stub {
     if (!takesArgument) call.argument = NO_ARGUMENT;
     else if (call.encodingError !== undefined) return call.fail(call.encodingError);
     this.#apply(call, options);
-    if (call.signal?.aborted === true) call.handleEvent();
+    if (kind === 'view' && call.minVersion !== undefined)
+      call.fail(new GaiosError('INVALID_ARGUMENT', 'minVersion is only for propose'));
+    else if (call.signal?.aborted === true) call.handleEvent();
     else if (hasWaited && call.leftMs <= 0) call.timeOut();
     else if (this.#routing === undefined) this.#send(call, kind);
     else this.#routing.add(call, kind);
@@ -397,9 +399,11 @@ export class Stub {
       timeoutMs = this.#parts.timeoutMs(),
       signal,
       idempotencyKey,
-    } = (options ?? {}) as MachineCallOptions;
+      minVersion,
+    } = (options ?? {}) as MachineCallOptions & { readonly minVersion?: number };
     call.timeoutMs = timeoutMs;
     call.idempotencyKey = idempotencyKey;
+    call.minVersion = minVersion;
     call.follow(signal, this.#parts.signals);
   }
 

@@ -140,8 +140,15 @@ export type AllGroupsHandle<M extends AnyMachine> = {
  * ```
  */
 export interface StateMachineHandle<R = unknown, Q = unknown, A = unknown> {
-  /** Executes the value once, and resolves with what `execute` has returned. Calls that overlap may run in any order. */
-  propose(value: Uint8Array, options?: Omit<MachineCallOptions, 'idempotencyKey'>): Promise<R>;
+  /**
+   * Executes the value once, and resolves with what `execute` has returned. Calls that overlap may run in any order.
+   * `minVersion` is the machine's `static version` that the value needs. Until that is in force, the call fails with
+   * NOT_DEPLOYED.
+   */
+  propose(
+    value: Uint8Array,
+    options?: Omit<MachineCallOptions, 'idempotencyKey'> & { readonly minVersion?: number | undefined },
+  ): Promise<R>;
   /** Resolves with what `query` returns. The read is linearizable. */
   read(query: Q, options?: Omit<MachineCallOptions, 'idempotencyKey'>): Promise<A>;
 }

@@ -163,6 +163,11 @@ interface Exchanges {
       readonly argument: Uint8Array;
       readonly sequence: Sequence | undefined;
       readonly idempotencyKey?: string | undefined;
+      /**
+       * Only for a machine on bytes: the version that must be in force. Above 1, the command travels under a kind of its
+       * own on both wires, since Gaios 0.7.0 would ignore a field.
+       */
+      readonly minVersion?: number | undefined;
       /** A performer waits for it, so it must not wait for room in the outbox. Clients cannot set this. */
       readonly isOfPerformer?: boolean;
     },

@@ -13,7 +13,7 @@ import {
   type LogRecord,
 } from '@gaios/sm-base';
 import { RELEASES_SM_ID } from '@gaios/services/internal';
-import type { OperatedGroup } from '@gaios/engine/internal';
+import { VERSIONS_SM_ID, type OperatedGroup } from '@gaios/engine/internal';
 import type { Entry } from './data.ts';
 import { showValue } from './values.ts';
 
@@ -29,6 +29,7 @@ const BUILT_IN: Readonly<Record<number, string>> = {
   [CHECKPOINT_SM_ID]: 'checkpoint',
   [AUDIT_SM_ID]: 'audit',
   [RELEASES_SM_ID]: 'releases',
+  [VERSIONS_SM_ID]: 'versions',
 };
 
 /** The newest first. @throws GaiosError STORAGE_DAMAGED */

@@ -33,6 +33,11 @@ export interface MachinesStatus {
   readonly machines?: readonly MachineStatus[];
   /** The `Machine`s that cannot be read, because this replica is stalled or stopped. Absent if there are none. */
   readonly unreadableMachines?: readonly Pick<MachineStatus, 'smId' | 'name' | 'smName' | 'versions'>[];
+  /**
+   * The group's state machines on bytes that have a version above 1: the version in force, and the `static version` on this
+   * node. Absent if there are none.
+   */
+  readonly versions?: readonly { readonly smId: number; readonly inForce: number; readonly own: number }[];
 }
 
 export interface GroupStatus extends EngineGroupStatus, MachinesStatus {}

@@ -12,6 +12,7 @@ import {
   NO_BYTES,
   printable,
   wrapValue,
+  type AddressedValue,
   type RequestId,
   type StateMachine,
 } from '@gaios/sm-base';
@@ -20,6 +21,8 @@ import type { ProposeResult, ServedGroup, TimeLeft } from '@gaios/engine/interna
 import type { MachinesContext } from '../machines/context.ts';
 import type { CallRequest, NodeRequest, RequestOptions } from '../machines/requests.ts';
 import type { Router } from '../machines/router.ts';
+import type { DeployedGroup, Deployments } from './deployments.ts';
+import type { RecordedGroups } from './recorded-groups.ts';
 import { newSessionId, requestIdOf } from './sessions.ts';
 
 const PROPOSE: MemberDescription = { name: 'propose', kind: 'command', takesArgument: true };
@@ -35,19 +38,25 @@ const ASK_MS = 500;
 export class ByteMachine {
   readonly #context: MachinesContext;
   readonly #router: Pick<Router, 'ask'>;
-  readonly #group: ServedGroup;
+  readonly #group: ServedGroup & DeployedGroup;
   readonly #machine: StateMachine;
+  readonly #deployments: Deployments;
+  readonly #recordedGroups: RecordedGroups;
 
   constructor(
     context: MachinesContext,
     router: Pick<Router, 'ask'>,
-    group: ServedGroup,
+    group: ServedGroup & DeployedGroup,
     machine: StateMachine,
+    deployments: Deployments,
+    recordedGroups: RecordedGroups,
   ) {
     this.#context = context;
     this.#router = router;
     this.#group = group;
     this.#machine = machine;
+    this.#deployments = deployments;
+    this.#recordedGroups = recordedGroups;
   }
 
   /** May also throw, if nothing was proposed. */
@@ -66,7 +75,8 @@ export class ByteMachine {
     if (kind === 'close') return undefined;
     if (kind === 'check') return { argument: request.argument, checkedBy: 0 };
     if (kind === 'remembered') return request.requestId && this.#remembered(request.requestId, options);
-    if (kind === 'groups' && keyGroupsOf(this.#machine) > 0) return keyGroupsOf(this.#machine);
+    if (kind === 'groups' && keyGroupsOf(this.#machine) > 0)
+      return this.#recordedGroups.of(this.#machine, options);
     const lack =
       kind === 'groups' ? 'needs `static groups` to be called with a key' : 'has only propose and read';
     throw invalid(`machine ${this.#machine.smId} is a state machine on bytes, which ${lack}`);
@@ -115,12 +125,25 @@ export class ByteMachine {
     });
   }
 
-  #submit({ argument, sequence, owner }: CallRequest<'command'>, left: TimeLeft): Promise<Reply> {
+  #submit(request: CallRequest<'command'>, left: TimeLeft): Promise<Reply> {
+    const { argument, minVersion } = request;
+    const { smId } = this.#machine;
+    this.#checkGroup(true);
+    const value = requestOf(this.#group, decodeValue(argument) as Uint8Array, smId, {});
+    const admitted = this.#deployments.admit(this.#group, smId, [value.payload], { minVersion, ...left() });
+    if (admitted === undefined) return this.#start(request, value, left);
+    return admitted
+      .then(() => this.#checkGroup(true))
+      .then(
+        () => this.#start(request, value, left),
+        (error: unknown) => Promise.reject(notExecuted(error)),
+      );
+  }
+
+  #start({ sequence, owner }: CallRequest<'command'>, value: AddressedValue, left: TimeLeft): Promise<Reply> {
     const group = this.#group;
-    const refusal = group.refusal(true);
-    if (refusal !== undefined) throw refusal;
     const requestId = sequence && requestIdOf(sequence, owner);
-    const value = requestOf(group, decodeValue(argument) as Uint8Array, this.#machine.smId, {});
+    this.#recordedGroups.record(value.smId);
     const requests = [wrapValue({ requestId, ifMasterVersion: undefined, ...value })];
     const proposed = group.proposals.start({
       requests,
@@ -182,8 +205,8 @@ export class ByteMachine {
     await this.#group.read({ timeoutMs, signal });
   }
 
-  #checkGroup(): void {
-    const refusal = this.#group.refusal(false);
+  #checkGroup(forProposal = false): void {
+    const refusal = this.#group.refusal(forProposal);
     if (refusal !== undefined) throw refusal;
   }
 

@@ -114,6 +114,8 @@ export class HttpApi {
       response.setHeader('allow', allowed.join(', '));
       return exchange.fail(invalid(`use ${allowed.join(' or ')} here`), 405);
     }
+    if (target.minVersion !== undefined && member?.kind !== 'command')
+      throw invalid('minVersion is only for propose');
     if (isPost && target.argument !== undefined)
       throw invalid('a POST takes its argument in the request body, not in the URL');
     const isStream = member === undefined ? name === 'watch' : member.kind === 'feed' || isLive;
@@ -149,6 +151,7 @@ export class HttpApi {
       sequence: undefined,
       ...(member.kind === 'view' && { silences: 0 }),
       idempotencyKey,
+      minVersion: target.minVersion,
       key,
       traceparent: request.headers['traceparent'] as string | undefined,
     };

@@ -25,9 +25,19 @@ export interface HttpTarget {
   readonly timeoutMs: number;
   readonly argument: string | undefined;
   readonly after: string | undefined;
+  readonly minVersion: number | undefined;
 }
 
-const PARAMETERS = ['groupIdx', 'key', 'groups', 'timeoutMs', 'argument', 'after', 'access_token'];
+const PARAMETERS = [
+  'groupIdx',
+  'key',
+  'groups',
+  'timeoutMs',
+  'argument',
+  'after',
+  'minVersion',
+  'access_token',
+];
 
 const integer = (name: string, text: string, least: number, most: number): number => {
   if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
@@ -61,7 +71,7 @@ export const targetOf = async (
     throw invalid(
       `"${printable(unknown.slice(0, 80))}" is not a known parameter; the parameters are ${PARAMETERS.join(', ')}`,
     );
-  const { groupIdx, key, groups: count, timeoutMs, argument, after } = Object.fromEntries(query);
+  const { groupIdx, key, groups: count, timeoutMs, argument, after, minVersion } = Object.fromEntries(query);
   const hasKey = key !== undefined;
   const limitMs =
     timeoutMs === undefined ? defaultTimeoutMs : integer('timeoutMs', timeoutMs, 1, ATTEMPT_MS_MAX);
@@ -92,6 +102,8 @@ export const targetOf = async (
     timeoutMs: limitMs,
     argument,
     after,
+    minVersion:
+      minVersion === undefined ? undefined : integer('minVersion', minVersion, 1, Number.MAX_SAFE_INTEGER),
   };
 };
 

@@ -12,10 +12,12 @@ import { fieldsOf, requestRows } from './requests.ts';
 import type { Fields, NodeKind, NodeRequest, PeerHandler, PeerRequest } from './requests.ts';
 
 const KEYED_COMMAND = 'keyedCommand';
+const VERSIONED_COMMAND = 'versionedCommand';
 const BOUNDED_VIEW = 'boundedView';
 /** The kinds that exist only so that older nodes refuse them, with those that they stand for. */
 const ALIASES: ReadonlyMap<unknown, NodeKind> = new Map([
   [KEYED_COMMAND, 'command'],
+  [VERSIONED_COMMAND, 'command'],
   [BOUNDED_VIEW, 'view'],
 ]);
 
@@ -27,6 +29,8 @@ export const encodeRequest = (request: NodeRequest | PeerRequest): Uint8Array =>
 const asSent = (request: NodeRequest | PeerRequest): object => {
   if (request.kind === 'peer') return { kind: request.topic, smId: 0, ...request.body };
   if (needsBound(request)) return { ...request, kind: BOUNDED_VIEW };
+  if (request.kind === 'command' && (request.minVersion ?? 1) > 1)
+    return { ...request, kind: VERSIONED_COMMAND };
   return isKeyed(request) ? { ...request, kind: KEYED_COMMAND } : request;
 };
 

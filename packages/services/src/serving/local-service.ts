@@ -14,6 +14,7 @@ import { resultOf, type AttemptOptions, type MachineTarget } from '@gaios/machin
 import { invalid, refusedNames } from '@gaios/machine/internal';
 import { notExecuted } from '@gaios/engine/internal';
 import type { ByteMachine } from '../bytes/byte-machine.ts';
+import { ONLY_FOR_BYTES } from '../bytes/deployments.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { checkForPeer, command, view } from './calls.ts';
 import { CommandOrder } from '../machines/commands/order.ts';
@@ -70,6 +71,7 @@ export class LocalService implements NodeService {
       if (onBytes !== undefined) return onBytes.request(asked, options) as Promise<NodeAnswer<K>>;
       const handler = (handlers as Partial<Record<NodeKind, unknown>>)[request.kind] as Handler<K>;
       const machine = this.#machineAt(request);
+      if (asked.kind === 'command' && (asked.minVersion ?? 1) > 1) throw invalid(ONLY_FOR_BYTES);
       return machine.shared.userCode.asyncRuns.withoutUserContext(() => {
         if (!isFollowed(machine, asked)) return handler(machine, request, options, this.#order);
         return follow(machine, asked, options, (own) => handler(machine, request, own, this.#order));

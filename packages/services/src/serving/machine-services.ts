@@ -9,6 +9,8 @@ import { type ControlledGroup, keyGroupsOf, noMachine, type Services } from '@ga
 import type { MasterTask, Performer, PerformOptions } from '../api/machine-types.ts';
 import type { MachinesStatus } from '../api/service-types.ts';
 import { ByteMachine } from '../bytes/byte-machine.ts';
+import { Deployments, VERSION_TOPIC } from '../bytes/deployments.ts';
+import { RecordedGroups } from '../bytes/recorded-groups.ts';
 import { Catalog } from '../catalog/catalog.ts';
 import { smNameOf } from '../catalog/names.ts';
 import { Linger } from '../machines/commands/linger.ts';
@@ -96,6 +98,8 @@ export class MachineServices implements Services {
   readonly #locator: Locator;
   readonly #router: Router;
   readonly #forwarded: ForwardedRequests;
+  readonly #deployments: Deployments;
+  readonly #recordedGroups: RecordedGroups;
   /** The running machines, by group. Groups without `Machine`s have no entry, and cost nothing. */
   readonly #running = new Map<number, readonly Running[]>();
   /** The machines of each group's last start. They may have opened their files even if that start failed. */
@@ -126,6 +130,9 @@ export class MachineServices implements Services {
         : guard;
     });
     this.#forwarded = new ForwardedRequests(context, local, this.#locator);
+    this.#deployments = new Deployments(context, this.#router);
+    this.#recordedGroups = new RecordedGroups(context.groups);
+    this.answerPeers(VERSION_TOPIC, this.#deployments);
     this.#receivers = new Receivers(context, this.#router, this.#locator);
     this.userCode = new UserCode(context, { isReleased: released !== undefined });
     this.#views = new Views(context);
@@ -194,6 +201,7 @@ export class MachineServices implements Services {
 
   peerUp(nodeId: number): void {
     this.skips.peerUp(nodeId);
+    this.#deployments.peerUp();
     this.#shared.peerCode.peerUp(nodeId);
     this.targets?.reconsider();
     for (const running of this.#running.values()) for (const { machine } of running) machine.rollout.peerUp();
@@ -219,6 +227,9 @@ export class MachineServices implements Services {
     const detail = `machine ${smId} belongs to a release, and takes no raw values: call it through node.machine`;
     return new GaiosError('INVALID_ARGUMENT', detail, { facts: { smId }, outcome: 'not-executed' });
   }
+
+  readonly admit: Services['admit'] = (group, smId, values, options) =>
+    this.#deployments.admit(group, smId, values, options);
 
   handles(timeoutMs: () => number): Handles {
     const {
@@ -310,7 +321,8 @@ export class MachineServices implements Services {
 
   status(groupIdx: number): MachinesStatus {
     const running = this.#running.get(groupIdx);
-    if (running === undefined) return {};
+    const versions = this.#deployments.status(groupIdx);
+    if (running === undefined) return versions;
     const machines: MachineStatus[] = [];
     const unreadableMachines = [];
     for (const { machine, relay } of running) {
@@ -319,7 +331,7 @@ export class MachineServices implements Services {
       else machines.push({ ...status, ...relay.status() });
     }
     const unreadable = unreadableMachines.length > 0 && { unreadableMachines };
-    return { machines, ...unreadable, ...this.skips.status(groupIdx) };
+    return { machines, ...unreadable, ...versions, ...this.skips.status(groupIdx) };
   }
 
   // What becomes of the groups
@@ -373,7 +385,7 @@ export class MachineServices implements Services {
 
   added(group: ControlledGroup, stateMachine: StateMachine): void {
     const replica = replicaOf(stateMachine);
-    if (replica === undefined) return this.#noteKeyGroups(group, stateMachine);
+    if (replica === undefined) return this.#addedOnBytes(group, stateMachine);
     this.#noteGroups(replica);
     const machine = new MachineEndpoint(group, replica, this.#shared, this.#views, this.skips, this.targets);
     const effects = new EffectRunner(machine, (name) => this.#registrations.get(`${replica.smId}/${name}`));
@@ -390,6 +402,7 @@ export class MachineServices implements Services {
     const running = this.#running.get(groupIdx);
     const tasks = this.#tasks.get(groupIdx);
     this.skips.changed(groupIdx);
+    this.#deployments.changed(groupIdx);
     if (running !== undefined) for (const each of running) review(each);
     if (tasks !== undefined) for (const { runner } of tasks) runner?.review();
     this.targets?.review(groupIdx);
@@ -409,6 +422,7 @@ export class MachineServices implements Services {
 
   ended(groupIdx: number): void {
     this.#stopWork(groupIdx);
+    this.#deployments.ended(groupIdx);
     for (const { machine } of this.#running.get(groupIdx) ?? []) machine.ended();
     this.#running.delete(groupIdx);
     if (!this.#isClosed) this.skips.ended(groupIdx);
@@ -474,8 +488,9 @@ export class MachineServices implements Services {
     if (groups > 0) this.staticGroups.set(smId, groups);
   }
 
-  #noteKeyGroups({ groupIdx }: ControlledGroup, onBytes: StateMachine): void {
-    const groups = groupIdx === 0 ? keyGroupsOf(onBytes) : 0;
+  #addedOnBytes(group: ControlledGroup, onBytes: StateMachine): void {
+    this.#deployments.added(group);
+    const groups = group.groupIdx === 0 ? keyGroupsOf(onBytes) : 0;
     if (groups > 0) this.staticGroups.set(onBytes.smId, groups);
   }
 
@@ -492,7 +507,14 @@ export class MachineServices implements Services {
       mayReach && smId < RESERVED_SM_ID && !this.#isClosed ? this.#context.groups.at(groupIdx) : undefined;
     const machine = group?.machines.get(smId);
     if (group === undefined || machine === undefined || replicaOf(machine) !== undefined) return undefined;
-    return new ByteMachine(this.#context, this.#router, group, machine);
+    return new ByteMachine(
+      this.#context,
+      this.#router,
+      group,
+      machine,
+      this.#deployments,
+      this.#recordedGroups,
+    );
   }
 
   #machineAt({ groupIdx, smId }: MachineTarget): MachineEndpoint {

@@ -181,7 +181,14 @@ const executeUntil = async (
   until: { readonly machine: StateMachine; readonly condition: Probe } | undefined,
 ): Promise<Stop> => {
   const holdsAt = async (id: number): Promise<boolean> =>
-    Boolean(await until?.condition(until.machine, { groupIdx: log.groupIdx, gid: log.gid, instanceId: id }));
+    Boolean(
+      await until?.condition(until.machine, {
+        groupIdx: log.groupIdx,
+        gid: log.gid,
+        instanceId: id,
+        version: replay.versionOf(until.machine.smId),
+      }),
+    );
   if (await holdsAt(replay.startsAfter)) return { instanceId: replay.startsAfter, holds: true };
   for await (const operation of replay.run()) {
     if (operation.smId === until?.machine.smId && (await holdsAt(operation.instanceId)))
@@ -206,7 +213,9 @@ const showState = async (
   for (const machine of isMissed ? [] : shown)
     states.push({
       smId: machine.smId,
-      state: probe ? await probe(machine, at) : stateOf(machine, at.groupIdx),
+      state: probe
+        ? await probe(machine, { ...at, version: replay.versionOf(machine.smId) })
+        : stateOf(machine, at.groupIdx),
     });
   if (json) {
     const found = condition && { holds: stop.holds, ...stop.command };

@@ -2,6 +2,7 @@
 
 import { REPLICA, replicaOf } from '@gaios/machine';
 import {
+  CHECK_VALUE,
   CLOSE_GROUP,
   CONTENTS,
   contentsOf,
@@ -11,7 +12,14 @@ import {
   type ExecuteContext,
   type Slices,
 } from '@gaios/sm-base';
-import { EXAMINER, examinerOf, WHILE_READABLE, whileReadable } from '@gaios/sm-base/internal';
+import {
+  EXAMINER,
+  examinerOf,
+  STATIC_VERSION,
+  versionOf,
+  WHILE_READABLE,
+  whileReadable,
+} from '@gaios/sm-base/internal';
 import { hashOf } from '../checkers/trace.ts';
 
 export interface RecordedExecution {
@@ -43,6 +51,7 @@ export interface RecorderListener {
 
 /** Methods that are forwarded unchanged if the machine has them. */
 const forwarded = [
+  CHECK_VALUE,
   CLOSE_GROUP,
   'query',
   'executeForCheckpoint',
@@ -88,6 +97,7 @@ export class Recorder extends StateMachine {
     this.#isOpen = inner[OPEN_GROUP] === undefined;
     const replica = replicaOf(inner);
     if (replica !== undefined) Object.defineProperty(this, REPLICA, { value: () => replica });
+    Object.defineProperty(this, STATIC_VERSION, { value: versionOf(inner) });
     Object.defineProperty(this, CONTENTS, { value: (groupIdx: number) => contentsOf(inner, groupIdx) });
     Object.defineProperty(this, EXAMINER, { value: (groupIdx: number) => examinerOf(inner, groupIdx) });
     Object.defineProperty(this, WHILE_READABLE, {

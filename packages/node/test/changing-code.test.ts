@@ -1,0 +1,256 @@
+/** A state machine on bytes whose code changes: versions, a machine that is added, `static groups`, and refused values. */
+
+import { json } from 'node:stream/consumers';
+import { afterEach, describe, expect, test } from '@jest/globals';
+import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
+import { CHECK_VALUE, SnapshotStateMachine, type ExecuteContext, type QueryContext } from '../src/engine.ts';
+
+/** Its state lists each value with the version under which it was executed. */
+class Journal extends SnapshotStateMachine<string> {
+  static version = 1;
+  readonly smId: number;
+  entries: string[] = [];
+
+  constructor(smId = 1) {
+    super();
+    this.smId = smId;
+  }
+
+  execute(value: Uint8Array, { version }: ExecuteContext): string {
+    this.entries.push(`${Buffer.from(value).toString()}@${version}`);
+    return this.entries.at(-1)!;
+  }
+
+  override query(_: unknown, { version }: QueryContext) {
+    return { version, entries: [...this.entries] };
+  }
+
+  beginSnapshot() {
+    const copy = Buffer.from(JSON.stringify(this.entries));
+    async function* bytes() {
+      yield copy;
+    }
+    return { bytes: bytes(), abort() {} };
+  }
+
+  override async loadSnapshot(_: number, bytes: AsyncIterable<Uint8Array>) {
+    this.entries = (await json(bytes)) as string[];
+  }
+}
+
+const ofVersion = (version: number) =>
+  class extends Journal {
+    static override version = version;
+  };
+
+let cluster: TestCluster;
+/** The machines that each node makes at its next start. */
+let code: Map<number, () => Journal[]>;
+/** The first machine that each node has made last. */
+let made: Map<number, Journal>;
+afterEach(() => cluster.close());
+
+const start = async (machines: () => Journal[], options: TestClusterOptions = {}) => {
+  [code, made] = [new Map(), new Map()];
+  const stateMachines = (_: number, nodeId: number) => {
+    const all = (code.get(nodeId) ?? machines)();
+    made.set(nodeId, all[0]!);
+    return all;
+  };
+  cluster = await TestCluster.start({ stateMachines, clients: { expose: [1, 2] }, ...options });
+};
+
+const deploy = async (nodeIds: number[], machines: () => Journal[]) => {
+  for (const nodeId of nodeIds) {
+    code.set(nodeId, machines);
+    await cluster.restart(nodeId);
+    await cluster.advance(3_000);
+  }
+};
+
+const only = (version: number) => () => [new (ofVersion(version))()];
+const text = (value: string) => Buffer.from(value);
+const endOf = (call: Promise<unknown>) => cluster.complete(call.catch((error: unknown) => error));
+const propose = (nodeId: number, value: string, minVersion?: number, smId = 1) =>
+  cluster
+    .node(nodeId)
+    .propose(0, text(value), smId, { minVersion })
+    .then(({ result }) => result);
+const groupOf = (nodeId: number) => cluster.node(nodeId).status().groups[0]!;
+const notDeployed = (...nodeIds: number[]) => ({
+  code: 'NOT_DEPLOYED',
+  outcome: 'not-executed',
+  facts: { nodeIds },
+});
+
+describe('a version', () => {
+  test('takes effect when the last member has it, and a replay tells each operation its own', async () => {
+    await start(only(1));
+    const handle = (await cluster.connect()).stateMachine(1);
+    await deploy([1, 2], only(2));
+    expect(await endOf(handle.propose(text('a')))).toBe('a@1');
+    expect(await endOf(handle.propose(text('early'), { minVersion: 2 }))).toMatchObject(notDeployed(3));
+    for (const nodeId of [1, 3])
+      expect(await endOf(propose(nodeId, 'early', 2))).toMatchObject(notDeployed(3));
+    expect(groupOf(1).versions).toEqual([{ smId: 1, inForce: 1, own: 2 }]);
+
+    await deploy([3], only(2));
+    expect(groupOf(1).versions).toEqual([{ smId: 1, inForce: 2, own: 2 }]);
+    expect(await endOf(handle.propose(text('b'), { minVersion: 2 }))).toBe('b@2');
+    await deploy([1], only(2));
+    const read = await cluster.complete(cluster.node(1).read(0, 1));
+    expect(read.result).toEqual({ version: 2, entries: ['a@1', 'b@2'] });
+  });
+
+  test('waits for a member that is down, but once it is in force, no call does', async () => {
+    await start(only(1));
+    await deploy([1, 2], only(2));
+    await cluster.stop(3);
+    await cluster.advance(5_000);
+    expect(await endOf(propose(1, 'early', 2))).toMatchObject(notDeployed(3));
+    code.set(3, only(3));
+    await cluster.complete(cluster.boot(3));
+    await cluster.advance(3_000);
+    await cluster.stop(3);
+    await cluster.advance(5_000);
+    expect(await endOf(propose(1, 'a', 2))).toBe('a@2');
+  });
+
+  test('is there for the first call of a new cluster, and later calls do not overtake that call', async () => {
+    await start(only(2));
+    expect(groupOf(1).versions).toEqual([{ smId: 1, inForce: 1, own: 2 }]);
+    const calls = [propose(1, 'a', 2), endOf(propose(1, 'refused', 3)), propose(1, 'b')];
+    await cluster.complete(Promise.all(calls));
+    expect(made.get(1)!.entries).toEqual(['a@2', 'b@2']);
+  });
+
+  test.each(['log', 'checkpoint'])(
+    'in the %s stops a node with older code, which still votes',
+    async (place) => {
+      await start(only(1), { node: { tuning: { holdLogCount: 0, holdLogBytes: 0, cleanSettleMs: 0 } } });
+      await endOf(propose(1, 'a'));
+      await deploy([1, 2, 3], only(2));
+      await endOf(propose(1, 'b', 2));
+      if (place === 'checkpoint') await cluster.complete(cluster.node(3).checkpoint(0));
+      await deploy([3], only(1));
+      await cluster.stop(2);
+      await cluster.advance(5_000);
+      expect(await endOf(propose(1, 'c', 2))).toBe('c@2');
+
+      expect(made.get(3)!.entries).toEqual(place === 'log' ? ['a@1'] : []);
+      expect(groupOf(3)).toMatchObject({
+        state: 'stalled',
+        reason: expect.stringContaining(
+          'version 2 of state machine 1 is in force in group 0, but this code has only version 1',
+        ),
+      });
+      const local = cluster.node(3).read(0, 1, undefined, { consistency: 'local' });
+      expect(await endOf(local)).toMatchObject({ code: 'GROUP_STALLED' });
+      await deploy([3], only(2));
+      await endOf(propose(3, 'd'));
+      expect(made.get(3)!.entries).toEqual(['a@1', 'b@2', 'c@2', 'd@2']);
+    },
+  );
+
+  test('ends a batch, so that older code executes nothing behind its entry', async () => {
+    class Batching extends Journal {
+      override executeBatch(values: readonly Uint8Array[], contexts: readonly ExecuteContext[]) {
+        return values.map((value, at) => this.execute(value, contexts[at]!));
+      }
+    }
+    await start(only(2));
+    // One of these shares its instance with the entry.
+    for (
+      const calls = [];
+      groupOf(1).versions![0]!.inForce === 1 || calls.length % 50 > 0;
+      await cluster.advance(0.3)
+    )
+      calls.push(propose(1, 'a'));
+    await cluster.advance(1_000);
+    await deploy([3], () => [new Batching()]);
+    expect(made.get(3)!.entries).toEqual(made.get(1)!.entries.filter((each) => each === 'a@1'));
+  });
+
+  test('that is no integer from 1, or is named for no machine, is an invalid argument', async () => {
+    await start(only(1));
+    const handle = cluster.node(1).stateMachine(1);
+    const calls = [
+      propose(1, 'a', 1.5),
+      propose(1, 'a', 2, 0),
+      handle.propose(text('a'), { minVersion: 0 }),
+      handle.read(0, { minVersion: 2 } as object),
+    ];
+    const codes = await cluster.complete(Promise.all(calls.map((call) => call.catch(({ code }) => code))));
+    expect(codes).toEqual(calls.map(() => 'INVALID_ARGUMENT'));
+  });
+});
+
+test('a machine that is being added takes no value while a member lacks it', async () => {
+  await start(only(1));
+  const both = () => [new Journal(1), new Journal(2)];
+  await deploy([1], both);
+  expect(await endOf(propose(1, 'early', 1, 2))).toMatchObject(notDeployed(2, 3));
+  expect(await endOf(cluster.node(1).stateMachine(2).propose(text('early')))).toMatchObject(
+    notDeployed(2, 3),
+  );
+  expect(await endOf(propose(2, 'a'))).toBe('a@1');
+  await deploy([2], both);
+  await cluster.stop(3);
+  await cluster.advance(5_000);
+  expect(await endOf(propose(1, 'b', 1, 2))).toBe('b@1');
+});
+
+test.each(['log', 'checkpoint'])(
+  'a node whose `static groups` differs from the %s serves no key',
+  async (place) => {
+    const spread = (groups: number) => () => [
+      new (class extends Journal {
+        static groups = groups;
+      })(),
+    ];
+    await start(spread(1), { groupCount: 2 });
+    await endOf(cluster.node(2).stateMachine(1, { key: 'a' }).propose(text('a')));
+    if (place === 'checkpoint') await cluster.complete(cluster.node(1).checkpoint(0));
+    await deploy([1], spread(2));
+    expect(groupOf(1)).toMatchObject({
+      state: 'stalled',
+      reason: expect.stringContaining('`static groups = 1`'),
+    });
+    for (const key of 'abcd') {
+      const read = cluster.node(1).stateMachine(1, { key }).read(0);
+      expect(await endOf(read)).toMatchObject({ code: 'GROUP_COUNT_DIFFERS', facts: { registered: 1 } });
+    }
+    await deploy([1], spread(1));
+    expect(await endOf(cluster.node(1).stateMachine(1, { key: 'a' }).read(0))).toMatchObject({
+      entries: ['a@1'],
+    });
+  },
+);
+
+test.each([
+  ['at once', (answer: () => string | undefined) => answer()],
+  ['later', async (answer: () => string | undefined) => answer()],
+])('a machine that refuses a value %s keeps it out of the log', async (_, when) => {
+  class Strict extends Journal {
+    override [CHECK_VALUE](value: Uint8Array) {
+      return when(() => {
+        if (value.length === 0) throw new Error('it is empty');
+        return value.length > 1 ? 'it is too long' : undefined;
+      });
+    }
+  }
+  await start(() => [new Strict()]);
+  const refused = (reason: string) => ({
+    code: 'INVALID_ARGUMENT',
+    outcome: 'not-executed',
+    message: `state machine 1 has refused the value: ${reason}`,
+  });
+  const handle = (await cluster.connect()).stateMachine(1);
+  expect(await endOf(handle.propose(text('')))).toMatchObject(refused('it is empty'));
+  expect(await endOf(propose(1, 'long'))).toMatchObject(refused('it is too long'));
+  const batch = cluster.node(1).batchPropose(0, [text('a'), text('long')], 1);
+  expect(await endOf(batch)).toMatchObject(refused('it is too long'));
+  await endOf(handle.propose(text('b')));
+  await endOf(propose(1, 'c'));
+  expect(made.get(1)!.entries).toEqual(['b@1', 'c@1']);
+});

@@ -1,0 +1,265 @@
+/**
+ * New code for machines on bytes (docs/internals/machines.md, "Versions of machines on bytes"). Puts a version in force when
+ * every member of a group has it, and keeps a value out of the log until the group has the code that the value needs.
+ */
+
+import { replicaOf } from '@gaios/machine';
+import type { AttemptOptions } from '@gaios/machine/caller';
+import { invalid } from '@gaios/machine/internal';
+import { CHECK_VALUE, GaiosError, type StateMachine } from '@gaios/sm-base';
+import { versionOf } from '@gaios/sm-base/internal';
+import { checkValue, limited, timeLeft, versionEntry } from '@gaios/engine/internal';
+import type { ControlledGroup, Due } from '@gaios/engine/internal';
+import type { MachinesStatus } from '../api/service-types.ts';
+import type { MachinesContext } from '../machines/context.ts';
+import { nodesInWords } from '../machines/peer-code.ts';
+import type { PeerHandler } from '../machines/requests.ts';
+import { ASK_AGAIN_MS, OWN_WORK } from '../machines/rollout.ts';
+import type { Router } from '../machines/router.ts';
+
+export const VERSION_TOPIC = 'machineVersion';
+
+/** How long a member that is up may take to answer. */
+const ASKING: AttemptOptions = { timeoutMs: 500 };
+
+export type DeployedGroup = Pick<
+  ControlledGroup,
+  'groupIdx' | 'members' | 'leads' | 'machines' | 'executor' | 'proposals' | 'read' | 'refusal'
+>;
+
+/** The version that each member has. It is 0 if the member lacks the machine, and undefined if it has not answered. */
+type Survey = ReadonlyMap<number, number | undefined>;
+
+/** A group in which this node has a newer version than the one in force. While the node leads, it asks the others. */
+interface Rollout extends Due {
+  waitMs: number;
+  isAsking: boolean;
+}
+
+export class Deployments implements PeerHandler {
+  readonly #context: MachinesContext<ControlledGroup>;
+  readonly #router: Pick<Router, 'ask' | 'send'>;
+  readonly #rollouts = new Map<number, Rollout>();
+  /** The attempts under way, by `groupIdx/smId`. All who need one share it. */
+  readonly #attempts = new Map<string, Promise<Survey>>();
+
+  constructor(context: MachinesContext<ControlledGroup>, router: Pick<Router, 'ask' | 'send'>) {
+    this.#context = context;
+    this.#router = router;
+  }
+
+  /** As `Services.admit`. */
+  admit(
+    group: DeployedGroup,
+    smId: number,
+    values: readonly Uint8Array[],
+    options: AttemptOptions & { readonly minVersion?: number | undefined },
+  ): Promise<unknown> | undefined {
+    const { groupIdx, machines, executor } = group;
+    const machine = machines.get(smId);
+    const { minVersion = 1 } = options;
+    const isDeployed = minVersion === 1 && !isBeingAdded(group, smId);
+    if (isDeployed && machine?.[CHECK_VALUE] === undefined) return undefined;
+    if (machine === undefined || replicaOf(machine) !== undefined) {
+      if (minVersion === 1) return undefined;
+      throw invalid(ONLY_FOR_BYTES);
+    }
+    const check = { groupIdx, clock: this.#context.clock, ...options };
+    const waits: Promise<unknown>[] = [];
+    try {
+      if (machine[CHECK_VALUE] !== undefined)
+        for (const value of values) {
+          const checked = checkValue(machine, value, check);
+          if (checked !== undefined) waits.push(checked);
+        }
+    } catch (error) {
+      void Promise.allSettled(waits);
+      throw error;
+    }
+    if (minVersion > executor.declarationOf(smId).version || isBeingAdded(group, smId))
+      waits.push(this.#deployed(group, smId, minVersion, options));
+    return waits.length === 0 ? undefined : Promise.all(waits);
+  }
+
+  status(groupIdx: number): Pick<MachinesStatus, 'versions'> {
+    const group = this.#context.groups.at(groupIdx);
+    const versions = (group === undefined ? [] : machinesOnBytes(group))
+      .map((each) => ({
+        smId: each.smId,
+        inForce: group!.executor.declarationOf(each.smId).version,
+        own: versionOf(each),
+      }))
+      .filter(({ inForce, own }) => inForce > 1 || own > 1);
+    return versions.length === 0 ? {} : { versions };
+  }
+
+  // What peers ask
+
+  accepts(): boolean {
+    return true;
+  }
+
+  /** A member that is still learning the log has its code all the same. */
+  async answer(body: object): Promise<number> {
+    const { groupIdx, smId } = body as { readonly groupIdx: number; readonly smId: number };
+    const group = this.#context.groups.at(groupIdx);
+    if (group === undefined) throw this.#context.directory.absence(groupIdx);
+    return ownVersion(group, smId);
+  }
+
+  // What becomes of the groups
+
+  added(group: DeployedGroup): void {
+    const { groupIdx } = group;
+    if (this.#rollouts.has(groupIdx) || newerMachines(group).length === 0) return;
+    const onDue = (): void => void this.#rollOut(group, rollout);
+    const rollout: Rollout = {
+      dueMs: Infinity,
+      heapIndex: -1,
+      waitMs: ASK_AGAIN_MS.min,
+      isAsking: false,
+      onDue,
+    };
+    this.#rollouts.set(groupIdx, rollout);
+    this.changed(groupIdx);
+  }
+
+  changed(groupIdx: number): void {
+    const rollout = this.#rollouts.get(groupIdx);
+    if (rollout === undefined || rollout.isAsking || rollout.heapIndex >= 0) return;
+    const { groups, deadlines, clock } = this.#context;
+    if (groups.at(groupIdx)?.leads === true) deadlines.set(rollout, clock.monotonicMs() + rollout.waitMs);
+  }
+
+  /** The peer may have been restarted with other code. */
+  peerUp(): void {
+    for (const [groupIdx, rollout] of this.#rollouts) {
+      rollout.waitMs = ASK_AGAIN_MS.min;
+      this.#context.deadlines.remove(rollout);
+      this.changed(groupIdx);
+    }
+  }
+
+  ended(groupIdx: number): void {
+    const rollout = this.#rollouts.get(groupIdx);
+    if (rollout !== undefined) this.#context.deadlines.remove(rollout);
+    this.#rollouts.delete(groupIdx);
+  }
+
+  async #rollOut(group: DeployedGroup, rollout: Rollout): Promise<void> {
+    const { groupIdx } = group;
+    rollout.waitMs = Math.min(ASK_AGAIN_MS.max, 2 * rollout.waitMs);
+    rollout.isAsking = true;
+    if (group.leads) await Promise.all(newerMachines(group).map(({ smId }) => this.#attempt(group, smId)));
+    rollout.isAsking = false;
+    if (this.#rollouts.get(groupIdx) !== rollout) return;
+    if (newerMachines(group).length === 0) this.ended(groupIdx);
+    else this.changed(groupIdx);
+  }
+
+  /** Rejects with NOT_DEPLOYED, and as a read does. */
+  async #deployed(
+    group: DeployedGroup,
+    smId: number,
+    version: number,
+    options: AttemptOptions,
+  ): Promise<void> {
+    const { groupIdx, executor } = group;
+    const left = timeLeft(this.#context.clock, options);
+    const isInForce = (): boolean => executor.declarationOf(smId).version >= version;
+    // This replica may only lag.
+    await group.read(left());
+    if (isInForce() && !isBeingAdded(group, smId)) return;
+    const facts = { groupIdx, smId };
+    const survey = await limited(this.#context.clock, this.#attempt(group, smId), { facts, ...left() });
+    // A member that is down must not keep a new machine from serving. If it lacks the machine, it stalls alone.
+    const lacking = [...survey]
+      .filter(([, has]) => (isInForce() ? has === 0 && isBeingAdded(group, smId) : (has ?? 0) < version))
+      .map(([nodeId]) => nodeId);
+    if (lacking.length === 0 && isInForce()) return;
+    if (lacking.length === 0)
+      throw new GaiosError('UNAVAILABLE', `version ${version} of state machine ${smId} is not in force yet`, {
+        facts,
+      });
+    const what = version === 1 ? `state machine ${smId}` : `version ${version} of state machine ${smId}`;
+    const why = lacking.map((nodeId) => `${nodesInWords([nodeId])} ${lackInWords(survey.get(nodeId))}`);
+    const detail = `${what} is not deployed to all members of group ${groupIdx}: ${why.join('; ')}`;
+    throw new GaiosError('NOT_DEPLOYED', detail, { facts: { ...facts, nodeIds: lacking } });
+  }
+
+  /** Asks the members, and puts the newest version in force that they all have. Never rejects. */
+  #attempt(group: DeployedGroup, smId: number): Promise<Survey> {
+    const key = `${group.groupIdx}/${smId}`;
+    const attempt =
+      this.#attempts.get(key) ?? this.#advance(group, smId).finally(() => this.#attempts.delete(key));
+    this.#attempts.set(key, attempt);
+    return attempt;
+  }
+
+  /** A member may go back to older code after its answer. That is safe, since its executor checks each version itself. */
+  async #advance(group: DeployedGroup, smId: number): Promise<Survey> {
+    const { groupIdx, executor } = group;
+    const asked = group.members.map(
+      async ({ nodeId }) => [nodeId, await this.#ask(group, smId, nodeId)] as const,
+    );
+    const survey = new Map(await Promise.all(asked));
+    const version = Math.min(ownVersion(group, smId), ...Array.from(survey.values(), (has) => has ?? 0));
+    if (version <= executor.declarationOf(smId).version || group.refusal(true) !== undefined) return survey;
+    try {
+      const { instanceId } = await group.proposals.propose(
+        versionEntry(smId, version),
+        { waitForRoom: true, ...OWN_WORK },
+        true,
+      );
+      // The entry takes effect at the end of its instance.
+      await executor.between(() => {}, instanceId);
+      this.#context.telemetry.log('info', 'a new version of a state machine is in force', {
+        groupIdx,
+        smId,
+        version,
+      });
+    } catch {
+      // The group says itself why it does not serve.
+    }
+    return survey;
+  }
+
+  async #ask(group: DeployedGroup, smId: number, nodeId: number): Promise<number | undefined> {
+    if (nodeId === this.#context.nodeId) return ownVersion(group, smId);
+    if (!this.#context.peers.liveness.isUp(nodeId)) return undefined;
+    const { groupIdx } = group;
+    try {
+      const request = { kind: 'peer', topic: VERSION_TOPIC, groupIdx, body: { groupIdx, smId } } as const;
+      return (await this.#router.send(nodeId, request, ASKING)) as number;
+    } catch (error) {
+      if ((error as Partial<GaiosError>).facts?.['isTooOld'] !== true) return undefined;
+    }
+    // Gaios 0.7.0 has no versions, but it shows here whether it has the machine.
+    return this.#router
+      .ask(nodeId, { kind: 'remembered', requestId: undefined, groupIdx, smId }, ASKING)
+      .then(
+        () => 1,
+        ({ code }: Partial<GaiosError>) => (code === 'UNKNOWN_STATE_MACHINE' ? 0 : 1),
+      );
+  }
+}
+
+export const ONLY_FOR_BYTES = 'minVersion is only for the values of a state machine on bytes';
+
+/** Whether a machine's first value could stall other machines on a member that lacks it. */
+const isBeingAdded = ({ executor, machines, members }: DeployedGroup, smId: number): boolean =>
+  executor.lastOperationOf(smId) === undefined && members.length > 1 && machines.users().length > 1;
+
+const machinesOnBytes = ({ machines }: DeployedGroup): StateMachine[] =>
+  machines.users().filter((each) => replicaOf(each) === undefined);
+
+const newerMachines = (group: DeployedGroup): StateMachine[] =>
+  machinesOnBytes(group).filter((each) => versionOf(each) > group.executor.declarationOf(each.smId).version);
+
+const ownVersion = ({ machines }: DeployedGroup, smId: number): number => {
+  const machine = machines.get(smId);
+  return machine === undefined ? 0 : versionOf(machine);
+};
+
+const lackInWords = (version: number | undefined): string =>
+  version === undefined ? 'has not answered' : version === 0 ? 'lacks the machine' : `has version ${version}`;
