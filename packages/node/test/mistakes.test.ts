@@ -65,19 +65,25 @@ test('if one of three voters is missing, only that one is named, and not the one
   });
 });
 
-test('a node that was started with fewer groups is named in the errors of those that wait for it', async () => {
+test('a node that does not run a group is named in the errors of those that wait for it', async () => {
   const own = await Promise.all([1, 2].map(() => options({})));
   const nodes = own.flatMap((each, i) => each.nodes.map(({ address }) => ({ nodeId: i + 1, address })));
+  const machinesOf = (nodeId: number) => (groupIdx: number) => {
+    if (nodeId === 2 && groupIdx === 1) throw new Error('unknown group');
+    return [];
+  };
   const [node] = await Promise.all(
-    own.map((each, i) => Node.run({ ...each, nodeId: i + 1, nodes, groupCount: 2 - i })),
+    own.map((each, i) => Node.run({ ...each, nodeId: i + 1, nodes, stateMachines: machinesOf(i + 1) })),
   ).then((running) => {
     for (const each of running) closesLater(() => each.close());
     return running;
   });
   await node?.readBarrier(0);
-  await expect(node?.propose(1, VALUE, 0, { timeoutMs: 1_000 })).rejects.toMatchObject({
+  const created = node?.createGroup({ groupIdx: 1, members: [1, 2], kind: '' }, { timeoutMs: 2_000 });
+  await expect(created).rejects.toMatchObject({ code: 'TIMEOUT' });
+  await expect(node?.propose(1, VALUE, 0, { timeoutMs: 500 })).rejects.toMatchObject({
     code: 'NO_QUORUM',
-    message: expect.stringMatching(/from node 2: do all nodes have the same groupCount\?/),
+    message: expect.stringMatching(/nothing was heard about this group from node 2/),
     facts: { groupIdx: 1, isFounded: false, down: [], silent: [2] },
   });
   expect(node?.status().groups[1]?.reason).toMatch(/nothing was heard about this group from node 2$/);

@@ -29,7 +29,7 @@ export const checkGroupCount = (
   const isFounder = bootstrap && nodes.some((node) => node.nodeId === nodeId && node.role !== 'learner');
   if (refusesFounder && isFounder && !existsSync(join(dataDir, 'gaios.db')))
     throw usageError(`${problem}. Start every node of a new cluster with --group-count ${needed}`);
-  return `${problem}. Its calls fail unless the cluster already has groups 0-${needed - 1}; see "groupCount" in docs/operating.md`;
+  return `${problem}. Its calls fail unless the cluster already has groups 0-${needed - 1}. To create them, start with --group-count ${needed}`;
 };
 
 /** Returns a warning if strict classes run without a release. Moving them to one is the user's decision. */

@@ -110,20 +110,20 @@ class EngineRows {
    */
   zone: Row<string> = { shape: must.beString, flag: ['text', 'rack or availability zone of this node'] };
   /**
-   * How many groups the first start founds: groups 0 … groupCount-1. Default 1. With a lower number, a later start
-   * still runs every group that the disk, the peers or the directory of groups name.
+   * How many groups the cluster has at least: groups 0 … groupCount-1. Default 1. A node that starts with a higher number
+   * creates the missing groups on all nodes. With a lower number, it still runs every group that the cluster has.
    */
   groupCount: RowWithDefault<number> = {
     default: 1,
     check: must.beInteger(1, GROUP_COUNT_MAX),
-    flag: ['count', 'number of groups to create at the first start'],
+    flag: ['count', 'number of groups; raising it creates the missing ones'],
   };
   /**
    * Makes the state machines of a group. Must return a fresh array of fresh machines at each call.
    *
    * - `kind`: the kind that was passed to `createGroup`; '' for the groups of `groupCount`. Throw for an unknown kind:
    *   this node then does not run the group.
-   * - `life`: counts the groups that were created under this index, from 1; 0 for the groups of `groupCount`. A machine
+   * - `life`: counts the groups that were created under this index, from 1; 0 for the groups of the first start. A machine
    *   with files of its own should include it in their names, so that a new group does not find the files of an old
    *   one.
    */

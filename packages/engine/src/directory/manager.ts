@@ -11,6 +11,7 @@ import { boundStorage, memberOf, type StoredReplica } from '@gaios/core';
 import type { GroupInfo } from '../api/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { GroupTable } from '../group/table.ts';
+import { AddedGroups } from './added-groups.ts';
 import type { DirectoryContext, GroupHost } from './context.ts';
 import { Group0 } from './group0.ts';
 import { noneInGroup0 } from './leaving.ts';
@@ -36,6 +37,7 @@ export class DirectoryManager {
   readonly #host: GroupHost;
   readonly #reports: DirectoryReports;
   readonly #startBarrier: StartBarrier;
+  readonly #added: AddedGroups;
   readonly #retry: Alarm;
   readonly #replayTo: number;
   #isRead = false;
@@ -88,6 +90,7 @@ export class DirectoryManager {
       this.#safely(() => this.reconciler.barrierPassed(groupIdx)),
     );
     this.calls = new DirectoryCalls(context, this.reconciler);
+    this.#added = new AddedGroups(context, this.reconciler, this.calls);
     this.#reports = new DirectoryReports(context, this.reconciler, () => this.calls.checkAll());
   }
 
@@ -156,6 +159,7 @@ export class DirectoryManager {
     if (groupIdx !== 0 || upTo < this.#replayTo) return;
     this.calls.check(0);
     this.startGroups();
+    this.#added.check();
   }
 
   /** Runs the groups that the directory names so far. Call it if the replay of group 0 has to wait for an operator. */
@@ -198,6 +202,7 @@ export class DirectoryManager {
   end(code: 'CLOSED' | 'GROUP_STOPPED', cause?: unknown): void {
     this.#reports.stop();
     this.#startBarrier.stop();
+    this.#added.stop();
     this.#retry.cancel();
     this.calls.endAll(code, cause);
   }

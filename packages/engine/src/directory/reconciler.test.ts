@@ -121,22 +121,6 @@ test('an unknown group in messages of peers is looked up once, if its index is v
   expect([asked, reconciler.groupCount]).toEqual([[GROUP], GROUP + 1]);
 });
 
-test('a raised groupCount is not ignored in silence once there is a directory', () => {
-  const told: unknown[] = [];
-  const read = (groupCount: number): void =>
-    new GroupReconciler({
-      groupCount,
-      stored: new Map(),
-      table: new GroupTable(),
-      directory: { get: (groupIdx: number) => (groupIdx < 4 ? {} : undefined), entries: [{}] },
-      telemetry: { log: (level: string, _text: string, facts: unknown) => told.push([level, facts]) },
-    } as unknown as GroupReconcilerParts).directoryRead();
-  read(4);
-  expect(told).toEqual([]);
-  read(6);
-  expect(told).toEqual([['warn', { groupCount: 6, missing: [4, 5] }]]);
-});
-
 test('a group that ends during a membership change is deleted only once, so that its successor is not deleted', () => {
   let entry = { groupIdx: GROUP, gid: 500, life: 1, state: 'live', version: 50, members: members(1, 2) };
   let ended = (): void => {};

@@ -17,6 +17,7 @@ import type { EndCode } from '../group/types.ts';
 import {
   bootstrapOf,
   foundedCount,
+  initialCount,
   isSameIncarnation,
   storedIncarnation,
   type GroupBootstrap,
@@ -73,25 +74,33 @@ export class GroupReconciler {
   readonly #failed = new Map<number, { readonly life: number; readonly error: GaiosError }>();
   /** Initial groups that neither the options nor the disk name. Peers have founded them with this node as a member. */
   readonly #met = new Set<number>();
-  /** Groups of the options that peers want to found together with this node. */
+  /** Initial groups that peers want to found together with this node. */
   readonly #missed = new Set<number>();
   /**
    * The numbers of proposals and requests at which a new replica must continue, for each group that has ended on this
    * node.
    */
   readonly #numbers = new Map<number, Numbers>();
+  /** Number of initial groups, according to the disk. */
+  readonly #storedCount: number;
   #hasBegun = false;
 
   constructor(parts: GroupReconcilerParts) {
     this.#parts = parts;
     this.#onDisk = new Map(parts.stored);
+    this.#storedCount = initialCount(1, parts.stored);
   }
 
-  /** Number of initial groups, as far as this node knows. */
+  /** Number of initial groups, as far as this node knows. The options count only until group 0 is founded. */
   get groupCount(): number {
     const { groupCount, table } = this.#parts;
-    const founded = foundedCount(table.at(0)?.view.configuration) ?? 1;
-    return Math.max(groupCount, founded, ...[...this.#met].map((groupIdx) => groupIdx + 1));
+    const founded = foundedCount(table.at(0)?.view.configuration) ?? groupCount;
+    const running = table.all.filter(({ bootstrap, gid }) => bootstrap.life === 0 && gid !== 0);
+    const known = [...this.#met, ...running.map(({ groupIdx }) => groupIdx)];
+    return known.reduce(
+      (count, groupIdx) => Math.max(count, groupIdx + 1),
+      Math.max(founded, this.#storedCount),
+    );
   }
 
   /**
@@ -114,24 +123,10 @@ export class GroupReconciler {
   directoryRead(): void {
     this.#hasBegun = true;
     const { directory, groupCount, table } = this.#parts;
-    if (directory.entries.length > 0) return this.#warnOfMissing();
+    if (directory.entries.length > 0) return;
     for (let groupIdx = 1; groupIdx < groupCount; groupIdx++) {
       if (table.at(groupIdx) === undefined) this.#parts.awaitBarrier(groupIdx);
     }
-  }
-
-  /**
-   * Warns if `groupCount` names groups that do not exist. Once there is a directory, the options found no groups.
-   * Somebody who has raised `groupCount` would wait in vain.
-   */
-  #warnOfMissing(): void {
-    const { directory, groupCount, telemetry } = this.#parts;
-    const all = Array.from({ length: groupCount }, (_, groupIdx) => groupIdx);
-    const missing = all.filter((groupIdx) => directory.get(groupIdx) === undefined);
-    if (missing.length === 0) return;
-    const detail =
-      'some of the groups in `groupCount` do not exist. That option has no effect once a group has been created, destroyed or moved, or a purge has deleted a replica, so create them with `createGroup`';
-    telemetry.log('warn', detail, { groupCount, missing });
   }
 
   /**
@@ -145,11 +140,11 @@ export class GroupReconciler {
   }
 
   /**
-   * A peer waits for this node to found a group of the options. This node did not start it, because its disk had
-   * nothing of the group and there was a directory already.
+   * A peer waits for this node to found an initial group. This node did not start it, because its options name fewer
+   * groups, or because its disk had nothing of the group and there was a directory already.
    */
   missed(groupIdx: number): void {
-    if (groupIdx >= this.#parts.groupCount || this.#missed.has(groupIdx)) return;
+    if (this.#missed.has(groupIdx) || groupIdx >= Math.max(this.#parts.groupCount, this.groupCount)) return;
     this.#missed.add(groupIdx);
     this.#parts.awaitBarrier(groupIdx);
   }

@@ -12,7 +12,7 @@
  */
 
 import { votersOf } from '@gaios/core';
-import { toTarget, type DirectoryCommand, type GroupEntry } from '@gaios/config-sm';
+import { GROUP_KINDS_MAX, toTarget, type DirectoryCommand, type GroupEntry } from '@gaios/config-sm';
 import { isUnfounded } from '@gaios/config-sm/internal';
 import type { Due } from '../util/deadlines.ts';
 import type { Group } from '../group/group.ts';
@@ -152,9 +152,9 @@ export class DirectoryReports implements Due {
   }
 
   /**
-   * While there is no directory, looks for groups that were founded later than the cluster, because the nodes had
-   * different options or `groupCount` was raised. The configuration of group 0 does not count them. So the directory
-   * has to name them before somebody creates another group under the same index.
+   * While there is no directory, looks for initial groups that were founded later than the cluster, as Gaios 0.7.0 and
+   * earlier did when `groupCount` was raised. The configuration of group 0 does not count them. So the directory has
+   * to name them before somebody creates another group under the same index.
    */
   #founding(groupIdx: number): DirectoryCommand | 'nothing' | 'later' {
     const { table, directory } = this.#context;
@@ -178,7 +178,9 @@ export class DirectoryReports implements Due {
 
   #announcement(): DirectoryCommand | 'nothing' {
     const { directory, nodeId } = this.#context;
-    const kinds = this.#context.options.groupKinds;
+    const { groupKinds } = this.#context.options;
+    // Every node runs the kind '', but the directory takes only what is listed.
+    const kinds = groupKinds && [...new Set([...groupKinds, ''])].slice(0, GROUP_KINDS_MAX);
     const announced = directory.announced(nodeId);
     const isSaid = announced !== undefined && JSON.stringify(announced.kinds) === JSON.stringify(kinds);
     if (isSaid) return 'nothing';

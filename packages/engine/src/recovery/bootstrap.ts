@@ -68,12 +68,12 @@ export const foundedCount = (ofGroup0: Configuration | undefined): number | unde
 
 /**
  * The number of initial groups. The options of the first start define it. Later options may name fewer, so the disk
- * counts, too.
+ * counts, too. Founding takes the votes of all voters, so a group in which this disk has voted may be founded.
  */
 export const initialCount = (groupCount: number, stored: ReadonlyMap<number, StoredReplica>): number => {
   const founded = [...stored].filter(([, replica]) => {
     const { life, gid } = storedIncarnation(replica);
-    return life === 0 && gid !== 0;
+    return life === 0 && (gid !== 0 || replica.tail.length > 0);
   });
   return founded.reduce((count, [groupIdx]) => Math.max(count, groupIdx + 1), groupCount);
 };

@@ -32,8 +32,7 @@ export const whyNoLeader = (facts: LeaderlessFacts, { isInitial, foundsNothing }
   const up = down.length === 0 ? 'all voters are up' : `not up: ${down.join(', ')}`;
   const who =
     unbound.length === 0 ? up : `${up}; not voting, because the disk has changed: ${unbound.join(', ')}`;
-  const hint = isInitial ? ': do all nodes have the same groupCount?' : '';
-  const but = silent.length === 0 ? '' : `, but ${silentLine(silent)}${hint}`;
+  const but = silent.length === 0 ? '' : `, but ${silentLine(silent)}`;
   const waits = isInitial
     ? `the group is not founded yet; founding it needs all the voters named in the options (${who}${but})`
     : `the group is not founded yet, or this node has not learned it (${who}${but}); see \`gaios status\``;

@@ -87,3 +87,88 @@ test('a node that knows only group 0 cannot replace a group that was added by a 
   expect(await codeOf(create(NEWCOMER, 1))).toBe('GROUP_EXISTS');
   expect(await logOf(1)).toEqual(['kept']);
 });
+
+const isReady = (node): boolean => node.readiness().ready;
+const runAll = (count: number) => (): boolean =>
+  cluster.nodes.every((node) => node.status().groups.length === count && isReady(node));
+
+const raise = async (nodeId: number, groupCount: number): Promise<void> => {
+  await cluster.complete(cluster.stop(nodeId));
+  await cluster.complete(cluster.boot(nodeId, { groupCount }));
+};
+
+test.each<[string, () => Promise<unknown>]>([
+  ['nothing', async () => {}],
+  [
+    'a lost disk',
+    async () => {
+      cluster.crash(2);
+      cluster.loseDisk(2);
+      await cluster.complete(cluster.boot(2, { bootstrap: false }));
+    },
+  ],
+  ['the founding of the directory', () => cluster.complete(create(1, 2))],
+  ['a node that has joined', join],
+])(
+  'a raised groupCount creates the groups, and every node of the rolling restart gets ready: after %s',
+  async (_, event) => {
+    cluster = await TestCluster.start({
+      stateMachines: () => [new Counter()],
+      node: { groupKinds: ['bank'] },
+    });
+    await event();
+    for (const nodeId of [1, 2, 3]) {
+      await cluster.until('all to be ready', () => cluster.nodes.every(isReady));
+      await raise(nodeId, 4);
+      await cluster.until('all to run four groups', runAll(4));
+      await propose(3, `after ${nodeId}`);
+    }
+    expect(await logOf(3)).toEqual(['after 1', 'after 2', 'after 3']);
+  },
+);
+
+test('a raised groupCount needs only a majority, and may come with an empty disk', async () => {
+  await start(1);
+  cluster.crash(1);
+  cluster.loseDisk(1);
+  await cluster.complete(cluster.boot(1, { groupCount: 2 }));
+  await cluster.until('all to run two groups', runAll(2));
+  cluster.crash(3);
+  await raise(1, 100);
+  await cluster.until('both to run all groups', runAll(100));
+  await propose(99, 'kept');
+  expect(await logOf(99)).toEqual(['kept']);
+});
+
+test('a node that has missed the creation and the end of a group does not create it again', async () => {
+  await start(1);
+  cluster.crash(3);
+  await raise(1, 2);
+  await cluster.until('both to run two groups', runAll(2));
+  await cluster.complete(cluster.node(1).destroyGroup(1));
+  await cluster.complete(cluster.boot(3, { groupCount: 2 }));
+  await cluster.advance(10_000);
+  expect(cluster.node(3).showGroups()[1]).toMatchObject({ state: 'destroyed', life: 1 });
+});
+
+test('groups that cannot be created are named once', async () => {
+  const warnings: unknown[] = [];
+  const logger = { log: (level, message) => void (level === 'warn' && warnings.push(message)) };
+  cluster = await TestCluster.start({ voters: 1, node: { logger, tuning: { groupsMax: 2 } } });
+  await cluster.complete(cluster.node(1).createGroup({ groupIdx: 7, members: [1], kind: '' }));
+  await raise(1, 2);
+  await cluster.advance(10_000);
+  expect(warnings).toEqual([expect.stringContaining('cannot be created')]);
+});
+
+test.each([1, 2, 3])(
+  'if node %i alone has a higher groupCount at the first start, that number holds',
+  async (higher) => {
+    cluster = new TestCluster({ stateMachines: () => [new Counter()] });
+    const boot = (nodeId: number) => cluster.boot(nodeId, { groupCount: nodeId === higher ? 2 : 1 });
+    await cluster.complete(Promise.all([1, 2, 3].map(boot)));
+    await cluster.until('all to run two groups', runAll(2));
+    await propose(1, 'kept');
+    expect(await logOf(1)).toEqual(['kept']);
+  },
+);

@@ -264,9 +264,8 @@ export class Backend {
   #isOfThisNode({ code, facts }: GaiosError): boolean {
     if (code !== 'UNKNOWN_GROUP') return OF_THIS_NODE.has(code) || code.startsWith('STORAGE_');
     if (facts['state'] !== undefined) return facts['state'] !== 'destroyed';
-    // An initial group that the disk lacks starts only when the node is sure that there is no directory.
-    const { directory, options } = this.#runtime;
-    if (directory.machine.entries.length === 0 && Number(facts['groupIdx']) < options.groupCount) return true;
+    // A group of the options that the disk lacks is about to be started or created.
+    if (Number(facts['groupIdx']) < this.#runtime.options.groupCount) return true;
     // A node that is cut off may not have heard of the group.
     return this.#withoutLeader(0) !== undefined;
   }

@@ -38,7 +38,7 @@ export const groupsOf = async (
   // The first number stays for ever, so a mistaken one must not get in.
   for (let groupIdx = 0; groupIdx < groups; groupIdx++) {
     if (shared.directory.exists(groupIdx)) continue;
-    const detail = `the keys of ${replica.name} cannot be spread over ${groups} groups: there is no group ${groupIdx}. The option groupCount sets how many groups a new cluster has`;
+    const detail = `the keys of ${replica.name} cannot be spread over ${groups} groups: there is no group ${groupIdx}. To create it, raise the option groupCount to ${groups}`;
     throw new GaiosError('UNKNOWN_GROUP', detail, { facts: { groupIdx, groups } });
   }
   const { reply } = await register();

@@ -1,0 +1,96 @@
+/**
+ * Creates the groups that `groupCount` names and the cluster lacks, because the option was raised after the first start.
+ * They are created as by `createGroup`, so they need only a majority, and do not depend on the history of any disk.
+ */
+
+import { toTarget } from '@gaios/config-sm';
+import { GaiosError } from '@gaios/sm-base';
+import { foundedCount } from '../recovery/bootstrap.ts';
+import type { Due } from '../util/deadlines.ts';
+import type { DirectoryCalls } from './calls.ts';
+import type { DirectoryContext } from './context.ts';
+import type { GroupReconciler } from './reconciler.ts';
+
+/** How many groups are created at the same time. Group 0 has other work, too. */
+const AT_ONCE = 64;
+const RETRY_MS = 1_000;
+/** Refusals that only an operator can end. */
+const LASTING: ReadonlySet<string> = new Set(['GROUP_LIMIT', 'UNKNOWN_KIND']);
+
+export class AddedGroups implements Due {
+  dueMs = Infinity;
+  heapIndex = -1;
+  readonly #context: DirectoryContext;
+  readonly #reconciler: Pick<GroupReconciler, 'groupCount'>;
+  readonly #calls: Pick<DirectoryCalls, 'create' | 'found'>;
+  #state: 'waiting' | 'working' | 'done' = 'waiting';
+  #hasWarned = false;
+
+  constructor(
+    context: DirectoryContext,
+    reconciler: Pick<GroupReconciler, 'groupCount'>,
+    calls: Pick<DirectoryCalls, 'create' | 'found'>,
+  ) {
+    this.#context = context;
+    this.#reconciler = reconciler;
+    this.#calls = calls;
+  }
+
+  /** Begins once the log of group 0 says which groups the cluster has. */
+  check(): void {
+    if (this.#state !== 'waiting' || !this.#context.directory.hasStarted) return;
+    if (foundedCount(this.#context.table.at(0)?.view.configuration) === undefined) return;
+    this.#state = 'working';
+    this.#continueIn(0);
+  }
+
+  stop(): void {
+    this.#state = 'done';
+    this.#context.deadlines.remove(this);
+  }
+
+  onDue(): void {
+    this.#createSome().then(
+      () => this.#continueIn(0),
+      (error: unknown) => {
+        this.#warn(error);
+        this.#continueIn(RETRY_MS);
+      },
+    );
+  }
+
+  /** A group that was destroyed keeps its entry, and so it is not created again. */
+  get #missing(): number[] {
+    const { directory, options } = this.#context;
+    const first = directory.get(0) === undefined ? this.#reconciler.groupCount : 1;
+    const named = Array.from({ length: options.groupCount - first }, (_, at) => first + at);
+    return named.filter((groupIdx) => directory.get(groupIdx) === undefined);
+  }
+
+  #continueIn(delayMs: number): void {
+    const { deadlines, clock } = this.#context;
+    if (this.#state === 'done' || this.#missing.length === 0) this.stop();
+    else deadlines.set(this, clock.monotonicMs() + delayMs);
+  }
+
+  async #createSome(): Promise<void> {
+    const { group0, table, options } = this.#context;
+    const allowance = { timeoutMs: options.tuning.timeoutMs };
+    // What this node has executed may be too old to tell what is missing.
+    await group0.barrier(allowance, true);
+    if (this.#missing.length === 0) return;
+    await this.#calls.found(allowance);
+    const members = toTarget(table.at(0)?.members ?? []);
+    const create = (groupIdx: number): Promise<unknown> =>
+      this.#calls.create({ groupIdx, members, kind: '' }, allowance);
+    await Promise.all(this.#missing.slice(0, AT_ONCE).map(create));
+  }
+
+  #warn(error: unknown): void {
+    if (this.#hasWarned || !(error instanceof GaiosError) || !LASTING.has(error.code)) return;
+    this.#hasWarned = true;
+    const { telemetry, options } = this.#context;
+    const detail = 'some of the groups in `groupCount` do not exist, and cannot be created';
+    telemetry.log('warn', detail, { groupCount: options.groupCount, error });
+  }
+}
