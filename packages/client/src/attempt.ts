@@ -3,6 +3,7 @@
 import { SILENCE, waitMsOf, type AttemptOptions, type MachineRequest } from '@gaios/machine/caller';
 import { isPoll } from '@gaios/proto/client';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
+import type { KnownCluster } from './known-cluster.ts';
 
 export class Attempt {
   isOver = false;
@@ -18,11 +19,19 @@ export class Attempt {
   readonly promise: Promise<unknown>;
   readonly #signal: AbortSignal | undefined;
   readonly #open: Set<Attempt>;
+  readonly #cluster: KnownCluster;
   #resolve!: (answer: unknown) => void;
   #reject!: (error: GaiosError) => void;
 
   /** It is in `open` until it is over. */
-  constructor(request: MachineRequest, options: AttemptOptions, nowMs: number, open: Set<Attempt>) {
+  constructor(
+    request: MachineRequest,
+    options: AttemptOptions,
+    nowMs: number,
+    open: Set<Attempt>,
+    cluster: KnownCluster,
+  ) {
+    this.#cluster = cluster;
     this.request = request;
     this.timeoutMs = options.timeoutMs;
     this.endMs = nowMs + options.timeoutMs;
@@ -43,7 +52,7 @@ export class Attempt {
 
   /** With an error of the node, which knows the outcome. */
   fail(error: GaiosError): void {
-    if (this.#end()) this.#reject(error);
+    if (this.#end()) this.#reject(this.#cluster.explain(error));
   }
 
   /** Ends it without a word from the node. */

@@ -107,7 +107,7 @@ export class RemoteService implements MachineService, ConnectionListener {
     options: AttemptOptions,
   ): Promise<MachineAnswer<K>> {
     const nowMs = this.#clock.monotonicMs();
-    const attempt = new Attempt(request as MachineRequest, options, nowMs, this.#attempts);
+    const attempt = new Attempt(request as MachineRequest, options, nowMs, this.#attempts, this.#cluster);
     if (this.#closed !== undefined) attempt.giveUp('CLOSED', this.#closed.message);
     if (!attempt.isOver) {
       this.#wakeBy(Math.min(attempt.dueMs, nowMs + this.#probeEveryMs), nowMs);
