@@ -1,17 +1,25 @@
 #!/usr/bin/env node
 /** Entry point of the `gaios` command. */
 
+import { unquotedVariables } from '@gaios/sm-base/internal';
 import { loadCommands } from './commands.ts';
+import { exitCodes } from './failure.ts';
 import { processIo } from './io.ts';
 import { enableTypeScript } from './module/typescript.ts';
 import { run } from './program.ts';
+
+// First, because process 1 of a container does not get a signal for which it has no handler.
+const io = processIo();
+// In the process itself, since the AWS SDK reads its variables there.
+Object.assign(process.env, unquotedVariables(process.env));
 
 const argv = process.argv.slice(2);
 // The hooks for the user's modules would slow down the loading of Gaios itself.
 await loadCommands(argv);
 await enableTypeScript(argv);
-const io = processIo();
-process.exitCode = await run(argv, io);
+// A server that is told to stop has not failed.
+const stoppedCode = argv[0] === 'serve' ? exitCodes.ok : exitCodes.interrupted;
+process.exitCode = io.signal.aborted ? stoppedCode : await run(argv, io);
 
 /** How long the process may take to end by itself. */
 const LINGER_MS = 1_000;

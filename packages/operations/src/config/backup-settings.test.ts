@@ -54,3 +54,9 @@ test.each([
 ])('the address of bucket %s with %j', (bucket, options, url) => {
   expect(bucketUrl(bucket, { accessKeyId: '', secretAccessKey: '', ...options })).toBe(url);
 });
+
+test('the variables of AWS may be in quotes, like those of Gaios, and empty quotes set nothing', () => {
+  const plain = { ...AWS, GAIOS_BACKUPS_TO: 's3://bucket', GAIOS_ZONE: '' };
+  const quoted = Object.fromEntries(Object.entries(plain).map(([name, value]) => [name, `"${value}"`]));
+  expect(read([], quoted)).toEqual(read([], plain));
+});

@@ -53,7 +53,5 @@ export const variableEntries = (
     if (!name.startsWith('GAIOS_') || value.trim() === '' || isForOthers(name, value)) return [];
     const row = settingRows.find(({ variable }) => variable === name);
     if (row === undefined) complain(name, whyUnknown(name, 'variable'));
-    // `docker run --env-file` keeps the quotes that a shell would remove.
-    const written = value.trim().replace(/^(["'])(.*)\1$/, '$2');
-    return row === undefined ? [] : [{ row, written, where: name, base: '.' }];
+    return row === undefined ? [] : [{ row, written: value.trim(), where: name, base: '.' }];
   });

@@ -3,6 +3,7 @@
 import { createRequire } from 'node:module';
 import { hostname as ownHostname } from 'node:os';
 import { GaiosError, parseAddress, printable, type LogLevel } from '@gaios/sm-base';
+import { unquotedVariables } from '@gaios/sm-base/internal';
 import { isLoopbackHost } from '@gaios/transport-ws';
 import { OwnCertificate, systemClock, type Violation } from '@gaios/engine/internal';
 import { type ClientsOptions, tlsOf } from '@gaios/services/internal';
@@ -59,6 +60,7 @@ export const readOptions = (sources: OptionSources = {}): NodeOptions => {
 
 class Reading {
   readonly #sources: OptionSources;
+  readonly #env: NonNullable<OptionSources['env']>;
   readonly #violations: Violation[] = [];
   /** By key: the entry that counts, and its value. */
   readonly #settings = new Map<string, Entry & { readonly value: unknown }>();
@@ -67,8 +69,10 @@ class Reading {
   };
 
   constructor(sources: OptionSources) {
+    const { args = [], env: written = process.env, defaults = {} } = sources;
+    const env = { ...written, ...unquotedVariables(written) };
     this.#sources = sources;
-    const { args = [], env = process.env, defaults = {} } = sources;
+    this.#env = env;
     const direct = [...variableEntries(env, this.#complain), ...flagEntries(args, this.#complain)];
     const file =
       (direct.findLast(({ row }) => row === CONFIG)?.written as string | undefined) ?? sources.file;
@@ -99,7 +103,7 @@ class Reading {
     if (isS3(backups?.to ?? ''))
       rest['backups'] = {
         ...backups,
-        s3: withVariables(s3 as Partial<S3Settings>, this.#sources.env ?? process.env),
+        s3: withVariables(s3 as Partial<S3Settings>, this.#env),
       };
     const nodeId = this.#nodeId();
     const { writeLog = (line: string): void => void process.stdout.write(line) } = this.#sources;
