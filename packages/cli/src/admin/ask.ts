@@ -1,5 +1,6 @@
 /** Asks several nodes: all of them, or one after the other until one answers. */
 
+import type { GroupStatus } from 'gaios';
 import { CliError, TooOldError } from '../failure.ts';
 import type { AdminClient } from './client.ts';
 
@@ -38,6 +39,28 @@ export const answersOf = <T>(heard: readonly Heard<T>[]): T[] =>
 
 export const errorsOf = (heard: readonly Heard<unknown>[]): CliError[] =>
   heard.flatMap((each) => ('error' in each ? each.error : []));
+
+/** Whether the node could make a change in the group, according to its last status. */
+export const serves = ({ knownStatus }: AdminClient, group: number): boolean =>
+  knownStatus?.state === 'running' &&
+  knownStatus.groups.some((each) => each.groupIdx === group && isServing(each));
+
+const isServing = ({ state, leader, quorumWaitsFor }: GroupStatus): boolean =>
+  state === 'running' && leader !== 0 && quorumWaitsFor === undefined;
+
+/**
+ * Puts first the nodes that can serve the group, and last those that have not answered. Without `group`, it goes by
+ * group 0, and then by all others. Equal nodes keep their order.
+ */
+export const ableFirst = (clients: readonly AdminClient[], group?: number): AdminClient[] => {
+  const rankOf = (client: AdminClient): number => {
+    const groups = client.knownStatus?.groups;
+    if (groups === undefined) return 4;
+    if (!serves(client, group ?? 0)) return groups.some(({ groupIdx }) => groupIdx === (group ?? 0)) ? 2 : 3;
+    return group !== undefined || groups.every(isServing) ? 0 : 1;
+  };
+  return clients.toSorted((a, b) => rankOf(a) - rankOf(b));
+};
 
 /** Errors of a node that did nothing because it cannot serve the request; another node may. */
 const ASK_ANOTHER = new Set(['NOT_A_MEMBER', 'CLOSED']);

@@ -67,6 +67,8 @@ const NOT_ALLOWED = [401, 403];
 
 export class AdminClient {
   readonly address: string;
+  /** The last answer to `status`. It tells which node to ask first. */
+  knownStatus: NodeStatus | undefined;
   readonly #credentials: Credentials;
 
   constructor(address: string, credentials: Credentials) {
@@ -97,7 +99,8 @@ export class AdminClient {
   /** Rejects like `get`. Checks the answer, since the port of some other service may answer `/status`, too. */
   async status(options?: GetOptions): Promise<NodeStatus> {
     const answer: Partial<NodeStatus> | null = await this.get('/status', options);
-    if (Array.isArray(answer?.groups) && Array.isArray(answer.notices)) return answer as NodeStatus;
+    if (Array.isArray(answer?.groups) && Array.isArray(answer.notices))
+      return (this.knownStatus = answer as NodeStatus);
     throw new CliError(`${this.address} is not the admin port of a Gaios node (option \`adminAddress\`)`);
   }
 

@@ -20,6 +20,8 @@ export interface Cluster {
   readonly groupIdxs: readonly number[];
   /** The groups that were created, but are not founded yet. They have no data, so no command waits for them. */
   readonly unfounded: readonly number[];
+  /** The groups in which a joint change is under way. */
+  readonly joint: readonly number[];
   /** The members of each group, according to the directory. */
   readonly members: ReadonlyMap<number, readonly number[]>;
 }
@@ -32,10 +34,11 @@ export const askCluster = async (clients: readonly AdminClient[]): Promise<Clust
       client.get('/placement', { also: [404] }),
     ]);
     // An earlier Gaios lacks some of these fields, or all.
-    const { live = [], listed = [], unfounded = [] } = placement as Partial<typeof placement>;
+    const { live = [], listed = [], unfounded = [], groups = [] } = placement as Partial<typeof placement>;
     const groupIdxs = [...live, ...status.groups.map(({ groupIdx }) => groupIdx)];
     const members = listed.map((nodeIds, at) => [live[at]!, nodeIds] as const);
-    return { client, status, groupIdxs, unfounded, members };
+    const joint = groups.flatMap(({ groupIdx, isJoint }) => (isJoint ? groupIdx : []));
+    return { client, status, groupIdxs, unfounded, joint, members };
   });
   const answers = answersOf(heard);
   return {
@@ -43,6 +46,7 @@ export const askCluster = async (clients: readonly AdminClient[]): Promise<Clust
     failures: errorsOf(heard),
     groupIdxs: distinct(answers.flatMap(({ groupIdxs }) => groupIdxs)),
     unfounded: unfoundedGroups(answers),
+    joint: distinct(answers.flatMap(({ joint }) => joint)),
     members: new Map(answers.flatMap(({ members }) => members)),
   };
 };

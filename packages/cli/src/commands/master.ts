@@ -4,7 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import type { AnswerOf } from '@gaios/operations/internal';
 import { grouped } from '@gaios/operations/client/internal';
-import { askAll, askFirst } from '../admin/ask.ts';
+import { listGroups } from '../admin/all-groups.ts';
+import { askAll } from '../admin/ask.ts';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { clientsOf, finishAdmin, withAdmin, type AdminFlags, type TimedFlags } from '../admin/options.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
@@ -31,14 +32,12 @@ const withTimeout = (command: Command, what: string): Command =>
   command.addOption(timeoutOption(what, TRANSFER_MS));
 
 const mastersOf = (clients: readonly AdminClient[], group?: number): Promise<AnswerOf<'/master'>> =>
-  askFirst(clients, (client) =>
-    client.get('/master', { query: group === undefined ? '' : `group=${group}` }),
-  );
+  listGroups(clients, group, (client, query) => client.get('/master', { query }));
 
 const registerList = (parent: Command, io: CliIo): void => {
   const command = parent
     .command('list')
-    .description('list the masters, as seen by the first node that answers')
+    .description('list the masters of the groups that the named nodes run')
     .option('--group <number>', 'this group only (default: all groups)', groupIdx)
     .action(async (flags: AdminFlags & { readonly group?: number }) => {
       const answer = await mastersOf(await clientsOf(flags, io), flags.group);

@@ -5,7 +5,7 @@ import { printable } from '@gaios/sm-base';
 import type { PurgeResult } from 'gaios';
 import { PURGE_DEFAULTS, quantity } from '@gaios/operations/client/internal';
 import { nodesText } from '@gaios/operations/client/internal';
-import { askFirst } from '../admin/ask.ts';
+import { ableFirst, askFirst } from '../admin/ask.ts';
 import { clientsOf, finishAdmin } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { longCall, longTimeoutOption, type LongFlags } from '../admin/long-call.ts';
@@ -33,7 +33,7 @@ export const registerPurge: Register = (parent, io) => {
     .action(async (flags: Flags) => {
       const { olderThan: olderThanMs = 0 } = flags;
       const options = longCall(flags, io, PURGE_DEFAULTS.timeoutMs);
-      const result = await askFirst(await clientsOf(flags, io), (client) =>
+      const result = await askFirst(ableFirst(await clientsOf(flags, io)), (client) =>
         client.post('/purge', { olderThanMs, shrink: flags.shrink, timeoutMs: options.timeoutMs }, options),
       );
       io.out(flags.json ? jsonLine(result) : resultText(result));

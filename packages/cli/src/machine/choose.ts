@@ -2,6 +2,7 @@
 
 import { printable } from '@gaios/sm-base';
 import { runs } from '@gaios/operations/client/internal';
+import { serves } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
 import { askCluster, type Cluster } from '../admin/cluster.ts';
 import { clientsOf, type AdminFlags } from '../admin/options.ts';
@@ -88,9 +89,10 @@ export const checkAllKnown = (chosen: Chosen): void => {
     );
 };
 
-/** The nodes that serve the machine in this group. Those with the newest class come first, and then those with newer rules. */
-export const clientsFor = ({ nodes }: Cluster, smId: number, groupIdx: number): AdminClient[] =>
-  nodes
+/** The nodes that serve the machine in this group. Those with the newest class come first, then those with newer rules, and then those with a leader. */
+export const clientsFor = ({ nodes }: Cluster, smId: number, groupIdx: number): AdminClient[] => {
+  const isAble = (client: AdminClient): number => Number(serves(client, groupIdx));
+  return nodes
     .flatMap(({ client, status }) => {
       const group = status.groups.find((each) => each.groupIdx === groupIdx);
       const machine = group?.machines?.find((each) => each.smId === smId);
@@ -102,8 +104,9 @@ export const clientsFor = ({ nodes }: Cluster, smId: number, groupIdx: number): 
             rules: machine.rulesUpgrade?.to ?? 0,
           };
     })
-    .toSorted((a, b) => b.newest - a.newest || b.rules - a.rules)
+    .toSorted((a, b) => b.newest - a.newest || b.rules - a.rules || isAble(b.client) - isAble(a.client))
     .map(({ client }) => client);
+};
 
 /** What the tables lack, for people. */
 export const gapsText = ({ cluster, unknownGroups }: Chosen): string =>

@@ -1,7 +1,7 @@
 /** `gaios checkpoint create`: makes a checkpoint of a group at the same instance on all replicas. */
 
 import { distinct } from '@gaios/operations/client/internal';
-import { answersOf, askAll, askFirst } from '../../admin/ask.ts';
+import { ableFirst, answersOf, askAll, askFirst } from '../../admin/ask.ts';
 import type { AdminClient } from '../../admin/client.ts';
 import { clientsOf, finishAdmin } from '../../admin/options.ts';
 import type { CheckpointAnswer } from '../../admin/wire.ts';
@@ -37,7 +37,7 @@ export const registerCheckpointCreate: Register = (parent, io) => {
       const failed = new Map<number, CliError>();
       for (const group of chosen) {
         try {
-          made.push(await askFirst(clients, (client) => create(client, group)));
+          made.push(await askFirst(ableFirst(clients, group), (client) => create(client, group)));
         } catch (error) {
           // An error without a code does not concern just one group, so it ends the command.
           if (!(error instanceof CliError) || error.code === undefined) throw error;

@@ -1,6 +1,6 @@
 /** `gaios group destroy`: gives up a group, such as one that cannot be founded (docs/membership.md). */
 
-import { askFirst } from '../../admin/ask.ts';
+import { ableFirst, askFirst } from '../../admin/ask.ts';
 import { clientsOf, finishAdmin, type TimedFlags } from '../../admin/options.ts';
 import { jsonLine, type Register } from '../../command.ts';
 import { groupIdx, timeoutOption } from '../../parse.ts';
@@ -23,7 +23,7 @@ export const registerGroup: Register = (parent, io) => {
     .addOption(timeoutOption('time limit', DESTROY_MS))
     .action(async (group: number, flags: Flags) => {
       const fields = { group, deleteData: flags.deleteData, timeoutMs: flags.timeout };
-      const answer = await askFirst(await clientsOf(flags, io), (client) =>
+      const answer = await askFirst(ableFirst(await clientsOf(flags, io)), (client) =>
         client.post('/group/destroy', fields, { signal: io.signal, timeoutMs: flags.timeout }),
       );
       io.out(flags.json ? jsonLine(answer) : `Destroyed group ${group}. Its index can be used again.\n`);

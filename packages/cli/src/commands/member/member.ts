@@ -1,7 +1,7 @@
 /** `gaios member …`: lists, plans and changes the members of groups. `gaios group destroy` ends a group. */
 
 import type { Command } from 'commander';
-import { askFirst } from '../../admin/ask.ts';
+import { listGroups } from '../../admin/all-groups.ts';
 import type { AdminClient } from '../../admin/client.ts';
 import { clientsOf, withAdmin, type AdminFlags } from '../../admin/options.ts';
 import type { ChangeAnswer, WireProgress } from '../../admin/wire.ts';
@@ -10,6 +10,7 @@ import { reported, usageError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
 import { addOperation, operationRows, type OperationRow, type TypedOperation } from './operations.ts';
 import { Progress } from '../../member/progress.ts';
+import { askMembers } from '../../member/spread.ts';
 import { changeText, membershipText, planText } from '../../member/text.ts';
 import { progressWords } from '../../member/words.ts';
 import { groupIdx, instanceId } from '../../parse.ts';
@@ -49,8 +50,7 @@ const registerList = (parent: Command, io: CliIo): void => {
     .command('list')
     .description('list the members with their roles, addresses and disks')
     .action(async (flags: Flags) => {
-      const query = flags.group === undefined ? '' : `group=${flags.group}`;
-      const answer = await askFirst(await clientsOf(flags, io), (client) =>
+      const answer = await listGroups(await clientsOf(flags, io), flags.group, (client, query) =>
         client.get('/membership', { query }),
       );
       io.out(flags.json ? jsonLine(answer) : membershipText(answer));
@@ -61,10 +61,12 @@ const registerList = (parent: Command, io: CliIo): void => {
 const registerPlan = (parent: Command, row: OperationRow, io: CliIo): void => {
   const command = addOperation(parent, row).action(async (): Promise<void> => {
     const [operation, flags] = [operationOf(row, command), command.opts<Flags>()];
-    const fields = { operation, group: flags.group };
     const options = { signal: io.signal, timeoutMs: PLAN_MS };
-    const answer = await askFirst(await chosen(operation, flags, io), (client) =>
-      client.post('/membership/plan', fields, options),
+    const answer = await askMembers(
+      await chosen(operation, flags, io),
+      operation,
+      flags.group,
+      (client, group) => client.post('/membership/plan', { operation, group }, options),
     );
     io.out(flags.json ? jsonLine(answer) : planText(answer));
     const refused = answer.groups.filter((each) => 'error' in each || each.plan.refusals.length > 0);
@@ -105,17 +107,17 @@ const registerChange = (parent: Command, row: OperationRow, io: CliIo): void => 
 };
 
 const change = async (operation: TypedOperation, flags: ChangeFlags, io: CliIo): Promise<ChangeAnswer> => {
-  const { group, fromVersion: version, force } = flags;
+  const { fromVersion: version, force } = flags;
   const options = longCall(flags, io, CHANGE_MS);
-  const fields = { operation, group, version, force, timeoutMs: options.timeoutMs };
+  const fields = { operation, version, force, timeoutMs: options.timeoutMs };
   const progress = new Progress(io);
   const onProgress = (event: unknown): void => {
     const { groupIdx: at } = event as WireProgress;
     if (!flags.json) progress.say(at, progressWords(event as WireProgress));
   };
   try {
-    return await askFirst(await chosen(operation, flags, io), (client) =>
-      client.post('/membership/change', fields, { ...options, onProgress }),
+    return await askMembers(await chosen(operation, flags, io), operation, flags.group, (client, group) =>
+      client.post('/membership/change', { ...fields, group }, { ...options, onProgress }),
     );
   } finally {
     progress.flush();
