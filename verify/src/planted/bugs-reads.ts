@@ -127,6 +127,18 @@ export const readBugs = {
     ],
     detectors: [{ by: 'transcript', name: 'bug-read-round-too-early' }],
   },
+  'read-takes-an-earlier-answer': {
+    rule: 'reads',
+    does: "the leader's answer also serves reads that arrived after the request",
+    change: [
+      {
+        file: core('requests/read-index'),
+        find: 'if (readId < requestId) this.#out.read(',
+        replace: 'this.#out.read(',
+      },
+    ],
+    detectors: [{ by: 'transcript', name: 'reads-overlap' }],
+  },
   'lease-read-before-execution': {
     rule: 'reads',
     does: 'a lease read is answered before its node has executed everything that it knows to be chosen',

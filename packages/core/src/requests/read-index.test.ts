@@ -139,25 +139,54 @@ describe('at another node', () => {
     return { readId, requestId: s.state.reader.ask?.requestId ?? 0 };
   };
 
+  const answer = ({ requestId }: { requestId: number }, instanceId: number): string =>
+    readIndexer.readIndex(speaker(2), { boot: 4, requestId, instanceId });
+
   beforeEach(() => {
     s.state.proposer.role = 'follower';
     Object.assign(s.state.leader, { nodeId: 2, ballot, chosenUpTo: 0 });
   });
 
-  test('the leader is asked, with one request at a time', () => {
-    const { readId, requestId } = ask();
-    expect(sends(s.effects())).toEqual([{ to: 2, after: 0, kind: 'AskForReadIndex', boot: 4, requestId }]);
-    const later = readIndexer.read();
-    readIndexer.pump(false);
+  test('a later read asks at once, and is not served by the answer to an earlier request', () => {
+    const [first, second] = [ask(), ask()];
+    expect(sends(s.effects())).toEqual(
+      [first, second].map(({ requestId }) => ({ to: 2, after: 0, kind: 'AskForReadIndex', boot: 4, requestId })),
+    );
+    expect(answer(first, 7)).toBe('taken');
+    expect(s.effects()).toEqual({ reads: [{ readId: first.readId, instanceId: 7 }] });
+    answer(first, 7);
     expect(s.effects()).toEqual({});
-    expect(readIndexer.readIndex(speaker(2), { boot: 4, requestId, instanceId: 7 })).toBe('taken');
-    expect(s.effects()).toEqual({ reads: [{ readId, instanceId: 7 }] });
-    expect(s.state.reader.waiting).toEqual([later]);
+    answer(second, 8);
+    expect(s.effects()).toEqual({ reads: [{ readId: second.readId, instanceId: 8 }] });
+    expect(readIndexer.deadlineMs).toBe(Infinity);
+  });
+
+  test('an answer also serves the reads of earlier requests', () => {
+    const [first, second] = [ask(), ask(), ask()];
+    s.effects();
+    answer(second, 8);
+    expect(s.effects()).toEqual({ reads: [first, second].map(({ readId }) => ({ readId, instanceId: 8 })) });
+  });
+
+  test('the refusal of a request that was withdrawn is ignored', () => {
+    const old = ask();
+    readIndexer.leaderChanged();
+    ask();
+    expect([answer(old, 0), s.state.reader.waiting]).toEqual(['taken', []]);
+  });
+
+  test('reads that were cancelled are forgotten, although the leader never answers', () => {
+    const [first, second] = [ask(), ask()];
+    readIndexer.cancel(first.readId);
+    expect(s.state.reader.ask?.local).toEqual([second.readId]);
+    readIndexer.cancel(second.readId);
+    expect(s.state.reader.ask).toBeUndefined();
   });
 
   test.each([
     ['of another boot', { boot: 3 }],
     ['to another request', { requestId: 0 }],
+    ['to a request that was never sent', { requestId: 2 ** 40 }],
   ])('an answer %s is ignored', (_what, more) => {
     const { requestId } = ask();
     s.effects();
@@ -180,7 +209,6 @@ describe('at another node', () => {
     const later = readIndexer.read();
     s.state.nowMs = readIndexer.deadlineMs;
     readIndexer.tick();
-    readIndexer.pump(false);
     expect(sends(s.effects())).toEqual([{ to: 2, after: 0, kind: 'AskForReadIndex', boot: 4, requestId }]);
     readIndexer.readIndex(speaker(2), { boot: 4, requestId, instanceId: 7 });
     expect(s.effects()).toEqual({ reads: [{ readId, instanceId: 7 }] });

@@ -3,6 +3,9 @@
  * in which a quorum says that it has promised no higher ballot. Other nodes ask the leader for the index. Requests may
  * share a round, or a question to the leader, only if they arrived before it began. A request waits here until a leader
  * can answer it; only its caller gives up on it.
+ *
+ * A node asks the leader again without waiting for the last answer. An answer serves all reads that arrived before its
+ * question, so only the latest question needs to be kept or repeated.
  */
 
 import { appended, NONE } from '../util/lists.ts';
@@ -45,6 +48,9 @@ export class ReadIndexer {
   cancel(readId: number): void {
     const { reader } = this.#state;
     reader.waiting = reader.waiting.filter((id) => id !== readId);
+    if (reader.ask === undefined) return;
+    const local = reader.ask.local.filter((id) => id !== readId);
+    reader.ask = local.length === 0 ? undefined : { ...reader.ask, local };
   }
 
   askForReadIndex(from: Speaker, message: MessageMap['AskForReadIndex']): void {
@@ -56,7 +62,7 @@ export class ReadIndexer {
       if (to === 0) return this.#answer(remote, 0);
       return this.#out.send(to, { kind: 'AskForReadIndex', boot, requestId, origin: from.nodeId });
     }
-    // A node has one request under way; a new one takes the place of what it asked before.
+    // The answer to a node's latest request also serves its earlier ones.
     reader.waitingRemote = [...reader.waitingRemote.filter(({ peer }) => peer !== remote.peer), remote];
   }
 
@@ -69,15 +75,17 @@ export class ReadIndexer {
       return 'taken';
     }
     const { ask } = reader;
-    if (ask === undefined || message.boot !== this.#self.boot || message.requestId !== ask.requestId)
-      return 'taken';
-    if (message.instanceId === 0) {
+    const { boot, requestId, instanceId } = message;
+    if (ask === undefined || boot !== this.#self.boot) return 'taken';
+    if (requestId < ask.fromId || requestId > ask.requestId) return 'taken';
+    if (instanceId === 0) {
       this.#relay.forget(from.nodeId);
       this.#withdrawAsk();
       return 'not-leader';
     }
-    reader.ask = undefined;
-    for (const readId of ask.local) this.#out.read({ readId, instanceId: message.instanceId });
+    const later = ask.local.filter((readId) => readId > requestId);
+    reader.ask = later.length === 0 ? undefined : { ...ask, fromId: requestId + 1, local: later };
+    for (const readId of ask.local) if (readId < requestId) this.#out.read({ readId, instanceId });
     return 'taken';
   }
 
@@ -209,17 +217,19 @@ export class ReadIndexer {
 
   #askLeader(): void {
     const { reader, leader, nowMs } = this.#state;
-    if (reader.ask !== undefined || reader.waiting.length === 0) return;
+    if (reader.waiting.length === 0) return;
     const to = this.#wayToLeader;
     if (to === 0) return;
     const requestId = reader.nextId++;
     const retryAtMs = nowMs + this.#tuning.retryMinMs;
-    reader.ask = { requestId, ballot: leader.ballot, local: reader.waiting, retryAtMs };
+    const { ask, waiting } = reader;
+    const local = ask === undefined ? waiting : [...ask.local, ...waiting];
+    reader.ask = { fromId: ask?.fromId ?? requestId, requestId, ballot: leader.ballot, local, retryAtMs };
     reader.waiting = NONE;
     this.#out.send(to, { kind: 'AskForReadIndex', boot: this.#self.boot, requestId });
   }
 
-  /** Repeats the request under its id, so that an answer counts even if it takes longer than the retry. */
+  /** Repeats the latest request under its id, so that an answer counts even if it takes longer than the retry. */
   #askAgain(): void {
     const { reader, nowMs } = this.#state;
     const { ask } = reader;

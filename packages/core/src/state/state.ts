@@ -310,8 +310,11 @@ export interface ReadRound {
   retryAtMs: number;
 }
 
-/** A request to the leader for a read index. */
+/** The requests for a read index that the leader has not answered yet. */
 export interface ReadAsk {
+  /** No unanswered request has a lower id. */
+  readonly fromId: number;
+  /** The id of the latest request. */
   readonly requestId: number;
   readonly ballot: Ballot;
   readonly local: readonly number[];
@@ -319,6 +322,7 @@ export interface ReadAsk {
 }
 
 export interface ReaderState {
+  /** Reads, requests and rounds share these ids, so a read with a lower id than a request arrived before that request. */
   nextId: number;
   waiting: readonly number[];
   waitingRemote: readonly RemoteRead[];

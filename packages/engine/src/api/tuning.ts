@@ -502,7 +502,7 @@ export const optionRows = {
   },
   readRoundsMax: {
     unit: 'count',
-    default: 4,
+    default: 16,
     min: 1,
     max: 1_000,
     reason:

@@ -109,6 +109,20 @@ describe('linearizable reads at a leader with a lease', () => {
   });
 });
 
+test('rounds that overlap are spread over the time that the last one took', async () => {
+  void read('linearizable');
+  await answerAfter(100);
+  void read('linearizable');
+  await clock.advance(49);
+  void read('linearizable');
+  expect(asked).toEqual([1, 2]);
+  wakes = 0;
+  await clock.advance(1);
+  expect(wakes).toBe(1);
+  reads.flush();
+  expect(asked).toEqual([1, 2, 3]);
+});
+
 describe('bounded reads', () => {
   test('share an index by the age of the request, not of the answer, with a margin for a slow clock', async () => {
     const first = read(bounded(100));
@@ -180,11 +194,12 @@ test.each<Consistency>(['linearizable', 'lease', bounded(100)])(
 test('when all reads of a round have been aborted, those that waited for room ask at once', async () => {
   const caller = new AbortController();
   const { signal } = caller;
-  const aborted = [1, 2].map(() => {
-    const answer = reads.start({ smId: 1, query: '', options: { signal } });
+  const aborted: Promise<ReadResult>[] = [];
+  while (aborted.length < limits.readRoundsMax) {
+    aborted.push(reads.start({ smId: 1, query: '', options: { signal } }));
     reads.flush();
-    return answer;
-  });
+    await clock.advance(1);
+  }
   const last = read('linearizable');
   expect(asked).toEqual([1, 2]);
   const before = wakes;

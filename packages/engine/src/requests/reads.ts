@@ -97,6 +97,12 @@ class PendingRead implements Due, Query {
   }
 }
 
+/**
+ * The shortest time between two rounds that overlap. Where the leader answers sooner, reads lose little by waiting for
+ * that answer, and share fewer messages.
+ */
+const ROUND_GAP_MIN_MS = 1;
+
 const isLive = ({ done }: PendingRead): boolean => !done;
 
 interface Round {
@@ -125,6 +131,8 @@ export class Reads implements Due {
   #wantsToLearn = false;
   /** After a failed round, no index is requested before this time. */
   #notBeforeMs = 0;
+  /** How long the last successful round took. */
+  #roundMs = 0;
   /** Of the queries that are ready to run. Undefined until there is one. */
   #backlog: WaitEstimate | undefined;
 
@@ -245,7 +253,8 @@ export class Reads implements Due {
     this.#wantsToLearn = false;
     if (group.isRemoved) this.#refuse();
     if (this.#arrived.length === 0 || this.#rounds.length >= limits.readRoundsMax) return;
-    if (clock.monotonicMs() < this.#notBeforeMs) return deadlines.set(this, this.#notBeforeMs);
+    const dueMs = Math.max(this.#notBeforeMs, this.#nextRoundMs);
+    if (clock.monotonicMs() < dueMs) return deadlines.set(this, dueMs);
     const reads = this.#arrived.filter((read) => !read.done);
     this.#arrived = NONE;
     if (reads.length === 0) return;
@@ -255,6 +264,15 @@ export class Reads implements Due {
     const round = { readId: replica.read(), asked, reads, live: reads.length };
     for (const read of reads) read.round = round;
     this.#rounds.push(round);
+  }
+
+  /**
+   * When another round may begin. Overlapping rounds are spread over the time that one takes. Otherwise a busy node would
+   * start them all at once, and later reads would wait a whole round trip for a free one.
+   */
+  get #nextRoundMs(): number {
+    const gapMs = Math.max(ROUND_GAP_MIN_MS, this.#roundMs / this.#parts.limits.readRoundsMax);
+    return (this.#rounds.at(-1)?.asked.nowMs ?? -Infinity) + gapMs;
   }
 
   #serveAll(reads: readonly PendingRead[], index: number, asked: Moment): void {
@@ -278,7 +296,10 @@ export class Reads implements Due {
     this.#forget(round);
     const { group, clock, limits } = this.#parts;
     if (instanceId === 0) this.#notBeforeMs = clock.monotonicMs() + limits.readRetryMs;
-    else this.#last = { index: instanceId, asked: round.asked };
+    else {
+      this.#last = { index: instanceId, asked: round.asked };
+      this.#roundMs = clock.monotonicMs() - round.asked.nowMs;
+    }
     for (const read of round.reads) {
       if (read.done) continue;
       read.round = undefined;
@@ -305,7 +326,7 @@ export class Reads implements Due {
     for (const read of this.#all.filter(isLive)) this.fail(read, this.#error(code, {}, cause));
   }
 
-  /** The wait after a failed round is over. */
+  /** The next round may begin. */
   onDue(): void {
     this.#parts.group.wake();
   }
