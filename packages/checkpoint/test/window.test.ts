@@ -1,8 +1,8 @@
 /** The window between sender and receiver: repeated messages, and acknowledgements that cover several messages. */
 
 import { expect, test } from '@jest/globals';
-import { chunkCrc, type CheckpointMessageOf } from '../src/index.ts';
-import { noise, World, writeCheckpoint } from './world.ts';
+import { chunkCrc, TRANSFER_DEFAULTS, type CheckpointMessageOf } from '../src/index.ts';
+import { contentOf, noise, World, writeCheckpoint } from './world.ts';
 
 const CHUNKS = 64;
 
@@ -71,4 +71,80 @@ test('a receiver that is down takes nothing from the rate, and gets the rest whe
   world.node(1).up = true;
   await world.clock.runUntil(() => world.node(1).installed.length > 0, 60_000);
   expect(world.node(1).installed).toHaveLength(1);
+});
+
+test('many files take few round trips, although the receiver has an older checkpoint', async () => {
+  const world = new World(1, { ...TRANSFER_DEFAULTS, compress: false });
+  const [receiver, sender] = [await world.add(1), await world.add(2)];
+  const bytes = noise(64 * 1024);
+  const files = Array.from({ length: 200 }, (_, at) => ({ smId: 1, path: `table-${at}`, bytes }));
+  const sent = await writeCheckpoint(sender.store, 1000, files);
+  await writeCheckpoint(
+    receiver.store,
+    900,
+    files.filter((_, at) => at % 4 === 0),
+  );
+  world.weather = { delayMs: 50 };
+  const beganMs = world.clock.monotonicMs();
+  await receive(world);
+  expect((world.clock.monotonicMs() - beganMs) / 100).toBeLessThan(25);
+  expect(world.sent.get(2)?.bytes).toBeLessThan(152 * bytes.length);
+  expect(await contentOf(receiver.store, receiver.installed[0]!)).toEqual(
+    await contentOf(sender.store, sent),
+  );
+});
+
+test('a receiver whose disk hashes its older checkpoint slowly does not take the sender for silent', async () => {
+  const world = new World(1, { silenceMs: 3_000 });
+  await pair(world);
+  const { store, volume } = world.node(1);
+  await writeCheckpoint(store, 900, [
+    { smId: 1, path: 'a', bytes: noise(CHUNKS * world.options.chunkBytes) },
+  ]);
+  world.watch = (_from, _to, { kind }) => {
+    if (kind === 'AskForHashes') Object.assign(volume.options, { clock: world.clock, delayMs: () => 2_000 });
+    if (kind === 'BlockHashes') Object.assign(volume.options, { delayMs: () => 0 });
+    return true;
+  };
+  await receive(world);
+});
+
+test('on a link of 0.5 Mbit/s, a transfer sends little twice, and queues little', async () => {
+  const world = new World(1, TRANSFER_DEFAULTS);
+  const bytesPerSecond = 62_500;
+  const bytes = noise(20 * world.options.chunkBytes);
+  await world.add(1);
+  await writeCheckpoint((await world.add(2)).store, 1000, [{ smId: 1, path: 'a', bytes }]);
+  world.weather = { bytesPerSecond, delayMs: 50 };
+  let queuedMax = 0;
+  world.watch = () => {
+    const carried = (world.clock.monotonicMs() / 1000) * bytesPerSecond;
+    queuedMax = Math.max(queuedMax, (world.sent.get(2)?.bytes ?? 0) - carried);
+    return true;
+  };
+  await receive(world);
+  expect(world.sent.get(2)?.bytes).toBeLessThan(1.2 * bytes.length);
+  expect(queuedMax).toBeLessThan(3 * world.options.chunkBytes);
+});
+
+test.each([
+  ['only one message if the link has stalled', false],
+  ['the window if it was lost', true],
+])('after a silence, the sender repeats %s', async (_what, isLost) => {
+  const world = new World();
+  await pair(world);
+  const seqs: number[] = [];
+  let untilMs = 0;
+  world.watch = (_from, _to, message) => {
+    if (message.kind !== 'SendFile') return true;
+    const nowMs = world.clock.monotonicMs();
+    if (message.seq === CHUNKS / 2 && untilMs === 0) untilMs = nowMs + 1.5 * world.options.resendMs;
+    seqs.push(message.seq);
+    world.weather = { delayMs: Math.max(1, untilMs - nowMs) };
+    return !isLost || nowMs >= untilMs;
+  };
+  await receive(world);
+  const { windowBytes, chunkBytes } = world.options;
+  // In the second case, the first probe is lost as well.
+  expect(seqs.length - new Set(seqs).size).toBe(isLost ? 2 + windowBytes / chunkBytes : 1);
 });

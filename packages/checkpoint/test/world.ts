@@ -93,6 +93,8 @@ export interface Weather {
   readonly corrupt?: number;
   /** The bandwidth of each connection. Further messages are queued without limit. */
   readonly bytesPerSecond?: number;
+  /** The time that a message takes after it has left. Default 1. */
+  readonly delayMs?: number;
 }
 
 export class TestNode {
@@ -249,12 +251,12 @@ export class World {
     const payload = encodePayload({ kind: 'checkpoint', message }).slice();
     const sum = this.sent.get(from) ?? { messages: 0, bytes: 0 };
     this.sent.set(from, { messages: sum.messages + 1, bytes: sum.bytes + payload.length });
-    const { lose = 0, double = 0, disorder = 0, corrupt = 0 } = this.weather;
+    const { lose = 0, double = 0, disorder = 0, corrupt = 0, delayMs: leastMs = 1 } = this.weather;
     if (this.random.chance(lose)) return;
     const copies = this.random.chance(double) ? 2 : 1;
     for (let copy = 0; copy < copies; copy++) {
       const waitMs = this.#waitMs(`${from} ${to}`, payload.length);
-      const delayMs = 1 + waitMs + (this.random.chance(disorder) ? this.random.below(20) : 0);
+      const delayMs = leastMs + waitMs + (this.random.chance(disorder) ? this.random.below(20) : 0);
       this.clock.setTimer(delayMs, () => this.#deliver(from, to, payload, this.random.chance(corrupt)));
     }
   }

@@ -14,7 +14,7 @@ export interface TransferOptions {
   readonly chunkBytes: number;
   /**
    * The maximum amount of unacknowledged data. The default is enough for a gigabit network with a round trip of 30 ms.
-   * Both sides keep this much in memory.
+   * Both sides keep this much in memory. A transfer begins with one chunk, and uses less than this on a narrow link.
    */
   readonly windowBytes: number;
   /** The maximum number of unacknowledged messages, which matters for small files. */
@@ -27,7 +27,7 @@ export interface TransferOptions {
   /** Compress chunks if that saves enough. */
   readonly compress: boolean;
   /**
-   * Without an acknowledgement for this time, the window is sent again. The time doubles with each attempt, and adapts
+   * Without an acknowledgement for this time, the last message is sent again. The time doubles with each attempt, and adapts
    * to connections on which acknowledgements take long. A receiver repeats an unanswered request after this time, too.
    */
   readonly resendMs: number;

@@ -10,7 +10,7 @@ export const TIMEOUTS = {
   offerHoldMs: 2_000,
   /** The longest wait for the sender's log after a load, while no other peer has that log. */
   senderPatienceMs: 5_000,
-  /** The longest wait for an acknowledgement before a sender sends its window again. */
+  /** The longest wait for an acknowledgement before a sender repeats a message. */
   resendMaxMs: 30_000,
   /** The holds of a backup lapse if its node has not renewed them for this long. */
   backupHoldMs: 120_000,

@@ -3,17 +3,11 @@
  * file, leaves out the blocks that the receiver's base already has, and compresses the rest if that saves enough.
  */
 
-import { NO_BYTES, type OpenFile } from '@gaios/sm-base';
-import {
-  BLOCK_BYTES,
-  BLOCK_HASH_BYTES,
-  DIFFERENCE_BYTES_MIN,
-  HASH_PAGE_BLOCKS,
-  HASH_PAGE_BYTES,
-} from '../base/limits.ts';
+import type { OpenFile } from '@gaios/sm-base';
 import { differenceOf } from './block-hashes.ts';
 import type { Compression } from '../base/compression.ts';
 import { readExactly } from '../base/file-io.ts';
+import { pageEnd } from './hash-pages.ts';
 import type { ManifestFile } from '../store/manifest.ts';
 import type { CheckpointMessageOf } from './messages.ts';
 import { ReadBuffers, type ReadBuffer } from './read-buffers.ts';
@@ -29,12 +23,6 @@ export type ChunkBody = Pick<
 export interface Chunk {
   readonly body: ChunkBody;
   readonly free: () => void;
-}
-
-/** Names a page of hashes of the base by the file and the first block. */
-export interface PageName {
-  readonly fileIdx: number;
-  readonly block: number;
 }
 
 export interface ChunkPorts {
@@ -62,7 +50,6 @@ export class Chunks {
   readonly #ports: ChunkPorts;
   readonly #checkpoint: StoredCheckpoint;
   readonly #chunkBytes: number;
-  readonly #hasBase: boolean;
   #fileIdx: number;
   #offset: number;
   #file: OpenFile | undefined;
@@ -70,9 +57,6 @@ export class Chunks {
   #ahead: ReadBuffer | undefined;
   #aheadFrom = 0;
   #aheadBytes = 0;
-  #pages = new Map<number, Uint8Array>();
-  /** The base's copy of this file ends at this block. Infinity if that is not known yet. */
-  #baseEnd = Infinity;
   #skipCompression = 0;
   #skipNext = TRY_AGAIN_AFTER;
 
@@ -83,7 +67,6 @@ export class Chunks {
       readonly chunkBytes: number;
       /** The maximum size of all chunks that are not freed yet. Determines how many buffers are kept. */
       readonly windowBytes: number;
-      readonly hasBase: boolean;
     },
   ) {
     this.#ports = ports;
@@ -91,7 +74,6 @@ export class Chunks {
     this.#chunkBytes = from.chunkBytes;
     const aheadBytes = READ_AHEAD_CHUNKS * from.chunkBytes;
     this.#buffers = new ReadBuffers(aheadBytes, Math.ceil(from.windowBytes / aheadBytes) + 1);
-    this.#hasBase = from.hasBase;
     this.#fileIdx = from.fileIdx;
     this.#offset = from.offset;
     this.#skipWhole();
@@ -101,45 +83,18 @@ export class Chunks {
     return { fileIdx: this.#fileIdx, offset: this.#offset };
   }
 
-  /** The page of hashes that the next chunk needs, or undefined if it is already there or not needed. */
-  get missingPage(): PageName | undefined {
-    const file = this.#current;
-    if (file === undefined || !this.#compares(file)) return undefined;
-    const block = this.#pageBlock;
-    if (block >= this.#baseEnd || this.#pages.has(block)) return undefined;
-    return { fileIdx: this.#fileIdx, block };
-  }
-
-  /** The page after the current one, to be requested ahead of time. */
-  get nextPage(): PageName | undefined {
-    const file = this.#current;
-    const block = this.#pageBlock + HASH_PAGE_BLOCKS;
-    if (file === undefined || !this.#compares(file) || block >= this.#baseEnd) return undefined;
-    if (block * BLOCK_BYTES >= file.size || this.#pages.has(block)) return undefined;
-    return { fileIdx: this.#fileIdx, block };
-  }
-
-  /** Takes a page of hashes from the receiver. Returns false if it is not needed. */
-  page({ fileIdx, block }: PageName, hashes: Uint8Array): boolean {
-    if (fileIdx !== this.#fileIdx || this.#pages.has(block)) return false;
-    if (block !== this.#pageBlock && block !== this.#pageBlock + HASH_PAGE_BLOCKS) return false;
-    if (hashes.length < HASH_PAGE_BYTES) {
-      this.#baseEnd = Math.min(this.#baseEnd, block + Math.max(1, hashes.length / BLOCK_HASH_BYTES));
-    }
-    this.#pages.set(block, hashes.slice());
-    return true;
-  }
-
-  /** Returns the next chunk, or undefined at the end. Rejects with STORAGE_IO, CHECKPOINT_DAMAGED. */
-  async next(): Promise<Chunk | undefined> {
+  /**
+   * Returns the next chunk, or undefined at the end. `baseHashes` are those of the base's blocks from `position` on.
+   * Rejects with STORAGE_IO, CHECKPOINT_DAMAGED.
+   */
+  async next(baseHashes: Uint8Array): Promise<Chunk | undefined> {
     const file = this.#current;
     if (file === undefined) return undefined;
     const fileIdx = this.#fileIdx;
     const offset = this.#offset;
-    const pageEnd = (this.#pageBlock + HASH_PAGE_BLOCKS) * BLOCK_BYTES;
-    const length = Math.min(this.#chunkBytes, file.size - offset, pageEnd - offset);
+    const length = Math.min(this.#chunkBytes, file.size - offset, pageEnd(offset) - offset);
     const { bytes, buffer } = await this.#read(file, length);
-    const { kept, data } = differenceOf(bytes, this.#baseHashes(length));
+    const { kept, data } = differenceOf(bytes, baseHashes);
     const packed = await this.#compressed(data);
     const isView = packed === undefined && data.buffer === bytes.buffer;
     if (isView) buffer.users++;
@@ -187,22 +142,6 @@ export class Chunks {
     return this.#checkpoint.manifest.files[this.#fileIdx];
   }
 
-  get #pageBlock(): number {
-    const pageBytes = HASH_PAGE_BLOCKS * BLOCK_BYTES;
-    return Math.floor(this.#offset / pageBytes) * HASH_PAGE_BLOCKS;
-  }
-
-  #compares({ size }: ManifestFile): boolean {
-    return this.#hasBase && size >= DIFFERENCE_BYTES_MIN;
-  }
-
-  #baseHashes(length: number): Uint8Array {
-    const page = this.#pages.get(this.#pageBlock);
-    if (page === undefined) return NO_BYTES;
-    const from = (this.#offset / BLOCK_BYTES - this.#pageBlock) * BLOCK_HASH_BYTES;
-    return page.subarray(from, from + Math.ceil(length / BLOCK_BYTES) * BLOCK_HASH_BYTES);
-  }
-
   async #compressed(data: Uint8Array): Promise<Uint8Array | undefined> {
     const { compression } = this.#ports;
     if (compression === undefined || data.length < COMPRESS_BYTES_MIN) return undefined;
@@ -221,9 +160,7 @@ export class Chunks {
   }
 
   async #advance(length: number, file: ManifestFile): Promise<void> {
-    const before = this.#pageBlock;
     this.#offset += length;
-    if (this.#pageBlock !== before) this.#pages.delete(before);
     if (this.#offset < file.size) return;
     await this.close();
     this.#skipWhole();
@@ -234,8 +171,6 @@ export class Chunks {
     for (let file = this.#current; file !== undefined && this.#offset >= file.size; file = this.#current) {
       this.#fileIdx++;
       this.#offset = 0;
-      this.#pages = new Map();
-      this.#baseEnd = Infinity;
     }
   }
 }

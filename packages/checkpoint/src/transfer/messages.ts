@@ -8,7 +8,7 @@
  *   TakeCheckpoint (to one)          ─────────▶
  *                                    ◀─────────    SendFile begin (the manifest)
  *   SendFileAck ok                   ─────────▶
- *                                    ◀─────────    AskForHashes   (only if there is a base)
+ *                                    ◀─────────    AskForHashes   (only if there is a base; several at once)
  *   BlockHashes                      ─────────▶
  *                                    ◀─────────    SendFile ing … end
  *   SendFileAck ok / fail            ─────────▶

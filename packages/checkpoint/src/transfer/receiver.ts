@@ -97,6 +97,8 @@ export class Receiver {
   #expected = 0;
   #written = 0;
   #working: Promise<void> | undefined;
+  /** The pages of the base that are being hashed, as `fileIdx/block`. */
+  readonly #hashing = new Set<string>();
   #ended = false;
   #badChunks = 0;
   #unmarkedBytes = 0;
@@ -138,7 +140,11 @@ export class Receiver {
   }
 
   get #silentMs(): number {
-    return this.#working === undefined ? this.#ports.time.nowMs() - this.#heardMs : 0;
+    return this.#isBusy ? 0 : this.#ports.time.nowMs() - this.#heardMs;
+  }
+
+  get #isBusy(): boolean {
+    return this.#working !== undefined || this.#hashing.size > 0;
   }
 
   start(): void {
@@ -186,11 +192,11 @@ export class Receiver {
   }
 
   /**
-   * Ends the transfer if the sender has been silent for too long. While received chunks are being written, the sender
-   * is waiting for this node, so its silence does not count.
+   * Ends the transfer if the sender has been silent for too long. While chunks are written or the base is hashed, the
+   * sender is waiting for this node, so its silence does not count.
    */
   #late(): void {
-    if (this.#working !== undefined) return this.#heard();
+    if (this.#isBusy) return this.#heard();
     const { resendMs, silenceMs } = this.#options;
     const silentMs = this.#silentMs;
     if (silentMs >= silenceMs) return void this.#end({ reason: 'silence' });
@@ -358,6 +364,9 @@ export class Receiver {
     const { groupIdx, from, transfer } = this.#task;
     const file = this.#folder?.manifest.files[fileIdx];
     if (file === undefined || !Number.isSafeInteger(block * BLOCK_BYTES)) return;
+    const page = `${fileIdx}/${block}`;
+    if (this.#hashing.has(page)) return;
+    this.#hashing.add(page);
     let hashes: Uint8Array = new Uint8Array(0);
     try {
       const base = this.#baseEntry(file);
@@ -369,6 +378,7 @@ export class Receiver {
     } catch {
       // If the base cannot be read, the transfer continues without it.
     }
+    this.#hashing.delete(page);
     if (this.#ended) return;
     const message = { kind: 'BlockHashes', groupIdx, transfer, fileIdx, block, hashes } as const;
     this.#ports.send(from, { ...message, crc: hashesCrc(message) });

@@ -1,7 +1,8 @@
 /**
  * Sends one checkpoint to one receiver. Messages are numbered and kept until they are acknowledged, at most a window of
  * them. After a loss, everything from the first missing message on is sent again, so the receiver need not reorder
- * messages.
+ * messages. Silence proves no loss, since the link may be slow. So after a timeout only the last message is repeated,
+ * like TCP's tail loss probe, and the answer shows whether any is missing.
  *
  * The sender stores nothing on disk. If it restarts, the receiver notices the silence and requests the rest.
  */
@@ -9,7 +10,8 @@
 import { NO_BYTES } from '@gaios/sm-base';
 import type { Compression } from '../base/compression.ts';
 import { chunkCrc, hashesCrc } from './message-checksums.ts';
-import { Chunks, type Chunk, type ChunkBody, type PageName } from './chunk-reader.ts';
+import { Chunks, type Chunk, type ChunkBody } from './chunk-reader.ts';
+import { HashPages, type PageName } from './hash-pages.ts';
 import type { CheckpointMessage, CheckpointMessageOf, FailReason } from './messages.ts';
 import type { TransferEvent, TransferOptions } from '../base/options.ts';
 import { isLarge, type Sending } from './policy.ts';
@@ -46,6 +48,7 @@ export interface SenderTask {
 
 interface Sent {
   readonly message: SendFile;
+  readonly sentMs: number;
   /** Called when the message need not be sent again. */
   readonly free: () => void;
 }
@@ -63,16 +66,18 @@ export class Sender {
   readonly #task: SenderTask;
   readonly #onEnd: (reason: FailReason) => void;
   readonly #chunks: Chunks;
+  readonly #pages: HashPages;
   readonly #resendAlarm: Alarm;
   readonly #rateAlarm: Alarm;
   #unacked: Sent[] = [];
   #unackedBytes = 0;
+  /** How many bytes may be unacknowledged now: between one chunk and `windowBytes`. */
+  #windowBytes: number;
   #nextSeq = 0;
   #begun = false;
   #endSeq = Infinity;
   #ended = false;
   #pumping = false;
-  #askedPage: PageName | undefined;
   #heardMs: number;
   /** When the receiver last got further, or began to owe an answer. */
   #progressMs: number;
@@ -80,6 +85,8 @@ export class Sender {
   #turnBytes = 0;
   /** The value of `#nextSeq` at the last repetition. */
   #resentBelow = 0;
+  /** The first message that was unacknowledged when the last one was repeated as a probe. */
+  #probedSeq: number | undefined;
   #resendMs: number;
   #bytesSent = 0;
 
@@ -98,8 +105,10 @@ export class Sender {
     this.#chunks = new Chunks(
       { store: ports.store, compression: compress ? ports.compression : undefined },
       task.pin.checkpoint,
-      { ...task.from, hasBase: task.hasBase, chunkBytes, windowBytes },
+      { ...task.from, chunkBytes, windowBytes },
     );
+    this.#pages = new HashPages(task.hasBase ? task.pin.checkpoint.manifest.files : [], task.from);
+    this.#windowBytes = chunkBytes;
     this.#resendMs = options.resendMs;
     this.#heardMs = this.#progressMs = ports.time.nowMs();
     this.#resendAlarm = new Alarm(ports.time, (nowMs) => this.#late(nowMs));
@@ -153,6 +162,7 @@ export class Sender {
     for (let [sent] = this.#unacked; sent !== undefined && sent.message.seq < next; [sent] = this.#unacked) {
       this.#unacked.shift();
       this.#unackedBytes -= costOf(sent.message);
+      this.#adaptWindow(sent);
       sent.free();
     }
     if (next > this.#endSeq) return this.#end('none');
@@ -160,9 +170,21 @@ export class Sender {
     this.#resendAlarm.in(this.#resendMs);
     if (this.#unacked.length < before) this.#progress();
     // The acknowledgement brings nothing new, so the receiver has found a gap. Below `#resentBelow`, it may only have
-    // received a duplicate: repeating everything for that would soon fill the connection.
-    else if (before > 0 && next > this.#resentBelow) this.#resend();
+    // received a duplicate: repeating everything for that would soon fill the connection. But if the probe has arrived
+    // and what was sent before it has not, that is lost.
+    else if (before > 0 && (next > this.#resentBelow || next === this.#probedSeq)) this.#resend();
     void this.#pump();
+  }
+
+  /**
+   * The window doubles with each round trip, and shrinks if a message takes half of `resendMs`. So on a narrow link,
+   * other transfers and forwarded calls wait only about that long behind this one.
+   */
+  #adaptWindow({ message, sentMs }: Sent): void {
+    const { chunkBytes, windowBytes, resendMs } = this.#options;
+    const isPrompt = this.#heardMs - sentMs < resendMs / 2;
+    const wanted = this.#windowBytes + costOf(message) * (isPrompt ? 1 : -1 / 2);
+    this.#windowBytes = Math.min(Math.max(wanted, chunkBytes), windowBytes);
   }
 
   #late(nowMs: number): void {
@@ -171,7 +193,17 @@ export class Sender {
     if (nowMs - this.#heardMs >= this.#options.giveUpMs) return this.#end('aborted');
     this.#resendMs = Math.min(2 * this.#resendMs, TIMEOUTS.resendMaxMs);
     if (this.isGone) this.#resendAlarm.in(this.#resendMs);
-    else this.#resend();
+    else this.#probe();
+  }
+
+  #probe(): void {
+    const last = this.#unacked.at(-1);
+    if (last === undefined) return this.#resend();
+    this.#resentBelow = this.#nextSeq;
+    this.#probedSeq = this.#unacked[0]?.message.seq;
+    this.#resendAlarm.in(this.#resendMs);
+    this.#transmit(last.message);
+    void this.#pump();
   }
 
   /** The receiver is down and owes an answer. Whatever is sent to it would be taken from the rate of the others. */
@@ -180,14 +212,15 @@ export class Sender {
   }
 
   get #awaitsAnswer(): boolean {
-    return this.#unacked.length > 0 || this.#askedPage !== undefined;
+    return this.#unacked.length > 0 || this.#pages.unanswered.length > 0;
   }
 
   #resend(): void {
     this.#resentBelow = this.#nextSeq;
+    this.#probedSeq = undefined;
     this.#resendAlarm.in(this.#resendMs);
     for (const { message } of this.#unacked) this.#transmit(message);
-    if (this.#askedPage !== undefined) this.#ask(this.#askedPage);
+    for (const page of this.#pages.unanswered) this.#ask(page);
     void this.#pump();
   }
 
@@ -207,13 +240,11 @@ export class Sender {
 
   #mayGoOn(): boolean {
     if (this.#ended || !this.#begun || this.#endSeq < Infinity || this.isGone) return false;
-    const { windowBytes, windowChunks } = this.#options;
-    if (this.#unackedBytes >= windowBytes || this.#unacked.length >= windowChunks) return false;
-    const page = this.#chunks.missingPage;
-    if (page !== undefined) {
-      if (this.#askedPage === undefined) this.#ask(page);
+    const { position } = this.#chunks;
+    for (const page of this.#pages.advance(position)) this.#ask(page);
+    if (this.#pages.from(position) === undefined) return false;
+    if (this.#unackedBytes >= this.#windowBytes || this.#unacked.length >= this.#options.windowChunks)
       return false;
-    }
     if (this.#turnBytes > 0) return true;
     const waitMs = this.#ports.bucket.waitMs();
     if (waitMs === 0) this.#turnBytes = this.#options.chunkBytes;
@@ -222,7 +253,7 @@ export class Sender {
   }
 
   async #sendNext(): Promise<void> {
-    const chunk = await this.#chunks.next();
+    const chunk = await this.#chunks.next(this.#pages.from(this.#chunks.position) ?? NO_BYTES);
     if (this.#ended) return;
     if (chunk !== undefined) return this.#emit('ing', chunk);
     this.#endSeq = this.#nextSeq;
@@ -241,8 +272,9 @@ export class Sender {
       ...body,
     };
     const message: SendFile = { ...plain, crc: chunkCrc(plain) };
-    if (!this.#awaitsAnswer) this.#progressMs = this.#ports.time.nowMs();
-    this.#unacked.push({ message, free });
+    const sentMs = this.#ports.time.nowMs();
+    if (this.#unacked.length === 0) this.#progressMs = sentMs;
+    this.#unacked.push({ message, sentMs, free });
     this.#unackedBytes += costOf(message);
     this.#transmit(message);
   }
@@ -257,19 +289,13 @@ export class Sender {
 
   #ask(page: PageName): void {
     const { groupIdx, transfer, to } = this.#task;
-    this.#askedPage = page;
     this.#ports.send(to, { kind: 'AskForHashes', groupIdx, transfer, ...page });
   }
 
   #page(message: CheckpointMessageOf<'BlockHashes'>): void {
     const { crc, ...rest } = message;
-    if (hashesCrc(rest) !== crc) return;
-    const asked = this.#askedPage;
-    if (asked?.fileIdx === message.fileIdx && asked.block === message.block) this.#askedPage = undefined;
-    if (this.#chunks.page(message, message.hashes) && this.#askedPage === undefined) {
-      const next = this.#chunks.nextPage;
-      if (next !== undefined) this.#ask(next);
-    }
+    if (hashesCrc(rest) !== crc || !this.#pages.take(message, message.hashes)) return;
+    this.#resendAlarm.in(this.#resendMs);
     void this.#pump();
   }
 
