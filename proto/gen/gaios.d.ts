@@ -116,6 +116,9 @@ export namespace gaios {
             /** Payload steadyLinks. */
             steadyLinks: gaios.v1.SteadyLinks;
 
+            /** Payload priorities. */
+            priorities: gaios.v1.Priorities;
+
             /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @param message Payload message or plain object to encode
@@ -229,6 +232,9 @@ export namespace gaios {
 
                 /** Payload steadyLinks */
                 steadyLinks?: gaios.v1.SteadyLinks.$Properties;
+
+                /** Payload priorities */
+                priorities?: gaios.v1.Priorities.$Properties;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -608,6 +614,132 @@ export namespace gaios {
 
             /** Shape of a SteadyLinks. */
             type $Shape = gaios.v1.SteadyLinks.$Properties;
+        }
+
+        /**
+         * Properties of a Priorities.
+         * @deprecated Use gaios.v1.Priorities.$Properties instead.
+         */
+        interface IPriorities extends gaios.v1.Priorities.$Properties {
+        }
+
+        /** Represents a Priorities. */
+        class Priorities {
+
+            /**
+             * Constructs a new Priorities.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.Priorities.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Priorities priority. */
+            priority: number;
+
+            /** Priorities groups. */
+            groups: gaios.v1.GroupPriority[];
+
+            /**
+             * Encodes the specified Priorities message. Does not implicitly {@link gaios.v1.Priorities.verify|verify} messages.
+             * @param message Priorities message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.Priorities.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Priorities message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.Priorities & gaios.v1.Priorities.$Shape} Priorities
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.Priorities & gaios.v1.Priorities.$Shape;
+        }
+
+        namespace Priorities {
+
+            /** Properties of a Priorities. */
+            interface $Properties {
+
+                /** Priorities priority */
+                priority?: number;
+
+                /** Priorities groups */
+                groups?: gaios.v1.GroupPriority.$Properties[];
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Priorities. */
+            type $Shape = gaios.v1.Priorities.$Properties;
+        }
+
+        /**
+         * Properties of a GroupPriority.
+         * @deprecated Use gaios.v1.GroupPriority.$Properties instead.
+         */
+        interface IGroupPriority extends gaios.v1.GroupPriority.$Properties {
+        }
+
+        /** Represents a GroupPriority. */
+        class GroupPriority {
+
+            /**
+             * Constructs a new GroupPriority.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.GroupPriority.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupPriority groupIdx. */
+            groupIdx: number;
+
+            /** GroupPriority priority. */
+            priority: number;
+
+            /**
+             * Encodes the specified GroupPriority message. Does not implicitly {@link gaios.v1.GroupPriority.verify|verify} messages.
+             * @param message GroupPriority message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.GroupPriority.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupPriority message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.GroupPriority & gaios.v1.GroupPriority.$Shape} GroupPriority
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.GroupPriority & gaios.v1.GroupPriority.$Shape;
+        }
+
+        namespace GroupPriority {
+
+            /** Properties of a GroupPriority. */
+            interface $Properties {
+
+                /** GroupPriority groupIdx */
+                groupIdx?: number;
+
+                /** GroupPriority priority */
+                priority?: number;
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupPriority. */
+            type $Shape = gaios.v1.GroupPriority.$Properties;
         }
 
         /**

@@ -61,6 +61,7 @@ export const gaios = $root.gaios = (() => {
              * @property {gaios.v1.Lagging.$Properties} [lagging] Payload lagging
              * @property {gaios.v1.Current.$Properties} [current] Payload current
              * @property {gaios.v1.SteadyLinks.$Properties} [steadyLinks] Payload steadyLinks
+             * @property {gaios.v1.Priorities.$Properties} [priorities] Payload priorities
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -334,6 +335,14 @@ export const gaios = $root.gaios = (() => {
             Payload.prototype.steadyLinks = null;
 
             /**
+             * Payload priorities.
+             * @member {gaios.v1.Priorities} priorities
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.priorities = null;
+
+            /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Payload
@@ -410,6 +419,8 @@ export const gaios = $root.gaios = (() => {
                     $root.gaios.v1.Current.encode(message.current, writer.uint32(/* id 29, wireType 2 =*/234).fork(), _depth + 1).ldelim();
                 if (message.steadyLinks != null && $Object.hasOwnProperty.call(message, "steadyLinks"))
                     $root.gaios.v1.SteadyLinks.encode(message.steadyLinks, writer.uint32(/* id 30, wireType 2 =*/242).fork(), _depth + 1).ldelim();
+                if (message.priorities != null && $Object.hasOwnProperty.call(message, "priorities"))
+                    $root.gaios.v1.Priorities.encode(message.priorities, writer.uint32(/* id 35, wireType 2 =*/282).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -634,6 +645,12 @@ export const gaios = $root.gaios = (() => {
                             if (wireType !== 2)
                                 break;
                             message.steadyLinks = $root.gaios.v1.SteadyLinks.decode(reader, reader.size(), $undefined, _depth + 1, message.steadyLinks);
+                            continue;
+                        }
+                    case 35: {
+                            if (wireType !== 2)
+                                break;
+                            message.priorities = $root.gaios.v1.Priorities.decode(reader, reader.size(), $undefined, _depth + 1, message.priorities);
                             continue;
                         }
                     }
@@ -1584,6 +1601,319 @@ export const gaios = $root.gaios = (() => {
             };
 
             return SteadyLinks;
+        })();
+
+        v1.Priorities = (function() {
+
+            /**
+             * Properties of a Priorities.
+             * @typedef {Object} gaios.v1.Priorities.$Properties
+             * @property {number} [priority] Priorities priority
+             * @property {Array.<gaios.v1.GroupPriority.$Properties>} [groups] Priorities groups
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Priorities.
+             * @memberof gaios.v1
+             * @interface IPriorities
+             * @augments gaios.v1.Priorities.$Properties
+             * @deprecated Use gaios.v1.Priorities.$Properties instead.
+             */
+
+            /**
+             * Shape of a Priorities.
+             * @typedef {gaios.v1.Priorities.$Properties} gaios.v1.Priorities.$Shape
+             */
+
+            /**
+             * Constructs a new Priorities.
+             * @memberof gaios.v1
+             * @classdesc Represents a Priorities.
+             * @constructor
+             * @param {gaios.v1.Priorities.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Priorities = function (properties) {
+                this.groups = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Priorities priority.
+             * @member {number} priority
+             * @memberof gaios.v1.Priorities
+             * @instance
+             */
+            Priorities.prototype.priority = 0;
+
+            /**
+             * Priorities groups.
+             * @member {Array.<gaios.v1.GroupPriority>} groups
+             * @memberof gaios.v1.Priorities
+             * @instance
+             */
+            Priorities.prototype.groups = $util.emptyArray;
+
+            /**
+             * Encodes the specified Priorities message. Does not implicitly {@link gaios.v1.Priorities.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.Priorities
+             * @static
+             * @param {gaios.v1.Priorities.$Properties} message Priorities message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Priorities.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.priority != null && $Object.hasOwnProperty.call(message, "priority") && message.priority !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.priority);
+                if (message.groups != null && message.groups.length)
+                    for (let i = 0; i < message.groups.length; ++i)
+                        $root.gaios.v1.GroupPriority.encode(message.groups[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Priorities message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.Priorities
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.Priorities & gaios.v1.Priorities.$Shape} Priorities
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Priorities.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.Priorities();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.priority = value;
+                            else
+                                delete message.priority;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.groups && message.groups.length))
+                                message.groups = [];
+                            message.groups.push($root.gaios.v1.GroupPriority.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Priorities;
+        })();
+
+        v1.GroupPriority = (function() {
+
+            /**
+             * Properties of a GroupPriority.
+             * @typedef {Object} gaios.v1.GroupPriority.$Properties
+             * @property {number} [groupIdx] GroupPriority groupIdx
+             * @property {number} [priority] GroupPriority priority
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a GroupPriority.
+             * @memberof gaios.v1
+             * @interface IGroupPriority
+             * @augments gaios.v1.GroupPriority.$Properties
+             * @deprecated Use gaios.v1.GroupPriority.$Properties instead.
+             */
+
+            /**
+             * Shape of a GroupPriority.
+             * @typedef {gaios.v1.GroupPriority.$Properties} gaios.v1.GroupPriority.$Shape
+             */
+
+            /**
+             * Constructs a new GroupPriority.
+             * @memberof gaios.v1
+             * @classdesc Represents a GroupPriority.
+             * @constructor
+             * @param {gaios.v1.GroupPriority.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const GroupPriority = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * GroupPriority groupIdx.
+             * @member {number} groupIdx
+             * @memberof gaios.v1.GroupPriority
+             * @instance
+             */
+            GroupPriority.prototype.groupIdx = 0;
+
+            /**
+             * GroupPriority priority.
+             * @member {number} priority
+             * @memberof gaios.v1.GroupPriority
+             * @instance
+             */
+            GroupPriority.prototype.priority = 0;
+
+            /**
+             * Encodes the specified GroupPriority message. Does not implicitly {@link gaios.v1.GroupPriority.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.GroupPriority
+             * @static
+             * @param {gaios.v1.GroupPriority.$Properties} message GroupPriority message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            GroupPriority.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.groupIdx != null && $Object.hasOwnProperty.call(message, "groupIdx") && message.groupIdx !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.groupIdx);
+                if (message.priority != null && $Object.hasOwnProperty.call(message, "priority") && message.priority !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.priority);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a GroupPriority message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.GroupPriority
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.GroupPriority & gaios.v1.GroupPriority.$Shape} GroupPriority
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            GroupPriority.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.GroupPriority();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.groupIdx = value;
+                            else
+                                delete message.groupIdx;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.priority = value;
+                            else
+                                delete message.priority;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return GroupPriority;
         })();
 
         v1.ClientUrl = (function() {

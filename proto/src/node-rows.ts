@@ -46,6 +46,7 @@ import {
 } from './limits.ts';
 import type { LagMessage, LagMessageMap } from './lag.ts';
 import type { SteadyLinksMessage } from './links.ts';
+import type { PrioritiesMessage } from './priorities.ts';
 import { instanceValue } from './rows.ts';
 import type { StallsMessage } from './stalls.ts';
 
@@ -61,6 +62,7 @@ export type NodeMessage =
   | ClientUrlMessage
   | StallsMessage
   | LagMessage
+  | PrioritiesMessage
   | SteadyLinksMessage;
 export type NodeMessageKind = NodeMessage['kind'];
 type Specs<M extends object> = {
@@ -251,6 +253,7 @@ export interface NodeRow extends Body<NodeMessageKind> {
     | 'clients'
     | 'stalls'
     | 'lag'
+    | 'priorities'
     | 'links';
   readonly codec: Field<NodeMessage, object>;
 }
@@ -275,6 +278,9 @@ export const nodeRows = Object.fromEntries([
   ...rowsOf('clients', { ClientUrl: { url: formed(/^wss?:\/\/\S+$/, 2_048) } }),
   ...rowsOf('stalls', stallSpecs),
   ...rowsOf('lag', lagSpecs),
+  ...rowsOf('priorities', {
+    Priorities: { priority: unsigned32, groups: list(struct({ groupIdx: group, priority: unsigned32 }), 0) },
+  }),
   ...rowsOf('links', { SteadyLinks: { nodeIds: pairSpecs.Heartbeat.supports } }),
   ...Object.entries(coalescedCodecs).map(([name, codec]) => rowOf('coalesced', name, codec)),
 ]) as Readonly<Record<NodeMessageKind, NodeRow>>;

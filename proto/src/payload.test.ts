@@ -192,6 +192,14 @@ describe('round trip', () => {
     expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
   });
 
+  test.each([
+    [0, []],
+    [10, [{ groupIdx: 65_535, priority: 0 }]],
+  ])('Priorities of %d, except for %j', (priority, groups) => {
+    const payload = { kind: 'priorities', message: { kind: 'Priorities', priority, groups } } as const;
+    expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
+  });
+
   test('every kind has a generator here', () => {
     expect(anyKind.toSorted()).toEqual(messageKinds.toSorted());
     const ofNodes = [
@@ -206,6 +214,7 @@ describe('round trip', () => {
       'Lagging',
       'Current',
       'SteadyLinks',
+      'Priorities',
       ...anyCoalescedKind,
     ];
     expect(ofNodes.toSorted()).toEqual(nodeMessageKinds.toSorted());

@@ -24,6 +24,7 @@ import { parse } from './reader.ts';
 import { type Row, rows } from './rows.ts';
 import type { LagMessage } from './lag.ts';
 import type { SteadyLinksMessage } from './links.ts';
+import type { PrioritiesMessage } from './priorities.ts';
 import type { StallsMessage } from './stalls.ts';
 import { WireError } from './wire-error.ts';
 import { write } from './writer.ts';
@@ -43,6 +44,7 @@ export type PeerPayload =
   | { readonly kind: 'clients'; readonly message: ClientUrlMessage }
   | { readonly kind: 'stalls'; readonly message: StallsMessage }
   | { readonly kind: 'lag'; readonly message: LagMessage }
+  | { readonly kind: 'priorities'; readonly message: PrioritiesMessage }
   | { readonly kind: 'links'; readonly message: SteadyLinksMessage }
   /** The steady-state step of many groups. */
   | { readonly kind: 'coalesced'; readonly message: CoalescedMessage }

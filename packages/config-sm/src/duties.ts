@@ -51,10 +51,10 @@ export const decideDuty = (
   self: number,
   configuration: Configuration,
   facts: GroupFacts,
-  _options?: Pick<DutyOptions, 'isPlaced'>,
+  { priorityOf = () => 0 }: Pick<DutyOptions, 'isPlaced' | 'priorityOf'> = {},
 ): Duty | undefined => {
   if (configuration.version === 0) return undefined;
-  return binding(configuration, facts) ?? leaving(self, configuration, facts);
+  return binding(configuration, facts) ?? leaving(self, configuration, facts, priorityOf);
 };
 
 /** The members that answer with a disk that is not bound to them. */
@@ -88,7 +88,12 @@ const binding = (configuration: Configuration, facts: GroupFacts): Duty | undefi
  * A joint configuration is complete when a quorum of the new side is bound, has caught up and answers. Then the leader
  * leaves it, or hands over if it is no voter of the new side.
  */
-const leaving = (self: number, configuration: Configuration, facts: GroupFacts): Duty | undefined => {
+const leaving = (
+  self: number,
+  configuration: Configuration,
+  facts: GroupFacts,
+  priorityOf: (nodeId: number) => number,
+): Duty | undefined => {
   const { members, outgoing } = configuration;
   if (outgoing === undefined) return undefined;
   const ready = readyAmong(members, facts);
@@ -102,7 +107,7 @@ const leaving = (self: number, configuration: Configuration, facts: GroupFacts):
   const at = (nodeId: number): number => facts.nodes.get(nodeId)?.executedUpTo ?? 0;
   const [to] = voters
     .filter((nodeId) => ready.has(nodeId) && executing.has(nodeId))
-    .toSorted((a, b) => at(b) - at(a) || a - b);
+    .toSorted((a, b) => priorityOf(b) - priorityOf(a) || at(b) - at(a) || a - b);
   return to === undefined ? undefined : { kind: 'handOver', to };
 };
 
@@ -120,6 +125,8 @@ export interface DutyOptions {
   readonly retryMs: number;
   /** Whether the leader would keep its lease with this change. The change is not proposed before. */
   readonly covers: (change: ConfigurationChange) => boolean;
+  /** The `masterPriority` of a node, by which a leader that leaves chooses its successor. Default: all are equal. */
+  readonly priorityOf?: (nodeId: number) => number;
   /** @deprecated Has no effect. In every group, a disk is bound only when it holds the present configuration. */
   readonly isPlaced?: boolean;
 }
@@ -171,7 +178,7 @@ export class LeaderDuties {
     if (!this.#leads || this.#configuration === undefined) return;
     this.#sayDisks(this.#configuration, facts);
     if (this.#retryAtMs !== Infinity) return;
-    this.#duty = decideDuty(this.#options.self, this.#configuration, facts);
+    this.#duty = decideDuty(this.#options.self, this.#configuration, facts, this.#options);
     if (this.#duty !== undefined) this.#retryAtMs = this.#nowMs + this.#options.retryMs;
   }
 

@@ -18,7 +18,7 @@ const FOREIGN =
 const STANDING_TIMERS = new Set(
   [
     // The timer of the heap of deadlines, and what a node tells its peers.
-    ['Deadlines', 'PeerLiveness', 'ClientUrls'],
+    ['Deadlines', 'PeerLiveness', 'ClientUrls', 'Priorities'],
     // While the options name a node that is no member, it may be needed for a quorum.
     ['Admission'],
     // What an option asks for: backups, the archive, purges, `checkpointEveryMs` and `balanceMasters`.

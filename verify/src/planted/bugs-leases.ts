@@ -22,7 +22,13 @@ export const leaseBugs = {
   'lagging-leader-stays': {
     rule: 'master',
     does: 'a leader whose machines lag keeps the lead, although another voter is current',
-    change: [{ file: engine('leadership/machine-lag'), find: 'group.outrunBy(from);', replace: 'continue;' }],
+    change: [
+      {
+        file: engine('leadership/machine-lag'),
+        find: 'group.outrunBy(from, repeated.has(groupIdx));',
+        replace: 'continue;',
+      },
+    ],
     detectors: [
       scheduled([{ kind: 'laggingMachine', atMs: 500, durationMs: 6_000, nodes: [1], amount: 100 }], {
         simulatedMs: 6_500,

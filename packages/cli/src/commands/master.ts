@@ -106,7 +106,9 @@ const registerDrop = (parent: Command, io: CliIo): void => {
 const registerBalance = (parent: Command, io: CliIo): void => {
   const command = parent
     .command('balance')
-    .description('make each named node that leads more than its share of groups hand some over')
+    .description(
+      'make the named nodes hand groups over, until those with the highest priority lead equal shares',
+    )
     .action(async (flags: TimedFlags) => {
       const answers = await balance(await clientsOf(flags, io), flags, io);
       io.out(flags.json ? jsonLine({ nodes: answers }) : balanceText(answers));

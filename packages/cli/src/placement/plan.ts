@@ -3,9 +3,14 @@
 import { CliError } from '../failure.ts';
 import { assign, type Demand, type Site } from './assignment.ts';
 
+/** The default of `masterPriority`. This command does not load the engine, which defines it. */
+const DEFAULT_PRIORITY = 10;
+
 export interface NodeLayout extends Site {
   /** The kinds of groups that the node can run, besides ''. Absent: all. */
   readonly kinds?: readonly string[] | undefined;
+  /** Its `masterPriority`, by group. Absent: the default. */
+  readonly priorities?: ReadonlyMap<number, number>;
 }
 
 /** Node ids, in ascending order. */
@@ -80,7 +85,7 @@ const plan = (
   );
   const masters = assign(
     nodes,
-    groups.map((group, at) => masterDemand(group, wishes[at]!, voters[at]!)),
+    groups.map((group, at) => masterDemand(group, wishes[at]!, preferred(nodes, group, voters[at]!))),
   );
   return groups.map((group, at) => {
     const { groupIdx, isJoint } = group;
@@ -120,6 +125,18 @@ const voterDemand = (
     code: 'INVALID_ARGUMENT',
     facts: kind === '' ? {} : { kind },
   });
+};
+
+/** The voters with the highest priority in this group. */
+const preferred = (
+  nodes: readonly NodeLayout[],
+  { groupIdx }: GroupLayout,
+  voters: readonly number[],
+): number[] => {
+  const priorityOf = (id: number): number =>
+    nodes.find(({ nodeId }) => nodeId === id)?.priorities?.get(groupIdx) ?? DEFAULT_PRIORITY;
+  const highest = Math.max(...voters.map(priorityOf));
+  return voters.filter((nodeId) => priorityOf(nodeId) === highest);
 };
 
 const masterDemand = (

@@ -9,8 +9,8 @@ import type { GroupLayout, Layout } from './plan.ts';
 export type Admin = Pick<AdminClient, 'address' | 'get' | 'post'>;
 
 type Report = AnswerOf<'/placement'>;
-/** Nodes before 0.3.0 do not send `listed`. */
-type NodeReport = Omit<Report, 'listed'> & Partial<Report>;
+/** Nodes before 0.3.0 do not send `listed`, and those before 0.8.0 do not send `priorities`. */
+type NodeReport = Omit<Report, 'listed' | 'priorities'> & Partial<Report>;
 type GroupReport = Report['groups'][number];
 
 export interface Survey {
@@ -48,8 +48,18 @@ export const survey = async (clients: readonly Admin[], mayBeDown: readonly numb
   if (missing.length > 0) throw silent(missing, errors as CliError[]);
   const unseen = zero.by.live.filter((groupIdx) => !newest.has(groupIdx));
   const nodes = nodeIds.map((nodeId) => {
-    const { zone, kinds } = reports.find((report) => report.nodeId === nodeId) ?? {};
-    return { nodeId, zone, kinds };
+    const {
+      zone,
+      kinds,
+      live = [],
+      priorities = [],
+    } = reports.find((report) => report.nodeId === nodeId) ?? {};
+    return {
+      nodeId,
+      zone,
+      kinds,
+      priorities: new Map(priorities.map((priority, at) => [live[at]!, priority])),
+    };
   });
   const groups = zero.by.live.flatMap((groupIdx) =>
     newest.has(groupIdx) ? layoutOf(newest.get(groupIdx)!.group) : [],

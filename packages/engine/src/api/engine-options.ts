@@ -226,9 +226,10 @@ class EngineRows {
    * How much this node should lead, and so be master: 0 … 10, higher is preferred. Default 10. A function is called
    * once for each group, at the start or when the group appears.
    *
-   * Each node knows only its own priority. With a lower one it waits longer before it stands for election
-   * (`tuning.electionPriorityMs` for each step), so it leads only what no better node takes in time. A current leader
-   * is replaced only with `balanceMasters`.
+   * A leader that stops hands each group to the current voter with the highest priority. A node with a lower priority
+   * also waits longer before it stands for election (`tuning.electionPriorityMs` for each step). So it leads only what no
+   * better node takes in time. A current leader is replaced only by `balanceMasters`, `gaios master balance` and
+   * `gaios rebalance`.
    */
   masterPriority: RowWithDefault<number | ((groupIdx: number) => number)> = {
     default: PRIORITY_MAX,

@@ -16,8 +16,5 @@ export const TIMEOUT_MAX_MS = 24 * 3_600_000;
  */
 export const SLEEP_SLACK_MS = 50;
 
-/**
- * The highest `masterPriority`. Nodes do not tell each other their priorities; one with a lower priority waits longer
- * before it campaigns.
- */
+/** The highest `masterPriority`, and the default. */
 export const PRIORITY_MAX = 10;

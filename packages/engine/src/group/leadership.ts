@@ -188,9 +188,14 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
     return this.#shared.lag.peerLags(nodeId, this.groupIdx);
   }
 
-  /** A leader that lags becomes master late, and runs timers and effects late. So it yields. */
-  outrunBy(nodeId: number): void {
+  /**
+   * A leader that lags becomes master late, and runs timers and effects late. So it yields. A voter with a higher priority
+   * may answer, too, so it gets the time until this one answers again.
+   */
+  outrunBy(nodeId: number, isRepeated: boolean): void {
     if (!this.leads || this.view.transferTo !== 0 || this.laggards().includes(nodeId)) return;
+    const [best = nodeId] = this.#successors;
+    if (!isRepeated && this.#priorityOf(best) > this.#priorityOf(nodeId)) return;
     this.#restsUntilMs = this.nowMs() + RESTING * this.#group.tuning.executeLagMs;
     const facts = { groupIdx: this.groupIdx, to: nodeId };
     this.#shared.telemetry.log('info', 'handing a group over, because its machines lag on this node', facts);
@@ -330,14 +335,22 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
     if (!this.leads) return false;
     // Ends a transfer that the user asked for, because its target may not be able to take over.
     this.#group.master.endAll(why);
+    return this.#successors.some((nodeId) => this.transfer(nodeId));
+  }
+
+  /** The other voters that are up, best first: those that are current, and among them those with the highest priority. */
+  get #successors(): number[] {
     const laggards = this.laggards();
     // Nothing is proposed until the successor knows the whole log, and it is not master until it has executed that log.
     // Learning is the quicker of the two.
     const drawbacks = (id: number): number => (this.peerLags(id) ? 2 : 0) + (laggards.includes(id) ? 1 : 0);
     return inRank(this.groupIdx, votersOf(this.view.configuration))
-      .toSorted((a, b) => drawbacks(a) - drawbacks(b))
       .filter((nodeId) => this.isUp(nodeId))
-      .some((nodeId) => this.transfer(nodeId));
+      .toSorted((a, b) => drawbacks(a) - drawbacks(b) || this.#priorityOf(b) - this.#priorityOf(a));
+  }
+
+  #priorityOf(nodeId: number): number {
+    return this.#shared.priorities.of(nodeId, this.groupIdx);
   }
 
   laggards(): readonly number[] {

@@ -12,6 +12,7 @@ import type { Driver } from '../driver/driver.ts';
 import type { Budgets } from './budgets.ts';
 import type { Candidate } from '../leadership/elections.ts';
 import type { MachineLag } from '../leadership/machine-lag.ts';
+import type { Priorities } from '../leadership/priorities.ts';
 import type { FrameworkMachine } from '../execution/framework-state.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
@@ -66,6 +67,7 @@ export interface GroupShared extends NodeContext {
   >;
   readonly sender: Pick<PeerSender, 'facts' | 'rows'>;
   readonly lag: Pick<MachineLag, 'watch' | 'lags' | 'lagsAlone' | 'peerLags'>;
+  readonly priorities: Pick<Priorities, 'of'>;
   readonly listener: GroupListener;
   readonly typedMachines: TypedMachines;
   /** @throws GaiosError LAST_VOTER if none of the members could tell group 0 about later members */

@@ -69,13 +69,17 @@ const setUp = (
     deadlines: new Deadlines(clock),
     options: { tuning: limits, masterPriority: () => priority.of },
   };
-  const elections = new Elections(node, {
-    isUp: (peer) => up.has(peer),
-    get graceUntilMs() {
-      return hold.ms;
+  const elections = new Elections(
+    node,
+    {
+      isUp: (peer) => up.has(peer),
+      get graceUntilMs() {
+        return hold.ms;
+      },
+      isFreeOf: () => true,
     },
-    isFreeOf: () => true,
-  });
+    { of: () => 10 },
+  );
   const groups = Array.from({ length: count }, (_, i) => new Group(i, clock));
   return { clock, elections, hold, priority, up, groups };
 };

@@ -12,6 +12,7 @@ import { ballotNode, membersOf, quorumSystem, votersOf, type Ballot, type Config
 import { isOnlyVoter } from '@gaios/core/internal';
 import { PRIORITY_MAX } from '../api/limits.ts';
 import type { Due } from '../util/deadlines.ts';
+import type { Priorities } from './priorities.ts';
 import { inRank } from './ranking.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
@@ -62,6 +63,8 @@ class Candidacy implements Due {
   fromMs: number;
   /** When the group was first seen without a leader. */
   readonly sinceMs: number;
+  /** When this node could first have stood. Undefined: not yet, or it has the highest priority and waits for nobody. */
+  freeMs: number | undefined;
   readonly group: Candidate;
   readonly #owner: Elections;
 
@@ -80,6 +83,7 @@ class Candidacy implements Due {
 export class Elections {
   readonly #node: NodeContext;
   readonly #liveness: Pick<PeerLiveness, 'isUp' | 'graceUntilMs' | 'isFreeOf'>;
+  readonly #priorities: Pick<Priorities, 'of'>;
   readonly #candidacies = new Map<Candidate, Candidacy>();
   /** Candidacies that are due, while too many campaigns run. */
   readonly #queue = new Set<Candidacy>();
@@ -88,8 +92,13 @@ export class Elections {
   /** When a group last found its leader. */
   #foundMs = -Infinity;
 
-  constructor(node: NodeContext, liveness: Pick<PeerLiveness, 'isUp' | 'graceUntilMs' | 'isFreeOf'>) {
+  constructor(
+    node: NodeContext,
+    liveness: Pick<PeerLiveness, 'isUp' | 'graceUntilMs' | 'isFreeOf'>,
+    priorities: Pick<Priorities, 'of'>,
+  ) {
     this.#node = node;
+    this.#priorities = priorities;
     this.#liveness = liveness;
   }
 
@@ -117,6 +126,7 @@ export class Elections {
     const candidacy = this.#candidacies.get(group);
     if (candidacy === undefined || candidacy.running || this.#queue.has(candidacy)) return;
     const nowMs = this.#node.clock.monotonicMs();
+    this.#noteFree(candidacy, nowMs);
     const dueMs = nowMs + this.#delayMs(group);
     if (dueMs >= candidacy.dueMs) return;
     candidacy.fromMs = nowMs;
@@ -159,7 +169,7 @@ export class Elections {
     if (nowMs < this.#liveness.graceUntilMs) return this.#liveness.graceUntilMs + this.#delayMs(group);
     if (!this.#hasLivePeer(group)) return nowMs + this.#node.options.tuning.electionRetryMs;
     if (group.lagsAlone && this.#isPatient(candidacy, nowMs)) return nowMs + this.#retryMs();
-    const yieldedMs = this.#yieldsUntil(candidacy, nowMs);
+    const yieldedMs = Math.max(this.#yieldsUntil(candidacy, nowMs), this.#outrankedUntil(candidacy, nowMs));
     if (yieldedMs > nowMs) return yieldedMs;
     return this.#waitsForRival(candidacy) ? nowMs + this.#retryMs() : nowMs;
   }
@@ -167,6 +177,7 @@ export class Elections {
   #schedule(group: Candidate): void {
     const candidacy = new Candidacy(this, group, this.#node.clock.monotonicMs());
     this.#candidacies.set(group, candidacy);
+    this.#noteFree(candidacy, candidacy.sinceMs);
     this.#node.deadlines.set(candidacy, this.#node.clock.monotonicMs() + this.#delayMs(group));
   }
 
@@ -174,7 +185,33 @@ export class Elections {
     if (!candidacy.running) this.#running++;
     candidacy.running = true;
     this.#node.deadlines.set(candidacy, nowMs + this.#retryMs());
-    candidacy.group.campaign(!this.#isPatient(candidacy, nowMs) || this.#mayStand(candidacy.group));
+    candidacy.group.campaign(this.#isFree(candidacy, nowMs));
+  }
+
+  #isFree(candidacy: Candidacy, nowMs: number): boolean {
+    return !this.#isPatient(candidacy, nowMs) || this.#mayStand(candidacy.group);
+  }
+
+  #noteFree(candidacy: Candidacy, nowMs: number): void {
+    const isHighest = this.#node.options.masterPriority(candidacy.group.groupIdx) === PRIORITY_MAX;
+    if (!isHighest && this.#isFree(candidacy, nowMs)) candidacy.freeMs ??= nowMs;
+  }
+
+  /**
+   * Until when this node leaves an election to live voters with a higher priority. After a crash, nobody can stand until
+   * the support for the last leader has ended. That uses up the delay by priority, so it is counted again from then.
+   */
+  #outrankedUntil(candidacy: Candidacy, nowMs: number): number {
+    this.#noteFree(candidacy, nowMs);
+    if (candidacy.freeMs === undefined) return nowMs;
+    const { groupIdx, view } = candidacy.group;
+    const { masterPriority, tuning } = this.#node.options;
+    const live = votersOf(view.configuration).filter((voter) => this.#liveness.isUp(voter));
+    const steps = Math.max(
+      0,
+      ...live.map((voter) => this.#priorities.of(voter, groupIdx) - masterPriority(groupIdx)),
+    );
+    return candidacy.freeMs + steps * tuning.electionPriorityMs;
   }
 
   #isPatient({ sinceMs }: Candidacy, nowMs: number): boolean {

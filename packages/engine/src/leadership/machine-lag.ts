@@ -24,8 +24,8 @@ export interface Executing {
   readonly progress: ExecutionProgress | undefined;
   /** Whether this replica votes, executes and has caught up. */
   readonly mayLead: boolean;
-  /** This replica lags, and that voter is current. */
-  outrunBy(nodeId: number): void;
+  /** This replica lags, and that voter is current. `isRepeated`: its last answer has said so, too. */
+  outrunBy(nodeId: number, isRepeated: boolean): void;
 }
 
 export interface LagPeers {
@@ -94,11 +94,12 @@ export class MachineLag implements Due {
   received(from: number, message: LagMessage): void {
     const named =
       message.kind === 'Lagging' ? message.groups.map(({ groupIdx }) => groupIdx) : message.groupIdxs;
+    const repeated = new Set(named.filter((groupIdx) => this.#hasSaid(message.kind, from, groupIdx)));
     this.#heard[message.kind].set(from, { groupIdxs: new Set(named), atMs: this.#node.clock.monotonicMs() });
     if (message.kind === 'Lagging') return this.#answer(from, message.groups);
     for (const groupIdx of named) {
       const group = this.#groupAt(groupIdx);
-      if (group !== undefined && this.lags(group)) group.outrunBy(from);
+      if (group !== undefined && this.lags(group)) group.outrunBy(from, repeated.has(groupIdx));
     }
   }
 

@@ -131,6 +131,7 @@ export class GroupMembership implements Due, MemberProbeHost {
       self: shared.self.nodeId,
       retryMs: this.#intervalMs,
       covers: (change) => this.#isCovered(change),
+      priorityOf: (nodeId) => shared.priorities.of(nodeId, group.groupIdx),
     });
     this.#probe = new MemberProbe(this, this.#intervalMs);
     this.#notices = new RemovalNotices(this, (nodeId) => this.#tell(nodeId, 0));

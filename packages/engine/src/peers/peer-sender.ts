@@ -27,6 +27,10 @@ export class PeerSender {
     this.#transport.send(to, 'consensus', encodePayload({ kind: 'lag', message }));
   }
 
+  priorities(to: number, message: Extract<PeerPayload, { kind: 'priorities' }>['message']): void {
+    this.#transport.send(to, 'consensus', encodePayload({ kind: 'priorities', message }));
+  }
+
   facts(to: number, message: FactMessage): void {
     this.#transport.send(to, 'consensus', encodePayload({ kind: 'facts', message }));
   }

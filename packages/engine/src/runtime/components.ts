@@ -11,6 +11,7 @@ import type { HealingManager } from '../healing/manager.ts';
 import type { Balancer } from '../leadership/balancer.ts';
 import type { Elections } from '../leadership/elections.ts';
 import type { MachineLag } from '../leadership/machine-lag.ts';
+import type { Priorities } from '../leadership/priorities.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { ProposalGate } from '../requests/proposal-gate.ts';
 import type { SlowProposals } from '../requests/slow-proposals.ts';
@@ -29,6 +30,7 @@ export interface Components {
   readonly elections: Elections;
   readonly balancer: Balancer;
   readonly lag: MachineLag;
+  readonly priorities: Priorities;
   readonly stalls: StalledReplicas;
   readonly directory: DirectoryManager;
   readonly checkpoints: CheckpointManager;

@@ -82,6 +82,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
       liveness: peers.liveness,
       sender: peers.sender,
       lag: components.lag,
+      priorities: components.priorities,
       leaseClock: peers.leaseClock,
       clockWarnings: new ClockWarnings(node.telemetry, node.clock),
       listener: this,
@@ -133,8 +134,9 @@ export class GroupLifecycle implements GroupHost, GroupListener {
   }
 
   started(group: Group): void {
-    const { node, groups, peers, services } = this.#components;
+    const { node, groups, peers, priorities, services } = this.#components;
     peers.setMembers(group.groupIdx, group.peers);
+    priorities.started(group.groupIdx);
     services.started(group);
     node.telemetry.gauge('gaios_groups', groups.size);
     if (!this.#started) return;

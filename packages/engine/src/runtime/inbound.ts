@@ -37,6 +37,7 @@ export class Inbound {
     if (decoded.kind === 'coalesced') return coalescing.receive(from, decoded.message);
     if (decoded.kind === 'lead') return balancer.received(from.nodeId, decoded.message);
     if (decoded.kind === 'lag') return this.#components.lag.received(from.nodeId, decoded.message);
+    if (decoded.kind === 'priorities') return this.#components.priorities.received(from, decoded.message);
     if (decoded.kind === 'links') return this.#steadyLinks(from, decoded.message.nodeIds);
     if (decoded.kind === 'checkpoint') return checkpoints.receive(from.nodeId, decoded.message);
     if (decoded.kind === 'forward') return this.#components.services.received(from.nodeId, decoded.message);

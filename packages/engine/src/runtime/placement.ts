@@ -42,6 +42,11 @@ export class Placement {
     return this.#calls.group(groupIdx).view.leader;
   }
 
+  /** The `masterPriority` of this node, or of a peer that is up. */
+  priorityOf(nodeId: number, groupIdx: number): number {
+    return this.#components.priorities.of(nodeId, groupIdx);
+  }
+
   keepMaster(groupIdx: number): void {
     this.#components.balancer.keep(this.#calls.group(groupIdx).leadership);
   }

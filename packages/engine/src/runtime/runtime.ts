@@ -16,6 +16,7 @@ import { GroupTable } from '../group/table.ts';
 import { Balancer } from '../leadership/balancer.ts';
 import { Elections } from '../leadership/elections.ts';
 import { MachineLag } from '../leadership/machine-lag.ts';
+import { Priorities } from '../leadership/priorities.ts';
 import { skewLines } from '../peers/clock-warnings.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
 import { HealingManager } from '../healing/manager.ts';
@@ -86,6 +87,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   readonly elections: Elections;
   readonly balancer: Balancer;
   readonly lag: MachineLag;
+  readonly priorities: Priorities;
   readonly stalls: StalledReplicas;
   readonly directory: DirectoryManager;
   readonly checkpoints: CheckpointManager;
@@ -139,7 +141,8 @@ export class Runtime<S extends Services = Services> implements Components, Peers
 
     const peers = new Peers(node, parts.nodeRecord, this.driver, this);
     this.peers = peers;
-    this.elections = new Elections(node, peers.liveness);
+    this.priorities = new Priorities(node, peers);
+    this.elections = new Elections(node, peers.liveness, this.priorities);
     this.balancer = new Balancer(node, peers.sender, (groupIdx) => groups.at(groupIdx)?.leadership);
     this.lag = new MachineLag(node, peers, (groupIdx) => groups.at(groupIdx)?.leadership);
     this.stalls = new StalledReplicas(node, peers, groups);
@@ -303,6 +306,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
 
   peerUp(peer: Identity): void {
     this.balancer.peerUp(peer.nodeId);
+    this.priorities.peerUp(peer.nodeId);
     this.checkpoints.peerUp(peer.nodeId);
     this.peers.clientUrls.peerUp(peer.nodeId);
     this.stalls.peerUp(peer.nodeId);

@@ -107,6 +107,19 @@ describe('a follower that lags', () => {
 });
 
 describe('a leader that lags', () => {
+  test.each([
+    ['the voter with the highest priority, although another answers sooner', [1], 3],
+    ['a voter with a lower priority if only that one is current', [1, 3], 2],
+  ])('yields to %s', async (_whom, lagging, successor) => {
+    await start();
+    await cluster.stop(2);
+    await cluster.complete(cluster.boot(2, { masterPriority: 0 }));
+    cluster.network.setLink(3, 1, { delayMs: [50, 50] });
+    slow(...lagging);
+    await load(6_000);
+    expect(leaders).toEqual([successor]);
+  });
+
   test('yields to the voter that is current, and does not ask for the group again', async () => {
     await start({ balanceMasters: true });
     slow(1, 2);

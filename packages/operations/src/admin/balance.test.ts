@@ -26,7 +26,24 @@ test.each([
   ['a node does not move groups of others', [2, 2, 2, 2, 1, 3], [2, 3], []],
   ['a group without a leader does not count', [1, 1, 0, 0], [], []],
 ])('%s', (_what, leaders, up, to) => {
-  const moves = movesToBalance(statusOf(leaders, up));
+  const moves = movesToBalance(statusOf(leaders, up), () => 10);
   expect(moves.map((move) => move.to)).toEqual(to);
   expect(moves.every(({ groupIdx }) => leaders[groupIdx] === 1)).toBe(true);
+});
+
+test.each([
+  ['nothing goes to a node with a lower priority', [10, 10, 0], [1, 1, 1, 1], [2, 3], [2, 2]],
+  ['a node with a lower priority gives up all groups', [0, 10, 10], [1, 1, 1, 2, 2], [2, 3], [3, 3, 2]],
+  ['the groups go to the highest priority, not to any higher one', [0, 5, 10], [1, 1], [2, 3], [3, 3]],
+  ['a better node that is down does not count', [0, 10, 0], [1, 1], [3], [3]],
+])('%s', (_what, priorities, leaders, up, to) => {
+  const moves = movesToBalance(statusOf(leaders, up), (nodeId) => priorities[nodeId - 1]!);
+  expect(moves.map((move) => move.to)).toEqual(to);
+});
+
+test('a group that has to move counts before the others are balanced', () => {
+  const moves = movesToBalance(statusOf([1, 1], [2]), (nodeId, groupIdx) =>
+    nodeId === 1 && groupIdx === 1 ? 0 : 10,
+  );
+  expect(moves).toEqual([{ groupIdx: 1, to: 2 }]);
 });

@@ -44,26 +44,30 @@ export const masterRoutes = {
   }),
 
   /**
-   * This node hands over the groups that it leads beyond its share, one after the other. It only counts groups. The
-   * option `balanceMasters` also considers priorities.
+   * This node hands over the groups for which another voter has a higher priority, and those that it leads beyond its
+   * share, one after the other.
    */
-  '/master/balance': post('balancing', ['timeoutMs'], async ({ source, fields, signal, progress }) => {
-    const options = { ...timeoutOf(fields), signal };
-    const moved: Move[] = [];
-    const failed: (Move & { readonly error: unknown })[] = [];
-    for (const move of movesToBalance(source.status())) {
-      try {
-        await source.transferMaster(move.groupIdx, move.to, options);
-        moved.push(move);
-        progress({ kind: 'transferred', ...move });
-      } catch (error) {
-        if (signal.aborted || isOver(error)) throw error;
-        failed.push({ ...move, error });
+  '/master/balance': post(
+    'balancing',
+    ['timeoutMs'],
+    async ({ source, placement, fields, signal, progress }) => {
+      const options = { ...timeoutOf(fields), signal };
+      const moved: Move[] = [];
+      const failed: (Move & { readonly error: unknown })[] = [];
+      for (const move of movesToBalance(source.status(), (...whose) => placement.priorityOf(...whose))) {
+        try {
+          await source.transferMaster(move.groupIdx, move.to, options);
+          moved.push(move);
+          progress({ kind: 'transferred', ...move });
+        } catch (error) {
+          if (signal.aborted || isOver(error)) throw error;
+          failed.push({ ...move, error });
+        }
       }
-    }
-    const leads = source.status().groups.filter(({ leader }) => leader === source.nodeId).length;
-    return { nodeId: source.nodeId, leads, moved, failed };
-  }),
+      const leads = source.status().groups.filter(({ leader }) => leader === source.nodeId).length;
+      return { nodeId: source.nodeId, leads, moved, failed };
+    },
+  ),
 };
 
 const isOver = (error: unknown): boolean =>

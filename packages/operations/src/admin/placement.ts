@@ -27,7 +27,10 @@ export const placementRoutes = {
     const listed = entries.map(({ members }) => members.map((member) => member.nodeId));
     // The live groups that have not reported their founding to the directory.
     const unfounded = entries.filter(isUnfounded).map(({ groupIdx }) => groupIdx);
-    return { code: 200, body: { nodeId, zone, kinds: placement.kinds, live, listed, unfounded, groups } };
+    // This node's `masterPriority` in each live group.
+    const priorities = live.map((groupIdx) => placement.priorityOf(nodeId, groupIdx));
+    const { kinds } = placement;
+    return { code: 200, body: { nodeId, zone, kinds, live, listed, priorities, unfounded, groups } };
   }),
 
   /**

@@ -1,0 +1,81 @@
+/**
+ * The `masterPriority` of this node and its peers, by which hand-overs and elections choose a leader. A node tells its peers only
+ * if it has another priority than the default. So a node of a release before 0.8.0 counts as having the default.
+ */
+
+import type { Identity } from '@gaios/sm-base';
+import type { PeerPayload } from '@gaios/proto';
+import { PRIORITY_MAX } from '../api/limits.ts';
+import type { NodeContext } from '../context/node-context.ts';
+import type { PeerLiveness } from '../peers/liveness.ts';
+import type { PeerSender } from '../peers/peer-sender.ts';
+import type { Due } from '../util/deadlines.ts';
+
+type PrioritiesMessage = Extract<PeerPayload, { kind: 'priorities' }>['message'];
+
+/** A transport of a user's own may lose a message, ms. */
+const REPEAT_MS = 60_000;
+
+export interface PriorityPeers {
+  readonly liveness: Pick<PeerLiveness, 'nodeIds' | 'isUp' | 'speaker'>;
+  readonly sender: Pick<PeerSender, 'priorities'>;
+}
+
+interface Heard {
+  /** The process that has said it. The next one may have other options. */
+  readonly from: Identity;
+  readonly priority: number;
+  readonly groups: ReadonlyMap<number, number>;
+}
+
+export class Priorities implements Due {
+  dueMs = Infinity;
+  heapIndex = -1;
+  readonly #node: NodeContext;
+  readonly #peers: PriorityPeers;
+  readonly #heard = new Map<number, Heard>();
+  /** The groups of this node in which it has another priority than in group 0. */
+  readonly #exceptions = new Map<number, number>();
+
+  constructor(node: NodeContext, peers: PriorityPeers) {
+    this.#node = node;
+    this.#peers = peers;
+  }
+
+  of(nodeId: number, groupIdx: number): number {
+    if (nodeId === this.#node.nodeId) return this.#node.options.masterPriority(groupIdx);
+    const heard = this.#heard.get(nodeId);
+    const peer = this.#peers.liveness.speaker(nodeId);
+    if (heard === undefined || heard.from.boot !== peer?.boot || heard.from.storageId !== peer.storageId)
+      return PRIORITY_MAX;
+    return heard.groups.get(groupIdx) ?? heard.priority;
+  }
+
+  received(from: Identity, { priority, groups }: PrioritiesMessage): void {
+    const byGroup = new Map(groups.map((each) => [each.groupIdx, each.priority]));
+    this.#heard.set(from.nodeId, { from, priority, groups: byGroup });
+  }
+
+  /** The group runs here now. Groups that start in the same turn share one message. */
+  started(groupIdx: number): void {
+    const { options, deadlines, clock } = this.#node;
+    const priority = options.masterPriority(groupIdx);
+    if (priority === options.masterPriority(0)) return;
+    this.#exceptions.set(groupIdx, priority);
+    deadlines.set(this, clock.monotonicMs());
+  }
+
+  peerUp(nodeId: number): void {
+    const { options, deadlines, clock } = this.#node;
+    const usual = options.masterPriority(0);
+    if (usual === PRIORITY_MAX && this.#exceptions.size === 0) return;
+    const groups = Array.from(this.#exceptions, ([groupIdx, priority]) => ({ groupIdx, priority }));
+    this.#peers.sender.priorities(nodeId, { kind: 'Priorities', priority: usual, groups });
+    if (this.heapIndex < 0) deadlines.set(this, clock.monotonicMs() + REPEAT_MS);
+  }
+
+  onDue(): void {
+    const { liveness } = this.#peers;
+    for (const nodeId of liveness.nodeIds) if (liveness.isUp(nodeId)) this.peerUp(nodeId);
+  }
+}
