@@ -240,6 +240,10 @@ const lagSpecs: Specs<LagMessageMap> = {
   Current: { groupIdxs: list(group, 0) },
 };
 
+const prioritySpecs: Specs<{ Priorities: Omit<PrioritiesMessage, 'kind'> }> = {
+  Priorities: { priority: unsigned32, groups: list(struct({ groupIdx: group, priority: unsigned32 }), 0) },
+};
+
 export interface NodeRow extends Body<NodeMessageKind> {
   /** The `kind` of the `PeerPayload`. */
   readonly kind:
@@ -278,9 +282,7 @@ export const nodeRows = Object.fromEntries([
   ...rowsOf('clients', { ClientUrl: { url: formed(/^wss?:\/\/\S+$/, 2_048) } }),
   ...rowsOf('stalls', stallSpecs),
   ...rowsOf('lag', lagSpecs),
-  ...rowsOf('priorities', {
-    Priorities: { priority: unsigned32, groups: list(struct({ groupIdx: group, priority: unsigned32 }), 0) },
-  }),
+  ...rowsOf('priorities', prioritySpecs),
   ...rowsOf('links', { SteadyLinks: { nodeIds: pairSpecs.Heartbeat.supports } }),
   ...Object.entries(coalescedCodecs).map(([name, codec]) => rowOf('coalesced', name, codec)),
 ]) as Readonly<Record<NodeMessageKind, NodeRow>>;

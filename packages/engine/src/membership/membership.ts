@@ -71,6 +71,7 @@ interface MembershipGroup {
 interface MembershipShared extends NodeContext {
   readonly liveness: Pick<MemberProbeHost, 'speaker'>;
   readonly sender: { facts(to: number, message: FactMessage): void };
+  readonly priorities: { of(nodeId: number, groupIdx: number): number };
   readonly listener: { membershipChanged(change: EngineEvents['membershipChange'][0]): void };
   readonly checkMembers: (groupIdx: number, members: readonly TargetMember[]) => void;
   readonly whyUnreached: (nodeId: number) => string | undefined;
