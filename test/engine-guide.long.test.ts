@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, expect, test } from '@jest/globals';
-import { codeBlocks, freePorts, Project, root } from './install/project.ts';
+import { codeBlocks, freePorts, Project, root, typeCheck } from './install/project.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'gaios-engine-guide-'));
 symlinkSync(join(root, 'examples/echo/node_modules'), join(folder, 'node_modules'));
@@ -38,6 +38,30 @@ test('a fourth node joins the warehouse by a checkpoint, and both callbacks repo
       new RegExp(`node 1, group ${groupIdx}: 3 members[^]*node 1, group ${groupIdx}: 4 members`),
     );
   }
+}, 120_000);
+
+/** The guide is JavaScript. These are the declarations that TypeScript demands beyond the types of parameters. */
+const ANNOTATIONS = [
+  [/^class JsonMachine .*/m, 'abstract $& abstract state: unknown;'],
+  [/(execute\(\w+, \{.*?\})\)/g, "$1: import('gaios/engine').ExecuteContext<any>)"],
+  ['state = []', 'state: string[] = []'],
+  ['(STOCK, {})', '(STOCK, {} as { before?: number })'],
+  ['const nodes = [1', "const nodes: import('gaios/engine').NodeAddress[] = [1"],
+  ['gaios/client', join(root, 'packages/client/dist/index.js')],
+] as const;
+
+test('the programs of the guide compile as strict TypeScript', async () => {
+  const files = new Set<string>();
+  for (const block of codeBlocks('docs/engine.md', 'js')) {
+    const file = `${/^\/\/ (\w+)\.mjs/.exec(block)[1]}.mts`;
+    project.write(
+      file,
+      ANNOTATIONS.reduce((text, [plain, typed]) => text.replace(plain, typed), block),
+    );
+    files.add(file);
+  }
+  const command = typeCheck(`--noImplicitAny false --skipLibCheck ${[...files].join(' ')}`);
+  expect(await project.run(`${command} || true`)).toBe('');
 }, 120_000);
 
 test('`gaios dev` serves the warehouse on threads, and the client calls it', async () => {

@@ -5670,6 +5670,12 @@ export namespace gaios {
             /** FrameworkState machines. */
             machines: gaios.v1.MachineState[];
 
+            /** FrameworkState hasSessions. */
+            hasSessions: boolean;
+
+            /** FrameworkState sessions. */
+            sessions: gaios.v1.ClientRow[];
+
             /**
              * Encodes the specified FrameworkState message. Does not implicitly {@link gaios.v1.FrameworkState.verify|verify} messages.
              * @param message FrameworkState message or plain object to encode
@@ -5717,6 +5723,12 @@ export namespace gaios {
 
                 /** FrameworkState machines */
                 machines?: gaios.v1.MachineState.$Properties[];
+
+                /** FrameworkState hasSessions */
+                hasSessions?: boolean;
+
+                /** FrameworkState sessions */
+                sessions?: gaios.v1.ClientRow.$Properties[];
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -5829,6 +5841,9 @@ export namespace gaios {
             /** ClientRow results. */
             results: gaios.v1.ClientResult[];
 
+            /** ClientRow usedMs. */
+            usedMs: number;
+
             /**
              * Encodes the specified ClientRow message. Does not implicitly {@link gaios.v1.ClientRow.verify|verify} messages.
              * @param message ClientRow message or plain object to encode
@@ -5861,6 +5876,9 @@ export namespace gaios {
 
                 /** ClientRow results */
                 results?: gaios.v1.ClientResult.$Properties[];
+
+                /** ClientRow usedMs */
+                usedMs?: number;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -14573,6 +14573,8 @@ export const gaios = $root.gaios = (() => {
              * @property {Array.<gaios.v1.ExecutionRow.$Properties>} [executions] FrameworkState executions
              * @property {Array.<gaios.v1.ClientRow.$Properties>} [clients] FrameworkState clients
              * @property {Array.<gaios.v1.MachineState.$Properties>} [machines] FrameworkState machines
+             * @property {boolean} [hasSessions] FrameworkState hasSessions
+             * @property {Array.<gaios.v1.ClientRow.$Properties>} [sessions] FrameworkState sessions
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -14601,6 +14603,7 @@ export const gaios = $root.gaios = (() => {
                 this.executions = [];
                 this.clients = [];
                 this.machines = [];
+                this.sessions = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -14672,6 +14675,22 @@ export const gaios = $root.gaios = (() => {
             FrameworkState.prototype.machines = $util.emptyArray;
 
             /**
+             * FrameworkState hasSessions.
+             * @member {boolean} hasSessions
+             * @memberof gaios.v1.FrameworkState
+             * @instance
+             */
+            FrameworkState.prototype.hasSessions = false;
+
+            /**
+             * FrameworkState sessions.
+             * @member {Array.<gaios.v1.ClientRow>} sessions
+             * @memberof gaios.v1.FrameworkState
+             * @instance
+             */
+            FrameworkState.prototype.sessions = $util.emptyArray;
+
+            /**
              * Encodes the specified FrameworkState message. Does not implicitly {@link gaios.v1.FrameworkState.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.FrameworkState
@@ -14706,6 +14725,11 @@ export const gaios = $root.gaios = (() => {
                 if (message.machines != null && message.machines.length)
                     for (let i = 0; i < message.machines.length; ++i)
                         $root.gaios.v1.MachineState.encode(message.machines[i], writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
+                if (message.hasSessions != null && $Object.hasOwnProperty.call(message, "hasSessions") && message.hasSessions !== false)
+                    writer.uint32(/* id 9, wireType 0 =*/72).bool(message.hasSessions);
+                if (message.sessions != null && message.sessions.length)
+                    for (let i = 0; i < message.sessions.length; ++i)
+                        $root.gaios.v1.ClientRow.encode(message.sessions[i], writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14817,6 +14841,23 @@ export const gaios = $root.gaios = (() => {
                             if (!(message.machines && message.machines.length))
                                 message.machines = [];
                             message.machines.push($root.gaios.v1.MachineState.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasSessions = value;
+                            else
+                                delete message.hasSessions;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.sessions && message.sessions.length))
+                                message.sessions = [];
+                            message.sessions.push($root.gaios.v1.ClientRow.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     }
@@ -15043,6 +15084,7 @@ export const gaios = $root.gaios = (() => {
              * @property {string} [clientId] ClientRow clientId
              * @property {number} [forgottenUpTo] ClientRow forgottenUpTo
              * @property {Array.<gaios.v1.ClientResult.$Properties>} [results] ClientRow results
+             * @property {number} [usedMs] ClientRow usedMs
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -15100,6 +15142,14 @@ export const gaios = $root.gaios = (() => {
             ClientRow.prototype.results = $util.emptyArray;
 
             /**
+             * ClientRow usedMs.
+             * @member {number} usedMs
+             * @memberof gaios.v1.ClientRow
+             * @instance
+             */
+            ClientRow.prototype.usedMs = 0;
+
+            /**
              * Encodes the specified ClientRow message. Does not implicitly {@link gaios.v1.ClientRow.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.ClientRow
@@ -15122,6 +15172,8 @@ export const gaios = $root.gaios = (() => {
                 if (message.results != null && message.results.length)
                     for (let i = 0; i < message.results.length; ++i)
                         $root.gaios.v1.ClientResult.encode(message.results[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.usedMs != null && $Object.hasOwnProperty.call(message, "usedMs") && !$Object.is(message.usedMs, 0))
+                    writer.uint32(/* id 4, wireType 1 =*/33).double(message.usedMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15190,6 +15242,15 @@ export const gaios = $root.gaios = (() => {
                             if (!(message.results && message.results.length))
                                 message.results = [];
                             message.results.push($root.gaios.v1.ClientResult.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.usedMs = value;
+                            else
+                                delete message.usedMs;
                             continue;
                         }
                     }

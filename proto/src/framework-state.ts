@@ -36,6 +36,9 @@ export interface FrameworkState {
   readonly executions: readonly StoredExecution[];
   readonly clients: readonly StoredClient[];
   readonly machines: readonly StoredMachine[];
+  /** Whether the table of sessions is in force. */
+  readonly hasSessions?: boolean | undefined;
+  readonly sessions?: readonly (StoredClient & { readonly usedMs: number })[] | undefined;
 }
 
 export interface StoredExecution {
@@ -99,10 +102,15 @@ const result = struct<StoredResult, gaios.v1.ClientResult>({
   batchIndex: unsigned32,
   result: bytesIfAny,
 });
-const client = struct<StoredClient, gaios.v1.ClientRow>({
+const ofClient = {
   clientId: text,
   forgottenUpTo: counterOrNone,
   results: ordered(result, ({ number }) => number),
+};
+const client = struct<StoredClient, gaios.v1.ClientRow>(ofClient);
+const session = struct<StoredClient & { readonly usedMs: number }, gaios.v1.ClientRow>({
+  ...ofClient,
+  usedMs: counterOrNone,
 });
 /** Not limited here, since the size of the whole state is limited when it is read. */
 const machineState: Field<Uint8Array, Uint8Array> = {
@@ -119,6 +127,8 @@ const codec = struct<FrameworkState, gaios.v1.FrameworkState>({
   executions: ordered(execution, ({ nodeId }) => nodeId),
   clients: list(client, 0),
   machines: ordered(machine, ({ smId }) => smId),
+  hasSessions: { decode: (wire) => wire || undefined },
+  sessions: { decode: (wire, name) => (wire.length === 0 ? undefined : list(session, 1).decode(wire, name)) },
 });
 
 /** The caller must sort the lists. */
@@ -144,23 +154,28 @@ const NOTHING: FrameworkState = {
 
 /**
  * Returns the same bytes as `encodeFrameworkState`, but encodes them piece by piece on request, since there may be many
- * clients. `toRow` is applied to each client.
+ * clients. `toRow` is applied to each client and session.
  */
 export function* frameworkPieces(
-  { clients, machines, ...state }: FrameworkState,
+  { clients, machines, hasSessions, sessions = [], ...state }: FrameworkState,
   toRow = (row: StoredClient): StoredClient => row,
 ): Generator<Uint8Array, void> {
   yield encodeFrameworkState({ ...state, clients: [], machines: [] });
   for (let at = 0; at < clients.length; at += CLIENTS_IN_PIECE)
     yield encodeFrameworkState({ ...NOTHING, clients: clients.slice(at, at + CLIENTS_IN_PIECE).map(toRow) });
-  yield encodeFrameworkState({ ...NOTHING, machines });
+  yield encodeFrameworkState({ ...NOTHING, machines, hasSessions });
+  for (let at = 0; at < sessions.length; at += CLIENTS_IN_PIECE) {
+    const rows = sessions.slice(at, at + CLIENTS_IN_PIECE).map((row) => ({ ...row, ...toRow(row) }));
+    yield encodeFrameworkState({ ...NOTHING, sessions: rows });
+  }
 }
 
 /** Byte arrays in the result are views of `encoded`. @throws WireError if the state is invalid */
 export const decodeFrameworkState = (encoded: Uint8Array): FrameworkState => {
   const wire = parse(encoded, gaios.v1.FrameworkState, FRAMEWORK_FIELDS_MAX);
   const state = codec.decode(wire, 'state');
-  if (new Set(state.clients.map(({ clientId }) => clientId)).size < state.clients.length)
-    throw new WireError('a client is listed twice');
+  for (const rows of [state.clients, state.sessions ?? []])
+    if (new Set(rows.map(({ clientId }) => clientId)).size < rows.length)
+      throw new WireError('a client is listed twice');
   return state;
 };

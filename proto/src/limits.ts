@@ -22,7 +22,8 @@ export const PAYLOAD_BYTES_MAX = 256 * 1024 * 1024;
 export const PAYLOAD_FIELDS_MAX = 2 ** 21;
 
 /**
- * The number of fields in the framework's state: 10,000 clients with 64 results of five fields each have 3.3 million.
+ * The number of fields in the framework's state: 10,000 clients with 64 results of five fields each have 3.3 million,
+ * and so have as many sessions.
  */
 export const FRAMEWORK_FIELDS_MAX = 2 ** 23;
 

@@ -272,7 +272,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     damage: ['harness'],
     skips: ['harness'],
     clients: ['harness'],
-    bytes: ['harness'],
+    bytes: ['harness', 'leftovers'],
     purges: [],
     archive: ['harness'],
     identity: ['harness', 'leftovers'],

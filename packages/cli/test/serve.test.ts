@@ -9,6 +9,8 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from '@jest/globals';
 import { freePort, freePorts } from '../../../test/support/ports.ts';
 import { until } from '../../node/test/sockets.ts';
+import { loadMachines } from '../src/module/machines-module.ts';
+import { withModule } from '../src/server/service.ts';
 import { LiveNodes, SECRET } from './nodes.ts';
 import { gaios } from './support.ts';
 
@@ -38,6 +40,22 @@ test('--check says what would run, shows no secret, and touches no data', async 
   expect(out).toContain('machines: Base, Counter, Rows\n');
   expect(out).not.toContain(SECRET);
   expect(existsSync(join(folder, 'data'))).toBe(false);
+});
+
+test('the callbacks of a module are options of its node, and other exports named like options get a warning', async () => {
+  const module = saved(
+    'options.mjs',
+    `export const stateMachines = () => [], onMasterChange = () => 'master', onMembershipChange = () => 'members';
+     export const tuning = {}, clients = { expose: [1], address: 'a:1' }, other = 1;`,
+  );
+  const { code, err } = await gaios(['serve', module, '--check'], { env });
+  expect(code).toBe(0);
+  expect(err).toContain('exports tuning, clients.address, which the server ignores');
+  const { onMasterChange, onMembershipChange } = withModule(
+    { nodeId: 1, nodes: [] },
+    await loadMachines(module),
+  );
+  expect([onMasterChange(0, 1, 1), onMembershipChange(0, [], 1)]).toEqual(['master', 'members']);
 });
 
 test.each([

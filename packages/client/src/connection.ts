@@ -5,6 +5,7 @@ import { CLIENT_CALLS_MAX, CLIENT_FRAME_BYTES_MAX, CLIENT_VERSION, requestToWire
 import { CLIENT_WATCHERS_MAX, isPoll, isUnknownKind, TOKEN_EXPIRED } from '@gaios/proto/client';
 import type { FrameSocket, NodeUrl, RequestFields, Route, Welcome, WireAnswer } from '@gaios/proto/client';
 import { GaiosError, InvariantViolation, printable } from '@gaios/sm-base';
+import { lacksByteHandles } from '@gaios/sm-base/internal';
 import type { Attempt } from './attempt.ts';
 import type { Token, Tokens } from './tokens.ts';
 import type { ClientPorts } from './types.ts';
@@ -288,7 +289,7 @@ export class Connection {
 
   /** The node also counts watchers that have just ended, or are catching up. Only the client knows whether room will come. */
   #explain(error: GaiosError, { request }: Attempt): GaiosError {
-    if (isUnknownKind(error)) {
+    if (isUnknownKind(error) || lacksByteHandles(error)) {
       const why = `node ${this.nodeId} runs a version of Gaios that is too old for this call`;
       return new GaiosError('NOT_DEPLOYED', why, {
         facts: { nodeIds: [this.nodeId] },

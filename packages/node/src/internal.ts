@@ -13,6 +13,7 @@ export {
   type GivenDestination,
   LogArchive,
   LogCursor,
+  nodeRows,
   parsePage,
   type Piece,
   type PieceName,

@@ -290,6 +290,8 @@ export class Node extends GuardedEmitter implements NodeApi {
       : this.#calls.batchPropose(groupIdx, values, smIdOrSMCtxs, options);
   }
 
+  /** Like the next one, for a `query` that needs no argument. */
+  read<T = unknown>(groupIdx: number, smId: TypedSmId<unknown, never, undefined, T>): Promise<ReadResult<T>>;
   /**
    * Calls `query` of a state machine between two instances. `options.consistency` sets what the read is sure to see;
    * the default is `linearizable`.
@@ -302,8 +304,14 @@ export class Node extends GuardedEmitter implements NodeApi {
     groupIdx: number,
     smId: TypedSmId<unknown, never, Q, T>,
     query: NoInfer<Q>,
+    options?: ReadOptions,
+  ): Promise<ReadResult<T>>;
+  read(
+    groupIdx: number,
+    smId: number,
+    query?: unknown,
     options: ReadOptions = NO_OPTIONS,
-  ): Promise<ReadResult<T>> {
+  ): Promise<ReadResult> {
     return this.#calls.read(groupIdx, smId, query, options);
   }
 
@@ -351,8 +359,8 @@ export class Node extends GuardedEmitter implements NodeApi {
 
   /**
    * The chosen values of the instances `from` to `to`. Returns at least one instance, and no more than fit into
-   * `readLogBytesMax`. Rejects with INSTANCE_NOT_FOUND (deleted from the log), INSTANCE_NOT_CHOSEN, INVALID_ARGUMENT or
-   * STORAGE_DAMAGED.
+   * `readLogBytesMax`. The log may hold a value several times, and the `status` marks the copies that are not executed.
+   * Rejects with INSTANCE_NOT_FOUND (deleted from the log), INSTANCE_NOT_CHOSEN, INVALID_ARGUMENT or STORAGE_DAMAGED.
    */
   readLog(groupIdx: number, from: number, to: number): Promise<LoggedInstance[]> {
     return this.#calls.readLog(groupIdx, from, to);

@@ -41,6 +41,8 @@ export interface ModuleExports {
   readonly named: Readonly<Record<(typeof HOOKS | typeof OTHERS)[number] | 'expose', unknown>>;
   /** All exports, each once. */
   readonly values: readonly unknown[];
+  /** The export of any name, or undefined. */
+  readonly find: (key: string) => unknown;
 }
 
 /** For the module of a server, and for a release. */
@@ -55,5 +57,9 @@ export const exportsOf = (namespace: unknown, refusal: Refusal): ModuleExports =
     ...OTHERS.map((key) => [key, first(key)]),
     ['expose', first('expose', withClients)],
   ]) as ModuleExports['named'];
-  return { named, values: [...new Set(layers.flatMap((layer) => Object.values(layer)))] };
+  return {
+    named,
+    find: (key) => first(key),
+    values: [...new Set(layers.flatMap((layer) => Object.values(layer)))],
+  };
 };

@@ -1,9 +1,19 @@
 /** Handles for state machines on bytes, on nodes and in clients. */
 
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { MASTER_SM_ID, StateMachine, type ExecuteContext, type SmId } from '@gaios/sm-base';
+import { Readable } from 'node:stream';
+import {
+  MASTER_SM_ID,
+  SnapshotStateMachine,
+  StateMachine,
+  type ExecuteContext,
+  type SmId,
+} from '@gaios/sm-base';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
+import { SessionTable } from '../../engine/src/execution/session-table.ts';
 import { groupOfKey, StrictMachine } from '../../node/src/index.ts';
+import { VERSION_TOPIC } from '../src/bytes/deployments.ts';
+import { ForwardedRequests } from '../src/machines/forwarded.ts';
 import { requestRows } from '../src/machines/requests.ts';
 
 /** What a node's store keeps through a restart. */
@@ -59,6 +69,60 @@ const start = async (options: TestClusterOptions = {}) => {
 const failureOf = (call: Promise<unknown>) => cluster.complete(call.catch((error) => error));
 afterEach(() => cluster.close());
 
+/** All nodes answer as if they did not know the table of sessions. */
+const asOfOlderRelease = () => {
+  const { received } = ForwardedRequests.prototype;
+  return jest.spyOn(ForwardedRequests.prototype, 'received').mockImplementation(function (...parameters) {
+    const handler = this.handlers.get(VERSION_TOPIC);
+    this.handlers.delete(VERSION_TOPIC);
+    const ended = received.apply(this, parameters);
+    this.handlers.set(VERSION_TOPIC, handler);
+    return ended;
+  });
+};
+
+/** Its results are its values, or `RESULTS` for an empty one. */
+class Echo extends SnapshotStateMachine {
+  readonly smId = SUM;
+  count = 0;
+  execute(value: Uint8Array) {
+    this.count++;
+    return value.length === 0 ? RESULTS : Buffer.from(value).toString();
+  }
+  beginSnapshot() {
+    return { bytes: Readable.from([Buffer.of(this.count)]), abort() {} };
+  }
+  async loadSnapshot(_: number, bytes: AsyncIterable<Uint8Array>) {
+    for await (const [count] of bytes) this.count = count;
+  }
+}
+const RESULTS = [Buffer.from('hi'), Uint8Array.of(1), 'a\ud83d', { '\udc00': '🐢' }];
+
+const startEchoes = async (options: TestClusterOptions = {}) => {
+  const echoes: Echo[] = [];
+  const client = await start({
+    groupCount: 1,
+    stateMachines: (_, nodeId) => [(echoes[nodeId] = new Echo())],
+    ...options,
+  });
+  /** Proposes a value that all replicas execute, while the client hears nothing until its network is healed. */
+  const loseAnswer = async (value: Uint8Array) => {
+    await cluster.complete(client.stateMachine(SUM).propose(ONE));
+    await cluster.waitForConvergence();
+    const count = echoes[1].count + 1;
+    const end = client
+      .stateMachine(SUM)
+      .propose(value, { timeoutMs: 600_000 })
+      .catch((error) => error);
+    await cluster.until('it is executed', () => echoes.some((each) => each.count === count));
+    for (const nodeId of cluster.nodeIds) cluster.clientNetwork.block(nodeId);
+    for (const nodeId of cluster.nodeIds) cluster.clientNetwork.reset(nodeId);
+    await cluster.waitForConvergence();
+    return () => (cluster.clientNetwork.heal(), cluster.complete(end));
+  };
+  return { client, echoes, loseAnswer };
+};
+
 test('a key leads to the same group from a client and from a node that does not run it', async () => {
   const client = await start();
   const key = ['a', 'b', 'c', 'd'].find((each) => groupOfKey(each, 2) === 1)!;
@@ -108,9 +172,11 @@ test('`authorize` sees each call, and a bad call changes nothing', async () => {
 
 test('no session is opened while a member is too old for its rule', async () => {
   const sum = (await start()).stateMachine(SUM, { groupIdx: 0 });
+  const old = asOfOlderRelease();
   const unknown = jest.spyOn(requestRows.remembered, 'accepts').mockReturnValue(false);
   expect(await failureOf(sum.propose(ONE))).toMatchObject({ code: 'NOT_DEPLOYED', outcome: 'not-executed' });
   unknown.mockRestore();
+  old.mockRestore();
   expect(await cluster.complete(sum.propose(ONE))).toBe(1);
 });
 
@@ -133,4 +199,96 @@ test.each([
   clientNetwork.block(3);
   expect(await cluster.complete(end)).toEqual(expected);
   expect(sums()).toEqual([2, 2, 2]);
+});
+
+const restartAll = async () => {
+  for (const node of cluster.nodes) await cluster.complete(node.checkpoint(0));
+  for (const nodeId of cluster.nodeIds) await cluster.restart(nodeId);
+};
+
+test('a repeat gets Buffers and lone surrogates as the first attempt does, also from a checkpoint', async () => {
+  const { client, echoes, loseAnswer } = await startEchoes();
+  const expectExact = ([buffer, bytes, ...texts]: unknown[]) => {
+    expect([Buffer.isBuffer(buffer), Buffer.isBuffer(bytes)]).toEqual([true, false]);
+    expect(texts).toEqual(RESULTS.slice(2));
+  };
+  expectExact(await cluster.complete(client.stateMachine(SUM).propose(Buffer.of())));
+  const repeat = await loseAnswer(Buffer.of());
+  await restartAll();
+  expectExact(await repeat());
+  expect(echoes[1].count).toBe(3);
+});
+
+test('a session from before the table goes on in it, and a purge then erases its results', async () => {
+  const old = asOfOlderRelease();
+  const { client, echoes, loseAnswer } = await startEchoes();
+  const first = await loseAnswer(Buffer.from('first'));
+  await expect(cluster.complete(cluster.node(1).purge())).rejects.toThrow('to Gaios 0.8.0 or later');
+  old.mockRestore();
+  await cluster.complete(cluster.node(2).stateMachine(SUM).propose(ONE));
+  await restartAll();
+  expect(await first()).toBe('first');
+
+  const second = await loseAnswer(Buffer.from('second'));
+  const byId = () => cluster.node(3).propose(0, ONE, SUM, { requestId: { clientId: 'a', number: 1 } });
+  await cluster.complete(byId());
+  await cluster.complete(cluster.node(1).purge());
+  expect(await second()).toMatchObject({ code: 'RESULT_LOST', outcome: 'executed' });
+  expect(await failureOf(byId())).toMatchObject({ code: 'RESULT_LOST', outcome: 'executed' });
+  expect(await cluster.complete(client.stateMachine(SUM).propose(Buffer.from('last')))).toBe('last');
+  await cluster.waitForConvergence();
+  expect(echoes.slice(1).map(({ count }) => count)).toEqual([7, 7, 7]);
+});
+
+test('a purge keeps the results that are newer than its age', async () => {
+  const repeat = await (await startEchoes()).loseAnswer(Buffer.from('new'));
+  await cluster.complete(cluster.node(1).purge({ olderThanMs: 3_600_000 }));
+  expect(await repeat()).toBe('new');
+});
+
+test.each([
+  [
+    'holds upgrades',
+    async () => cluster.stop(3).then(() => cluster.complete(cluster.boot(3, { holdUpgrades: true }))),
+    false,
+  ],
+  ['is down', () => cluster.crash(3), false],
+  ['is ready for it', () => {}, true],
+])('whether a session writes an entry if a member %s', async (_, change, writes) => {
+  await startEchoes();
+  await change();
+  await cluster.advance(5_000);
+  const execute = jest.spyOn(SessionTable.prototype, 'execute');
+  await cluster.complete(cluster.node(1).stateMachine(SUM).propose(ONE));
+  expect(execute.mock.calls.length > 0).toBe(writes);
+  execute.mockRestore();
+});
+
+test('`readLog` marks a repeat, and says where it cannot tell', async () => {
+  const repeat = await (await startEchoes()).loseAnswer(Buffer.from('pay'));
+  await repeat();
+  await cluster.waitForConvergence();
+  const statuses = async (node = cluster.node(1)) =>
+    (await cluster.complete(node.readLog(0, 1, node.status().groups[0].executedUpTo)))
+      .flatMap(({ values }) => values)
+      .flatMap(({ value, status }) => (Buffer.from(value).toString() === 'pay' ? [status] : []));
+  expect(await statuses()).toEqual([undefined, 'skipped']);
+  await restartAll();
+  await cluster.waitForConvergence();
+  expect(await statuses()).toEqual(['unknown', 'unknown']);
+});
+
+test('a node that lags behind the directory finds a new group, also for its clients', async () => {
+  await start();
+  const near = cluster.leaderOf(0);
+  const far = cluster.nodes.find((node) => node !== near);
+  const members = cluster.nodeIds.filter((nodeId) => nodeId !== far.nodeId);
+  const client = await cluster.connect({ via: [far.nodeId] });
+  for (const from of members) cluster.network.setLink(from, far.nodeId, { delayMs: [100, 100] });
+  await cluster.complete(near.createGroup({ groupIdx: 5, members, kind: '' }));
+  const calls = [far, client].map((each) => each.stateMachine(SUM, { groupIdx: 5 }).propose(ONE));
+  expect((await cluster.complete(Promise.all(calls))).toSorted()).toEqual([1, 2]);
+  expect(await failureOf(far.stateMachine(SUM, { groupIdx: 6 }).propose(ONE))).toMatchObject({
+    code: 'UNKNOWN_GROUP',
+  });
 });

@@ -874,6 +874,10 @@ export const tooLate = (expectedWaitMs: number, facts?: Readonly<Record<string, 
 export const isTooLate = ({ code, facts }: GaiosError): boolean =>
   code === 'OVERLOADED' && facts['expectedWaitMs'] !== undefined;
 
+/** Whether a node of Gaios 0.6.0 or earlier has refused a handle's call of a machine on bytes. Later nodes say more. */
+export const lacksByteHandles = ({ code, message }: GaiosError): boolean =>
+  code === 'UNKNOWN_STATE_MACHINE' && message.endsWith('is not a Machine: call it with propose and read');
+
 /** An invariant does not hold: a bug in Gaios or in something that it relies on. The group stops. */
 export class InvariantViolation extends Error {
   readonly invariant: string;

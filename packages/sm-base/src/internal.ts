@@ -3,7 +3,7 @@
 export { EXAMINER, examinerOf, type Examiner, type SetAside } from './examiner.ts';
 export { contextOf, type LoggedOperation } from './logged-operation.ts';
 export { PINNED_FILE, pinnedFileOf, type PinnedFile } from './pinned-file.ts';
-export { STATIC_VERSION, versionOf, WHILE_READABLE, whileReadable } from './state-machine.ts';
+export { SESSIONS_SM_ID, STATIC_VERSION, versionOf, WHILE_READABLE, whileReadable } from './state-machine.ts';
 export type { TypedSmId } from './sm-ctx.ts';
 
 /** The key of the method with which `gaios log replay` gives a `FolderStateMachine` another directory. */
@@ -21,7 +21,7 @@ export const MATCHED_LOG_LINES = {
 } as const;
 
 export { proposalCountOf } from './value.ts';
-export { isTooLate, tooLate } from './errors.ts';
+export { isTooLate, lacksByteHandles, tooLate } from './errors.ts';
 export { WaitEstimate } from './queues/wait-estimate.ts';
 export { unquotedVariables } from './variables.ts';
 export { formatDate, parseDate } from './dates.ts';

@@ -10,6 +10,8 @@
  * - Bit 28, in place of bit 31: the id of a request of a session, after the instance at which that was opened
  *   (docs/internals/machines.md, "Machines on bytes"). Gaios 0.6.0 takes such an smId for that of a machine which it
  *   lacks. So it replicates the value, and stalls where it would have to execute it.
+ * - Bits 28 and 31: the same, with the session's floor in place of that instance. Such a value comes only after an entry
+ *   at which Gaios 0.7.0 stalls.
  *
  *     opened at f64 | client length u8 | client UTF-8 | number f64 | version f64 | value    (little-endian)
  */
@@ -47,8 +49,11 @@ export interface AddressedValue {
 }
 
 export interface UnwrappedValue extends AddressedValue {
-  /** `openedAt`: the client is a session that was opened at this instance. */
-  readonly requestId: (RequestId & { readonly openedAt?: number }) | undefined;
+  /**
+   * `openedAt`: the client is a session that was opened at this instance or later. `floor`: the lowest number whose result
+   * the session still awaits. With a floor, `openedAt` is 0.
+   */
+  readonly requestId: (RequestId & { readonly openedAt?: number; readonly floor?: number }) | undefined;
   readonly ifMasterVersion: number | undefined;
   /** The replicas report their results. */
   readonly toConfirm?: true | undefined;
@@ -80,14 +85,18 @@ export const wrapValue = (whole: UnwrappedValue): AddressedValue => {
   const conditional = ifMasterVersion === undefined ? value : wrapCondition(ifMasterVersion, value);
   if (requestId === undefined) return conditional;
   const request = wrapRequest(requestId, conditional);
-  return requestId.openedAt === undefined ? request : wrapSession(requestId.openedAt, request);
+  const { openedAt, floor } = requestId;
+  if (floor !== undefined) return wrapSession(floor, request.smId, request.payload);
+  return openedAt === undefined
+    ? request
+    : wrapSession(openedAt, request.smId - REQUEST_FLAG, request.payload);
 };
 
-const wrapSession = (openedAt: number, { smId, payload }: AddressedValue): AddressedValue => {
+const wrapSession = (header: number, smId: number, payload: Uint8Array): AddressedValue => {
   const bytes = new Uint8Array(SESSION_BYTES + payload.length);
-  new DataView(bytes.buffer).setFloat64(0, openedAt, true);
+  new DataView(bytes.buffer).setFloat64(0, header, true);
   bytes.set(payload, SESSION_BYTES);
-  return { smId: smId - REQUEST_FLAG + SESSION_FLAG, payload: bytes };
+  return { smId: smId + SESSION_FLAG, payload: bytes };
 };
 
 /** Returns the clientId as UTF-8. @throws GaiosError INVALID_ARGUMENT if the request id is invalid */
@@ -131,8 +140,10 @@ export const unwrapRequest = (value: AddressedValue): UnwrappedValue => {
     if (length < 1 || payload.length < head) throw new GaiosError('STORAGE_DAMAGED', 'not a request id');
     const clientId = utf8Text(payload.subarray(at + 1, at + 1 + length));
     const number = numberAt(payload, at + 1 + length);
-    requestId = isOfSession ? { clientId, number, openedAt: numberAt(payload, 0) } : { clientId, number };
-    smId -= isOfSession ? SESSION_FLAG : REQUEST_FLAG;
+    if (!isOfSession) requestId = { clientId, number };
+    else if (smId < REQUEST_FLAG) requestId = { clientId, number, openedAt: numberAt(payload, 0) };
+    else requestId = { clientId, number, openedAt: 0, floor: numberAt(payload, 0) };
+    smId = (smId % REQUEST_FLAG) - (isOfSession ? SESSION_FLAG : 0);
     payload = payload.subarray(head);
   }
   if (smId >= CONDITION_FLAG) {
@@ -155,7 +166,8 @@ export const isSoundValue = (value: AddressedValue): boolean => {
   try {
     const { smId, requestId } = unwrapRequest(value);
     if (requestId !== undefined) checkRequestId(requestId);
-    return smId < RESERVED_SM_ID && Number.isSafeInteger(requestId?.openedAt ?? 0);
+    const { number = 0, openedAt = 0, floor = 0 } = requestId ?? {};
+    return smId < RESERVED_SM_ID && [openedAt, floor].every(Number.isSafeInteger) && floor <= number;
   } catch {
     return false;
   }

@@ -68,6 +68,8 @@ export const DIRECTORY_SM_ID = 100_000_003;
 export const CHECKPOINT_SM_ID = 100_000_004;
 /** Marks an instance at which all replicas of a group inspect their state machines, and collects their reports. */
 export const AUDIT_SM_ID = 100_000_005;
+/** Opens and closes the sessions of handles for machines on bytes. */
+export const SESSIONS_SM_ID = 100_000_008;
 
 /**
  * Returned by `execute` if the state machine's durable state already contains the operation, because it was executed

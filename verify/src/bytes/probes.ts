@@ -1,11 +1,14 @@
-/** What the simulator does not reach of the handles for machines on bytes: a group that forgets its clients. */
+/** What the simulator does not reach of the handles for machines on bytes: the end of sessions, and what they leave. */
 
 import { CLIENTS_MAX } from '@gaios/core';
 import { StateMachine } from '@gaios/sm-base';
+import type { TestCluster } from '@gaios/testkit/cluster';
 import { expectEqual, onCluster } from '../harness/probe.ts';
+import { leftInMemory } from '../leftovers/inside.ts';
 
 const [ONE, NOTHING] = [Uint8Array.of(1), Uint8Array.of(0)];
 const FLOOD_STEP = 1_000;
+const RESULT_BYTES = 50_000;
 
 class Sum extends StateMachine<number> {
   readonly smId = 1;
@@ -20,27 +23,73 @@ class Sum extends StateMachine<number> {
   }
 }
 
-/** A command is executed and its answer is lost. Its repeat arrives after so many other clients that its session is forgotten. */
-const forgottenSession = (): Promise<void> => {
+/** Its results are large. */
+class Echo extends StateMachine<string> {
+  readonly smId = 1;
+
+  execute([letter = 0]: Uint8Array): string {
+    return String.fromCharCode(letter).repeat(RESULT_BYTES);
+  }
+}
+
+/** A command is executed and its answer is lost. Its repeat arrives after `forget` has made the group forget its session. */
+const repeatAfter = (
+  holdUpgrades: boolean,
+  forget: (cluster: TestCluster) => Promise<void>,
+): Promise<void> => {
   const sum = new Sum();
-  return onCluster({ voters: 1, stateMachines: () => [sum], clients: { expose: [1] } }, async (cluster) => {
-    const node = cluster.node(1);
+  const options = { voters: 1, stateMachines: () => [sum], clients: { expose: [1] }, node: { holdUpgrades } };
+  return onCluster(options, async (cluster) => {
     const handle = (await cluster.connect()).stateMachine(1);
     await cluster.complete(handle.propose(NOTHING));
     const end = handle.propose(ONE, { timeoutMs: 600_000 }).catch(({ code, outcome }) => [code, outcome]);
     await cluster.until('the command is executed', () => sum.sum === 1);
     cluster.clientNetwork.block(1);
     cluster.clientNetwork.reset(1);
-    for (let first = 0; first < CLIENTS_MAX; first += FLOOD_STEP) {
-      const others = Array.from({ length: FLOOD_STEP }, (_, at) =>
-        node.propose(0, NOTHING, 1, { requestId: { clientId: `${first + at}`, number: 1 } }),
-      );
-      await cluster.complete(Promise.all(others));
-    }
+    await forget(cluster);
     cluster.clientNetwork.heal();
     expectEqual('the end of the repeat', await cluster.complete(end), ['SESSION_EXPIRED', 'unknown']);
     expectEqual('the sum after one more command', await cluster.complete(handle.propose(ONE)), 2);
   });
 };
 
-export const byteProbes = { forgottenSession } as const;
+/** Under the rule of Gaios 0.7.0, other clients displace a session. */
+const forgottenSession = (): Promise<void> =>
+  repeatAfter(true, async (cluster) => {
+    for (let first = 0; first < CLIENTS_MAX; first += FLOOD_STEP) {
+      const others = Array.from({ length: FLOOD_STEP }, (_, at) =>
+        cluster.node(1).propose(0, NOTHING, 1, { requestId: { clientId: `${first + at}`, number: 1 } }),
+      );
+      await cluster.complete(Promise.all(others));
+    }
+  });
+
+/** The node's clock is two hours ahead after a restart, so the next session that opens ends the old one. */
+const expiredSession = (): Promise<void> =>
+  repeatAfter(false, async (cluster) => {
+    await cluster.stop(1);
+    const clock = cluster.clock.view({ wallOffsetMs: 7_200_000 });
+    const node = await cluster.complete(
+      cluster.boot(1, { ports: { clock }, stateMachines: () => [new Sum()] }),
+    );
+    await cluster.complete(node.stateMachine(1).propose(NOTHING));
+  });
+
+/** One client stays and awaits each call. The others close. */
+const keptResults = (): Promise<void> =>
+  onCluster({ voters: 1, stateMachines: () => [new Echo()], clients: { expose: [1] } }, async (cluster) => {
+    const staying = (await cluster.connect()).stateMachine(1);
+    for (let count = 0; count < 10; count++) {
+      const client = await cluster.connect();
+      await cluster.complete(Promise.all([staying.propose(ONE), client.stateMachine(1).propose(ONE)]));
+      await cluster.complete(client.close());
+    }
+    const left = leftInMemory(cluster.node(1), []).map(({ what }) => what);
+    expectEqual(
+      'the large tables',
+      left.filter((what) => what.includes(' bytes ')),
+      [],
+    );
+  });
+
+export const byteProbes = { forgottenSession, expiredSession, keptResults } as const;

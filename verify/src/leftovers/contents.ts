@@ -11,6 +11,8 @@ export interface Held {
   readonly place: string;
   /** The number of its entries, if it is an array, a map or a set. */
   readonly size: number | undefined;
+  /** The length of the byte arrays and texts that are its own fields or entries. */
+  readonly bytes: number;
 }
 
 const isObject = (value: unknown): value is object =>
@@ -33,6 +35,9 @@ const fieldsOf = (object: object): Field[] => [
   ...privateFieldsOf(object),
 ];
 
+const bytesOf = (value: unknown): number =>
+  typeof value === 'string' ? value.length : ArrayBuffer.isView(value) ? value.byteLength : 0;
+
 /** Classes that only store entries. Their entries count as those of whoever has them. */
 const CONTAINERS = new Set(['Object', 'Heap', 'Queue']);
 
@@ -49,10 +54,14 @@ export const contentsOf = (
   const opened = new Set<object>();
   const open = (object: object, place: string): void => {
     const [entries, className] = [entriesOf(object), classOf(object)];
-    contents.push({ object, className, place, size: entries?.length });
-    if (isForeign(object, className)) return;
+    const isOwn = !isForeign(object, className);
+    const fields = isOwn && entries === undefined ? fieldsOf(object) : [];
+    const values = isOwn ? (entries ?? fields.map(([, value]) => value)) : [];
+    const bytes = values.reduce((sum: number, value) => sum + bytesOf(value), 0);
+    contents.push({ object, className, place, size: entries?.length, bytes });
+    if (!isOwn) return;
     const owner = CONTAINERS.has(className) ? place : className;
-    if (entries === undefined) for (const [name, value] of fieldsOf(object)) reach(value, `${owner}.${name}`);
+    if (entries === undefined) for (const [name, value] of fields) reach(value, `${owner}.${name}`);
     else for (const entry of entries) reach(entry, `${place}[]`);
     if (types.isMap(object)) for (const key of object.keys()) reach(key, `${place}[]`);
   };

@@ -1,5 +1,6 @@
 /** The leftovers that only a node's memory shows: timers, pending requests, and tables beyond their bounds. */
 
+import { CLIENTS_MAX } from '@gaios/core';
 import { replicaOf } from '@gaios/machine';
 import type { Node, NodeStatus } from 'gaios';
 import { contentsOf, type Held } from './contents.ts';
@@ -33,6 +34,9 @@ const STANDING_TIMERS = new Set(
 /** A table of a quiet node has a few entries for each peer, group or machine, unless it is listed below. */
 const ENTRIES_MAX = 64;
 
+/** The bytes and texts in all entries of a table together. A few entries may be enough to hold much data. */
+const BYTES_MAX = 256 * 1024;
+
 type Bounds = Readonly<Record<string, number>>;
 
 /** The tables that keep recent history, with the bounds that the product gives them. */
@@ -47,6 +51,11 @@ const boundsOf = ({ groups }: NodeStatus): Bounds => ({
   'PurgeMember.#steps': 256,
   // At most one for each event that is kept, and one more. A long run keeps up to 200.
   'EventTimes.#marks': 201,
+  // A session stays for an hour after its client has died.
+  'SessionTable.#rows': CLIENTS_MAX,
+  // At most one for each instance that had a repeat.
+  'SkippedValues.#skipped': 65_536,
+  'SkippedValues.#skipped[]': 65_536,
   // At most one for each instance that the log keeps, and one at each end.
   'LogSizes.#marks': Math.max(ENTRIES_MAX, ...groups.map((each) => each.chosenUpTo - each.minChosen + 3)),
 });
@@ -77,6 +86,19 @@ const leftIn = (held: Held, timers: ReadonlySet<object>, bounds: Bounds): Leftov
   return { what: `a timer of ${owner}`, mayServeWork: true };
 };
 
+const tooManyBytes = (contents: readonly Held[]): Leftover[] => {
+  const sums = new Map<string, number>();
+  for (const { place, size, bytes } of contents) {
+    const [table = ''] = place.split('[]');
+    if (size !== undefined || table !== place) sums.set(table, (sums.get(table) ?? 0) + bytes);
+  }
+  return [...sums].flatMap(([table, bytes]) =>
+    bytes > BYTES_MAX
+      ? { what: `more than ${BYTES_MAX} bytes in the table ${table}`, detail: `${bytes}` }
+      : [],
+  );
+};
+
 export const leftInMemory = (node: Node, pending: readonly Timer[]): Leftover[] => {
   const timers = new Set<object>(pending);
   const contents = contentsOf(
@@ -87,6 +109,7 @@ export const leftInMemory = (node: Node, pending: readonly Timer[]): Leftover[] 
   const held = new Set(contents.map(({ object }) => object));
   return [
     ...contents.flatMap((each) => leftIn(each, timers, bounds) ?? []),
+    ...tooManyBytes(contents),
     // Such as the second of two loops, after a loop was started twice.
     ...pending
       .filter((timer) => !held.has(timer))

@@ -230,7 +230,7 @@ export const executionBugs = {
       { by: 'laboratory', given: { steps: 900, learners: [4], weights: { cut: 5, heal: 3, campaign: 3 } } },
     ],
   },
-  // The handles for machines on bytes: B1 and B3.
+  // The handles for machines on bytes: B1, B3 and B4.
   'bytes-repeated-under-new-id': bug(
     'once',
     'a handle repeats a value without its request id',
@@ -249,6 +249,32 @@ export const executionBugs = {
       file: core('exactly-once/client-table'),
       find: 'if (this.#rows.size < CLIENTS_MAX) return undefined;',
       replace: 'if (this.#rows.size <= CLIENTS_MAX) return undefined;',
+    },
+  ),
+  'ended-session-repeats': bug(
+    'once',
+    'the repeat of a session that has ended is executed',
+    probe('expiredSession'),
+    {
+      file: engine('execution/session-table'),
+      find: "if (row === undefined || number <= row.forgottenUpTo) return 'expired';",
+      replace:
+        "if (row === undefined) return void this.#put({ clientId, forgottenUpTo: 0, results: [], usedMs: 0 }); if (number <= row.forgottenUpTo) return 'expired';",
+    },
+  ),
+  'closed-session-stays': bug('once', 'a closed session keeps its results', probe('keptResults'), {
+    file: engine('execution/session-table'),
+    find: "if (entry?.kind === 'close') this.#end(entry.clientId);",
+    replace: '',
+  }),
+  'received-results-stay': bug(
+    'once',
+    'a session keeps the results that its caller has',
+    probe('keptResults'),
+    {
+      file: engine('execution/session-table'),
+      find: 'row.results.filter(({ number }) => number >= floor)',
+      replace: '[...row.results]',
     },
   ),
 } as const satisfies Readonly<Record<string, PlantedBug>>;

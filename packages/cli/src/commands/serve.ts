@@ -7,7 +7,7 @@ import { RELEASE_DEFAULTS } from '@gaios/services/internal';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import { loadMachines, ModuleFailure } from '../module/machines-module.ts';
-import { checkGroupCount, checkMachines, checkReleased, summaryOf } from '../server/check.ts';
+import { checkGroupCount, checkIgnored, checkMachines, checkReleased, summaryOf } from '../server/check.ts';
 import { runService, whenAborted, withModule } from '../server/service.ts';
 import { asUsage, optionsOf, withSettings } from '../server/setting-flags.ts';
 import { allTuningHelp, commonTuningHelp } from '../server/tuning-help.ts';
@@ -70,6 +70,7 @@ export const registerServe: Register = (parent, io) => {
     const warnings = [
       checkGroupCount(options, module, flags.check !== undefined),
       checkReleased(module),
+      checkIgnored(module),
     ].filter((each) => each !== undefined);
     if (flags.check === undefined) {
       for (const warning of warnings) options.logger?.log('warn', warning, {});

@@ -13,6 +13,7 @@ import {
   type StateMachine,
   type TypedStateMachine,
 } from '@gaios/sm-base';
+import { SESSIONS_SM_ID } from '@gaios/sm-base/internal';
 import { decodeChange } from '@gaios/core';
 import { decodeCommand } from '@gaios/config-sm';
 import { decodeMasterRecord } from '@gaios/master';
@@ -33,6 +34,7 @@ const BUILT_IN: ReadonlyMap<number, { readonly name: string; readonly decode: De
   [DIRECTORY_SM_ID, { name: 'directory', decode: decodeCommand }],
   [CHECKPOINT_SM_ID, { name: 'checkpoint', decode: fromJson }],
   [RELEASES_SM_ID, { name: 'releases', decode: describeRegistryEntry }],
+  [SESSIONS_SM_ID, { name: 'sessions', decode: fromJson }],
   [AUDIT_SM_ID, { name: 'audit', decode: fromJson }],
   [VERSIONS_SM_ID, { name: 'versions', decode: fromJson }],
 ]);

@@ -10,12 +10,14 @@ import * as recipes from '@gaios/recipes';
 import { exportsOf, type BuildOptions, type Exports, type ModuleExports } from '@gaios/releases/internal';
 import { StateMachine, type ClientsOptions, type Node, type NodeOptions } from 'gaios';
 import { printable } from '@gaios/sm-base';
-import { nodeLoader } from 'gaios/internal';
+import { nodeLoader, nodeRows } from 'gaios/internal';
 import { CliError, usageError } from '../failure.ts';
 import { BUILT_SUFFIX, builtRelease, releaseNamedBy, type BuiltRelease } from './release.ts';
 
 type MakeMachines = NonNullable<NodeOptions['stateMachines']>;
 type MachineClass = new (options: { readonly directory: string }) => StateMachine;
+
+const CALLBACKS = ['onMasterChange', 'onMembershipChange'] as const;
 
 export interface MachinesModule {
   /** What messages call the module: its path, as the user gave it. */
@@ -44,6 +46,10 @@ export interface MachinesModule {
   /** The module's rules for the client port. */
   readonly clients: Pick<ClientsOptions, 'authenticate' | 'authorize' | 'expose'>;
   readonly performers: NodeOptions['performers'];
+  /** Its exports `onMasterChange` and `onMembershipChange`, as the options of a node. */
+  readonly callbacks?: Pick<NodeOptions, (typeof CALLBACKS)[number]>;
+  /** The exports that have the name of an option, and that no node gets. */
+  readonly ignored?: readonly string[];
   /** What the module wants to do once its node runs. */
   readonly start: ((node: Node) => unknown) | undefined;
 }
@@ -140,7 +146,7 @@ const whyNotLoaded = (error: unknown): string => {
 };
 
 const moduleOf = (
-  { named: exports, values }: ModuleExports,
+  { named: exports, values, find }: ModuleExports,
   { built, threaded }: { readonly built: BuiltRelease | undefined; readonly threaded: Threaded | undefined },
   name: string,
 ): MachinesModule => {
@@ -156,7 +162,19 @@ const moduleOf = (
     ClientsOptions['authorize'],
   ];
   const performers = performersOf(exports.performers, name);
+  const callbacks = Object.fromEntries(
+    CALLBACKS.flatMap((key) => (typeof find(key) === 'function' ? [[key, find(key)]] : [])),
+  );
+  const used = { ...exports, ...callbacks, clients: undefined };
+  const ignored = [
+    ...Object.keys(nodeRows).filter((key) => !(key in used) && find(key) !== undefined),
+    ...Object.keys(nodeRows.clients.fields ?? {}).flatMap((key) =>
+      key in used || !(key in Object(find('clients'))) ? [] : `clients.${key}`,
+    ),
+  ];
   const common = {
+    callbacks,
+    ignored,
     name,
     built,
     release: built?.bytes,

@@ -40,6 +40,12 @@ export const checkReleased = ({ name, unreleased = [] }: MachinesModule): string
       "Put the classes into a file of their own, and serve a module with `export const machines = new URL('./machines.js', import.meta.url)`. " +
       'If the cluster has data, see "Moving to releases" in docs/versions.md';
 
+/** A service that moves here from `Node.run` may expect its options to work as exports. */
+export const checkIgnored = ({ name, ignored = [] }: MachinesModule): string | undefined =>
+  ignored.length === 0
+    ? undefined
+    : `${name} exports ${ignored.join(', ')}, which the server ignores. Give it options as flags, as variables or in its config file, and listen to the node's events in \`start\``;
+
 /**
  * Makes the machines of one group, away from the data folder, which a node may be using. A module's own `stateMachines`
  * is not called, since it chooses its folders itself.

@@ -22,9 +22,10 @@ const START_GRACE_MS = 5_000;
 /** The options with which the node of a module runs, except for `stateMachines`. */
 export const withModule = (
   options: NodeOptions,
-  { release, performers, threads }: MachinesModule,
+  { release, performers, threads, callbacks }: MachinesModule,
 ): NodeOptions => ({
   ...options,
+  ...callbacks,
   ...(release && { machines: release }),
   ...(performers && { performers }),
   ...(threads && { threads }),

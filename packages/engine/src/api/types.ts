@@ -194,6 +194,11 @@ export interface MasterStatus extends KnownMaster {
 export interface LoggedProposal {
   readonly smId: number;
   readonly value: Uint8Array;
+  /**
+   * Absent if the value was executed here. `skipped`: no replica executes it here, for example because it is a repeat.
+   * `unknown`: this node has not executed the instance yet, or has loaded a checkpoint in its place, as at a restart.
+   */
+  readonly status?: 'skipped' | 'unknown';
 }
 
 export interface LoggedInstance {

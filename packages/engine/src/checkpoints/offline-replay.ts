@@ -11,7 +11,6 @@ import type { FrozenGroup, ReplayOperation, StoredCheckpoint } from '@gaios/chec
 import { declarationOf } from '../execution/declarations.ts';
 import { freezeFramework, restoreFramework } from '../execution/framework-state.ts';
 import { ReplayState } from '../execution/replay-state.ts';
-import { encodeResult } from '../execution/result-bytes.ts';
 import { CheckpointMarker } from './marker.ts';
 import { SecondState } from './replay.ts';
 import { baseOf, candidates } from './startup.ts';
@@ -76,7 +75,7 @@ export class OfflineState {
 
   /** Like `open`, for a caller that executes each operation before it takes the next. `result` gives the last one's. */
   each(instanceId: number, value: Uint8Array, result: () => unknown): Iterable<ReplayOperation> {
-    return this.#second.each(instanceId, value, () => encodeResult(result()));
+    return this.#second.each(instanceId, value, result);
   }
 
   /**

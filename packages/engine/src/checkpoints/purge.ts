@@ -62,13 +62,15 @@ export class GroupPurge {
     const { cleaning } = this.#parts;
     if (cleaning.isPaused)
       throw new GaiosError('INVALID_ARGUMENT', 'the cleaner of the log is paused: call continueLogCleaner');
-    const below = beforeMs === Infinity ? upTo + 1 : await this.#firstAfter(beforeMs, upTo);
+    const below = await this.firstAfter(beforeMs, upTo);
     if (!cleaning.cut(below))
       throw busy('the log is still needed, for example by a node that is catching up');
     return below;
   }
 
-  async #firstAfter(timeMs: number, upTo: number): Promise<number> {
+  /** The first instance up to `upTo` that the log has, and that was proposed after this time. Otherwise a later one. */
+  async firstAfter(timeMs: number, upTo: number): Promise<number> {
+    if (timeMs === Infinity) return upTo + 1;
     let [from, to] = [this.#group.view.minChosen, upTo + 1];
     while (from < to) {
       const middle = Math.floor((from + to) / 2);

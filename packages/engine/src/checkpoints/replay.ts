@@ -3,7 +3,7 @@
  * a second framework state, which decides what these machines execute, and the `Replayer` that drives them.
  */
 
-import { RESERVED_SM_ID, type StateMachine } from '@gaios/sm-base';
+import { EXECUTED_BEFORE, RESERVED_SM_ID, type StateMachine } from '@gaios/sm-base';
 import type { CheckpointBase } from '@gaios/core';
 import { MasterStateMachine } from '@gaios/master';
 import { needsReplay, Replayer, type ReplayOperation } from '@gaios/checkpoint';
@@ -34,35 +34,23 @@ export class SecondState {
 
   /** Call once for each instance, in order. */
   open(instanceId: number, value: Uint8Array): readonly ReplayOperation[] {
-    return [...this.each(instanceId, value, () => undefined)];
+    return [...this.each(instanceId, value, () => EXECUTED_BEFORE)];
   }
 
   /** Like `open`. For an operation with a request id, `result` is asked after the caller has executed it. */
-  *each(
-    instanceId: number,
-    bytes: Uint8Array,
-    result: () => Uint8Array | undefined,
-  ): Generator<ReplayOperation, void> {
-    const { clients } = this.#state;
-    for (const operation of this.#state.open(instanceId, bytes, 0).operations) {
+  *each(instanceId: number, bytes: Uint8Array, result: () => unknown): Generator<ReplayOperation, void> {
+    const state = this.#state;
+    for (const operation of state.open(instanceId, bytes, 0).operations) {
       const { batchIndex, nowMs, smId, requestId, ifMasterVersion, value } = operation;
-      if (requestId !== undefined && clients.find(requestId) !== undefined) continue;
+      if (requestId !== undefined && state.find(requestId) !== undefined) continue;
       if (ifMasterVersion !== undefined && ifMasterVersion !== this.#master.version) continue;
       const isOfUser = smId > 0 && smId < RESERVED_SM_ID;
       if (isOfUser) yield operation;
       else {
-        const machine = this.builtIn.find((each) => each.smId === smId);
+        const machine = [state.sessions, ...this.builtIn].find((each) => each.smId === smId);
         void machine?.execute(value, { groupIdx: this.#groupIdx, instanceId, batchIndex, nowMs });
       }
-      if (requestId === undefined) continue;
-      const { clientId, number } = requestId;
-      clients.record(clientId, {
-        number,
-        smId,
-        instanceId,
-        batchIndex,
-        result: isOfUser ? result() : undefined,
-      });
+      if (requestId !== undefined) state.record(operation, isOfUser ? result() : EXECUTED_BEFORE);
     }
   }
 }

@@ -18,7 +18,6 @@ import {
   type StateMachine,
 } from '@gaios/sm-base';
 import { appended, NONE, withoutFirst, type CheckpointBase, type ClientResult } from '@gaios/core';
-import { newInTurn } from '@gaios/core/internal';
 import type { FrameworkState } from '@gaios/proto';
 import {
   declarationOf,
@@ -38,7 +37,8 @@ import { MachineRecords } from './machine-records.ts';
 import { OwnProposals, type Remembered } from './own-proposals.ts';
 import { Queries, type Query } from './queries.ts';
 import { withFreshValues, type OpenInstance, type Operation } from './replay-state.ts';
-import { decodeResult, encodeResult, encodeToCompare } from './result-bytes.ts';
+import { decodeResult, encodeToCompare } from './result-bytes.ts';
+import type { SessionTable } from './session-table.ts';
 import { SlicedWork } from './sliced-work.ts';
 import { ExecutionBarriers } from './barriers.ts';
 import { Stalls, type LongLoad, type StallPoint, type Stall, type WaitsFor } from './stalls.ts';
@@ -184,13 +184,23 @@ export class Executor {
     return this.#feed.availableUpTo;
   }
 
+  get sessions(): Pick<SessionTable, 'isInForce' | 'needsPurge'> {
+    return this.#parts.state.sessions;
+  }
+
+  /** Whether the value at this place in the log was skipped. Undefined: it was executed. */
+  statusOf(instanceId: number, batchIndex: number): 'skipped' | 'unknown' | undefined {
+    if (instanceId > this.#executedUpTo) return 'unknown';
+    return this.#parts.state.skipped.statusOf(instanceId, batchIndex);
+  }
+
   /** What is remembered of a client's request. */
   answerTo(
     requestId: RequestId,
   ): (Omit<ClientResult, 'smId' | 'number'> & { readonly isLost?: true }) | 'expired' | undefined {
-    const { clients } = this.#parts.state;
-    const known = clients.find(requestId);
-    if (known === undefined) return clients.mayHaveForgotten(requestId) ? 'expired' : undefined;
+    const { state } = this.#parts;
+    const known = state.find(requestId);
+    if (known === undefined) return state.clients.mayHaveForgotten(requestId) ? 'expired' : undefined;
     if (known === 'expired') return known;
     const { result, instanceId, batchIndex } = known;
     const at = { instanceId, batchIndex };
@@ -433,7 +443,7 @@ export class Executor {
     }
     this.#countLeft--;
     const { smId, requestId } = operation;
-    const answered = requestId && this.#parts.state.clients.find(requestId);
+    const answered = requestId && this.#parts.state.find(requestId);
     if (typeof answered === 'object' && answered.smId !== smId) return this.#refuse(operation, 'reused');
     if (answered !== undefined) return this.#settleOne(operation, undefined, answered);
     if (this.#isFenced(operation)) return this.#refuse(operation, 'master-changed');
@@ -456,7 +466,8 @@ export class Executor {
   }
 
   /** Skips the operation. Its request id is not recorded, so the request may be proposed again. */
-  #refuse({ ownSeq }: Operation, why: Skip): true {
+  #refuse({ instanceId, batchIndex, ownSeq }: Operation, why: Skip): true {
+    this.#parts.state.skipped.add(instanceId, batchIndex);
     this.#stalls.end();
     this.#next++;
     if (ownSeq > 0) this.#own.skipped(ownSeq, why);
@@ -502,8 +513,7 @@ export class Executor {
           return found;
         if (this.#isFenced(operation) || operation.version !== first.version) return found;
         const { requestId } = operation;
-        if (requestId !== undefined && !(isNew ??= newInTurn(this.#parts.state.clients))(requestId))
-          return found;
+        if (requestId !== undefined && !(isNew ??= this.#parts.state.newInTurn())(requestId)) return found;
         if (found.push(operation) >= countMax) return found;
       }
     }
@@ -559,18 +569,15 @@ export class Executor {
 
   /** Records the result under the request id, and tells the proposer if it is in this process. */
   #conclude(operation: Operation, result: unknown, answered?: Remembered): void {
-    const { smId, instanceId, batchIndex, ownSeq, requestId } = operation;
-    const { clients } = this.#parts.state;
+    const { smId, instanceId, batchIndex, ownSeq } = operation;
+    const { state } = this.#parts;
     if (answered === undefined) {
       this.#records.noteOperation(smId, result === EXECUTED_BEFORE ? 0 : instanceId);
       if (this.#parts.audit?.isOn === true) this.#parts.audit.executed(smId, result);
     }
     if (operation.toConfirm) this.#toConfirm(operation, result, answered);
-    if (answered === undefined && requestId !== undefined) {
-      const kept = result === EXECUTED_BEFORE ? undefined : encodeResult(result);
-      const { clientId, number } = requestId;
-      clients.record(clientId, { number, smId, instanceId, batchIndex, result: kept });
-    }
+    if (answered === undefined) state.record(operation, result);
+    else state.skipped.add(instanceId, batchIndex);
     if (ownSeq === 0) return;
     if (answered !== undefined) this.#own.answered(ownSeq, answered);
     else if (result === EXECUTED_BEFORE) this.#own.skipped(ownSeq, 'repeat');
@@ -660,6 +667,7 @@ export class Executor {
     this.#checksum = checksum;
     this.#declare(this.#parts.state.declarations);
     this.#feed.restore(instanceId);
+    this.#parts.state.skipped.restored(instanceId);
     this.#stalls.end();
     this.#parts.audit?.restored();
     this.#own.restored(this.#parts.state);

@@ -1,7 +1,7 @@
 /**
  * The state of the framework at one instance: everything that replaying the log from instance 1 would build, besides
  * the state of the users' machines. Each checkpoint contains it (docs/internals/subsystems.md): the exactly-once table,
- * the results of clients' requests, the agreed time, the configuration with its former disks, and the state of Gaios's
+ * the sessions, the results of clients' requests, the agreed time, the configuration with its former disks, and the state of Gaios's
  * own machines. It contains nothing that belongs to a single node, such as the ballot at which a node learned the
  * configuration, so replicas can compare the bytes.
  */
@@ -51,7 +51,7 @@ export const freezeFramework = (
   state: ReplayState,
   machines: readonly FrameworkMachine[],
 ): FrameworkState => {
-  const { configuration, executions, clients, nowMs, checksum, declarations } = state.snapshot();
+  const { configuration, executions, clients, sessions, nowMs, checksum, declarations } = state.snapshot();
   const declared = {
     smId: VERSIONS_SM_ID,
     encodeState: () => encodeDeclarations(declarations),
@@ -65,6 +65,7 @@ export const freezeFramework = (
     configuration: encodeMembership(configuration),
     executions: executions.map(([nodeId, { storageId, boot, last }]) => ({ nodeId, storageId, boot, last })),
     clients,
+    ...(sessions !== undefined && { hasSessions: true, sessions }),
     machines: [...machines, declared]
       .toSorted((a, b) => a.smId - b.smId)
       .flatMap((machine) => {
@@ -139,7 +140,8 @@ export const decodeFramework = (
   encoded: Uint8Array,
   base: CheckpointBase,
 ): ReplaySnapshot & Pick<FrameworkState, 'machines'> => {
-  const { instanceId, checksum, nowMs, configuration: bytes, executions, clients, machines } = parse(encoded);
+  const stored = parse(encoded);
+  const { instanceId, checksum, nowMs, configuration: bytes, executions, clients, machines } = stored;
   const configuration = decodeMembership(bytes);
   if (instanceId !== base.instanceId || checksum !== base.checksum)
     throw damaged(`it belongs to an instance other than ${base.instanceId}`);
@@ -154,13 +156,14 @@ export const decodeFramework = (
     declarations: declarationsIn(machines),
     executions: executions.map(({ nodeId, ...row }) => [nodeId, row]),
     clients: clients.map(toRow),
+    ...(stored.hasSessions === true && { sessions: stored.sessions?.map(toRow) ?? [] }),
     machines,
   };
 };
 
-const toRow = ({ results, ...row }: StoredClient): ReplaySnapshot['clients'][number] => ({
+const toRow = <Row extends StoredClient>(row: Row): Row => ({
   ...row,
-  results: results.map(({ result, ...at }) => ({
+  results: row.results.map(({ result, ...at }) => ({
     ...at,
     // A copy, because a view would keep the whole checkpoint state in memory.
     result: result && new Uint8Array(result),

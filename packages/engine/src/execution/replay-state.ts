@@ -5,6 +5,7 @@
 
 import {
   decodeBatch,
+  EXECUTED_BEFORE,
   isWrapped,
   MASTER_SM_ID,
   RESERVED_SM_ID,
@@ -23,15 +24,20 @@ import {
   NONE,
   type Admission,
   type ClientRequest,
+  type ClientResult,
   type ClientRow,
   type Configuration,
   type ExecutionRow,
   type ExecutionTable,
 } from '@gaios/core';
+import { newInTurn } from '@gaios/core/internal';
 import { chainChecksum } from '../adapters/checksum.ts';
 import { ofCopy } from '../adapters/memory.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import { declarationOf, declarationsAfter, VERSIONS_SM_ID, type Declarations } from './declarations.ts';
+import { encodeExactly, encodeResult } from './result-bytes.ts';
+import { SessionTable, type SessionRequest, type SessionRow } from './session-table.ts';
+import { SkippedValues } from './skipped-values.ts';
 
 /** A proposal that is to be executed. */
 export interface Operation {
@@ -44,7 +50,7 @@ export interface Operation {
   readonly value: Uint8Array;
   /** The proposal's seq if this process made it, else 0. */
   readonly ownSeq: number;
-  readonly requestId: ClientRequest | undefined;
+  readonly requestId: SessionRequest | undefined;
   /** The operation is executed only if the master has this version. */
   readonly ifMasterVersion: number | undefined;
   /** The caller waits until a majority has reported its result. */
@@ -85,6 +91,8 @@ export interface ReplaySnapshot {
   /** The rows of the execution table, sorted by node id. */
   readonly executions: readonly (readonly [nodeId: number, row: Readonly<ExecutionRow>])[];
   readonly clients: readonly ClientRow<Uint8Array | undefined>[];
+  /** Undefined until the table of sessions is in force. */
+  readonly sessions?: readonly SessionRow[] | undefined;
 }
 
 const noSkips: readonly OwnSkip[] = [];
@@ -107,6 +115,8 @@ export class ReplayState {
   readonly table: ExecutionTable = new Map();
   /** Results (result-bytes.ts) by request id, written as operations are executed. Undefined: the result is lost. */
   readonly clients = new ClientTable<Uint8Array>((result) => result?.length ?? 0);
+  readonly sessions = new SessionTable(this.clients);
+  readonly skipped = new SkippedValues();
   readonly #self: Identity;
   #configuration: Configuration;
   #configurationBallot = 0;
@@ -146,6 +156,28 @@ export class ReplayState {
     return this.#declarations;
   }
 
+  /** The first result of a request; `expired` if it may have been executed and forgotten; undefined if it is new. */
+  find(request: ClientRequest): ClientResult<Uint8Array | undefined> | 'expired' | undefined {
+    return (this.sessions.covers(request) ? this.sessions : this.clients).find(request);
+  }
+
+  /** Returns a test for the requests of a batch. It is true only for one that is new even after those before it. */
+  newInTurn(): (request: ClientRequest) => boolean {
+    const [ofSession, ofClient] = [this.sessions.newInTurn(), newInTurn(this.clients)];
+    return (request) => (this.sessions.covers(request) ? ofSession : ofClient)(request);
+  }
+
+  /** Records the result of an operation that was executed, if it has a request id. EXECUTED_BEFORE: it is lost. */
+  record({ requestId, smId, instanceId, batchIndex, nowMs }: Operation, result: unknown): void {
+    if (requestId === undefined) return;
+    const isOfSession = this.sessions.covers(requestId);
+    const bytes =
+      result === EXECUTED_BEFORE ? undefined : (isOfSession ? encodeExactly : encodeResult)(result);
+    const kept = { number: requestId.number, smId, instanceId, batchIndex, result: bytes };
+    if (isOfSession) this.sessions.record(requestId, kept, nowMs);
+    else this.clients.record(requestId.clientId, kept);
+  }
+
   snapshot(): ReplaySnapshot {
     return {
       configuration: this.#configuration,
@@ -155,6 +187,7 @@ export class ReplayState {
       declarations: this.#declarations,
       executions: [...this.table].toSorted(([a], [b]) => a - b),
       clients: this.clients.state(),
+      sessions: this.sessions.state(),
     };
   }
 
@@ -168,6 +201,7 @@ export class ReplayState {
     this.table.clear();
     for (const [nodeId, row] of snapshot.executions) this.table.set(nodeId, { ...row });
     this.clients.restore(snapshot.clients);
+    this.sessions.restore(snapshot.sessions);
   }
 
   /**
@@ -207,6 +241,7 @@ export class ReplayState {
       }
       if (admission === 'execute' && proposal.smId > RESERVED_SM_ID)
         declarations = declarationsAfter(declarations, proposal);
+      if (admission !== 'execute') this.skipped.add(instanceId, batchIndex);
       if (admission !== 'execute' && ownSeq > 0) ownSkips = [...ownSkips, { seq: ownSeq, why: admission }];
     }
     if (mayChange) this.#configurationAfter(instanceId, batch.proposals, ballot);
@@ -222,7 +257,7 @@ export class ReplayState {
 
   #operation(proposal: Proposal, instanceId: number, batchIndex: number, ownSeq: number): Operation {
     let { smId, payload: value } = proposal;
-    let requestId: ClientRequest | undefined;
+    let requestId: SessionRequest | undefined;
     let ifMasterVersion: number | undefined;
     let toConfirm: true | undefined;
     if (isWrapped(smId)) {

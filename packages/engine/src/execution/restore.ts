@@ -85,7 +85,7 @@ export const fateOf = (state: ReplayState, seq: number, request: ProposalRequest
 /** The proposal had its turn. Whether it was executed then may depend on its request id and on the master. */
 const fateInTurn = (state: ReplayState, request: ProposalRequest): Fate => {
   const { smId, requestId, ifMasterVersion } = unwrapRequest(request);
-  const known = requestId === undefined ? undefined : state.clients.find(requestId);
+  const known = requestId === undefined ? undefined : state.find(requestId);
   // A handle takes `expired` to mean that this copy was not executed, which a checkpoint cannot tell.
   if (known === 'expired' && requestId?.openedAt !== undefined) return COVERED;
   if (known === 'expired') return { kind: 'over', why: 'expired' };

@@ -3,9 +3,10 @@
  * (docs/internals/protocol.md, "Exactly once"). These results are part of the replicated state and of every checkpoint,
  * so equal results have equal bytes on every replica.
  *
- * Plain data decodes to an equal value, except that the order of an object's keys may change, a Buffer becomes a
- * Uint8Array, and a lone surrogate becomes U+FFFD. Everything else is not encoded: functions, instances of classes such
- * as Date, and values that are too large or too deep. A repeat of such a request is told that it was executed and that its result is lost.
+ * Plain data decodes to an equal value, except that the order of an object's keys may change. Except in `encodeExactly`,
+ * a Buffer also becomes a Uint8Array, and a lone surrogate becomes U+FFFD. Everything else is not encoded: functions,
+ * instances of classes such as Date, and values that are too large or too deep. A repeat of such a request is told that
+ * it was executed and that its result is lost.
  */
 
 import { GaiosError } from '@gaios/sm-base';
@@ -19,6 +20,8 @@ export const COMPARED_BYTES_MAX = 64 << 20;
 export const COMPARED_DEPTH_MAX = 256;
 /** Every NaN is written as this one. Which NaN `0 / 0` yields depends on whether V8 has compiled the code yet. */
 const NAN_BITS = 0x7ff8_0000_0000_0000n;
+/** With the flag `u`, a pair of surrogates is one character, and does not match. */
+const LONE_SURROGATE = /\p{Surrogate}/u;
 
 const tags = {
   undefined: 0,
@@ -33,11 +36,19 @@ const tags = {
   bigint: 9,
   map: 10,
   set: 11,
+  // Only `encodeExactly` writes these.
+  buffer: 12,
+  utf16: 13,
+  entries: 14,
 } as const;
 
 /** Returns undefined if the result cannot be remembered. */
 export const encodeResult = (result: unknown): Uint8Array | undefined =>
   encoded(result, new Writer(RESULT_BYTES_MAX, DEPTH_MAX));
+
+/** As `encodeResult`, but it keeps Buffers and lone surrogates. Gaios 0.7.0 cannot read those, so it is only for sessions. */
+export const encodeExactly = (result: unknown): Uint8Array | undefined =>
+  encoded(result, new Writer(RESULT_BYTES_MAX, DEPTH_MAX, true));
 
 /**
  * The same bytes as those of `encodeResult`, but also for a result that is too large or too deep to be remembered. Returns
@@ -77,10 +88,12 @@ const isPlain = (value: object): boolean => {
 class Writer {
   readonly #bytesMax: number;
   readonly #depthMax: number;
+  readonly #isExact: boolean;
   #bytes = Buffer.allocUnsafe(64);
   #used = 0;
 
-  constructor(bytesMax: number, depthMax: number) {
+  constructor(bytesMax: number, depthMax: number, isExact = false) {
+    this.#isExact = isExact;
     this.#bytesMax = bytesMax;
     this.#depthMax = depthMax;
   }
@@ -96,6 +109,8 @@ class Writer {
     if (value === undefined) return this.#tag(tags.undefined);
     if (typeof value === 'boolean') return this.#tag(value ? tags.true : tags.false);
     if (typeof value === 'number') return this.#tag(tags.number) && this.#number(value);
+    if (typeof value === 'string' && this.#isExact && LONE_SURROGATE.test(value))
+      return this.#tag(tags.utf16) && this.#part(Buffer.from(value, 'utf16le'));
     if (typeof value === 'string') return this.#tag(tags.string) && this.#text(value);
     if (typeof value === 'bigint') return this.#tag(tags.bigint) && this.#text(value.toString());
     return typeof value === 'object' && this.#object(value, depth + 1);
@@ -104,11 +119,14 @@ class Writer {
   #object(value: object, depth: number): boolean {
     if (Array.isArray(value)) return this.#list(tags.array, value, depth);
     const kind = kindOf(value);
+    if (this.#isExact && Buffer.isBuffer(value)) return this.#tag(tags.buffer) && this.#part(value);
     if (kind === 'Uint8Array') return this.#tag(tags.bytes) && this.#part(value as Uint8Array);
     if (kind === 'Set') return this.#list(tags.set, [...(value as Set<unknown>)], depth);
     if (kind === 'Map') return this.#list(tags.map, [...(value as Map<unknown, unknown>)].flat(), depth);
     if (!isPlain(value)) return false;
     const entries = Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1));
+    if (this.#isExact && entries.some(([key]) => LONE_SURROGATE.test(key)))
+      return this.#list(tags.entries, entries.flat(), depth);
     this.#tag(tags.object);
     this.#count(entries.length);
     return entries.every(([key, item]) => this.#text(key) && this.value(item, depth));
@@ -191,6 +209,12 @@ class Reader {
         return this.#text();
       case tags.bytes:
         return new Uint8Array(this.#part());
+      case tags.buffer:
+        return Buffer.from(this.#part());
+      case tags.utf16:
+        return this.#part().toString('utf16le');
+      case tags.entries:
+        return Object.fromEntries(this.#pairs(depth + 1));
       case tags.bigint:
         return this.#bigint();
       case tags.array:

@@ -149,9 +149,9 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
       this.audit.machine,
       ...shared.builtIn(groupIdx),
     ];
-    this.machines = new SMFac(groupIdx, machines, builtIn);
-    this.audit.comparison.machines.changed();
     const state = new ReplayState(self, bootstrap);
+    this.machines = new SMFac(groupIdx, machines, [...builtIn, state.sessions]);
+    this.audit.comparison.machines.changed();
     this.timestamps = new Timestamps({
       group: this,
       log: state,

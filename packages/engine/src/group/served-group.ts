@@ -53,7 +53,7 @@ export interface ServedGroup {
   viewed(): void;
 
   readonly machines: Pick<SMFac, 'get'>;
-  readonly executor: Pick<Executor, Progress | Stalls | 'between' | 'beginWork' | 'answerTo'>;
+  readonly executor: Pick<Executor, Progress | Stalls | 'between' | 'beginWork' | 'answerTo' | 'sessions'>;
   /** Whether the log that was on disk at the start is executed, or cannot be executed now. */
   readonly hasReplayed: boolean;
 }

@@ -9,11 +9,12 @@ import {
   type ReadRange,
 } from '@gaios/sm-base';
 import type { LoggedInstance } from '../api/types.ts';
+import type { Executor } from '../execution/executor.ts';
 
 interface LoggingGroup {
   readonly groupIdx: number;
   readonly tuning: { readonly readLogBytesMax: number };
-  readonly executor: { readonly availableUpTo: number };
+  readonly executor: Pick<Executor, 'availableUpTo' | 'statusOf'>;
   readonly view: { readonly minChosen: number };
   readonly logRepair: { read(range: Omit<ReadRange, 'groupIdx'>): Promise<readonly LogRecord[]> };
 }
@@ -38,14 +39,19 @@ export const readInstances = async (
   if (from < minChosen) throw new GaiosError('INSTANCE_NOT_FOUND', undefined, { facts });
   const records = await group.logRepair.read({ from, to, bytesMax: tuning.readLogBytesMax });
   if (records[0]?.instanceId !== from) throw new GaiosError('INSTANCE_NOT_FOUND', undefined, { facts });
-  return records.map(toInstance);
+  return records.map((record) => toInstance(record, executor));
 };
 
 /** Returns everything that users proposed, including skipped repeats, and leaves out Gaios's own entries. */
-const toInstance = ({ instanceId, value }: LogRecord): LoggedInstance => ({
+const toInstance = (
+  { instanceId, value }: LogRecord,
+  executor: LoggingGroup['executor'],
+): LoggedInstance => ({
   instanceId,
   values: decodeBatch(value)
     .proposals.map(unwrapRequest)
-    .filter(({ smId }) => smId < RESERVED_SM_ID)
-    .map(({ smId, payload }) => ({ smId, value: payload })),
+    .flatMap(({ smId, payload }, batchIndex) => {
+      const status = executor.statusOf(instanceId, batchIndex);
+      return smId < RESERVED_SM_ID ? { smId, value: payload, ...(status !== undefined && { status }) } : [];
+    }),
 });

@@ -149,6 +149,8 @@ export interface StateMachineHandle<R = unknown, Q = unknown, A = unknown> {
     value: Uint8Array,
     options?: Omit<MachineCallOptions, 'idempotencyKey'> & { readonly minVersion?: number | undefined },
   ): Promise<R>;
+  /** Like the next one, for a `query` that needs no argument. */
+  read(...none: undefined extends Q ? [] : [query: never]): Promise<A>;
   /** Resolves with what `query` returns. The read is linearizable. */
   read(query: Q, options?: Omit<MachineCallOptions, 'idempotencyKey'>): Promise<A>;
 }

@@ -30,9 +30,9 @@ export const viewReply = replyBy(encodePooled);
 export const DONE = resultReply(undefined);
 
 /** A command has changed the state whether or not its result can be sent, so the group goes on. */
-export const commandReply = (result: unknown): Reply => {
+export const commandReply = (result: unknown, exact = false): Reply => {
   try {
-    return resultReply(result);
+    return resultReply(result, exact);
   } catch (error) {
     if (!(error instanceof GaiosError)) throw error;
     // Not the message: the reply is part of the state, and messages change between versions.

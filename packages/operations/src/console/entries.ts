@@ -12,6 +12,7 @@ import {
   unwrapRequest,
   type LogRecord,
 } from '@gaios/sm-base';
+import { SESSIONS_SM_ID } from '@gaios/sm-base/internal';
 import { RELEASES_SM_ID } from '@gaios/services/internal';
 import { VERSIONS_SM_ID, type OperatedGroup } from '@gaios/engine/internal';
 import type { Entry } from './data.ts';
@@ -30,6 +31,7 @@ const BUILT_IN: Readonly<Record<number, string>> = {
   [AUDIT_SM_ID]: 'audit',
   [RELEASES_SM_ID]: 'releases',
   [VERSIONS_SM_ID]: 'versions',
+  [SESSIONS_SM_ID]: 'sessions',
 };
 
 /** The newest first. @throws GaiosError STORAGE_DAMAGED */

@@ -118,15 +118,30 @@ export class PurgeMember {
       return { groups: begun.groups, problems: [...begun.problems, ...confirmed.problems] };
     },
 
-    erase: ({ groups, ageMs, areAllUpgraded }, left) =>
-      this.#inEach(groups, GROUPS_AT_ONCE.proposing, async (plan) => {
+    erase: async ({ groups, ageMs, beforeMs, areAllUpgraded }, left) => {
+      const ofEngine = await this.#inEach(groups, GROUPS_AT_ONCE.proposing, async (plan) => {
+        const { services, checkpoints } = this.#runtime;
+        const { groupIdx, begunAt = 0 } = plan;
+        const upTo = Math.min(
+          begunAt,
+          (await checkpoints.of(groupIdx).purge.firstAfter(beforeMs, begunAt)) - 1,
+        );
+        // With a member down, the purge is incomplete anyway, and need not wait for its answer.
+        if (areAllUpgraded)
+          await this.#proposing(left, (attempt) => services.purgeResults(groupIdx, upTo, attempt()));
+        return plan;
+      });
+      const erased = await this.#inEach(groups, GROUPS_AT_ONCE.proposing, async (plan) => {
         const lastEvents = new Map(plan.events);
         for (const each of this.#runtime.services.purging(plan.groupIdx)) {
           const wanted = { ageMs, areAllUpgraded, events: lastEvents.get(each.smId) ?? 0 };
           await this.#proposing(left, (attempt) => each.erase(wanted, attempt));
         }
         return { ...plan, erasedAt: await this.#barrier(plan, left) };
-      }),
+      });
+      // The rest of a group can be purged although an old member keeps its results from being erased.
+      return { groups: erased.groups, problems: [...ofEngine.problems, ...erased.problems] };
+    },
 
     checkpoint: ({ groups, shrink }, left) =>
       this.#inEach(groups, GROUPS_AT_ONCE.writing, async (plan) => {

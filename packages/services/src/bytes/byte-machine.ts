@@ -4,8 +4,8 @@
  */
 
 import { decodeValue, encodePooled, encodeValue } from '@gaios/codec';
-import { isSequence } from '@gaios/machine';
-import type { AttemptOptions, MemberDescription, OpenedSession, Reply } from '@gaios/machine/caller';
+import { isSequence, isSessionId } from '@gaios/machine';
+import type { AttemptOptions, MemberDescription, Reply } from '@gaios/machine/caller';
 import { commandReply, invalid } from '@gaios/machine/internal';
 import {
   GaiosError,
@@ -23,7 +23,7 @@ import type { CallRequest, NodeRequest, RequestOptions } from '../machines/reque
 import type { Router } from '../machines/router.ts';
 import type { DeployedGroup, Deployments } from './deployments.ts';
 import type { RecordedGroups } from './recorded-groups.ts';
-import { newSessionId, requestIdOf } from './sessions.ts';
+import { ByteSessions } from './sessions.ts';
 
 const PROPOSE: MemberDescription = { name: 'propose', kind: 'command', takesArgument: true };
 const READ: MemberDescription = { name: 'read', kind: 'view', takesArgument: true };
@@ -32,14 +32,12 @@ const EXPIRED: Reply = { status: 'expired', value: NO_BYTES };
 const FORGOTTEN: Reply = { status: 'lost', value: encodeValue(['FORGOTTEN']) };
 const NO_CONTEXTS: readonly undefined[] = [];
 
-/** How long the opening of a session waits for a member that is up, but silent, ms. */
-const ASK_MS = 500;
-
 export class ByteMachine {
   readonly #context: MachinesContext;
   readonly #router: Pick<Router, 'ask'>;
   readonly #group: ServedGroup & DeployedGroup;
   readonly #machine: StateMachine;
+  readonly #sessions: ByteSessions;
   readonly #deployments: Deployments;
   readonly #recordedGroups: RecordedGroups;
 
@@ -57,6 +55,7 @@ export class ByteMachine {
     this.#machine = machine;
     this.#deployments = deployments;
     this.#recordedGroups = recordedGroups;
+    this.#sessions = new ByteSessions(context, router, group, deployments);
   }
 
   /** May also throw, if nothing was proposed. */
@@ -71,8 +70,9 @@ export class ByteMachine {
     const { kind } = request;
     if (kind === 'view') return this.#read(request, options);
     if (kind === 'describe') return this.#members;
-    if (kind === 'open') return this.#open(options);
-    if (kind === 'close') return undefined;
+    if (kind === 'open') return this.#sessions.open(this.#machine.smId, request.owner, options);
+    if (kind === 'close' && !isSessionId(request.session.id)) throw invalid('the session id is not valid');
+    if (kind === 'close') return this.#sessions.close(request.session, request.owner, options);
     if (kind === 'check') return { argument: request.argument, checkedBy: 0 };
     if (kind === 'remembered') return request.requestId && this.#remembered(request.requestId, options);
     if (kind === 'groups' && keyGroupsOf(this.#machine) > 0)
@@ -88,17 +88,6 @@ export class ByteMachine {
 
   get #target(): { readonly groupIdx: number; readonly smId: number } {
     return { groupIdx: this.#group.groupIdx, smId: this.#machine.smId };
-  }
-
-  /** A member of an older release would stall at the first value of a session. */
-  async #open(options: AttemptOptions): Promise<OpenedSession> {
-    const group = this.#group;
-    const asked = this.#askMembers(undefined, { timeoutMs: Math.min(ASK_MS, options.timeoutMs / 2) });
-    const [answers] = await Promise.all([Promise.allSettled(asked), this.#barrier(options)]);
-    for (const answer of answers)
-      if (answer.status === 'rejected' && (answer.reason as GaiosError).facts?.['isTooOld'] === true)
-        throw answer.reason;
-    return { gid: group.gid, id: newSessionId(group.executor.executedUpTo, this.#context.random) };
   }
 
   #propose(request: CallRequest<'command'>, options: RequestOptions): Promise<Reply> {
@@ -142,7 +131,7 @@ export class ByteMachine {
 
   #start({ sequence, owner }: CallRequest<'command'>, value: AddressedValue, left: TimeLeft): Promise<Reply> {
     const group = this.#group;
-    const requestId = sequence && requestIdOf(sequence, owner);
+    const requestId = sequence && this.#sessions.requestIdOf(sequence, owner);
     this.#recordedGroups.record(value.smId);
     const requests = [wrapValue({ requestId, ifMasterVersion: undefined, ...value })];
     const proposed = group.proposals.start({
@@ -152,7 +141,7 @@ export class ByteMachine {
       options: left(),
     });
     return (proposed as Promise<ProposeResult>).then(
-      ({ result }) => commandReply(result),
+      ({ result }) => commandReply(result, true),
       (error: GaiosError) => {
         if (error.code === 'REQUEST_EXPIRED') return EXPIRED;
         if (error.code !== 'RESULT_LOST') throw error;
@@ -163,7 +152,7 @@ export class ByteMachine {
   }
 
   /** Asks each other member that is up for the result of a request. A promise rejects if that member lacks it. */
-  #askMembers(requestId: RequestId | undefined, options: AttemptOptions): Promise<Reply>[] {
+  #askMembers(requestId: RequestId, options: AttemptOptions): Promise<Reply>[] {
     const { nodeId: self, peers } = this.#context;
     return this.#group.members
       .filter(({ nodeId }) => nodeId !== self && peers.liveness.isUp(nodeId))
@@ -181,7 +170,7 @@ export class ByteMachine {
   async #remembered(requestId: RequestId, options: AttemptOptions): Promise<Reply | undefined> {
     await this.#barrier(options);
     const known = this.#group.executor.answerTo(requestId);
-    return typeof known === 'object' && known.isLost !== true ? commandReply(known.result) : undefined;
+    return typeof known === 'object' && known.isLost !== true ? commandReply(known.result, true) : undefined;
   }
 
   async #read(request: CallRequest<'view'>, options: RequestOptions): Promise<Reply> {

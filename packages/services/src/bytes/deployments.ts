@@ -6,7 +6,7 @@
 import { replicaOf } from '@gaios/machine';
 import type { AttemptOptions } from '@gaios/machine/caller';
 import { invalid } from '@gaios/machine/internal';
-import { CHECK_VALUE, GaiosError, type StateMachine } from '@gaios/sm-base';
+import { CHECK_VALUE, GaiosError, RESERVED_SM_ID, type StateMachine } from '@gaios/sm-base';
 import { versionOf } from '@gaios/sm-base/internal';
 import { checkValue, limited, timeLeft, versionEntry } from '@gaios/engine/internal';
 import type { ControlledGroup, Due } from '@gaios/engine/internal';
@@ -29,6 +29,9 @@ export type DeployedGroup = Pick<
 
 /** The version that each member has. It is 0 if the member lacks the machine, and undefined if it has not answered. */
 type Survey = ReadonlyMap<number, number | undefined>;
+
+/** Whether `holdUpgrades` keeps a member from offering a new version. Only the table of sessions asks for that. */
+export type Holds = 'heeds holds' | 'overrules holds';
 
 /** A group in which this node has a newer version than the one in force. While the node leads, it asks the others. */
 interface Rollout extends Due {
@@ -101,10 +104,14 @@ export class Deployments implements PeerHandler {
 
   /** A member that is still learning the log has its code all the same. */
   async answer(body: object): Promise<number> {
-    const { groupIdx, smId } = body as { readonly groupIdx: number; readonly smId: number };
+    const { groupIdx, smId, holds } = body as { groupIdx: number; smId: number; holds?: Holds };
     const group = this.#context.groups.at(groupIdx);
     if (group === undefined) throw this.#context.directory.absence(groupIdx);
-    return ownVersion(group, smId);
+    return this.#offered(group, smId, holds);
+  }
+
+  #offered(group: DeployedGroup, smId: number, holds: Holds | undefined): number {
+    return holds === 'heeds holds' && this.#context.options.holdUpgrades ? 1 : ownVersion(group, smId);
   }
 
   // What becomes of the groups
@@ -150,7 +157,7 @@ export class Deployments implements PeerHandler {
     const { groupIdx } = group;
     rollout.waitMs = Math.min(ASK_AGAIN_MS.max, 2 * rollout.waitMs);
     rollout.isAsking = true;
-    if (group.leads) await Promise.all(newerMachines(group).map(({ smId }) => this.#attempt(group, smId)));
+    if (group.leads) await Promise.all(newerMachines(group).map(({ smId }) => this.attempt(group, smId)));
     rollout.isAsking = false;
     if (this.#rollouts.get(groupIdx) !== rollout) return;
     if (newerMachines(group).length === 0) this.ended(groupIdx);
@@ -171,7 +178,7 @@ export class Deployments implements PeerHandler {
     await group.read(left());
     if (isInForce() && !isBeingAdded(group, smId)) return;
     const facts = { groupIdx, smId };
-    const survey = await limited(this.#context.clock, this.#attempt(group, smId), { facts, ...left() });
+    const survey = await limited(this.#context.clock, this.attempt(group, smId), { facts, ...left() });
     // A member that is down must not keep a new machine from serving. If it lacks the machine, it stalls alone.
     const lacking = [...survey]
       .filter(([, has]) => (isInForce() ? has === 0 && isBeingAdded(group, smId) : (has ?? 0) < version))
@@ -188,19 +195,19 @@ export class Deployments implements PeerHandler {
   }
 
   /** Asks the members, and puts the newest version in force that they all have. Never rejects. */
-  #attempt(group: DeployedGroup, smId: number): Promise<Survey> {
-    const key = `${group.groupIdx}/${smId}`;
+  attempt(group: DeployedGroup, smId: number, holds?: Holds): Promise<Survey> {
+    const key = `${group.groupIdx}/${smId}/${holds}`;
     const attempt =
-      this.#attempts.get(key) ?? this.#advance(group, smId).finally(() => this.#attempts.delete(key));
+      this.#attempts.get(key) ?? this.#advance(group, smId, holds).finally(() => this.#attempts.delete(key));
     this.#attempts.set(key, attempt);
     return attempt;
   }
 
   /** A member may go back to older code after its answer. That is safe, since its executor checks each version itself. */
-  async #advance(group: DeployedGroup, smId: number): Promise<Survey> {
+  async #advance(group: DeployedGroup, smId: number, holds: Holds | undefined): Promise<Survey> {
     const { groupIdx, executor } = group;
     const asked = group.members.map(
-      async ({ nodeId }) => [nodeId, await this.#ask(group, smId, nodeId)] as const,
+      async ({ nodeId }) => [nodeId, await this.#ask(group, smId, nodeId, holds)] as const,
     );
     const survey = new Map(await Promise.all(asked));
     const version = Math.min(ownVersion(group, smId), ...Array.from(survey.values(), (has) => has ?? 0));
@@ -213,23 +220,30 @@ export class Deployments implements PeerHandler {
       );
       // The entry takes effect at the end of its instance.
       await executor.between(() => {}, instanceId);
-      this.#context.telemetry.log('info', 'a new version of a state machine is in force', {
-        groupIdx,
-        smId,
-        version,
-      });
+      if (smId < RESERVED_SM_ID)
+        this.#context.telemetry.log('info', 'a new version of a state machine is in force', {
+          groupIdx,
+          smId,
+          version,
+        });
     } catch {
       // The group says itself why it does not serve.
     }
     return survey;
   }
 
-  async #ask(group: DeployedGroup, smId: number, nodeId: number): Promise<number | undefined> {
-    if (nodeId === this.#context.nodeId) return ownVersion(group, smId);
-    if (!this.#context.peers.liveness.isUp(nodeId)) return undefined;
+  async #ask(
+    group: DeployedGroup,
+    smId: number,
+    nodeId: number,
+    holds: Holds | undefined,
+  ): Promise<number | undefined> {
     const { groupIdx } = group;
+    const body = { groupIdx, smId, holds };
+    if (nodeId === this.#context.nodeId) return this.#offered(group, smId, holds);
+    if (!this.#context.peers.liveness.isUp(nodeId)) return undefined;
     try {
-      const request = { kind: 'peer', topic: VERSION_TOPIC, groupIdx, body: { groupIdx, smId } } as const;
+      const request = { kind: 'peer', topic: VERSION_TOPIC, groupIdx, body } as const;
       return (await this.#router.send(nodeId, request, ASKING)) as number;
     } catch (error) {
       if ((error as Partial<GaiosError>).facts?.['isTooOld'] !== true) return undefined;

@@ -1,34 +1,139 @@
 /**
- * The sessions of machines on bytes. They leave no entry in the log: a session is a client of the engine's request ids, and
- * its id tells the instance at which it was opened (docs/internals/machines.md, "Machines on bytes").
+ * Opens and closes the sessions of machines on bytes, which the engine's `SessionTable` holds (docs/internals/machines.md,
+ * "Machines on bytes"). Until the group has declared the table's version, a session leaves no entry, and is only a client
+ * of the engine's request ids.
  */
 
 import { hash } from 'node:crypto';
-import type { Sequence } from '@gaios/machine/caller';
-import type { Random, RequestId } from '@gaios/sm-base';
+import type { AttemptOptions, OpenedSession, Sequence, SessionId } from '@gaios/machine/caller';
+import { GaiosError, type Random, type RequestId } from '@gaios/sm-base';
+import { SESSIONS_SM_ID } from '@gaios/sm-base/internal';
+import { limited, SESSION_PREFIX, sessionEntryOf, timeLeft } from '@gaios/engine/internal';
+import type { ServedGroup, SessionEntry } from '@gaios/engine/internal';
+import type { MachinesContext } from '../machines/context.ts';
+import { nodesInWords } from '../machines/peer-code.ts';
+import type { Router } from '../machines/router.ts';
+import type { DeployedGroup, Deployments, Holds } from './deployments.ts';
 
 const INSTANCE_DIGITS = 12;
 /** A random number of 40 bits. An id has two. */
 const RANDOM_DIGITS = 10;
 const OWNER_LENGTH = 16;
-/** Keeps a client that invents a session from the request ids of the user's own code. */
-const PREFIX = '~gaios~';
+/** How long the opening of a session waits for a member that is up, but silent, ms. */
+const ASK_MS = 500;
 
 const hex = (value: number, digits: number): string =>
   value.toString(16).padStart(digits, '0').slice(-digits);
 
-/** 32 hex digits, like the id of any session. */
-export const newSessionId = (executedUpTo: number, random: Random): string =>
+/** 32 hex digits, like the id of any session. It begins with an instance before all requests of the session. */
+const newSessionId = (executedUpTo: number, random: Random): string =>
   hex(executedUpTo, INSTANCE_DIGITS) +
   hex(random.nextInteger(), RANDOM_DIGITS) +
   hex(random.nextInteger(), RANDOM_DIGITS);
 
-/** The owner is a part of the id, so that a subject who learns the session of another one cannot get its results. */
-export const requestIdOf = (
-  { session: { id }, number }: Sequence,
-  owner: string | undefined,
-): RequestId & { readonly openedAt: number } => {
-  const ofOwner = owner === undefined ? '' : hash('sha256', owner, 'base64url').slice(0, OWNER_LENGTH);
-  const openedAt = Number.parseInt(id.slice(0, INSTANCE_DIGITS), 16);
-  return { clientId: PREFIX + id + ofOwner, number, openedAt };
-};
+/** The owner is a part of it, so that a subject who learns the session of another one cannot get its results. */
+const clientIdOf = (id: string, owner: string | undefined): string =>
+  SESSION_PREFIX +
+  id +
+  (owner === undefined ? '' : hash('sha256', owner, 'base64url').slice(0, OWNER_LENGTH));
+
+const isTooOld = (error: unknown): boolean => error instanceof GaiosError && error.facts['isTooOld'] === true;
+
+export class ByteSessions {
+  readonly #context: MachinesContext;
+  readonly #router: Pick<Router, 'ask'>;
+  readonly #group: ServedGroup & DeployedGroup;
+  readonly #deployments: Deployments;
+
+  constructor(
+    context: MachinesContext,
+    router: Pick<Router, 'ask'>,
+    group: ServedGroup & DeployedGroup,
+    deployments: Deployments,
+  ) {
+    this.#context = context;
+    this.#router = router;
+    this.#group = group;
+    this.#deployments = deployments;
+  }
+
+  /** Rejects with NOT_DEPLOYED, and as a proposal does. */
+  async open(smId: number, owner: string | undefined, options: AttemptOptions): Promise<OpenedSession> {
+    const group = this.#group;
+    const left = timeLeft(this.#context.clock, options);
+    const lacking = this.#isDeclared ? [] : await this.#declare('heeds holds', options);
+    // Gaios 0.6.0 stalls at the value of any session. The survey cannot tell it from a node that holds upgrades.
+    const request = { kind: 'remembered', requestId: undefined, groupIdx: group.groupIdx, smId } as const;
+    const briefly = { timeoutMs: Math.min(ASK_MS, left().timeoutMs) };
+    const asked = lacking.flatMap(([nodeId, version]) =>
+      version === 1 && nodeId !== this.#context.nodeId ? this.#router.ask(nodeId, request, briefly) : [],
+    );
+    for (const answer of await Promise.allSettled(asked))
+      if (answer.status === 'rejected' && isTooOld(answer.reason)) throw answer.reason;
+    const id = newSessionId(group.executor.executedUpTo, this.#context.random);
+    if (this.#isDeclared) await this.#propose({ kind: 'open', clientId: clientIdOf(id, owner) }, left());
+    return { gid: group.gid, id };
+  }
+
+  async close({ id }: SessionId, owner: string | undefined, options: AttemptOptions): Promise<void> {
+    if (this.#isInForce) await this.#propose({ kind: 'close', clientId: clientIdOf(id, owner) }, options);
+  }
+
+  requestIdOf(
+    { session: { id }, number, floor }: Sequence,
+    owner: string | undefined,
+  ): RequestId & { readonly openedAt: number; readonly floor?: number } {
+    const clientId = clientIdOf(id, owner);
+    if (this.#isInForce) return { clientId, number, openedAt: 0, floor };
+    return { clientId, number, openedAt: Number.parseInt(id.slice(0, INSTANCE_DIGITS), 16) };
+  }
+
+  /**
+   * Erases the results that are kept for repeats, up to an instance that this node has executed. `holdUpgrades` does not
+   * keep it from that. Rejects with NOT_DEPLOYED, UNAVAILABLE, and as a proposal does.
+   */
+  async purge(upTo: number, options: AttemptOptions): Promise<void> {
+    if (!this.#group.executor.sessions.needsPurge(upTo)) return;
+    const left = timeLeft(this.#context.clock, options);
+    const lacking = this.#isDeclared ? [] : await this.#declare('overrules holds', options);
+    if (this.#isDeclared) return this.#propose({ kind: 'purge', upTo }, left());
+    const kept = 'the results that are kept for repeats cannot be erased';
+    const tooOld = lacking.flatMap(([nodeId, version]) => (version === undefined ? [] : nodeId));
+    throw tooOld.length > 0
+      ? new GaiosError('NOT_DEPLOYED', `${kept}: upgrade ${nodesInWords(tooOld)} to Gaios 0.8.0 or later`)
+      : new GaiosError('UNAVAILABLE', `${kept} until every member of the group has answered`);
+  }
+
+  get #isDeclared(): boolean {
+    return this.#group.executor.declarationOf(SESSIONS_SM_ID).version > 1;
+  }
+
+  get #isInForce(): boolean {
+    return this.#group.executor.sessions.isInForce;
+  }
+
+  /** Passes a read barrier, and declares the table's version if it can. Resolves with the members that lack it. */
+  async #declare(
+    holds: Holds,
+    { timeoutMs, signal }: AttemptOptions,
+  ): Promise<[number, number | undefined][]> {
+    const group = this.#group;
+    const refusal = group.refusal(false);
+    if (refusal !== undefined) throw refusal;
+    const attempt = this.#deployments.attempt(group, SESSIONS_SM_ID, holds);
+    const left = timeLeft(this.#context.clock, { timeoutMs, signal });
+    await group.read(left());
+    const survey = await limited(this.#context.clock, attempt, {
+      facts: { groupIdx: group.groupIdx },
+      ...left(),
+    });
+    return [...survey].filter(([, version = 0]) => version < 2);
+  }
+
+  async #propose(entry: SessionEntry, { timeoutMs, signal }: AttemptOptions): Promise<void> {
+    const refusal = this.#group.refusal(true);
+    if (refusal !== undefined) throw refusal;
+    const options = { timeoutMs, signal, waitForRoom: true };
+    await this.#group.proposals.propose(sessionEntryOf(entry), options, entry.kind === 'purge');
+  }
+}

@@ -8,7 +8,8 @@ import { SILENCE, waitMsOf } from '@gaios/machine/caller';
 import type { AttemptOptions } from '@gaios/machine/caller';
 import type { ForwardMessageOf } from '@gaios/proto';
 import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
-import { type Due, notExecuted, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
+import { lacksByteHandles } from '@gaios/sm-base/internal';
+import { type Due, notExecuted, timeLeft, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
 import { decodeError, encodeRequest, NOT_UNDERSTOOD } from './forward-codec.ts';
 import { GuardedCalls } from './guarded-calls.ts';
 import type { Locator } from './locator.ts';
@@ -80,6 +81,22 @@ export class Router implements NodeService {
   }
 
   request<K extends NodeKind>(
+    request: NodeRequest<K> & { readonly kind: K },
+    options: RequestOptions,
+  ): Promise<NodeAnswer<K>> {
+    const { groups, directory, clock } = this.#context;
+    const { groupIdx } = request;
+    const first = groups.at(groupIdx) !== undefined || directory.exists(groupIdx) ? undefined : groups.at(0);
+    if (first === undefined || first.refusal(false) !== undefined) return this.#route(request, options);
+    // The group may be newer than this node's copy of the directory.
+    const left = timeLeft(clock, options);
+    return first.read(left()).then(
+      () => this.#route<K>(request, { ...options, ...left() }),
+      (error: unknown) => Promise.reject(notExecuted(error)),
+    );
+  }
+
+  #route<K extends NodeKind>(
     request: NodeRequest<K> & { readonly kind: K },
     options: RequestOptions,
   ): Promise<NodeAnswer<K>> {
@@ -221,7 +238,7 @@ export class Router implements NodeService {
     if (!(error instanceof GaiosError)) return call.reject(error);
     const { groupIdx, to } = call;
     const { outcome = call.outcome, cause } = error;
-    if (error.message === NOT_UNDERSTOOD) {
+    if (error.message === NOT_UNDERSTOOD || lacksByteHandles(error)) {
       const why = `node ${to} runs group ${groupIdx} with a version of Gaios that is too old for this call`;
       return call.reject(
         new GaiosError('NOT_DEPLOYED', why, { facts: { groupIdx, nodeIds: [to], isTooOld: true }, outcome }),

@@ -11,6 +11,8 @@ import type { MachinesStatus } from '../api/service-types.ts';
 import { ByteMachine } from '../bytes/byte-machine.ts';
 import { Deployments, VERSION_TOPIC } from '../bytes/deployments.ts';
 import { RecordedGroups } from '../bytes/recorded-groups.ts';
+import { ByteSessions } from '../bytes/sessions.ts';
+import { countCall } from '../bytes/load.ts';
 import { Catalog } from '../catalog/catalog.ts';
 import { smNameOf } from '../catalog/names.ts';
 import { Linger } from '../machines/commands/linger.ts';
@@ -319,6 +321,13 @@ export class MachineServices implements Services {
     return this.#running.get(groupIdx)?.map(({ machine }) => machine.purge) ?? [];
   }
 
+  /** Erases the results that the engine keeps for repeats in a group that runs here; see `ByteSessions.purge`. */
+  async purgeResults(groupIdx: number, upTo: number, options: AttemptOptions): Promise<void> {
+    const group = this.#context.groups.at(groupIdx);
+    if (group === undefined) throw this.#context.directory.absence(groupIdx);
+    await new ByteSessions(this.#context, this.#router, group, this.#deployments).purge(upTo, options);
+  }
+
   status(groupIdx: number): MachinesStatus {
     const running = this.#running.get(groupIdx);
     const versions = this.#deployments.status(groupIdx);
@@ -507,6 +516,7 @@ export class MachineServices implements Services {
       mayReach && smId < RESERVED_SM_ID && !this.#isClosed ? this.#context.groups.at(groupIdx) : undefined;
     const machine = group?.machines.get(smId);
     if (group === undefined || machine === undefined || replicaOf(machine) !== undefined) return undefined;
+    if (this.meter.isMeasuring) countCall(this.meter, request);
     return new ByteMachine(
       this.#context,
       this.#router,

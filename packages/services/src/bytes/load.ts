@@ -1,0 +1,16 @@
+/** Counts the calls of handles on machines on bytes, for `gaios top`. The engine runs such a machine, and does not time it. */
+
+import { shortKey } from '@gaios/machine/internal';
+import { subjectOf } from '../machines/load/handler-times.ts';
+import type { LoadMeter } from '../machines/load/load-meter.ts';
+import type { NodeRequest } from '../machines/requests.ts';
+
+/** Call it on the node that serves the request, so that the cluster's sum counts it once. */
+export const countCall = (meter: LoadMeter, request: NodeRequest): void => {
+  if (request.kind !== 'command' && request.kind !== 'view') return;
+  const machine = `${request.smId} (on bytes, not timed)`;
+  const subject = subjectOf(request.caller);
+  meter.count('members', machine, request.kind === 'view' ? 'read' : 'propose', 0);
+  if (subject !== undefined) meter.count('subjects', '', subject, 0);
+  if (typeof request.key === 'string') meter.count('keys', machine, shortKey(request.key), 0);
+};
