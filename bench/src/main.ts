@@ -32,9 +32,10 @@ import { runParts } from './parts/run.ts';
 import { needsNamespace, runInNamespace } from './peers/namespace.ts';
 import { describeMachine, isMemory, type Machine } from './report/machine.ts';
 import { baselineLines, machineText, toJson, toMarkdown, toText, type Report } from './report/report.ts';
-import { runShop } from './shop/run.ts';
+import { compareShops, shopRows } from './shop/run.ts';
 import { runStart } from './start/run.ts';
 import { runThreads } from './threads/run.ts';
+import { runZones } from './zones/run.ts';
 
 /** Grows during a step, so that a run that ends early has something to report. */
 interface Found {
@@ -48,7 +49,8 @@ interface Found {
 type Run = (plan: Plan, builds: readonly Build[], found: Found) => Promise<string[] | void>;
 
 const runs: Record<Suite, Run> = {
-  shop: (plan, builds, { comparisons }) => runShop(plan, builds, comparisons),
+  shop: (plan, builds, { comparisons }) => compareShops(plan, shopRows(plan, 'shop'), builds, comparisons),
+  zones: (plan, builds, { comparisons }) => runZones(plan, builds, comparisons),
   bank: (plan, builds, { comparisons }) => runBank(plan, builds, comparisons),
   cluster: async (plan, builds, { samples, comparisons, loopCostNs }) => {
     const remarks = await compareCluster(plan, builds, comparisons);

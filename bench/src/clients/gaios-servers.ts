@@ -8,8 +8,11 @@ import { connect } from '@gaios/client';
 import { commandOf, flagsOf, type Build } from '../harness/builds.ts';
 import { freePorts } from '../harness/work-dir.ts';
 import { Servers } from '../peers/servers.ts';
+import { oneZone, type FromAfar } from '../zones/relay.ts';
 
 const NODE_IDS = [1, 2, 3];
+
+const addressOf = (port: number): string => `127.0.0.1:${port}`;
 
 const answers = async (address: string): Promise<boolean> => {
   await (await connect(address, { timeoutMs: 100 })).close();
@@ -21,6 +24,10 @@ interface Launch {
   readonly command?: string;
   /** More environment variables for the node with that index. */
   readonly variablesOf?: (at: number) => NodeJS.ProcessEnv;
+  /** How the nodes reach each other. Default: directly. */
+  readonly fromAfar?: FromAfar;
+  /** The index of the node in whose zone the clients are. Default: they reach all nodes directly. */
+  readonly clientsNear?: number;
 }
 
 /**
@@ -32,21 +39,26 @@ export const startGaiosServers = async (
   parentFolder: string,
   module?: URL,
   flags: Readonly<Record<string, string | number>> = {},
-  { command = commandOf(build), variablesOf }: Launch = {},
-): Promise<{ servers: Servers; address: string }> => {
+  { command = commandOf(build), variablesOf, fromAfar = oneZone, clientsNear }: Launch = {},
+): Promise<{ servers: Servers; address: string; addresses: string[] }> => {
   // Only a process that exits in order writes its profile.
   const servers = new Servers(parentFolder, build.cpuProfiles === undefined ? {} : { stopSignal: 'SIGTERM' });
-  const all = (await freePorts(2 * NODE_IDS.length)).map((port) => `127.0.0.1:${port}`);
-  const addresses = all.slice(NODE_IDS.length);
+  const ports = await freePorts(2 * NODE_IDS.length);
+  const [peerPorts, clientPorts] = [ports.slice(0, NODE_IDS.length), ports.slice(NODE_IDS.length)];
+  const peers = (await Promise.all(peerPorts.map(fromAfar))).map(addressOf);
+  const addresses = clientPorts.map(addressOf);
   const secretFile = join(servers.folder, 'secret');
   writeFileSync(secretFile, randomBytes(16).toString('hex'), { mode: 0o600 });
   for (const [at, nodeId] of NODE_IDS.entries()) {
     const options = {
       'node-id': nodeId,
-      nodes: NODE_IDS.map((id, index) => `${id}=${all[index]}`).join(','),
+      nodes: NODE_IDS.map((id, index) => `${id}=${peers[index]}`).join(','),
+      'listen-address': addressOf(peerPorts[at]!),
       'data-dir': join(servers.folder, String(nodeId)),
       'secret-file': secretFile,
       'clients-address': addresses[at],
+      ...(clientsNear !== undefined &&
+        at !== clientsNear && { 'clients-advertise': addressOf(await fromAfar(clientPorts[at]!)) }),
       ...flags,
     };
     const args = [
@@ -59,5 +71,5 @@ export const startGaiosServers = async (
     servers.spawn(build.node?.program ?? process.execPath, args, variablesOf?.(at));
   }
   for (const address of addresses) await servers.until(`${address} accepts clients`, () => answers(address));
-  return { servers, address: addresses[0]! };
+  return { servers, address: addresses[0]!, addresses };
 };

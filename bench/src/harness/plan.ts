@@ -10,6 +10,7 @@ import { targets } from './targets.ts';
 
 export const suites = [
   'shop',
+  'zones',
   'bank',
   'cluster',
   'kv',
@@ -106,9 +107,9 @@ export const usage = `pnpm bench [headline] [${suites.join('] [')}] [options]
   --alone         leave out the peers, and propose where it serves for comparison
   --dir FOLDER    a folder on the disk to measure; default: that for temporary files
 Peers run only if you name them, by a flag or by a variable such as BENCH_ETCD:
-  --postgres PROGRAM  shop and bank; initdb and pg_basebackup are beside it
-  --pg FOLDER         shop and bank; the folder has pg in its node_modules
-  --etcd PROGRAM      clients
+  --postgres PROGRAM  shop, zones and bank; initdb and pg_basebackup are beside it
+  --pg FOLDER         shop, zones and bank; the folder has pg in its node_modules
+  --etcd PROGRAM      clients and zones
   --h2load PROGRAM    clients: a second, native client for etcd
   --bullmq FOLDER     jobs; the folder has bullmq and ioredis in its node_modules
   --redis PROGRAM     jobs and kv: the redis-server for BullMQ and RedisRaft
@@ -163,6 +164,7 @@ export const headline: readonly (readonly string[])[] = [
 const near = ['cluster/g20/c100/near', 'cluster/g100/c100/near'];
 const peersBySuite: Partial<Record<Suite, readonly Peer[]>> = {
   shop: ['postgres', 'pg'],
+  zones: ['postgres', 'pg', 'etcd'],
   bank: ['postgres', 'pg'],
   cluster: ['phxpaxos'],
   kv: ['redisraft', 'redis'],

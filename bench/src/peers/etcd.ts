@@ -3,18 +3,23 @@
 import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { freePorts } from '../harness/work-dir.ts';
+import { oneZone, type FromAfar } from '../zones/relay.ts';
 import { Servers } from './servers.ts';
 
 const MEMBERS = [0, 1, 2] as const;
+
+const urlOf = (port: number): string => `http://127.0.0.1:${port}`;
 
 export const startEtcd = async (
   program: string,
   parentFolder: string,
   tuning: Readonly<Record<string, number>> = {},
+  fromAfar: FromAfar = oneZone,
 ): Promise<{ servers: Servers; leaderUrl: string; members: ReadonlyMap<string, ChildProcess> }> => {
   const servers = new Servers(parentFolder);
-  const all = (await freePorts(2 * MEMBERS.length)).map((port) => `http://127.0.0.1:${port}`);
-  const [urls, peerUrls] = [all.slice(0, MEMBERS.length), all.slice(MEMBERS.length)];
+  const ports = await freePorts(2 * MEMBERS.length);
+  const [urls, peerPorts] = [ports.slice(0, MEMBERS.length).map(urlOf), ports.slice(MEMBERS.length)];
+  const peerUrls = (await Promise.all(peerPorts.map(fromAfar))).map(urlOf);
   const members = new Map<string, ChildProcess>();
   for (const at of MEMBERS) {
     const flags = {
@@ -22,7 +27,7 @@ export const startEtcd = async (
       'data-dir': join(servers.folder, String(at)),
       'listen-client-urls': urls[at],
       'advertise-client-urls': urls[at],
-      'listen-peer-urls': peerUrls[at],
+      'listen-peer-urls': urlOf(peerPorts[at]!),
       'initial-advertise-peer-urls': peerUrls[at],
       'initial-cluster': MEMBERS.map((each) => `m${each}=${peerUrls[each]}`).join(','),
       'initial-cluster-state': 'new',

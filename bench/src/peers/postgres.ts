@@ -11,6 +11,7 @@ import type { Plan } from '../harness/plan.ts';
 import { leftOut, packageVersion, programVersion } from '../harness/programs.ts';
 import { orStop } from '../harness/turns.ts';
 import { freePorts } from '../harness/work-dir.ts';
+import { oneZone, type FromAfar } from '../zones/relay.ts';
 import { connectPostgres, USER, type PostgresAddress } from './postgres-client.ts';
 import { Servers, type Owner } from './servers.ts';
 
@@ -60,6 +61,7 @@ export const startPostgres = async (
   program: string,
   packages: string,
   parentFolder: string,
+  fromAfar: FromAfar = oneZone,
 ): Promise<{ servers: Servers; address: PostgresAddress }> => {
   const owner = ownerOf();
   // After SIGKILL, its other processes and its shared memory would stay behind.
@@ -94,7 +96,7 @@ export const startPostgres = async (
     await servers.until('PostgreSQL answers', async () => (await valueOf(address, 'SELECT true')) === true);
     const passfile = writeSecret('passfile', `*:*:*:${USER}:${address.password}`);
     for (const [at, name] of STANDBYS.entries()) {
-      const source = `host=127.0.0.1 port=${port} user=${USER} passfile='${passfile}'`;
+      const source = `host=127.0.0.1 port=${await fromAfar(port)} user=${USER} passfile='${passfile}'`;
       const copy = [
         '--dbname',
         source,

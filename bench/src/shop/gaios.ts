@@ -9,6 +9,7 @@ import { orStop } from '../harness/turns.ts';
 import { freePorts } from '../harness/work-dir.ts';
 import type { Servers } from '../peers/servers.ts';
 import { INSTALLED_COMMAND } from '../start/install.ts';
+import type { FromAfar } from '../zones/relay.ts';
 import { emailOf, hashToken, PRODUCTS, tokenOf } from './data.ts';
 
 const SIGN_UPS_AT_ONCE = 200;
@@ -43,6 +44,7 @@ export const startGaiosShop = async (
   project: string,
   parentFolder: string,
   users: number,
+  fromAfar: FromAfar,
 ): Promise<{ servers: Servers; ports: number[] }> => {
   const ports = await freePorts(3);
   const { servers, address } = await startGaiosServers(
@@ -51,6 +53,7 @@ export const startGaiosShop = async (
     pathToFileURL(join(project, 'src/server.ts')),
     {},
     {
+      fromAfar,
       command: join(project, INSTALLED_COMMAND),
       variablesOf: (at) => ({ API_HOST: '127.0.0.1', API_PORT: String(ports[at]) }),
     },

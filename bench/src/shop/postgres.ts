@@ -6,6 +6,7 @@ import { freePorts } from '../harness/work-dir.ts';
 import { connectPostgres, type PostgresAddress } from '../peers/postgres-client.ts';
 import { startPostgres } from '../peers/postgres.ts';
 import { Servers } from '../peers/servers.ts';
+import type { FromAfar } from '../zones/relay.ts';
 import { emailOf, hashToken, PRODUCTS, tokenOf } from './data.ts';
 
 /** The template's tables, and two for what Gaios keeps by itself: payments that are due, and timers. */
@@ -50,14 +51,19 @@ export const startPostgresShop = async (
   packages: string,
   parentFolder: string,
   users: number,
+  fromAfar: FromAfar,
 ): Promise<{ servers: Pick<Servers, 'pids' | 'stop'>; ports: number[] }> => {
-  const { servers: replicas, address } = await startPostgres(program, packages, parentFolder);
+  const { servers: replicas, address } = await startPostgres(program, packages, parentFolder, fromAfar);
   await orStop(replicas, fill(address, users));
   const routes = new Servers(parentFolder);
   const ports = await freePorts(3);
   const entry = fileURLToPath(new URL('postgres-routes.js', import.meta.url));
-  for (const port of ports)
-    routes.spawn(process.execPath, [entry], { API_PORT: String(port), DATABASE: JSON.stringify(address) });
+  // The first process is in the zone of the primary.
+  const far = { ...address, port: await orStop(replicas, fromAfar(address.port)) };
+  for (const [at, port] of ports.entries()) {
+    const variables = { API_PORT: String(port), DATABASE: JSON.stringify(at === 0 ? address : far) };
+    routes.spawn(process.execPath, [entry], variables);
+  }
   const servers = {
     get pids(): number[] {
       return [...replicas.pids, ...routes.pids];

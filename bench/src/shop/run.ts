@@ -10,6 +10,7 @@ import type { Servers } from '../peers/servers.ts';
 import type { Shop, Work } from './caller-child.ts';
 import { startGaiosShop } from './gaios.ts';
 import { makeProject } from '../start/template.ts';
+import { oneZone, type FromAfar } from '../zones/relay.ts';
 import { startPostgresShop } from './postgres.ts';
 
 interface Row {
@@ -21,16 +22,26 @@ interface Row {
 const USERS = 10_000;
 const USERS_QUICK = 200;
 
-const rowOf = (work: Work, clients: number): Row => ({ id: `shop/${work}/c${clients}`, work, clients });
-const ROWS = [50, 1].flatMap((clients) => [rowOf('order', clients), rowOf('list', clients)]);
+const rowOf = (prefix: string, work: Work, clients: number): Row => ({
+  id: `${prefix}/${work}/c${clients}`,
+  work,
+  clients,
+});
+
+/** The rows that are to be measured, among those whose names begin with `prefix`. */
+export const shopRows = (plan: Plan, prefix: string): Row[] =>
+  [50, 1]
+    .flatMap((clients) => [rowOf(prefix, 'order', clients), rowOf(prefix, 'list', clients)])
+    .filter(({ id }) => plan.wants(id));
 
 /** Returns remarks. */
-export const runShop = async (
+export const compareShops = async (
   plan: Plan,
+  rows: readonly Row[],
   builds: readonly Build[],
   comparisons: Comparisons,
+  fromAfar: FromAfar = oneZone,
 ): Promise<string[]> => {
-  const rows = ROWS.filter(({ id }) => plan.wants(id));
   if (rows.length === 0) return [];
   const users = plan.quick ? USERS_QUICK : USERS;
   const run = (
@@ -40,18 +51,18 @@ export const runShop = async (
     const start: Shop = { users, addresses: ports.map((port) => `127.0.0.1:${port}`) };
     const program = new URL('caller-child.js', import.meta.url);
     // The orders that the callers place at their start have warmed up the other route.
-    return withCallers(plan, servers, { program, start, warmRow: rowOf('list', 50) }, build);
+    return withCallers(plan, servers, { program, start, warmRow: rowOf('shop', 'list', 50) }, build);
   };
   const projects = new Map(builds.map((build) => [build, makeProject(build, plan.folder)]));
   const sides = ownSides(builds, async (build) =>
-    run(build, await startGaiosShop(build, projects.get(build)!, plan.folder, users)),
+    run(build, await startGaiosShop(build, projects.get(build)!, plan.folder, users, fromAfar)),
   );
   const { peer, remarks } = postgresOf(plan);
   if (peer !== undefined) {
     // Its routes run on Node.js, too. As a build, it gets as long a warm-up as Gaios.
     const build = { name: 'PostgreSQL' };
     const start = async (): Promise<Running<Row>> =>
-      run(build, await startPostgresShop(peer.program, peer.packages, plan.folder, users));
+      run(build, await startPostgresShop(peer.program, peer.packages, plan.folder, users, fromAfar));
     sides.push({ name: build.name, isPeer: true, start });
   }
   await compareInTurns(plan, rows, sides, comparisons);
