@@ -33,12 +33,12 @@ const wake = (): void => {
 
 const deliverDue = (): void => {
   isAwake = false;
-  // Half a sleep early, since a sleep ends late.
-  while (queue[0] !== undefined && queue[0].dueMs <= performance.now() + NAP_MS / 2) queue.shift()!.deliver();
+  // A little early, since waking up and writing take time.
+  while (queue[0] !== undefined && queue[0].dueMs <= performance.now() + NAP_MS) queue.shift()!.deliver();
   if (queue[0] === undefined) return;
   const leftMs = queue[0].dueMs - performance.now();
   if (leftMs > TIMER_ERROR_MS + 1) return void (timer = setTimeout(wake, leftMs - TIMER_ERROR_MS));
-  Atomics.wait(neverSignalled, 0, 0, Math.min(NAP_MS, leftMs));
+  Atomics.wait(neverSignalled, 0, 0, Math.min(NAP_MS, leftMs - NAP_MS));
   wake();
 };
 
