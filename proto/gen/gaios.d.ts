@@ -116,6 +116,18 @@ export namespace gaios {
             /** Payload steadyLinks. */
             steadyLinks: gaios.v1.SteadyLinks;
 
+            /** Payload mark. */
+            mark: gaios.v1.Mark;
+
+            /** Payload ack. */
+            ack: gaios.v1.Ack;
+
+            /** Payload fragment. */
+            fragment: gaios.v1.Fragment;
+
+            /** Payload backlog. */
+            backlog: gaios.v1.Backlog;
+
             /** Payload priorities. */
             priorities: gaios.v1.Priorities;
 
@@ -233,6 +245,18 @@ export namespace gaios {
                 /** Payload steadyLinks */
                 steadyLinks?: gaios.v1.SteadyLinks.$Properties;
 
+                /** Payload mark */
+                mark?: gaios.v1.Mark.$Properties;
+
+                /** Payload ack */
+                ack?: gaios.v1.Ack.$Properties;
+
+                /** Payload fragment */
+                fragment?: gaios.v1.Fragment.$Properties;
+
+                /** Payload backlog */
+                backlog?: gaios.v1.Backlog.$Properties;
+
                 /** Payload priorities */
                 priorities?: gaios.v1.Priorities.$Properties;
 
@@ -242,6 +266,282 @@ export namespace gaios {
 
             /** Shape of a Payload. */
             type $Shape = gaios.v1.Payload.$Properties;
+        }
+
+        /**
+         * Properties of a Mark.
+         * @deprecated Use gaios.v1.Mark.$Properties instead.
+         */
+        interface IMark extends gaios.v1.Mark.$Properties {
+        }
+
+        /** Represents a Mark. */
+        class Mark {
+
+            /**
+             * Constructs a new Mark.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.Mark.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Mark id. */
+            id: number;
+
+            /** Mark isAlive. */
+            isAlive: boolean;
+
+            /**
+             * Encodes the specified Mark message. Does not implicitly {@link gaios.v1.Mark.verify|verify} messages.
+             * @param message Mark message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.Mark.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Mark message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.Mark & gaios.v1.Mark.$Shape} Mark
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.Mark & gaios.v1.Mark.$Shape;
+        }
+
+        namespace Mark {
+
+            /** Properties of a Mark. */
+            interface $Properties {
+
+                /** Mark id */
+                id?: number;
+
+                /** Mark isAlive */
+                isAlive?: boolean;
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Mark. */
+            type $Shape = gaios.v1.Mark.$Properties;
+        }
+
+        /**
+         * Properties of an Ack.
+         * @deprecated Use gaios.v1.Ack.$Properties instead.
+         */
+        interface IAck extends gaios.v1.Ack.$Properties {
+        }
+
+        /** Represents an Ack. */
+        class Ack {
+
+            /**
+             * Constructs a new Ack.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.Ack.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Ack id. */
+            id: number;
+
+            /** Ack isAlive. */
+            isAlive: boolean;
+
+            /**
+             * Encodes the specified Ack message. Does not implicitly {@link gaios.v1.Ack.verify|verify} messages.
+             * @param message Ack message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.Ack.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Ack message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.Ack & gaios.v1.Ack.$Shape} Ack
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.Ack & gaios.v1.Ack.$Shape;
+        }
+
+        namespace Ack {
+
+            /** Properties of an Ack. */
+            interface $Properties {
+
+                /** Ack id */
+                id?: number;
+
+                /** Ack isAlive */
+                isAlive?: boolean;
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an Ack. */
+            type $Shape = gaios.v1.Ack.$Properties;
+        }
+
+        /**
+         * Properties of a Fragment.
+         * @deprecated Use gaios.v1.Fragment.$Properties instead.
+         */
+        interface IFragment extends gaios.v1.Fragment.$Properties {
+        }
+
+        /** Represents a Fragment. */
+        class Fragment {
+
+            /**
+             * Constructs a new Fragment.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.Fragment.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Fragment id. */
+            id: number;
+
+            /** Fragment isAlive. */
+            isAlive: boolean;
+
+            /** Fragment payloadId. */
+            payloadId: number;
+
+            /** Fragment oldestId. */
+            oldestId: number;
+
+            /** Fragment offset. */
+            offset: number;
+
+            /** Fragment totalBytes. */
+            totalBytes: number;
+
+            /** Fragment data. */
+            data: Uint8Array;
+
+            /**
+             * Encodes the specified Fragment message. Does not implicitly {@link gaios.v1.Fragment.verify|verify} messages.
+             * @param message Fragment message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.Fragment.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Fragment message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.Fragment & gaios.v1.Fragment.$Shape} Fragment
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.Fragment & gaios.v1.Fragment.$Shape;
+        }
+
+        namespace Fragment {
+
+            /** Properties of a Fragment. */
+            interface $Properties {
+
+                /** Fragment id */
+                id?: number;
+
+                /** Fragment isAlive */
+                isAlive?: boolean;
+
+                /** Fragment payloadId */
+                payloadId?: number;
+
+                /** Fragment oldestId */
+                oldestId?: number;
+
+                /** Fragment offset */
+                offset?: number;
+
+                /** Fragment totalBytes */
+                totalBytes?: number;
+
+                /** Fragment data */
+                data?: Uint8Array;
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Fragment. */
+            type $Shape = gaios.v1.Fragment.$Properties;
+        }
+
+        /**
+         * Properties of a Backlog.
+         * @deprecated Use gaios.v1.Backlog.$Properties instead.
+         */
+        interface IBacklog extends gaios.v1.Backlog.$Properties {
+        }
+
+        /** Represents a Backlog. */
+        class Backlog {
+
+            /**
+             * Constructs a new Backlog.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.Backlog.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Backlog lanes. */
+            lanes: number[];
+
+            /**
+             * Encodes the specified Backlog message. Does not implicitly {@link gaios.v1.Backlog.verify|verify} messages.
+             * @param message Backlog message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.Backlog.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Backlog message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.Backlog & gaios.v1.Backlog.$Shape} Backlog
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.Backlog & gaios.v1.Backlog.$Shape;
+        }
+
+        namespace Backlog {
+
+            /** Properties of a Backlog. */
+            interface $Properties {
+
+                /** Backlog lanes */
+                lanes?: number[];
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Backlog. */
+            type $Shape = gaios.v1.Backlog.$Properties;
         }
 
         /**
@@ -983,6 +1283,9 @@ export namespace gaios {
             /** Heartbeat echoAgeMs. */
             echoAgeMs: number;
 
+            /** Heartbeat flowVersion. */
+            flowVersion: number;
+
             /**
              * Encodes the specified Heartbeat message. Does not implicitly {@link gaios.v1.Heartbeat.verify|verify} messages.
              * @param message Heartbeat message or plain object to encode
@@ -1027,6 +1330,9 @@ export namespace gaios {
 
                 /** Heartbeat echoAgeMs */
                 echoAgeMs?: number;
+
+                /** Heartbeat flowVersion */
+                flowVersion?: number;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

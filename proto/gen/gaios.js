@@ -61,6 +61,10 @@ export const gaios = $root.gaios = (() => {
              * @property {gaios.v1.Lagging.$Properties} [lagging] Payload lagging
              * @property {gaios.v1.Current.$Properties} [current] Payload current
              * @property {gaios.v1.SteadyLinks.$Properties} [steadyLinks] Payload steadyLinks
+             * @property {gaios.v1.Mark.$Properties} [mark] Payload mark
+             * @property {gaios.v1.Ack.$Properties} [ack] Payload ack
+             * @property {gaios.v1.Fragment.$Properties} [fragment] Payload fragment
+             * @property {gaios.v1.Backlog.$Properties} [backlog] Payload backlog
              * @property {gaios.v1.Priorities.$Properties} [priorities] Payload priorities
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -335,6 +339,38 @@ export const gaios = $root.gaios = (() => {
             Payload.prototype.steadyLinks = null;
 
             /**
+             * Payload mark.
+             * @member {gaios.v1.Mark} mark
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.mark = null;
+
+            /**
+             * Payload ack.
+             * @member {gaios.v1.Ack} ack
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.ack = null;
+
+            /**
+             * Payload fragment.
+             * @member {gaios.v1.Fragment} fragment
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.fragment = null;
+
+            /**
+             * Payload backlog.
+             * @member {gaios.v1.Backlog} backlog
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.backlog = null;
+
+            /**
              * Payload priorities.
              * @member {gaios.v1.Priorities} priorities
              * @memberof gaios.v1.Payload
@@ -419,6 +455,14 @@ export const gaios = $root.gaios = (() => {
                     $root.gaios.v1.Current.encode(message.current, writer.uint32(/* id 29, wireType 2 =*/234).fork(), _depth + 1).ldelim();
                 if (message.steadyLinks != null && $Object.hasOwnProperty.call(message, "steadyLinks"))
                     $root.gaios.v1.SteadyLinks.encode(message.steadyLinks, writer.uint32(/* id 30, wireType 2 =*/242).fork(), _depth + 1).ldelim();
+                if (message.mark != null && $Object.hasOwnProperty.call(message, "mark"))
+                    $root.gaios.v1.Mark.encode(message.mark, writer.uint32(/* id 31, wireType 2 =*/250).fork(), _depth + 1).ldelim();
+                if (message.ack != null && $Object.hasOwnProperty.call(message, "ack"))
+                    $root.gaios.v1.Ack.encode(message.ack, writer.uint32(/* id 32, wireType 2 =*/258).fork(), _depth + 1).ldelim();
+                if (message.fragment != null && $Object.hasOwnProperty.call(message, "fragment"))
+                    $root.gaios.v1.Fragment.encode(message.fragment, writer.uint32(/* id 33, wireType 2 =*/266).fork(), _depth + 1).ldelim();
+                if (message.backlog != null && $Object.hasOwnProperty.call(message, "backlog"))
+                    $root.gaios.v1.Backlog.encode(message.backlog, writer.uint32(/* id 34, wireType 2 =*/274).fork(), _depth + 1).ldelim();
                 if (message.priorities != null && $Object.hasOwnProperty.call(message, "priorities"))
                     $root.gaios.v1.Priorities.encode(message.priorities, writer.uint32(/* id 35, wireType 2 =*/282).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -647,6 +691,30 @@ export const gaios = $root.gaios = (() => {
                             message.steadyLinks = $root.gaios.v1.SteadyLinks.decode(reader, reader.size(), $undefined, _depth + 1, message.steadyLinks);
                             continue;
                         }
+                    case 31: {
+                            if (wireType !== 2)
+                                break;
+                            message.mark = $root.gaios.v1.Mark.decode(reader, reader.size(), $undefined, _depth + 1, message.mark);
+                            continue;
+                        }
+                    case 32: {
+                            if (wireType !== 2)
+                                break;
+                            message.ack = $root.gaios.v1.Ack.decode(reader, reader.size(), $undefined, _depth + 1, message.ack);
+                            continue;
+                        }
+                    case 33: {
+                            if (wireType !== 2)
+                                break;
+                            message.fragment = $root.gaios.v1.Fragment.decode(reader, reader.size(), $undefined, _depth + 1, message.fragment);
+                            continue;
+                        }
+                    case 34: {
+                            if (wireType !== 2)
+                                break;
+                            message.backlog = $root.gaios.v1.Backlog.decode(reader, reader.size(), $undefined, _depth + 1, message.backlog);
+                            continue;
+                        }
                     case 35: {
                             if (wireType !== 2)
                                 break;
@@ -671,6 +739,716 @@ export const gaios = $root.gaios = (() => {
             };
 
             return Payload;
+        })();
+
+        v1.Mark = (function() {
+
+            /**
+             * Properties of a Mark.
+             * @typedef {Object} gaios.v1.Mark.$Properties
+             * @property {number} [id] Mark id
+             * @property {boolean} [isAlive] Mark isAlive
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Mark.
+             * @memberof gaios.v1
+             * @interface IMark
+             * @augments gaios.v1.Mark.$Properties
+             * @deprecated Use gaios.v1.Mark.$Properties instead.
+             */
+
+            /**
+             * Shape of a Mark.
+             * @typedef {gaios.v1.Mark.$Properties} gaios.v1.Mark.$Shape
+             */
+
+            /**
+             * Constructs a new Mark.
+             * @memberof gaios.v1
+             * @classdesc Represents a Mark.
+             * @constructor
+             * @param {gaios.v1.Mark.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Mark = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Mark id.
+             * @member {number} id
+             * @memberof gaios.v1.Mark
+             * @instance
+             */
+            Mark.prototype.id = 0;
+
+            /**
+             * Mark isAlive.
+             * @member {boolean} isAlive
+             * @memberof gaios.v1.Mark
+             * @instance
+             */
+            Mark.prototype.isAlive = false;
+
+            /**
+             * Encodes the specified Mark message. Does not implicitly {@link gaios.v1.Mark.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.Mark
+             * @static
+             * @param {gaios.v1.Mark.$Properties} message Mark message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Mark.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && !$Object.is(message.id, 0))
+                    writer.uint32(/* id 1, wireType 1 =*/9).double(message.id);
+                if (message.isAlive != null && $Object.hasOwnProperty.call(message, "isAlive") && message.isAlive !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isAlive);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Mark message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.Mark
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.Mark & gaios.v1.Mark.$Shape} Mark
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Mark.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.Mark();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isAlive = value;
+                            else
+                                delete message.isAlive;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Mark;
+        })();
+
+        v1.Ack = (function() {
+
+            /**
+             * Properties of an Ack.
+             * @typedef {Object} gaios.v1.Ack.$Properties
+             * @property {number} [id] Ack id
+             * @property {boolean} [isAlive] Ack isAlive
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an Ack.
+             * @memberof gaios.v1
+             * @interface IAck
+             * @augments gaios.v1.Ack.$Properties
+             * @deprecated Use gaios.v1.Ack.$Properties instead.
+             */
+
+            /**
+             * Shape of an Ack.
+             * @typedef {gaios.v1.Ack.$Properties} gaios.v1.Ack.$Shape
+             */
+
+            /**
+             * Constructs a new Ack.
+             * @memberof gaios.v1
+             * @classdesc Represents an Ack.
+             * @constructor
+             * @param {gaios.v1.Ack.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Ack = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Ack id.
+             * @member {number} id
+             * @memberof gaios.v1.Ack
+             * @instance
+             */
+            Ack.prototype.id = 0;
+
+            /**
+             * Ack isAlive.
+             * @member {boolean} isAlive
+             * @memberof gaios.v1.Ack
+             * @instance
+             */
+            Ack.prototype.isAlive = false;
+
+            /**
+             * Encodes the specified Ack message. Does not implicitly {@link gaios.v1.Ack.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.Ack
+             * @static
+             * @param {gaios.v1.Ack.$Properties} message Ack message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Ack.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && !$Object.is(message.id, 0))
+                    writer.uint32(/* id 1, wireType 1 =*/9).double(message.id);
+                if (message.isAlive != null && $Object.hasOwnProperty.call(message, "isAlive") && message.isAlive !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isAlive);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an Ack message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.Ack
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.Ack & gaios.v1.Ack.$Shape} Ack
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Ack.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.Ack();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isAlive = value;
+                            else
+                                delete message.isAlive;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Ack;
+        })();
+
+        v1.Fragment = (function() {
+
+            /**
+             * Properties of a Fragment.
+             * @typedef {Object} gaios.v1.Fragment.$Properties
+             * @property {number} [id] Fragment id
+             * @property {boolean} [isAlive] Fragment isAlive
+             * @property {number} [payloadId] Fragment payloadId
+             * @property {number} [oldestId] Fragment oldestId
+             * @property {number} [offset] Fragment offset
+             * @property {number} [totalBytes] Fragment totalBytes
+             * @property {Uint8Array} [data] Fragment data
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Fragment.
+             * @memberof gaios.v1
+             * @interface IFragment
+             * @augments gaios.v1.Fragment.$Properties
+             * @deprecated Use gaios.v1.Fragment.$Properties instead.
+             */
+
+            /**
+             * Shape of a Fragment.
+             * @typedef {gaios.v1.Fragment.$Properties} gaios.v1.Fragment.$Shape
+             */
+
+            /**
+             * Constructs a new Fragment.
+             * @memberof gaios.v1
+             * @classdesc Represents a Fragment.
+             * @constructor
+             * @param {gaios.v1.Fragment.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Fragment = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Fragment id.
+             * @member {number} id
+             * @memberof gaios.v1.Fragment
+             * @instance
+             */
+            Fragment.prototype.id = 0;
+
+            /**
+             * Fragment isAlive.
+             * @member {boolean} isAlive
+             * @memberof gaios.v1.Fragment
+             * @instance
+             */
+            Fragment.prototype.isAlive = false;
+
+            /**
+             * Fragment payloadId.
+             * @member {number} payloadId
+             * @memberof gaios.v1.Fragment
+             * @instance
+             */
+            Fragment.prototype.payloadId = 0;
+
+            /**
+             * Fragment oldestId.
+             * @member {number} oldestId
+             * @memberof gaios.v1.Fragment
+             * @instance
+             */
+            Fragment.prototype.oldestId = 0;
+
+            /**
+             * Fragment offset.
+             * @member {number} offset
+             * @memberof gaios.v1.Fragment
+             * @instance
+             */
+            Fragment.prototype.offset = 0;
+
+            /**
+             * Fragment totalBytes.
+             * @member {number} totalBytes
+             * @memberof gaios.v1.Fragment
+             * @instance
+             */
+            Fragment.prototype.totalBytes = 0;
+
+            /**
+             * Fragment data.
+             * @member {Uint8Array} data
+             * @memberof gaios.v1.Fragment
+             * @instance
+             */
+            Fragment.prototype.data = $util.newBuffer([]);
+
+            /**
+             * Encodes the specified Fragment message. Does not implicitly {@link gaios.v1.Fragment.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.Fragment
+             * @static
+             * @param {gaios.v1.Fragment.$Properties} message Fragment message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Fragment.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && !$Object.is(message.id, 0))
+                    writer.uint32(/* id 1, wireType 1 =*/9).double(message.id);
+                if (message.isAlive != null && $Object.hasOwnProperty.call(message, "isAlive") && message.isAlive !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isAlive);
+                if (message.payloadId != null && $Object.hasOwnProperty.call(message, "payloadId") && !$Object.is(message.payloadId, 0))
+                    writer.uint32(/* id 3, wireType 1 =*/25).double(message.payloadId);
+                if (message.oldestId != null && $Object.hasOwnProperty.call(message, "oldestId") && !$Object.is(message.oldestId, 0))
+                    writer.uint32(/* id 4, wireType 1 =*/33).double(message.oldestId);
+                if (message.offset != null && $Object.hasOwnProperty.call(message, "offset") && message.offset !== 0)
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.offset);
+                if (message.totalBytes != null && $Object.hasOwnProperty.call(message, "totalBytes") && message.totalBytes !== 0)
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.totalBytes);
+                if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
+                    writer.uint32(/* id 10, wireType 2 =*/82).bytes(message.data);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Fragment message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.Fragment
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.Fragment & gaios.v1.Fragment.$Shape} Fragment
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Fragment.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.Fragment();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isAlive = value;
+                            else
+                                delete message.isAlive;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.payloadId = value;
+                            else
+                                delete message.payloadId;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.oldestId = value;
+                            else
+                                delete message.oldestId;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.offset = value;
+                            else
+                                delete message.offset;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.totalBytes = value;
+                            else
+                                delete message.totalBytes;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.data = value;
+                            else
+                                delete message.data;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Fragment;
+        })();
+
+        v1.Backlog = (function() {
+
+            /**
+             * Properties of a Backlog.
+             * @typedef {Object} gaios.v1.Backlog.$Properties
+             * @property {Array.<number>} [lanes] Backlog lanes
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Backlog.
+             * @memberof gaios.v1
+             * @interface IBacklog
+             * @augments gaios.v1.Backlog.$Properties
+             * @deprecated Use gaios.v1.Backlog.$Properties instead.
+             */
+
+            /**
+             * Shape of a Backlog.
+             * @typedef {gaios.v1.Backlog.$Properties} gaios.v1.Backlog.$Shape
+             */
+
+            /**
+             * Constructs a new Backlog.
+             * @memberof gaios.v1
+             * @classdesc Represents a Backlog.
+             * @constructor
+             * @param {gaios.v1.Backlog.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Backlog = function (properties) {
+                this.lanes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Backlog lanes.
+             * @member {Array.<number>} lanes
+             * @memberof gaios.v1.Backlog
+             * @instance
+             */
+            Backlog.prototype.lanes = $util.emptyArray;
+
+            /**
+             * Encodes the specified Backlog message. Does not implicitly {@link gaios.v1.Backlog.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.Backlog
+             * @static
+             * @param {gaios.v1.Backlog.$Properties} message Backlog message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Backlog.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.lanes != null && message.lanes.length)
+                    writer.uint32(/* id 1, wireType 2 =*/10).uint32s(message.lanes);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Backlog message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.Backlog
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.Backlog & gaios.v1.Backlog.$Shape} Backlog
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Backlog.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.Backlog();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType === 2) {
+                                if (!(message.lanes && message.lanes.length))
+                                    message.lanes = [];
+                                reader.uint32s(message.lanes);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.lanes && message.lanes.length))
+                                message.lanes = [];
+                            message.lanes.push(reader.uint32());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Backlog;
         })();
 
         v1.Stalls = (function() {
@@ -2436,6 +3214,7 @@ export const gaios = $root.gaios = (() => {
              * @property {number} [wallMs] Heartbeat wallMs
              * @property {number} [agreedMs] Heartbeat agreedMs
              * @property {number} [echoAgeMs] Heartbeat echoAgeMs
+             * @property {number} [flowVersion] Heartbeat flowVersion
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -2525,6 +3304,14 @@ export const gaios = $root.gaios = (() => {
             Heartbeat.prototype.echoAgeMs = 0;
 
             /**
+             * Heartbeat flowVersion.
+             * @member {number} flowVersion
+             * @memberof gaios.v1.Heartbeat
+             * @instance
+             */
+            Heartbeat.prototype.flowVersion = 0;
+
+            /**
              * Encodes the specified Heartbeat message. Does not implicitly {@link gaios.v1.Heartbeat.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Heartbeat
@@ -2554,6 +3341,8 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 6, wireType 1 =*/49).double(message.agreedMs);
                 if (message.echoAgeMs != null && $Object.hasOwnProperty.call(message, "echoAgeMs") && !$Object.is(message.echoAgeMs, 0))
                     writer.uint32(/* id 7, wireType 1 =*/57).double(message.echoAgeMs);
+                if (message.flowVersion != null && $Object.hasOwnProperty.call(message, "flowVersion") && message.flowVersion !== 0)
+                    writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.flowVersion);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2664,6 +3453,15 @@ export const gaios = $root.gaios = (() => {
                                 message.echoAgeMs = value;
                             else
                                 delete message.echoAgeMs;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.flowVersion = value;
+                            else
+                                delete message.flowVersion;
                             continue;
                         }
                     }

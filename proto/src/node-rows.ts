@@ -36,6 +36,7 @@ import {
   formed,
   unsigned32,
 } from './fields.ts';
+import type { FlowMessage, FlowMessageMap } from './flow-messages.ts';
 import type { ForwardMessage, ForwardMessageMap } from './forward-messages.ts';
 import {
   CHUNK_BYTES_MAX,
@@ -63,7 +64,8 @@ export type NodeMessage =
   | StallsMessage
   | LagMessage
   | PrioritiesMessage
-  | SteadyLinksMessage;
+  | SteadyLinksMessage
+  | FlowMessage;
 export type NodeMessageKind = NodeMessage['kind'];
 type Specs<M extends object> = {
   readonly [K in keyof M]: Spec<
@@ -82,6 +84,7 @@ const pairSpecs: Specs<PairMessageMap> = {
     wallMs: counterIfAny,
     agreedMs: counterIfAny,
     echoAgeMs: counterIfAny,
+    flowVersion: counterIfAny,
   },
   HeartbeatAnswer: { boot, seq: counter, epoch: counterOrNone, durationMs: duration },
   DropSupport: { epoch: counter },
@@ -244,6 +247,21 @@ const prioritySpecs: Specs<{ Priorities: Omit<PrioritiesMessage, 'kind'> }> = {
   Priorities: { priority: unsigned32, groups: list(struct({ groupIdx: group, priority: unsigned32 }), 0) },
 };
 
+const flowSpecs: Specs<FlowMessageMap> = {
+  Mark: { id: counter, isAlive: flag },
+  Ack: { id: counter, isAlive: flag },
+  Fragment: {
+    id: counter,
+    isAlive: flag,
+    payloadId: counter,
+    oldestId: counter,
+    offset: unsigned32,
+    totalBytes: unsigned32,
+    data: bytes,
+  },
+  Backlog: { lanes: list(unsigned32, 0) },
+};
+
 export interface NodeRow extends Body<NodeMessageKind> {
   /** The `kind` of the `PeerPayload`. */
   readonly kind:
@@ -258,7 +276,8 @@ export interface NodeRow extends Body<NodeMessageKind> {
     | 'stalls'
     | 'lag'
     | 'priorities'
-    | 'links';
+    | 'links'
+    | 'flow';
   readonly codec: Field<NodeMessage, object>;
 }
 
@@ -284,6 +303,7 @@ export const nodeRows = Object.fromEntries([
   ...rowsOf('lag', lagSpecs),
   ...rowsOf('priorities', prioritySpecs),
   ...rowsOf('links', { SteadyLinks: { nodeIds: pairSpecs.Heartbeat.supports } }),
+  ...rowsOf('flow', flowSpecs),
   ...Object.entries(coalescedCodecs).map(([name, codec]) => rowOf('coalesced', name, codec)),
 ]) as Readonly<Record<NodeMessageKind, NodeRow>>;
 

@@ -200,6 +200,19 @@ describe('round trip', () => {
     expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
   });
 
+  const place = { payloadId: 2 ** 53 - 2, oldestId: 1, offset: 2 ** 26, totalBytes: 2 ** 27 };
+  const flowMessages = [
+    { kind: 'Mark', id: 1, isAlive: false },
+    { kind: 'Ack', id: 2 ** 53 - 1, isAlive: true },
+    { kind: 'Fragment', id: 7, isAlive: true, ...place, data: Uint8Array.of(1, 2, 3) },
+    { kind: 'Backlog', lanes: [0, 524_287] },
+  ] as const;
+
+  test.each(flowMessages)('$kind', (message) => {
+    const payload = { kind: 'flow', message } as const;
+    expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
+  });
+
   test('every kind has a generator here', () => {
     expect(anyKind.toSorted()).toEqual(messageKinds.toSorted());
     const ofNodes = [
@@ -215,6 +228,7 @@ describe('round trip', () => {
       'Current',
       'SteadyLinks',
       'Priorities',
+      ...flowMessages.map(({ kind }) => kind),
       ...anyCoalescedKind,
     ];
     expect(ofNodes.toSorted()).toEqual(nodeMessageKinds.toSorted());

@@ -17,6 +17,7 @@ import { firstTag } from './bodies.ts';
 import { encodeChunk } from './chunk.ts';
 import type { ClientUrlMessage } from './client-url.ts';
 import { gid, group, unsigned32 } from './fields.ts';
+import type { FlowMessage } from './flow-messages.ts';
 import type { ForwardMessage } from './forward-messages.ts';
 import { PAYLOAD_BYTES_MAX } from './limits.ts';
 import { type NodeMessageKind, nodeMessageKinds, nodeRows } from './node-rows.ts';
@@ -46,6 +47,7 @@ export type PeerPayload =
   | { readonly kind: 'lag'; readonly message: LagMessage }
   | { readonly kind: 'priorities'; readonly message: PrioritiesMessage }
   | { readonly kind: 'links'; readonly message: SteadyLinksMessage }
+  | { readonly kind: 'flow'; readonly message: FlowMessage }
   /** The steady-state step of many groups. */
   | { readonly kind: 'coalesced'; readonly message: CoalescedMessage }
   | { readonly kind: 'messages'; readonly messages: readonly GroupMessage[] };
@@ -67,11 +69,9 @@ const writeMessages = (messages: readonly GroupMessage[], writer: protobuf.Write
 
 /** Copies each value once, into the payload. */
 export const encodePayload = (payload: PeerPayload): Uint8Array => {
-  if (payload.kind === 'checkpoint' && payload.message.kind === 'SendFile') {
-    return encodeChunk(payload.message);
-  }
   if (payload.kind === 'messages') return write((writer) => writeMessages(payload.messages, writer));
   const { message } = payload;
+  if (message.kind === 'SendFile' || message.kind === 'Fragment') return encodeChunk(message);
   const { codec, write: writeBody } = nodeRows[message.kind];
   return write((writer) => writeBody(codec.encode?.(message) ?? message, writer));
 };

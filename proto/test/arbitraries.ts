@@ -153,6 +153,7 @@ const byPairKind: { readonly [K in PairMessageKind]: Arbitrary<PairMessageMap[K]
     wallMs: seq,
     agreedMs: seq,
     echoAgeMs: seq,
+    flowVersion: boot,
   }),
   HeartbeatAnswer: record({
     boot,

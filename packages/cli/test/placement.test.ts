@@ -2,6 +2,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { LOG, LogMachine } from '../../node/test/checkpoint-cluster.ts';
 import { text } from '../../node/test/machines.ts';
 import { PlacementCluster, upTo } from './placement-cluster.ts';
+import { carryWholePayloads } from '../../engine/test/whole-payloads.ts';
 
 let world: PlacementCluster;
 
@@ -24,6 +25,7 @@ test('a replica that returns does not vote as the member that it once was, not e
   await world.append(1, 'without node 1');
   const learned = (): number => cluster.disk(1).peek(1).meta?.chosenUpTo ?? 0;
   let pages = 0;
+  carryWholePayloads(cluster.network);
   cluster.network.filter = ({ from, payload }) => from === 1 || payload.length < large.length || pages++ < 1;
   await place(2, [2], [1]);
   await cluster.until('node 1 has the start of the log', () => learned() > 0);

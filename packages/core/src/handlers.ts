@@ -60,7 +60,8 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
       if (!voterStatus.answersVotes(message.from)) return;
       const { liveLeader } = followerRole;
       const bond = followerRole.bondAgainst(from);
-      out.send(from.nodeId, acceptor.dryRun(from, message, liveLeader, bond !== 0));
+      const isTaken = bond !== 0 || ![0, from.nodeId].includes(proposer.fetcher);
+      out.send(from.nodeId, acceptor.dryRun(from, message, liveLeader, isTaken));
       const isForLeader = liveLeader !== 0 && liveLeader !== from.nodeId;
       if (isForLeader) followerRole.refusedFor(state.leader.ballot, from.nodeId);
       else if (bond !== 0) followerRole.refusedFor(bond, from.nodeId);

@@ -2,3 +2,4 @@
 
 export { newInTurn } from './exactly-once/client-table.ts';
 export { isOnlyVoter } from './protocol/configuration.ts';
+export type { GroupLinks, LinkedOptions } from './protocol/links.ts';

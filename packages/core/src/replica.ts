@@ -18,6 +18,7 @@ import { Learner } from './learner/learner.ts';
 import { Lease } from './acceptor/lease.ts';
 import { LearnServer } from './learner/learn-server.ts';
 import { isFromCertainPast } from './protocol/generations.ts';
+import { linksOf } from './protocol/links.ts';
 import type { Message, MessageKind, Speaker } from './protocol/messages.ts';
 import { EffectBuffer } from './state/effect-buffer.ts';
 import { Pipeline } from './proposer/pipeline.ts';
@@ -91,14 +92,20 @@ export class Replica implements ReplicaInputs {
     this.state = state ?? restoreState(options, stored);
     this.#out = new EffectBuffer(this.state);
     this.#acceptor = new Acceptor(this.state, this.#out, tuning, options.budget);
-    this.#learner = new Learner(this.state, this.#out, tuning, {
-      chain: (checksum, value) => ports.chain(checksum, value),
-      concluded: (instanceId, ballot, value) => this.#concluded(instanceId, ballot, value),
-      followed: () =>
-        votersOf(this.state.configuration).includes(self.nodeId) ? 0 : (options.followNodeId ?? 0),
-    });
+    this.#learner = new Learner(
+      this.state,
+      this.#out,
+      tuning,
+      {
+        chain: (checksum, value) => ports.chain(checksum, value),
+        concluded: (instanceId, ballot, value) => this.#concluded(instanceId, ballot, value),
+        followed: () =>
+          votersOf(this.state.configuration).includes(self.nodeId) ? 0 : (options.followNodeId ?? 0),
+      },
+      linksOf(options),
+    );
     this.#server = new LearnServer(this.state, this.#out, options);
-    this.#proposer = new Proposer(this.state, this.#out, self, tuning, this.#acceptor);
+    this.#proposer = new Proposer(this.state, this.#out, self, tuning, this.#acceptor, linksOf(options));
     this.#pending = new PendingProposals(this.state.session, self);
     this.#lease = new Lease(this.state, this.#out, options);
     this.#replication = new Replication(this.state, this.#out, options, {
@@ -239,6 +246,7 @@ export class Replica implements ReplicaInputs {
     // Another candidate is about to lead, and is still fetching this acceptor's report. A campaign would outbid it and
     // begin the same work again, possibly without end.
     if (nowMs < acceptor.askedUntilMs && alive.has(ballotNode(acceptor.promised))) return;
+    if (this.#proposer.fetcher !== 0) return;
     this.#followerRole.reconsider();
     const stands = mayStand && nowMs >= lease.notStandingUntilMs;
     const bond = this.#lease.bondAgainst(this.#options.self);
@@ -379,6 +387,8 @@ export class Replica implements ReplicaInputs {
   tick(): void {
     const { proposer, session, nowMs, stopped } = this.state;
     if (stopped !== undefined) return;
+    if (nowMs >= proposer.campaignDeadlineMs && this.#proposer.fetcher === this.#options.self.nodeId)
+      proposer.campaignDeadlineMs = nowMs + this.#options.tuning.campaignTimeoutMs;
     if (nowMs >= proposer.campaignDeadlineMs) this.#leaderRole.stepDown('no quorum answered');
     if (this.#lease.isForlorn()) this.#leaderRole.stepDown('no lease, and no quorum confirmed the ballot');
     this.#lease.tick();

@@ -137,3 +137,4 @@ export type { WorkerData } from './threads/messages.ts';
 export { warnOfSwitch } from './threads/switch.ts';
 export { WorkerSide, type LoadedModule } from './threads/worker-side.ts';
 export { keyGroupsOf } from './api/machine-results.ts';
+export { Arrivals } from './links/arrivals.ts';

@@ -127,6 +127,16 @@ export class Grants {
     return { kind: 'HeartbeatAnswer', boot: from.boot, seq, epoch, durationMs };
   }
 
+  /**
+   * Extends support that is in force, without a heartbeat. That is safe, since it only binds this node for longer. The peer
+   * relies on no more than what its heartbeats were answered.
+   */
+  prolong({ nodeId, storageId, boot }: Identity, readingMs: number): void {
+    const grant = this.#grants.get(nodeId);
+    if (grant?.storageId !== storageId || grant.boot !== boot || grant.epoch === 0) return;
+    if (this.#open && readingMs < grant.untilMs) this.#extend(grant, readingMs);
+  }
+
   /** Withdraws expired support. The epoch changes before any group acts on it. */
   expire(readingMs: number): void {
     for (const grant of this.#grants.values()) {

@@ -20,6 +20,8 @@ export interface PairMessageMap {
     readonly agreedMs?: number | undefined;
     /** How long ago the answer to `echo` arrived, in whole ms. Absent: 0, or not known. Since 0.3.0. */
     readonly echoAgeMs?: number | undefined;
+    /** 1: the sender knows the messages of flow control. Since 0.8.0. */
+    readonly flowVersion?: number | undefined;
   };
   /** The sender supports the receiver at this epoch, for `durationMs` from the arrival of the heartbeat. */
   HeartbeatAnswer: {

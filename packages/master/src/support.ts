@@ -157,6 +157,11 @@ export class Support implements SupportTable {
     this.#settle(readingMs);
   }
 
+  /** The peer has shown by other means that it is alive and hears this node. Its heartbeats may be waiting behind data. */
+  prolong(from: Identity, readingMs: number): void {
+    this.#grants.prolong(from, readingMs);
+  }
+
   /**
    * Withdraws what has expired. After a pause of the process, call this only when the messages that were waiting have
    * been received.

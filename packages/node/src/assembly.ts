@@ -180,7 +180,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       clusterName: options.clusterName,
       ...(options.zone === undefined ? {} : { zone: options.zone }),
       state: this.#state,
-      peers: ports.transport.peers(),
+      peers: ports.transport.peers().map((peer) => this.runtime.links.status(peer)),
       groups: groups.all.map((group) =>
         groupStatus(group, this.runtime, this.runtime.services.status(group.groupIdx)),
       ),

@@ -11,6 +11,7 @@ import { forkBugs } from './bugs-forks.ts';
 import { identityBugs } from './engine/bugs-identity.ts';
 import { leaseBugs, masterBugs } from './bugs-leases.ts';
 import { leftoverBugs } from './engine/bugs-leftovers.ts';
+import { linkBugs } from './engine/bugs-links.ts';
 import { machineBugs } from './bugs-machines.ts';
 import { membershipBugs } from './bugs-membership.ts';
 import { quorumBugs } from './bugs-quorum.ts';
@@ -51,6 +52,7 @@ export const plantedBugs = {
   ...archiveBugs,
   ...identityBugs,
   ...leftoverBugs,
+  ...linkBugs,
 } as const;
 
 export type BugName = keyof typeof plantedBugs;

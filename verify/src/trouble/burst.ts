@@ -6,7 +6,7 @@ const KiB = 1024;
 const MiB = 1024 * KiB;
 
 /** What else happens. A `lossy` transport loses payloads, and a link that `narrows` does so in the middle of the burst. */
-export const hardships = ['none', 'lossy', 'narrows', 'leader dies'] as const;
+export const hardships = ['none', 'lossy', 'narrows', 'leader dies', 'node returns'] as const;
 
 export interface Burst {
   /** The groups that take part. One more group stands by. */
@@ -52,6 +52,7 @@ export const burst = async (run: TroubleRun, given: Partial<Burst> = {}): Promis
   wires.bandwidth = { bytesPerMs: hardship === 'narrows' ? NARROWS_BY * bytesPerMs : bytesPerMs, queueMs };
   const dropRate = hardship === 'lossy' ? LOSS : 0;
   cluster.network.setBehaviour({ delayMs: [roundTripMs / 2, roundTripMs / 2], dropRate });
+  if (hardship === 'node returns') cluster.crash(3);
   await cluster.advance(1_000);
 
   const writer = cluster.node(hardship === 'leader dies' ? 2 : plan.writer);
@@ -79,15 +80,24 @@ export const burst = async (run: TroubleRun, given: Partial<Burst> = {}): Promis
     await checker.succeed('a larger write beside the burst', [write(0, 40 * KiB)], callMs(40 * KiB));
   }
 
-  // A new leader fetches the open values and proposes them again, and their writer hands them over again.
-  const copies = { none: 1.2, narrows: 1.2, lossy: 2, 'leader dies': 3.5 }[hardship];
+  // A new leader fetches the open values and proposes them again, and their writer hands them over again, to each winner of a duel.
+  const copies = { none: 1.2, narrows: 1.2, 'node returns': 1.2, lossy: 2, 'leader dies': 4.5 }[hardship];
   const slackMs = 10 * roundTripMs + (hardship === 'lossy' ? 20_000 : hardship === 'none' ? 1_000 : 4_000);
   await checker.succeed('the burst', calls, beganMs + copies * neededMs + slackMs - run.nowMs);
   const small = Array.from({ length: groups + 1 }, (_, groupIdx) => write(groupIdx, 100));
   await checker.succeed('small writes after the burst', small, callMs(100) + slackMs);
+  if (hardship === 'node returns') {
+    const third = await cluster.complete(cluster.boot(3));
+    const writes = small.map((_, groupIdx) => third.propose(groupIdx, Buffer.alloc(100), 1, PATIENT));
+    await checker.succeed(
+      'writes at the node that has returned',
+      writes,
+      (copies * bytes) / bytesPerMs + 2 * slackMs,
+    );
+  }
   // What crosses to the third node may be under way still.
   await cluster.advance(slackMs / 4);
-  await cluster.waitForConvergence();
+  await run.until('all nodes have executed the same', () => cluster.hasConverged());
   if (hardship !== 'leader dies') checker.leadersStay();
   checker.crossedOnce(bytes + 64 * KiB, copies);
 };

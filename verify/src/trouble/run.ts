@@ -4,9 +4,13 @@ import { crc32 } from 'node:zlib';
 import { StateMachine } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
+import { violated } from '@gaios/testkit/internal';
 import { Tally } from '../harness/run.ts';
 import { TroubleChecker } from './checker.ts';
 import { Wires } from './wires.ts';
+
+const LIMIT_MS = 60_000;
+const POLL_MS = 250;
 
 class Sink extends StateMachine<undefined> {
   readonly smId = 1;
@@ -46,7 +50,9 @@ export class TroubleRun {
     this.cluster = cluster;
     this.wires = new Wires(cluster);
     await cluster.startAll();
-    await cluster.waitForLeaders();
+    const isLed = (): boolean =>
+      cluster.nodes.every((node) => node.status().groups.every(({ leader }) => leader !== 0));
+    await this.until('every group has a leader', isLed);
     await cluster.advance(500);
     const groups = cluster.node(1).status().groups;
     const elsewhere = groups.filter(({ leader }) => leader !== 1);
@@ -54,6 +60,15 @@ export class TroubleRun {
       Promise.all(elsewhere.map(({ groupIdx, leader }) => cluster.node(leader).transferMaster(groupIdx, 1))),
     );
     await cluster.advance(500);
+  }
+
+  /** Looks only now and then, since the status of many groups costs more than the steps between two looks. */
+  async until(what: string, holds: () => boolean): Promise<void> {
+    const endMs = this.nowMs + LIMIT_MS;
+    while (!holds()) {
+      if (this.nowMs > endMs) violated('liveness', `not within ${LIMIT_MS} ms: ${what}`);
+      await this.cluster.advance(POLL_MS);
+    }
   }
 
   /** Begins the checks. Call it just before the trouble begins. */

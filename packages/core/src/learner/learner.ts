@@ -8,6 +8,7 @@
 import { sameBytes } from '../util/bytes.ts';
 import type { Ballot } from '../protocol/ballot.ts';
 import { noteChecksum } from '../state/checksums.ts';
+import { answerMs, NO_LINKS, type GroupLinks } from '../protocol/links.ts';
 import type { LearnedValue, MessageMap } from '../protocol/messages.ts';
 import type { EffectBuffer } from '../state/effect-buffer.ts';
 import type { ReplicaTuning } from '../protocol/replica-api.ts';
@@ -31,12 +32,20 @@ export class Learner {
   readonly #out: EffectBuffer;
   readonly #tuning: ReplicaTuning;
   readonly #hooks: LearnerHooks;
+  readonly #links: GroupLinks;
 
-  constructor(state: ReplicaState, out: EffectBuffer, tuning: ReplicaTuning, hooks: LearnerHooks) {
+  constructor(
+    state: ReplicaState,
+    out: EffectBuffer,
+    tuning: ReplicaTuning,
+    hooks: LearnerHooks,
+    links: GroupLinks = NO_LINKS,
+  ) {
     this.#state = state;
     this.#out = out;
     this.#tuning = tuning;
     this.#hooks = hooks;
+    this.#links = links;
   }
 
   /** Concludes the next instance. The caller knows that this value is chosen at this ballot. */
@@ -160,8 +169,10 @@ export class Learner {
   tick(): void {
     const { learner, nowMs } = this.#state;
     const { ask } = learner;
+    if (ask !== undefined && nowMs >= ask.deadlineMs && this.#links.isReceiving(ask.peer, 'SendLearnValue'))
+      ask.deadlineMs = nowMs + this.#pageWaitMs;
     if (ask !== undefined && nowMs >= ask.deadlineMs) {
-      // Over a slow link, the page may still be on its way. Each further request would have it sent once more.
+      // An older release does not say that the page is on its way. Each further request would have it sent once more.
       if (ask.phase === 'confirmed') learner.patience = Math.min(2 * learner.patience, PATIENCE_MAX);
       // The peer must say again what it has. Otherwise it might be asked for ever.
       learner.heard.delete(ask.peer);
@@ -294,7 +305,11 @@ export class Learner {
   #ask(peer: number): void {
     const { learner, nowMs } = this.#state;
     if (learner.needsFrom !== 0) this.#needNot();
-    learner.ask = { peer, phase: 'asked', deadlineMs: nowMs + this.#tuning.retryMinMs };
+    learner.ask = {
+      peer,
+      phase: 'asked',
+      deadlineMs: nowMs + answerMs(this.#links, this.#tuning.retryMinMs),
+    };
     this.#out.send(peer, { kind: 'AskForLearn', from: learner.chosenUpTo + 1 });
   }
 

@@ -3,9 +3,10 @@
  * Once a quorum has promised, the pipeline takes over.
  */
 
-import { ballotAbove, type Ballot } from '../protocol/ballot.ts';
+import { ballotAbove, ballotNode, type Ballot } from '../protocol/ballot.ts';
 import type { Acceptor } from '../acceptor/acceptor.ts';
 import { votersOf } from '../protocol/configuration.ts';
+import { NO_LINKS, type GroupLinks } from '../protocol/links.ts';
 import type { Message, MessageMap, MessageOf, Reported, Speaker } from '../protocol/messages.ts';
 import type { EffectBuffer } from '../state/effect-buffer.ts';
 import { mayVote, quorumSystem } from '../protocol/quorum.ts';
@@ -21,6 +22,7 @@ export class Proposer {
   readonly #self: Speaker;
   readonly #tuning: ReplicaTuning;
   readonly #acceptor: Acceptor;
+  readonly #links: GroupLinks;
 
   constructor(
     state: ReplicaState,
@@ -28,12 +30,25 @@ export class Proposer {
     self: Speaker,
     tuning: ReplicaTuning,
     acceptor: Acceptor,
+    links: GroupLinks = NO_LINKS,
   ) {
     this.#state = state;
     this.#out = out;
     this.#self = self;
     this.#tuning = tuning;
     this.#acceptor = acceptor;
+    this.#links = links;
+  }
+
+  /**
+   * The candidate that waits for a large report from or to this node; 0: none. Its campaign goes on for as long as that takes,
+   * and no other begins, since that would only have the same values sent again.
+   */
+  get fetcher(): number {
+    const { proposer, acceptor, alive } = this.#state;
+    const owner = ballotNode(acceptor.promised);
+    if (proposer.role !== 'preparing') return this.#links.isSending(owner, 'PrepareReply') ? owner : 0;
+    return [...alive].some((peer) => this.#links.isReceiving(peer, 'PrepareReply')) ? this.#self.nodeId : 0;
   }
 
   /** Asks all voters whether they would promise. Does nothing, and returns false, if too few of them are alive. */

@@ -3,8 +3,9 @@
  * answered. The pipeline decides what is proposed; thrifty.ts decides which voters receive it later.
  */
 
-import { travelMs } from '../util/bytes.ts';
+import { writeMs } from '../util/bytes.ts';
 import { memberOf, membersOf, votersOf } from '../protocol/configuration.ts';
+import { answerMs, linksOf } from '../protocol/links.ts';
 import { appended } from '../util/lists.ts';
 import type { InstanceValue, MessageOf } from '../protocol/messages.ts';
 import type { EffectBuffer } from '../state/effect-buffer.ts';
@@ -19,6 +20,8 @@ export interface ReplicationHooks {
 }
 
 const NOT_TOLD: Told = { sent: 0, acked: 0 };
+/** More bytes than this may take long on a narrow link. */
+const SMALL_BYTES_MAX = 16 * 1024;
 
 export class Replication {
   readonly #state: ReplicaState;
@@ -52,6 +55,8 @@ export class Replication {
     let to: number[] = [];
     for (const nodeId of votersOf(configuration)) {
       if (nodeId === this.#options.self.nodeId || !alive.has(nodeId)) continue;
+      if (proposer.inflightBytes > SMALL_BYTES_MAX && !proposer.announced.has(nodeId))
+        this.#sendBallot(nodeId);
       const theirs = this.#thrifty.has(nodeId) ? toTrailing : message;
       if (theirs === undefined) continue;
       if (theirs === message) to = appended(to, nodeId);
@@ -148,6 +153,7 @@ export class Replication {
   greet(nodeId: number): void {
     if (memberOf(this.#state.configuration, nodeId) === undefined) return;
     this.#state.proposer.announced.delete(nodeId);
+    if (linksOf(this.#options).isSending(nodeId, 'Accept')) this.#sendBallot(nodeId);
     this.#sendSuccess(nodeId);
     this.#repeatAccepts(nodeId);
   }
@@ -194,7 +200,7 @@ export class Replication {
   #repeatIn(delayMs: number): void {
     const { proposer, nowMs } = this.#state;
     proposer.retryMs = delayMs;
-    proposer.retryAtMs = nowMs + delayMs + travelMs(proposer.inflightBytes);
+    proposer.retryAtMs = nowMs + answerMs(linksOf(this.#options), delayMs) + writeMs(proposer.inflightBytes);
   }
 
   #isQuiet(): boolean {
@@ -264,6 +270,15 @@ export class Replication {
     const { ballot } = this.#state.proposer;
     this.#out.send(nodeId, { kind: 'ProposerSendSuccess', ballot, chosenUpTo, checksum });
     this.#markAnnounced(nodeId);
+  }
+
+  /**
+   * Says only who leads. Whatever says more must follow the values that are under way, and meanwhile the member would
+   * campaign, and would not fortify this leader.
+   */
+  #sendBallot(nodeId: number): void {
+    const { ballot } = this.#state.proposer;
+    this.#out.send(nodeId, { kind: 'ProposerSendSuccess', ballot, chosenUpTo: 0, checksum: 0 });
   }
 
   #markAnnounced(nodeId: number): void {

@@ -5,7 +5,8 @@
  */
 
 import type { Ballot } from '../protocol/ballot.ts';
-import { travelMs } from '../util/bytes.ts';
+import { answerMs, linksOf } from '../protocol/links.ts';
+import { writeMs } from '../util/bytes.ts';
 import type { MessageMap, ProposalUnit, Speaker } from '../protocol/messages.ts';
 import type { EffectBuffer } from '../state/effect-buffer.ts';
 import type { Pipeline } from '../proposer/pipeline.ts';
@@ -181,11 +182,12 @@ export class Forwarding {
     if (this.#state.session.retryAtMs === Infinity) this.#watchFor(this.#options.tuning.retryMinMs);
   }
 
-  /** Allow for the size of the first proposal twice: it travels to the leader and comes back in an instance. */
+  /** A proposal takes two round trips, one to the leader and one to a quorum, and is written there and here. */
   #watchFor(delayMs: number): void {
     const { session, nowMs } = this.#state;
     session.watchedSeq = this.#pending.floor;
     session.retryMs = delayMs;
-    session.retryAtMs = nowMs + delayMs + 2 * travelMs(session.units[0]?.bytes ?? 0);
+    const waitMs = answerMs(linksOf(this.#options), delayMs, 2);
+    session.retryAtMs = nowMs + waitMs + 2 * writeMs(session.units[0]?.bytes ?? 0);
   }
 }

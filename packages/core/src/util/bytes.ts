@@ -6,11 +6,8 @@ export const sameBytes = (a: Uint8Array, b: Uint8Array): boolean => {
   return true;
 };
 
-/**
- * The slowest link that is supported carries 8 MB/s. On a slower one, large values are sent again while the first copy
- * is still on its way.
- */
-const LINK_BYTES_PER_MS = 8 * 1024;
+/** The rate of a slow disk, 8 MB/s. No rate is assumed for a link: the engine sends nothing again that is still on it. */
+const DISK_BYTES_PER_MS = 8 * 1024;
 
-/** How much time to allow for the transfer of `bytes`, ms; 0 for small values. */
-export const travelMs = (bytes: number): number => Math.floor(bytes / LINK_BYTES_PER_MS);
+/** How much time to allow a peer for writing `bytes`, ms; 0 for small values. */
+export const writeMs = (bytes: number): number => Math.floor(bytes / DISK_BYTES_PER_MS);

@@ -392,7 +392,8 @@ export const optionRows = {
     default: 256 * KiB,
     min: 1,
     max: 3 * MiB,
-    reason: 'Messages larger than this use a second connection, so that they do not delay urgent messages.',
+    reason:
+      'Messages larger than this always use a second connection, so that they do not delay urgent messages. Smaller ones use it when the link is busy.',
   },
   bulkStickyMs: {
     unit: 'ms',
@@ -401,7 +402,7 @@ export const optionRows = {
     min: 0,
     max: 60_000,
     reason:
-      'After a large value, further values use the second connection for this long, so that they do not overtake it.',
+      'This has no effect any more. Further values now follow a large one on the second connection until it has arrived.',
   },
   executeQueueBytes: {
     unit: 'bytes',

@@ -5,6 +5,8 @@ import type { ChosenInstance, Effects, Load, Message, Send, Write } from '@gaios
 import { decodePayload } from '@gaios/proto';
 import { VirtualClock } from '@gaios/testkit';
 import type { EngineEvents } from '../api/types.ts';
+import type { LinkParts } from '../links/link.ts';
+import { Links } from '../links/links.ts';
 import { GroupCommit } from './group-commit.ts';
 import { Driver, type Driven } from './driver.ts';
 import { DurabilityGate, type GateTarget } from './durability-gate.ts';
@@ -20,13 +22,6 @@ const meta: GroupMeta = {
   configuration: new Uint8Array(0),
 };
 const ask: Message = { kind: 'AskForLearn', from: 1 };
-const accept = (bytes: number, instanceId = 1): Message => ({
-  kind: 'Accept',
-  ballot: 65_537,
-  entries: [{ instanceId, value: new Uint8Array(bytes) }],
-  chosenUpTo: 0,
-  checksum: 0,
-});
 const nothing: Effects = {
   write: undefined,
   sends: [],
@@ -82,7 +77,7 @@ class Rig {
   readonly driver: Driver;
   failed: unknown;
 
-  constructor(limits = { payloadBytesMax: 1000, bulkBytes: 200, bulkStickyMs: 50 }) {
+  constructor(limits = { payloadBytesMax: 1000, bulkBytes: 200 }) {
     const storage = {
       commit: (writes: readonly GroupWrite[]) =>
         new Promise<void>((resolve, reject) => {
@@ -113,7 +108,7 @@ class Rig {
     const coalescing = { ship: () => {} };
     this.driver = new Driver(
       this.clock,
-      new Outbox(transport, this.clock, limits),
+      new Outbox(transport, new Links({} as LinkParts), limits),
       commits,
       coalescing,
       () => {},
@@ -270,17 +265,6 @@ describe('outbox', () => {
         isEqual: false,
       });
     }
-  });
-
-  test('large values use the bulk channel, and so do later values of their group for a while', async () => {
-    const rig = new Rig();
-    const [a, b] = [rig.group(0), rig.group(1)];
-    expect(
-      await rig.turn([a, { sends: [send(2, accept(500)), send(2, ask), send(2, accept(10, 2))] }]),
-    ).toEqual(['to 2 consensus: AskForLearn', 'to 2 bulk: Accept,Accept']);
-    expect(await rig.turn([b, { sends: [send(2, accept(10))] }])).toEqual(['to 2 consensus: Accept']);
-    await rig.clock.advance(60);
-    expect(await rig.turn([a, { sends: [send(2, accept(10))] }])).toEqual(['to 2 consensus: Accept']);
   });
 
   test('payloads have a limited size, and a window of large values is split', async () => {

@@ -4,10 +4,10 @@ import { Deadlines } from '../util/deadlines.ts';
 import { LearnBudget } from './learn-budget.ts';
 
 /** 100 groups each ask for a page for node 2. The budget has room for four full ones. */
-const start = async (pageBytes: number) => {
+const start = async (pageBytes: number, isSending = () => false) => {
   const clock = new VirtualClock();
   const tuning = { learnWindowBytes: 1000, bulkBytes: 500, retryMaxMs: 4000 };
-  const budget = new LearnBudget({ clock, deadlines: new Deadlines(clock), tuning });
+  const budget = new LearnBudget({ clock, deadlines: new Deadlines(clock), tuning, isSending });
   const sent: number[] = [];
   const load = (groupIdx: number, peer = 2) =>
     budget.load(groupIdx, { peer, from: 1, to: 7, bytesMax: 1000, after: 0 }, () => {
@@ -38,4 +38,11 @@ test('pages that the peer does not acknowledge hold up nobody for long', async (
   expect(sent).toHaveLength(7);
   await clock.advance(2010);
   expect(sent).toHaveLength(11);
+});
+
+test('pages that are still on their way count, however long they take', async () => {
+  const { clock, budget, sent } = await start(1000, () => true);
+  await clock.advance(10_000);
+  budget.acknowledged(2, 2, 7);
+  expect(sent).toHaveLength(5);
 });

@@ -16,6 +16,8 @@ export interface LearnBudgetParts {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly deadlines: Deadlines;
   readonly tuning: Pick<Tuning, 'learnWindowBytes' | 'bulkBytes' | 'retryMaxMs'>;
+  /** Whether large pages of the group are still on their way to the peer. */
+  readonly isSending: (peer: number, groupIdx: number) => boolean;
 }
 
 /** Reads a page, and sends it. Never rejects. */
@@ -38,7 +40,7 @@ export class LearnBudget {
 
   /** Calls `serve` when there is room, unless the group asks for another page for that peer first. */
   load(groupIdx: number, { peer, bytesMax }: Load, serve: Serve): void {
-    if (!this.#peers.has(peer)) this.#peers.set(peer, new PeerBudget(this.#parts));
+    if (!this.#peers.has(peer)) this.#peers.set(peer, new PeerBudget(peer, this.#parts));
     this.#peers.get(peer)!.load(groupIdx, bytesMax, serve);
   }
 
@@ -50,13 +52,15 @@ export class LearnBudget {
 class PeerBudget implements Due {
   dueMs = Infinity;
   heapIndex = -1;
+  readonly #peer: number;
   readonly #parts: LearnBudgetParts;
   readonly #waiting = new Map<number, { readonly bytesMax: number; readonly serve: Serve }>();
   /** The oldest first. */
   readonly #pages = new Set<Page>();
   #bytes = 0;
 
-  constructor(parts: LearnBudgetParts) {
+  constructor(peer: number, parts: LearnBudgetParts) {
+    this.#peer = peer;
     this.#parts = parts;
   }
 
@@ -65,23 +69,28 @@ class PeerBudget implements Due {
     this.#serveWaiting();
   }
 
-  /** A peer does not acknowledge a page that it no longer wants. But large pages arrive in order, on one connection. */
+  /** A peer does not acknowledge a page that it no longer wants. So a large page stands for the earlier ones that have arrived. */
   acknowledged(groupIdx: number, upTo: number): void {
     const earlier: Page[] = [];
     for (const page of this.#pages) {
       if (page.upTo !== Infinity) earlier.push(page);
       if (page.groupIdx !== groupIdx || page.upTo !== upTo) continue;
-      for (const each of page.bytes > this.#parts.tuning.bulkBytes ? earlier : [page]) this.#release(each);
+      if (page.bytes > this.#parts.tuning.bulkBytes) this.#releaseArrived(earlier);
+      this.#release(page);
       this.#parts.deadlines.remove(this);
       break;
     }
     this.#serveWaiting();
   }
 
-  /** Nothing was acknowledged for long, so the pages are lost or unwanted. */
+  /** Nothing was acknowledged for long, so the pages that are no longer on their way are lost or unwanted. */
   onDue(): void {
-    for (const page of this.#pages) this.#release(page);
+    this.#releaseArrived(this.#pages);
     this.#serveWaiting();
+  }
+
+  #releaseArrived(pages: Iterable<Page>): void {
+    for (const page of pages) if (!this.#parts.isSending(this.#peer, page.groupIdx)) this.#release(page);
   }
 
   #serveWaiting(): void {

@@ -3,6 +3,7 @@
 import type { NodeContext } from '../context/node-context.ts';
 import { AcceptBudget } from '../driver/accept-budget.ts';
 import { LearnBudget } from '../driver/learn-budget.ts';
+import type { Links } from '../links/links.ts';
 import { ByteBudget } from '../util/byte-budget.ts';
 
 export interface Budgets {
@@ -16,9 +17,14 @@ export interface Budgets {
   readonly accepting: AcceptBudget;
 }
 
-export const budgetsOf = ({ clock, deadlines, options: { tuning } }: NodeContext): Budgets => ({
+export const budgetsOf = ({ clock, deadlines, options: { tuning } }: NodeContext, links: Links): Budgets => ({
   proposals: new ByteBudget(tuning.pendingBytesMax),
   execution: new ByteBudget(tuning.executeQueueBytes),
-  learning: new LearnBudget({ clock, deadlines, tuning }),
+  learning: new LearnBudget({
+    clock,
+    deadlines,
+    tuning,
+    isSending: (peer, groupIdx) => links.at(peer)?.isSending(groupIdx, 'SendLearnValue') ?? false,
+  }),
   accepting: new AcceptBudget(tuning.acceptAheadBytes),
 });

@@ -15,11 +15,13 @@ import {
   type SMFac,
 } from '@gaios/sm-base';
 import type { LeaseOptions, ReplicaOptions, ReplicaPorts } from '@gaios/core';
+import type { LinkedOptions } from '@gaios/core/internal';
 import { encodeMasterRecord } from '@gaios/master';
 import { VALUE_BYTES_MAX } from '@gaios/proto';
 import { chainChecksum } from '../adapters/checksum.ts';
 import { allocateUnsafe } from '../adapters/memory.ts';
 import type { LaggingGroup } from '../driver/accept-budget.ts';
+import { LinksOfGroup } from '../links/links.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { Tuning } from '../api/tuning.ts';
 import { abandon } from '../api/hooks.ts';
@@ -38,7 +40,7 @@ interface ReplicatedGroup extends LaggingGroup {
 }
 
 /** `tuning` and `machines` are the group's own objects. They may change while the replica uses them. */
-export const replicaOptions = (group: ReplicatedGroup, shared: GroupShared): ReplicaOptions => {
+export const replicaOptions = (group: ReplicatedGroup, shared: GroupShared): LinkedOptions => {
   const { groupIdx, bootstrap, tuning, machines } = group;
   const { lease } = group.leadership;
   const { self, random, telemetry } = shared;
@@ -57,6 +59,7 @@ export const replicaOptions = (group: ReplicatedGroup, shared: GroupShared): Rep
     lease,
     disk: shared.storage,
     activity: shared.driver.commits,
+    links: new LinksOfGroup(groupIdx, shared.driver.outbox.links, shared.liveness),
     damage: group.logRepair,
     timestamps: group.timestamps,
     budget: { admits: (instanceId, bytes) => shared.budgets.accepting.admits(group, instanceId, bytes) },

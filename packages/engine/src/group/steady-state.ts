@@ -67,13 +67,15 @@ export class GroupSteadyState implements CoalescedGroup {
     if (proposed === undefined) return undefined;
     this.#perform(proposed.effects);
     const { next, to } = proposed;
-    const { outbox, nowMs } = this.#shared.driver;
-    const follows = (nodeId: number): boolean => outbox.usesBulk(nodeId, this.groupIdx, nowMs);
-    if (!to.some(follows)) return proposed;
-    // A shared message would overtake the large value, and the follower would ask for that again.
-    for (const nodeId of to.filter(follows))
+    const { links } = this.#shared.driver.outbox;
+    let shared = to;
+    for (const nodeId of to) {
+      // A shared message goes on the consensus channel, which may have no room, or would overtake a large value.
+      if (links.at(nodeId)?.admits(this.groupIdx, 'Accept', next.value.length) !== false) continue;
       this.#group.send({ to: nodeId, gid: this.gid, message: acceptOf(next), after: 0 });
-    return { next, to: to.filter((nodeId) => !follows(nodeId)) };
+      shared = shared.filter((each) => each !== nodeId);
+    }
+    return shared === to ? proposed : { next, to: shared };
   }
 
   accept(from: Speaker, gid: number, next: NextInstance): boolean {

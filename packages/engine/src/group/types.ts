@@ -63,7 +63,15 @@ export interface GroupShared extends NodeContext {
   readonly groupCount: () => number;
   readonly liveness: Pick<
     PeerLiveness,
-    'isUp' | 'speaker' | 'leaseReading' | 'hasSlept' | 'support' | 'clocks' | 'clusterClock' | 'loss'
+    | 'isUp'
+    | 'speaker'
+    | 'leaseReading'
+    | 'hasSlept'
+    | 'support'
+    | 'clocks'
+    | 'clusterClock'
+    | 'loss'
+    | 'roundTripMs'
   >;
   readonly sender: Pick<PeerSender, 'facts' | 'rows'>;
   readonly lag: Pick<MachineLag, 'watch' | 'lags' | 'lagsAlone' | 'peerLags'>;

@@ -5,7 +5,7 @@
  * moment it is needed.
  *
  * A peer is up while there is a connection to it and this node supports it: this node hears the peer, and the peer
- * shows that it hears this node.
+ * shows that it hears this node. The marks of flow control show that, too, so a peer whose data keeps arriving stays up.
  *
  * A node sends heartbeats only while its storage works: not after a storage error, and not while a write takes longer
  * than half of the duration of support. After a pause of this process, the messages that waited are received before
@@ -56,7 +56,7 @@ export interface PeerLivenessParts {
   readonly voters: () => Side;
   /** When the oldest unfinished write began; undefined: none is under way. */
   readonly writingSinceMs: () => number | undefined;
-  readonly up: (peer: Identity) => void;
+  readonly up: (peer: Identity, heartbeat: PairMessageOf<'Heartbeat'>) => void;
   readonly down: (nodeId: number) => void;
   /** A peer's support for this node has begun or lapsed. */
   readonly supportChanged: (nodeId: number) => void;
@@ -73,6 +73,8 @@ interface Peer {
   heard: boolean;
   /** Whether an extra heartbeat has acknowledged the peer's first answer. */
   greeted: boolean;
+  /** The last one over this connection. It tells what the peer's release can do. */
+  lastHeartbeat?: PairMessageOf<'Heartbeat'>;
 }
 
 /** If a write takes longer than this share of the duration of support, the disk may have failed. */
@@ -92,10 +94,11 @@ export class PeerLiveness implements Due {
   readonly clocks: PeerClocks;
   readonly clusterClock: ClusterClock;
   readonly loss = new LinkLoss();
+  /** The longest round trip to a peer that is up, as of the last heartbeat. */
+  roundTripMs = 0;
   readonly #parts: PeerLivenessParts;
   readonly #peers = new Map<number, Peer>();
-  /** Measures the round trips to the peers. It is undefined without metrics. */
-  readonly #roundTrips: RoundTrips | undefined;
+  readonly #roundTrips: RoundTrips;
   #lastSeenMs: number;
   #graceUntilMs = 0;
   #beatMs = 0;
@@ -107,7 +110,7 @@ export class PeerLiveness implements Due {
   constructor(parts: PeerLivenessParts) {
     const { clock, limits, self, record } = parts;
     this.#parts = parts;
-    this.#roundTrips = parts.telemetry.measures ? new RoundTrips(parts.telemetry) : undefined;
+    this.#roundTrips = new RoundTrips(parts.telemetry);
     // The order matters: a pause between the two readings looks like a sleep. In the other order, it would hide one.
     const uptimeMs = clock.uptimeMs?.() ?? 0;
     this.#lastSeenMs = clock.monotonicMs();
@@ -135,7 +138,7 @@ export class PeerLiveness implements Due {
     for (const peer of this.#peers.values()) {
       if (nodeIds.includes(peer.nodeId)) continue;
       this.#peers.delete(peer.nodeId);
-      this.#roundTrips?.forget(peer.nodeId);
+      this.#roundTrips.forget(peer.nodeId);
       this.loss.forget(peer.nodeId);
       this.#down(peer, 'it is no longer a member');
     }
@@ -184,7 +187,7 @@ export class PeerLiveness implements Due {
    */
   clockOffsetMs(nodeId: number): number | undefined {
     const aheadMs = this.clocks.aheadMs(nodeId, this.#read());
-    const roundTripMs = this.#roundTrips?.lastMs(nodeId);
+    const roundTripMs = this.#roundTrips.lastMs(nodeId);
     return aheadMs === undefined || roundTripMs === undefined ? undefined : aheadMs + roundTripMs / 2;
   }
 
@@ -251,7 +254,7 @@ export class PeerLiveness implements Due {
     if (known !== undefined && (known.boot !== identity.boot || known.storageId !== identity.storageId)) {
       this.#down(peer, 'it was restarted');
     }
-    Object.assign(peer, { identity, heard: false, greeted: false });
+    Object.assign(peer, { identity, heard: false, greeted: false, lastHeartbeat: undefined });
     this.#beat([identity.nodeId]);
   }
 
@@ -272,10 +275,11 @@ export class PeerLiveness implements Due {
     const readingMs = this.#parts.clock.monotonicMs();
     this.support.receive(from, message, readingMs);
     if (message.kind === 'HeartbeatAnswer' && message.boot === this.#parts.self.boot) {
-      this.#roundTrips?.answered(from.nodeId, message.seq, readingMs);
+      this.#roundTrips.answered(from.nodeId, message.seq, readingMs);
       this.loss.answered(from.nodeId);
     }
     if (message.kind === 'Heartbeat') {
+      peer.lastHeartbeat = message;
       const answeredMs = this.support.answeredMs(from, message.seq);
       this.clocks.heard(from.nodeId, message, { answeredMs, atMs: readingMs });
       this.#parts.heartbeat(from, message);
@@ -289,6 +293,18 @@ export class PeerLiveness implements Due {
       this.#beat([peer.nodeId]);
     }
     this.#refresh(peer);
+  }
+
+  /** Whether this node sends heartbeats at present. */
+  get isBeating(): boolean {
+    return this.#isHealthy(this.#parts.clock.monotonicMs());
+  }
+
+  /** Data or its acknowledgement has come from a peer that sends heartbeats. If those are late, the link is only busy. */
+  dataArrived(from: Identity): void {
+    if (!this.isUp(from.nodeId)) return;
+    this.support.prolong(from, this.#parts.clock.monotonicMs());
+    this.loss.answered(from.nodeId);
   }
 
   /** Sends heartbeats every interval, and handles what expires in between. */
@@ -315,6 +331,10 @@ export class PeerLiveness implements Due {
   #reviewLinks(nowMs: number): void {
     const { limits, transport } = this.#parts;
     const isPunctual = nowMs - this.#beatMs <= limits.heartbeatIntervalMs * LATE_SHARE;
+    const roundTrips = this.nodeIds.map(
+      (nodeId) => (this.isUp(nodeId) && this.#roundTrips.lastMs(nodeId)) || 0,
+    );
+    this.roundTripMs = Math.min(Math.max(0, ...roundTrips), limits.electionTimeoutMs);
     this.loss.endInterval(isPunctual && this.#isHealthy(nowMs));
     for (const to of this.loss.lossy) {
       const nodeIds = this.loss.steady;
@@ -384,9 +404,9 @@ export class PeerLiveness implements Due {
   }
 
   #send({ to, message }: PairSend): void {
-    if (message.kind === 'Heartbeat')
-      this.#roundTrips?.sent(to, message.seq, this.#parts.clock.monotonicMs());
-    this.#parts.transport.sendUrgent(to, encodePayload({ kind: 'pair', message }));
+    if (message.kind === 'Heartbeat') this.#roundTrips.sent(to, message.seq, this.#parts.clock.monotonicMs());
+    const sent = message.kind === 'Heartbeat' ? { flowVersion: 1, ...message } : message;
+    this.#parts.transport.sendUrgent(to, encodePayload({ kind: 'pair', message: sent }));
   }
 
   #handleEvent(event: SupportEvent): void {
@@ -408,11 +428,17 @@ export class PeerLiveness implements Due {
   }
 
   #refresh(peer: Peer): void {
-    const { identity } = peer;
-    if (peer.up || !peer.heard || identity === undefined || this.support.granted(identity) === 0) return;
+    const { identity, lastHeartbeat } = peer;
+    if (
+      peer.up ||
+      lastHeartbeat === undefined ||
+      identity === undefined ||
+      this.support.granted(identity) === 0
+    )
+      return;
     peer.up = true;
     this.#parts.telemetry.emit('peerUp', { peer: identity });
-    this.#parts.up(identity);
+    this.#parts.up(identity, lastHeartbeat);
   }
 
   #down(peer: Peer, reason: string): void {

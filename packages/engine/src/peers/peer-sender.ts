@@ -6,11 +6,14 @@ import type { CheckpointMessage } from '@gaios/checkpoint';
 import type { FactMessage } from '@gaios/config-sm';
 import type { LeadMessage } from '@gaios/master';
 import { encodePayload, type ForwardMessage, type PeerPayload, type StallReport } from '@gaios/proto';
+import type { Links } from '../links/links.ts';
 
 export class PeerSender {
   readonly #transport: Pick<Transport, 'send'>;
+  readonly #links: Links;
 
-  constructor(transport: Pick<Transport, 'send'>) {
+  constructor(transport: Pick<Transport, 'send'>, links: Links) {
+    this.#links = links;
     this.#transport = transport;
   }
 
@@ -36,16 +39,17 @@ export class PeerSender {
   }
 
   rows(to: number, message: RowMessage): void {
-    const channel = message.kind === 'Rows' ? 'bulk' : 'consensus';
-    this.#transport.send(to, channel, encodePayload({ kind: 'rows', message }));
+    const payload = encodePayload({ kind: 'rows', message });
+    if (message.kind === 'Rows') this.#links.send(to, message.groupIdx, 'rows', payload);
+    else this.#transport.send(to, 'consensus', payload);
   }
 
   /**
-   * Sends a forwarded call, or its answer, on the bulk channel. One channel for all sizes keeps the order of calls, and
+   * Sends a forwarded call, or its answer, on the bulk channel. One lane for all sizes and groups keeps the order of calls, and
    * there they cannot crowd out votes.
    */
   forward(to: number, message: ForwardMessage): void {
-    this.#transport.send(to, 'bulk', encodePayload({ kind: 'forward', message }));
+    this.#links.send(to, 0, 'forward', encodePayload({ kind: 'forward', message }));
   }
 
   clientUrl(to: number, url: string): void {
@@ -61,6 +65,6 @@ export class PeerSender {
   }
 
   checkpoint(to: number, message: CheckpointMessage): void {
-    this.#transport.send(to, 'bulk', encodePayload({ kind: 'checkpoint', message }));
+    this.#links.send(to, message.groupIdx, 'checkpoint', encodePayload({ kind: 'checkpoint', message }));
   }
 }

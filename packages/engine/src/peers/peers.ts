@@ -3,6 +3,7 @@
 import { votersOf, type Configuration } from '@gaios/core';
 import type { Channel, Identity, PeerAddress } from '@gaios/sm-base';
 import type { NodeContext } from '../context/node-context.ts';
+import type { Links } from '../links/links.ts';
 import { AddressBook } from './address-book.ts';
 import { Admission, type AdmissionHost } from './admission.ts';
 import { ClientUrls } from './client-urls.ts';
@@ -23,6 +24,7 @@ const REPORTED_MS = 15_000;
 
 /** The rest of the node. */
 export interface PeersHost extends AdmissionHost, HandshakesHost, OwnDiskHost {
+  readonly links: Links;
   receive(from: Identity, payload: Uint8Array, channel: Channel): void;
   peerUp(peer: Identity): void;
   peerDown(nodeId: number): void;
@@ -63,7 +65,7 @@ export class Peers {
     const { self, clock, deadlines, transport, telemetry } = node;
     this.#node = node;
     this.#host = host;
-    this.sender = new PeerSender(transport);
+    this.sender = new PeerSender(transport, host.links);
     this.#refusals = new Refusals(node.nodeId, (nodeId, reason, kind) =>
       telemetry.emit('peerRefused', { nodeId, reason, kind }),
     );
@@ -87,8 +89,12 @@ export class Peers {
         this.rollbackDetector.heard(peer, message, this.#handshakes.startOf(peer.nodeId)),
       voters: () => (this.#voters ??= votersOfAll(host.configurations)),
       writingSinceMs: () => disk.commits.underWaySinceMs,
-      up: (peer) => host.peerUp(peer),
+      up: (peer, heartbeat) => {
+        host.links.peerUp(peer.nodeId, heartbeat);
+        host.peerUp(peer);
+      },
       down: (nodeId) => {
+        host.links.peerDown(nodeId);
         this.rollbackDetector.gone(nodeId);
         host.peerDown(nodeId);
       },

@@ -1,4 +1,4 @@
-/** Measures the time from each heartbeat to its answer, for the metrics. */
+/** Measures the time from each heartbeat to its answer. */
 
 import type { Telemetry } from '../api/telemetry.ts';
 

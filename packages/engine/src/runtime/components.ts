@@ -12,6 +12,7 @@ import type { Balancer } from '../leadership/balancer.ts';
 import type { Elections } from '../leadership/elections.ts';
 import type { MachineLag } from '../leadership/machine-lag.ts';
 import type { Priorities } from '../leadership/priorities.ts';
+import type { Links } from '../links/links.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { ProposalGate } from '../requests/proposal-gate.ts';
 import type { SlowProposals } from '../requests/slow-proposals.ts';
@@ -21,6 +22,7 @@ export interface Components {
   readonly node: NodeContext;
   /** The groups that run now. */
   readonly groups: GroupTable;
+  readonly links: Links;
   readonly driver: Driver;
   readonly coalescing: Coalescing;
   readonly proposalGate: ProposalGate;

@@ -77,7 +77,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
       driver,
       coalescing,
       proposalGate,
-      budgets: budgetsOf(node),
+      budgets: budgetsOf(node, components.links),
       slowProposals,
       liveness: peers.liveness,
       sender: peers.sender,

@@ -5,7 +5,7 @@
 
 import type { Channel, Identity } from '@gaios/sm-base';
 import type { GroupMessage } from '@gaios/core';
-import { decodePayload, WireError } from '@gaios/proto';
+import { decodePayload, WireError, type DecodedPayload, type FlowMessage } from '@gaios/proto';
 import type { Group } from '../group/group.ts';
 import { stoppedAnswer } from '../group/sender.ts';
 import { reasonOf } from '../util/errors.ts';
@@ -22,25 +22,29 @@ export class Inbound {
     // The transport refuses all others, too. But the replicas must not depend on the transport alone.
     if (!this.#components.peers.has(from.nodeId)) return this.#rejected(from, 'not a member');
     try {
-      this.#take(from, payload);
+      this.#take(from, decodePayload(payload));
     } catch (error) {
       const what = error instanceof WireError ? 'cannot be decoded' : 'cannot be handled';
       this.#rejected(from, `${payload.length} bytes on ${channel}: ${what}: ${reasonOf(error)}`);
     }
   }
 
-  #take(from: Identity, payload: Uint8Array): void {
+  #take(from: Identity, decoded: DecodedPayload): void {
     const { liveness } = this.#components.peers;
     const { balancer, coalescing, checkpoints, groups } = this.#components;
-    const decoded = decodePayload(payload);
     if (decoded.kind === 'pair') return liveness.received(from, decoded.message);
     if (decoded.kind === 'coalesced') return coalescing.receive(from, decoded.message);
+    if (decoded.kind === 'flow') return this.#flow(from, decoded.message);
     if (decoded.kind === 'lead') return balancer.received(from.nodeId, decoded.message);
     if (decoded.kind === 'lag') return this.#components.lag.received(from.nodeId, decoded.message);
     if (decoded.kind === 'priorities') return this.#components.priorities.received(from, decoded.message);
     if (decoded.kind === 'links') return this.#steadyLinks(from, decoded.message.nodeIds);
     if (decoded.kind === 'checkpoint') return checkpoints.receive(from.nodeId, decoded.message);
-    if (decoded.kind === 'forward') return this.#components.services.received(from.nodeId, decoded.message);
+    if (decoded.kind === 'forward') {
+      const { kind, id } = decoded.message;
+      if (kind === 'ForwardedAnswer') this.#components.links.answered(from.nodeId, id);
+      return this.#components.services.received(from.nodeId, decoded.message);
+    }
     if (decoded.kind === 'clients')
       return this.#components.peers.clientUrls.heard(from.nodeId, decoded.message.url);
     if (decoded.kind === 'stalls') return this.#components.stalls.heard(from, decoded.message.reports);
@@ -61,9 +65,20 @@ export class Inbound {
     for (const groupMessage of decoded.messages) this.single(from, groupMessage);
   }
 
+  #flow(from: Identity, message: FlowMessage): void {
+    const { links, peers } = this.#components;
+    if (message.kind !== 'Backlog' && message.isAlive) peers.liveness.dataArrived(from);
+    const payload = links.received(from, message);
+    if (payload === undefined) return;
+    const decoded = decodePayload(payload);
+    if (decoded.kind === 'flow') throw new WireError(`${decoded.message.kind} in fragments`);
+    this.#take(from, decoded);
+  }
+
   /** Handles a message of one group. */
   single(from: Identity, groupMessage: GroupMessage): void {
     const { groupIdx, life = 0, gid, message } = groupMessage;
+    if (message.kind === 'SendNewValueReply') this.#components.links.at(from.nodeId)?.refused(groupIdx);
     const group = this.#components.groups.at(groupIdx);
     if (group?.bootstrap.life !== life) this.#answerLeft(from, groupMessage);
     if (group === undefined) {

@@ -17,6 +17,7 @@ import { Balancer } from '../leadership/balancer.ts';
 import { Elections } from '../leadership/elections.ts';
 import { MachineLag } from '../leadership/machine-lag.ts';
 import { Priorities } from '../leadership/priorities.ts';
+import { Links } from '../links/links.ts';
 import { skewLines } from '../peers/clock-warnings.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
 import { HealingManager } from '../healing/manager.ts';
@@ -79,6 +80,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   readonly telemetry: Telemetry;
   readonly node: NodeContext;
   readonly groups = new GroupTable();
+  readonly links: Links;
   readonly driver: Driver;
   readonly coalescing: Coalescing;
   readonly proposalGate: ProposalGate;
@@ -135,7 +137,14 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       receive: (from, message) => this.#inbound.single(from, message),
       flush: () => this.driver.flush(),
     });
-    const outbox = new Outbox(transport, clock, tuning);
+    this.links = new Links({
+      clock,
+      deadlines: node.deadlines,
+      transport,
+      tuning,
+      isBeating: () => this.peers.liveness.isBeating,
+    });
+    const outbox = new Outbox(transport, this.links, tuning);
     const turnEnded = (nowMs: number): void => this.#turnEnded(nowMs);
     this.driver = new Driver(clock, outbox, commits, this.coalescing, turnEnded, tuning.executeSliceMs);
 

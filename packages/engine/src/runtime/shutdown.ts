@@ -80,6 +80,7 @@ export class Shutdown {
     await this.limited(checkpoints.stop(), LAST_WORK_MS);
     await this.#machinesClosed();
     driver.stop();
+    this.#components.links.flush();
     node.deadlines.close();
     // The storage must be closed even if the transport fails to close.
     const closed = await Promise.allSettled([node.transport.close(), node.storage.close()]);

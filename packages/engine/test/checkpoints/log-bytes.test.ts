@@ -3,6 +3,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { decodePayload } from '@gaios/proto';
 import { CheckpointCluster, LOG, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
+import { carryWholePayloads } from '../whole-payloads.ts';
 
 let world: CheckpointCluster;
 afterEach(() => world.close());
@@ -77,6 +78,7 @@ test('the log waits for a live peer until that lacks more than cleanLagBytes', a
   const { cluster } = world;
   await cluster.waitForConvergence();
   const slow = cluster.leaderOf(0)?.nodeId === 3 ? 2 : 3;
+  carryWholePayloads(cluster.network);
   cluster.network.filter = ({ to, payload }) => to !== slow || decodePayload(payload).kind !== 'messages';
   await write(15, 10_000);
   expect(await kept()).toBeGreaterThan(15);

@@ -8,6 +8,7 @@ import { TestCluster } from '@gaios/testkit/cluster';
 import type { CallError, Handle } from '../../../node/src/index.ts';
 import { decodeError, decodeRequest, encodeError } from '../../src/machines/forward-codec.ts';
 import { Queue } from '../../../node/test/queue.ts';
+import { carryWholePayloads } from '../../../engine/test/whole-payloads.ts';
 
 let cluster: TestCluster;
 
@@ -146,6 +147,7 @@ test('no more than 32 MiB wait for other nodes', async () => {
   const queue = await start();
   const body = 'x'.repeat(1_000_000);
   let sent = 0;
+  carryWholePayloads(cluster.network);
   cluster.network.filter = ({ payload }) => payload.length < body.length || sent++ < 0;
   const stop = new AbortController();
   setMaxListeners(0, stop.signal);

@@ -1,5 +1,7 @@
 /** The transport port of one process. Received messages enter the process, and the checkers see all messages. */
 
+import { Arrivals } from '@gaios/engine/internal';
+import { decodePayload } from '@gaios/proto';
 import type {
   Channel,
   Identity,
@@ -26,6 +28,7 @@ export interface SimTransportParts {
 
 export class SimTransport implements Transport {
   readonly #parts: SimTransportParts;
+  readonly #fragments = new Map<string, Arrivals>();
 
   constructor(parts: SimTransportParts) {
     this.#parts = parts;
@@ -37,7 +40,7 @@ export class SimTransport implements Transport {
       onMessage: (from, payload, channel) =>
         process.enter(() => {
           const take = (): void => {
-            received(from.nodeId, payload);
+            received(from.nodeId, this.#whole(`from ${from.storageId} ${from.boot}`, channel, payload));
             handlers.onMessage(from, payload, channel);
           };
           if (channel === 'bulk') noise.arrives(payload, take);
@@ -76,7 +79,7 @@ export class SimTransport implements Transport {
   send(to: number, channel: Channel, payload: Uint8Array): void {
     if (!this.#parts.process.call()) return;
     const { inner, sent, noise, process } = this.#parts;
-    sent(to, payload);
+    sent(to, this.#whole(`to ${to}`, channel, payload));
     if (channel !== 'bulk') return inner.send(to, channel, payload);
     noise.leaves(payload, (bytes) => {
       if (!process.isDead) inner.send(to, channel, bytes);
@@ -95,5 +98,14 @@ export class SimTransport implements Transport {
 
   close(): Promise<void> {
     return this.#parts.inner.close();
+  }
+
+  /** In place of its last fragment, the checkers see the whole payload. */
+  #whole(direction: string, channel: Channel, payload: Uint8Array): Uint8Array {
+    const decoded = channel === 'bulk' ? decodePayload(payload) : undefined;
+    if (decoded?.kind !== 'flow' || decoded.message.kind !== 'Fragment') return payload;
+    const arrivals = this.#fragments.get(direction) ?? new Arrivals();
+    this.#fragments.set(direction, arrivals);
+    return arrivals.add(decoded.message) ?? payload;
   }
 }

@@ -1,0 +1,29 @@
+/**
+ * What a replica knows of the links to its peers, so that it does not take a slow message for a lost one. This is wiring between
+ * the core and the engine, and so no public member of `ReplicaOptions`.
+ */
+
+import type { ReplicaOptions } from './replica-api.ts';
+
+type WithValues = 'Accept' | 'PrepareReply' | 'SendLearnValue';
+
+export interface GroupLinks {
+  /** The longest round trip to a live peer, ms. */
+  readonly roundTripMs: number;
+  /** Whether large messages of this group and kind are on their way to that node. */
+  isSending(nodeId: number, kind: WithValues): boolean;
+  /** Whether they are on their way from that node. */
+  isReceiving(nodeId: number, kind: WithValues): boolean;
+}
+
+export interface LinkedOptions extends ReplicaOptions {
+  readonly links?: GroupLinks;
+}
+
+export const NO_LINKS: GroupLinks = { roundTripMs: 0, isSending: () => false, isReceiving: () => false };
+
+export const linksOf = ({ links = NO_LINKS }: LinkedOptions): GroupLinks => links;
+
+/** `waitMs`, unless an answer that takes so many round trips cannot be there by then. */
+export const answerMs = ({ roundTripMs }: GroupLinks, waitMs: number, roundTrips = 1): number =>
+  Math.max(waitMs, Math.floor((roundTrips + 1 / 2) * roundTripMs));

@@ -1,0 +1,126 @@
+/**
+ * What waits for the bulk channel to one peer, in one lane for each group and kind of message. A lane keeps its order, and the
+ * lanes share the link by weighted fair queueing: the one whose turn would end first goes first. So a small message passes the
+ * large ones of other groups, and equal ones arrive one after the other, instead of all at the end.
+ */
+
+import type { GroupMessage } from '@gaios/core';
+import { Heap } from '@gaios/sm-base';
+import type { Span } from './values.ts';
+
+/** The longest turn. A larger message takes several. */
+const TURN_BYTES = 256 * 1024;
+
+/** The kinds of lanes. A `Backlog` names a lane by its number, so the order is part of the protocol. */
+const KINDS = [
+  'Accept',
+  'PrepareReply',
+  'SendLearnValue',
+  'SendNewValue',
+  'checkpoint',
+  'forward',
+  'rows',
+] as const;
+const KINDS_MAX = 8;
+
+export type LaneKind = (typeof KINDS)[number];
+
+export const laneNumber = (groupIdx: number, kind: LaneKind): number =>
+  groupIdx * KINDS_MAX + KINDS.indexOf(kind);
+
+/** A message of a group, from when it is queued until its answer is overdue. */
+export interface Copy {
+  readonly span: Span | undefined;
+  /** Whether later messages of its lane must follow it until it has arrived. Otherwise it is only following another one. */
+  readonly leads: boolean;
+  /** When it was known to have arrived, or to be lost; Infinity: not yet. */
+  arrivedMs: number;
+}
+
+export interface Item {
+  /** A message is encoded when it leaves, so the lanes to all peers share its values. */
+  content: GroupMessage | Uint8Array;
+  /** What is left to send. */
+  bytes: number;
+  readonly copy: Copy | undefined;
+}
+
+export class Lane {
+  heapIndex = -1;
+  readonly groupIdx: number;
+  readonly kind: LaneKind;
+  readonly items: Item[] = [];
+  copies: Copy[] = [];
+  /** The highest number in the spans of its copies. */
+  highest = 0;
+  /** What is left of its turn, and the virtual time at which the turn ends. */
+  turnBytes = 0;
+  finish = 0;
+
+  constructor(groupIdx: number, kind: LaneKind) {
+    this.groupIdx = groupIdx;
+    this.kind = kind;
+  }
+
+  /** Whether a message on the consensus channel would overtake this lane. */
+  get isBusy(): boolean {
+    return (
+      this.items.length > 0 || this.copies.some(({ leads, arrivedMs }) => leads && arrivedMs === Infinity)
+    );
+  }
+}
+
+export class Lanes {
+  /** The size of all items. */
+  bytes = 0;
+  readonly all = new Map<number, Lane>();
+  /** The lanes that have items. */
+  readonly #waiting = new Heap<Lane>();
+  /** The virtual time: what a lane that always had items would have sent if all lanes sent at once. */
+  #share = 0;
+
+  at(groupIdx: number, kind: LaneKind): Lane | undefined {
+    return this.all.size === 0 ? undefined : this.all.get(laneNumber(groupIdx, kind));
+  }
+
+  /** The lane whose turn it is. */
+  get next(): Lane | undefined {
+    return this.#waiting.first;
+  }
+
+  add(groupIdx: number, kind: LaneKind, item: Item): void {
+    const lane = this.at(groupIdx, kind) ?? new Lane(groupIdx, kind);
+    this.all.set(laneNumber(groupIdx, kind), lane);
+    if (item.copy !== undefined) lane.copies.push(item.copy);
+    lane.highest = Math.max(lane.highest, item.copy?.span?.to ?? 0);
+    this.bytes += item.bytes;
+    if (lane.items.push(item) === 1) this.#queue(lane, this.#share);
+  }
+
+  /** So many bytes of the first item of the lane have left. */
+  sent(lane: Lane, bytes: number): void {
+    const item = lane.items[0] as Item;
+    item.bytes -= bytes;
+    this.bytes -= bytes;
+    this.#share += bytes / this.#waiting.size;
+    lane.turnBytes -= bytes;
+    if (item.bytes === 0) lane.items.shift();
+    if (lane.turnBytes <= 0) this.#queue(lane, Math.max(this.#share, lane.finish));
+  }
+
+  /** Drops the items of a lane but the first, which may have begun to leave. */
+  shorten(lane: Lane): void {
+    for (const { bytes, copy } of lane.items.splice(1)) {
+      this.bytes -= bytes;
+      if (copy !== undefined) copy.arrivedMs = -Infinity;
+    }
+  }
+
+  #queue(lane: Lane, start: number): void {
+    const [item] = lane.items;
+    if (item === undefined) return this.#waiting.remove(lane);
+    lane.turnBytes = Math.min(item.bytes, TURN_BYTES);
+    lane.finish = start + lane.turnBytes;
+    this.#waiting.set(lane, lane.finish);
+  }
+}

@@ -1,0 +1,339 @@
+/**
+ * The values that this node sends to one peer, while the peer is up (docs/internals/subsystems.md, "Narrow links"). Small ones
+ * share the consensus channel with heartbeats and votes, as far as the window allows. All others wait in lanes, and leave on
+ * the bulk channel. A value that is on its way there is not sent again, however often its replica asks for that.
+ */
+
+import type { GroupMessage } from '@gaios/core';
+import { encodePayload, type FlowMessage, type FlowMessageOf } from '@gaios/proto';
+import { NO_BYTES, type Channel, type Clock, type Transport } from '@gaios/sm-base';
+import type { Tuning } from '../api/tuning.ts';
+import type { Deadlines, Due } from '../util/deadlines.ts';
+import { Lanes, type Copy, type Item, type Lane, type LaneKind } from './lanes.ts';
+import { PIECE_BYTES_MIN, SendWindow } from './send-window.ts';
+import { MESSAGE_BYTES, spanOf, valueBytes, without } from './values.ts';
+
+/** The most that waits for one peer. Further messages are dropped, as the default transport does at the same size. */
+export const QUEUE_BYTES_MAX = 128 * 1024 * 1024;
+/** The same for the number of messages in one lane. */
+const LANE_ITEMS_MAX = 16_384;
+/** For how many times `retryMaxMs` forwarded proposals are not repeated while their leader's answer may be in its lane. */
+const FORWARDED_PATIENCE = 16;
+
+/**
+ * Releases up to 0.7.0 know neither marks nor fragments. But they answer every forwarded request under its id, even an empty
+ * one, so that serves as a mark. Its id is far above those of real requests.
+ */
+export const markAsRequest = (id: number): number => Number.MAX_SAFE_INTEGER - id;
+
+export interface LinkParts {
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly deadlines: Deadlines;
+  readonly transport: Pick<Transport, 'send'>;
+  readonly tuning: Pick<
+    Tuning,
+    | 'bulkBytes'
+    | 'payloadBytesMax'
+    | 'electionTimeoutMs'
+    | 'heartbeatIntervalMs'
+    | 'retryMinMs'
+    | 'retryMaxMs'
+  >;
+  /** For marks and fragmented payloads. It never repeats in this process. */
+  readonly nextId: () => number;
+  readonly encode: (messages: readonly GroupMessage[]) => Uint8Array;
+  /** Whether this node sends heartbeats at present. */
+  readonly isBeating: () => boolean;
+  /** Whether the peer says that it has values of this group under way to this node. */
+  readonly isReceiving: (nodeId: number, groupIdx: number, kind: LaneKind) => boolean;
+  readonly dropped: (nodeId: number) => void;
+}
+
+/** A payload that leaves in fragments. */
+interface Fragmented {
+  readonly payloadId: number;
+  readonly payload: Uint8Array;
+  unackedBytes: number;
+}
+
+const nothing = (): void => {};
+
+export class Link implements Due {
+  dueMs = Infinity;
+  heapIndex = -1;
+  readonly #nodeId: number;
+  readonly #isOlder: boolean;
+  readonly #parts: LinkParts;
+  readonly #window: SendWindow;
+  readonly #lanes = new Lanes();
+  /** Those of which the peer lacks something, oldest first. */
+  readonly #fragmented = new Map<Item, Fragmented>();
+  /** Each sends a lost fragment again. */
+  readonly #lost: (() => void)[] = [];
+  /** Messages that leave in one payload, and their size. */
+  #batch: GroupMessage[] = [];
+  #batchBytes = 0;
+  /** What has left whole since the last mark. */
+  #unmarked: Copy[] = [];
+
+  /** `isOlder`: the peer runs a release up to 0.7.0. */
+  constructor(nodeId: number, isOlder: boolean, parts: LinkParts) {
+    this.#nodeId = nodeId;
+    this.#isOlder = isOlder;
+    this.#parts = parts;
+    this.#window = new SendWindow(parts.tuning);
+  }
+
+  get queuedBytes(): number {
+    return this.#lanes.bytes;
+  }
+
+  /** Whether such messages of the group are under way, or have arrived so recently that no answer is due yet. */
+  isSending(groupIdx: number, kind: LaneKind): boolean {
+    if (this.#lanes.at(groupIdx, kind) === undefined) return false;
+    // A report holds up elections, which it may do only while the channel works.
+    return kind !== 'PrepareReply' || !this.#window.isStuck(this.#parts.clock.monotonicMs());
+  }
+
+  /** Whether so many bytes of values may go on the consensus channel. If so, the caller must send them in this turn. */
+  admits(groupIdx: number, kind: LaneKind, values: number): boolean {
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (!this.#fits(values, nowMs) || this.#lanes.at(groupIdx, kind)?.isBusy === true) return false;
+    this.#window.sent('consensus', MESSAGE_BYTES + values, nowMs);
+    return true;
+  }
+
+  /** Takes a message with so many bytes of values. If it returns false, the caller sends it on the consensus channel. */
+  takes(groupMessage: GroupMessage, values: number): boolean {
+    const { groupIdx, message } = groupMessage;
+    if (values === 0) return this.#followsAccepts(groupMessage);
+    const kind = message.kind as LaneKind;
+    const lane = this.#lanes.at(groupIdx, kind);
+    const rest = lane === undefined ? groupMessage : this.#withoutRepeats(lane, groupMessage);
+    if (rest === groupMessage && this.admits(groupIdx, kind, values)) return false;
+    if (rest !== undefined)
+      this.#queue(kind, rest, rest === groupMessage ? values : valueBytes(rest.message));
+    return true;
+  }
+
+  /** Sends a payload that is no message of a replica on the bulk channel, as soon as it has its turn. */
+  send(groupIdx: number, kind: LaneKind, payload: Uint8Array): void {
+    this.#window.age(this.#parts.clock.monotonicMs());
+    this.#add(groupIdx, kind, { content: payload, bytes: payload.length, copy: undefined });
+    this.#pump();
+  }
+
+  /** The peer has not taken forwarded proposals of the group, so they may be sent again. */
+  refused(groupIdx: number): void {
+    const lane = this.#lanes.at(groupIdx, 'SendNewValue');
+    if (lane === undefined) return;
+    this.#lanes.shorten(lane);
+    lane.copies = [];
+  }
+
+  acknowledged(id: number): void {
+    this.#window.acknowledged(id, this.#parts.clock.monotonicMs());
+  }
+
+  /** Sends what the window has room for. Called at the end of a turn, after the consensus channel has got its messages. */
+  ship(): void {
+    if (this.#window.needsMark('consensus')) this.#mark('consensus');
+    if (this.#lanes.bytes > 0 || this.#lost.length > 0) this.#pump();
+  }
+
+  /** This node is closing. The transport gets everything that waits, and has a moment to send it. */
+  flush(): void {
+    this.#pump(true);
+  }
+
+  /** Runs once in a heartbeat interval, while anything is under way. */
+  onDue(nowMs: number): void {
+    for (const channel of ['consensus', 'bulk'] as const) this.#probe(channel, nowMs);
+    const busy: number[] = [];
+    for (const [number, lane] of this.#lanes.all) {
+      const waitMs = this.#answerMs(lane);
+      lane.copies = lane.copies.filter(({ arrivedMs }) => nowMs < arrivedMs + waitMs);
+      if (lane.items.length + lane.copies.length === 0) this.#lanes.all.delete(number);
+      else if (lane.isBusy) busy.push(number);
+    }
+    if (busy.length > 0 && !this.#isOlder && !this.#window.isStuck(nowMs))
+      this.#sendFlow('consensus', { kind: 'Backlog', lanes: busy });
+    if (this.#lanes.all.size > 0 || this.#window.awaitsAck) this.#watch();
+  }
+
+  #watch(): void {
+    const { clock, deadlines, tuning } = this.#parts;
+    if (this.heapIndex < 0) deadlines.set(this, clock.monotonicMs() + tuning.heartbeatIntervalMs);
+  }
+
+  // ---------------------------------------------------------------- into the lanes
+
+  #fits(values: number, nowMs: number): boolean {
+    this.#window.age(nowMs);
+    const isShared = this.#lanes.bytes > 0;
+    return values <= this.#parts.tuning.bulkBytes && this.#window.admits(MESSAGE_BYTES + values, isShared);
+  }
+
+  /** A follower that heard what is chosen before it has the values would ask for them. */
+  #followsAccepts(groupMessage: GroupMessage): boolean {
+    const { groupIdx, message } = groupMessage;
+    const lane = this.#lanes.at(groupIdx, 'Accept');
+    if (lane === undefined) return false;
+    if (message.kind === 'Release') this.#lanes.shorten(lane);
+    if (message.kind !== 'ProposerSendSuccess' || message.chosenUpTo === 0 || !lane.isBusy) return false;
+    this.#queue('Accept', groupMessage, 0);
+    return true;
+  }
+
+  #withoutRepeats({ copies, highest }: Lane, groupMessage: GroupMessage): GroupMessage | undefined {
+    const own = spanOf(groupMessage);
+    if (own === undefined || own.from > highest) return groupMessage;
+    const spans = copies.flatMap(({ span }) =>
+      span !== undefined && span.to >= own.from && span.series === own.series ? span : [],
+    );
+    if (spans.length === 0) return groupMessage;
+    const message = without(groupMessage.message, spans);
+    return message && { ...groupMessage, message };
+  }
+
+  /** How long after the arrival of a message its answer is overdue. Forwarded proposals are answered by an `Accept`. */
+  #answerMs({ groupIdx, kind }: Lane): number {
+    const { tuning, isReceiving } = this.#parts;
+    const isComing = kind === 'SendNewValue' && isReceiving(this.#nodeId, groupIdx, 'Accept');
+    return isComing ? FORWARDED_PATIENCE * tuning.retryMaxMs : tuning.retryMinMs;
+  }
+
+  #queue(kind: LaneKind, content: GroupMessage, values: number): void {
+    // If every message led, a busy group would never return to the consensus channel.
+    const waits = (this.#lanes.at(content.groupIdx, kind)?.items.length ?? 0) > 0;
+    const leads = waits || !this.#fits(values, this.#parts.clock.monotonicMs());
+    const copy = { span: spanOf(content), leads, arrivedMs: Infinity };
+    this.#add(content.groupIdx, kind, { content, bytes: MESSAGE_BYTES + values, copy });
+  }
+
+  /** A group that has filled the queue does not keep out the small messages of others. */
+  #add(groupIdx: number, kind: LaneKind, item: Item): void {
+    const isFull = this.#lanes.bytes > 0 && this.#lanes.bytes + item.bytes > QUEUE_BYTES_MAX;
+    const waiting = this.#lanes.at(groupIdx, kind)?.items.length ?? 0;
+    if (waiting >= LANE_ITEMS_MAX || (isFull && (item.bytes > PIECE_BYTES_MIN || waiting > 0)))
+      return this.#parts.dropped(this.#nodeId);
+    this.#lanes.add(groupIdx, kind, item);
+    this.#watch();
+  }
+
+  // ---------------------------------------------------------------- out of the lanes
+
+  #pump(ignoresWindow = false): void {
+    while (ignoresWindow || this.#window.hasRoom) {
+      const lane = this.#lanes.next;
+      if (this.#lost.length > 0) this.#lost.shift()?.();
+      else if (lane === undefined) break;
+      else this.#lanes.sent(lane, this.#sendNext(lane.items[0] as Item));
+      if (this.#window.needsMark('bulk')) this.#mark('bulk');
+    }
+    if (this.#unmarked.length > 0) this.#mark('bulk');
+  }
+
+  /** Returns how much of the item has left. */
+  #sendNext(item: Item): number {
+    const { content, bytes, copy } = item;
+    const { pieceBytes } = this.#window;
+    const { clock, transport, tuning } = this.#parts;
+    if (this.#fragmented.has(item) || (bytes > pieceBytes && !this.#isOlder)) return this.#sendPiece(item);
+    this.#window.sent('bulk', bytes, clock.monotonicMs());
+    if (ArrayBuffer.isView(content)) transport.send(this.#nodeId, 'bulk', content);
+    else {
+      if (this.#batchBytes + bytes > tuning.payloadBytesMax) this.#sendBatch();
+      this.#batch.push(content);
+      this.#batchBytes += bytes;
+    }
+    if (copy !== undefined) this.#unmarked.push(copy);
+    return bytes;
+  }
+
+  #sendBatch(): void {
+    if (this.#batch.length === 0) return;
+    const payload = this.#parts.encode(this.#batch);
+    this.#batch = [];
+    this.#batchBytes = 0;
+    this.#parts.transport.send(this.#nodeId, 'bulk', payload);
+  }
+
+  /** The size of a message is an estimate. Its last fragment has whatever the payload has left. */
+  #sendPiece(item: Item): number {
+    const { content, bytes } = item;
+    let fragmented = this.#fragmented.get(item);
+    if (fragmented === undefined) {
+      const payload = ArrayBuffer.isView(content) ? content : this.#parts.encode([content]);
+      fragmented = { payloadId: this.#parts.nextId(), payload, unackedBytes: payload.length };
+      this.#fragmented.set(item, fragmented);
+      item.content = payload;
+    }
+    const rest = item.content as Uint8Array;
+    const { pieceBytes } = this.#window;
+    const isLast = Math.min(bytes, rest.length) <= pieceBytes;
+    const data = isLast ? rest : rest.subarray(0, pieceBytes);
+    item.content = rest.subarray(data.length);
+    this.#sendFragment(item, fragmented, fragmented.payload.length - rest.length, data);
+    return isLast ? bytes : pieceBytes;
+  }
+
+  /** Each fragment is a mark. A transport may lose it, and then only this fragment is sent again. */
+  #sendFragment(item: Item, fragmented: Fragmented, offset: number, data: Uint8Array): void {
+    const { clock, nextId, isBeating } = this.#parts;
+    if (this.#unmarked.length > 0) this.#mark('bulk');
+    const [id, nowMs] = [nextId(), clock.monotonicMs()];
+    this.#window.sent('bulk', data.length, nowMs);
+    this.#window.marked('bulk', id, nowMs, (isSkipped) => {
+      if (isSkipped) return void this.#lost.push(() => this.#sendFragment(item, fragmented, offset, data));
+      fragmented.unackedBytes -= data.length;
+      if (fragmented.unackedBytes > 0) return;
+      this.#fragmented.delete(item);
+      if (item.copy !== undefined) item.copy.arrivedMs = clock.monotonicMs();
+    });
+    const { payloadId, payload } = fragmented;
+    const oldestId = (this.#fragmented.values().next().value as Fragmented).payloadId;
+    const place = { payloadId, oldestId, offset, totalBytes: payload.length };
+    this.#sendFlow('bulk', { kind: 'Fragment', id, isAlive: isBeating(), ...place, data });
+    this.#watch();
+  }
+
+  // ---------------------------------------------------------------- marks
+
+  #mark(channel: Channel, isAlive = this.#parts.isBeating()): void {
+    const { clock, nextId } = this.#parts;
+    const copies = channel === 'bulk' ? this.#unmarked.splice(0) : [];
+    const arrived = (): void => copies.forEach((copy) => (copy.arrivedMs = clock.monotonicMs()));
+    const id = nextId();
+    if (channel === 'bulk') this.#sendBatch();
+    this.#window.marked(channel, id, clock.monotonicMs(), copies.length > 0 ? arrived : nothing);
+    this.#sendMark(channel, { kind: 'Mark', id, isAlive });
+    this.#watch();
+  }
+
+  /**
+   * The last mark or its acknowledgement may be lost, and nothing else would show that. A probe is no sign of life, since it is
+   * also sent to a peer that is not heard.
+   */
+  #probe(channel: Channel, nowMs: number): void {
+    const last = this.#window.lastMark(channel);
+    if (last === undefined || nowMs - last.sentMs < this.#parts.tuning.heartbeatIntervalMs) return;
+    if (last.settled === nothing) this.#sendMark(channel, { kind: 'Mark', id: last.id, isAlive: false });
+    else this.#mark(channel, false);
+  }
+
+  #sendMark(channel: Channel, mark: FlowMessageOf<'Mark'>): void {
+    if (!this.#isOlder) return this.#sendFlow(channel, mark);
+    const message = {
+      kind: 'ForwardedRequest',
+      id: markAsRequest(mark.id),
+      timeoutMs: 0,
+      body: NO_BYTES,
+    } as const;
+    this.#parts.transport.send(this.#nodeId, channel, encodePayload({ kind: 'forward', message }));
+  }
+
+  #sendFlow(channel: Channel, message: FlowMessage): void {
+    this.#parts.transport.send(this.#nodeId, channel, encodePayload({ kind: 'flow', message }));
+  }
+}

@@ -1,0 +1,200 @@
+import { describe, expect, test } from '@jest/globals';
+import type { Message } from '@gaios/core';
+import { decodePayload, encodePayload, type FlowMessageOf, type PeerPayload } from '@gaios/proto';
+import type { Channel, Identity, PeerStatus, Transport } from '@gaios/sm-base';
+import { VirtualClock } from '@gaios/testkit';
+import { Outbox } from '../driver/outbox.ts';
+import { Deadlines } from '../util/deadlines.ts';
+import { Arrivals } from './arrivals.ts';
+import { Links } from './links.ts';
+
+const KiB = 1024;
+const MiB = 1024 * KiB;
+const peer: Identity = { nodeId: 2, storageId: 'b'.repeat(32), boot: 1 };
+const tuning = {
+  bulkBytes: 200,
+  payloadBytesMax: 2 * MiB,
+  electionTimeoutMs: 1_000,
+  heartbeatIntervalMs: 100,
+  retryMinMs: 300,
+  retryMaxMs: 4_000,
+};
+
+const accept = (bytes: number, instanceId = 1): Message => {
+  const entries = [{ instanceId, value: new Uint8Array(bytes).fill(instanceId) }];
+  return { kind: 'Accept', ballot: 65_537, entries, chosenUpTo: 0, checksum: 0 };
+};
+const success = (chosenUpTo: number): Message => ({
+  kind: 'ProposerSendSuccess',
+  ballot: 65_537,
+  chosenUpTo,
+  checksum: 0,
+});
+const forwarded = (): Message => {
+  const proposal = { ...peer, nodeId: 1, seq: 1, floor: 1, smId: 1, payload: new Uint8Array(500) };
+  return { kind: 'SendNewValue', boot: 1, units: [[proposal]] };
+};
+
+/** The sending side of the link to a peer, whose answers the test gives. */
+class Rig {
+  readonly clock = new VirtualClock();
+  readonly deadlines = new Deadlines(this.clock);
+  readonly links: Links;
+  readonly #outbox: Outbox;
+  #sent: { channel: Channel; payload: PeerPayload }[] = [];
+
+  constructor(release: { wallMs?: number; flowVersion?: number } = { wallMs: 1, flowVersion: 1 }) {
+    const send: Transport['send'] = (_to, channel, bytes) =>
+      void this.#sent.push({ channel, payload: decodePayload(bytes) });
+    const transport = { send } as Transport;
+    this.links = new Links({
+      clock: this.clock,
+      deadlines: this.deadlines,
+      transport,
+      tuning,
+      isBeating: () => true,
+    });
+    this.links.peerUp(2, { kind: 'Heartbeat', seq: 1, echo: 0, supports: [], commits: 0, ...release });
+    this.#outbox = new Outbox(transport, this.links, tuning);
+  }
+
+  /** Runs a turn with these messages of groups, and returns all that was sent since the last one. */
+  turn(...messages: [groupIdx: number, Message][]): { channel: Channel; payload: PeerPayload }[] {
+    for (const [groupIdx, message] of messages) this.#outbox.add(2, { groupIdx, gid: 1, message });
+    this.#outbox.ship();
+    return this.#sent.splice(0);
+  }
+
+  kinds(...messages: [groupIdx: number, Message][]): string[] {
+    return this.turn(...messages).map(({ channel, payload }) => {
+      const all = payload.kind === 'messages' ? payload.messages : [payload];
+      return `${channel}: ${all.map(({ message }) => message.kind).join()}`;
+    });
+  }
+
+  fragments(...messages: [groupIdx: number, Message][]): FlowMessageOf<'Fragment'>[] {
+    return this.turn(...messages).flatMap(({ payload }) =>
+      payload.kind === 'flow' && payload.message.kind === 'Fragment' ? payload.message : [],
+    );
+  }
+
+  ack(id: number): void {
+    this.links.received(peer, { kind: 'Ack', id, isAlive: true });
+  }
+}
+
+describe('order', () => {
+  test('large values use the bulk channel, and so do later values of their group until they have arrived', () => {
+    const rig = new Rig();
+    expect(rig.kinds([0, accept(500)], [0, { kind: 'AskForLearn', from: 1 }], [0, accept(10, 2)])).toEqual([
+      'consensus: AskForLearn',
+      'bulk: Accept,Accept',
+      'bulk: Mark',
+    ]);
+    expect(rig.kinds([1, accept(10)])).toEqual(['consensus: Accept']);
+    rig.ack(1);
+    expect(rig.kinds([0, accept(10, 3)])).toEqual(['consensus: Accept']);
+  });
+
+  test('what is chosen follows the values, but who leads does not', () => {
+    expect(new Rig().kinds([0, accept(500)], [0, success(1)], [0, success(0)])).toEqual([
+      'consensus: ProposerSendSuccess',
+      'bulk: Accept,ProposerSendSuccess',
+      'bulk: Mark',
+    ]);
+  });
+});
+
+describe('repetitions', () => {
+  test('are dropped until the first copy has arrived and its answer is overdue', async () => {
+    const rig = new Rig();
+    rig.turn([0, accept(500)]);
+    await rig.clock.advance(5_000);
+    expect(rig.kinds([0, accept(500)]).filter((kind) => kind.includes('Accept'))).toEqual([]);
+    // The first mark was lost, and the peer answers a probe.
+    rig.ack(2);
+    expect(rig.kinds([0, accept(500)])).toEqual([]);
+    await rig.clock.advance(400);
+    expect(rig.deadlines.size).toBe(0);
+    expect(rig.kinds([0, accept(500)])).toEqual(['bulk: Accept', 'bulk: Mark']);
+  });
+
+  test('of proposals that the leader has refused are sent at once', () => {
+    const rig = new Rig();
+    rig.turn([0, forwarded()]);
+    expect(rig.kinds([0, forwarded()])).toEqual([]);
+    rig.links.at(2)?.refused(0);
+    expect(rig.kinds([0, forwarded()])).toEqual(['bulk: SendNewValue', 'bulk: Mark']);
+  });
+});
+
+describe('fragments', () => {
+  test('only a lost one is sent again, and the receiver gets the payload once', () => {
+    const [rig, arrivals, message] = [new Rig(), new Arrivals(), accept(100 * KiB)];
+    const [lost, ...open] = rig.fragments([0, message]);
+    expect([lost, ...open].map((each) => each?.offset)).toEqual([0, 16 * KiB]);
+    const payloads: Uint8Array[] = [];
+    let bytes = 0;
+    for (let fragment = open.shift(); fragment !== undefined; fragment = open.shift()) {
+      bytes += fragment.data.length;
+      payloads.push(...[arrivals.add(fragment) ?? []].flat());
+      rig.ack(fragment.id);
+      open.push(...rig.fragments());
+    }
+    const whole = encodePayload({ kind: 'messages', messages: [{ groupIdx: 0, gid: 1, message }] });
+    expect(payloads.map((payload) => Buffer.compare(payload, whole))).toEqual([0]);
+    expect(bytes).toBe(whole.length);
+  });
+
+  const part = (
+    payloadId: number,
+    offset: number,
+    length: number,
+    oldestId = 1,
+  ): FlowMessageOf<'Fragment'> => {
+    const data = new Uint8Array(length);
+    return { kind: 'Fragment', id: 1, isAlive: true, payloadId, oldestId, offset, totalBytes: 10, data };
+  };
+
+  test('that overlap are refused', () => {
+    const arrivals = new Arrivals();
+    arrivals.add(part(1, 0, 6));
+    expect(() => arrivals.add(part(1, 4, 4))).toThrow('fragments do not fit together');
+  });
+
+  test('of a payload that the sender has given up, or of its former process, are forgotten', () => {
+    const { links } = new Rig();
+    links.received(peer, part(1, 0, 5));
+    links.received(peer, part(2, 0, 5, 2));
+    expect(links.received(peer, part(1, 5, 5))).toBeUndefined();
+    expect(links.received({ ...peer, boot: 2 }, part(2, 5, 5))).toBeUndefined();
+  });
+});
+
+test('a full queue drops messages, but not a small one of another group, and the status says so', () => {
+  const rig = new Rig();
+  const value = new Uint8Array(MiB);
+  for (let instanceId = 1; instanceId <= 130; instanceId++)
+    rig.turn([0, { ...accept(0), entries: [{ instanceId, value }] } as Message]);
+  rig.turn([1, accept(10 * KiB)]);
+  const status = rig.links.status({ nodeId: 2, queuedBytes: 0, dropped: 0 } as PeerStatus);
+  expect([Math.round(status.queuedBytes / MiB), status.dropped]).toEqual([128, 2]);
+  expect(rig.links.at(2)?.isSending(1, 'Accept')).toBe(true);
+});
+
+describe('an older release', () => {
+  test('gets whole payloads, and acknowledges them by answering an empty request', () => {
+    const rig = new Rig({ wallMs: 1 });
+    const [first, mark, ...others] = rig.turn([0, accept(MiB)], [0, accept(MiB, 2)]);
+    expect([first?.payload.kind, mark?.payload.kind, others]).toEqual(['messages', 'forward', []]);
+    rig.links.answered(2, (mark!.payload as Extract<PeerPayload, { kind: 'forward' }>).message.id);
+    expect(rig.kinds()).toEqual(['bulk: Accept', 'bulk: ForwardedRequest']);
+  });
+
+  test('that answers no such request gets everything at once', () => {
+    expect(new Rig({}).kinds([0, accept(MiB)], [0, accept(MiB, 2)])).toEqual([
+      'bulk: Accept',
+      'bulk: Accept',
+    ]);
+  });
+});

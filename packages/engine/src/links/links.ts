@@ -1,0 +1,153 @@
+/** Flow control between this node and all its peers, in both directions (docs/internals/subsystems.md, "Narrow links"). */
+
+import type { GroupMessage, Message } from '@gaios/core';
+import type { GroupLinks } from '@gaios/core/internal';
+import type { PairMessageOf } from '@gaios/master';
+import { encodePayload, type FlowMessage } from '@gaios/proto';
+import type { Identity, PeerStatus } from '@gaios/sm-base';
+import { Arrivals } from './arrivals.ts';
+import { laneNumber, type LaneKind } from './lanes.ts';
+import { Link, markAsRequest, type LinkParts } from './link.ts';
+
+/** For which share of the election timeout a `Backlog` counts. It is repeated with every heartbeat. */
+const BACKLOG_SHARE = 1 / 2;
+
+export interface Encoded {
+  readonly messages: readonly GroupMessage[];
+  readonly bytes: Uint8Array;
+}
+
+/** Encodes messages, unless `last` has the same ones. A leader usually sends the same messages to several followers. */
+export const encodedAnew = (messages: readonly GroupMessage[], last: Encoded | undefined): Encoded => {
+  const isSame = ({ message, groupIdx, gid }: GroupMessage, at: number): boolean => {
+    const other = messages[at];
+    return other?.message === message && other.groupIdx === groupIdx && other.gid === gid;
+  };
+  if (last?.messages.length === messages.length && last.messages.every(isSame)) return last;
+  return { messages, bytes: encodePayload({ kind: 'messages', messages }) };
+};
+
+export class Links {
+  readonly #parts: LinkParts;
+  readonly #links = new Map<number, Link>();
+  readonly #arrivals = new Map<number, { readonly from: Identity; readonly arrivals: Arrivals }>();
+  /** By their first message, which another link may still have in a lane. */
+  readonly #encoded = new WeakMap<Message, Encoded>();
+  readonly #dropped = new Map<number, number>();
+  #lastId = 0;
+
+  constructor(parts: Omit<LinkParts, 'nextId' | 'encode' | 'isReceiving' | 'dropped'>) {
+    this.#parts = {
+      ...parts,
+      nextId: () => ++this.#lastId,
+      encode: (messages) => this.#encode(messages),
+      isReceiving: (...lane) => this.isReceiving(...lane),
+      dropped: (nodeId) => this.#dropped.set(nodeId, (this.#dropped.get(nodeId) ?? 0) + 1),
+    };
+  }
+
+  /** Undefined while the peer is down. Little is sent to it then, and the transport alone limits that. */
+  at(nodeId: number): Link | undefined {
+    return this.#links.get(nodeId);
+  }
+
+  /** The peer's heartbeat tells its release. The first release has no clock in it, and answers no kind of mark. */
+  peerUp(nodeId: number, heartbeat: PairMessageOf<'Heartbeat'>): void {
+    if (heartbeat.wallMs === undefined) return;
+    this.#links.set(nodeId, new Link(nodeId, heartbeat.flowVersion === undefined, this.#parts));
+  }
+
+  /** Drops what waits. Each sender repeats what it still needs when the peer is back. */
+  peerDown(nodeId: number): void {
+    const link = this.#links.get(nodeId);
+    if (link !== undefined) this.#parts.deadlines.remove(link);
+    this.#links.delete(nodeId);
+    this.#arrivals.delete(nodeId);
+  }
+
+  /** Sends a payload on the bulk channel. Those of one group and kind keep their order. */
+  send(to: number, groupIdx: number, kind: LaneKind, payload: Uint8Array): void {
+    const link = this.#links.get(to);
+    if (link === undefined) this.#parts.transport.send(to, 'bulk', payload);
+    else link.send(groupIdx, kind, payload);
+  }
+
+  /** Adds the lanes to what the transport says of its own queues. */
+  status(peer: PeerStatus): PeerStatus {
+    const queuedBytes = peer.queuedBytes + (this.at(peer.nodeId)?.queuedBytes ?? 0);
+    return { ...peer, queuedBytes, dropped: peer.dropped + (this.#dropped.get(peer.nodeId) ?? 0) };
+  }
+
+  ship(): void {
+    for (const link of this.#links.values()) link.ship();
+  }
+
+  flush(): void {
+    for (const link of this.#links.values()) link.flush();
+  }
+
+  isReceiving(nodeId: number, groupIdx: number, kind: LaneKind): boolean {
+    const { clock, tuning } = this.#parts;
+    const { lanes, atMs = -Infinity } = this.#arrivals.get(nodeId)?.arrivals.backlog ?? {};
+    if (lanes?.has(laneNumber(groupIdx, kind)) !== true) return false;
+    return clock.monotonicMs() - atMs < BACKLOG_SHARE * tuning.electionTimeoutMs;
+  }
+
+  /** Returns a payload whose last missing fragment this was. */
+  received(from: Identity, message: FlowMessage): Uint8Array | undefined {
+    const { clock, transport, isBeating } = this.#parts;
+    if (message.kind === 'Ack') this.at(from.nodeId)?.acknowledged(message.id);
+    else if (message.kind === 'Backlog')
+      this.#arrivalsOf(from).backlog = { lanes: new Set(message.lanes), atMs: clock.monotonicMs() };
+    else {
+      const ack = { kind: 'Ack', id: message.id, isAlive: isBeating() } as const;
+      transport.send(from.nodeId, 'consensus', encodePayload({ kind: 'flow', message: ack }));
+    }
+    return message.kind === 'Fragment' ? this.#arrivalsOf(from).add(message) : undefined;
+  }
+
+  /** The answer to a forwarded request acknowledges a mark if the request stood for one. */
+  answered(nodeId: number, requestId: number): void {
+    if (requestId >= markAsRequest(this.#lastId)) this.at(nodeId)?.acknowledged(markAsRequest(requestId));
+  }
+
+  /** Each process of a peer counts its ids from 1. */
+  #arrivalsOf(from: Identity): Arrivals {
+    let known = this.#arrivals.get(from.nodeId);
+    if (known?.from.boot !== from.boot || known.from.storageId !== from.storageId)
+      this.#arrivals.set(from.nodeId, (known = { from, arrivals: new Arrivals() }));
+    return known.arrivals;
+  }
+
+  #encode(messages: readonly GroupMessage[]): Uint8Array {
+    const { message } = messages[0] as GroupMessage;
+    const encoded = encodedAnew(messages, this.#encoded.get(message));
+    this.#encoded.set(message, encoded);
+    return encoded.bytes;
+  }
+}
+
+/** The links as the replica of one group sees them. */
+export class LinksOfGroup implements GroupLinks {
+  readonly #groupIdx: number;
+  readonly #links: Links;
+  readonly #peers: Pick<GroupLinks, 'roundTripMs'>;
+
+  constructor(groupIdx: number, links: Links, peers: Pick<GroupLinks, 'roundTripMs'>) {
+    this.#groupIdx = groupIdx;
+    this.#links = links;
+    this.#peers = peers;
+  }
+
+  get roundTripMs(): number {
+    return this.#peers.roundTripMs;
+  }
+
+  isSending(nodeId: number, kind: LaneKind): boolean {
+    return this.#links.at(nodeId)?.isSending(this.#groupIdx, kind) ?? false;
+  }
+
+  isReceiving(nodeId: number, kind: LaneKind): boolean {
+    return this.#links.isReceiving(nodeId, this.#groupIdx, kind);
+  }
+}

@@ -1,0 +1,92 @@
+/** Bugs by which a narrow link turns one burst into lasting trouble. */
+
+import type { Burst } from '../../trouble/burst.ts';
+import { bug, core, engine, type PlantedBug } from '../bug.ts';
+
+/** What the bug does not need is as plain as possible, and short. */
+const plain = { groups: 4, mbit: 10, roundTripMs: 100, busyMs: 4_000, writer: 1, hardship: 'none' } as const;
+
+const by = (given: Partial<Burst>, does: string, file: string, find: string, replace: string): PlantedBug =>
+  bug(
+    'trouble',
+    does,
+    { by: 'trouble', cause: 'burst', given: { ...plain, ...given } },
+    { file, find, replace },
+  );
+
+const KiB = 1024;
+const link = engine('links/link');
+const sendWindow = engine('links/send-window');
+
+export const linkBugs = {
+  'small-values-before-heartbeats': by(
+    { groups: 16, valueBytes: 4 * KiB, mbit: 2 },
+    'any number of small values shares the connection of the heartbeats',
+    sendWindow,
+    "return this.#unacked('consensus') + bytes <= (isShared ? BYTES_MIN : this.#consensusBytes);",
+    'return true;',
+  ),
+  'bulk-without-a-window': by(
+    { queueMs: Infinity },
+    "large values fill the router's queue, in which heartbeats wait, too",
+    sendWindow,
+    'return bulk < BYTES_MIN || ',
+    'return true || ',
+  ),
+  'busy-peer-counts-as-down': by(
+    { hardship: 'narrows', queueMs: Infinity, mbit: 2, roundTripMs: 300 },
+    'a peer whose heartbeats are late is down, although its data keeps arriving',
+    engine('peers/liveness'),
+    'this.support.prolong(from, this.#parts.clock.monotonicMs());',
+    '',
+  ),
+  'values-repeated-under-way': by(
+    {},
+    'a value is sent again while its first copy is on its way',
+    link,
+    'if (spans.length === 0) return groupMessage;',
+    'if (spans.length >= 0) return groupMessage;',
+  ),
+  'proposals-repeated-before-their-answer': by(
+    { writer: 2, valueBytes: 4_096 * KiB },
+    "a follower forwards a proposal again while the leader's Accept for it is on its way",
+    link,
+    "const isComing = kind === 'SendNewValue' &&",
+    'const isComing = false &&',
+  ),
+  'chosen-overtakes-its-values': by(
+    { valueBytes: 200 * KiB, writer: 2 },
+    'a follower hears what is chosen before it has the values, and asks for them',
+    link,
+    'if (values === 0) return this.#followsAccepts(groupMessage);',
+    'if (values === 0) return false;',
+  ),
+  'groups-take-no-turns': by(
+    { groups: 16, valueBytes: 1_024 * KiB, busyMs: 8_000 },
+    'a write waits for the large values of all other groups',
+    engine('links/lanes'),
+    'lane.turnBytes = Math.min(item.bytes, TURN_BYTES);\n    lane.finish = start + lane.turnBytes;',
+    'lane.turnBytes = item.bytes;\n    lane.finish = start;',
+  ),
+  'lost-fragment-stays-lost': by(
+    { hardship: 'lossy', valueBytes: 4_096 * KiB },
+    'one lost fragment makes a whole value be sent again',
+    link,
+    'if (isSkipped) return void this.#lost',
+    'if (false) return void this.#lost',
+  ),
+  'pages-asked-for-under-way': by(
+    { hardship: 'node returns', valueBytes: 1_024 * KiB, mbit: 2, busyMs: 8_000 },
+    'a node that catches up asks again for a page that is on its way',
+    core('learner/learner'),
+    "this.#links.isReceiving(ask.peer, 'SendLearnValue')",
+    'false',
+  ),
+  'campaign-ends-before-its-reports': by(
+    { hardship: 'leader dies', valueBytes: 1_024 * KiB, mbit: 2, busyMs: 8_000 },
+    'a candidate gives up while the reports that it has asked for are on their way',
+    core('proposer/proposer'),
+    "this.#links.isReceiving(peer, 'PrepareReply')",
+    'peer < 0',
+  ),
+} satisfies Record<string, PlantedBug>;
