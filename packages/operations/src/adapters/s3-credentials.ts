@@ -15,12 +15,15 @@ export type CredentialProvider = () => Promise<Credentials>;
 
 /** The part of the SDK that is used. It is an optional dependency, so its own types may be absent. */
 interface AwsSdk {
-  defaultProvider(options: { parentClientConfig: { region: string | undefined } }): CredentialProvider;
+  defaultProvider(options: {
+    parentClientConfig: { region: string | undefined };
+    ignoreCache: boolean;
+  }): CredentialProvider;
 }
 
 export const providerOf = ({ credentials, region, ...keys }: S3Settings): CredentialProvider => {
   if (credentials === undefined) return () => Promise.resolve(keys as Credentials);
   const sdk = NodeModule.createRequire(import.meta.url)('@aws-sdk/credential-provider-node') as AwsSdk;
-  // The region selects the endpoint of STS.
-  return sdk.defaultProvider({ parentClientConfig: { region } });
+  // The region selects the endpoint of STS. With its cache, the SDK would read each file only once in a process.
+  return sdk.defaultProvider({ parentClientConfig: { region }, ignoreCache: true });
 };

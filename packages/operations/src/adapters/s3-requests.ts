@@ -26,7 +26,14 @@ const TEMPORARY_CODES: ReadonlySet<unknown> = new Set([
   'IncompleteBody',
 ]);
 
-const EXPIRED_CODES: ReadonlySet<unknown> = new Set(['ExpiredToken', 'TokenRefreshRequired']);
+/** S3 refuses the key itself, which may have been replaced since it was fetched. */
+const KEY_CODES: ReadonlySet<unknown> = new Set([
+  'ExpiredToken',
+  'TokenRefreshRequired',
+  'InvalidToken',
+  'InvalidAccessKeyId',
+  'SignatureDoesNotMatch',
+]);
 
 const RENEW = 'get new credentials; a server renews them only with the option s3.credentials';
 
@@ -177,9 +184,10 @@ export class Requests {
     const { signal, onS3Retry, isPatient = false } = this.#ports;
     signal.throwIfAborted();
     if (!(error instanceof GaiosError)) throw error;
-    const mayRenew = this.#options.credentials !== undefined && EXPIRED_CODES.has(error.facts['s3Code']);
-    // A new provider has no credentials to remember.
-    if (mayRenew) this.#provider = undefined;
+    const { status, s3Code } = error.facts;
+    const mayRenew = this.#options.credentials !== undefined && KEY_CODES.has(s3Code);
+    // A new provider has no credentials to remember. A denial is final, but the session may have been revoked.
+    if (mayRenew || status === 401 || status === 403) this.#provider = undefined;
     const isOutage = isTemporary(error.facts);
     const retries = isOutage && isPatient && this.#hasAnswered ? PATIENT_RETRIES : RETRY_AFTER_MS.length;
     if (failures >= retries || !(isOutage || mayRenew)) throw error;
@@ -210,6 +218,8 @@ export class Requests {
       this.#provider ??= providerOf(this.#options);
       return (this.#lastCredentials = await this.#within(SILENCE_MS, this.#provider()));
     } catch (cause) {
+      // The provider would let the next attempt wait for the same request.
+      this.#provider = undefined;
       throw this.#failure(key, `the AWS SDK has no credentials: ${printable(whyOf(cause))}`, { cause });
     }
   }

@@ -20,7 +20,8 @@ let signers: string[];
 /** How long each of the next credentials lasts. Later ones last an hour. */
 let lifetimesMs: number[];
 let issued: number;
-let expiredKey: string | undefined;
+/** Returns the status and the code with which S3 refuses a key. */
+let refusalOf: (key: string) => [number, string] | undefined;
 
 const issue = () => {
   const Expiration = new Date(Date.now() + (lifetimesMs.shift() ?? 3_600_000)).toISOString();
@@ -36,7 +37,7 @@ const stsAnswer = ({ Token, ...rest }) => {
 };
 
 beforeEach(async () => {
-  [signers, lifetimesMs, issued, expiredKey] = [[], [], 0, undefined];
+  [signers, lifetimesMs, issued, refusalOf] = [[], [], 0, () => undefined];
   folder = mkdtempSync(join(tmpdir(), 'gaios-aws-'));
   writeFileSync(join(folder, 'token'), 'a web identity');
   server = createServer(({ method, url: path, headers }, response) => {
@@ -44,7 +45,8 @@ beforeEach(async () => {
     if (method === 'POST') return response.end(stsAnswer(issue()));
     const [, key] = /Credential=(\w+)/.exec(headers.authorization);
     signers.push(`${key} ${String(headers['x-amz-security-token'])}`);
-    if (key === expiredKey) return response.writeHead(400).end('<Error><Code>ExpiredToken</Code></Error>');
+    const [status, code] = refusalOf(key) ?? [];
+    if (status !== undefined) return response.writeHead(status).end(`<Error><Code>${code}</Code></Error>`);
     return response.end('<ListBucketResult/>');
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -57,11 +59,12 @@ afterEach(() => {
 });
 
 /** Lists twice, in a process whose whole environment is given here, so that the SDK can find nothing but the mock. */
-const listTwice = (variables: object, pauseMs = 0) => {
+const listTwice = (variables: object, pauseMs = 0, setUp = '') => {
   const program = `import { Bucket } from '${new URL('../../src/adapters/s3.ts', import.meta.url).href}';
     const options = { endpoint: '${url}', region: 'eu-central-1', credentials: 'aws-sdk' };
     const clock = { setTimer: (ms, act) => ((timer) => ({ cancel: () => clearTimeout(timer) }))(setTimeout(act, ms > 5000 ? ms : 0)) };
     const bucket = new Bucket('bucket', options, { signal: new AbortController().signal, clock });
+    ${setUp}
     await bucket.list('');
     await new Promise((resolve) => setTimeout(resolve, ${pauseMs}));
     await bucket.list('');`;
@@ -93,9 +96,44 @@ test('the credentials of a container are renewed when they expire', async () => 
 });
 
 test('credentials are renewed if S3 says that they have expired', async () => {
-  expiredKey = 'key1';
+  refusalOf = (key) => (key === 'key1' ? [400, 'ExpiredToken'] : undefined);
   await listTwice(ofContainer());
   expect(signers).toEqual(['key1 token1', 'key2 token2', 'key2 token2']);
+});
+
+const writeProfile = (key: string) =>
+  writeFileSync(join(folder, 'credentials'), `[default]\naws_access_key_id=${key}\naws_secret_access_key=x`);
+
+test('a credentials file is read again after S3 has refused its key', async () => {
+  const refusals = {
+    denied: [403, 'AccessDenied', 'expired'],
+    expired: [400, 'ExpiredToken', 'deleted'],
+    deleted: [403, 'InvalidAccessKeyId', 'valid'],
+  };
+  refusalOf = (key) => {
+    if (key in refusals) writeProfile(refusals[key][2]);
+    return refusals[key];
+  };
+  writeProfile('denied');
+  await listTwice({}, 0, `await bucket.list('').catch(() => {});`);
+  expect(signers.map((each) => each.split(' ')[0])).toEqual([...Object.keys(refusals), 'valid', 'valid']);
+});
+
+test('after a request for credentials has hung, the next attempt makes a new one', async () => {
+  const keys = JSON.stringify({ Version: 1, AccessKeyId: 'second', SecretAccessKey: 'x', SessionToken: 't' });
+  // The first process hangs until the second one runs.
+  const script = `cd ${folder}; if mkdir first; then while [ -d first ]; do sleep 0.1; done; exit 1; fi; rmdir first; echo '${keys}'`;
+  writeFileSync(join(folder, 'keys.sh'), script);
+  writeFileSync(join(folder, 'config'), `[default]\ncredential_process = sh ${folder}/keys.sh`);
+  const endFirstWait = `const { existsSync } = await import('node:fs');
+    const { setTimer } = clock;
+    clock.setTimer = (ms, act) => {
+      clock.setTimer = setTimer;
+      const timer = setInterval(() => existsSync('${folder}/first') && act(), 10);
+      return { cancel: () => clearInterval(timer) };
+    };`;
+  await listTwice({}, 0, endFirstWait);
+  expect(signers).toEqual(['second t', 'second t']);
 });
 
 test('without credentials, nothing is sent, and the error says so', async () => {
