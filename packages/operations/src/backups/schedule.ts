@@ -210,6 +210,9 @@ export class Schedule {
     { hasPartial, ...kind }: { hasPartial: boolean; isExtra?: true },
   ): Promise<void> {
     const { clock, series, nodeId, options, backUp, telemetry, archiver } = this.#parts;
+    // On a full volume, the surplus has to go first. If it cannot be deleted, the call after the backup reports that.
+    if (this.#failure !== undefined || this.#whole.length > this.#keep)
+      await this.#prune(gid).catch(() => {});
     const fromMs = clock.monotonicMs();
     const entry = { atMs: Math.floor(clock.wallMs() / 1000) * 1000, gid, nodeId, isPartial: false, ...kind };
     await series.sweep((each) => each.gid === gid && each.nodeId === nodeId);

@@ -15,7 +15,7 @@ let startMs: number;
 let shared: SeriesEntry[];
 let unfinished: Set<SeriesEntry>;
 let made: number[];
-let world: { takesMs: number; failure?: Error; isUnreachable?: boolean };
+let world: { takesMs: number; failure?: Error; isUnreachable?: boolean; room?: number };
 let running: Set<Schedule>;
 
 beforeEach(async () => {
@@ -56,6 +56,7 @@ const start = (nodeId: number, options = {}, entries = shared, archiver?) => {
     },
     backUp: async (to, partial) => {
       if (world.failure !== undefined && !partial) throw world.failure;
+      if (entries.length >= (world.room ?? Infinity)) throw new Error('no space');
       await new Promise<void>((resolve) => void clock.setTimer(world.takesMs, resolve));
       entries.push(JSON.parse(to));
       made.push(nodeId);
@@ -254,6 +255,17 @@ test('while backups fail, none is deleted, their age grows, and the status says 
   await clock.advance(10 * MINUTE);
   expect([minutes().length, node.schedule.notices, node.events.at(-1)]).toEqual([3, [], 'backupMade']);
   expect(node.ageSeconds()).toBeLessThanOrEqual(600);
+});
+
+test('on a full volume, a lower `keep` frees the surplus, and backups go on', async () => {
+  world.room = 3;
+  const full = start(1, { keep: 7 });
+  await clock.advance(4 * HOUR + 30 * MINUTE);
+  expect([minutes(), full.schedule.status.failure]).toEqual([[0, 60, 120], 'no space']);
+  full.stop();
+  const { events } = start(1, { keep: 2 });
+  await clock.advance(2 * MINUTE);
+  expect([minutes(), events]).toEqual([[120, 270], ['backupMade']]);
 });
 
 test('partial backups are made on request, once in an interval, and neither count nor displace whole ones', async () => {
