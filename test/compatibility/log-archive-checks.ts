@@ -1,19 +1,26 @@
 /** Reads a stored log archive from its backup on, as a restore does. */
 
 import { expect } from '@jest/globals';
+import { fetchBackup } from '../../packages/cli/src/checkpoint/fetch.ts';
 import { findCheckpoints } from '../../packages/cli/src/checkpoint/find.ts';
+import { withScratch } from '../../packages/cli/src/temporary.ts';
 import * as operations from '../../packages/operations/src/internal.ts';
 import { decodeBatch, unwrapRequest } from '../../packages/sm-base/src/index.ts';
 
-const { backupNameOf, LogArchive, LogCursor, openArchiveStore, openSeries } = operations;
+const { backupNameOf, LogArchive, LogCursor, openArchiveStore, openSeries, PrivateKeys } = operations;
 
 /** Each acknowledged operation is at its place. Group 5 is in its second life. */
-export const expectArchivedLog = async (to, written) => {
+export const expectArchivedLog = async (to, written, decryptWith: string[] = []) => {
   const ports = { signal: new AbortController().signal };
   const series = openSeries(to, undefined, ports);
   const [backup] = await series.list();
-  const { checkpoints } = await findCheckpoints(series.locationOf(backup));
-  const archive = new LogArchive(openArchiveStore(to, undefined, ports), backup.gid);
+  const { checkpoints } = await withScratch(async (scratch) =>
+    findCheckpoints(
+      await fetchBackup(series.locationOf(backup), { json: true, decryptWith }, ports, scratch),
+    ),
+  );
+  const keys = { decryptWith: new PrivateKeys(decryptWith) };
+  const archive = new LogArchive(openArchiveStore(to, undefined, ports), backup.gid, keys);
   const from = (await archive.starts()).get(backupNameOf(backup));
   expect(from).toBeGreaterThan(0);
   for (const groupIdx of new Set<number>(written.map((each) => each.groupIdx))) {

@@ -10,6 +10,7 @@ import { expectImportContinued, expectTags, expectTrialNotRepeated } from './dia
 import { foundByMajority } from './founders.ts';
 import { expectContinued, expectReadmitted, expectSeen } from './ledgers-checks.ts';
 import { upgradeRecipes } from './ledgers-service.ts';
+import { AGE_KEYS } from '../support/age-keys.ts';
 import { expectArchivedLog } from './log-archive-checks.ts';
 import { expectMachines } from './machines-checks.ts';
 import { alone, gaios, killAll, ON_THREADS, run, Service, startKv, thisCheckout } from './processes.ts';
@@ -205,7 +206,7 @@ const expectByKind = {
   },
 
   async logArchive(to, { operations }) {
-    await expectArchivedLog(to, operations);
+    await expectArchivedLog(to, operations, [AGE_KEYS[0].privateKey]);
   },
 
   async staging(project, written) {

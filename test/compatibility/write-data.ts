@@ -7,6 +7,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ServerProcess } from '../../packages/cli/test/server-process.ts';
+import { AGE_KEYS } from '../support/age-keys.ts';
 import { writeCutTexts, writeDiaries, writeHang, writeStaging, writeTrial } from './diaries-archive.ts';
 import { writeFounders } from './founders.ts';
 import { writeLedgers, writeLedgersBackup, writeReadmitted } from './ledgers-archive.ts';
@@ -128,10 +129,10 @@ const writeBackup = async (folder: string, hasFolder?: boolean) => {
 };
 
 /** The backup is from before all operations, and before the groups 4 and 5. */
-const writeLogArchive = async (to: string, { idleGroups = 0 } = {}) => {
+const writeLogArchive = async (to: string, { idleGroups = 0, ...options } = {}) => {
   const service = await Service.start(checkout, {
     ...alone(`${to}-source`),
-    backups: { to, logEveryMs: 100 },
+    backups: { to, logEveryMs: 100, ...options },
   });
   await service.archived();
   for (let at = 0; at < idleGroups; at++)
@@ -255,6 +256,7 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'folder-backup': (folder) => writeBackup(folder, true),
   'log-archive': writeLogArchive,
   'sparse-log-archive': (folder) => writeLogArchive(folder, { idleGroups: 32 }),
+  'encrypted-log-archive': (folder) => writeLogArchive(folder, { encryptTo: AGE_KEYS[0].publicKey }),
   handles: writeHandles,
   'lost-log': writeLostLog,
   'kv-memory': (folder) => writeKv(folder, 'memory'),

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { root } from '../install/project.ts';
+import { AGE_KEYS } from '../support/age-keys.ts';
 import { needs } from '../support/needs.ts';
 import { CHART, find, helm, render, type Manifest } from './chart.ts';
 
@@ -58,6 +59,23 @@ needs('helm')('values that cannot work are refused with the cause', () => {
   );
   expect(() => render('--set', 'config.backups.to=/tmp')).toThrow('Use the value backups');
   expect(() => render('--set', 'replica=5')).toThrow('replica');
+});
+
+needs('helm')('the nodes get the public keys, and only the restore gets the private one', () => {
+  const keys = AGE_KEYS.map(({ publicKey }) => publicKey).join();
+  const folder = 'backups.to=/b,extraVolumeMounts[0].mountPath=/b';
+  const restore = 'restore.from=/b,restore.existingSecret=key';
+  const { spec } = find(render('--set', `${folder},${restore},backups.encryptTo={${keys}}`), 'StatefulSet')
+    .spec.template;
+  expect(spec.containers[0].env).toContainEqual({ name: 'GAIOS_BACKUPS_ENCRYPT_TO', value: keys });
+  expect(spec.volumes).toContainEqual({ name: 'restore', secret: { secretName: 'key' } });
+  const readers = [...spec.initContainers, ...spec.containers].filter(({ volumeMounts }: Manifest) =>
+    volumeMounts.some(({ mountPath }: Manifest) => mountPath === '/etc/gaios/restore'),
+  );
+  expect(readers.map(({ command }) => command.at(-1))).toEqual(['--decrypt-with=/etc/gaios/restore/key.txt']);
+  const { privateKey, publicKey } = AGE_KEYS[0];
+  expect(() => render('--set', `${folder},backups.encryptTo=${privateKey}`)).toThrow('must stay secret');
+  expect(() => render('--set', `backups.encryptTo=${publicKey}`)).toThrow('needs backups.to');
 });
 
 needs('helm')('values that an earlier chart did not have may be missing, as with --reuse-values', () => {

@@ -142,6 +142,7 @@ const aims: Readonly<Record<string, readonly Aim[]>> = {
   'no live views': ['memory', 'sqlite'].map((store) => [`machine/live/${store}/c100`, 'rate', 0.7]),
   'not compared': [['machine/compared/c100', 'rate', 0.97]],
   'no watchdog': [['machine/watchdog/c100', 'rate', 0.98]],
+  'plain archive': [['machine/encrypted/c100', 'rate', 0.95]],
   'no archive': [['machine/archive/c100', 'rate', 0.95]],
   'no report': [
     ['machine/report/c100', 'rate', 0.8],

@@ -143,6 +143,10 @@ const comparedRows = (plan: Plan): Record<string, Side<unknown>[]> => ({
     clusterSide(plan, 'own', 'command', 0, 'archiving-child.js'),
     clusterSide(plan, 'no archive', 'command', 0),
   ],
+  'machine/encrypted/c100': [
+    clusterSide(plan, 'own', 'command', 0, 'encrypting-child.js'),
+    clusterSide(plan, 'plain archive', 'command', 0, 'archiving-child.js'),
+  ],
   'machine/timers/c100': [
     clusterSide(plan, 'own', 'command', TIMERS),
     clusterSide(plan, 'no timers', 'command', 0),

@@ -47,6 +47,7 @@ const titles: Readonly<Record<string, string>> = {
   'machine/release/c100': 'commands of a release',
   'machine/watchdog/c100': 'commands with the watchdog',
   'machine/archive/c100': 'commands with the log archive',
+  'machine/encrypted/c100': 'commands with an encrypted log archive',
   'machine/tracing/c100': 'commands with `tracing`, no SDK',
   'machine/report/c100': 'commands beside a report',
   'machine/live/memory/c100': 'commands beside 10,000 live views, in memory',

@@ -50,6 +50,8 @@ backups:
   keep: 7
   # Also copy the log at this interval, so that any time since the oldest backup can be restored.
   # logEvery: 1s
+  # Public keys of age, to which the backups and the log are encrypted: see docs/backups.md, "Encryption".
+  # encryptTo: [age1…]
   # If a group cannot be backed up, save the other groups.
   partial: false
   # The time limit for the checkpoint of each group. Without it, only five minutes without progress end a backup.
@@ -72,6 +74,8 @@ maintenance: []
 restore:
   # An s3:// address, or a path in one of extraVolumeMounts.
   from: ''
+  # For an encrypted backup: a Secret with the file from age-keygen as key.txt. Only the restore can read it.
+  existingSecret: ''
   # More flags for `gaios checkpoint import`, such as --partial.
   flags: []
   # Default: a random one. Where the chart is only rendered, as by Argo CD, set a new text for each restore.

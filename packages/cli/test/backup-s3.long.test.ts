@@ -7,7 +7,8 @@ import { createServer, request, type IncomingMessage, type ServerResponse } from
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, expect, jest } from '@jest/globals';
-import { Bucket, LogArchive, openArchiveStore } from '@gaios/operations/internal';
+import { Bucket, LogArchive, openArchiveStore, openSeries } from '@gaios/operations/internal';
+import { AGE_KEYS, writeKeyFile } from '../../../test/support/age-keys.ts';
 import { freePort } from '../../../test/support/ports.ts';
 import { until } from '../../node/test/sockets.ts';
 import { needs } from '../../../test/support/needs.ts';
@@ -247,4 +248,29 @@ needs('weed')('the log archive finds its newest piece in S3, and removes the old
   for await (const name of archive.list()) left.push(name);
   expect(left).toEqual([pieces[3]]);
   expect(await names('a b/')).toEqual([]);
+});
+
+needs('weed')('an encrypted backup has a summary beside it, which goes with it', async () => {
+  const [key, name] = [AGE_KEYS[0], '2026-03-01T06-00-00Z-gid7-node1.tar'];
+  const { ask, endpoint } = await server();
+  expect(await upload(`secret/${name}`, { GAIOS_BACKUPS_ENCRYPT_TO: key.publicKey })).toMatchObject({
+    code: 0,
+  });
+  expect(await names('secret/')).toEqual([name, `${name}.json`]);
+  const stored = Buffer.from(await (await ask(`/secret/${name}`)).arrayBuffer());
+  expect(stored.includes(STATE.subarray(0, 32))).toBe(false);
+  const verify = (...flags: string[]) => run(['verify', `s3://${BUCKET}/secret`, ...flags]);
+  const flag = ['--decrypt-with', writeKeyFile(directory, key)];
+  expect(await verify()).toMatchObject({ code: 0, out: expect.stringContaining('matches its hash') });
+  expect(await verify(...flag)).toMatchObject({ code: 0, out: expect.stringContaining('intact') });
+  await ask(`/secret/${name}`, { method: 'PUT', body: stored.subarray(0, 100_000) });
+  for (const { code, out, err } of [await verify(), await verify(...flag)])
+    expect([code, out + err]).toEqual([1, expect.stringContaining('DAMAGED')]);
+
+  await ask('/secret/gaios-encrypted', { method: 'PUT', body: '' });
+  expect((await upload('secret/plain.tar')).err).toContain('holds encrypted backups');
+  const ports = { signal: new AbortController().signal };
+  const series = openSeries(`s3://${BUCKET}/secret`, { ...KEYS, endpoint }, ports);
+  await series.remove((await series.list())[0]);
+  expect(await names('secret/')).toEqual(['gaios-encrypted']);
 });

@@ -105,8 +105,8 @@ test('a stream that was cut off is never taken for a backup, not even a partial 
 });
 
 test('a stream that is still encrypted is named as such, and a changed byte is found', async () => {
-  expect((await verify(Buffer.from('age-encryption.org/v1\n'.repeat(99)))).err).toContain(
-    'if it is encrypted',
+  expect((await verify(Buffer.from('-----BEGIN PGP MESSAGE-----\n'.repeat(99)))).err).toContain(
+    'encrypted by another program',
   );
   const changed = Buffer.from(archive);
   changed[300_000] ^= 1;

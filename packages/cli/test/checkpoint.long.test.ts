@@ -204,7 +204,7 @@ describe('export', () => {
   test.each([
     ['cut off', (text) => text.slice(0, 40), 'CHECKPOINT_DAMAGED'],
     ['with a path as an id', (text) => text.replace(/"id": ".*"/, '"id": "../x"'), 'CHECKPOINT_DAMAGED'],
-    ['of a later format', () => '{ "format": 2 }', 'STORAGE_NEWER_FORMAT'],
+    ['of a later format', () => '{ "format": 3 }', 'STORAGE_NEWER_FORMAT'],
     [
       'with another time',
       (text) => text.replace('"made": "2', '"made": "3'),

@@ -32,6 +32,11 @@ test.each(['status', 'ready', 'top', 'member', 'master', 'drain', 'purge', 'call
   (name) => expect(packagesLoadedBy(name, '--help')).toEqual(['cli', 'commander', 'operations', 'sm-base']),
 );
 
+test.each(['serve', 'checkpoint'])('gaios %s does not load age until it is needed', (name) => {
+  const loaded = packagesLoadedBy(name, '--help');
+  expect([loaded.includes('operations'), loaded.includes('age-encryption')]).toEqual([true, false]);
+});
+
 test('each row of the table declares the command of its name', async () => {
   for (const name of commandNames) {
     const program = new Command();

@@ -6,7 +6,7 @@ export { proveRequest } from './admin/access/proof.ts';
 export { PROGRESS_HEADER } from './api/progress-header.ts';
 export { PURGE_DEFAULTS } from './api/purge-defaults.ts';
 export { quantity } from './config/quantities.ts';
-export { archiveProblems, summarizeBackups } from './console/backups.ts';
+export { archiveProblems, encryptionProblems, summarizeBackups } from './console/backups.ts';
 export { summarizeMachines } from './console/machines.ts';
 export { costText, summarizeReleases } from './console/releases.ts';
 export { clusterHealth, lacksQuorum } from './health/cluster.ts';

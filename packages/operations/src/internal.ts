@@ -1,4 +1,5 @@
 /** What `gaios` needs of the operations. Users get their part of it from `gaios`. */
+export { isAge, lacksKey, PrivateKeys } from './adapters/age.ts';
 export { type PinoLike, pinoLogger } from './adapters/pino-logger.ts';
 export { type PromClientLike, promMetrics } from './adapters/prom-metrics.ts';
 export type { S3Ports } from './adapters/s3-requests.ts';
@@ -10,6 +11,7 @@ export type { ActionPath, AnswerOf, QueryPath } from './admin/routes.ts';
 export type { WireDeadLetter, WireMessage } from './admin/machine.ts';
 export { type AdminServer, openAdmin } from './admin/server.ts';
 export type { AdminSource } from './admin/source.ts';
+export { publicKeysIn, whyNoPublicKeys } from './api/age-keys.ts';
 export { isS3, s3Address, s3Violations, withVariables } from './api/backup-options.ts';
 export type {
   BackupOptions,
@@ -43,10 +45,13 @@ export {
   CONTENTS_BYTES_MAX,
   CONTENTS_NAME,
   decodeContents,
+  decodeSummary,
   type DestroyedGroup,
   type ListedGroup,
+  type Summary,
 } from './backups/contents.ts';
 export { backUpTo, type Sources } from './backups/destination.ts';
+export { ENCRYPTED_NAME, summaryKeyOf } from './backups/encrypted.ts';
 export {
   damagedFile,
   type Examine,
@@ -68,10 +73,12 @@ export {
   openSeries,
   type SeriesEntry,
 } from './backups/series.ts';
-export { readTar } from './backups/tar.ts';
+export { peek, readTar } from './backups/tar.ts';
 export { fillTarget, followed, targetPath } from './backups/target.ts';
+export { readPrivateKeys } from './config/key-file.ts';
 export { type OptionSources, readOptions } from './config/read-options.ts';
 export { type SettingRow, settingRows } from './config/settings.ts';
+export { Unreadable } from './config/unreadable.ts';
 export { archiveProblems, summarizeBackups } from './console/backups.ts';
 export { NodeConsole, type OwnStatus } from './console/console.ts';
 export type {
@@ -101,5 +108,6 @@ export { runs } from './health/group.ts';
 export { NodeMetrics } from './metrics/node-metrics.ts';
 export { NodePurges } from './purge/node-purges.ts';
 export { clusterLoadOf, type Top } from './top/cluster-load.ts';
+export { joined } from './util/joined.ts';
 export { counted, distinct, groupBy, grouped, groupsText, nodesText, ranges } from './util/lists.ts';
 export { Headroom } from './adapters/headroom.ts';

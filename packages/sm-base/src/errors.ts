@@ -788,11 +788,19 @@ export const errorCodes = {
    */
   CHECKPOINT_BUSY: 'another checkpoint is in progress',
   /**
-   * The target of a backup, export or import already exists, or is not a usable name. Gaios overwrites nothing.
+   * The target of a backup, export or import already exists, or is not a usable name. Gaios overwrites nothing. It
+   * also writes no plain text into the destination of encrypted backups.
    *
-   * What to do: Name a new or empty folder, or a new object in S3.
+   * What to do: Name a new or empty folder, or a new object in S3. For an encrypted destination, give the public key.
    */
   CHECKPOINT_TARGET: 'the target already exists',
+  /**
+   * A backup or a piece of the log archive is encrypted, and the command has no private key that fits.
+   * `facts.encryptedTo` has the public keys.
+   *
+   * What to do: Give the file with one of their private keys to `--decrypt-with` (docs/backups.md, "Encryption").
+   */
+  CHECKPOINT_ENCRYPTED: 'the backup is encrypted, and no key fits',
   /**
    * The backup has no checkpoint of some groups, or the log archive does not lead to the time that you asked for.
    *

@@ -64,10 +64,10 @@ env:
     value: /etc/gaios/tls/tls.key
   {{- end }}
   {{- if (.Values.backups).to }}
-  {{- $variables := dict "to" "TO" "every" "EVERY_MS" "logEvery" "LOG_EVERY_MS" "keep" "KEEP" "partial" "PARTIAL" "checkpointTimeout" "CHECKPOINT_TIMEOUT_MS" }}
+  {{- $variables := dict "to" "TO" "every" "EVERY_MS" "logEvery" "LOG_EVERY_MS" "encryptTo" "ENCRYPT_TO" "keep" "KEEP" "partial" "PARTIAL" "checkpointTimeout" "CHECKPOINT_TIMEOUT_MS" }}
   {{- range $key, $value := .Values.backups }}
   - name: GAIOS_BACKUPS_{{ get $variables $key }}
-    value: {{ quote $value }}
+    value: {{ quote (ternary (join "," $value) $value (kindIs "slice" $value)) }}
   {{- end }}
   {{- end }}
   {{- /* Not the variables of AWS, which would also change the SDK in a user's module. */}}

@@ -82,6 +82,15 @@ timeoutSeconds: 5
 {{- if and (.Values.restore).from (gt $replicas $initial) -}}
 {{- fail "a restore makes a new cluster of initialReplicas pods. Set replicas and initialReplicas to the same number" -}}
 {{- end -}}
+{{- with (.Values.backups).encryptTo -}}
+{{- /* The schema does not check this, since its message would quote a private key. */ -}}
+{{- if not (regexMatch "^(age1[a-z0-9]+[ ,]*)+$" (join "," .)) -}}
+{{- fail "backups.encryptTo must be public keys of age, which begin with age1. A private key must stay secret" -}}
+{{- end -}}
+{{- if not $.Values.backups.to -}}
+{{- fail "backups.encryptTo needs backups.to" -}}
+{{- end -}}
+{{- end -}}
 {{- include "gaios.checkPlace" (dict "name" "backups.to" "place" ((.Values.backups).to | default "") "Values" .Values) -}}
 {{- include "gaios.checkPlace" (dict "name" "restore.from" "place" ((.Values.restore).from | default "") "Values" .Values) -}}
 {{- range list "backups" "s3" -}}

@@ -86,6 +86,9 @@ spec:
             - --only=$(POD_NAME).{{ $domain }}:{{ $.Values.ports.peer }}
             - --seed=$(RESTORE_SEED)
             - --out=$(GAIOS_DATA_DIR)
+            {{- if $.Values.restore.existingSecret }}
+            - --decrypt-with=/etc/gaios/restore/key.txt
+            {{- end }}
             {{- range $.Values.restore.flags }}
             - {{ quote . }}
             {{- end }}
@@ -93,6 +96,12 @@ spec:
             - configMapRef:
                 name: {{ $name }}-restore
           {{- include "gaios.container" $ | nindent 10 }}
+          {{- /* One more of the volumeMounts, with which that template ends. */}}
+          {{- if $.Values.restore.existingSecret }}
+            - name: restore
+              mountPath: /etc/gaios/restore
+              readOnly: true
+          {{- end }}
         {{- end }}
         # Waits while the ConfigMap names this pod. A change of the template would not do: it reaches one pod after the
         # other, and a pod that starts alone is never ready.
@@ -160,6 +169,11 @@ spec:
         {{- end }}
         {{- with (.Values.s3).existingSecret }}
         - name: s3
+          secret:
+            secretName: {{ quote . }}
+        {{- end }}
+        {{- with and (.Values.restore).from (.Values.restore).existingSecret }}
+        - name: restore
           secret:
             secretName: {{ quote . }}
         {{- end }}

@@ -15,7 +15,7 @@ import {
   type OpenOptions,
   type Sources,
 } from '@gaios/operations/internal';
-import { answersOf, askAll, errorsOf } from '../admin/ask.ts';
+import { answersOf, askAll, errorsOf, type Heard } from '../admin/ask.ts';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { CliError } from '../failure.ts';
 
@@ -30,8 +30,9 @@ export interface AdminSourceOptions extends PostOptions {
 export const adminSources = async (
   clients: readonly AdminClient[],
   options: AdminSourceOptions,
-): Promise<Sources> => {
-  const heard = await askAll(clients, (client) => client.status());
+): Promise<Sources> => sourcesAmong(await askAll(clients, (client) => client.status()), options);
+
+export const sourcesAmong = (heard: readonly Heard<NodeStatus>[], options: AdminSourceOptions): Sources => {
   const silent = errorsOf(heard).map(({ message }) => message);
   const groups = answersOf(heard).flatMap((status) => status.groups);
   for (const text of new Set(groups.flatMap(({ forks = [] }) => forks.map((fork) => fork.text))))

@@ -1,33 +1,47 @@
 /** Gets the backup that a command names into a folder: from standard input, a tar file, S3, or a schedule's destination. */
 
-import { createReadStream } from 'node:fs';
+import { createReadStream, existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { GaiosError, printable } from '@gaios/sm-base';
+import type { Command } from 'commander';
 import type { S3Settings } from 'gaios';
 import {
   Bucket,
+  CONTENTS_NAME,
+  decodeSummary,
+  ENCRYPTED_NAME,
+  isAge,
+  joined,
   openSeries,
+  peek,
   readTar,
   s3Address,
+  summaryKeyOf,
   type S3Ports,
   type SeriesEntry,
+  type Summary,
 } from '@gaios/operations/internal';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { s3Of, type S3Flags } from './s3-options.ts';
+import { decryptInto, type EncryptedBackup } from './encrypted.ts';
+import { withDecryption, type DecryptFlags } from './key-options.ts';
+import { s3Of, withS3, type S3Flags } from './s3-options.ts';
 import { ProgressBar } from './bar.ts';
 
 export const BACKUP = 'a backup: its folder, a tar file, - for standard input, or s3://bucket/name';
 
-export interface FetchFlags extends S3Flags {
+export interface FetchFlags extends S3Flags, DecryptFlags {
   readonly json?: true;
 }
 
+/** The options of every command that reads a backup or a log archive. */
+export const withFetching = (command: Command): Command => withS3(withDecryption(command));
+
 /**
- * Returns the folder. `scratch` is asked for a new, private one if the backup has to be unpacked. If `given` is
- * a destination, `onNewest` gets the backup that was picked.
+ * Returns the folder of a plain backup. `scratch` is asked for a new, private one if the backup has to be unpacked. If
+ * `given` is a destination, `onNewest` gets the backup that was picked.
  */
 export const fetchBackup = async (
   given: string,
@@ -35,31 +49,88 @@ export const fetchBackup = async (
   io: CliIo,
   scratch: () => string,
   onNewest?: (location: string) => void,
-): Promise<string> => {
-  const unpack = (stream: Readable): Promise<string> =>
-    readTar(shown(piecesOf(stream, given, io), flags, io), scratch());
+): Promise<string> => decrypted(await openBackup(given, flags, io, scratch, onNewest), flags, scratch);
+
+export const decrypted = async (
+  opened: string | EncryptedBackup,
+  flags: FetchFlags,
+  scratch: () => string,
+): Promise<string> => (typeof opened === 'string' ? opened : decryptInto(scratch(), opened, flags));
+
+/** Like `fetchBackup`, but leaves an encrypted backup unread. */
+export const openBackup = async (
+  given: string,
+  flags: FetchFlags,
+  io: CliIo,
+  scratch: () => string,
+  onNewest?: (location: string) => void,
+): Promise<string | EncryptedBackup> => {
+  const unpack = async (
+    name: string,
+    input: AsyncIterable<Uint8Array>,
+    findSummary?: () => Promise<Summary | undefined>,
+  ): Promise<string | EncryptedBackup> => {
+    const source = shown(input, flags, io);
+    const { head, all } = await peek(source);
+    if (!isAge(head)) return openFolder(await readTar(all, scratch()), flags, io);
+    const close = closerOf(source);
+    const summary = await findSummary?.().catch((error: unknown) => {
+      close();
+      throw error;
+    });
+    return { name, pieces: all, summary, close };
+  };
   if (given === '-') {
     const input = io.input?.();
-    if (input !== undefined) return unpack(input);
+    if (input !== undefined) return unpack('the backup', piecesOf(input, given, io));
     throw usageError('- reads the backup from standard input, which is a terminal: use < or |');
   }
   const s3 = s3Of(given, flags, io);
   if (s3 === undefined && (await stat(given).catch(() => undefined))?.isDirectory() === false)
-    return unpack(createReadStream(given));
+    return unpack(given, fileAt(given, io));
   const ports = portsOf(flags, io);
-  const isObject = s3 !== undefined && given.endsWith('.tar');
-  const newest = isObject ? undefined : await newestIn(given, s3, ports);
+  const newest = s3 !== undefined && isArchiveName(given) ? undefined : await newestIn(given, s3, ports);
   if (newest !== undefined && !flags.json) io.err(`The newest complete backup is ${printable(newest)}\n`);
   if (newest !== undefined) onNewest?.(newest);
-  if (s3 === undefined) return resolve(newest ?? given);
-  const { bucket, key } = s3Address(newest ?? given);
+  if (s3 === undefined) return openFolder(resolve(newest ?? given), flags, io);
+  const { bucket: name, key } = s3Address(newest ?? given);
   if (key === '' || key.endsWith('/'))
     throw new GaiosError(
       'CHECKPOINT_NOT_FOUND',
       `${given} contains no complete scheduled backup: name a specific backup`,
     );
-  return readTar(shown(new Bucket(bucket, s3, ports).download(key), flags, io), scratch());
+  const [bucket, summaryKey] = [new Bucket(name, s3, ports), summaryKeyOf(key)];
+  return unpack(newest ?? given, bucket.download(key), async () =>
+    (await bucket.has(summaryKey))
+      ? decodeSummary(await joined(bucket.download(summaryKey)), summaryKey)
+      : undefined,
+  );
 };
+
+export const isArchiveName = (given: string): boolean => /\.tar(\.age)?$/.test(given);
+
+/** Returns the folder itself, unless it holds an encrypted backup. */
+export const openFolder = async (
+  folder: string,
+  flags: FetchFlags,
+  io: CliIo,
+): Promise<string | EncryptedBackup> => {
+  const [name, summaryPath] = [join(folder, ENCRYPTED_NAME), join(folder, CONTENTS_NAME)];
+  if (!existsSync(name)) return folder;
+  const summary = existsSync(summaryPath)
+    ? decodeSummary(await joined(fileAt(summaryPath, io)), CONTENTS_NAME)
+    : undefined;
+  const pieces = shown(fileAt(name, io), flags, io);
+  return { name, pieces, summary, close: closerOf(pieces) };
+};
+
+/** It does not wait, since a read from a pipe may be pending. */
+const closerOf = (source: AsyncGenerator<Uint8Array>) => (): void =>
+  void source.return(undefined).catch(() => {});
+
+async function* fileAt(path: string, io: CliIo): AsyncGenerator<Uint8Array> {
+  yield* piecesOf(createReadStream(path), path, io);
+}
 
 export const portsOf = ({ json }: FetchFlags, io: CliIo): S3Ports => ({
   signal: io.signal,

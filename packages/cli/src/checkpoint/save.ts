@@ -9,16 +9,19 @@ import { backUpTo, type Sources } from '@gaios/operations/internal';
 import { usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { ProgressBar } from './bar.ts';
+import { withEncryption, type EncryptFlags } from './key-options.ts';
 import { lacksText } from './lacks.ts';
 import { s3Of, withS3, type S3Flags } from './s3-options.ts';
 
-export interface SaveFlags extends S3Flags {
+export interface SaveFlags extends S3Flags, EncryptFlags {
   readonly json?: true;
   readonly to: string;
   readonly partial?: true;
 }
 
 export interface Saved extends BackupResult {
+  /** The public keys. Absent if the backup is plain text. */
+  readonly encryptedTo?: readonly string[];
   /** The groups whose files were only compared with their hashes. Absent if there is none. */
   readonly unexamined?: readonly Unexamined[];
 }
@@ -30,12 +33,14 @@ interface Unexamined {
 
 export const withTarget = (command: Command): Command =>
   withS3(
-    command
-      .requiredOption(
-        '--to <target>',
-        'a new or empty folder, s3://bucket/name.tar, or - for tar on standard output',
-      )
-      .option('--partial', 'if some groups cannot be backed up, back up the others'),
+    withEncryption(
+      command
+        .requiredOption(
+          '--to <target>',
+          'a new or empty folder, s3://bucket/name.tar, or - for tar on standard output',
+        )
+        .option('--partial', 'if some groups cannot be backed up, back up the others'),
+    ),
   );
 
 const ADVICE_ON_DAMAGE =
@@ -48,6 +53,7 @@ export const save = async (
   findSources: () => Promise<Sources>,
   adviceOnLacks = '. To back up the other groups, add --partial',
 ): Promise<Saved> => {
+  const { encryptTo } = flags;
   const destination =
     flags.to === '-' ? { to: outputOf(flags, io) } : { to: flags.to, s3: s3Of(flags.to, flags, io) };
   let bar: ProgressBar | undefined;
@@ -57,7 +63,7 @@ export const save = async (
   };
   const unexamined = new Map<number, Unexamined>();
   try {
-    const saved = await backUpTo(destination, findSources, {
+    const saved = await backUpTo({ ...destination, encryptTo }, findSources, {
       examine: examineCheckpoint,
       onUnexamined: (groupIdx, why) => unexamined.set(groupIdx, { groupIdx, why }),
       onUndecodable: (groupIdx, why) => io.err(`warning: group ${groupIdx}: ${printable(why)}\n`),
@@ -68,7 +74,11 @@ export const save = async (
       onRetry: (groupIdx, { message }) => tellRetry(`group ${groupIdx}: ${message}`),
       onS3Retry: ({ message }) => tellRetry(message),
     });
-    return unexamined.size === 0 ? saved : { ...saved, unexamined: [...unexamined.values()] };
+    return {
+      ...saved,
+      ...(encryptTo && { encryptedTo: encryptTo }),
+      ...(unexamined.size > 0 && { unexamined: [...unexamined.values()] }),
+    };
   } catch (error) {
     if (!(error instanceof GaiosError) || !('groups' in error.facts) || flags.partial) throw error;
     const detail =
@@ -87,11 +97,16 @@ const outputOf = ({ json }: SaveFlags, io: CliIo): Writable => {
 };
 
 /** Reports a saved backup. If the backup is on standard output, the report goes to standard error. */
-export const tellSaved = ({ to, lacks, unexamined = [] }: Saved, head: string, io: CliIo): void => {
+export const tellSaved = (
+  { to, lacks, encryptedTo = [], unexamined = [] }: Saved,
+  head: string,
+  io: CliIo,
+): void => {
   const checked = unexamined.length === 0 ? 'verified' : 'compared with the hashes';
   const notes = unexamined.map(
     ({ groupIdx, why }) => `Group ${groupIdx} was not examined: ${printable(why)}\n`,
   );
+  notes.unshift(...encryptedTo.map((key) => `Encrypted to ${key}\n`));
   const text = `${head}\nCopied to ${printable(to ?? 'standard output')} and ${checked}.\n${notes.join('')}${lacksText(lacks)}`;
   if (to === undefined) io.err(text);
   else io.out(text);

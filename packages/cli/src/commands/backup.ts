@@ -1,10 +1,13 @@
 /** `gaios backup`: makes, fetches and verifies a backup over admin ports. */
 
 import { printable } from '@gaios/sm-base';
-import type { BackupResult } from 'gaios';
+import type { BackupResult, NodeStatus } from 'gaios';
+import { publicKeysIn, type Sources } from '@gaios/operations/internal';
+import { answersOf, askAll, type Heard } from '../admin/ask.ts';
 import { clientsOf, finishAdmin } from '../admin/options.ts';
-import { adminSources } from '../checkpoint/admin-source.ts';
+import { sourcesAmong } from '../checkpoint/admin-source.ts';
 import { bytesText } from '../checkpoint/bar.ts';
+import { encryptToOf } from '../checkpoint/key-options.ts';
 import { save, tellSaved, withTarget, type SaveFlags } from '../checkpoint/save.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { table } from '../table.ts';
@@ -28,7 +31,12 @@ export const registerBackup: Register = (parent, io) => {
       const clients = await clientsOf(flags, io);
       const onFork = (text: string): void => io.err(`warning: ${printable(text)}\n`);
       const options = { ...longCall(flags, io, CREATE_MS), onFork };
-      const saved = await save(flags, io, 'fetching', () => adminSources(clients, options));
+      const given = encryptToOf(flags, io);
+      // If no node answers, that is reported only after the mistakes in the destination.
+      const heard = askAll(clients, (client) => client.status());
+      const ofNodes = await heard.then(keysOf, () => undefined);
+      const findSources = async (): Promise<Sources> => sourcesAmong(await heard, options);
+      const saved = await save({ ...flags, encryptTo: given ?? ofNodes }, io, 'fetching', findSources);
       if (flags.json) io.out(jsonLine(saved));
       else tellSaved(saved, checkpointsText(saved), io);
     });
@@ -36,8 +44,14 @@ export const registerBackup: Register = (parent, io) => {
     command,
     'gaios backup --admin a:7201,b:7201,c:7201 --secret-file secret --to /backup/monday',
     'gaios backup --to s3://backups/monday.tar --s3-endpoint https://s3.example.com',
-    'gaios backup --to - | age -R recipients.txt > monday.tar.age',
+    'gaios backup --to - --encrypt-to "$(age-keygen -y key.txt)" > monday.tar.age',
   );
+};
+
+/** The public keys to which the nodes encrypt their own backups. */
+const keysOf = (heard: readonly Heard<NodeStatus>[]): string[] | undefined => {
+  const keys = publicKeysIn(answersOf(heard).flatMap(({ backups }) => backups?.encryptTo ?? []));
+  return keys.length === 0 ? undefined : keys;
 };
 
 const checkpointsText = (saved: BackupResult): string => {

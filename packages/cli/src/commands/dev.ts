@@ -4,8 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { printable } from '@gaios/sm-base';
-import { BACKUP } from '../checkpoint/fetch.ts';
-import { withS3 } from '../checkpoint/s3-options.ts';
+import { BACKUP, withFetching } from '../checkpoint/fetch.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { DEV_PORT, DEV_PORT_MAX, devNodes, devSecret, type DevNode } from '../dev/cluster.ts';
 import { handOverInspector } from '../dev/inspector.ts';
@@ -48,7 +47,7 @@ export const registerDev: Register = (parent, io) => {
       time,
     )
     .option('--partial', 'accept a backup that lacks groups');
-  const args = withSettings(withS3(command), ({ key }) =>
+  const args = withSettings(withFetching(command), ({ key }) =>
     ['groupCount', 'logLevel', 'clients.origins', 'performEffects'].includes(key),
   );
   const run = async (path: string | undefined, flags: Flags, ports: ReservedPorts): Promise<void> => {

@@ -3,8 +3,7 @@
 import { Option } from 'commander';
 import { longTimeoutOption } from '../admin/long-call.ts';
 import { finishAdmin } from '../admin/options.ts';
-import { BACKUP } from '../checkpoint/fetch.ts';
-import { withS3 } from '../checkpoint/s3-options.ts';
+import { BACKUP, withFetching } from '../checkpoint/fetch.ts';
 import type { Register } from '../command.ts';
 import { groupIdx } from '../parse.ts';
 import { ACCEPT_DIFFERENCES, MODULE } from '../restore/point-flags.ts';
@@ -43,7 +42,7 @@ export const registerExport: Register = (parent, io) => {
       await exportMachine(machine, flags, io, CREATE_MS);
     });
   finishAdmin(
-    withS3(command),
+    withFetching(command),
     'gaios export shop --to shop.sqlite --admin a:7201 --secret-file secret',
     'gaios export 1 --to shop.sqlite --from /backup/monday',
     'gaios export shop --to before.sqlite --from s3://backups/shop --at 10m',

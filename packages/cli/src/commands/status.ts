@@ -4,6 +4,7 @@ import { printable } from '@gaios/sm-base';
 import type { GroupStatus, NodeStatus } from 'gaios';
 import {
   archiveProblems,
+  encryptionProblems,
   clusterHealth,
   groupBy,
   grouped,
@@ -65,7 +66,7 @@ const problemsOf = (heard: readonly HeardStatus[]): readonly string[] => {
   const clusters = clustersProblem(heard);
   if (clusters !== undefined) return [clusters];
   const { problems } = clusterHealth(heard.map((each) => ('answer' in each ? each.answer : each.error)));
-  return [...problems, ...archiveProblems(answersOf(heard))];
+  return [...problems, ...archiveProblems(answersOf(heard)), ...encryptionProblems(answersOf(heard))];
 };
 
 const verdict = (problems: readonly string[]): string =>

@@ -11,10 +11,12 @@ import {
   LogArchive,
   openArchiveStore,
   Pieces,
+  PrivateKeys,
 } from '@gaios/operations/internal';
 import { groupBy } from '@gaios/operations/client/internal';
 import {
   fetchBackup,
+  isArchiveName,
   isListingDenied,
   portsOf,
   wholeBackupsIn,
@@ -88,7 +90,7 @@ export const findHistory = async (
 ): Promise<History | undefined> => {
   const [, to = given, gid, name] = INSIDE.exec(isS3(given) ? given : resolve(given)) ?? [];
   if (given === '-' || (name !== undefined && !needsLog)) return undefined;
-  if (isS3(to) ? to.endsWith('.tar') : !(await isFolder(to))) return undefined;
+  if (isS3(to) ? isArchiveName(to) : !(await isFolder(to))) return undefined;
   const [s3, ports] = [s3Of(to, flags, io), portsOf(flags, io)];
   const all = await wholeBackupsIn(to, s3, ports).catch((error: unknown) => {
     if (needsLog || !isListingDenied(to, error)) throw error;
@@ -99,7 +101,9 @@ export const findHistory = async (
   );
   const clusters: Cluster[] = [];
   for (const [each, backups] of groupBy(named, (entry) => entry.gid)) {
-    const archive = new LogArchive(openArchiveStore(to, s3, ports), each);
+    const archive = new LogArchive(openArchiveStore(to, s3, ports), each, {
+      decryptWith: new PrivateKeys(flags.decryptWith),
+    });
     clusters.push({ archive, backups, pieces: await Pieces.of(archive) });
   }
   if (clusters.every(({ pieces }) => pieces === undefined)) {
@@ -181,9 +185,14 @@ export const fetchUnarchived: typeof fetchBackup = async (given, flags, io, scra
   let newest: string | undefined;
   const folder = await fetchBackup(given, flags, io, scratch, (location) => (newest = location));
   if (newest === undefined || (await findCheckpoints(folder)).contents?.hasLog !== true) return folder;
-  const detail = `the cluster has archived its log, but ${given} has no such archive (a folder named log-gid…). For the backup alone, name ${newest}`;
-  throw new GaiosError('CHECKPOINT_INCOMPLETE', detail);
+  throw lostArchive(given, newest);
 };
+
+export const lostArchive = (given: string, newest: string): GaiosError =>
+  new GaiosError(
+    'CHECKPOINT_INCOMPLETE',
+    `the cluster has archived its log, but ${given} has no such archive (a folder named log-gid…). For the backup alone, name ${newest}`,
+  );
 
 /** The error for a place in which `findHistory` has found nothing. It says what the place has instead. */
 export const noHistory = async (
@@ -195,7 +204,7 @@ export const noHistory = async (
 
 const whyNoHistory = async (given: string, flags: FetchFlags, io: CliIo): Promise<string> => {
   const noLog = 'has no log: give the destination of a cluster with the option backups.logEveryMs';
-  if (given === '-' || given.endsWith('.tar')) return noLog;
+  if (given === '-' || isArchiveName(given)) return noLog;
   const missing = 'does not exist, or is empty: check the name of the destination';
   if (!isS3(given) && !(await isFolder(given))) return (await stat(given).catch(() => {})) ? noLog : missing;
   const names = await openArchiveStore(given, s3Of(given, flags, io), portsOf(flags, io)).list('');

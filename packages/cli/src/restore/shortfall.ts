@@ -1,7 +1,7 @@
 /** Finds the archived logs that end before the wanted point, and says why. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { reachOf, type ArchiveReader, type FollowedLog } from '@gaios/operations/internal';
+import { lacksKey, reachOf, type ArchiveReader, type FollowedLog } from '@gaios/operations/internal';
 import { timeText } from '../table.ts';
 import { groupsText } from '../table.ts';
 import type { History, Start } from './destination.ts';
@@ -45,7 +45,7 @@ export const shortfall = (
     cause === undefined && !shortest.hasEnded
       ? '. If the cluster has been idle since then, that time has the same data'
       : '';
-  const facts = { restorableMs: Math.max(restorableMs, nowMs) };
+  const facts = { ...(lacksKey(cause) && cause.facts), restorableMs: Math.max(restorableMs, nowMs) };
   return new GaiosError(cause?.code ?? 'CHECKPOINT_INCOMPLETE', `${why}. ${last}${idle}${later}`, {
     facts,
     cause,

@@ -7,6 +7,7 @@ import { GaiosError } from '@gaios/sm-base';
 import { parseUrl } from '@gaios/services/internal';
 import { checkFields, collect, must, TIMEOUT_MAX_MS, whatIs } from '@gaios/engine/internal';
 import type { Report, Rows, Violation } from '@gaios/engine/internal';
+import { whyNoPublicKeys } from './age-keys.ts';
 import type { BackupOptions, BackupSchedule, S3Settings } from './backup-types.ts';
 
 const DAY_MS = 86_400_000;
@@ -28,6 +29,7 @@ export const backupScheduleRows: Rows<BackupSchedule> = {
     check: must.beInteger(100, DAY_MS),
     flag: ['ms', 'also copy the log at this interval, to restore to any point in time; default: off'],
   },
+  encryptTo: { flag: ['texts', 'encrypt backups and the log archive to these public keys of age'] },
   partial: {
     check: must.beBoolean,
     flag: ['boolean', 'if some groups cannot be backed up, back up the others'],
@@ -123,7 +125,9 @@ const isWithin = (path: string, folder: string): boolean => {
   return way.split('/')[0] !== '..' && !isAbsolute(way);
 };
 
-const checkDestination = ({ to, s3 }: Partial<BackupSchedule>, add: Report): void => {
+const checkDestination = ({ to, s3, encryptTo }: Partial<BackupSchedule>, add: Report): void => {
+  const whyNoKeys = encryptTo === undefined ? undefined : whyNoPublicKeys(encryptTo);
+  if (whyNoKeys !== undefined) add('encryptTo', undefined, whyNoKeys);
   if (typeof to !== 'string') return;
   // The address may contain a password.
   if (isS3(to) && parseS3(to) === undefined) add('to', undefined, S3_FORM);

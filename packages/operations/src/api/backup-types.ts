@@ -28,6 +28,11 @@ export interface BackupOptions {
   /** A new or empty folder, `s3://bucket/name.tar`, or a stream that takes the backup as tar and is then ended. */
   readonly to: string | Writable;
   readonly s3?: S3Settings | undefined;
+  /**
+   * Encrypts the backup to one or more public keys of age, such as `age1ql3z…` (docs/backups.md, "Encryption"). Default:
+   * the keys in the node's option `backups`, if it has any.
+   */
+  readonly encryptTo?: string | readonly string[] | undefined;
   /** If some groups cannot be backed up, back up the others. Default false: reject. */
   readonly partial?: boolean | undefined;
   /** The time limit for making each checkpoint, in ms. Default: five minutes without progress. */
@@ -43,6 +48,11 @@ export interface BackupSchedule extends Pick<BackupOptions, 's3' | 'partial' | '
    * midnight UTC.
    */
   readonly everyMs?: number | undefined;
+  /**
+   * Encrypts all backups and the log archive to one or more public keys of age, such as `age1ql3z…`. The private key of
+   * any of them can restore (docs/backups.md, "Encryption"). Default: plain text.
+   */
+  readonly encryptTo?: string | readonly string[] | undefined;
   /** How many whole backups stay. Default 7. */
   readonly keep?: number | undefined;
   /**
@@ -75,6 +85,10 @@ export interface BackupResult {
 export interface BackupStatus {
   readonly to: string;
   readonly everyMs: number;
+  /** The public keys to which this node encrypts. Absent without `encryptTo`. */
+  readonly encryptTo?: readonly string[];
+  /** The destination is encrypted, but this node lacks `encryptTo`. So it writes nothing there. */
+  readonly lacksEncryption?: boolean;
   /** The newest complete backup at the destination, whichever node made it. Absent if this node has seen none. */
   readonly last?: {
     /** The folder or the S3 address. */

@@ -9,9 +9,11 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { formatDate, parseDate } from '@gaios/sm-base/internal';
+import { encrypt, PrivateKeys } from '../adapters/age.ts';
 import { eachAtOnce } from '../util/at-once.ts';
-import { believedAt, decodeHeader, decodePiece, encodePiece, headerEnd } from './piece.ts';
-import type { Header, Piece, PieceName, Position } from './piece.ts';
+import { joined } from '../util/joined.ts';
+import { believedAt, decodeHeader, encodePiece, headerEnd, pieceOf, splitPiece, valuesOf } from './piece.ts';
+import type { Header, Piece, PieceName, Position, StoredHeader } from './piece.ts';
 import { filled, sparse, SPARSE_GROUPS_MIN } from './sparse.ts';
 import type { ArchiveStore } from './store.ts';
 
@@ -22,6 +24,12 @@ export interface Start {
   readonly sequence: number;
   /** The latest gap, as `gapName` gives it. */
   readonly gap: string;
+}
+
+/** A node has only public keys, and a command only private ones. */
+export interface ArchiveKeys {
+  readonly encryptTo?: readonly string[] | undefined;
+  readonly decryptWith?: PrivateKeys | undefined;
 }
 
 /**
@@ -55,11 +63,13 @@ export class LogArchive {
   readonly gid: number;
   readonly #store: ArchiveStore;
   readonly #root: string;
+  readonly #keys: ArchiveKeys;
   /** The positions in the base that was needed last. */
   #base: { readonly path: string; readonly positions: Promise<readonly Position[] | undefined> } | undefined;
 
-  constructor(store: ArchiveStore, gid: number) {
+  constructor(store: ArchiveStore, gid: number, keys: ArchiveKeys = {}) {
     this.gid = gid;
+    this.#keys = keys;
     this.#store = store;
     this.#root = `log-gid${gid}`;
   }
@@ -109,12 +119,22 @@ export class LogArchive {
     return undefined;
   }
 
-  /** Reads a whole piece, and checks its hashes. Also rejects with CHECKPOINT_DAMAGED, STORAGE_NEWER_FORMAT. */
+  /**
+   * Reads a whole piece, and checks its hashes. Also rejects with CHECKPOINT_DAMAGED, CHECKPOINT_ENCRYPTED,
+   * STORAGE_NEWER_FORMAT.
+   */
   async read(name: PieceName): Promise<Piece> {
-    const chunks: Uint8Array[] = [];
-    for await (const chunk of this.#store.read(this.pathOf(name))) chunks.push(chunk);
-    const piece = decodePiece(this.pathOf(name), Buffer.concat(chunks));
-    return this.#completed(name, { ...piece, hasSibling: name.hasSibling });
+    const [header, body] = await this.#readParts(name);
+    const { decryptWith = new PrivateKeys() } = this.#keys;
+    const what = `the piece ${this.pathOf(name)} of the log archive`;
+    const values =
+      header.isEncrypted && body.length > 0 ? await joined(decryptWith.decrypt(what, [body])) : body;
+    return this.#completed(name, { ...pieceOf(header, values), hasSibling: name.hasSibling });
+  }
+
+  /** Like `read`, but needs no key, and returns only the header. */
+  async check(name: PieceName): Promise<StoredHeader> {
+    return this.#completed(name, (await this.#readParts(name))[0]);
   }
 
   /** Like `read`, but reads and checks only the beginning. */
@@ -137,7 +157,7 @@ export class LogArchive {
     const less = candidate && ofBase && sparse(piece.positions, ofBase, name.sequence - candidate.sequence);
     const base = less && { name: candidate, completeMs: less.completeMs };
     const stored = { ...piece, positions: less?.positions ?? piece.positions, base };
-    await this.#store.put(this.pathOf(name), encodePiece(this.pathOf(name), stored));
+    await this.#store.put(this.pathOf(name), await this.#encode(this.pathOf(name), stored));
     if (base === undefined)
       this.#base = { path: this.pathOf(name), positions: Promise.resolve(piece.positions) };
     return base;
@@ -187,6 +207,22 @@ export class LogArchive {
     }
     for (const start of await this.listStarts())
       if (backups.every((name) => start.backup < name)) await this.#store.remove(this.#pathOfStart(start));
+  }
+
+  async #readParts(name: PieceName): Promise<ReturnType<typeof splitPiece>> {
+    return splitPiece(this.pathOf(name), await joined(this.#store.read(this.pathOf(name))));
+  }
+
+  async #encode(path: string, piece: Piece): Promise<Buffer<ArrayBuffer>> {
+    const { encryptTo } = this.#keys;
+    if (encryptTo === undefined) return encodePiece(path, piece);
+    let body = valuesOf(piece);
+    const take = async (encrypted: AsyncIterable<Uint8Array>): Promise<void> =>
+      void (body = await joined(encrypted));
+    if (body.length > 0) await encrypt(encryptTo, (write) => write(body), take);
+    // The name of a handler is a part of the user's code, and a replay does not need it.
+    const skips = piece.skips.map((skip) => ({ ...skip, name: '' }));
+    return encodePiece(path, { ...piece, skips, isEncrypted: true }, body);
   }
 
   /** Fills in what a sparse header leaves out, and drops times that are later than the piece itself. */

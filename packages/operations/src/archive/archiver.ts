@@ -13,8 +13,9 @@ import type { BackupStatus } from '../api/backup-types.ts';
 import { groupsText } from '../util/lists.ts';
 import { gapName, LogArchive, type Start } from './archive.ts';
 import { Coverage } from './coverage.ts';
+import type { EncryptionMark } from './encryption-mark.ts';
 import { confirmed, newsIn, nextPiece, type Archived } from './next-piece.ts';
-import { believed, completeMsOf, FORMAT, isSamePoint, keyOf } from './piece.ts';
+import { believed, completeMsOf, FORMAT, isSamePoint, keyOf, SPARSE_FORMAT } from './piece.ts';
 import type { GroupLife, Header, PieceName, Position } from './piece.ts';
 import { ARCHIVE_TOPIC, type NewestRequest } from './responder.ts';
 import type { ArchiveStore } from './store.ts';
@@ -25,6 +26,9 @@ export interface ArchiverParts {
   readonly to: string;
   readonly everyMs: number;
   readonly store: ArchiveStore;
+  /** Public keys of age. */
+  readonly encryptTo: readonly string[] | undefined;
+  readonly mark: EncryptionMark;
   /** The gid of group 0. Undefined while this node does not know it, or is still starting. */
   readonly gid: () => number | undefined;
   /**
@@ -115,7 +119,9 @@ export class LogArchiver {
   }
 
   /** Answers `#askWriter` of another node. */
-  newestFor({ to, gid }: NewestRequest): Newest | undefined {
+  newestFor({ to, gid, format = SPARSE_FORMAT }: NewestRequest): Newest | undefined {
+    // Gaios 0.7.0 would continue this header in plain text. If it has to read the piece, the format stops it.
+    if (this.#newest?.header?.isEncrypted && format < FORMAT) return undefined;
     const isCurrent = to === this.#parts.to && gid === this.#archive?.gid && this.#failure === undefined;
     return isCurrent ? this.#newest : undefined;
   }
@@ -267,7 +273,7 @@ export class LogArchiver {
     if (gid !== this.#archive?.gid) {
       [this.#sequence, this.#listedMs, this.#coverage] = [0, -Infinity, new Coverage()];
       this.#adopt(undefined);
-      this.#archive = new LogArchive(this.#parts.store, gid);
+      this.#archive = new LogArchive(this.#parts.store, gid, { encryptTo: this.#parts.encryptTo });
     }
     return this.#archive;
   }
@@ -325,7 +331,7 @@ export class LogArchiver {
    * and Gaios 0.6.0 can go on with the archive.
    */
   #maySpare(isUrgent: boolean): boolean {
-    return !isUrgent && this.#surveyor.format === FORMAT;
+    return !isUrgent && this.#surveyor.format >= SPARSE_FORMAT;
   }
 
   get #patience(): number {
@@ -339,7 +345,7 @@ export class LogArchiver {
   async #survey(isUrgent: boolean): Promise<{ readonly survey: Survey; readonly news: readonly string[] }> {
     const survey = await this.#surveyor.survey(this.#positions);
     this.#positions = new Map(Array.from(this.#positions, ([key, each]) => [key, confirmed(each, survey)]));
-    const { positions = [], runs = [], base } = this.#newest?.header ?? {};
+    const { positions = [], runs = [], base, isEncrypted } = this.#newest?.header ?? {};
     const groups = [...survey.groups.values()];
     // The archive must end with a piece without entries, for two reasons. A restore to the end stops at the time of the
     // newest piece, so that time must be later than all entries. And the newest piece never expires, so it must not
@@ -353,10 +359,11 @@ export class LogArchiver {
       runs.length > 0 ||
       (hasWrongTime && survey.isTimeAgreed) ||
       (base !== undefined && !this.#maySpare(isUrgent));
-    return {
-      survey,
-      news: [...newsIn(survey, this.#archived), ...(needsEnd ? [`end ${this.#sequence}`] : [])],
-    };
+    const news = newsIn(survey, this.#archived);
+    if (needsEnd) news.push(`end ${this.#sequence}`);
+    // An encrypted piece stops a writer of 0.7.0, which does not know the mark.
+    if (this.#parts.encryptTo !== undefined && positions.length > 0 && !isEncrypted) news.push('encryption');
+    return { survey, news };
   }
 
   async #readNewest(archive: LogArchive): Promise<void> {
@@ -383,7 +390,7 @@ export class LogArchiver {
   async #askWriter({ gid }: LogArchive): Promise<boolean> {
     const known = this.#newest?.name;
     if (known === undefined || this.#isWriter || !this.#surveyor.nodeIds.includes(known.nodeId)) return false;
-    const request: NewestRequest = { ask: 'newest', groupIdx: 0, to: this.#parts.to, gid };
+    const request: NewestRequest = { ask: 'newest', groupIdx: 0, to: this.#parts.to, gid, format: FORMAT };
     const newest = (await this.#runtime.services
       .askPeer(known.nodeId, ARCHIVE_TOPIC, request, { timeoutMs: ANSWER_MS })
       .catch(() => undefined)) as Newest | undefined;
@@ -409,6 +416,9 @@ export class LogArchiver {
 
   async #write(archive: LogArchive, survey: Survey, isUrgent: boolean): Promise<boolean> {
     const { nodeId, telemetry } = this.#runtime.node;
+    const { mark, store, encryptTo } = this.#parts;
+    const followsEncrypted = this.#newest?.header?.isEncrypted === true;
+    await mark.checkBeforePiece(store, { followsEncrypted, doesPeerEncrypt: this.#surveyor.doesPeerEncrypt });
     const { broken, resolved, hasMore, ...next } = await nextPiece(survey, this.#archived, this.#surveyor);
     if (this.#isStopped || next.positions.length === 0 || archive !== this.#archive) return false;
     const before = this.#newest?.header;
@@ -420,7 +430,7 @@ export class LogArchiver {
     const candidate = why === undefined && this.#maySpare(isUrgent) ? this.#base : undefined;
     const base = await archive.write(name, { ...next, gap }, candidate);
     const runs = next.runs.map(({ groupIdx, life }) => ({ groupIdx, life }));
-    this.#adopt({ name, header: { ...next, gap, base, runs } });
+    this.#adopt({ name, header: { ...next, gap, base, runs, ...(encryptTo && { isEncrypted: true }) } });
     // The first piece needs no warning: an archive that begins in the middle of a log has lost nothing.
     if (why !== undefined && name.sequence > 1)
       telemetry.log('warn', `the log archive has a gap, because ${why}; a new backup follows`, {});

@@ -2,6 +2,7 @@
  * One piece of the log archive as bytes (docs/internals/storage.md, "The log archive"): a prefix, a header, and the
  * values of its runs. The header describes the whole archive up to this piece, together with its base if it is
  * sparse. So a node takes over from the newest header, and a reader notices a missing piece at the next one.
+ * Only the values are ever encrypted, so neither needs a key for that.
  */
 
 import { createHash } from 'node:crypto';
@@ -72,6 +73,8 @@ export interface Header {
     { readonly sequence: number; readonly nodeId?: number; readonly completeMs: number } | undefined;
   /** Set if the header is stored sparse. `LogArchive` fills in the positions. */
   readonly base?: Base | undefined;
+  /** The values are stored as one file of age. A piece without values stores nothing. */
+  readonly isEncrypted?: true | undefined;
   /** The base cannot be read, so `positions` lacks the idle groups. This is not stored. */
   readonly lacksBase?: boolean | undefined;
 }
@@ -82,19 +85,21 @@ export interface Piece extends Header {
   readonly hasSibling?: boolean | undefined;
 }
 
-interface StoredHeader extends Header {
+export interface StoredHeader extends Header {
   /**
    * The piece's path in the destination, which includes the `gid`. A reader refuses a piece that it finds under another
    * path.
    */
   readonly path: string;
   readonly runs: readonly (GroupLife & LogPoint & { readonly lengths: readonly number[] })[];
+  /** The hash of the values as they are stored. */
   readonly valuesSha256: string;
 }
 
 const MAGIC = Buffer.from('GAIOSLOG');
-/** Only a sparse header has format 2. */
-export const FORMAT = 2;
+/** A piece has the lowest format that can hold it. That is 1, unless it is sparse or encrypted. */
+export const SPARSE_FORMAT = 2;
+export const FORMAT = 3;
 /**
  * The offsets of what follows the magic: the format (u32), the length of the header (u32), a SHA-256, and the header.
  * The hash covers the bytes before it and the header.
@@ -123,8 +128,11 @@ export const believedAt = (position: Position, laterMs: number): Position =>
 const sha256 = (...parts: Uint8Array[]): Buffer =>
   parts.reduce((hash, part) => hash.update(part), createHash('sha256')).digest();
 
-export const encodePiece = (path: string, { runs, ...fields }: Piece): Buffer<ArrayBuffer> => {
-  const body = Buffer.concat(runs.flatMap(({ values }) => values));
+export const valuesOf = ({ runs }: Piece): Buffer => Buffer.concat(runs.flatMap(({ values }) => values));
+
+/** For an encrypted piece, `body` is its encrypted values. */
+export const encodePiece = (path: string, piece: Piece, body = valuesOf(piece)): Buffer<ArrayBuffer> => {
+  const { runs, ...fields } = piece;
   const stored: StoredHeader = {
     path,
     ...fields,
@@ -133,7 +141,7 @@ export const encodePiece = (path: string, { runs, ...fields }: Piece): Buffer<Ar
   };
   const header = deflateRawSync(JSON.stringify(stored), { level: 1 });
   const prefix = Buffer.concat([MAGIC], HASH_AT);
-  prefix.writeUInt32BE(fields.base === undefined ? 1 : FORMAT, FORMAT_AT);
+  prefix.writeUInt32BE(fields.isEncrypted ? FORMAT : fields.base ? SPARSE_FORMAT : 1, FORMAT_AT);
   prefix.writeUInt32BE(header.length, LENGTH_AT);
   return Buffer.concat([prefix, sha256(prefix, header), header, body]);
 };
@@ -157,13 +165,20 @@ export const decodeHeader = (path: string, bytes: Buffer): StoredHeader => {
   return stored;
 };
 
-/** @throws GaiosError CHECKPOINT_DAMAGED, STORAGE_NEWER_FORMAT */
-export const decodePiece = (path: string, bytes: Buffer): Piece => {
-  const { positions, ended, skips, gap, base, runs, valuesSha256 } = decodeHeader(path, bytes);
-  let at = headerEnd(bytes);
-  if (sha256(bytes.subarray(at)).toString('hex') !== valuesSha256)
-    throw damaged(path, 'is damaged: its entries do not match their hash');
-  const next = (length: number): Uint8Array => bytes.subarray(at, (at += length));
+/** Compares a piece with its hashes, and returns its parts. @throws GaiosError CHECKPOINT_DAMAGED, STORAGE_NEWER_FORMAT */
+export const splitPiece = (path: string, bytes: Buffer): [header: StoredHeader, body: Buffer] => {
+  const [header, body] = [decodeHeader(path, bytes), bytes.subarray(headerEnd(bytes))];
+  if (sha256(body).toString('hex') === header.valuesSha256) return [header, body];
+  throw damaged(path, 'is damaged: its entries do not match their hash');
+};
+
+/** `values` is the body, in plain text. */
+export const pieceOf = (
+  { positions, ended, skips, gap, base, runs }: StoredHeader,
+  values: Buffer,
+): Piece => {
+  let at = 0;
+  const next = (length: number): Uint8Array => values.subarray(at, (at += length));
   const filled = runs.map(({ lengths, ...run }) => ({ ...run, values: lengths.map(next) }));
   return { positions, ended, skips, gap, base, runs: filled };
 };

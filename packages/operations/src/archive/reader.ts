@@ -7,6 +7,7 @@
  */
 
 import { decodeBatch, GaiosError } from '@gaios/sm-base';
+import { lacksKey } from '../adapters/age.ts';
 import { gapName } from './archive.ts';
 import { LogCursor, type ArchivedEntry } from './cursor.ts';
 import { believed, isSamePoint, keyOf } from './piece.ts';
@@ -78,11 +79,17 @@ export class ArchiveReader {
   async read(first: number): Promise<void> {
     const { archive, newest, hasLostEnd } = this.#pieces;
     try {
-      for (let from: number | undefined = first; from !== undefined;) from = await this.#readFrom(from);
-      if (!this.#isDone && !this.#hasReadNewest && first <= newest.sequence)
+      try {
+        for (let from: number | undefined = first; from !== undefined;) from = await this.#readFrom(from);
+      } catch (error) {
+        // The times before that piece can be restored without its key.
+        if (!lacksKey(error)) throw error;
+        this.failure = error;
+      }
+      const needsMore = !this.#isDone && this.failure === undefined;
+      if (needsMore && !this.#hasReadNewest && first <= newest.sequence)
         throw incomplete(`the listing of the log archive ends before its piece ${archive.pathOf(newest)}`);
-      if (!this.#isDone && hasLostEnd)
-        throw incomplete(`the pieces after ${archive.pathOf(newest)} are missing`);
+      if (needsMore && hasLostEnd) throw incomplete(`the pieces after ${archive.pathOf(newest)} are missing`);
       // The skips come from the newest piece, since a skip may have been decided long after its entry.
       if (!this.#hasReadNewest) this.skips = (await archive.readHeader(newest)).skips;
     } catch (error) {

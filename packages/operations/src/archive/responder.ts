@@ -35,6 +35,8 @@ export interface NodeState {
   readonly process: string;
   /** The newest format of pieces that the node reads. Absent in 0.6.0, which reads format 1. */
   readonly format?: number;
+  /** The node has the option `backups.encryptTo`. */
+  readonly encrypts?: true;
   readonly replicas: readonly ReplicaState[];
   /** The groups that exist, as its replica of group 0 knows them. */
   readonly groups: readonly (GroupLife & { readonly isFounded: boolean })[];
@@ -67,6 +69,8 @@ export interface NewestRequest {
   readonly groupIdx: 0;
   readonly to: string;
   readonly gid: number;
+  /** The newest format of pieces that the asker reads. Absent in 0.7.0, which reads format 2. */
+  readonly format?: number;
 }
 
 export const BARRIER_MS = 1_000;
@@ -82,11 +86,14 @@ export const isArchiveRequest = (fields: Readonly<Record<string, unknown>>): boo
 export const answerArchiver = (
   runtime: OperatedRuntime<MachineServices>,
   request: ArchiveRequest,
-): Promise<unknown> => (request.ask === 'survey' ? survey(runtime, request) : read(runtime, request));
+  encrypts = false,
+): Promise<unknown> =>
+  request.ask === 'survey' ? survey(runtime, request, encrypts) : read(runtime, request);
 
 const survey = async (
   runtime: OperatedRuntime<MachineServices>,
   { barriers }: SurveyRequest,
+  encrypts: boolean,
 ): Promise<NodeState> => {
   const { groups, calls, directory, services, node } = runtime;
   const passed = barriers?.map((groupIdx) =>
@@ -99,6 +106,7 @@ const survey = async (
   return {
     process: `${node.self.storageId}/${node.self.boot}`,
     format: FORMAT,
+    ...(encrypts && { encrypts }),
     replicas: asked.flatMap((each) => (each === undefined || each.isStopped ? [] : stateOf(each))),
     groups: directory
       .show()

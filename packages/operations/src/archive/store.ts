@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path';
 import { join, makeDurableFolder, nodeFiles, parentOf, privateFiles, withFile } from '@gaios/checkpoint';
+import { GaiosError } from '@gaios/sm-base';
 import { Bucket } from '../adapters/s3.ts';
 import type { S3Ports } from '../adapters/s3-requests.ts';
 import { isS3, s3Address } from '../api/backup-options.ts';
@@ -45,6 +46,7 @@ const inFolder = (root: string): ArchiveStore => ({
     const part = `${path}.part`;
     await makeDurableFolder(nodeFiles, root);
     await makeDurableFolder(privateFiles, parentOf(path));
+    if (bytes.length === 0) return putEmpty(path);
     try {
       await withFile(privateFiles.open(part, 'create'), async (file) => {
         await file.write(bytes, 0);
@@ -59,6 +61,14 @@ const inFolder = (root: string): ArchiveStore => ({
   },
   remove: (path) => nodeFiles.remove(join(root, path)),
 });
+
+/** An empty file is whole at once. So it needs no `.part`, and several nodes may put it at the same time. */
+const putEmpty = async (path: string): Promise<void> => {
+  await withFile(privateFiles.open(path, 'create'), (file) => file.sync()).catch((error: unknown) => {
+    if (!(error instanceof GaiosError) || error.facts['systemCode'] !== 'EEXIST') throw error;
+  });
+  await nodeFiles.syncFolder(parentOf(path));
+};
 
 const inBucket = (to: string, s3: S3Settings, ports: S3Ports): ArchiveStore => {
   const { bucket: name, key } = s3Address(to);

@@ -42,6 +42,8 @@ const READ_MS = 10_000;
 const GROUP_0 = keyOf({ groupIdx: 0, life: 0 });
 
 export class Surveyor {
+  /** Whether a peer has said in the last survey that it encrypts. */
+  doesPeerEncrypt = false;
   readonly #runtime: OperatedRuntime<MachineServices>;
   /** For each group that was certain in the last survey, the processes of its members, if all of them answered. */
   #witnesses = new Map<string, string>();
@@ -88,6 +90,7 @@ export class Surveyor {
     const atMs = Math.floor(agreedMs ?? this.nowMs);
     const first = await this.#askEach(this.nodeIds.map((nodeId) => [nodeId, {}]));
     for (const [nodeId, { format = 1 }] of first) this.#formats.set(nodeId, format);
+    this.doesPeerEncrypt = [...first.values()].some(({ encrypts }) => encrypts);
     const witnesses = new Map<string, string>();
     const doubted: Replica[] = [];
     const found = replicasIn(first);

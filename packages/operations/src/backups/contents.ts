@@ -2,6 +2,8 @@
  * `backup.json`, in which a backup lists its groups (docs/backups.md). The backups of 0.1.0 and 0.2.0 have no such file,
  * and these releases ignore it. Its `sha256` is that of the other fields as compact JSON. Releases before 0.6.0 ignore
  * that field, and write none.
+ *
+ * An encrypted backup has that list inside. In its place, it has a summary of format 2.
  */
 
 import { createHash } from 'node:crypto';
@@ -14,6 +16,7 @@ export const CONTENTS_NAME = 'backup.json';
 /** Room for a problem of each group. */
 export const CONTENTS_BYTES_MAX = 64 * 1024 * 1024;
 const FORMAT = 1;
+const SUMMARY_FORMAT = 2;
 
 export interface ListedGroup {
   readonly groupIdx: number;
@@ -44,28 +47,51 @@ export interface Contents {
   readonly hasLog?: boolean | undefined;
 }
 
-export const encodeContents = ({ made, groups, destroyed = [], hasLog }: Contents): Uint8Array => {
-  const fields = {
+/** What an encrypted backup tells without a key. */
+export interface Summary extends Pick<Contents, 'hasLog'> {
+  /** The hash of the encrypted file. */
+  readonly encryptedSha256: string;
+  readonly isPartial: boolean;
+}
+
+export const encodeContents = ({ made, groups, destroyed = [], hasLog }: Contents): Uint8Array =>
+  encode({
     format: FORMAT,
     made,
     groups,
     ...(destroyed.length > 0 && { destroyed }),
     ...(hasLog && { hasLog }),
-  };
-  return new TextEncoder().encode(`${JSON.stringify({ ...fields, sha256: hashOf(fields) }, undefined, 2)}\n`);
-};
+  });
+
+export const encodeSummary = (summary: Summary): Uint8Array<ArrayBuffer> =>
+  encode({ format: SUMMARY_FORMAT, ...summary });
+
+const encode = (fields: object): Uint8Array<ArrayBuffer> =>
+  new TextEncoder().encode(`${JSON.stringify({ ...fields, sha256: hashOf(fields) }, undefined, 2)}\n`);
 
 const hashOf = (fields: object): string => createHash('sha256').update(JSON.stringify(fields)).digest('hex');
 
+const decode = (bytes: Uint8Array, name = CONTENTS_NAME): Readonly<Record<string, unknown>> => {
+  const { sha256, ...fields } = parse(bytes, name) ?? {};
+  const { format } = fields;
+  if (sha256 !== undefined && sha256 !== hashOf(fields)) throw damaged('it does not match its hash', name);
+  if (typeof format !== 'number' || format <= SUMMARY_FORMAT) return { sha256, ...fields };
+  const detail = 'the backup was made by a newer version of Gaios: use that version to restore it';
+  throw new GaiosError('STORAGE_NEWER_FORMAT', detail, { facts: { format, formatKnown: SUMMARY_FORMAT } });
+};
+
+/** @throws GaiosError CHECKPOINT_DAMAGED, STORAGE_NEWER_FORMAT */
+export const decodeSummary = (bytes: Uint8Array, name: string): Summary => {
+  const { sha256, encryptedSha256, isPartial, hasLog } = decode(bytes, name);
+  if (sha256 === undefined || typeof encryptedSha256 !== 'string') throw damaged('it lacks a hash', name);
+  return { encryptedSha256, isPartial: isPartial === true, hasLog: hasLog === true };
+};
+
 /** @throws GaiosError CHECKPOINT_DAMAGED, STORAGE_NEWER_FORMAT */
 export const decodeContents = (bytes: Uint8Array): Contents => {
-  const { sha256, ...fields } = parse(bytes) ?? {};
-  const { format, made, groups, ...others } = fields;
-  if (sha256 !== undefined && sha256 !== hashOf(fields)) throw damaged('it does not match its hash');
-  if (typeof format === 'number' && format > FORMAT) {
-    const detail = 'the backup was made by a newer version of Gaios: use that version to restore it';
-    throw new GaiosError('STORAGE_NEWER_FORMAT', detail, { facts: { format, formatKnown: FORMAT } });
-  }
+  const { sha256, format, made, groups, ...others } = decode(bytes);
+  if (format === SUMMARY_FORMAT && sha256 !== undefined)
+    throw new GaiosError('CHECKPOINT_DAMAGED', 'the encrypted file of the backup is missing: copy it again');
   if (format !== FORMAT || typeof made !== 'string' || !Array.isArray(groups) || groups.length === 0)
     throw damaged('it is not a list of groups');
   const bad = groups.findIndex((group) => !isListedGroup(group));
@@ -88,14 +114,14 @@ const isAsWritten = ({ made, groups }: Contents): boolean =>
       Object.keys(group).every((key) => ['groupIdx', 'kind', 'id', 'problem'].includes(key)),
   );
 
-const parse = (bytes: Uint8Array): Readonly<Record<string, unknown>> | null => {
+const parse = (bytes: Uint8Array, name: string): Readonly<Record<string, unknown>> | null => {
   try {
     return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes)) as Record<
       string,
       unknown
     > | null;
   } catch {
-    throw damaged('it is not valid JSON in UTF-8');
+    throw damaged('it is not valid JSON in UTF-8', name);
   }
 };
 
@@ -112,8 +138,8 @@ const isDestroyedGroup = (value: unknown): value is DestroyedGroup => {
   return groupIdx !== 0 && [groupIdx, life, instanceId, nowMs].every(Number.isFinite);
 };
 
-const damaged = (why: string): GaiosError =>
+const damaged = (why: string, name = CONTENTS_NAME): GaiosError =>
   new GaiosError(
     'CHECKPOINT_DAMAGED',
-    `${CONTENTS_NAME} of the backup is damaged: ${why}. Copy it again. If there is no other copy, move the file away: a backup that has all groups can be restored without it`,
+    `${name} of the backup is damaged: ${why}. Copy it again. If there is no other copy, move the file away: a backup that has all groups can be restored without it`,
   );

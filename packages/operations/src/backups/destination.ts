@@ -1,13 +1,17 @@
 /** Makes a backup and puts it into a folder, an S3 object or a stream. Commands, calls and the schedule all begin here. */
 
 import type { Writable } from 'node:stream';
+import { join, nodeFiles, parentOf } from '@gaios/checkpoint';
 import { GaiosError } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';
 import { Bucket } from '../adapters/s3.ts';
 import type { S3Ports } from '../adapters/s3-requests.ts';
 import { isS3, s3Address } from '../api/backup-options.ts';
 import type { BackupResult, S3Settings } from '../api/backup-types.ts';
+import { MARK_NAME, refusalOfPlainText } from '../archive/encryption-mark.ts';
 import { backUp, type BackUpOptions } from './back-up.ts';
+import { CONTENTS_NAME } from './contents.ts';
+import { ENCRYPTED_NAME, summaryKeyOf, writeEncrypted } from './encrypted.ts';
 import { writeToFolder } from './folder-writer.ts';
 import type { BackupWriter } from './ports.ts';
 import { writeTar } from './tar.ts';
@@ -17,13 +21,17 @@ export interface Destination {
   /** A stream is neither ended nor destroyed. */
   readonly to: string | Writable;
   readonly s3?: S3Settings | undefined;
+  /** Public keys of age. Without them, the backup is plain text. */
+  readonly encryptTo?: readonly string[] | undefined;
 }
+
+const OPTION = 'a public key (--encrypt-to, or encryptTo)';
 
 export type Sources = Pick<BackUpOptions, 'sources' | 'absent' | 'only' | 'running' | 'destroyed'>;
 
 /** Nothing is overwritten. `findSources` is called once the destination has proved usable. */
 export const backUpTo = async (
-  { to, s3 }: Destination,
+  { to, s3, encryptTo }: Destination,
   findSources: () => Promise<Sources>,
   options: Omit<BackUpOptions, keyof Sources> & Pick<S3Ports, 'onS3Retry'>,
 ): Promise<BackupResult> => {
@@ -34,8 +42,33 @@ export const backUpTo = async (
   };
   const write = async (writer: BackupWriter): Promise<BackupResult> =>
     backUp({ ...options, ...(await findSources()), onBegin }, writer);
-  if (typeof to !== 'string') return writeTar((bytes) => send(to, bytes, options.signal), write);
-  if (!isS3(to)) return { to: targetPath(to), ...(await writeToFolder(targetPath(to), write)) };
+  const keys = encryptTo && { publicKeys: encryptTo, hasLog: options.hasLog };
+  /** Resolves with a summary if the archive is encrypted. */
+  const writeArchive = async (
+    send: (bytes: Uint8Array) => Promise<void>,
+  ): Promise<{ readonly result: BackupResult; readonly summary?: Uint8Array<ArrayBuffer> }> =>
+    keys === undefined
+      ? { result: await writeTar(send, write) }
+      : writeEncrypted(keys, write, async (pieces) => {
+          for await (const piece of pieces) await send(piece);
+        });
+  if (typeof to !== 'string')
+    return (await writeArchive((bytes) => sendTo(to, bytes, options.signal))).result;
+  if (!isS3(to)) {
+    const path = targetPath(to);
+    if (keys === undefined && (await nodeFiles.stat(join(parentOf(path), MARK_NAME))) !== undefined)
+      throw refusalOfPlainText(parentOf(path), OPTION);
+    const fill = async (writer: BackupWriter): Promise<BackupResult> => {
+      if (keys === undefined) return write(writer);
+      // A folder does not need the size in advance.
+      const { result, summary } = await writeEncrypted(keys, write, (all) =>
+        writer.put(ENCRYPTED_NAME, 0, all),
+      );
+      await writer.put(CONTENTS_NAME, summary.length, [summary]);
+      return result;
+    };
+    return { to: path, ...(await writeToFolder(path, fill)) };
+  }
   const { bucket: name, key } = s3Address(to);
   if (key === '' || key.endsWith('/'))
     throw new GaiosError(
@@ -44,18 +77,17 @@ export const backUpTo = async (
     );
   const bucket = new Bucket(name, s3!, { signal: options.signal, onS3Retry: options.onS3Retry });
   if (await bucket.has(key)) throw new GaiosError('CHECKPOINT_TARGET', `${to} already exists`);
-  return {
-    to,
-    ...(await bucket.upload(
-      key,
-      () => bytesTotal,
-      (upload) => writeTar(upload, write),
-    )),
-  };
+  const prefix = key.replace(/[^/]*$/, '');
+  if (keys === undefined && (await bucket.has(prefix + MARK_NAME)))
+    throw refusalOfPlainText(`s3://${name}/${prefix}`, OPTION);
+  const { result, summary } = await bucket.upload(key, () => bytesTotal, writeArchive);
+  // The backup is whole without its summary, and a summary that came first might stay behind alone.
+  if (summary !== undefined) await bucket.put(summaryKeyOf(key), summary);
+  return { to, ...result };
 };
 
 /** A reader that has stopped reading must not keep a node from closing. */
-const send = (stream: Writable, bytes: Uint8Array, signal: AbortSignal): Promise<void> =>
+const sendTo = (stream: Writable, bytes: Uint8Array, signal: AbortSignal): Promise<void> =>
   new Promise((resolve, reject) => {
     signal.throwIfAborted();
     const abort = (): void => reject(signal.reason as Error);

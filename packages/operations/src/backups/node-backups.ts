@@ -11,8 +11,11 @@ import {
   reasonOf,
   type Telemetry,
 } from '@gaios/engine/internal';
+import { loadAge } from '../adapters/age.ts';
+import { publicKeysIn } from '../api/age-keys.ts';
 import { backupViolations } from '../api/backup-options.ts';
 import type { ArchiverParts, LogArchiver } from '../archive/archiver.ts';
+import { EncryptionMark } from '../archive/encryption-mark.ts';
 import { openArchiveStore } from '../archive/store.ts';
 import type { BackupAnswer, BackupRequest, SourceGroup } from './requests.ts';
 import type { BackupEvents, BackupOptions, BackupResult, BackupSchedule } from '../api/backup-types.ts';
@@ -68,6 +71,8 @@ export class NodeBackups {
   readonly schedule: Schedule | undefined;
   readonly archiver: LogArchiver | undefined;
   readonly #parts: NodeBackupsParts;
+  /** The public keys of the schedule. `node.backup` uses them, too, unless it is given others. */
+  readonly #encryptTo: readonly string[] | undefined;
   readonly #closing = new AbortController();
   /** The archive is written a little longer than the backups, until the node's last calls have ended. */
   readonly #archiving = new AbortController();
@@ -82,6 +87,8 @@ export class NodeBackups {
     const { s3, checkpointTimeoutMs, logEveryMs } = options;
     const { signal } = this.#closing;
     const given = (options as { readonly [DESTINATION]?: GivenDestination })[DESTINATION];
+    const encryptTo = options.encryptTo === undefined ? undefined : publicKeysIn(options.encryptTo);
+    this.#encryptTo = encryptTo;
     // The requests to all peers listen to it at once.
     setMaxListeners(0, signal, this.#archiving.signal);
     let linkedMs: number | undefined;
@@ -97,12 +104,15 @@ export class NodeBackups {
       const group = known();
       return group?.state === 'joining' ? undefined : group;
     };
+    const mark = new EncryptionMark(options.to, encryptTo !== undefined);
     if (logEveryMs !== undefined)
       this.archiver = parts.newArchiver({
         to: options.to,
         everyMs: logEveryMs,
         // It says once that it fails, and not for each request.
         store: given?.store ?? openArchiveStore(options.to, s3, { signal: this.#archiving.signal }),
+        encryptTo,
+        mark,
         gid: () => known()?.gid,
         mayWrite: () => cluster() !== undefined,
         onNoBackup: () => this.schedule?.hurry(),
@@ -113,6 +123,8 @@ export class NodeBackups {
       options,
       signal,
       series: given?.series ?? openSeries(options.to, s3, { signal, onS3Retry: this.#onS3Retry }),
+      store: given?.store ?? openArchiveStore(options.to, s3, { signal, onS3Retry: this.#onS3Retry }),
+      mark,
       isPeerBackingUp: () => this.#isPeerBackingUp(),
       cluster,
       archiver: this.archiver,
@@ -125,6 +137,8 @@ export class NodeBackups {
   }
 
   start(): void {
+    // Loading it later would be a pause for the callers. If it fails, so does the first backup.
+    if (this.#encryptTo !== undefined) loadAge().catch(() => {});
     this.archiver?.start();
     this.schedule?.start();
   }
@@ -153,7 +167,8 @@ export class NodeBackups {
   }
 
   async #backUp(options: BackupOptions, hasLog: boolean): Promise<BackupResult> {
-    const { to, partial, checkpointTimeoutMs: timeoutMs } = options;
+    const { to, s3, partial, checkpointTimeoutMs: timeoutMs } = options;
+    const encryptTo = options.encryptTo === undefined ? this.#encryptTo : publicKeysIn(options.encryptTo);
     const signal = AbortSignal.any([this.#closing.signal, ...(options.signal ? [options.signal] : [])]);
     // The requests for many groups listen to it at once.
     setMaxListeners(0, signal);
@@ -166,7 +181,7 @@ export class NodeBackups {
     try {
       signal.throwIfAborted();
       const nowMs = this.#parts.clock.wallMs();
-      const result = await backUpTo(options, () => this.#sources({ timeoutMs, signal }), {
+      const result = await backUpTo({ to, s3, encryptTo }, () => this.#sources({ timeoutMs, signal }), {
         partial,
         signal,
         nowMs,

@@ -59,7 +59,7 @@ export const backupsOf = (
     answer: (request: ArchiveRequest | NewestRequest) =>
       request.ask === 'newest'
         ? Promise.resolve(backups.archiver?.newestFor(request))
-        : answerArchiver(runtime, request),
+        : answerArchiver(runtime, request, schedule?.encryptTo !== undefined),
   });
   return backups;
 };

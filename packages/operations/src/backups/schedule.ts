@@ -12,9 +12,12 @@
 import { GaiosError, type Clock, type Timer } from '@gaios/sm-base';
 import { type Emitter, reasonOf } from '@gaios/engine/internal';
 import type { MetricName } from '../api/metric-rows.ts';
+import { publicKeysIn } from '../api/age-keys.ts';
 import { BACKUP_DEFAULTS } from '../api/backup-options.ts';
 import type { BackupResult, BackupSchedule, BackupStatus, BackupEvents } from '../api/backup-types.ts';
 import type { LogArchiver } from '../archive/archiver.ts';
+import type { EncryptionMark } from '../archive/encryption-mark.ts';
+import type { ArchiveStore } from '../archive/store.ts';
 import { surplus } from './retention.ts';
 import { backupNameOf, isWhole, type Series, type SeriesEntry } from './series.ts';
 
@@ -24,6 +27,9 @@ export interface ScheduleParts {
   readonly clock: Clock;
   readonly telemetry: Emitter<BackupEvents>;
   readonly series: Series;
+  /** The same destination, in which the mark is looked for. */
+  readonly store: ArchiveStore;
+  readonly mark: Pick<EncryptionMark, 'check' | 'isRefusing'>;
   /** Aborted when the node closes. */
   readonly signal: AbortSignal;
   /** The gid and the members of group 0. Undefined while this node is no working member, or is still starting. */
@@ -85,7 +91,7 @@ export class Schedule {
   }
 
   get status(): BackupStatus {
-    const { options, series, clock, archiver } = this.#parts;
+    const { options, series, clock, archiver, mark } = this.#parts;
     const newest = this.#newest;
     const last = newest && {
       to: series.locationOf(newest),
@@ -96,6 +102,8 @@ export class Schedule {
     return {
       to: options.to,
       everyMs: this.#everyMs,
+      ...(options.encryptTo !== undefined && { encryptTo: publicKeysIn(options.encryptTo) }),
+      ...(mark.isRefusing && { lacksEncryption: true }),
       ...(last && { last }),
       ...(this.#failure !== undefined && { failure: this.#failure }),
       ...(archiver && { log: archiver.status }),
@@ -158,7 +166,7 @@ export class Schedule {
 
   /** Makes a backup if it is this node's turn. Resolves with the time until the next check. Never rejects. */
   async #backUpIfDue(): Promise<number> {
-    const { clock, cluster, nodeId, signal, archiver } = this.#parts;
+    const { clock, cluster, nodeId, signal, archiver, mark, store } = this.#parts;
     const lookMs = Math.min(LOOK_MAX_MS, this.#everyMs / LOOKS_PER_INTERVAL);
     const known = cluster();
     if (known === undefined) return Math.min(JOINING_MS, lookMs);
@@ -171,6 +179,7 @@ export class Schedule {
       Math.max(firstMs - clock.monotonicMs(), turnMs - (clock.wallMs() % this.#everyMs));
     try {
       let present = await this.#listCurrent(gid);
+      await mark.check(store);
       if ((!present.some(isWhole) && untilTurnMs() <= 0) || archiver?.needsBackup === true) {
         this.#isBackingUp = true;
         // Two nodes that have seen each other both wait, so each waits for another time.

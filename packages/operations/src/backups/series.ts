@@ -1,6 +1,7 @@
 /**
  * The backups that a schedule keeps in a folder or below an S3 prefix. Their names say all that it needs to know, so it
- * stores nothing else. Whatever has another name is not touched.
+ * stores nothing else. Whatever has another name is not touched. An encrypted backup has the name of a plain one, so
+ * that nodes of earlier releases count it, and keep the log that it needs.
  */
 
 import { resolve } from 'node:path';
@@ -12,6 +13,7 @@ import type { S3Ports } from '../adapters/s3-requests.ts';
 import { isS3, s3Address } from '../api/backup-options.ts';
 import type { BackupResult, S3Settings } from '../api/backup-types.ts';
 import type { ArchiveStore } from '../archive/store.ts';
+import { summaryKeyOf } from './encrypted.ts';
 
 export interface SeriesEntry {
   /** When it was begun, in whole seconds. */
@@ -95,10 +97,15 @@ const inBucket = (to: string, s3: S3Settings, ports: S3Ports): Series => {
   const bucket = new Bucket(name, s3, ports);
   const prefix = key === '' || key.endsWith('/') ? key : `${key}/`;
   const keyOf = (entry: SeriesEntry): string => `${prefix}${backupNameOf(entry)}.tar`;
+  let listed: readonly string[] = [];
   return {
-    list: async () => entriesOf(await bucket.list(prefix), '.tar'),
+    list: async () => entriesOf((listed = await bucket.list(prefix)), '.tar'),
     locationOf: (entry) => `s3://${name}/${keyOf(entry)}`,
-    remove: (entry) => bucket.delete(keyOf(entry)),
+    remove: async (entry) => {
+      const summary = summaryKeyOf(keyOf(entry));
+      if (listed.includes(summary.slice(prefix.length))) await bucket.delete(summary);
+      await bucket.delete(keyOf(entry));
+    },
     // An unfinished upload is no object. A lifecycle rule of the bucket removes its parts.
     sweep: () => Promise.resolve(),
   };

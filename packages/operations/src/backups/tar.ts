@@ -116,7 +116,8 @@ class Archive {
     if (head.length === 0) throw new GaiosError('CHECKPOINT_DAMAGED', 'the archive of the backup is empty');
     if (head[0] === 0x1f && head[1] === 0x8b) ({ head, all } = await peek(gunzipped(all)));
     if (head.toString('latin1', 257, 262) !== 'ustar') {
-      const detail = 'the backup is not a tar archive: if it is encrypted or compressed, undo that first';
+      const detail =
+        'the backup is not a tar archive: it is damaged, or was compressed or encrypted by another program';
       throw new GaiosError('CHECKPOINT_DAMAGED', detail);
     }
     for await (const piece of all) {
@@ -131,7 +132,7 @@ const gunzipped = (input: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> 
   pipeline(Readable.from(input), createGunzip(), () => {});
 
 /** The first block, and all bytes including it. */
-const peek = async (
+export const peek = async (
   input: AsyncIterable<Uint8Array>,
 ): Promise<{ readonly head: Buffer; readonly all: AsyncIterable<Uint8Array> }> => {
   const rest = input[Symbol.asyncIterator]();

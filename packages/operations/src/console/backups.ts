@@ -80,6 +80,20 @@ export const archiveProblems = (nodes: readonly Pick<NodeStatus, 'nodeId' | 'bac
   return problems.filter((each) => each !== false);
 };
 
+/** What `gaios status --check` finds wrong with the encryption of backups. */
+export const encryptionProblems = (nodes: readonly Pick<NodeStatus, 'nodeId' | 'backups'>[]): string[] => {
+  const keys = new Set(nodes.flatMap(({ backups }) => backups?.encryptTo?.join() ?? []));
+  const without = nodes
+    .filter(({ backups }) => backups && !backups.encryptTo && (keys.size > 0 || backups.lacksEncryption))
+    .map(({ nodeId }) => nodeId);
+  const problems = [
+    without.length > 0 &&
+      `the backups are encrypted, but backups.encryptTo is not set on ${nodesText(without)}. Set it on all nodes`,
+    keys.size > 1 && 'the nodes have different keys in backups.encryptTo. Give all nodes the same keys',
+  ];
+  return problems.filter((each) => each !== false);
+};
+
 const ageText = (ageMs: number): string => {
   const [unit, unitMs] = UNITS.find(([, each]) => ageMs >= 2 * each) ?? ['s', 1_000];
   return `${Math.floor(ageMs / unitMs)} ${unit}`;

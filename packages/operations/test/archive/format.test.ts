@@ -7,7 +7,7 @@ import { expect, test } from '@jest/globals';
 import { chainChecksum } from '@gaios/engine/internal';
 import { LogArchive } from '../../src/archive/archive.ts';
 import { LogCursor } from '../../src/archive/cursor.ts';
-import { decodePiece, encodePiece, type Piece } from '../../src/archive/piece.ts';
+import { encodePiece, pieceOf, splitPiece, type Piece } from '../../src/archive/piece.ts';
 import { openArchiveStore } from '../../src/archive/store.ts';
 import { surplus } from '../../src/backups/retention.ts';
 import { MemoryStore } from './memory-store.ts';
@@ -29,6 +29,8 @@ const piece = (from: number, to: number, more: Partial<Piece> = {}): Piece => ({
 });
 const gap = (from: number, to: number) => piece(to, to, { ended: [position(from)] });
 const named = (sequence: number, nodeId = 1) => ({ sequence, atMs: 1e12 + sequence, nodeId });
+
+const decodePiece = (path: string, bytes: Buffer) => pieceOf(...splitPiece(path, bytes));
 
 const follow = (start: ReturnType<typeof point>, ...pieces: Piece[]) => {
   const cursor = new LogCursor(GROUP, start);

@@ -122,7 +122,7 @@ test('a credentials file is read again after S3 has refused its key', async () =
 test('after a request for credentials has hung, the next attempt makes a new one', async () => {
   const keys = JSON.stringify({ Version: 1, AccessKeyId: 'second', SecretAccessKey: 'x', SessionToken: 't' });
   // The first process hangs until the second one runs.
-  const script = `cd ${folder}; if mkdir first; then while [ -d first ]; do sleep 0.1; done; exit 1; fi; rmdir first; echo '${keys}'`;
+  const script = `cd ${folder}; if mkdir first; then while [ -d first -a ! -e second ]; do sleep 0.1; done; fi; touch second; echo '${keys}'`;
   writeFileSync(join(folder, 'keys.sh'), script);
   writeFileSync(join(folder, 'config'), `[default]\ncredential_process = sh ${folder}/keys.sh`);
   const endFirstWait = `const { existsSync } = await import('node:fs');

@@ -34,6 +34,7 @@ const start = (nodeId: number, options = {}, entries = shared, archiver?) => {
     nodeId,
     clock,
     archiver,
+    mark: { check: () => Promise.resolve(), isRefusing: false },
     signal: closing.signal,
     telemetry: { emit: (name) => void events.push(name) },
     cluster: () => ({ gid: GID, nodeIds: [1, 2, 3] }),

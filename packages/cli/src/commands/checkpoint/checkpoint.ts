@@ -5,10 +5,19 @@
 import { printable } from '@gaios/sm-base';
 import { resolve } from 'node:path';
 import { Option } from 'commander';
-import type { ListedGroup } from '@gaios/operations/internal';
+import { lacksKey, type ListedGroup } from '@gaios/operations/internal';
 import { bytesText, ProgressBar } from '../../checkpoint/bar.ts';
+import type { EncryptedBackup } from '../../checkpoint/encrypted.ts';
 import { examine, type Workplace } from '../../checkpoint/examine.ts';
-import { BACKUP, fetchBackup, type FetchFlags } from '../../checkpoint/fetch.ts';
+import {
+  BACKUP,
+  decrypted,
+  fetchBackup,
+  openBackup,
+  openFolder,
+  withFetching,
+  type FetchFlags,
+} from '../../checkpoint/fetch.ts';
 import {
   findCheckpoints,
   type Found,
@@ -18,9 +27,9 @@ import {
   problemOf,
 } from '../../checkpoint/find.ts';
 import { folderSource, type FolderSource } from '../../checkpoint/folder-source.ts';
+import { encryptToOf, withDecryption } from '../../checkpoint/key-options.ts';
 import { lacksOf, lacksText } from '../../checkpoint/lacks.ts';
 import { readGroup, verify } from '../../checkpoint/read.ts';
-import { withS3 } from '../../checkpoint/s3-options.ts';
 import { save, tellSaved, withTarget, type SaveFlags } from '../../checkpoint/save.ts';
 import { meant } from '../../checkpoint/select.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../../command.ts';
@@ -28,7 +37,14 @@ import { CliError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
 import { groupIdx, repeated } from '../../parse.ts';
 import { checkpointId } from '../../checkpoint/id.ts';
-import { fetchUnarchived, findHistory } from '../../restore/destination.ts';
+import { findHistory, lostArchive, type Context, type History } from '../../restore/destination.ts';
+import {
+  compareArchive,
+  compareBackup,
+  comparedText,
+  UNCHECKED,
+  uncheckedText,
+} from '../../restore/verify-encrypted.ts';
 import { verifiedText, verifyArchive } from '../../restore/verify.ts';
 import { table } from '../../table.ts';
 import { withScratch } from '../../temporary.ts';
@@ -63,7 +79,7 @@ export const registerCheckpoint: Register = (parent, io) => {
     .addOption(groupOption('only this group'))
     .argument('<folder>', `data folder of a node, or ${BACKUP}`)
     .action((given: string, flags: Flags) => withScratch((scratch) => runList(given, flags, io, scratch)));
-  withExamples(withJson(withS3(list)), 'gaios checkpoint list /srv/gaios');
+  withExamples(withJson(withFetching(list)), 'gaios checkpoint list /srv/gaios');
   const check = checkpoint
     .command('verify')
     .description(
@@ -75,7 +91,7 @@ export const registerCheckpoint: Register = (parent, io) => {
     .argument('<folder>', `data folder of a node, or ${BACKUP}; or the destination of scheduled backups`)
     .action((given: string, flags: Flags) => withScratch((scratch) => runVerify(given, flags, io, scratch)));
   withExamples(
-    withJson(withS3(check)),
+    withJson(withFetching(check)),
     'gaios checkpoint verify /srv/gaios',
     'gaios checkpoint verify s3://backups/shop',
   );
@@ -87,7 +103,7 @@ export const registerCheckpoint: Register = (parent, io) => {
     .option('--id <id>', 'checkpoint id as shown by list (default: the newest of each group)', checkpointId)
     .argument('<folder>', FOLDER)
     .action((folder: string, flags: ExportFlags) => runExport(folder, flags, io));
-  withExamples(withJson(copy), 'gaios checkpoint export /srv/gaios --to /backup/monday');
+  withExamples(withJson(withDecryption(copy)), 'gaios checkpoint export /srv/gaios --to /backup/monday');
   registerCheckpointImport(checkpoint, io);
   registerCheckpointCreate(checkpoint, io);
 };
@@ -182,8 +198,22 @@ const runVerify = async (given: string, flags: Flags, io: CliIo, scratch: () => 
   const history = isWhole ? await findHistory(given, { needsLog: false }, flags, io) : undefined;
   const newest = history?.backups.at(-1)?.location;
   if (newest !== undefined && !flags.json) io.err(`The newest complete backup is ${printable(newest)}\n`);
-  const fetch = isWhole ? fetchUnarchived : fetchBackup;
-  const found = await findCheckpoints(await fetch(newest ?? given, flags, io, scratch));
+  let picked: string | undefined;
+  const opened = await openBackup(newest ?? given, flags, io, scratch, (location) => (picked = location));
+  const checkArchiveIsThere = (hasLog: boolean | undefined): void => {
+    if (isWhole && picked !== undefined && hasLog === true) throw lostArchive(given, picked);
+  };
+  const context = { flags, io, scratch };
+  if (typeof opened !== 'string' && opened.summary !== undefined && flags.decryptWith === undefined) {
+    try {
+      checkArchiveIsThere(opened.summary.hasLog);
+      return await verifyWithoutKey(opened, history, context);
+    } finally {
+      opened.close();
+    }
+  }
+  const found = await findCheckpoints(await decrypted(opened, flags, scratch));
+  checkArchiveIsThere(found.contents?.hasLog);
   const broken = found.unusable.filter(inGroups(flags)).filter(({ state }) => state === 'damaged');
   const chosen = chosenOf(found, flags, broken.length > 0);
   const bytesTotal = chosen.reduce((sum, { manifest }) => sum + manifest.bytesTotal, 0);
@@ -200,7 +230,14 @@ const runVerify = async (given: string, flags: Flags, io: CliIo, scratch: () => 
   } finally {
     bar.end();
   }
-  const log = history && (await verifyArchive(history, found, { flags, io, scratch }));
+  const log =
+    history &&
+    (await verifyArchive(history, found, context).catch((error: unknown) => {
+      // The newest backup is from before the encryption was turned on.
+      if (lacksKey(error) && flags.decryptWith === undefined) return compareArchive(history, context);
+      throw error;
+    }));
+  const unchecked = log && 'pieces' in log ? [UNCHECKED.log] : undefined;
   const isDamaged =
     broken.length > 0 || [...verified, ...(log ? [log] : [])].some(({ problems }) => problems.length > 0);
   const lacks = await lacksIn(found, flags);
@@ -210,7 +247,7 @@ const runVerify = async (given: string, flags: Flags, io: CliIo, scratch: () => 
       complete: problems.length === 0,
       problems,
     }));
-    io.out(jsonLine({ damaged: isDamaged, checkpoints: rows, unusable: broken, lacks, log }));
+    io.out(jsonLine({ damaged: isDamaged, checkpoints: rows, unusable: broken, lacks, log, unchecked }));
   } else {
     for (const { groupIdx: group, name, why } of broken)
       io.out(`group ${group} ${printable(name)}: DAMAGED: ${printable(why)}\n`);
@@ -219,9 +256,31 @@ const runVerify = async (given: string, flags: Flags, io: CliIo, scratch: () => 
       if (problems.length === 0) io.out(`group ${group} ${id}: ${bytesText(manifest.bytesTotal)}, intact\n`);
       for (const each of problems) io.out(`group ${group} ${id}: DAMAGED: ${printable(problemText(each))}\n`);
     }
-    io.out(lacksText(lacks) + (log ? verifiedText(log) : ''));
+    const logText = log && ('pieces' in log ? comparedText(log) : verifiedText(log));
+    io.out(lacksText(lacks) + (logText ?? '') + uncheckedText(unchecked ?? []));
   }
   if (isDamaged || (lacks.length > 0 && !flags.partial)) throw new CliError('', { exit: 'told' });
+};
+
+const verifyWithoutKey = async (
+  backup: EncryptedBackup,
+  history: History | undefined,
+  context: Context & { readonly flags: Flags },
+): Promise<void> => {
+  const [{ flags, io }, isPartial] = [context, backup.summary?.isPartial === true];
+  const problem = await compareBackup(backup);
+  const log = history && (await compareArchive(history, context));
+  const damaged = problem !== undefined || (log?.problems.length ?? 0) > 0;
+  const unchecked = log ? [UNCHECKED.backup, UNCHECKED.log] : [UNCHECKED.backup];
+  const verdict =
+    problem === undefined ? `${backup.name} is encrypted, and matches its hash` : `DAMAGED: ${problem}`;
+  const partial = isPartial ? 'The backup is PARTIAL.\n' : '';
+  io.out(
+    flags.json
+      ? jsonLine({ damaged, encrypted: { name: backup.name, isPartial, problem }, log, unchecked })
+      : `${printable(verdict)}\n${partial}${log ? comparedText(log) : ''}${uncheckedText(unchecked)}`,
+  );
+  if (damaged || (isPartial && !flags.partial)) throw new CliError('', { exit: 'told' });
 };
 
 /** The checkpoints to verify. Throws if there are none, unless the only checkpoints have damaged manifests. */
@@ -231,9 +290,11 @@ const chosenOf = (found: Found, flags: Flags, isBroken: boolean): readonly Found
 const runExport = async (folder: string, flags: ExportFlags, io: CliIo): Promise<void> => {
   let source: FolderSource | undefined;
   const saved = await withScratch((scratch) => {
-    const find = async (): Promise<FolderSource> =>
-      (source = await folderSource(resolve(folder), selectionOf(flags), { scratch, signal: io.signal }));
-    return save(flags, io, 'copying', find);
+    const find = async (): Promise<FolderSource> => {
+      const plain = await decrypted(await openFolder(resolve(folder), flags, io), flags, scratch);
+      return (source = await folderSource(plain, selectionOf(flags), { scratch, signal: io.signal }));
+    };
+    return save({ ...flags, encryptTo: encryptToOf(flags, io) }, io, 'copying', find);
   });
   const exported = saved.checkpoints.map((each) => source!.given.get(each.groupIdx)!);
   if (flags.json) return io.out(jsonLine({ ...saved, checkpoints: exported.map(rowOf) }));

@@ -7,10 +7,9 @@ import { describeDisk } from '@gaios/storage-sqlite';
 import type { TargetMember } from 'gaios';
 import { targetPath } from '@gaios/operations/internal';
 import { ProgressBar } from '../../checkpoint/bar.ts';
-import { BACKUP, fetchBackup, type FetchFlags } from '../../checkpoint/fetch.ts';
+import { BACKUP, fetchBackup, withFetching, type FetchFlags } from '../../checkpoint/fetch.ts';
 import { importCheckpoints, type Imported, type ImportOptions } from '../../checkpoint/import.ts';
 import { lacksText } from '../../checkpoint/lacks.ts';
-import { withS3 } from '../../checkpoint/s3-options.ts';
 import { seededDisk } from '../../checkpoint/seed.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../../command.ts';
 import { usageError } from '../../failure.ts';
@@ -55,7 +54,7 @@ export const registerCheckpointImport: Register = (parent, io) => {
     .argument('<backup>', `${BACKUP}; or the destination of scheduled backups`)
     .action((backup: string, flags: Flags) => runImport(backup, flags, io));
   withExamples(
-    withJson(withS3(withPoint(command))),
+    withJson(withFetching(withPoint(command))),
     'gaios checkpoint import /backup/monday --node 1=a:7001 --node 2=b:7001 --node 3=c:7001 --out /srv/new',
     'gaios checkpoint import s3://backups/monday.tar --node 1=a:7001 --out /srv/new',
     'gaios checkpoint import s3://backups/shop --until-time "2026-03-01 14:04 +01:00" --node 1=a:7001 --out /srv/new',

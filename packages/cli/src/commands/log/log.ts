@@ -5,8 +5,7 @@ import { Option } from 'commander';
 import { isS3 } from '@gaios/operations/internal';
 import { printable, type SMFac } from '@gaios/sm-base';
 import { ADMIN_VARIABLE, clientsOf, withAdmin, type AdminFlags } from '../../admin/options.ts';
-import type { FetchFlags } from '../../checkpoint/fetch.ts';
-import { withS3 } from '../../checkpoint/s3-options.ts';
+import { withFetching, type FetchFlags } from '../../checkpoint/fetch.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../../command.ts';
 import { CliError, usageError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
@@ -60,7 +59,7 @@ export const registerLog: Register = (parent, io) => {
     .option('--json', 'print a line of JSON for each command')
     .action((source: string | undefined, flags: DumpFlags) => runDump(source, flags, io));
   withExamples(
-    withS3(withAdmin(dump)),
+    withFetching(withAdmin(dump)),
     'gaios log dump /srv/gaios --from 1200 --to 1250',
     'gaios log dump --admin a:7201 --secret-file secret --since 10m',
     'gaios log dump s3://backups/shop --since "2026-03-01 14:00 +01:00" --until "2026-03-01 14:10 +01:00"',

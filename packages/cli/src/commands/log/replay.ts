@@ -3,9 +3,15 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import { ADMIN_VARIABLE, clientsOf, withAdmin, type AdminFlags } from '../../admin/options.ts';
-import { BACKUP, fetchBackup, type FetchFlags } from '../../checkpoint/fetch.ts';
+import {
+  BACKUP,
+  decrypted,
+  fetchBackup,
+  openFolder,
+  withFetching,
+  type FetchFlags,
+} from '../../checkpoint/fetch.ts';
 import { findCheckpoints } from '../../checkpoint/find.ts';
-import { withS3 } from '../../checkpoint/s3-options.ts';
 import { withExamples, withJson, type Register } from '../../command.ts';
 import { CliError, usageError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
@@ -87,7 +93,7 @@ export const registerLogReplay: Register = (parent, io) => {
       runReplay(command.args, flags, io),
     );
   withExamples(
-    withJson(withS3(withAdmin(command))),
+    withJson(withFetching(withAdmin(command))),
     'gaios log replay queue.js /srv/gaios --to 1200',
     "gaios log replay queue.js /srv/gaios --until 'state.jobs.size > 1000'",
     'gaios log replay --admin a:7201,b:7201 --secret-file secret --against server.ts',
@@ -120,8 +126,13 @@ const runReplay = async (args: readonly string[], flags: Flags, io: CliIo): Prom
             : error;
         });
   if (path === undefined) return withNodes(clients, io.signal, act);
-  if (backup === undefined) return withFolderOrBackup(path, io.signal, act);
   return withScratch(async (scratch) => {
+    if (backup === undefined)
+      return withFolderOrBackup(
+        await decrypted(await openFolder(path, flags, io), flags, scratch),
+        io.signal,
+        act,
+      );
     const { checkpoints } = await findCheckpoints(await fetchBackup(backup, flags, io, scratch));
     return withLogFolder(path, io.signal, act, checkpoints);
   });
