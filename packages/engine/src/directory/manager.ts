@@ -19,7 +19,7 @@ import { DirectoryCalls } from './calls.ts';
 import { DirectoryReports } from './reports.ts';
 import type { FrameworkMachine } from '../execution/framework-state.ts';
 import type { Group } from '../group/group.ts';
-import { initialCount, initialMembers } from '../recovery/bootstrap.ts';
+import { foundedCount, initialCount, initialMembers } from '../recovery/bootstrap.ts';
 import { destroyAdvice } from '../util/advice.ts';
 import { GroupReconciler } from './reconciler.ts';
 import { StartBarrier } from './start-barrier.ts';
@@ -103,7 +103,8 @@ export class DirectoryManager {
     const { table, options } = this.#context;
     const entry = this.machine.get(groupIdx);
     if (entry !== undefined) return entry.state !== 'destroyed';
-    return table.at(groupIdx) !== undefined || (groupIdx >= 0 && groupIdx < options.groupCount);
+    const count = Math.max(options.groupCount, foundedCount(table.at(0)?.view.configuration) ?? 0);
+    return table.at(groupIdx) !== undefined || (groupIdx >= 0 && groupIdx < count);
   }
 
   /**

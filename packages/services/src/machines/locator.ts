@@ -88,7 +88,11 @@ export class Locator {
     return this.#membersOf(groupIdx).flatMap(({ role, nodeId }) => (role === 'voter' ? nodeId : []));
   }
 
+  /** Without a directory, a node knows the members only of the groups that it runs. Any peer may then be a voter. */
   #otherVoters(groupIdx: number): number[] {
+    const { groups, directory, peers } = this.#context;
+    const isUnlisted = groups.at(groupIdx) === undefined && directory.entryOf(groupIdx) === undefined;
+    if (isUnlisted && directory.exists(groupIdx)) return peers.liveness.nodeIds;
     return this.votersOf(groupIdx).filter((nodeId) => nodeId !== this.#context.nodeId);
   }
 
