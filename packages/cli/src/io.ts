@@ -23,6 +23,11 @@ export interface CliIo {
   readonly signal: AbortSignal;
   /** Calls the listener in place of what the signal would do. Returns a function that ends this. */
   onSignal?(name: NodeJS.Signals, listener: () => void): () => void;
+  /**
+   * From now on, output that cannot be written is lost, and does not end the process. Only the real process has this method,
+   * and there a node writes its log by itself.
+   */
+  becomeServer?(): void;
 }
 
 const printableLines = (text: string): string => text.split('\n').map(printable).join('\n');
@@ -45,6 +50,7 @@ export const textOnly = (io: CliIo): CliIo => ({
   env: io.env,
   signal: io.signal,
   onSignal: (name, listener) => io.onSignal?.(name, listener) ?? (() => {}),
+  ...(io.becomeServer && { becomeServer: () => io.becomeServer?.() }),
 });
 
 /**
@@ -84,7 +90,8 @@ const fileOutput = (signal: AbortSignal): Pick<CliIo, 'out' | 'output'> => {
   };
 };
 
-export const processIo = (): CliIo => {
+export const processIo = (): CliIo & { readonly isServer: () => boolean } => {
+  let isServer = false;
   const stop = new AbortController();
   // Each request under way listens to it, and Node.js would take the eleventh listener for a leak.
   setMaxListeners(0, stop.signal);
@@ -102,7 +109,7 @@ export const processIo = (): CliIo => {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on('error', (error: NodeJS.ErrnoException) => {
       const hasHungUp = error.code === 'EIO' && stream.isTTY;
-      if (error.code !== 'EPIPE' && !hasHungUp && !writesBytes) throw error;
+      if (error.code !== 'EPIPE' && !hasHungUp && !writesBytes && !isServer) throw error;
       if (stream === process.stdout) isOutClosed = true;
     });
   }
@@ -122,6 +129,8 @@ export const processIo = (): CliIo => {
       return process.stdout.isTTY ? undefined : process.stdout;
     },
     ...(fstatSync(1).isFile() && fileOutput(stop.signal)),
+    becomeServer: () => void (isServer = true),
+    isServer: () => isServer,
     isTerminal: process.stderr.isTTY,
     env: process.env,
     signal: stop.signal,

@@ -23,6 +23,8 @@ process.exitCode = io.signal.aborted ? stoppedCode : await run(argv, io);
 
 /** How long the process may take to end by itself. */
 const LINGER_MS = 1_000;
+/** How long a server that has stopped waits for the reader of its output. */
+const OUTPUT_MS = 3_000;
 
 /**
  * `process.exit` waits for a DNS lookup, which cannot be cancelled and may take half a minute. Only a signal ends the
@@ -38,3 +40,5 @@ const exit = (): void => {
 
 // A user's module may have left a timer or a socket behind. What was written must still reach a slow reader.
 setTimeout(() => process.stdout.write('', () => process.stderr.write('', exit)), LINGER_MS).unref();
+// A supervisor must see a server end, even if nobody reads its output.
+if (io.isServer()) setTimeout(exit, OUTPUT_MS).unref();

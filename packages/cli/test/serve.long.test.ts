@@ -2,10 +2,13 @@
 
 import { execFileSync } from 'node:child_process';
 import {
+  closeSync,
+  constants,
   cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
+  openSync,
   readdirSync,
   rmSync,
   symlinkSync,
@@ -16,6 +19,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { freeDevPort, freePort } from '../../../test/support/ports.ts';
+import { until } from '../../node/test/sockets.ts';
 import { GAIOS, ServerProcess } from './server-process.ts';
 import { gaios } from './support.ts';
 
@@ -69,6 +73,31 @@ test('it serves a module, logs JSON, stops cleanly, and goes on after kill -9', 
   expect(intruder.err).toContain('STORAGE_LOCKED');
   await second.signal('SIGKILL');
   await serve(COUNTER).prints('{"counted":[3,3]}');
+});
+
+test.each(['a full volume', 'a full pipe'])('it serves and stops with its log on %s', async (where) => {
+  const path = moduleWith(`
+    import { spawnSync } from 'node:child_process';
+    export class Sink extends StateMachine { smId = 1; execute() {} }
+    export const start = async (node) => {
+      console.log('a line of the module');
+      // This makes the pipe block.
+      spawnSync('true', { stdio: 'inherit' });
+      await node.propose(0, Uint8Array.of(1), 1);
+      console.error('served');
+    };`);
+  const pipe = join(folder, 'pipe');
+  execFileSync('mkfifo', [pipe]);
+  const unread = openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK);
+  try {
+    expect(() => writeFileSync(unread, Buffer.alloc(2 << 20))).toThrow('EAGAIN');
+    const output = where === 'a full pipe' ? pipe : '/dev/full';
+    const server = new ServerProcess(['sh', '-c', `exec "$0" "$@" >${output}`, ...GAIOS, 'serve', path], env);
+    await until('the call', () => server.err !== '' || server.hasEnded);
+    expect([await server.signal('SIGTERM'), server.err]).toEqual([0, 'served\n']);
+  } finally {
+    closeSync(unread);
+  }
 });
 
 test('SIGTERM ends it while the module loads', async () => {

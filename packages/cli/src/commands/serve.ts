@@ -65,7 +65,7 @@ export const registerServe: Register = (parent, io) => {
         ...(module.threads && { groupCount: module.groupCount }),
       },
       clients: module.clients,
-      writeLog: (line) => io.out(line),
+      writeLog: io.becomeServer === undefined ? (line) => io.out(line) : undefined,
     });
     const warnings = [
       checkGroupCount(options, module, flags.check !== undefined),
@@ -73,6 +73,7 @@ export const registerServe: Register = (parent, io) => {
       checkIgnored(module),
     ].filter((each) => each !== undefined);
     if (flags.check === undefined) {
+      io.becomeServer?.();
       for (const warning of warnings) options.logger?.log('warn', warning, {});
       let hasStarted = false;
       const started = (): void => void (hasStarted = true);

@@ -8,6 +8,7 @@ import { isLoopbackHost } from '@gaios/transport-ws';
 import { OwnCertificate, systemClock, type Violation } from '@gaios/engine/internal';
 import { type ClientsOptions, tlsOf } from '@gaios/services/internal';
 import { jsonLogger } from '../adapters/json-logger.ts';
+import { LogOutput, standardOutput } from '../adapters/log-output.ts';
 import { isS3, withVariables } from '../api/backup-options.ts';
 import type { BackupSchedule, S3Settings } from '../api/backup-types.ts';
 import { checkOptions } from '../api/node-options.ts';
@@ -29,7 +30,7 @@ export interface OptionSources {
   readonly defaults?: Readonly<Record<string, string | number | boolean>> | undefined;
   /** For `nodeId: hostname`. Default: the name of this machine. */
   readonly hostname?: string | undefined;
-  /** With the setting `logLevel`, this gets each line of JSON. Default: it goes to the standard output. */
+  /** With the setting `logLevel`, this gets each line of JSON. Default: it goes to the standard output, for which the node never waits. */
   readonly writeLog?: ((line: string) => void) | undefined;
   /** Added to `clients`, if a setting opens that port. With `authenticate`, it needs no token. */
   readonly clients?: Pick<ClientsOptions, 'authenticate' | 'authorize' | 'expose'> | undefined;
@@ -39,6 +40,16 @@ export interface OptionSources {
 const NODE_COUNT_MAX = 1000;
 /** A file of another program has a complaint on every line. */
 const SHOWN_MAX = 20;
+
+const DROPPED = 'log lines were dropped, because the output did not take them';
+
+/** The output is opened with the first line, since many options are only checked. */
+const toStandardOutput = (nodeId: number): ((line: string) => void) => {
+  let output: LogOutput | undefined;
+  const dropped = (count: number): void => jsonLogger('warn', nodeId, write).log('warn', DROPPED, { count });
+  const write = (line: string): void => (output ??= new LogOutput(standardOutput(), dropped)).write(line);
+  return write;
+};
 
 /**
  * Returns checked options for `Node.run`, to which a program adds its `stateMachines`. A flag wins over a `GAIOS_*`
@@ -106,7 +117,7 @@ class Reading {
         s3: withVariables(s3 as Partial<S3Settings>, this.#env),
       };
     const nodeId = this.#nodeId();
-    const { writeLog = (line: string): void => void process.stdout.write(line) } = this.#sources;
+    const { writeLog = toStandardOutput(nodeId) } = this.#sources;
     const logger =
       logLevel === undefined ? {} : { logger: jsonLogger(logLevel as LogLevel, nodeId, writeLog) };
     this.#require('dataDir');
