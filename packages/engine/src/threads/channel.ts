@@ -61,18 +61,24 @@ export const isCopyOf = (value: unknown, copy: unknown): boolean => {
   }
 };
 
+interface Waiting<Request> {
+  readonly request: Request;
+  resolve(value: unknown): void;
+  reject(error: unknown): void;
+}
+
 export class Channel<Outgoing, Incoming> {
   /** How many messages have arrived. */
   received = 0;
   /** The error with which the other side has said that it ends. */
   uncaught: unknown;
   readonly #port: Port;
-  readonly #serve: (request: Incoming) => unknown;
-  readonly #waiting = new Map<number, { resolve(value: unknown): void; reject(error: unknown): void }>();
+  readonly #serve: (request: Incoming, id: number) => unknown;
+  readonly #waiting = new Map<number, Waiting<Outgoing>>();
   #lastId = 0;
   #ended: Error | undefined;
 
-  constructor(port: Port, serve: (request: Incoming) => unknown) {
+  constructor(port: Port, serve: (request: Incoming, id: number) => unknown) {
     this.#port = port;
     this.#serve = serve;
     port.on('message', (message) => this.#receive(message));
@@ -82,8 +88,9 @@ export class Channel<Outgoing, Incoming> {
     return this.#ended !== undefined;
   }
 
-  get isWaiting(): boolean {
-    return this.#waiting.size > 0;
+  /** The calls that have no answer yet, by their ids. */
+  get waiting(): ReadonlyMap<number, Pick<Waiting<Outgoing>, 'request'>> {
+    return this.#waiting;
   }
 
   /** Calls are served in order. Rejects with what the other side throws, or with INVALID_ARGUMENT. */
@@ -91,7 +98,7 @@ export class Channel<Outgoing, Incoming> {
     return new Promise((resolve, reject) => {
       if (this.#ended !== undefined) throw this.#ended;
       this.#send('call', ++this.#lastId, request);
-      this.#waiting.set(this.#lastId, { resolve, reject });
+      this.#waiting.set(this.#lastId, { request, resolve, reject });
     });
   }
 
@@ -144,7 +151,7 @@ export class Channel<Outgoing, Incoming> {
 
   async #answer(id: number, request: Uint8Array): Promise<void> {
     try {
-      const result = await this.#serve(deserialize(request) as Incoming);
+      const result = await this.#serve(deserialize(request) as Incoming, id);
       if (!(result instanceof Salvageable)) return this.#send('return', id, result);
       try {
         this.#send('return', id, result.value);

@@ -138,6 +138,8 @@ export const packBatch = (
   return { bytes: Buffer.concat(values), numbers, ctxs };
 };
 
+export const countOf = ({ numbers }: PackedBatch): number => numbers.length / NUMBERS;
+
 export const unpackBatch = (
   { bytes, numbers, ctxs }: PackedBatch,
   groupIdx: number,

@@ -10,10 +10,7 @@ import type { Telemetry } from '../api/telemetry.ts';
 import { moduleUrl } from './machine-module.ts';
 import type { Description, Incarnation, WorkerData } from './messages.ts';
 import { ThreadMachine } from './thread-machine.ts';
-import { Thread } from './thread.ts';
-
-/** A worker that runs JavaScript ends well within this time. */
-const SLOW_END_MS = 5000;
+import { EXIT_MS, Thread } from './thread.ts';
 
 /** The most threads for groups that have ended another one. Further such groups share these threads. */
 const APART_MAX = 8;
@@ -21,6 +18,8 @@ const APART_MAX = 8;
 const ENDED = 'a thread has ended; the machines of its groups are started again';
 const BLOCKED =
   'the code of this group blocks its thread, and the other groups of that thread wait; handlerLimitMs ends a thread that an operation or a query blocks';
+const HELD =
+  'its machines cannot be started again, because their thread is stuck in native code, such as a transaction of a store. If that does not end, kill the process and start it again';
 
 export interface ThreadPoolParts {
   readonly threads: NonNullable<EngineOptions['threads']>;
@@ -40,6 +39,8 @@ export class ThreadPool {
   readonly #threads = new Map<number, Thread>();
   /** The groups that have ended a thread, with the numbers of the threads on which they run since. */
   readonly #apart = new Map<number, number>();
+  /** The threads that were given up before they had exited, with their numbers. */
+  readonly #stuck = new Map<Thread, number>();
   #description: Description = { shapes: [], code: undefined };
   #hasWarned = false;
   #isClosed = false;
@@ -66,11 +67,15 @@ export class ThreadPool {
 
   /** Lines for the status. */
   get notices(): readonly string[] {
-    return Array.from(
-      this.#apart.keys(),
-      (groupIdx) =>
-        `group ${groupIdx}: its code has ended a worker thread, so it runs apart from the other groups until this node restarts. The log has the error`,
-    );
+    const held = [...this.#stuck.keys()].flatMap(({ heldGroups }) => [...heldGroups]);
+    return [
+      ...Array.from(
+        this.#apart.keys(),
+        (groupIdx) =>
+          `group ${groupIdx}: its code has ended a worker thread, so it runs apart from the other groups until this node restarts. The log has the error`,
+      ),
+      ...held.map((groupIdx) => `group ${groupIdx}: ${HELD}`),
+    ];
   }
 
   machinesFor(groupIdx: number, kind: string, life: number): StateMachine[] {
@@ -85,14 +90,16 @@ export class ThreadPool {
   /** Ends all workers. Nothing can interrupt native code, so this waits for it. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all([...this.#threads].map(([number, thread]) => this.#end(number, thread)));
+    const all = new Map(this.#stuck);
+    for (const [number, thread] of this.#threads) all.set(thread, number);
+    await Promise.all([...all].map(([thread, number]) => this.#end(number, thread)));
   }
 
   async #end(number: number, thread: Thread): Promise<void> {
     const detail =
       'the node cannot close until a thread has returned from native code, such as that of a store; if it never does, kill the process';
     const warn = (): void => this.#parts.telemetry.log('warn', detail, { thread: number });
-    const timer = systemClock.setTimer(SLOW_END_MS, warn);
+    const timer = systemClock.setTimer(EXIT_MS, warn);
     await thread.close().finally(() => timer.cancel());
   }
 
@@ -104,6 +111,10 @@ export class ThreadPool {
 
   #threadOf(groupIdx: number): Thread {
     if (this.#isClosed) throw new GaiosError('CLOSED');
+    for (const thread of this.#stuck.keys()) {
+      if (thread.heldGroups.has(groupIdx)) throw new GaiosError('UNAVAILABLE', `group ${groupIdx}: ${HELD}`);
+      if (thread.heldGroups.size === 0) this.#stuck.delete(thread);
+    }
     const number = this.#apart.get(groupIdx) ?? groupIdx % this.#count;
     const running = this.#threads.get(number);
     if (running?.hasEnded === false) return running;
@@ -124,6 +135,7 @@ export class ThreadPool {
     });
     thread.onEnd.add((error) => {
       const groupIdx = thread.end?.culprit;
+      if (thread.heldGroups.size > 0) this.#stuck.set(thread, number);
       if (groupIdx !== undefined && !this.#apart.has(groupIdx))
         this.#apart.set(groupIdx, this.#count + (this.#apart.size % APART_MAX));
       telemetry.log('error', ENDED, { thread: number, groupIdx, error });

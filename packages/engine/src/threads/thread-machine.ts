@@ -14,6 +14,7 @@ import {
 } from '@gaios/sm-base';
 import { STATIC_VERSION } from '@gaios/sm-base/internal';
 import { asPrefix, STATIC_GROUPS, WATCH_LOSS } from '../api/machine-results.ts';
+import { BATCH_LIMITS_MAX } from './activity.ts';
 import { canCross, isCopyOf, unpacked } from './channel.ts';
 import {
   packBatch,
@@ -35,6 +36,12 @@ export interface ThreadMachineParts {
   readonly thread: () => Thread;
   /** An operation is executed without its `SMCtx`. */
   readonly ctxLeftOut: () => void;
+}
+
+interface Parted {
+  readonly from: number;
+  readonly to: number;
+  readonly count: number;
 }
 
 const LOST = { value: EXECUTED_BEFORE };
@@ -68,6 +75,8 @@ export class ThreadMachine extends StateMachine {
   /** The last thread on which the user's machine was opened. */
   #opening: { readonly thread: Thread; readonly done: Promise<unknown> } | undefined;
   #instanceId = 0;
+  /** The instances of batches that have ended their thread, and how many operations a batch may have there. */
+  #parted: readonly Parted[] = [];
   #onLoss = nothing;
   readonly #lost = (): void => this.#onLoss();
 
@@ -113,10 +122,33 @@ export class ThreadMachine extends StateMachine {
     return (await this.executeBatch([value], [context]))[0];
   }
 
+  /**
+   * A batch that has ended its thread may only have been too large. So it is tried again in parts whose operations all get
+   * their full time, and such a part in single operations.
+   */
   override async executeBatch(
     values: readonly Uint8Array[],
     contexts: readonly ExecuteContext[],
   ): Promise<unknown[]> {
+    const [from, last] = [contexts[0]!.instanceId, contexts.at(-1)!.instanceId];
+    let count = contexts.length;
+    for (const each of this.#parted)
+      if (each.from <= last && from <= each.to) count = Math.min(count, each.count);
+    const thread = this.#present;
+    try {
+      return await this.#execute(values.slice(0, count), contexts.slice(0, count));
+    } catch (error) {
+      if (thread.end?.culprit === this.#parts.incarnation.groupIdx && count > 1) {
+        // A rebuild executes earlier batches again, unless a checkpoint has them.
+        const open = this.#parted.filter(({ to }) => to > this.#instanceId);
+        const to = contexts[count - 1]!.instanceId;
+        this.#parted = [...open, { from, to, count: count > BATCH_LIMITS_MAX ? BATCH_LIMITS_MAX : 1 }];
+      }
+      throw error;
+    }
+  }
+
+  async #execute(values: readonly Uint8Array[], contexts: readonly ExecuteContext[]): Promise<unknown[]> {
     const sent = new Map<number, unknown>();
     for (const [at, { smCtx }] of contexts.entries()) {
       if (smCtx === undefined) continue;

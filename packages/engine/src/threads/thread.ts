@@ -14,6 +14,8 @@ const CHECK_MS = 1_000;
 const CHECKS_MIN = 4;
 /** A worker that has been blocked for this many checks is reported. */
 const REPORTED_CHECKS = 10;
+/** A worker that runs JavaScript exits well within this time. One that takes longer is stuck in native code. */
+export const EXIT_MS = 5_000;
 
 export interface ThreadParts {
   readonly start: (activity: Activity) => Worker;
@@ -40,6 +42,9 @@ export class Thread {
   #cause: unknown;
   /** Set while calls are under way. */
   #timer: Timer | undefined;
+  /** Set from when the worker should exit. */
+  #exitTimer: Timer | undefined;
+  #heldGroups: ReadonlySet<number> = new Set();
 
   constructor(parts: ThreadParts) {
     this.#parts = parts;
@@ -51,11 +56,20 @@ export class Thread {
       return callbacks[method]?.();
     });
     worker.on('error', (error) => (this.#cause ??= error));
-    worker.on('exit', (code) => this.#exited(code));
+    worker.on('exit', (code) => {
+      this.#exitTimer?.cancel();
+      this.#heldGroups = new Set();
+      this.#end(`it has exited with the code ${code}`);
+    });
   }
 
   get hasEnded(): boolean {
     return this.#channel.hasEnded;
+  }
+
+  /** The groups whose stores the worker may still be changing, although it was given up. Empty once it has exited. */
+  get heldGroups(): ReadonlySet<number> {
+    return this.#heldGroups;
   }
 
   call<T>(request: Request): Promise<T> {
@@ -79,12 +93,13 @@ export class Thread {
     await this.#worker.terminate();
   }
 
-  #exited(code: number): void {
+  /** `how` is the reason to give if no error is known. */
+  #end(how: string): void {
     if (this.hasEnded) return;
     const cause = this.#cause ?? this.#channel.uncaught;
     const culprit = this.#activity.work.groupIdx;
     const where = culprit === undefined ? '' : ` while it worked for group ${culprit}`;
-    const why = cause === undefined ? `it has exited with the code ${code}` : reasonOf(cause);
+    const why = cause === undefined ? how : reasonOf(cause);
     const detail = `the thread of the machine has ended${where}: ${why}`;
     const error = new GaiosError('UNAVAILABLE', detail, { facts: { culprit }, cause });
     this.end = { error, culprit };
@@ -93,30 +108,51 @@ export class Thread {
   }
 
   /**
-   * `silences`: how many checks in a row have found that the worker has sent nothing. `limited`: how many of them have found
-   * it at work to which the limit applies. Only those count, or the time of a slow load would end the work that follows it.
+   * `silences`: how many checks in a row have found that the worker has sent nothing. `usedMs`: how much of the limit it has
+   * used in that time. Only limited work counts, or the time of a slow load would end the work that follows it.
    */
-  #checkLater(silences = 0, limited = 0): void {
+  #checkLater(silences = 0, usedMs = 0): void {
     const { received } = this.#channel;
     const limitMs = this.#parts.limitMs();
     const checkMs = Math.min(CHECK_MS, limitMs / CHECKS_MIN || Infinity);
     this.#timer = systemClock.setTimer(checkMs, () => {
       this.#timer = undefined;
-      if (!this.#channel.isWaiting) return;
+      if (this.#channel.waiting.size === 0) return;
       if (this.#channel.received > received) return this.#checkLater();
       // A worker that only waits for a promise answers this.
       if (silences === 0) this.#channel.call(PING).catch(() => {});
-      const { groupIdx, isLimited } = this.#activity.work;
+      const { groupIdx, limits } = this.#activity.work;
       if (silences === REPORTED_CHECKS && groupIdx !== undefined) this.#parts.blocked(groupIdx);
-      if (isLimited && limitMs > 0 && limited * checkMs >= limitMs) this.#interrupt(limitMs);
-      this.#checkLater(silences + 1, isLimited ? limited + 1 : limited);
+      if (this.#activity.isExiting) this.#awaitExit();
+      else if (limits > 0 && limitMs > 0 && usedMs >= limitMs) this.#interrupt(limitMs, limits);
+      this.#checkLater(silences + 1, limits > 0 ? usedMs + checkMs / limits : usedMs);
     });
   }
 
-  /** The calls fail only when the worker has exited, since it may hold its stores until then. */
-  #interrupt(limitMs: number): void {
+  #interrupt(limitMs: number, limits: number): void {
     if (this.#cause !== undefined) return;
-    this.#cause = new GaiosError('TIMEOUT', `it was blocked for longer than handlerLimitMs, ${limitMs} ms`);
+    const what = limits === 1 ? 'it was blocked for longer than' : `a batch blocked it for ${limits} times`;
+    this.#cause = new GaiosError('TIMEOUT', `${what} handlerLimitMs, ${limitMs} ms`);
     void this.#worker.terminate();
+    this.#awaitExit();
+  }
+
+  /** The calls do not fail at once, since the worker holds its stores until it has exited. */
+  #awaitExit(): void {
+    this.#exitTimer ??= systemClock.setTimer(EXIT_MS, () => this.#giveUp());
+  }
+
+  /**
+   * The worker may never exit, but it begins no further call. So the groups for which it was not at work can go on elsewhere.
+   * The others must wait, because a write of theirs may still be under way.
+   */
+  #giveUp(): void {
+    const { groupIdx } = this.#activity.work;
+    const held = new Set(groupIdx === undefined ? [] : [groupIdx]);
+    for (const [id, { request }] of this.#channel.waiting)
+      if (request !== PING && request.method !== 'query' && this.#activity.hasBegun(id))
+        held.add(request.incarnation.groupIdx);
+    this.#heldGroups = held;
+    this.#end('it has begun to exit');
   }
 }

@@ -18,10 +18,11 @@ import { versionOf, whileReadable } from '@gaios/sm-base/internal';
 import { systemClock } from '../adapters/system-ports.ts';
 import { checkpointInstanceOf, checkResults, keyGroupsOf, refusalOf } from '../api/machine-results.ts';
 import { isThenable } from '../util/thenable.ts';
-import { Activity, type Work } from './activity.ts';
+import { Activity, BATCH_LIMITS_MAX, type Work } from './activity.ts';
 import { Channel, packed, Salvageable, type Port } from './channel.ts';
 import type { MakeMachines } from './machine-module.ts';
 import {
+  countOf,
   OPTIONAL,
   PING,
   unpackBatch,
@@ -45,7 +46,7 @@ const PIECE_BYTES = 256 * 1024;
 const SMALL_VALUES = 64;
 
 /** The work of code that belongs to no call. */
-const OF_THE_MODULE: Work = { groupIdx: undefined, isLimited: true };
+const OF_THE_MODULE: Work = { groupIdx: undefined, limits: 1 };
 
 export interface LoadedModule {
   /** May throw, which fails the call that needs a machine. */
@@ -76,7 +77,7 @@ export class WorkerSide {
   constructor(port: Port, module: LoadedModule, { activity, hasLimit }: WorkerData) {
     this.#module = module;
     this.#activity = new Activity(activity);
-    this.#channel = new Channel(port, (request) => request === PING || this.#begin(request));
+    this.#channel = new Channel(port, (request, id) => request === PING || this.#begin(request, id));
     // This finds a loop that begins after an `await`. It slows every promise down, so only a limit pays for it.
     const before = (): void => void (this.#activity.work = this.#work.getStore() ?? OF_THE_MODULE);
     if (hasLimit) createHook({ before }).enable();
@@ -84,7 +85,10 @@ export class WorkerSide {
 
   /** Tells the main thread why this thread ends, and for which group. Node.js would copy an error of any depth. */
   watch(process: NodeJS.Process): void {
-    process.on('exit', () => (this.#activity.work = this.#work.getStore() ?? this.#activity.work));
+    process.on('exit', () => {
+      this.#activity.work = this.#work.getStore() ?? this.#activity.work;
+      this.#activity.exit();
+    });
     process.on('uncaughtException', (error) => {
       // The user's module may handle such errors itself.
       if (process.listenerCount('uncaughtException') > 1) return;
@@ -93,14 +97,19 @@ export class WorkerSide {
     });
   }
 
-  #begin(request: Request): unknown {
-    const { incarnation, method } = request;
-    const work = {
-      groupIdx: incarnation.groupIdx,
-      isLimited: method === 'executeBatch' || method === 'query' || method === 'checkValue',
-    };
+  #begin(request: Request, id: number): unknown {
+    const work = { groupIdx: request.incarnation.groupIdx, limits: this.#limitsOf(request) };
+    this.#activity.begin(id);
     this.#activity.work = work;
     return this.#work.run(work, () => this.#serve(request));
+  }
+
+  /** A machine without `executeBatch` answers after each slice, so its batch needs no more time than one operation. */
+  #limitsOf(request: Request): number {
+    const { method, given } = request;
+    if (method !== 'executeBatch') return method === 'query' || method === 'checkValue' ? 1 : 0;
+    if (this.#machines.get(keyOf(request))?.executeBatch === undefined) return 1;
+    return Math.min(countOf(given[0] as PackedBatch), BATCH_LIMITS_MAX);
   }
 
   #serve(request: Request): unknown {

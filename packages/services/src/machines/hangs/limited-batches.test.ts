@@ -1,5 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
 import { TimeLimit } from '../../adapters/time-limit.ts';
+import { LimitedBatches } from './limited-batches.ts';
 import { Stopped, UserCode } from './user-code.ts';
 
 const SCHEMA = { groupIdx: 0, smId: 1, kind: 'schema', name: 'add' } as const;
@@ -31,4 +32,21 @@ test('after a peer has gone down, calls share a time limit, and only the one tha
   expect(ends[999]).toEqual({ status: 'fulfilled', value: 999 });
   expect(limits.mock.calls.length).toBeLessThan(5);
   limits.mockRestore();
+});
+
+test('calls that together take longer than the limit each get nearly all of it', async () => {
+  const LIMIT_MS = 500;
+  let [nowMs, endMs, limits] = [0, 0, 0];
+  const batches = new LimitedBatches({ monotonicMs: () => nowMs });
+  const limit = (body: () => void): void => {
+    endMs = nowMs + LIMIT_MS;
+    limits++;
+    body();
+  };
+  const costs = [...Array.from({ length: 1000 }, () => 1), 480, 480];
+  const spare = await Promise.all(
+    costs.map((ms) => batches.add('schema', () => endMs - (nowMs += ms), limit, setImmediate)),
+  );
+  expect(Math.min(...spare)).toBe(20);
+  expect(limits).toBe(102);
 });
