@@ -131,6 +131,9 @@ export namespace gaios {
             /** Payload priorities. */
             priorities: gaios.v1.Priorities;
 
+            /** Payload slowDisk. */
+            slowDisk: gaios.v1.SlowDisk;
+
             /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @param message Payload message or plain object to encode
@@ -259,6 +262,9 @@ export namespace gaios {
 
                 /** Payload priorities */
                 priorities?: gaios.v1.Priorities.$Properties;
+
+                /** Payload slowDisk */
+                slowDisk?: gaios.v1.SlowDisk.$Properties;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1040,6 +1046,63 @@ export namespace gaios {
 
             /** Shape of a GroupPriority. */
             type $Shape = gaios.v1.GroupPriority.$Properties;
+        }
+
+        /**
+         * Properties of a SlowDisk.
+         * @deprecated Use gaios.v1.SlowDisk.$Properties instead.
+         */
+        interface ISlowDisk extends gaios.v1.SlowDisk.$Properties {
+        }
+
+        /** Represents a SlowDisk. */
+        class SlowDisk {
+
+            /**
+             * Constructs a new SlowDisk.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.SlowDisk.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SlowDisk writeMs. */
+            writeMs: number;
+
+            /**
+             * Encodes the specified SlowDisk message. Does not implicitly {@link gaios.v1.SlowDisk.verify|verify} messages.
+             * @param message SlowDisk message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.SlowDisk.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SlowDisk message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.SlowDisk & gaios.v1.SlowDisk.$Shape} SlowDisk
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.SlowDisk & gaios.v1.SlowDisk.$Shape;
+        }
+
+        namespace SlowDisk {
+
+            /** Properties of a SlowDisk. */
+            interface $Properties {
+
+                /** SlowDisk writeMs */
+                writeMs?: number;
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SlowDisk. */
+            type $Shape = gaios.v1.SlowDisk.$Properties;
         }
 
         /**

@@ -66,6 +66,7 @@ export const gaios = $root.gaios = (() => {
              * @property {gaios.v1.Fragment.$Properties} [fragment] Payload fragment
              * @property {gaios.v1.Backlog.$Properties} [backlog] Payload backlog
              * @property {gaios.v1.Priorities.$Properties} [priorities] Payload priorities
+             * @property {gaios.v1.SlowDisk.$Properties} [slowDisk] Payload slowDisk
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -379,6 +380,14 @@ export const gaios = $root.gaios = (() => {
             Payload.prototype.priorities = null;
 
             /**
+             * Payload slowDisk.
+             * @member {gaios.v1.SlowDisk} slowDisk
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.slowDisk = null;
+
+            /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Payload
@@ -465,6 +474,8 @@ export const gaios = $root.gaios = (() => {
                     $root.gaios.v1.Backlog.encode(message.backlog, writer.uint32(/* id 34, wireType 2 =*/274).fork(), _depth + 1).ldelim();
                 if (message.priorities != null && $Object.hasOwnProperty.call(message, "priorities"))
                     $root.gaios.v1.Priorities.encode(message.priorities, writer.uint32(/* id 35, wireType 2 =*/282).fork(), _depth + 1).ldelim();
+                if (message.slowDisk != null && $Object.hasOwnProperty.call(message, "slowDisk"))
+                    $root.gaios.v1.SlowDisk.encode(message.slowDisk, writer.uint32(/* id 38, wireType 2 =*/306).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -719,6 +730,12 @@ export const gaios = $root.gaios = (() => {
                             if (wireType !== 2)
                                 break;
                             message.priorities = $root.gaios.v1.Priorities.decode(reader, reader.size(), $undefined, _depth + 1, message.priorities);
+                            continue;
+                        }
+                    case 38: {
+                            if (wireType !== 2)
+                                break;
+                            message.slowDisk = $root.gaios.v1.SlowDisk.decode(reader, reader.size(), $undefined, _depth + 1, message.slowDisk);
                             continue;
                         }
                     }
@@ -2692,6 +2709,142 @@ export const gaios = $root.gaios = (() => {
             };
 
             return GroupPriority;
+        })();
+
+        v1.SlowDisk = (function() {
+
+            /**
+             * Properties of a SlowDisk.
+             * @typedef {Object} gaios.v1.SlowDisk.$Properties
+             * @property {number} [writeMs] SlowDisk writeMs
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SlowDisk.
+             * @memberof gaios.v1
+             * @interface ISlowDisk
+             * @augments gaios.v1.SlowDisk.$Properties
+             * @deprecated Use gaios.v1.SlowDisk.$Properties instead.
+             */
+
+            /**
+             * Shape of a SlowDisk.
+             * @typedef {gaios.v1.SlowDisk.$Properties} gaios.v1.SlowDisk.$Shape
+             */
+
+            /**
+             * Constructs a new SlowDisk.
+             * @memberof gaios.v1
+             * @classdesc Represents a SlowDisk.
+             * @constructor
+             * @param {gaios.v1.SlowDisk.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SlowDisk = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SlowDisk writeMs.
+             * @member {number} writeMs
+             * @memberof gaios.v1.SlowDisk
+             * @instance
+             */
+            SlowDisk.prototype.writeMs = 0;
+
+            /**
+             * Encodes the specified SlowDisk message. Does not implicitly {@link gaios.v1.SlowDisk.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.SlowDisk
+             * @static
+             * @param {gaios.v1.SlowDisk.$Properties} message SlowDisk message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SlowDisk.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.writeMs != null && $Object.hasOwnProperty.call(message, "writeMs") && !$Object.is(message.writeMs, 0))
+                    writer.uint32(/* id 1, wireType 1 =*/9).double(message.writeMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SlowDisk message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.SlowDisk
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.SlowDisk & gaios.v1.SlowDisk.$Shape} SlowDisk
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SlowDisk.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.SlowDisk();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.writeMs = value;
+                            else
+                                delete message.writeMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SlowDisk;
         })();
 
         v1.ClientUrl = (function() {

@@ -49,6 +49,7 @@ import type { LagMessage, LagMessageMap } from './lag.ts';
 import type { SteadyLinksMessage } from './links.ts';
 import type { PrioritiesMessage } from './priorities.ts';
 import { instanceValue } from './rows.ts';
+import type { SlowDiskMessage } from './slow-disk.ts';
 import type { StallsMessage } from './stalls.ts';
 
 type Schema = typeof gaios.v1;
@@ -64,6 +65,7 @@ export type NodeMessage =
   | StallsMessage
   | LagMessage
   | PrioritiesMessage
+  | SlowDiskMessage
   | SteadyLinksMessage
   | FlowMessage;
 export type NodeMessageKind = NodeMessage['kind'];
@@ -276,6 +278,7 @@ export interface NodeRow extends Body<NodeMessageKind> {
     | 'stalls'
     | 'lag'
     | 'priorities'
+    | 'disk'
     | 'links'
     | 'flow';
   readonly codec: Field<NodeMessage, object>;
@@ -302,6 +305,7 @@ export const nodeRows = Object.fromEntries([
   ...rowsOf('stalls', stallSpecs),
   ...rowsOf('lag', lagSpecs),
   ...rowsOf('priorities', prioritySpecs),
+  ...rowsOf('disk', { SlowDisk: { writeMs: counter } }),
   ...rowsOf('links', { SteadyLinks: { nodeIds: pairSpecs.Heartbeat.supports } }),
   ...rowsOf('flow', flowSpecs),
   ...Object.entries(coalescedCodecs).map(([name, codec]) => rowOf('coalesced', name, codec)),

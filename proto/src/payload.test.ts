@@ -213,6 +213,11 @@ describe('round trip', () => {
     expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
   });
 
+  test('SlowDisk', () => {
+    const payload = { kind: 'disk', message: { kind: 'SlowDisk', writeMs: 2_000 } } as const;
+    expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
+  });
+
   test('every kind has a generator here', () => {
     expect(anyKind.toSorted()).toEqual(messageKinds.toSorted());
     const ofNodes = [
@@ -226,6 +231,7 @@ describe('round trip', () => {
       'Stalls',
       'Lagging',
       'Current',
+      'SlowDisk',
       'SteadyLinks',
       'Priorities',
       ...flowMessages.map(({ kind }) => kind),

@@ -26,6 +26,7 @@ import { type Row, rows } from './rows.ts';
 import type { LagMessage } from './lag.ts';
 import type { SteadyLinksMessage } from './links.ts';
 import type { PrioritiesMessage } from './priorities.ts';
+import type { SlowDiskMessage } from './slow-disk.ts';
 import type { StallsMessage } from './stalls.ts';
 import { WireError } from './wire-error.ts';
 import { write } from './writer.ts';
@@ -46,6 +47,7 @@ export type PeerPayload =
   | { readonly kind: 'stalls'; readonly message: StallsMessage }
   | { readonly kind: 'lag'; readonly message: LagMessage }
   | { readonly kind: 'priorities'; readonly message: PrioritiesMessage }
+  | { readonly kind: 'disk'; readonly message: SlowDiskMessage }
   | { readonly kind: 'links'; readonly message: SteadyLinksMessage }
   | { readonly kind: 'flow'; readonly message: FlowMessage }
   /** The steady-state step of many groups. */

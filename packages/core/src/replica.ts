@@ -389,7 +389,7 @@ export class Replica implements ReplicaInputs {
     if (stopped !== undefined) return;
     if (nowMs >= proposer.campaignDeadlineMs && this.#proposer.fetcher === this.#options.self.nodeId)
       proposer.campaignDeadlineMs = nowMs + this.#options.tuning.campaignTimeoutMs;
-    if (nowMs >= proposer.campaignDeadlineMs) this.#leaderRole.stepDown('no quorum answered');
+    if (nowMs >= this.#campaignDeadlineMs) this.#leaderRole.stepDown('no quorum answered');
     if (this.#lease.isForlorn()) this.#leaderRole.stepDown('no lease, and no quorum confirmed the ballot');
     this.#lease.tick();
     if (nowMs >= proposer.transferUntilMs) this.#leaderRole.keepLeading();
@@ -405,11 +405,23 @@ export class Replica implements ReplicaInputs {
     this.#settle();
   }
 
+  /**
+   * Promises wait for disks, and a new campaign would only add writes. So phase 1 gets more time while disks are slow. They may
+   * recover at any moment, so that time is given in steps.
+   */
+  get #campaignDeadlineMs(): number {
+    const { proposer, nowMs } = this.state;
+    const dueMs = proposer.campaignDeadlineMs;
+    if (nowMs < dueMs || proposer.role !== 'preparing') return dueMs;
+    const { slowDisks, tuning } = this.#options;
+    return Math.min(dueMs + (slowDisks?.electionDelayMs ?? 0), nowMs + tuning.campaignTimeoutMs);
+  }
+
   get deadlineMs(): number {
     const { state } = this;
     if (state.stopped !== undefined) return Infinity;
     return Math.min(
-      state.proposer.campaignDeadlineMs,
+      this.#campaignDeadlineMs,
       this.#learner.deadlineMs,
       this.#pipeline.deadlineMs,
       this.#replication.deadlineMs,

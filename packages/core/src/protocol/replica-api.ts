@@ -76,6 +76,8 @@ export interface ReplicaOptions {
   readonly lease?: LeaseOptions;
   /** How many commits the disk has under way at once. Absent: one. May change. */
   readonly disk?: { readonly commitsAtOnce?: number };
+  /** How much longer phase 1 may take, because the disks of voters are slow, ms. Absent: 0. May change. */
+  readonly slowDisks?: { readonly electionDelayMs: number };
   /** When this node last began to write for any of its groups, on the clock of `nowMs`. Absent: never. May change. */
   readonly activity?: { readonly wroteAtMs: number };
   /**

@@ -79,17 +79,22 @@ export class GroupCommit {
   }
 
   /**
-   * Says so if the disk is too slow for calls, each of which may have to wait for two writes. A slow write that has ended
-   * counts for as long again, since an idle node learns nothing newer.
+   * How long a write takes at present: the oldest that is under way, or the last one. A write that has ended counts for as
+   * long again, since an idle node learns nothing newer.
    */
+  get writeMs(): number {
+    const nowMs = this.#parts.clock.monotonicMs();
+    const { tookMs, endedMs } = this.#last;
+    const lastMs = nowMs - endedMs < Math.min(tookMs, SLOW_MAX_MS) ? tookMs : 0;
+    return Math.max(nowMs - (this.underWaySinceMs ?? nowMs), lastMs);
+  }
+
+  /** Says so if the disk is too slow for calls, each of which may have to wait for two writes. */
   whyTooSlow({
     timeoutMs,
     electionTimeoutMs,
   }: Pick<Tuning, 'timeoutMs' | 'electionTimeoutMs'>): string | undefined {
-    const nowMs = this.#parts.clock.monotonicMs();
-    const { tookMs, endedMs } = this.#last;
-    const lastMs = nowMs - endedMs < Math.min(tookMs, SLOW_MAX_MS) ? tookMs : 0;
-    const writeMs = Math.max(nowMs - (this.underWaySinceMs ?? nowMs), lastMs);
+    const { writeMs } = this;
     if (writeMs <= Math.max(electionTimeoutMs, Math.min(timeoutMs / 2, SLOW_MAX_MS))) return undefined;
     return `a write to this node's log has taken ${Math.round(writeMs / 1000)} s, so its calls time out; check its disk`;
   }

@@ -336,16 +336,30 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
   }
 
   get whyBehind(): string | undefined {
-    if (this.leads || !this.leadership.isKnown) return undefined;
+    if (this.leads) return undefined;
+    if (!this.leadership.isKnown) return this.#whyCannotLead;
     const { executor, view } = this;
     const needsState = executor.lacksLog || executor.isRestoring || view.needsFrom > 0 || this.lacksState;
     if (needsState || !this.hasReplayed) return `it is still joining group ${this.groupIdx}`;
-    return this.#shared.driver.commits.whyTooSlow(this.tuning);
+    const { driver, liveness } = this.#shared;
+    const slowDisk = driver.commits.whyTooSlow(this.tuning);
+    return slowDisk !== undefined && liveness.disks.isOutrun ? slowDisk : undefined;
   }
 
   get whyNoLeader(): WhyNoLeader {
     const beginning = { isInitial: this.bootstrap.life === 0, foundsNothing: this.#foundsNothing };
-    return whyNoLeader(this.#others.facts, beginning);
+    const slowDisks = this.#shared.liveness.disks.slow;
+    return whyNoLeader(this.#others.facts, beginning, { slowDisks, own: this.#whyCannotLead });
+  }
+
+  /** Why this node does not lead, if its machines are the reason, and the group has a quorum. */
+  get #whyCannotLead(): string | undefined {
+    const { executor, quorum, groupIdx } = this;
+    const isBlocked = this.view.bound && (executor.isRestoring || executor.isStalled);
+    if (!isBlocked || quorum.waitsFor !== undefined) return undefined;
+    return executor.isRestoring
+      ? `this node is rebuilding the state of group ${groupIdx}, and no other node leads it`
+      : executor.stalledError().message;
   }
 
   read(options: ReadOptions, smId = 0, query?: unknown): Promise<ReadResult> {

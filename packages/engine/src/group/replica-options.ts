@@ -58,6 +58,7 @@ export const replicaOptions = (group: ReplicatedGroup, shared: GroupShared): Lin
     drainBeforePropose: changeValueBeforePropose,
     lease,
     disk: shared.storage,
+    slowDisks: shared.liveness.disks,
     activity: shared.driver.commits,
     links: new LinksOfGroup(groupIdx, shared.driver.outbox.links, shared.liveness),
     damage: group.logRepair,

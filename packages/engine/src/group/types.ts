@@ -72,6 +72,7 @@ export interface GroupShared extends NodeContext {
     | 'clusterClock'
     | 'loss'
     | 'roundTripMs'
+    | 'disks'
   >;
   readonly sender: Pick<PeerSender, 'facts' | 'rows'>;
   readonly lag: Pick<MachineLag, 'watch' | 'lags' | 'lagsAlone' | 'peerLags'>;

@@ -77,6 +77,7 @@ const setUp = (
         return hold.ms;
       },
       isFreeOf: () => true,
+      disks: { electionDelayMs: 0 },
     },
     { of: () => 10 },
   );

@@ -59,6 +59,8 @@ class Candidacy implements Due {
   isCalled = false;
   /** The last promise to a rival that it has waited for. */
   rival: Ballot = 0;
+  /** When it began to wait for that rival. */
+  rivalSinceMs = 0;
   /** When the wait for the present attempt began. */
   fromMs: number;
   /** When the group was first seen without a leader. */
@@ -80,9 +82,13 @@ class Candidacy implements Due {
   }
 }
 
+interface Liveness extends Pick<PeerLiveness, 'isUp' | 'graceUntilMs' | 'isFreeOf'> {
+  readonly disks: { readonly electionDelayMs: number };
+}
+
 export class Elections {
   readonly #node: NodeContext;
-  readonly #liveness: Pick<PeerLiveness, 'isUp' | 'graceUntilMs' | 'isFreeOf'>;
+  readonly #liveness: Liveness;
   readonly #priorities: Pick<Priorities, 'of'>;
   readonly #candidacies = new Map<Candidate, Candidacy>();
   /** Candidacies that are due, while too many campaigns run. */
@@ -94,7 +100,7 @@ export class Elections {
 
   constructor(
     node: NodeContext,
-    liveness: Pick<PeerLiveness, 'isUp' | 'graceUntilMs' | 'isFreeOf'>,
+    liveness: Liveness,
     priorities: Pick<Priorities, 'of'>,
   ) {
     this.#node = node;
@@ -171,7 +177,7 @@ export class Elections {
     if (group.lagsAlone && this.#isPatient(candidacy, nowMs)) return nowMs + this.#retryMs();
     const yieldedMs = Math.max(this.#yieldsUntil(candidacy, nowMs), this.#outrankedUntil(candidacy, nowMs));
     if (yieldedMs > nowMs) return yieldedMs;
-    return this.#waitsForRival(candidacy) ? nowMs + this.#retryMs() : nowMs;
+    return this.#waitsForRival(candidacy, nowMs) ? nowMs + this.#retryMs() : nowMs;
   }
 
   #schedule(group: Candidate): void {
@@ -268,18 +274,21 @@ export class Elections {
   }
 
   /**
-   * Whether to wait for a rival, once for each promise. This node has promised its vote to a live node, at a higher
+   * Whether to wait for a rival: once for each promise, and for as long as slow disks delay its campaign.
+   * This node has promised its vote to a live node, at a higher
    * ballot than that of any leader it knows. So the other node is campaigning, or led when all nodes were stopped. A
    * higher bid would depose it just as it begins to lead. With many groups on a busy machine, where a campaign takes
    * longer than the delays by rank, this could go on for ever.
    */
-  #waitsForRival(candidacy: Candidacy): boolean {
+  #waitsForRival(candidacy: Candidacy, nowMs: number): boolean {
     const { nodeId } = this.#node;
     const { promised, ballot } = candidacy.group.view;
     const rival = ballotNode(promised);
-    if (promised <= ballot || rival === nodeId || !this.#liveness.isUp(rival) || promised === candidacy.rival)
-      return false;
+    if (promised <= ballot || rival === nodeId || !this.#liveness.isUp(rival)) return false;
+    if (promised === candidacy.rival)
+      return nowMs < candidacy.rivalSinceMs + this.#liveness.disks.electionDelayMs;
     candidacy.rival = promised;
+    candidacy.rivalSinceMs = nowMs;
     return true;
   }
 

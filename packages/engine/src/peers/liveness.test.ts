@@ -73,7 +73,16 @@ const setUp = (record: NodeRecord = { longestMs: 1000, cleanBoot: 2 }, pauseMs =
     commits: () => 0,
     heartbeat: () => {},
     voters: () => [1, 2].map((nodeId) => ({ nodeId, role: 'voter' })),
-    writingSinceMs: () => writing.sinceMs,
+    writes: {
+      get underWaySinceMs() {
+        return writing.sinceMs;
+      },
+      get writeMs() {
+        return clock.monotonicMs() - (writing.sinceMs ?? clock.monotonicMs());
+      },
+    },
+    // This node is a learner, so the peer is a quorum by itself.
+    configurations: () => [{ version: 1, members: [{ ...peer, role: 'voter' }] } as never],
     up: ({ nodeId }) => said.push(`up ${nodeId}`),
     down: (nodeId) => said.push(`down ${nodeId}`),
     supportChanged: (nodeId) => said.push(`support of ${nodeId}`),
@@ -176,22 +185,26 @@ describe('a peer', () => {
   });
 });
 
-test('sends no heartbeats while a write takes too long, nor after a storage error', async () => {
+test('sends no heartbeats while its disk is slow and the others do without it, nor after a storage error', async () => {
   const rig = setUp();
-  rig.liveness.connected(peer);
+  meet(rig);
+  let seq = 2;
+  /** Lets half a second pass, in which the peer stays up. Returns how many heartbeats it got. */
+  const pass = async (peerWriteMs?: number): Promise<number> => {
+    const before = beats(rig).length;
+    rig.liveness.received(peer, heartbeat(seq + 1, seq++));
+    if (peerWriteMs !== undefined) rig.liveness.disks.heard(2, peerWriteMs);
+    await rig.clock.advance(500);
+    return beats(rig).length - before;
+  };
   rig.writing.sinceMs = rig.clock.monotonicMs();
-  await rig.clock.advance(499);
-  const before = beats(rig).length;
-  expect(before).toBeGreaterThan(3);
-  await rig.clock.advance(1000);
-  expect(beats(rig).length).toBeLessThanOrEqual(before + 1);
+  expect([await pass(), await pass()]).toEqual([5, 0]);
+  expect(await pass(1000)).toBe(5);
+  expect(await pass(300)).toBe(0);
   rig.writing.sinceMs = undefined;
-  await rig.clock.advance(200);
-  const again = beats(rig).length;
-  expect(again).toBeGreaterThan(before);
+  expect(await pass()).toBe(5);
   rig.liveness.silence();
-  await rig.clock.advance(1000);
-  expect(beats(rig)).toHaveLength(again);
+  expect(await pass()).toBe(0);
 });
 
 test('after a pause of this process, waiting messages are received before support is withdrawn', () => {

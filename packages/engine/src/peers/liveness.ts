@@ -7,9 +7,8 @@
  * A peer is up while there is a connection to it and this node supports it: this node hears the peer, and the peer
  * shows that it hears this node. The marks of flow control show that, too, so a peer whose data keeps arriving stays up.
  *
- * A node sends heartbeats only while its storage works: not after a storage error, and not while a write takes longer
- * than half of the duration of support. After a pause of this process, the messages that waited are received before
- * support is withdrawn from anybody.
+ * A node sends no heartbeats after a storage error, nor while it stands aside because its disk is slow (slow-disks.ts).
+ * After a pause of this process, the messages that waited are received before support is withdrawn from anybody.
  */
 
 import type { Clock, Identity, Transport } from '@gaios/sm-base';
@@ -28,6 +27,7 @@ import { ClusterClock, type ClusterClockLimits } from './cluster-clock.ts';
 import { LinkLoss } from './link-loss.ts';
 import { PeerClocks, type ClockReading, type Side } from './peer-clocks.ts';
 import { RoundTrips } from './round-trips.ts';
+import { SlowDisks, type SlowDisksParts } from './slow-disks.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
 export interface LivenessLimits extends ClusterClockLimits {
@@ -35,7 +35,7 @@ export interface LivenessLimits extends ClusterClockLimits {
   readonly electionTimeoutMs: number;
 }
 
-export interface PeerLivenessParts {
+export interface PeerLivenessParts extends Pick<SlowDisksParts, 'writes' | 'configurations'> {
   readonly self: Identity;
   readonly clock: Clock;
   readonly deadlines: Deadlines;
@@ -54,8 +54,6 @@ export interface PeerLivenessParts {
   readonly heartbeat: (peer: Identity, message: PairMessageOf<'Heartbeat'>) => void;
   /** The voters of all groups of this node, each once. */
   readonly voters: () => Side;
-  /** When the oldest unfinished write began; undefined: none is under way. */
-  readonly writingSinceMs: () => number | undefined;
   readonly up: (peer: Identity, heartbeat: PairMessageOf<'Heartbeat'>) => void;
   readonly down: (nodeId: number) => void;
   /** A peer's support for this node has begun or lapsed. */
@@ -77,8 +75,6 @@ interface Peer {
   lastHeartbeat?: PairMessageOf<'Heartbeat'>;
 }
 
-/** If a write takes longer than this share of the duration of support, the disk may have failed. */
-const WRITE_SHARE = 1 / 2;
 /** After a pause longer than this share of the duration of support, what this node knows of its peers is stale. */
 const PAUSE_SHARE = 1 / 4;
 /** If a heartbeat is late by more than this share of its interval, this process was too busy to notice an answer. */
@@ -96,6 +92,7 @@ export class PeerLiveness implements Due {
   readonly loss = new LinkLoss();
   /** The longest round trip to a peer that is up, as of the last heartbeat. */
   roundTripMs = 0;
+  readonly disks: SlowDisks;
   readonly #parts: PeerLivenessParts;
   readonly #peers = new Map<number, Peer>();
   readonly #roundTrips: RoundTrips;
@@ -125,6 +122,15 @@ export class PeerLiveness implements Due {
     });
     this.clocks = new PeerClocks({ nodeId: self.nodeId, ageMaxMs: limits.electionTimeoutMs });
     this.clusterClock = new ClusterClock(this.clocks, limits);
+    this.disks = new SlowDisks({
+      ...parts,
+      nodeId: self.nodeId,
+      speaker: (nodeId) => this.speaker(nodeId),
+      isReachedByPeer: (nodeId) =>
+        this.nodeIds.some(
+          (peer) => this.isUp(peer) && this.support.supports(peer, nodeId, clock.monotonicMs()),
+        ),
+    });
   }
 
   /**
@@ -140,6 +146,7 @@ export class PeerLiveness implements Due {
       this.#peers.delete(peer.nodeId);
       this.#roundTrips.forget(peer.nodeId);
       this.loss.forget(peer.nodeId);
+      this.disks.forget(peer.nodeId);
       this.#down(peer, 'it is no longer a member');
     }
   }
@@ -263,6 +270,7 @@ export class PeerLiveness implements Due {
     if (peer === undefined) return;
     peer.identity = undefined;
     this.loss.forget(nodeId);
+    this.disks.forget(nodeId);
     this.#down(peer, reason);
   }
 
@@ -297,7 +305,7 @@ export class PeerLiveness implements Due {
 
   /** Whether this node sends heartbeats at present. */
   get isBeating(): boolean {
-    return this.#isHealthy(this.#parts.clock.monotonicMs());
+    return this.#isHealthy;
   }
 
   /** Data or its acknowledgement has come from a peer that sends heartbeats. If those are late, the link is only busy. */
@@ -319,6 +327,7 @@ export class PeerLiveness implements Due {
       this.#beatMs = nowMs + limits.heartbeatIntervalMs;
       this.clusterClock.update(this.#parts.voters(), this.#read());
       this.#beat([...this.#peers.keys()]);
+      this.#reportDisk();
     }
     const isInGrace = nowMs < this.#graceUntilMs;
     if (!isInGrace) this.support.tick(clock.monotonicMs());
@@ -335,7 +344,7 @@ export class PeerLiveness implements Due {
       (nodeId) => (this.isUp(nodeId) && this.#roundTrips.lastMs(nodeId)) || 0,
     );
     this.roundTripMs = Math.min(Math.max(0, ...roundTrips), limits.electionTimeoutMs);
-    this.loss.endInterval(isPunctual && this.#isHealthy(nowMs));
+    this.loss.endInterval(isPunctual && this.#isHealthy);
     for (const to of this.loss.lossy) {
       const nodeIds = this.loss.steady;
       if (nodeIds.length > 0 && this.isUp(to))
@@ -350,7 +359,7 @@ export class PeerLiveness implements Due {
   #beat(nodeIds: readonly number[]): void {
     const connected = nodeIds.filter((nodeId) => this.#peers.get(nodeId)?.identity !== undefined);
     const readingMs = this.#parts.clock.monotonicMs();
-    if (connected.length === 0 || !this.#isHealthy(readingMs)) return;
+    if (connected.length === 0 || !this.#isHealthy) return;
     const own = this.#read();
     const agreedMs = this.hasSlept ? undefined : this.clusterClock.agreedMs(own);
     const agreed = agreedMs === undefined ? undefined : sendable(agreedMs);
@@ -363,12 +372,17 @@ export class PeerLiveness implements Due {
     return { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() };
   }
 
-  #isHealthy(nowMs: number): boolean {
-    const { limits, writingSinceMs } = this.#parts;
-    const sinceMs = writingSinceMs();
-    return (
-      !this.#silent && (sinceMs === undefined || nowMs - sinceMs <= limits.electionTimeoutMs * WRITE_SHARE)
-    );
+  get #isHealthy(): boolean {
+    return !this.#silent && !this.disks.standsAside;
+  }
+
+  /** A node that stands aside says this, too, so that its peers can tell why it is down. */
+  #reportDisk(): void {
+    const writeMs = this.disks.report;
+    if (writeMs === undefined || this.#silent) return;
+    const payload = encodePayload({ kind: 'disk', message: { kind: 'SlowDisk', writeMs } });
+    for (const { nodeId, identity } of this.#peers.values())
+      if (identity !== undefined) this.#parts.transport.sendUrgent(nodeId, payload);
   }
 
   #noticeSleep(): void {
@@ -415,15 +429,16 @@ export class PeerLiveness implements Due {
     if (event.kind === 'held' || event.kind === 'lapsed') return supportChanged(event.nodeId);
     const peer = this.#peers.get(event.nodeId);
     if (event.kind === 'withdrawn' && peer !== undefined) {
-      this.#down(peer, this.#whyWithdrawn(event.why));
+      this.#down(peer, this.#whyWithdrawn(event));
     }
     if (event.kind === 'granted' && peer !== undefined) this.#refresh(peer);
     supportersChanged();
   }
 
-  #whyWithdrawn(why: (SupportEvent & { readonly kind: 'withdrawn' })['why']): string {
+  #whyWithdrawn({ nodeId, why }: SupportEvent & { readonly kind: 'withdrawn' }): string {
     if (why === 'dropped') return 'this node is stopping';
     if (why === 'restarted') return 'it was restarted';
+    if (this.disks.slow.includes(nodeId)) return 'its disk is slow, so it has stopped sending heartbeats';
     return `it did not hear from this node, or this node did not hear from it, for ${this.#parts.limits.electionTimeoutMs} ms`;
   }
 

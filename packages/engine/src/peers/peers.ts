@@ -17,6 +17,7 @@ import { foreignGroupLine, Refusals, TurnedAway } from '../identity/notices.ts';
 import { OwnDisk, type OwnDiskHost } from '../identity/own-disk.ts';
 import type { Side } from './peer-clocks.ts';
 import { PeerSender } from './peer-sender.ts';
+import type { Writes } from './slow-disks.ts';
 import { RollbackDetector } from '../identity/rollback-detector.ts';
 
 /** The least time for which a refused process is reported. A node that looks for a leader tries every few seconds. */
@@ -35,8 +36,7 @@ export interface PeersHost extends AdmissionHost, HandshakesHost, OwnDiskHost {
 }
 
 export interface NodeDisk {
-  /** When the oldest unfinished write began; undefined: none is under way. */
-  readonly commits: { readonly underWaySinceMs: number | undefined };
+  readonly commits: Writes;
   storeRecord(record: Uint8Array, stored: () => void): void;
 }
 
@@ -88,7 +88,8 @@ export class Peers {
       heartbeat: (peer, message) =>
         this.rollbackDetector.heard(peer, message, this.#handshakes.startOf(peer.nodeId)),
       voters: () => (this.#voters ??= votersOfAll(host.configurations)),
-      writingSinceMs: () => disk.commits.underWaySinceMs,
+      writes: disk.commits,
+      configurations: () => host.configurations,
       up: (peer, heartbeat) => {
         host.links.peerUp(peer.nodeId, heartbeat);
         host.peerUp(peer);

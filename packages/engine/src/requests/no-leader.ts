@@ -5,6 +5,8 @@ import { memberOf, votersOf, type ReplicaView } from '@gaios/core';
 import type { PeerLiveness } from '../peers/liveness.ts';
 
 export interface WhyNoLeader {
+  /** The code for a call whose time is over. With `TIMEOUT`, the group has a quorum. */
+  readonly code: 'NO_QUORUM' | 'TIMEOUT';
   readonly detail: string;
   readonly facts: LeaderlessFacts;
 }
@@ -26,19 +28,33 @@ export interface Beginning {
   readonly foundsNothing: boolean;
 }
 
+export interface Obstacles {
+  /** The nodes whose disks are slow. */
+  readonly slowDisks: readonly number[];
+  /** Why this node cannot lead, although the group has a quorum. */
+  readonly own: string | undefined;
+}
+
 /** Names what a person would check next. */
-export const whyNoLeader = (facts: LeaderlessFacts, { isInitial, foundsNothing }: Beginning): WhyNoLeader => {
+export const whyNoLeader = (
+  facts: LeaderlessFacts,
+  { isInitial, foundsNothing }: Beginning,
+  { slowDisks, own }: Obstacles,
+): WhyNoLeader => {
+  if (own !== undefined) return { code: 'TIMEOUT', detail: `${errorCodes.TIMEOUT}: ${own}`, facts };
   const { isFounded, down, unbound, silent } = facts;
-  const up = down.length === 0 ? 'all voters are up' : `not up: ${down.join(', ')}`;
-  const who =
-    unbound.length === 0 ? up : `${up}; not voting, because the disk has changed: ${unbound.join(', ')}`;
+  const who = [
+    down.length === 0 ? 'all voters are up' : `not up: ${down.join(', ')}`,
+    ...(unbound.length === 0 ? [] : [`not voting, because the disk has changed: ${unbound.join(', ')}`]),
+    ...(slowDisks.length === 0 ? [] : [`slow disks: ${slowDisks.join(', ')}`]),
+  ].join('; ');
   const but = silent.length === 0 ? '' : `, but ${silentLine(silent)}`;
   const waits = isInitial
     ? `the group is not founded yet; founding it needs all the voters named in the options (${who}${but})`
     : `the group is not founded yet, or this node has not learned it (${who}${but}); see \`gaios status\``;
   const unfounded = foundsNothing ? `${LEARNS_ONLY} (${who})` : waits;
   const detail = isFounded ? `no leader is known (${who})` : unfounded;
-  return { detail: `${errorCodes.NO_QUORUM}: ${detail}`, facts };
+  return { code: 'NO_QUORUM', detail: `${errorCodes.NO_QUORUM}: ${detail}`, facts };
 };
 
 /**

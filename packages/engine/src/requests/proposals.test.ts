@@ -51,7 +51,11 @@ beforeEach(() => {
     groupIdx: 0,
     executor: { executedUpTo: 0, executedOfNext: 0 },
     leadership: { isKnown: true },
-    whyNoLeader: { detail: 'no leader', facts: { isFounded: true, down: [], unbound: [], silent: [] } },
+    whyNoLeader: {
+      code: 'NO_QUORUM',
+      detail: 'no leader',
+      facts: { isFounded: true, down: [], unbound: [], silent: [] },
+    },
     stall: undefined,
   };
   const overload = new Overload({ proposeWaitTimeThresholdMs: 0, overloadIntervalMs: 100 }, () => {});

@@ -439,7 +439,7 @@ export class Proposals implements Due, WaitingProposals {
     else {
       const { detail } = whyNoLeader;
       const more = { detail, facts: { ...facts, ...whyNoLeader.facts } };
-      this.#fail(pending, 'NO_QUORUM', 'not-executed', more);
+      this.#fail(pending, whyNoLeader.code, 'not-executed', more);
     }
   }
 

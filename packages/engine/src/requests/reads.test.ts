@@ -45,7 +45,11 @@ beforeEach(() => {
     view,
     executor,
     leadership: { isKnown: true },
-    whyNoLeader: { detail: 'no leader', facts: { isFounded: true, down: [], unbound: [], silent: [] } },
+    whyNoLeader: {
+      code: 'NO_QUORUM',
+      detail: 'no leader',
+      facts: { isFounded: true, down: [], unbound: [], silent: [] },
+    },
     isRemoved: false,
     query: (query: Query): void => query.answer(executor.executedUpTo, 'state'),
     wake: () => void wakes++,

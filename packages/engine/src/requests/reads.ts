@@ -337,9 +337,9 @@ export class Reads implements Due {
     const { timeoutMs } = read;
     if (read.index !== 0 || group.leadership.isKnown)
       return this.fail(read, this.#error('TIMEOUT', { timeoutMs }));
-    const { detail, facts } = group.whyNoLeader;
+    const { code, detail, facts } = group.whyNoLeader;
     const all = { groupIdx: group.groupIdx, timeoutMs, ...facts };
-    this.fail(read, new GaiosError('NO_QUORUM', detail, { facts: all }));
+    this.fail(read, new GaiosError(code, detail, { facts: all }));
   }
 
   /** @internal */

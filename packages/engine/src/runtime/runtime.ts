@@ -203,6 +203,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       ...this.healing.notices,
       ...this.directory.lines,
       ...this.peers.lines,
+      ...this.peers.liveness.disks.lines,
       ...this.#clockLines,
       ...(self === undefined ? [] : movedLines(self, this.configurations)),
     ];

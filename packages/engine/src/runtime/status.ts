@@ -55,16 +55,18 @@ export const groupStatus = <Machines>(
 
 /** `certificateExpiresMs`: of this node; undefined without TLS. */
 export const readinessOf = (
-  { node, groups, stalls, lag, directory, driver }: Components,
+  { node, groups, stalls, lag, directory, driver, peers }: Components,
   state: EngineStatus['state'],
   certificateExpiresMs: number | undefined,
   { forRestart, forTraffic }: ReadinessOptions,
 ): Readiness => {
   const own = { nodeId: node.nodeId, certificateExpiresMs };
+  const slowDisk = driver.commits.whyTooSlow(node.options.tuning);
   const facts = {
     nodeId: node.nodeId,
     state,
-    slowDisk: driver.commits.whyTooSlow(node.options.tuning),
+    // Other nodes would serve no better if their disks are as slow, or if they need this one.
+    slowDisk: slowDisk !== undefined && forTraffic && !peers.liveness.disks.isOutrun ? undefined : slowDisk,
     groups: groups.all
       .filter((group) => !directory.isIncoming(group) && !directory.isUnfounded(group.groupIdx))
       .map((group) => ({
