@@ -39,6 +39,10 @@ export class View implements ReplicaView {
     return this.#state.acceptor.promised;
   }
 
+  get highestSeen(): Ballot {
+    return this.#state.proposer.highestSeen;
+  }
+
   get gid(): number {
     return this.#state.configuration.gid;
   }

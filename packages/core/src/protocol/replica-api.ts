@@ -136,6 +136,8 @@ export interface ReplicaView {
   readonly leader: number;
   readonly ballot: number;
   readonly promised: number;
+  /** The highest ballot that a voter has named to this replica, for example in a refusal. */
+  readonly highestSeen: number;
   readonly gid: number;
   readonly chosenUpTo: number;
   readonly minChosen: number;

@@ -31,6 +31,7 @@ class Group implements Candidate {
     configuration,
     ballot: 0,
     promised: 0,
+    highestSeen: 0,
     lastLeader: 0,
     isBehind: false,
   };

@@ -30,6 +30,7 @@ export interface Candidate {
     /** Ballot of the last known leader. */
     readonly ballot: Ballot;
     readonly promised: Ballot;
+    readonly highestSeen: Ballot;
     /** Node of the last known leader; 0: none, or it gave up leadership itself. */
     readonly lastLeader: number;
     /** A peer is known to have more of the log. */
@@ -57,7 +58,7 @@ class Candidacy implements Due {
    */
   running = false;
   isCalled = false;
-  /** The last promise to a rival that it has waited for. */
+  /** The last ballot of a rival that it has waited for. */
   rival: Ballot = 0;
   /** When it began to wait for that rival. */
   rivalSinceMs = 0;
@@ -274,20 +275,22 @@ export class Elections {
   }
 
   /**
-   * Whether to wait for a rival: once for each promise, and for as long as slow disks delay its campaign.
-   * This node has promised its vote to a live node, at a higher
+   * Whether to wait for a rival, once for each of its ballots. This node has promised its vote to a live node, at a higher
    * ballot than that of any leader it knows. So the other node is campaigning, or led when all nodes were stopped. A
    * higher bid would depose it just as it begins to lead. With many groups on a busy machine, where a campaign takes
    * longer than the delays by rank, this could go on for ever.
+   *
+   * While disks are slow, the wait is longer. It then begins as soon as this node hears of the ballot, since the rival asks
+   * for no promise until its own is on disk.
    */
   #waitsForRival(candidacy: Candidacy, nowMs: number): boolean {
-    const { nodeId } = this.#node;
-    const { promised, ballot } = candidacy.group.view;
-    const rival = ballotNode(promised);
-    if (promised <= ballot || rival === nodeId || !this.#liveness.isUp(rival)) return false;
-    if (promised === candidacy.rival)
-      return nowMs < candidacy.rivalSinceMs + this.#liveness.disks.electionDelayMs;
-    candidacy.rival = promised;
+    const { promised, highestSeen, ballot } = candidacy.group.view;
+    const { electionDelayMs } = this.#liveness.disks;
+    const bid = electionDelayMs > 0 ? Math.max(promised, highestSeen) : promised;
+    const rival = ballotNode(bid);
+    if (bid <= ballot || rival === this.#node.nodeId || !this.#liveness.isUp(rival)) return false;
+    if (bid === candidacy.rival) return nowMs < candidacy.rivalSinceMs + electionDelayMs;
+    candidacy.rival = bid;
     candidacy.rivalSinceMs = nowMs;
     return true;
   }
