@@ -268,7 +268,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     ],
   },
   'verify/src': {
-    '.': ['machines', 'strict', 'releases', 'forks', 'damage', 'skips', 'clients', 'callers', 'bytes'],
+    '.': ['machines', 'strict', 'releases', 'forks', 'damage', 'skips', 'clients', 'callers', 'bytes', 'trouble'],
     harness: [],
     machines: ['harness'],
     forks: ['harness'],

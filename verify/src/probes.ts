@@ -15,6 +15,7 @@ import { releaseProbes } from './releases/probes.ts';
 import { strictNodeProbes } from './strict/node-probes.ts';
 import { strictReplicaProbes } from './strict/replica-probes.ts';
 import { sqliteProbes } from './strict/sqlite-probes.ts';
+import { threadProbes } from './trouble/thread-probes.ts';
 
 export const probes = {
   ...replicaProbes,
@@ -32,6 +33,7 @@ export const probes = {
   ...twinProbes,
   ...keyProbes,
   ...byteProbes,
+  ...threadProbes,
 } as const;
 
 export type ProbeName = keyof typeof probes;

@@ -4,6 +4,7 @@ export type { ReplicaPosition } from './replica-position.ts';
 export { checkStart } from './check-start.ts';
 export { nodeLoader } from './release-loader.ts';
 export { examineCheckpoint } from './examine-checkpoint.ts';
+export { systemClock, ThreadPool, WATCH_LOSS, type WorkerData, WorkerSide } from '@gaios/engine/internal';
 export { rebuildIndexes } from '@gaios/sm-sqlite/internal';
 export {
   ArchiveReader,

@@ -20,6 +20,7 @@ import { readmissionBugs } from './bugs-readmission.ts';
 import { releaseBugs } from './bugs-releases.ts';
 import { messageBugs } from './bugs-messages.ts';
 import { skipBugs } from './bugs-skips.ts';
+import { slowBugs } from './engine/bugs-slow.ts';
 import { sqliteBugs } from './bugs-sqlite.ts';
 import { strictBugs } from './bugs-strict.ts';
 import { timeBugs } from './bugs-time.ts';
@@ -53,6 +54,7 @@ export const plantedBugs = {
   ...identityBugs,
   ...leftoverBugs,
   ...linkBugs,
+  ...slowBugs,
 } as const;
 
 export type BugName = keyof typeof plantedBugs;

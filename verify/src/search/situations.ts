@@ -3,6 +3,7 @@
 import type { SimulationReport } from '@gaios/testkit/sim';
 import { mistakeNames } from '../identity/workload.ts';
 import { hardships } from '../trouble/burst.ts';
+import { slowDiskKinds } from '../trouble/slow-disks.ts';
 import { causeNames } from '../trouble/workload.ts';
 import type { WorkloadName } from './workloads.ts';
 
@@ -50,7 +51,7 @@ const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = 
   'archive-fork': ['resolved'],
   hours: ['expired session', 'expired key', 'erased answer', 'backups on schedule', 'purges on schedule'],
   identity: mistakeNames,
-  trouble: [...causeNames, ...hardships],
+  trouble: [...causeNames, ...hardships, ...slowDiskKinds],
   'archive-skip': ['archived skip'],
   releases: [
     ['adoption', 'added machine', 'rollback', 'void switch', 'migration failed', 'confirmation'],
