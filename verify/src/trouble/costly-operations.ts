@@ -114,7 +114,10 @@ export const costlyOperations = async (
 
   const read = node.read(0, 1, undefined, PATIENT).then(({ result }) => {
     if (result !== costs.length)
-      throw new GaiosError('INVALID_ARGUMENT', `the machine has ${String(result)} of ${costs.length} operations`);
+      throw new GaiosError(
+        'INVALID_ARGUMENT',
+        `the machine has ${String(result)} of ${costs.length} operations`,
+      );
   });
   await checker.succeed('a read after the rebuild', [read], workMs + SLACK_MS);
   await checker.succeed('a write after the rebuild', [write(0)], SLACK_MS);

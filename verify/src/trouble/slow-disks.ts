@@ -101,7 +101,9 @@ export const slowDisks = async (run: TroubleRun, given: Partial<SlowDisks> = {})
 /** A write has just ended on a slow disk, so some status must name one, and none may name a fast disk. */
 const checkNamed = (nodes: readonly Node[], slow: readonly number[]): void => {
   const notices = nodes.flatMap((node) => node.status().notices);
-  const named = notices.flatMap((line) => /^the disk of node (\d+) is slow/.exec(line)?.[1] ?? []).map(Number);
+  const named = notices
+    .flatMap((line) => /^the disk of node (\d+) is slow/.exec(line)?.[1] ?? [])
+    .map(Number);
   if (named.length === 0 ? slow.length > 0 : slow.length > 0 && named.some((each) => !slow.includes(each)))
     violated('trouble', `the status names the disks [${named.join()}], but [${slow.join()}] are slow`);
 };

@@ -140,7 +140,11 @@ const times = (count: number, share: number): number[] => Array.from({ length: c
 export const threadProbes = {
   /** The limit is for one operation, and not for a batch. */
   shortOperations: onThreads(async (threads) => {
-    expectEqual('operations and ended threads', [await threads.execute(times(100, 5)), threads.ends], [100, 0]);
+    expectEqual(
+      'operations and ended threads',
+      [await threads.execute(times(100, 5)), threads.ends],
+      [100, 0],
+    );
   }),
 
   /** A batch that was interrupted is not tried again whole. */
@@ -152,7 +156,10 @@ export const threadProbes = {
   /** A thread that cannot exit holds the group that it was writing for, and no other. */
   stuckThread: onThreads(async (threads) => {
     for (const groupIdx of [0, 1]) await threads.open(groupIdx);
-    const ends = await Promise.all([endOf(() => threads.offer(1, [STUCK])), endOf(() => threads.offer(0, [1]))]);
+    const ends = await Promise.all([
+      endOf(() => threads.offer(1, [STUCK])),
+      endOf(() => threads.offer(0, [1])),
+    ]);
     expectEqual('the calls of the thread', ends, ['UNAVAILABLE', 'UNAVAILABLE']);
     expectEqual('operations of the other group', await threads.execute([1]), 1);
     expectEqual('opening the store that the thread holds', await endOf(() => threads.open(1)), 'UNAVAILABLE');

@@ -11,7 +11,10 @@ import { TroubleRun } from './run.ts';
 import { slowDisks } from './slow-disks.ts';
 
 /** Each cause starts the cluster of its run, makes the trouble, and asks the run's checker. It draws what is not given. */
-const causes = { burst, slowDisks, costlyOperations } satisfies Record<string, (run: TroubleRun, given?: never) => Promise<void>>;
+const causes = { burst, slowDisks, costlyOperations } satisfies Record<
+  string,
+  (run: TroubleRun, given?: never) => Promise<void>
+>;
 
 type Causes = typeof causes;
 

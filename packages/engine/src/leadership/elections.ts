@@ -99,11 +99,7 @@ export class Elections {
   /** When a group last found its leader. */
   #foundMs = -Infinity;
 
-  constructor(
-    node: NodeContext,
-    liveness: Liveness,
-    priorities: Pick<Priorities, 'of'>,
-  ) {
+  constructor(node: NodeContext, liveness: Liveness, priorities: Pick<Priorities, 'of'>) {
     this.#node = node;
     this.#priorities = priorities;
     this.#liveness = liveness;

@@ -3,7 +3,11 @@
 import type { SlowDisks } from '../../trouble/slow-disks.ts';
 import { bug, core, engine, probe, type ByTrouble, type PlantedBug } from '../bug.ts';
 
-const disks = (kind: SlowDisks['kind']): ByTrouble => ({ by: 'trouble', cause: 'slowDisks', given: { kind } });
+const disks = (kind: SlowDisks['kind']): ByTrouble => ({
+  by: 'trouble',
+  cause: 'slowDisks',
+  given: { kind },
+});
 const costs: ByTrouble = { by: 'trouble', cause: 'costlyOperations' };
 
 const DISKS = engine('peers/slow-disks');
@@ -22,35 +26,57 @@ export const slowBugs = {
     disks('needed disk slow'),
     { file: DISKS, find: 'peer === undefined ? isReachedByPeer(nodeId) :', replace: 'peer === undefined ||' },
   ),
-  'hung-disk-never-stands-aside': bug('trouble', 'a leader whose disk hangs goes on leading', disks('leader hangs'), {
-    file: engine('peers/liveness'),
-    find: '!this.#silent && !this.disks.standsAside',
-    replace: '!this.#silent',
-  }),
+  'hung-disk-never-stands-aside': bug(
+    'trouble',
+    'a leader whose disk hangs goes on leading',
+    disks('leader hangs'),
+    {
+      file: engine('peers/liveness'),
+      find: '!this.#silent && !this.disks.standsAside',
+      replace: '!this.#silent',
+    },
+  ),
   'election-outruns-its-disks': bug(
     'trouble',
     'a candidate begins again before the promises are on disk',
     disks('slow disks elect'),
-    { file: core('replica'), find: '(slowDisks?.electionDelayMs ?? 0)', replace: '(slowDisks === undefined ? 0 : 0)' },
+    {
+      file: core('replica'),
+      find: '(slowDisks?.electionDelayMs ?? 0)',
+      replace: '(slowDisks === undefined ? 0 : 0)',
+    },
   ),
   'rival-with-slow-disks-outbid': bug(
     'trouble',
     'a node outbids a candidate that waits for slow disks',
     disks('slow disks elect'),
-    { file: engine('leadership/elections'), find: 'electionDelayMs > 0 ? Math.max(promised, highestSeen) : promised', replace: 'Math.max(promised, 0 * highestSeen)' },
+    {
+      file: engine('leadership/elections'),
+      find: 'electionDelayMs > 0 ? Math.max(promised, highestSeen) : promised',
+      replace: 'Math.max(promised, 0 * highestSeen)',
+    },
   ),
-  'rebuild-needs-batches': bug('trouble', 'a machine without executeBatch is rebuilt without its operations', costs, {
-    file: engine('healing/rebuild'),
-    find: '(await feeder.feed(due)).length',
-    replace: 'feeder.takesBatches ? (await feeder.feed(due)).length : due.length',
-  }),
+  'rebuild-needs-batches': bug(
+    'trouble',
+    'a machine without executeBatch is rebuilt without its operations',
+    costs,
+    {
+      file: engine('healing/rebuild'),
+      find: '(await feeder.feed(due)).length',
+      replace: 'feeder.takesBatches ? (await feeder.feed(due)).length : due.length',
+    },
+  ),
 
   // Z4
   'slow-disks-get-no-traffic': bug(
     'trouble',
     'no node is ready for traffic while all disks are slow',
     disks('all disks slow'),
-    { file: engine('runtime/status'), find: '!peers.liveness.disks.isOutrun', replace: 'peers === undefined' },
+    {
+      file: engine('runtime/status'),
+      find: '!peers.liveness.disks.isOutrun',
+      replace: 'peers === undefined',
+    },
   ),
   'rebuild-blames-quorum': bug('trouble', 'callers of a group that rebuilds are told NO_QUORUM', costs, {
     file: engine('requests/no-leader'),
@@ -64,19 +90,34 @@ export const slowBugs = {
     find: 'Math.min(countOf(given[0] as PackedBatch), BATCH_LIMITS_MAX)',
     replace: 'Math.min(countOf(given[0] as PackedBatch), BATCH_LIMITS_MAX, 1)',
   }),
-  'interrupted-batch-stays-whole': bug('trouble', 'a batch that was interrupted is tried again whole', probe('interruptedBatch'), {
-    file: engine('threads/thread-machine'),
-    find: 'Math.min(count, each.count)',
-    replace: 'Math.max(count, each.count)',
-  }),
-  'stuck-thread-awaited': bug('trouble', 'all groups of a thread wait until it has exited', probe('stuckThread'), {
-    file: engine('threads/thread'),
-    find: 'setTimer(EXIT_MS,',
-    replace: 'setTimer(Infinity,',
-  }),
-  'held-store-opened-again': bug('trouble', 'a store is opened while a stuck thread may still write to it', probe('stuckThread'), {
-    file: engine('threads/pool'),
-    find: 'if (thread.heldGroups.size > 0) this.#stuck.set(thread, number);',
-    replace: '',
-  }),
+  'interrupted-batch-stays-whole': bug(
+    'trouble',
+    'a batch that was interrupted is tried again whole',
+    probe('interruptedBatch'),
+    {
+      file: engine('threads/thread-machine'),
+      find: 'Math.min(count, each.count)',
+      replace: 'Math.max(count, each.count)',
+    },
+  ),
+  'stuck-thread-awaited': bug(
+    'trouble',
+    'all groups of a thread wait until it has exited',
+    probe('stuckThread'),
+    {
+      file: engine('threads/thread'),
+      find: 'setTimer(EXIT_MS,',
+      replace: 'setTimer(Infinity,',
+    },
+  ),
+  'held-store-opened-again': bug(
+    'trouble',
+    'a store is opened while a stuck thread may still write to it',
+    probe('stuckThread'),
+    {
+      file: engine('threads/pool'),
+      find: 'if (thread.heldGroups.size > 0) this.#stuck.set(thread, number);',
+      replace: '',
+    },
+  ),
 } as const satisfies Record<string, PlantedBug>;
