@@ -1,4 +1,4 @@
-/** Messages about replicas whose machines lag behind their log (packages/engine, leadership/machine-lag.ts). */
+/** Messages about what is slow on their sender: machines that lag (packages/engine, leadership/machine-lag.ts), and its disk. */
 
 export interface LaggingGroup {
   readonly groupIdx: number;
@@ -16,3 +16,10 @@ export interface LagMessageMap {
 export type LagMessage = {
   [K in keyof LagMessageMap]: { readonly kind: K } & LagMessageMap[K];
 }[keyof LagMessageMap];
+
+/** Sent to all peers in each heartbeat interval while the sender's disk is slow (packages/engine, peers/slow-disks.ts). */
+export interface SlowDiskMessage {
+  readonly kind: 'SlowDisk';
+  /** How long a write to the sender's log takes, in whole ms. */
+  readonly writeMs: number;
+}

@@ -45,11 +45,10 @@ import {
   HASH_PAGE_BYTES,
   MANIFEST_BYTES_MAX,
 } from './limits.ts';
-import type { LagMessage, LagMessageMap } from './lag.ts';
+import type { LagMessage, LagMessageMap, SlowDiskMessage } from './lag.ts';
 import type { SteadyLinksMessage } from './links.ts';
 import type { PrioritiesMessage } from './priorities.ts';
 import { instanceValue } from './rows.ts';
-import type { SlowDiskMessage } from './slow-disk.ts';
 import type { StallsMessage } from './stalls.ts';
 
 type Schema = typeof gaios.v1;

@@ -23,12 +23,15 @@ export interface CliIo {
   readonly signal: AbortSignal;
   /** Calls the listener in place of what the signal would do. Returns a function that ends this. */
   onSignal?(name: NodeJS.Signals, listener: () => void): () => void;
-  /**
-   * From now on, output that cannot be written is lost, and does not end the process. Only the real process has this method,
-   * and there a node writes its log by itself.
-   */
-  becomeServer?(): void;
 }
+
+/** Only the real process has this. A node that runs in it writes its log by itself. */
+interface ServerIo extends CliIo {
+  /** From now on, output that cannot be written is lost, and does not end the process. */
+  readonly becomeServer: () => void;
+}
+
+export const isServerIo = (io: CliIo): io is ServerIo => 'becomeServer' in io;
 
 const printableLines = (text: string): string => text.split('\n').map(printable).join('\n');
 
@@ -50,7 +53,7 @@ export const textOnly = (io: CliIo): CliIo => ({
   env: io.env,
   signal: io.signal,
   onSignal: (name, listener) => io.onSignal?.(name, listener) ?? (() => {}),
-  ...(io.becomeServer && { becomeServer: () => io.becomeServer?.() }),
+  ...(isServerIo(io) && { becomeServer: io.becomeServer }),
 });
 
 /**
@@ -90,7 +93,7 @@ const fileOutput = (signal: AbortSignal): Pick<CliIo, 'out' | 'output'> => {
   };
 };
 
-export const processIo = (): CliIo & { readonly isServer: () => boolean } => {
+export const processIo = (): ServerIo & { readonly isServer: () => boolean } => {
   let isServer = false;
   const stop = new AbortController();
   // Each request under way listens to it, and Node.js would take the eleventh listener for a leak.

@@ -1,9 +1,16 @@
 /** What the other packages of Gaios need of this one. Any release may change it. */
 
 export { EXAMINER, examinerOf, type Examiner, type SetAside } from './examiner.ts';
-export { contextOf, type LoggedOperation } from './logged-operation.ts';
 export { PINNED_FILE, pinnedFileOf, type PinnedFile } from './pinned-file.ts';
-export { SESSIONS_SM_ID, STATIC_VERSION, versionOf, WHILE_READABLE, whileReadable } from './state-machine.ts';
+export {
+  SESSIONS_SM_ID,
+  STATIC_VERSION,
+  versionOf,
+  contextOf,
+  type LoggedOperation,
+  WHILE_READABLE,
+  whileReadable,
+} from './state-machine.ts';
 export type { TypedSmId } from './sm-ctx.ts';
 
 /** The key of the method with which `gaios log replay` gives a `FolderStateMachine` another directory. */

@@ -6,6 +6,7 @@ import { checkStart } from 'gaios/internal';
 import { RELEASE_DEFAULTS } from '@gaios/services/internal';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
+import { isServerIo } from '../io.ts';
 import { loadMachines, ModuleFailure } from '../module/machines-module.ts';
 import { checkGroupCount, checkIgnored, checkMachines, checkReleased, summaryOf } from '../server/check.ts';
 import { runService, whenAborted, withModule } from '../server/service.ts';
@@ -65,7 +66,7 @@ export const registerServe: Register = (parent, io) => {
         ...(module.threads && { groupCount: module.groupCount }),
       },
       clients: module.clients,
-      writeLog: io.becomeServer === undefined ? (line) => io.out(line) : undefined,
+      writeLog: isServerIo(io) ? undefined : (line) => io.out(line),
     });
     const warnings = [
       checkGroupCount(options, module, flags.check !== undefined),
@@ -73,7 +74,7 @@ export const registerServe: Register = (parent, io) => {
       checkIgnored(module),
     ].filter((each) => each !== undefined);
     if (flags.check === undefined) {
-      io.becomeServer?.();
+      if (isServerIo(io)) io.becomeServer();
       for (const warning of warnings) options.logger?.log('warn', warning, {});
       let hasStarted = false;
       const started = (): void => void (hasStarted = true);

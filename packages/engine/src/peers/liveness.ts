@@ -305,7 +305,7 @@ export class PeerLiveness implements Due {
 
   /** Whether this node sends heartbeats at present. */
   get isBeating(): boolean {
-    return this.#isHealthy;
+    return !this.#silent && !this.disks.standsAside;
   }
 
   /** Data or its acknowledgement has come from a peer that sends heartbeats. If those are late, the link is only busy. */
@@ -344,7 +344,7 @@ export class PeerLiveness implements Due {
       (nodeId) => (this.isUp(nodeId) && this.#roundTrips.lastMs(nodeId)) || 0,
     );
     this.roundTripMs = Math.min(Math.max(0, ...roundTrips), limits.electionTimeoutMs);
-    this.loss.endInterval(isPunctual && this.#isHealthy);
+    this.loss.endInterval(isPunctual && this.isBeating);
     for (const to of this.loss.lossy) {
       const nodeIds = this.loss.steady;
       if (nodeIds.length > 0 && this.isUp(to))
@@ -359,7 +359,7 @@ export class PeerLiveness implements Due {
   #beat(nodeIds: readonly number[]): void {
     const connected = nodeIds.filter((nodeId) => this.#peers.get(nodeId)?.identity !== undefined);
     const readingMs = this.#parts.clock.monotonicMs();
-    if (connected.length === 0 || !this.#isHealthy) return;
+    if (connected.length === 0 || !this.isBeating) return;
     const own = this.#read();
     const agreedMs = this.hasSlept ? undefined : this.clusterClock.agreedMs(own);
     const agreed = agreedMs === undefined ? undefined : sendable(agreedMs);
@@ -370,10 +370,6 @@ export class PeerLiveness implements Due {
   #read(): ClockReading {
     const { clock } = this.#parts;
     return { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() };
-  }
-
-  get #isHealthy(): boolean {
-    return !this.#silent && !this.disks.standsAside;
   }
 
   /** A node that stands aside says this, too, so that its peers can tell why it is down. */

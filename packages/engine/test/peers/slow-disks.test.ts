@@ -81,6 +81,6 @@ test('slow disks elect a leader', async () => {
   const { cluster, leader, others, add, slow } = await start();
   slow(others, 2_000);
   cluster.crash(leader.nodeId);
-  await expect(add(others[0]!, 1_500)).rejects.toThrow(/no leader is known .*slow disks: \d/);
+  await expect(add(others[0]!, 3_000)).rejects.toThrow(/no leader is known .*slow disks: \d/);
   expect(await add(others[0]!, 20_000)).toMatchObject({ result: 2 });
 });
