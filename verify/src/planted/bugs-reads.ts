@@ -311,8 +311,8 @@ export const readBugs = {
     change: [
       {
         file: engine('peers/liveness'),
-        find: 'if (connected.length === 0 || !this.#isHealthy(readingMs)) return;',
-        replace: 'if (connected.length === 0 || !this.#isHealthy(-Infinity)) return;',
+        find: 'if (connected.length === 0 || !this.isBeating) return;',
+        replace: 'if (connected.length === 0 || this.#silent) return;',
       },
     ],
     detectors: [
