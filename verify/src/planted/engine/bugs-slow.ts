@@ -24,7 +24,11 @@ export const slowBugs = {
     'trouble',
     'a node with a slow disk leaves its groups to nodes that are down',
     disks('needed disk slow'),
-    { file: DISKS, find: 'peer === undefined ? isReachedByPeer(nodeId) :', replace: 'peer === undefined ||' },
+    {
+      file: DISKS,
+      find: 'peer === undefined ? isReachedByPeer(nodeId) :',
+      replace: 'peer === undefined ? isReachedByPeer(nodeId) || nodeId > 0 :',
+    },
   ),
   'hung-disk-never-stands-aside': bug(
     'trouble',
