@@ -659,6 +659,15 @@ export namespace gaios {
                 /** Request minVersion. */
                 minVersion: number;
 
+                /** Request isNearby. */
+                isNearby: boolean;
+
+                /** Request instanceId. */
+                instanceId: number;
+
+                /** Request staleMs. */
+                staleMs: number;
+
                 /**
                  * Encodes the specified Request message. Does not implicitly {@link gaios.client.v1.Request.verify|verify} messages.
                  * @param message Request message or plain object to encode
@@ -739,6 +748,15 @@ export namespace gaios {
 
                     /** Request minVersion */
                     minVersion?: number;
+
+                    /** Request isNearby */
+                    isNearby?: boolean;
+
+                    /** Request instanceId */
+                    instanceId?: number;
+
+                    /** Request staleMs */
+                    staleMs?: number;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -858,6 +876,9 @@ export namespace gaios {
                 /** Answer key. */
                 key: string;
 
+                /** Answer instanceId. */
+                instanceId: number;
+
                 /**
                  * Encodes the specified Answer message. Does not implicitly {@link gaios.client.v1.Answer.verify|verify} messages.
                  * @param message Answer message or plain object to encode
@@ -926,6 +947,9 @@ export namespace gaios {
 
                     /** Answer key */
                     key?: string;
+
+                    /** Answer instanceId */
+                    instanceId?: number;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

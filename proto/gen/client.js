@@ -1599,6 +1599,9 @@ export const gaios = $root.gaios = (() => {
                  * @property {string} [traceparent] Request traceparent
                  * @property {gaios.client.v1.Request.Kind} [routedKind] Request routedKind
                  * @property {number} [minVersion] Request minVersion
+                 * @property {boolean} [isNearby] Request isNearby
+                 * @property {number} [instanceId] Request instanceId
+                 * @property {number} [staleMs] Request staleMs
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -1783,6 +1786,30 @@ export const gaios = $root.gaios = (() => {
                 Request.prototype.minVersion = 0;
 
                 /**
+                 * Request isNearby.
+                 * @member {boolean} isNearby
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.isNearby = false;
+
+                /**
+                 * Request instanceId.
+                 * @member {number} instanceId
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.instanceId = 0;
+
+                /**
+                 * Request staleMs.
+                 * @member {number} staleMs
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.staleMs = 0;
+
+                /**
                  * Encodes the specified Request message. Does not implicitly {@link gaios.client.v1.Request.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.Request
@@ -1836,6 +1863,12 @@ export const gaios = $root.gaios = (() => {
                         writer.uint32(/* id 18, wireType 0 =*/144).int32(message.routedKind);
                     if (message.minVersion != null && $Object.hasOwnProperty.call(message, "minVersion") && !$Object.is(message.minVersion, 0))
                         writer.uint32(/* id 19, wireType 1 =*/153).double(message.minVersion);
+                    if (message.isNearby != null && $Object.hasOwnProperty.call(message, "isNearby") && message.isNearby !== false)
+                        writer.uint32(/* id 21, wireType 0 =*/168).bool(message.isNearby);
+                    if (message.instanceId != null && $Object.hasOwnProperty.call(message, "instanceId") && !$Object.is(message.instanceId, 0))
+                        writer.uint32(/* id 22, wireType 1 =*/177).double(message.instanceId);
+                    if (message.staleMs != null && $Object.hasOwnProperty.call(message, "staleMs") && !$Object.is(message.staleMs, 0))
+                        writer.uint32(/* id 23, wireType 1 =*/185).double(message.staleMs);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -2051,6 +2084,33 @@ export const gaios = $root.gaios = (() => {
                                     delete message.minVersion;
                                 continue;
                             }
+                        case 21: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.isNearby = value;
+                                else
+                                    delete message.isNearby;
+                                continue;
+                            }
+                        case 22: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.instanceId = value;
+                                else
+                                    delete message.instanceId;
+                                continue;
+                            }
+                        case 23: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.staleMs = value;
+                                else
+                                    delete message.staleMs;
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -2129,6 +2189,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {boolean} [hasResult] Answer hasResult
                  * @property {number} [groupIdx] Answer groupIdx
                  * @property {string} [key] Answer key
+                 * @property {number} [instanceId] Answer instanceId
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -2284,6 +2345,14 @@ export const gaios = $root.gaios = (() => {
                 Answer.prototype.key = "";
 
                 /**
+                 * Answer instanceId.
+                 * @member {number} instanceId
+                 * @memberof gaios.client.v1.Answer
+                 * @instance
+                 */
+                Answer.prototype.instanceId = 0;
+
+                /**
                  * Encodes the specified Answer message. Does not implicitly {@link gaios.client.v1.Answer.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.Answer
@@ -2331,6 +2400,8 @@ export const gaios = $root.gaios = (() => {
                         writer.uint32(/* id 14, wireType 0 =*/112).uint32(message.groupIdx);
                     if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key !== "")
                         writer.uint32(/* id 15, wireType 2 =*/122).string(message.key);
+                    if (message.instanceId != null && $Object.hasOwnProperty.call(message, "instanceId") && !$Object.is(message.instanceId, 0))
+                        writer.uint32(/* id 17, wireType 1 =*/137).double(message.instanceId);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -2508,6 +2579,15 @@ export const gaios = $root.gaios = (() => {
                                     message.key = value;
                                 else
                                     delete message.key;
+                                continue;
+                            }
+                        case 17: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.instanceId = value;
+                                else
+                                    delete message.instanceId;
                                 continue;
                             }
                         }

@@ -95,7 +95,7 @@ const fieldsOf = (id: number, request: MachineRequest, timeoutMs: number): Reque
     };
   }
   if (request.kind === 'view') {
-    const { name, argument, silences = -1, key = '', traceparent = '' } = request;
+    const { name, argument, silences = -1, key = '', traceparent = '', nearby } = request;
     const viewKind = needsBound(request) ? BOUNDED_VIEW : kind;
     return {
       id,
@@ -108,6 +108,7 @@ const fieldsOf = (id: number, request: MachineRequest, timeoutMs: number): Reque
       viewRound: silences + 1,
       key,
       traceparent,
+      ...(nearby !== undefined && { isNearby: true, ...nearby }),
     };
   }
   if (request.kind === 'command')
@@ -151,7 +152,8 @@ export const requestFromWire = (wire: WireRequest): MachineRequest => {
   const traceparent = observed(wire.traceparent);
   if (kind === 'view') {
     const silences = wire.viewRound === 0 ? undefined : wire.viewRound - 1;
-    return { kind, groupIdx, smId, name, argument, silences, key, traceparent };
+    const nearby = wire.isNearby ? { gid, instanceId: wire.instanceId, staleMs: wire.staleMs } : undefined;
+    return { kind, groupIdx, smId, name, argument, silences, nearby, key, traceparent };
   }
   if (kind === 'command') {
     const sequence = id === '' ? undefined : { session: { gid, id }, number: wire.number, floor: wire.floor };
@@ -248,10 +250,19 @@ export const answerToWire = <K extends RequestKind>(
   id: number,
   kind: K,
   answer: MachineAnswer<K>,
-): AnswerFields => answers[kind].toWire(id, answer);
+): AnswerFields => {
+  const fields = answers[kind].toWire(id, answer);
+  const position = (answer as Partial<Reply> | undefined)?.position;
+  return position === undefined ? fields : Object.assign(fields, position);
+};
 
-export const answerFromWire = <K extends RequestKind>(kind: K, wire: WireAnswer): MachineAnswer<K> =>
-  answers[kind].fromWire(wire);
+export const answerFromWire = <K extends RequestKind>(kind: K, wire: WireAnswer): MachineAnswer<K> => {
+  const answer = answers[kind].fromWire(wire);
+  const { gid, instanceId } = wire;
+  return gid === 0 || kind === 'open'
+    ? answer
+    : ({ position: { gid, instanceId }, ...(answer as Reply) } as never);
+};
 
 export const failureToWire = ({ code, message, outcome, facts }: GaiosError): gaios.client.v1.IFailure => ({
   code,

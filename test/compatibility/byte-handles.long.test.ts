@@ -1,4 +1,4 @@
-/** Handles for state machines on bytes, beside a member of 0.6.0 that lacks the rule by which their sessions expire. */
+/** Handles for state machines on bytes, beside members of 0.6.0 and 0.7.0, which lack the rules of their sessions. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -54,6 +54,42 @@ needs('git')(
     await old.kill();
     const upgraded = await start(thisCheckout, 3);
     expect((await upgraded.list(0, 1)).map(atob)).toEqual(['a', 'b', 'c']);
+  },
+  600_000,
+);
+
+needs('git')(
+  'handles work beside a member of 0.7.0, which stalls if it returns after the table of sessions has begun',
+  async () => {
+    const release = await buildRelease(COMMITS['0.7.0']);
+    const port = await freePorts(3);
+    const nodes = [1, 2, 3].map((nodeId) => ({ nodeId, address: `127.0.0.1:${port + nodeId - 1}` }));
+    const start = (checkout, nodeId) =>
+      Service.start(checkout, { nodeId, nodes, dataDir: join(scratch, `${nodeId}`), timeoutMs: 60_000 });
+    const [first, , old] = await Promise.all([
+      start(thisCheckout, 1),
+      start(thisCheckout, 2),
+      start(release, 3),
+    ]);
+    await first.call('proposeByHandle', Buffer.from('a'), 1);
+    await old.call('proposeByHandle', Buffer.from('b'), 1);
+    expect((await old.list(0, 1)).map(atob)).toEqual(['a', 'b']);
+    await old.close();
+
+    // A new session begins the table, and the first one goes on in it.
+    const upgraded = await start(thisCheckout, 3);
+    await until('it has met all members', async () =>
+      (await upgraded.call('status')).peers.every(({ state }) => state === 'up'),
+    );
+    await upgraded.call('readBarrier', 0);
+    await upgraded.call('proposeByHandle', Buffer.from('c'), 1);
+    await upgraded.close();
+    expect(await first.call('proposeByHandle', Buffer.from('d'), 1)).toBe(4);
+
+    const returned = await start(release, 3);
+    await until('it stalls', async () => (await returned.call('status')).groups[0].state === 'stalled');
+    const { result } = await returned.call('read', 0, 1, null, { consistency: 'local' });
+    expect(result.map(atob)).toEqual(['a', 'b']);
   },
   600_000,
 );

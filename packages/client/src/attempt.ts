@@ -9,6 +9,7 @@ export class Attempt {
   isOver = false;
   /** It was handed to a socket, so the node may have it. */
   isSent = false;
+  sentMs = 0;
   /** How many pings its connection had sent before it. */
   pingsBefore = Infinity;
   readonly request: MachineRequest;

@@ -41,6 +41,8 @@ export class Connection {
   failure: GaiosError | undefined;
   redialMs = -Infinity;
   heardMs = -Infinity;
+  /** The shortest time that an answer has taken since it was last opened, ms. Infinity: none has come yet. */
+  distanceMs = Infinity;
   /** For how many ticks the node has owed a frame. Ticks and not time, so that a pause of this process counts as one. */
   silentTicks = 0;
   readonly #ports: ClientPorts;
@@ -62,6 +64,9 @@ export class Connection {
   /** When the first ping since the last frame was sent, or the dialling began. */
   #askedMs: number | undefined;
   #roundTripMs = 0;
+  /** Nothing was unanswered when that ping was sent, so the next frame answers it. */
+  #isPingAlone = false;
+  #isMeasured = false;
   #failures = 0;
   #isFlushDue = false;
   #isFrameOwed = false;
@@ -136,21 +141,31 @@ export class Connection {
     this.probe();
   }
 
+  /** Finds `distanceMs` by a ping, as soon as the connection is open. */
+  measure(): void {
+    this.#isMeasured = true;
+    this.dial();
+    this.probe();
+  }
+
   /** A ping between two ticks. Silence is counted only from the next tick. */
   probe(): void {
     if (this.state !== 'open' || this.#askedMs !== undefined) return;
     this.#askedMs = this.#ports.clock.monotonicMs();
     this.#pings++;
+    this.#isPingAlone = this.#sent.size === 0;
     this.#socket?.send(encodeClientFrame({ ping: true, refusedCalls: this.#listener.takeRefusals() }));
   }
 
   /**
    * Stops waiting for the answers of a group whose route has an obstacle. What was sent after the ping is spared: the
-   * node refuses it at once, and can say that it was not executed.
+   * node refuses it at once, and can say that it was not executed. So is a local read, which needs no leader.
    */
   abandon(detail: string, groupIdx: number): void {
+    const isLocal = ({ request }: Attempt): boolean =>
+      request.kind === 'view' && request.nearby?.staleMs === Infinity;
     for (const attempt of this.#sent.values())
-      if (attempt.request.groupIdx === groupIdx && attempt.pingsBefore < this.#pings)
+      if (attempt.request.groupIdx === groupIdx && attempt.pingsBefore < this.#pings && !isLocal(attempt))
         attempt.giveUp('UNAVAILABLE', detail);
   }
 
@@ -226,6 +241,7 @@ export class Connection {
     const id = (this.#nextId = (this.#nextId % 2 ** 30) + 1);
     const leftMs = attempt.endMs - nowMs;
     attempt.isSent = true;
+    attempt.sentMs = nowMs;
     attempt.pingsBefore = this.#pings;
     this.#sent.set(id, attempt);
     const timeoutMs = Math.max(1, Math.floor(leftMs - Math.min(ANSWER_MS, leftMs * ANSWER_SHARE)));
@@ -237,6 +253,8 @@ export class Connection {
     this.silentTicks = 0;
     this.heardMs = this.#ports.clock.monotonicMs();
     if (this.#askedMs !== undefined) this.#roundTripMs = this.heardMs - this.#askedMs;
+    if (this.#isPingAlone) this.distanceMs = Math.min(this.distanceMs, this.#roundTripMs);
+    this.#isPingAlone = false;
     this.#askedMs = undefined;
     try {
       let frame = decodeNodeFrame(bytes);
@@ -250,6 +268,7 @@ export class Connection {
       const isFirst = this.state === 'dialling';
       if (isFirst) this.#welcome(welcome, nodes);
       if (nodes.length > 0) this.#listener.learned(this, nodes);
+      if (isFirst && this.#isMeasured) this.probe();
       if (isFirst) this.#listener.opened(this);
       for (const answer of answers) this.#answer(answer);
       for (const route of routes) this.#listener.routed(this, route);
@@ -273,6 +292,7 @@ export class Connection {
     this.#tokens.accepted(this.#tokenText, welcome.expiresMs || Infinity);
     this.nodeId = welcome.nodeId;
     this.state = 'open';
+    this.distanceMs = Infinity;
     this.failure = undefined;
   }
 
@@ -280,6 +300,7 @@ export class Connection {
     const attempt = this.#sent.get(answer.id);
     if (attempt === undefined) return;
     this.#sent.delete(answer.id);
+    this.distanceMs = Math.min(this.distanceMs, this.heardMs - attempt.sentMs);
     this.#failures = 0;
     const error = answer.failure ? this.#explain(failureFromWire(answer.failure), attempt) : undefined;
     this.#listener.answered(this, attempt, error);

@@ -24,6 +24,7 @@ export type {
   WatchOptions,
 } from '@gaios/machine/caller';
 export { GaiosError, type SmId } from '@gaios/sm-base';
+export { bounded, type Consistency } from '@gaios/sm-base/internal';
 export type { Addresses, Client } from './client.ts';
 export type { ClientPorts, ClientTls, ConnectOptions } from './types.ts';
 

@@ -81,6 +81,18 @@ export class Pool {
     return undefined;
   }
 
+  /**
+   * The open connection with the shortest round trip among those that suit. It dials and measures those that may be
+   * nearer, for the next time.
+   */
+  nearest(suits: (connection: Connection) => boolean): Connection | undefined {
+    const suitable = this.all.filter(suits).toSorted((a, b) => a.distanceMs - b.distanceMs || 0);
+    const best = suitable.find(({ state, distanceMs }) => state === 'open' && distanceMs < Infinity);
+    for (const each of suitable)
+      if (each.distanceMs === Infinity || each.distanceMs < (best?.distanceMs ?? Infinity)) each.measure();
+    return best;
+  }
+
   /** Dials those that have waited longest. */
   dialSome(): void {
     const closed = this.all.filter(({ state }) => state === 'closed');

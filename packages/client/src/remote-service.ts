@@ -1,6 +1,7 @@
 /**
  * Sends the requests of handles to the cluster. Each group has one connection at a time, to its leader if that can be
- * reached. An attempt is sent once: when it fails the handle repeats it, and by then the group has another connection.
+ * reached. Only reads from nearby go to the nearest replica instead. An attempt is sent once: when it fails the
+ * handle repeats it, and by then the group has another connection.
  * Commands that overtake each other at such a change are put in order by their session.
  */
 
@@ -30,6 +31,8 @@ const PROBES = 8;
 const SUSPECT_PROBES = 3;
 /** A node that has failed a group does not get it back for this long, even if others call it the leader, ms. */
 const COOLDOWN_MS = 200;
+/** Such a node gets no read from nearby for this long, ms. */
+const NEARBY_COOLDOWN_MS = 5_000;
 /** A timeout counts as a failure of the node only from this length on. A shorter attempt may time out at a healthy node, ms. */
 const FAILOVER_TIMEOUT_MIN_MS = 900;
 
@@ -39,6 +42,8 @@ interface GroupRoute {
   preferred: readonly number[];
   /** When each connection last failed the group. */
   readonly failedMs: WeakMap<Connection, number>;
+  /** The nodes that run the group, as a node that does not has last told. Empty: any node may. */
+  members: readonly number[];
 }
 
 interface Waiter {
@@ -198,6 +203,8 @@ export class RemoteService implements MachineService, ConnectionListener {
   routed(connection: Connection, { groupIdx, leader, members, obstacle }: Route): void {
     const route = this.#routes.get(groupIdx);
     if (route === undefined) return;
+    if (members.length > 0) route.members = members;
+    else if (!route.members.includes(connection.nodeId)) route.members = [];
     if (obstacle !== '') {
       this.#failed(route, connection);
       connection.abandon(`${connection.url}: ${printable(obstacle)}`, groupIdx);
@@ -235,18 +242,30 @@ export class RemoteService implements MachineService, ConnectionListener {
 
   #dispatch(attempt: Attempt): void {
     const route = this.#routeOf(attempt.request.groupIdx);
-    route.connection ??= this.#choose(route);
-    if (route.connection !== undefined) return route.connection.send(attempt);
+    const isNearby = attempt.request.kind === 'view' && attempt.request.nearby !== undefined;
+    const connection =
+      (isNearby ? this.#nearest(route) : undefined) ?? (route.connection ??= this.#choose(route));
+    if (connection !== undefined) return connection.send(attempt);
     if (this.#waiting.push(attempt) === 1) this.#pool.dialSome();
   }
 
   #routeOf(groupIdx: number): GroupRoute {
     let route = this.#routes.get(groupIdx);
     if (route === undefined) {
-      route = { connection: undefined, preferred: [], failedMs: new WeakMap() };
+      route = { connection: undefined, preferred: [], failedMs: new WeakMap(), members: [] };
       this.#routes.set(groupIdx, route);
     }
     return route;
+  }
+
+  #nearest({ members, failedMs }: GroupRoute): Connection | undefined {
+    const sinceMs = this.#clock.monotonicMs() - NEARBY_COOLDOWN_MS;
+    return this.#pool.nearest(
+      (each) =>
+        (members.length === 0 || members.includes(each.nodeId)) &&
+        each.silentTicks < SUSPECT_TICKS &&
+        (failedMs.get(each) ?? -Infinity) < sinceMs,
+    );
   }
 
   /** One that is not suspected, and has failed the group longest ago, so that all get their turn. */

@@ -3,7 +3,7 @@
  * of operations sees to it that no value is executed twice, or after its caller was told that it never will be.
  */
 
-import { CallError, type SmId, type StateMachineHandle } from '@gaios/client';
+import { bounded, CallError, type Consistency, type SmId, type StateMachineHandle } from '@gaios/client';
 import type { SeededRandom } from '@gaios/testkit';
 import { runWithOutsiders, violated, type World } from '@gaios/testkit/internal';
 import { drawScenario, encodeKv, KV_SM_ID } from '@gaios/testkit/sim';
@@ -16,6 +16,7 @@ const KV: SmId<KvMachine> = KV_SM_ID;
 const KEYS = ['a', 'b', 'c'];
 /** The share of the tasks that a node runs, in place of a client. */
 const OF_NODES = 0.25;
+const LEVELS: readonly Consistency[] = ['linearizable', 'linearizable', 'local', bounded(200)];
 const OF_FAULTS = new Set(['TIMEOUT', 'NO_QUORUM', 'UNAVAILABLE', 'RESULT_LOST']);
 /** A client passes over a node that says this. The node's own handles report it. */
 const OF_A_NODE = new Set(['CLOSED', 'GROUP_STALLED', 'GROUP_STOPPED', 'UNKNOWN_GROUP']);
@@ -44,11 +45,13 @@ class Workload extends HostWorkload<Task> {
   readonly phases = [this.enough, this.ending];
   protected readonly hosts: readonly Host[];
   protected readonly faults = hostFaults;
-  protected readonly atLeast = { acknowledged: 20, read: 5 };
+  protected readonly atLeast = { acknowledged: 20, read: 5, 'read from nearby': 5 };
   /** The bytes of each write as text, by the value that it sets. */
   readonly #writes = new Map<string, string>();
   /** The value of the latest write that some caller has seen, by group and key. */
   readonly #seen = new Map<string, string>();
+  /** The same for each handle alone. */
+  readonly #seenBy = new WeakMap<Task['handle'], Map<string, string>>();
 
   constructor({ seed }: Scenario, world: World) {
     super(seed, world);
@@ -82,11 +85,13 @@ class Workload extends HostWorkload<Task> {
 
   #burst(task: Task): Promise<unknown> {
     const { random } = task;
-    const one = (): Promise<void> => (random.chance(0.3) ? this.#read(task) : this.#write(task));
+    const one = (): Promise<void> =>
+      random.chance(0.3) ? this.#read(task, random.pick(KEYS)) : this.#write(task);
     return Promise.all(Array.from({ length: random.pick([1, 1, 2, 5]) }, one));
   }
 
-  async #write({ handle, groupIdx, random, count }: Task): Promise<void> {
+  async #write(task: Task): Promise<void> {
+    const { handle, groupIdx, random, count } = task;
     const { operations } = this.world.watcher;
     const [key, value] = [random.pick(KEYS), `${this.#writes.size + 1}`];
     const bytes = encodeKv({ id: value, kind: 'set', key, value });
@@ -101,33 +106,41 @@ class Workload extends HostWorkload<Task> {
       if (!(error instanceof CallError)) throw error;
       count(error.outcome);
       if (error.outcome === 'not-executed') operations.refused(groupIdx, text);
-      if (error.outcome === 'executed') this.#saw(groupIdx, key, value);
+      if (error.outcome === 'executed') this.#saw(task, key, value);
       throw error;
     }
     count('acknowledged');
-    this.#saw(groupIdx, key, value);
+    this.#saw(task, key, value);
     const first = operations.placeOf(groupIdx, text)?.result;
     if (first !== JSON.stringify(result))
       violated('results', `${text} had the result ${first}, but its caller got ${result}`);
+    if (random.chance(0.3)) await this.#read(task, key);
   }
 
-  async #read({ handle, groupIdx, random, count }: Task): Promise<void> {
-    const key = random.pick(KEYS);
-    const known = this.#seen.get(`${groupIdx} ${key}`) ?? '';
-    const value = await handle.read(key);
-    count('read');
-    if (this.#positionOf(groupIdx, value) < this.#positionOf(groupIdx, known))
+  async #read(task: Task, key: string): Promise<void> {
+    const { handle, groupIdx, random, count } = task;
+    const consistency = random.pick(LEVELS);
+    const isNearby = consistency !== 'linearizable';
+    const known = (isNearby ? this.#seenBy.get(handle) : this.#seen)?.get(`${groupIdx} ${key}`) ?? '';
+    const value = await handle.read(key, { consistency });
+    count(isNearby ? 'read from nearby' : 'read');
+    if (this.#positionOf(groupIdx, value) < this.#positionOf(groupIdx, known)) {
+      const who = isNearby ? 'its own handle' : 'a caller';
       violated(
         'reads',
-        `${key} in group ${groupIdx} was read as "${value}", after a caller had seen "${known}"`,
+        `${key} in group ${groupIdx} was read as "${value}", after ${who} had seen "${known}"`,
       );
-    this.#saw(groupIdx, key, value);
+    }
+    this.#saw(task, key, value);
   }
 
-  #saw(groupIdx: number, key: string, value: string): void {
-    const known = this.#seen.get(`${groupIdx} ${key}`) ?? '';
-    if (this.#positionOf(groupIdx, value) > this.#positionOf(groupIdx, known))
-      this.#seen.set(`${groupIdx} ${key}`, value);
+  #saw({ handle, groupIdx }: Task, key: string, value: string): void {
+    const own = this.#seenBy.get(handle) ?? new Map<string, string>();
+    this.#seenBy.set(handle, own);
+    const id = `${groupIdx} ${key}`;
+    for (const seen of [this.#seen, own])
+      if (this.#positionOf(groupIdx, value) > this.#positionOf(groupIdx, seen.get(id) ?? ''))
+        seen.set(id, value);
   }
 
   /** The place of a value's write in the history of its group. */

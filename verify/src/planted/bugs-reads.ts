@@ -1,6 +1,6 @@
 /** Planted bugs in reads that miss something (docs/requests.md, "What a read sees"), and in keeping groups apart. */
 
-import { core, engine, scheduled, simulator, threeVoters, type PlantedBug } from './bug.ts';
+import { core, engine, scheduled, services, simulator, threeVoters, type PlantedBug } from './bug.ts';
 
 /** A busy group. Faults isolate, pause and slow down its leader. */
 const leased = { voters: 3, learners: 0, groups: 1, simulatedMs: 6_000, operationsPerSecond: 200 } as const;
@@ -17,6 +17,18 @@ const pausedLeader = scheduled([
 ]);
 
 export const readBugs = {
+  'nearby-read-goes-back': {
+    rule: 'reads',
+    does: 'a replica answers a read from nearby before it has what the handle has written or seen',
+    change: [
+      {
+        file: services('machines/nearby'),
+        find: 'if (executor.executedUpTo < instanceId) {',
+        replace: 'if (false) {',
+      },
+    ],
+    detectors: [{ by: 'bytes', given: { voters: 3, learners: 0, groups: 1 } }],
+  },
   'empty-member-refuses-reads': {
     rule: 'reads',
     does: 'an empty replica refuses reads, although no peer has said that its node is not a member',

@@ -3,6 +3,7 @@
  * packages/node. The options are in `engine-options.ts` and `tuning.ts`.
  */
 
+import type { BoundedRead, Consistency, SessionRead } from '@gaios/sm-base/internal';
 import type { ForkStatus } from './fork-types.ts';
 import type { StallStatus } from './stall-types.ts';
 import type {
@@ -126,30 +127,7 @@ export interface ProposeResult<R = unknown> {
   readonly result: R;
 }
 
-/**
- * What a read sees. All levels but `lease` work on every node.
- * - `linearizable` (default): every operation that was acknowledged anywhere before the call.
- * - `lease`: the same, but only at a leader that holds a lease. Other nodes reject with NO_LEASE instead of asking the
- *   leader.
- * - `bounded(ms)`: every operation that was acknowledged anywhere at least `ms` before the call.
- * - `session(gid, groupIdx, instanceId)`: at least everything up to that instance.
- * - `local`: what this node has executed, however old that is.
- */
-export type Consistency = 'linearizable' | 'lease' | 'local' | BoundedRead | SessionRead;
-
-export interface BoundedRead {
-  readonly level: 'bounded';
-  readonly ms: number;
-}
-
-export interface SessionRead {
-  readonly level: 'session';
-  /** `gid` of the group's status. A read in another group under the same index fails with FOREIGN_SESSION. */
-  readonly gid: number;
-  readonly groupIdx: number;
-  /** The highest `instanceId` that the session has received from a read or a proposal. */
-  readonly instanceId: number;
-}
+export type { BoundedRead, Consistency, SessionRead };
 
 export interface ReadOptions extends CallOptions {
   /** Default `linearizable`. */

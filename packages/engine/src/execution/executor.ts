@@ -207,6 +207,11 @@ export class Executor {
     return result === undefined ? { ...at, result, isLost: true } : { ...at, result: decodeResult(result) };
   }
 
+  /** An instance that covers all that a machine has shown so far, also in the results of an instance that is not finished. */
+  reachedBy(smId: number): number {
+    return Math.max(this.#records.of(smId).containsUpTo, this.#executedUpTo + Math.sign(this.#next));
+  }
+
   get stall(): Stall | undefined {
     return this.#stalls.current;
   }

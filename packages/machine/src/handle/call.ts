@@ -3,10 +3,12 @@
 import { decodeValue } from '@gaios/codec';
 import { errorCodes, GaiosError, printable, type Clock, type ErrorCode, type Timer } from '@gaios/sm-base';
 import type { WaitEstimate } from '@gaios/sm-base/internal';
+import type { Consistency } from '@gaios/sm-base/internal';
 import { Rejection } from '../protocol/rejection.ts';
 import type { AttemptOptions, FailureCause, Reply } from '../protocol/service.ts';
 import { CallError } from './errors.ts';
 import type { WatchingCallers } from './own-commands.ts';
+import type { Seen } from './seen.ts';
 import type { Signals } from './signals.ts';
 
 export type CallerClock = Pick<Clock, 'monotonicMs' | 'setTimer'>;
@@ -35,6 +37,10 @@ export class Call {
   minVersion: number | undefined;
   key: string | undefined;
   traceparent: string | undefined;
+  consistency: Consistency | undefined;
+  /** That of its group, and the `covers` for its answer. */
+  seen: Seen | undefined;
+  covers = 0;
   /** It was made by a performer of this node. */
   isOfPerformer = false;
   /** Only of a command: the live views that must hear when it returns. */
@@ -129,7 +135,8 @@ export class Call {
   }
 
   /** A recorded reply settles the call, whatever happened to its other attempts. */
-  answer({ status, value, cause }: Reply): void {
+  answer({ status, value, cause, position }: Reply): void {
+    this.seen?.note(position, this.covers);
     try {
       const result = resultOf(this.name, status, value, cause);
       if (!this.#end()) return;

@@ -9,6 +9,7 @@ import type { CallError } from './errors.ts';
 import { GroupCounts } from './group-counts.ts';
 import { callOrWatcher, LIVE, splitLiveParameters, type LiveViewOf } from './live.ts';
 import { bindingOf, checkAllGroups, type Binding, type Known } from './options.ts';
+import { Seen } from './seen.ts';
 import { Signals } from './signals.ts';
 import { Stub } from './stub.ts';
 import { Tracer, type OpenTelemetryApi } from './tracer.ts';
@@ -51,6 +52,8 @@ export class Handles {
    * order.
    */
   readonly #stubs = new Map<string, Stub>();
+  /** By group. All its machines share it. */
+  readonly #seen = new Map<number | undefined, Seen>();
   readonly #groupCounts: GroupCounts;
   readonly #signals = new Signals();
   readonly #cleanUps = new Set<CleanUp>();
@@ -175,12 +178,15 @@ export class Handles {
     const key = `${smId}/${groupIdx}/${isUrgent}`;
     let stub = this.#stubs.get(key);
     if (stub === undefined) {
+      const seen = this.#seen.get(groupIdx) ?? new Seen();
+      this.#seen.set(groupIdx, seen);
       stub = new Stub({
         ...this.#parts,
         service: (isUrgent ? this.#parts.urgentService?.() : undefined) ?? this.#parts.service,
         target: { groupIdx: groupIdx ?? 0, smId },
         stubIn: groupIdx === undefined ? (found) => this.#stubOf(smId, found, isUrgent) : undefined,
         signals: this.#signals,
+        seen,
         groupCounts: this.#groupCounts,
         closed: () => (this.#calls === 0 ? this.#closed : undefined),
         began: this.#began,

@@ -1,6 +1,7 @@
 /** Checks the options of handles, calls and watchers, which in plain JavaScript may be anything. */
 
 import { printable } from '@gaios/sm-base';
+import { isConsistency, LEVELS_TEXT } from '@gaios/sm-base/internal';
 import { encodeCaller } from '../protocol/callers.ts';
 import { parseCursor } from '../protocol/cursor.ts';
 import { invalid } from '../protocol/errors.ts';
@@ -27,7 +28,8 @@ const whyInvalid = (options: unknown, known: readonly string[]): string | undefi
   const unknown = Object.keys(options).find((name) => !known.includes(name));
   if (unknown !== undefined)
     return `"${printable(unknown.slice(0, 80))}" is not an option; the options are ${known.join(', ')}`;
-  const { signal, timeoutMs, idempotencyKey } = options as MachineCallOptions;
+  const { signal, timeoutMs, idempotencyKey, consistency } = options as MachineCallOptions;
+  if (consistency !== undefined && !isConsistency(consistency)) return LEVELS_TEXT;
   if (signal !== undefined && typeof signal?.addEventListener !== 'function')
     return 'signal must be an AbortSignal';
   if (timeoutMs !== undefined && !isWithin(timeoutMs, 1, TIMEOUT_MAX_MS))
@@ -38,7 +40,7 @@ const whyInvalid = (options: unknown, known: readonly string[]): string | undefi
 };
 
 export const whyNoCallOptions = (options: unknown): string | undefined =>
-  whyInvalid(options, ['timeoutMs', 'signal', 'idempotencyKey', 'minVersion']);
+  whyInvalid(options, ['timeoutMs', 'signal', 'idempotencyKey', 'minVersion', 'consistency']);
 
 /** @throws GaiosError INVALID_ARGUMENT */
 export const checkWatchOptions = (options: WatchOptions, isOfFeed: boolean): void => {

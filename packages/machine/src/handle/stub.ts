@@ -19,6 +19,7 @@ import { encodeLiveArgument, type LiveView } from './live.ts';
 import { checkWatchOptions, whyNoCallOptions, type Binding } from './options.ts';
 import { WatchingCallers } from './own-commands.ts';
 import { routeRequest, Routing } from './routing.ts';
+import type { Seen } from './seen.ts';
 import { Session } from './session.ts';
 import { SharedPolls } from './shared-polls.ts';
 import type { Signals } from './signals.ts';
@@ -32,6 +33,7 @@ export interface StubParts {
   /** Only for the handles without a key. Their `target` is in group 0. */
   readonly stubIn: ((groupIdx: number) => Stub) | undefined;
   readonly signals: Signals;
+  readonly seen: Seen;
   readonly timeoutMs: () => number;
   readonly isOfNode: boolean;
   readonly isPerforming?: () => boolean;
@@ -253,7 +255,10 @@ export class Stub {
     return {
       ask: async (after, silences, options) => {
         await this.#admit(binding, options);
-        return service.request({ kind: 'live', name, argument, caller, after, silences, ...target }, options);
+        const request = { kind: 'live', name, argument, caller, after, silences, ...target } as const;
+        const answer = await service.request(request, options);
+        if (answer.reply !== undefined) this.#parts.seen.note(answer.position);
+        return answer;
       },
       join: () => this.#watching.join(caller),
     };
@@ -267,8 +272,11 @@ export class Stub {
   ): Promise<EventPage> {
     const { service } = this.#parts;
     await this.#admit(binding, options);
-    const request = (attempt: AttemptOptions): Promise<EventPage> =>
-      service.request({ after, ...watched.request }, attempt);
+    const request = async (attempt: AttemptOptions): Promise<EventPage> => {
+      const page = await service.request({ after, ...watched.request }, attempt);
+      if (page.events.length > 0) this.#parts.seen.note(page.position);
+      return page;
+    };
     // The present cursor is not shared: one that was asked for earlier may lie in the past.
     return after === undefined
       ? request(options)
@@ -369,6 +377,8 @@ export class Stub {
     this.#apply(call, options);
     if (kind === 'view' && call.minVersion !== undefined)
       call.fail(new GaiosError('INVALID_ARGUMENT', 'minVersion is only for propose'));
+    else if (kind === 'command' && call.consistency !== undefined)
+      call.fail(new GaiosError('INVALID_ARGUMENT', 'consistency is only for views'));
     else if (call.signal?.aborted === true) call.handleEvent();
     else if (hasWaited && call.leftMs <= 0) call.timeOut();
     else if (this.#routing === undefined) this.#send(call, kind);
@@ -376,6 +386,7 @@ export class Stub {
   }
 
   #send(call: NamedCall, kind: 'command' | 'view'): void {
+    call.seen = this.#parts.seen;
     if (kind === 'view') {
       if (!this.#views.has(call.name)) this.#views.set(call.name, new Admission(this.#parts));
       return this.#views.get(call.name)!.admit(call) ? this.#view(call, 0) : undefined;
@@ -403,6 +414,7 @@ export class Stub {
     } = (options ?? {}) as MachineCallOptions & { readonly minVersion?: number };
     call.timeoutMs = timeoutMs;
     call.idempotencyKey = idempotencyKey;
+    call.consistency = (options as MachineCallOptions | undefined)?.consistency;
     call.minVersion = minVersion;
     call.follow(signal, this.#parts.signals);
   }
@@ -410,9 +422,11 @@ export class Stub {
   #view(call: Call, failures: number, unansweredAttempts = 0): void {
     if (call.isOver) return;
     if (this.#closed !== undefined) return call.fail(this.#closed);
-    const { service, clock, target } = this.#parts;
+    const { service, clock, target, seen } = this.#parts;
     const { name, argument, caller, key, traceparent } = call;
     const { groupIdx, smId } = target;
+    const nearby = seen.nearby(call.consistency, groupIdx);
+    call.covers = nearby === undefined ? seen.unplaced : 0;
     const request = {
       kind: 'view',
       groupIdx,
@@ -421,6 +435,7 @@ export class Stub {
       argument,
       caller,
       silences: unansweredAttempts,
+      nearby,
       key,
       traceparent,
     } as const;

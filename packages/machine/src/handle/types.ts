@@ -1,5 +1,6 @@
 /** The type of a handle, inferred from the class of its machine. */
 
+import type { Consistency } from '@gaios/sm-base/internal';
 import type { Caller } from '../protocol/callers.ts';
 import type { FeedsOf } from '../protocol/feeds.ts';
 import type { AnyMachine, Callable, StrictClass } from '../protocol/members.ts';
@@ -15,6 +16,11 @@ export interface MachineCallOptions {
    * nothing.
    */
   readonly idempotencyKey?: string | undefined;
+  /**
+   * Only for views. With `'local'` or `bounded(ms)`, a near replica answers, which may lack the latest commands of others. It
+   * never shows less than this node or client has written or seen through its handles. Default: `'linearizable'`.
+   */
+  readonly consistency?: Consistency | undefined;
 }
 
 /** Which group's machine is meant. Default: that of group 0, unless the class has `static groups`. */
@@ -147,11 +153,13 @@ export interface StateMachineHandle<R = unknown, Q = unknown, A = unknown> {
    */
   propose(
     value: Uint8Array,
-    options?: Omit<MachineCallOptions, 'idempotencyKey'> & { readonly minVersion?: number | undefined },
+    options?: Omit<MachineCallOptions, 'idempotencyKey' | 'consistency'> & {
+      readonly minVersion?: number | undefined;
+    },
   ): Promise<R>;
   /** Like the next one, for a `query` that needs no argument. */
   read(...none: undefined extends Q ? [] : [query: never]): Promise<A>;
-  /** Resolves with what `query` returns. The read is linearizable. */
+  /** Resolves with what `query` returns. The read is linearizable, unless you set `consistency`. */
   read(query: Q, options?: Omit<MachineCallOptions, 'idempotencyKey'>): Promise<A>;
 }
 

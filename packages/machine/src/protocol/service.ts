@@ -66,7 +66,24 @@ export interface OpenedSession extends SessionId {
 export type ReplyStatus =
   'result' | 'rejected' | 'lost' | 'backlog-full' | 'failed' | 'early' | 'stale' | 'expired' | 'undecodable';
 
-export interface Reply {
+/** A place in the log of a group. */
+export interface LogPosition {
+  readonly gid: number;
+  readonly instanceId: number;
+}
+
+interface Positioned {
+  /** The answer shows nothing that came later. Absent if it has passed through a node of Gaios 0.7.0 or earlier. */
+  readonly position?: LogPosition | undefined;
+}
+
+/** Lets any replica answer a view once it has reached this position. One with another gid reads linearizably. gid 0 fits all. */
+export interface Nearby extends LogPosition {
+  /** As in `bounded(ms)`. Infinity: the state may be of any age. */
+  readonly staleMs: number;
+}
+
+export interface Reply extends Positioned {
   readonly status: ReplyStatus;
   readonly value: Uint8Array;
   /** With `failed`: why, if the node that answers has run the handler itself. It is never stored, and clients do not get it. */
@@ -92,7 +109,7 @@ export interface MemberDescription {
   readonly isStrict?: true;
 }
 
-export interface EventPage {
+export interface EventPage extends Positioned {
   /** In order. There may be none, above all if nothing has happened for `EVENTS_WAIT_MS`. */
   readonly events: readonly Uint8Array[];
   /** Only of a feed: the number of each event. Without it, the events are consecutive up to the cursor. */
@@ -120,7 +137,7 @@ export const LIVE_WAIT_MS = 5_000;
 export const waitMsOf = ({ kind }: { readonly kind: string }): number =>
   kind === 'live' ? LIVE_WAIT_MS : EVENTS_WAIT_MS;
 
-export interface LiveAnswer {
+export interface LiveAnswer extends Positioned {
   /** For the next request. With a reply, it is a hash of that reply alone. */
   readonly cursor: string;
   /** Absent if there is no other result yet. */
@@ -179,6 +196,8 @@ interface Exchanges {
       readonly argument: Uint8Array;
       /** How many nodes have fallen silent while they had this call. Callers of Gaios 0.3.0 do not say. */
       readonly silences?: number | undefined;
+      /** Without it, and at a node of Gaios 0.7.0 or earlier, the view is linearizable. */
+      readonly nearby?: Nearby | undefined;
     },
     answer: Reply,
   ];

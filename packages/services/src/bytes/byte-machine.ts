@@ -19,6 +19,7 @@ import {
 import { keyGroupsOf, notExecuted, reasonOf, requestOf, timeLeft } from '@gaios/engine/internal';
 import type { ProposeResult, ServedGroup, TimeLeft } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';
+import { readNearby, withPosition } from '../machines/nearby.ts';
 import type { CallRequest, NodeRequest, RequestOptions } from '../machines/requests.ts';
 import type { Router } from '../machines/router.ts';
 import type { DeployedGroup, Deployments } from './deployments.ts';
@@ -60,10 +61,11 @@ export class ByteMachine {
 
   /** May also throw, if nothing was proposed. */
   request(request: NodeRequest, options: RequestOptions): Promise<unknown> {
-    if (request.kind === 'command') return this.#propose(request, options);
-    return this.#answer(request, options).catch((error: unknown) => {
-      throw notExecuted(error);
-    });
+    const answer =
+      request.kind === 'command'
+        ? this.#propose(request, options)
+        : this.#answer(request, options).catch((error: unknown) => Promise.reject(notExecuted(error)));
+    return withPosition(this.#group, request, answer);
   }
 
   async #answer(request: NodeRequest, options: RequestOptions): Promise<unknown> {
@@ -177,9 +179,10 @@ export class ByteMachine {
     const left = timeLeft(this.#context.clock, options);
     this.#checkName(request);
     if (options.guard !== undefined) await options.guard(request.argument);
+    const reading = request.nearby === undefined ? left : await readNearby(this.#group, request.nearby, left);
     this.#checkGroup();
     const query = decodeValue(request.argument);
-    const { result } = await this.#group.read(left(), this.#machine.smId, query).catch(this.#queryFailed);
+    const { result } = await this.#group.read(reading(), this.#machine.smId, query).catch(this.#queryFailed);
     return { status: 'result', value: encodePooled(result, { name: 'result', exact: true }) };
   }
 

@@ -80,6 +80,16 @@ const PARAMETERS = {
     { ...STRING, maxLength: 255 },
     { in: 'header' },
   ),
+  consistency: parameter(
+    'consistency',
+    'With `local` or `bounded(500)`, a near replica answers, which may lack the latest commands.',
+    STRING,
+  ),
+  seen: parameter(
+    'seen',
+    'The header `Gaios-Position` of your last response. The view sees at least that.',
+    STRING,
+  ),
   after: parameter('after', 'The id of the last event that you have seen.', STRING),
   accessToken: parameter(
     'access_token',
@@ -182,7 +192,7 @@ class Document {
       parameters:
         kind === 'command' && isStrict
           ? parametersOf(machine, derivesKey, 'idempotencyKey')
-          : parametersOf(machine, derivesKey),
+          : parametersOf(machine, derivesKey, ...(kind === 'view' ? VIEW_PARAMETERS : [])),
       ...(argument !== undefined && {
         requestBody: { required: !argument.isOptional, content: json(this.#hoisted(argument.schema, id)) },
       }),
@@ -239,6 +249,7 @@ const stream = (
   },
 });
 
+const VIEW_PARAMETERS = ['consistency', 'seen'] as const;
 const STREAM_PARAMETERS = ['after', 'lastEventId', 'accessToken'] as const;
 
 export const openApiOf = (machines: readonly ListedMachine[], { path, version }: OpenApiOptions): object => {

@@ -49,11 +49,12 @@ const quotesStall = ({ code, cause }: GaiosError): boolean =>
 const hasData = (answer: EventPage | LiveAnswer): boolean =>
   'events' in answer ? answer.events.length > 0 : answer.reply !== undefined;
 
-/** The wire has only the status and the value of a reply. */
+/** The wire has no place for the cause of a reply. */
 const withCause = (answer: MachineAnswer): Reply => {
-  const { status, value, cause } = answer as Reply;
+  const { status, value, cause, position } = answer as Reply;
   return {
     status,
+    position,
     value: cause === undefined ? value : encodeValue([...(decodeValue(value) as unknown[]), cause]),
   };
 };
@@ -193,13 +194,13 @@ export class Backend {
   }
 
   /** Why a call would only wait here, while another node might serve it. */
-  obstacle(groupIdx: number): GaiosError | undefined {
+  obstacle(groupIdx: number, needsLeader = true): GaiosError | undefined {
     const { groups, options } = this.#runtime;
     const group = groups.at(groupIdx);
     // A replica that is not bound yet passes its calls on.
     const why =
       group?.view.bound === true && group.refusal(false) === undefined ? group.whyBehind : undefined;
-    if (why === undefined) return this.#withoutLeader(groupIdx);
+    if (why === undefined) return needsLeader ? this.#withoutLeader(groupIdx) : undefined;
     const facts = { groupIdx, nodeId: options.nodeId };
     return new GaiosError('UNAVAILABLE', `node ${options.nodeId}: ${why}`, {
       facts,

@@ -279,7 +279,7 @@ export class ClientConnection implements FrameHandlers {
     const refusal =
       request.kind === 'describe' || request.kind === 'route'
         ? undefined
-        : backend.obstacle(request.groupIdx);
+        : backend.obstacle(request.groupIdx, request.kind !== 'view' || request.nearby?.staleMs !== Infinity);
     if (refusal !== undefined) {
       this.#count(call, -1);
       return this.#fail(id, refusal);

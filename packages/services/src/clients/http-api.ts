@@ -23,7 +23,7 @@ import type { Buffers } from './buffers.ts';
 import { unauthenticated, type Admitted, type Hooks } from './hooks.ts';
 import { HttpAdmission } from './http-admission.ts';
 import { HttpExchange } from './http-exchange.ts';
-import { targetOf, tokenInQuery, type HttpTarget } from './http-target.ts';
+import { nearbyOf, positionText, targetOf, tokenInQuery, type HttpTarget } from './http-target.ts';
 import { parseArgument, toJson } from './json.ts';
 import type { MachineList } from './machine-list.ts';
 import type { Sockets } from './sockets.ts';
@@ -47,6 +47,9 @@ type Ask = <K extends RequestKind>(
 ) => Promise<MachineAnswer<K>>;
 
 const OVERVIEW = /^\/(machines|openapi\.json)\/?(?:\?|$)/;
+
+/** For the answer of an older node. No group has this gid, so a read that has seen it is linearizable. */
+const UNKNOWN_POSITION = { gid: 2 ** 53, instanceId: 0 };
 
 const PREFLIGHT = {
   'access-control-allow-methods': 'GET, POST',
@@ -121,6 +124,8 @@ export class HttpApi {
     const isStream = member === undefined ? name === 'watch' : member.kind === 'feed' || isLive;
     if (target.hasToken && !isStream)
       throw invalid('access_token is only for watching: send an Authorization header instead');
+    if ((target.consistency ?? target.seen) !== undefined && (member?.kind !== 'view' || isLive))
+      throw invalid('consistency and seen are only for a view that is not live');
     if (name === undefined)
       return exchange.answer(200, { members, groups: backend.staticGroups.get(machine.smId) });
     if (groups !== 0) await checkGroups(ask, target);
@@ -149,14 +154,17 @@ export class HttpApi {
       name,
       argument,
       sequence: undefined,
-      ...(member.kind === 'view' && { silences: 0 }),
+      ...(member.kind === 'view' && { silences: 0, nearby: nearbyOf(target, groupIdx) }),
       idempotencyKey,
       minVersion: target.minVersion,
       key,
       traceparent: request.headers['traceparent'] as string | undefined,
     };
     const queue = member.kind === 'view' ? `${groupIdx}/${machine.smId}/${name}` : `${groupIdx}`;
-    const { status, value } = await this.#admission.run(queue, target.timeoutMs, exchange, () => ask(call));
+    const { status, value, position } = await this.#admission.run(queue, target.timeoutMs, exchange, () =>
+      ask(call),
+    );
+    response.setHeader('gaios-position', positionText(groupIdx, position ?? UNKNOWN_POSITION));
     exchange.answer(status === 'rejected' ? 422 : 200, bodyOf(resultOf(name, status, value), isStrict));
   }
 
@@ -187,6 +195,7 @@ export class HttpApi {
     if (why !== undefined) throw new GaiosError('FORBIDDEN', why);
     if (headers.origin !== undefined) response.setHeader('access-control-allow-origin', headers.origin);
     if (access.takesCookies(headers.origin)) response.setHeader('access-control-allow-credentials', 'true');
+    if (headers.origin !== undefined) response.setHeader('access-control-expose-headers', 'gaios-position');
     response.setHeader('vary', 'origin');
     if (request.method === 'OPTIONS') return undefined;
     const [, sent] = /^Bearer +(.+)$/i.exec(headers.authorization ?? '') ?? [];

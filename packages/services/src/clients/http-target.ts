@@ -1,6 +1,6 @@
 /** Reads what the URL of an HTTP request names: `/machines/<smName or smId>/<name>[/live]?<parameters>`. */
 
-import { groupOfKey, type MachineTarget } from '@gaios/machine/caller';
+import { groupOfKey, type MachineRequest, type MachineTarget, type Reply } from '@gaios/machine/caller';
 import { invalid } from '@gaios/machine/internal';
 import { GaiosError, printable, RESERVED_SM_ID } from '@gaios/sm-base';
 import { GROUP_COUNT_MAX } from '@gaios/engine/internal';
@@ -25,6 +25,8 @@ export interface HttpTarget {
   readonly timeoutMs: number;
   readonly argument: string | undefined;
   readonly after: string | undefined;
+  readonly consistency: string | undefined;
+  readonly seen: string | undefined;
   readonly minVersion: number | undefined;
 }
 
@@ -36,6 +38,8 @@ const PARAMETERS = [
   'argument',
   'after',
   'minVersion',
+  'consistency',
+  'seen',
   'access_token',
 ];
 
@@ -102,9 +106,30 @@ export const targetOf = async (
     timeoutMs: limitMs,
     argument,
     after,
+    consistency: query.get('consistency') ?? undefined,
+    seen: query.get('seen') ?? undefined,
     minVersion:
       minVersion === undefined ? undefined : integer('minVersion', minVersion, 1, Number.MAX_SAFE_INTEGER),
   };
+};
+
+/** The header `Gaios-Position`, which a caller sends back as `seen`. */
+export const positionText = (groupIdx: number, { gid, instanceId }: NonNullable<Reply['position']>): string =>
+  `${groupIdx}.${gid}.${instanceId}`;
+
+/** Undefined: the view is linearizable, also if `seen` is from another group. @throws GaiosError INVALID_ARGUMENT */
+export const nearbyOf = (
+  { consistency = 'linearizable', seen }: HttpTarget,
+  groupIdx: number,
+): MachineRequest<'view'>['nearby'] => {
+  const [level, ms] = /^(?:linearizable|lease|local|bounded\((\d+)\))$/.exec(consistency) ?? [];
+  if (level === undefined)
+    throw invalid('consistency must be linearizable, local, or bounded(ms) as in bounded(500)');
+  const position = /^(\d+)\.(\d+)\.(\d+)$/.exec(seen || `${groupIdx}.0.0`);
+  if (position === null) throw invalid('seen must be the header Gaios-Position of an earlier response');
+  const [seenIn, gid = 0, instanceId = 0] = position.slice(1).map(Number);
+  if ((level !== 'local' && ms === undefined) || seenIn !== groupIdx) return undefined;
+  return { gid, instanceId, staleMs: Number(ms ?? Infinity) };
 };
 
 const decoded = (what: string, text: string): string => {

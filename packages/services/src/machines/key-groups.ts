@@ -24,7 +24,8 @@ export const groupsOf = async (
   const { replica, group, shared } = machine;
   const inForce = machine.peek((_, groupIdx) => replica.inForce(groupIdx));
   if (group.groupIdx !== 0) return (inForce ?? replica.definition).groups || ask(machine, groups, options);
-  await machine.read(options);
+  // A number that is registered never changes, so a read from nearby need not ask the leader for it.
+  if (!machine.peek(() => replica.header(0).groups)) await machine.read(options);
   const header = replica.header(0);
   const declared = (inForce?.release === undefined ? replica.definition : inForce).groups;
   if (header.groups !== 0) return header.groups;

@@ -18,9 +18,14 @@ interface Route {
   leader: number;
 }
 
+/** A peer that has failed a call gets no read from nearby for this long, ms. */
+const AVOID_MS = 5_000;
+
 export class Locator {
   readonly #context: MachinesContext;
   readonly #routes = new Map<number, Route>();
+  /** When each peer has last failed a call. */
+  readonly #failedMs = new Map<number, number>();
 
   constructor(context: MachinesContext) {
     this.#context = context;
@@ -66,6 +71,20 @@ export class Locator {
     return nodeId;
   }
 
+  /** The other member with the shortest round trip, if one is up and has not just failed. */
+  nearest(groupIdx: number): number | undefined {
+    const { nodeId: self, clock, peers } = this.#context;
+    const sinceMs = clock.monotonicMs() - AVOID_MS;
+    const distanceOf = (nodeId: number): number => peers.liveness.roundTripTo(nodeId) ?? Number.MAX_VALUE;
+    return this.#membersOf(groupIdx)
+      .map(({ nodeId }) => nodeId)
+      .filter(
+        (nodeId) =>
+          nodeId !== self && this.#isUp(nodeId) && (this.#failedMs.get(nodeId) ?? -Infinity) < sinceMs,
+      )
+      .toSorted((a, b) => distanceOf(a) - distanceOf(b))[0];
+  }
+
   /** A peer has answered, and has named the leader. Asking that one saves a hop. */
   answered(groupIdx: number, leader: number): void {
     const route = this.#routes.get(groupIdx);
@@ -76,6 +95,7 @@ export class Locator {
 
   /** A peer could not serve the group, so the next one gets its turn. */
   failed(groupIdx: number, nodeId: number): void {
+    this.#failedMs.set(nodeId, this.#context.clock.monotonicMs());
     const route = this.#routes.get(groupIdx);
     if (route?.nodeId !== nodeId) return;
     const up = this.#otherVoters(groupIdx).filter(this.#isUp);

@@ -101,7 +101,11 @@ export class Router implements NodeService {
     options: RequestOptions,
   ): Promise<NodeAnswer<K>> {
     const { groupIdx } = request;
-    const to = this.#isClosed || this.#locator.serves(groupIdx) ? undefined : this.#locator.peerFor(groupIdx);
+    const isHere = this.#isClosed || this.#locator.serves(groupIdx);
+    const isNearby = (request as Partial<CallRequest<'view'>>).nearby !== undefined;
+    const to = isHere
+      ? undefined
+      : ((isNearby ? this.#locator.nearest(groupIdx) : undefined) ?? this.#locator.peerFor(groupIdx));
     if (to === undefined) {
       const answer = this.#local.request(request, options);
       return this.#context.groups.at(groupIdx)?.view.votes === false

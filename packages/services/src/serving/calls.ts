@@ -15,6 +15,7 @@ import type { CommandOrder } from '../machines/commands/order.ts';
 import { checkGroup } from './derived-keys.ts';
 import { firstAnswer, idempotencyOf } from '../machines/idempotency.ts';
 import { keyRefusal, proposeLegacy } from '../machines/legacy/commands.ts';
+import { readNearby } from '../machines/nearby.ts';
 import { checkBesideOwn } from '../releases/new-arguments.ts';
 import { refuseJobsOnCopy } from '../machines/commands/effects-off.ts';
 import type { CallRequest, Guard, NodeAnswer, NodeRequest, RequestOptions } from '../machines/requests.ts';
@@ -96,13 +97,16 @@ export const view = async (
 ): Promise<Reply> => {
   const left = timeLeft(machine.shared.clock, options);
   try {
+    // First, since the version that checks the call may be among what its caller has seen.
+    const reading =
+      request.nearby === undefined ? left : await readNearby(machine.group, request.nearby, left);
     if (isOutdated(machine, request)) return EARLY;
     for (;;) {
       const pending = checkCallInTime(machine, request, left, options.guard);
       const checked = isThenable(pending) ? await pending : pending;
       const query = queryOf(machine, request, checked);
       const { definition } = checked;
-      const call = { machine, definition, query, unansweredAttempts: request.silences, left };
+      const call = { machine, definition, query, unansweredAttempts: request.silences, left: reading };
       const reply = (await machine.views.read(call)).result as Reply;
       machine.checkBound();
       if (reply.status !== 'early' || request.checkedBy !== undefined) return reply;

@@ -24,6 +24,7 @@ import { groupsOf } from '../machines/key-groups.ts';
 import { inspect } from './inspection/inspect.ts';
 import { liveView } from './live-request.ts';
 import { follow, isFollowed } from '../machines/load/followed-calls.ts';
+import { withPosition } from '../machines/nearby.ts';
 import type { NodeAnswer, NodeKind, NodeRequest, NodeService, RequestOptions } from '../machines/requests.ts';
 import type { MachineEndpoint } from './endpoint.ts';
 
@@ -72,10 +73,11 @@ export class LocalService implements NodeService {
       const handler = (handlers as Partial<Record<NodeKind, unknown>>)[request.kind] as Handler<K>;
       const machine = this.#machineAt(request);
       if (asked.kind === 'command' && (asked.minVersion ?? 1) > 1) throw invalid(ONLY_FOR_BYTES);
-      return machine.shared.userCode.asyncRuns.withoutUserContext(() => {
+      const answer = machine.shared.userCode.asyncRuns.withoutUserContext(() => {
         if (!isFollowed(machine, asked)) return handler(machine, request, options, this.#order);
         return follow(machine, asked, options, (own) => handler(machine, request, own, this.#order));
       });
+      return withPosition(machine.group, asked, answer);
     } catch (error) {
       return Promise.reject(notExecuted(error));
     }

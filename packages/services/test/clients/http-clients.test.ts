@@ -40,6 +40,24 @@ const serve = async (isShared: boolean, more = {}) => {
   return { server, node, port: Number(port), held, caller, ask: caller() };
 };
 
+test('a view takes a level, and the position of an earlier response', async () => {
+  const { ask } = await serve(false);
+  const seen = (await ask('append', '"a"')).headers['gaios-position'] as string;
+  const [groupIdx, gid, instanceId] = seen.split('.').map(Number);
+  const found = { status: 200, text: '{"result":["a"]}', headers: { 'gaios-position': seen } };
+  // A position of another group or history cannot be compared, so the read is linearizable.
+  for (const position of ['', seen, `7.${gid}.999`, `${groupIdx}.${gid + 1}.999`])
+    for (const level of ['local', 'bounded(500)'])
+      expect(await ask(`entries?consistency=${level}&seen=${position}`)).toMatchObject(found);
+  const ahead = await ask(
+    `entries?consistency=local&timeoutMs=50&seen=${groupIdx}.${gid}.${instanceId + 99}`,
+  );
+  expect(ahead).toMatchObject({ status: 503, text: expect.stringContaining('is behind') });
+  for (const query of ['consistency=stale', 'consistency=bounded(-1)', 'consistency=local&seen=12'])
+    expect((await ask(`entries?${query}`)).status).toBe(400);
+  expect((await ask('append?consistency=local', '"b"')).status).toBe(400);
+});
+
 test('long texts and bytes come back as they were sent, over WebSocket and HTTP', async () => {
   const { node, port } = await serve(false);
   const client = await connect(node.clientUrl!);
