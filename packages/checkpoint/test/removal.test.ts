@@ -59,7 +59,13 @@ test.each([
 });
 
 const asideOf = (store, hasLog) =>
-  new SetAsideCheckpoints({ store, hasLog: () => hasLog, exists: () => true, onSetAside: () => {} });
+  new SetAsideCheckpoints({
+    store,
+    hasLog: () => hasLog,
+    isForeign: () => false,
+    exists: () => true,
+    onSetAside: () => {},
+  });
 
 test.each([
   ['with a sound one', [100]],

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SqliteMachine, StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { afterAll, afterEach, expect, test } from '@jest/globals';
+import { advised } from '../../../test/advice/list.ts';
 import { Machine, unchecked } from 'gaios';
 import { until } from '../../node/test/sockets.ts';
 import { LiveNodes } from './nodes.ts';
@@ -82,7 +83,8 @@ test(
     expect(alone.err).toMatch('node 2-3 must take part');
     expect(await balances()).toEqual([1_825, 1_900, 1_900]);
 
-    expect(await live.run(['fork', 'resolve', '--keep', 3])).toMatchObject({
+    const resolve = advised('fork', checked.out).map((word) => (word === 'NODE' ? 3 : word));
+    expect(await live.run(resolve)).toMatchObject({
       code: 0,
       out: 'group 0: node 3 keeps its state, and node 1 has loaded it.\n',
     });

@@ -161,7 +161,7 @@ describe.each(Object.keys(credentials))('with %s', (name) => {
   );
 
   test(
-    'a majority that was rolled back does not serve, even without the intact node, whose folder repairs the cluster',
+    'a majority that was rolled back does not serve, even without the intact node, and a repair loses nothing',
     async () => {
       const [one] = await rollBack([2, 3]);
       let copies = await Promise.all([2, 3].map((nodeId) => boot(nodeId)));
@@ -174,9 +174,8 @@ describe.each(Object.keys(credentials))('with %s', (name) => {
         expect(node.readiness({ forTraffic: true }).ready).toBe(false);
         await node.close();
       }
-      const mixed = await gaios(['repair', 'plan', join(directory, '1'), join(directory, '2')]);
-      expect(mixed.err).toContain('plan the repair without it');
-      await repair('1');
+      await repair('1', '2', '3');
+      await Promise.all([2, 3].map((nodeId) => boot(nodeId)));
       expect(await (await boot(1)).machine(List).all()).toEqual(['yesterday', 'today', 'today']);
     },
     LONG_MS,
@@ -247,8 +246,9 @@ test(
   async () => {
     const [one] = await rollBack([2, 3]);
     await one.close();
-    const { err } = await gaios(['repair', 'plan', join(directory, '1'), join(directory, '3')]);
-    expect(err).toContain(`a later state of the disk in ${join(directory, '3')}, so it was rolled back`);
+    expect(await repair('1', '3')).toContain('TAKEN FOR SNAPSHOTS OR COPIES');
+    const [, three] = await Promise.all([1, 3].map((nodeId) => boot(nodeId)));
+    expect(await three.machine(List).all()).toEqual(['yesterday', 'today', 'today']);
   },
   LONG_MS,
 );

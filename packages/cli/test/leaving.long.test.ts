@@ -1,6 +1,7 @@
 /** Nodes that leave groups, and what the operator is told about their folders. On virtual time. */
 
 import { afterEach, expect, jest, test } from '@jest/globals';
+import { advised } from '../../../test/advice/list.ts';
 import { LogMachine } from '../../node/test/checkpoint-cluster.ts';
 import { groupsThatNeed } from '../src/placement/needed.ts';
 import type { ChangeAnswer } from '../src/admin/wire.ts';
@@ -83,6 +84,10 @@ test('a node is not taken out of the cluster while groups elsewhere count on it'
 test.each(['up', 'down'])('it is removed right after it was drained while %s', async (state) => {
   await start(5, 3);
   const { nodeId } = stranger();
+  const refusal = await post(1, '/membership/change', { operation: { kind: 'removeMember', nodeId } }).catch(
+    String,
+  );
+  expect(advised('still a member elsewhere', refusal)).toEqual(['drain', `${nodeId}`]);
   if (state === 'down') world.crash(nodeId);
   await world.complete(world.drain([nodeId]));
   const { groups } = await post(1, '/membership/change', { operation: { kind: 'removeMember', nodeId } });

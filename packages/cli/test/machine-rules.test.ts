@@ -1,6 +1,7 @@
 /** What the commands say about machines that still run under the rules of Gaios 0.3.0. */
 
 import { expect, test } from '@jest/globals';
+import { advised } from '../../../test/advice/list.ts';
 import { Counter } from '../../../test/support/counters.ts';
 import { machineLines, machinesOf } from '../src/machine/report.ts';
 import { LiveNodes } from './nodes.ts';
@@ -18,7 +19,7 @@ test('held rules are told in one line, fail no check, and are released by machin
       ['machine', 'list'],
     ])
       expect(await live.run(args)).toMatchObject({ code: 0, out: expect.stringContaining(line) });
-    expect((await live.run(['machine', 'upgrade'])).out).toBe(
+    expect((await live.run(advised('upgrade held', (await live.run(['status'])).out))).out).toBe(
       'Counter: version 1 and the new rules are in force in groups 0-1.\n',
     );
     expect((await live.run(['status'])).out).not.toContain('rules');

@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from '@jest/globals';
+import { advised } from '../../../test/advice/list.ts';
 import { StrictMachine, unchecked, type NodeOptions } from 'gaios';
 import { LiveNodes } from './nodes.ts';
 
@@ -94,7 +95,8 @@ test(
       );
     await prints(['machine', 'list'], /keep the class of version 1\. It was never called in group 2/);
     expect((await live.run(['status'])).out).not.toContain('You can delete');
-    expect(JSON.parse((await live.run(['machine', 'upgrade', '--json'])).out)).toEqual({
+    const upgrade = advised('never called', (await live.run(['machine', 'list'])).out);
+    expect(JSON.parse((await live.run([...upgrade, '--json'])).out)).toEqual({
       groups: [{ machine: 'Orders', smId: 1, groupIdx: 2, version: 2 }],
     });
     await prints(['status'], 'Orders: no replica needs version 1 any more. You can delete the old class.');

@@ -3,7 +3,7 @@
 import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { decodeBatch, type LogRecord, type StoredGroup } from '@gaios/sm-base';
+import { decodeBatch, encodeBatch, type LogRecord, type StoredGroup } from '@gaios/sm-base';
 import { decodeConcluded, type ConcludedConfiguration, type Configuration } from '@gaios/core';
 import { OfflineFolder, SqliteLogStorage } from '@gaios/storage-sqlite';
 import { applyRepair } from '../src/repair/apply.ts';
@@ -492,4 +492,86 @@ test('the plan advises emptying no folder, since each may hold other groups', as
   expect(out).toMatch(/never founded.*Keep these folders/);
   expect(out).toMatch(/removed from this group: .*gaios disk check/);
   expect(out).not.toContain('empty');
+});
+
+describe('folders that are snapshots', () => {
+  const three = founding(1, 2, 3);
+  const old = [three, operation('a', 1, 1)];
+  const young = [...old, operation('b', 1, 2)];
+  const restoredPlan = (folders: readonly string[]) =>
+    withSurvivors(folders, (survivors) => planRepair(survivors, { restored: true }));
+  const writeAll = async (...contents: Parameters<typeof write>[2][]) => {
+    const folders: string[] = [];
+    for (const [index, groups] of contents.entries()) folders.push(await write(directory, index + 1, groups));
+    return folders;
+  };
+
+  test('are recognised if no quorum has a trace of a chosen value, and all get that value', async () => {
+    const folders = await writeAll([{ chosen: old }], [{ chosen: old }], [{ chosen: young }]);
+    const plan = planOf(...folders);
+    expect(plan.isRestored).toBe(true);
+    await applyRepair(folders, plan.hash);
+    expect(valuesOf(expectOneHistory(folders))).toEqual(['change', 'a', 'b', 'change']);
+    expect(await applyRepair(folders, plan.hash)).toMatchObject(folders.map(() => ({ groups: [] })));
+    expect(planOf(...folders).hash).toBe('');
+  });
+
+  test('are repaired on request if nothing shows it, and the plan says so', async () => {
+    const accepted = [{ instanceId: 3, ballot: ballot(1), value: at(young, 2) }];
+    const folders = await writeAll([{ chosen: old }], [{ chosen: old, accepted }], [{ chosen: young }]);
+    expect((await gaios(['repair', 'plan', ...folders])).out).toMatch(/--restored[^]*nothing to repair/);
+    await applyRepair(folders, restoredPlan(folders).hash);
+    expect(expectOneHistory(folders).configuration.gid).not.toBe(GID);
+  });
+
+  test.each([1, 2, 3])('leave no group behind if the repair is cut off before node %i', async (cutAt) => {
+    const spread = [founding(2, 3), operation('c', 2, 1)];
+    const folders = await writeAll(
+      [{ chosen: old }],
+      [{ chosen: old }, { chosen: spread }],
+      [{ chosen: young }, { chosen: spread }],
+    );
+    const { hash } = planOf(...folders);
+    const onFolder = (nodeId: number): void => {
+      if (nodeId === cutAt) throw new Error('cut off');
+    };
+    await expect(applyRepair(folders, hash, { onFolder })).rejects.toThrow('cut off');
+    expect(planOf(...folders).hash).toBe(hash);
+    await applyRepair(folders, hash);
+    expect(expectOneHistory(folders).configuration.formerEras).toHaveLength(1);
+    for (const folder of folders.slice(1))
+      expect(read(folder, 1).configuration.formerEras).toMatchObject([
+        { plan: expect.stringContaining(hash) },
+      ]);
+  });
+
+  test('become two clusters if two copies of them are repaired', async () => {
+    const [folder = ''] = await writeAll([{ chosen: old }]);
+    const copy = join(directory, 'copy');
+    cpSync(folder, copy, { recursive: true });
+    const { hash } = restoredPlan([folder]);
+    for (const each of [folder, copy]) await applyRepair([each], hash);
+    expect(read(copy).configuration.gid).not.toBe(read(folder).configuration.gid);
+  });
+
+  test('are refused if they hold two histories, however many have one of them', async () => {
+    const other = [{ chosen: [...old, operation('x', 2, 1)] }];
+    const folders = await writeAll(other, other, [{ chosen: young }]);
+    const histories = [folders.slice(0, 2), folders.slice(2)];
+    expect(() => restoredPlan(folders)).toThrow(
+      expect.objectContaining({ code: 'REPAIR_UNDECIDED', facts: { groupIdx: 0, histories } }),
+    );
+  });
+
+  test('are refused if a log ends before another begins, but later in time', async () => {
+    const timed = (timeMs: number) => encodeBatch({ timeMs, proposals: [] });
+    const long = { chosen: [three, ...[10, 20, 30, 40].map(timed)], minChosen: 5 };
+    const folders = await writeAll(
+      [long],
+      [{ chosen: [three, timed(10)] }],
+      [{ chosen: [three, timed(50)] }],
+    );
+    expect(repairOf(restoredPlan(folders.slice(0, 2))).source).toBe(1);
+    expect(() => restoredPlan([at(folders, 0), at(folders, 2)])).toThrow('two histories');
+  });
 });

@@ -3,6 +3,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { advised } from '../../../test/advice/list.ts';
 import { until } from '../../node/test/sockets.ts';
 import { Tree } from './log/releases.ts';
 import { moduleOf } from './log/support.ts';
@@ -67,16 +68,20 @@ test(
       () => live.all.every((node) => node.status().peers.every(({ state }) => state === 'up')),
       SLOW_MS,
     );
-    expect(await live.run(['machine', 'skip', '--refuse'])).toMatchObject({
+    const skip = advised('handler given up', (await live.run(['status'])).out);
+    expect(await live.run([...skip, '--refuse'])).toMatchObject({
       code: 0,
       out: expect.stringMatching(
         /^Group 1: skipped the command Tree\.nest at instance \d+ \(called by "ann"\)\.\nIts further/,
       ),
     });
     await until('the group serves', () => live.all.every((node) => stateOf(node) === 'running'), SLOW_MS);
-    await expect(tree(3).nest(4, { timeoutMs: SLOW_MS })).rejects.toMatchObject({ code: 'COMMAND_FAILED' });
+    const refusal = await tree(3)
+      .nest(4, { timeoutMs: SLOW_MS })
+      .catch((error) => error);
+    expect(refusal).toMatchObject({ code: 'COMMAND_FAILED' });
     expect((await live.run(['status'])).out).toContain('Tree.nest is refused in group 1');
-    expect(await live.run(['machine', 'allow'])).toMatchObject({
+    expect(await live.run(advised('handler refused', refusal.message))).toMatchObject({
       code: 0,
       out: 'Tree.nest runs again in group 1.\n',
     });

@@ -38,7 +38,7 @@ export const gaios = async (
 /** Repairs these folders as an operator does, with the hash from the plan. Returns the text of the plan. */
 export const repairFolders = async (folders: readonly string[]): Promise<string> => {
   const plan = await gaios(['repair', 'plan', ...folders]);
-  const hash = /--plan-hash ([0-9a-f]{32})/.exec(plan.out)?.[1] ?? '';
+  const hash = /--plan-hash (\w+)/.exec(plan.out)?.[1] ?? '';
   const { code, err } = await gaios(['repair', 'apply', '--plan-hash', hash, ...folders]);
   if (code !== 0) throw new Error(`the repair ended with code ${code}: ${err}`);
   return plan.out;

@@ -12,7 +12,7 @@ const lacksOf = (nodeId: number, { groupIdx, whyUnreached }: Context): Readonly<
   log: 'has not caught up yet',
   newDisk:
     'was a member before, and cannot vote again with its old data folder. ' +
-    (groupIdx === 0 ? 'Stop it' : 'Let `gaios rebalance` bring it back. Or stop it') +
+    (groupIdx === 0 ? 'Stop it' : 'Let `gaios rebalance --replicas N` bring it back. Or stop it') +
     `, start it with an empty folder if \`gaios disk check ${nodeId}\` passes, and repeat the change`,
 });
 

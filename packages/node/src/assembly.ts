@@ -308,6 +308,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     });
     await this.runtime.checkpoints.openMachines();
     await this.runtime.replayed();
+    await this.runtime.peers.awaitRebuild();
     for (const warning of release ? warningsOf(release.own) : []) this.telemetry.log('warn', warning, {});
     if (!checked.performEffects) this.telemetry.log('warn', EFFECTS_OFF, {});
     for (const each of options.performers ?? [])

@@ -10,6 +10,7 @@ import {
   StrictQueueMachine,
 } from '@gaios/recipes';
 import { expect, test } from '@jest/globals';
+import { advised } from '../../../test/advice/list.ts';
 import { recipes, start, upTo } from './stage.ts';
 
 const CLASSES = [LockMachine, QueueMachine, MapMachine];
@@ -66,6 +67,8 @@ test('what is held, awaited and stored outlasts the upgrade, which waits for the
   expect(status()).toMatchObject(
     CLASSES.map(({ name }) => ({ name, version: 1, upgrade: { to: 2, isHeld: true } })),
   );
+  const refusal = await run(map.deletePrefix('').catch(String));
+  expect(advised('recipe of version 1', refusal)).toEqual(['machine', 'upgrade', 'MapMachine']);
   await upgrade();
   await cluster.advance(45_000);
 

@@ -689,10 +689,11 @@ export const errorCodes = {
 
   // Offline repair
   /**
-   * The folders hold different histories of a group, and none of the histories has a majority.
+   * The folders hold different histories of a group, and none of the histories has a majority, or nodes have served
+   * after a rollback.
    *
-   * What to do: Decide which history to keep. Plan the repair again without a folder that has the other one, and keep
-   * that folder.
+   * What to do: Decide which history to keep. Plan the repair again without the folders that have the other one, and
+   * keep those folders.
    */
   REPAIR_UNDECIDED: 'the data folders contain conflicting histories',
   /**
@@ -705,7 +706,8 @@ export const errorCodes = {
   /**
    * The folders are enough for a quorum in every group, so there is nothing to repair.
    *
-   * What to do: Start the nodes on these folders. Then replace the lost nodes (docs/membership.md).
+   * What to do: Start the nodes on these folders. Then replace the lost nodes (docs/membership.md). If the folders are
+   * snapshots or copies, plan with `--restored` instead.
    */
   REPAIR_NOT_NEEDED: 'there is nothing to repair',
   /**

@@ -114,6 +114,8 @@ export interface LogStorage {
    * one as `replaced`. A node whose disk was rolled back rebuilds only if the store has this method.
    */
   setAside?(why: string): void;
+  /** The paths of all disks that were set aside and are still there, for the status. */
+  setAsideFolders?(): readonly string[];
   /** Measures the space that the store takes, for the metrics. Called about twice a minute. */
   usage?(): Promise<StorageUsage>;
   /** Waits for the commits in progress, then closes the store and unlocks the folder. Idempotent. */

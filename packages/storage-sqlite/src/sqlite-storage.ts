@@ -193,13 +193,17 @@ export class SqliteLogStorage implements LogStorage {
       if (this.#closed) throw new GaiosError('STORAGE_CLOSED');
       await this.#queue.alone(step);
     }
-    if (progress === 'done') return setAsideFolders(folderPaths(this.#folder));
+    if (progress === 'done') return this.setAsideFolders();
     const detail = 'a value of the log is damaged, so its file cannot be replaced: purge the whole log';
     throw new GaiosError('STORAGE_DAMAGED', detail, { facts: { folder: this.#folder } });
   }
 
   setAside(why: string): void {
     quarantine(folderPaths(this.#folder), { synchronous: 'full' }, this.identity.storageId, why);
+  }
+
+  setAsideFolders(): readonly string[] {
+    return setAsideFolders(folderPaths(this.#folder));
   }
 
   usage(): Promise<StorageUsage> {

@@ -46,6 +46,9 @@ export const MAIN = 'main';
 /** Time until the supervisor starts a process again that has ended, ms. */
 const RESTART_MS = [100, 1_000] as const;
 
+const isRolledBack = (error: unknown): boolean =>
+  error instanceof GaiosError && error.code === 'DISK_ROLLED_BACK';
+
 interface Process {
   readonly clock: ClockView;
   readonly files: MemoryFiles;
@@ -142,7 +145,10 @@ export class Computer implements Endpoint {
     const process = { clock: clock.view(), files: volume.open(), transport: network.transport(this) };
     this.#process = process;
     this.#site.tell(`${this.name} starts`);
-    this.#run(process, replaced).catch((error: unknown) => this.#site.fail('start', String(error)));
+    this.#run(process, replaced).catch((error: unknown) => {
+      if (isRolledBack(error)) this.#restartLater(process);
+      else this.#site.fail('start', String(error));
+    });
   }
 
   kill(): void {
@@ -191,8 +197,7 @@ export class Computer implements Endpoint {
   }
 
   #stopped(disk: MemoryDisk, error: unknown): void {
-    const isRolledBack = error instanceof GaiosError && error.code === 'DISK_ROLLED_BACK';
-    if (!isRolledBack || !this.copies.has(disk))
+    if (!isRolledBack(error) || !this.copies.has(disk))
       this.#site.fail('stopped', `${this.name} has the newest disk, but stops: ${String(error)}`);
   }
 

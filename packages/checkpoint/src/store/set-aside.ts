@@ -9,6 +9,8 @@ import { internalsOf, pinFor, type CheckpointStore, type StoredCheckpoint } from
 interface SetAsideParts {
   readonly store: CheckpointStore;
   readonly hasLog: (groupIdx: number) => boolean;
+  /** Whether the log of the checkpoint's group says that it is of another cluster or incarnation. */
+  readonly isForeign: (manifest: Manifest) => boolean;
   /** Whether a folder is still there. The operator may have deleted it. */
   readonly exists: (path: string) => boolean;
   readonly onSetAside: (checkpoint: StoredCheckpoint, why: string) => void;
@@ -22,13 +24,21 @@ export class SetAsideCheckpoints {
   /** Each group has a gid of its own. That of the first names the folder for all of a lost log, as an import takes one folder. */
   readonly #lostGid: number;
 
-  /** Holds the checkpoints of the groups without a log, until it is known to which cluster they belong. */
+  /**
+   * Holds the checkpoints of the groups without a log, until it is known to which cluster they belong. If group 0 has a
+   * checkpoint of another cluster, an earlier process has ended while it set a lost log's checkpoints aside.
+   */
   constructor(parts: SetAsideParts) {
-    const { store, hasLog } = parts;
+    const { store, hasLog, isForeign } = parts;
     this.#parts = parts;
     this.#internals = internalsOf(store);
     const groupIdxs = this.#internals.groups().filter((groupIdx) => !hasLog(groupIdx));
-    const lost = groupIdxs.toSorted((a, b) => a - b).flatMap((groupIdx) => store.list(groupIdx).toReversed());
+    const wasInterrupted = store.list(0).some(({ manifest }) => isForeign(manifest));
+    const lost = store
+      .groups()
+      .toSorted((a, b) => a - b)
+      .flatMap((groupIdx) => store.list(groupIdx).toReversed())
+      .filter(({ groupIdx, manifest }) => !hasLog(groupIdx) || (wasInterrupted && isForeign(manifest)));
     for (const checkpoint of lost) pinFor(store, checkpoint, { holder: 'lost log' });
     this.#lostGid = lost[0]?.manifest.gid ?? 0;
     // A damaged checkpoint cannot tell its cluster, so no checkpoint of the next log is sure to replace it.
@@ -49,7 +59,8 @@ export class SetAsideCheckpoints {
     const others = isOtherCluster
       ? store.groups().flatMap((each) => (each === 0 ? [] : store.list(each)))
       : [];
-    const moved = [...foreign, ...others.filter((each) => this.#isUnclaimed(each))].map((each) => {
+    // Those of group 0 go last, since they tell the next start that the rest has to follow, and where.
+    const moved = [...others.filter((each) => this.#isUnclaimed(each)), ...foreign].map((each) => {
       onSetAside(each, FOREIGN);
       return this.#move(each, this.#isUnclaimed(each) ? this.#lostGid : each.manifest.gid);
     });

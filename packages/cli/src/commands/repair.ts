@@ -13,6 +13,10 @@ interface Flags {
   readonly json: boolean;
 }
 
+interface PlanFlags extends Flags {
+  readonly restored: boolean;
+}
+
 interface ApplyFlags extends Flags {
   readonly planHash: string;
 }
@@ -22,16 +26,25 @@ const FOLDERS = 'data folders of all remaining nodes, which must be stopped';
 export const registerRepair: Register = (parent, io) => {
   const repair = parent
     .command('repair')
-    .description('continue without the dead nodes when a quorum is lost for good');
+    .description('continue without the dead nodes when a quorum is lost for good, or from snapshots');
   const plan = repair
     .command('plan')
     .description('show what is left, what may be lost, and what a repair would do; changes nothing')
+    .option(
+      '--restored',
+      'the folders are snapshots or copies: repair every group, even if it has a quorum',
+      false,
+    )
     .argument('<folders...>', FOLDERS)
-    .action((folders: string[], flags: Flags) => {
-      const planned = withSurvivors(folders, planRepair);
+    .action((folders: string[], flags: PlanFlags) => {
+      const planned = withSurvivors(folders, (survivors) => planRepair(survivors, flags));
       io.out(flags.json ? jsonLine(planJson(planned)) : planText(planned));
     });
-  withExamples(withJson(plan), 'gaios repair plan /srv/gaios-1 /srv/gaios-2');
+  withExamples(
+    withJson(plan),
+    'gaios repair plan /srv/gaios-1 /srv/gaios-2',
+    'gaios repair plan --restored /mnt/node-1 /mnt/node-2 /mnt/node-3',
+  );
   const apply = repair
     .command('apply')
     .description('carry out the plan with this hash; if it is interrupted, run it again')

@@ -131,7 +131,7 @@ const sumsOf = (a: GroupSight, b: GroupSight): readonly [number, number] | undef
  * The folder with the shorter log must not be left out: what it accepted above its log may be all that is left of a
  * chosen value. It gets a log that begins later (fill.ts).
  */
-const agree = (a: GroupSight, b: GroupSight): boolean => {
+export const agree = (a: GroupSight, b: GroupSight): boolean => {
   const [left, right] = sumsOf(a, b) ?? [];
   return left === right;
 };

@@ -5,12 +5,13 @@
  */
 
 import { GaiosError, type GroupWrite, type LogRecord, type StoredGroup } from '@gaios/sm-base';
-import { OfflineFolder, SqliteLogStorage } from '@gaios/storage-sqlite';
+import { withoutRollbacks } from '@gaios/engine/internal';
+import { adoptDisk, OfflineFolder, SqliteLogStorage } from '@gaios/storage-sqlite';
 import { INSTANCE_MAX } from '../parse.ts';
 import { lastWriteOf, outcomeOf, type Outcome } from './compose.ts';
 import { fillingOf, type Filling } from './fill.ts';
 import type { RepairPlan, Survivor } from './model.ts';
-import { planRepair } from './plan.ts';
+import { hashIn, isForRestored, nameOf, planRepair } from './plan.ts';
 import { recordsOf, withSurvivors } from './survey.ts';
 
 export interface Applied {
@@ -37,28 +38,32 @@ export const applyRepair = async (
   hash: string,
   { onFolder = () => {} }: ApplyOptions = {},
 ): Promise<readonly Applied[]> => {
-  const plan = withSurvivors(folders, planRepair);
-  if (plan.hash === '') {
-    if (isDone(plan, hash)) return plan.survivors.map(toApplied([]));
+  const plan = withSurvivors(folders, (survivors) =>
+    planRepair(survivors, { restored: isForRestored(hash) }),
+  );
+  if (plan.hash !== hash && isDone(plan, hash) && (plan.hash === '' || plan.isRestored))
+    return plan.survivors.map(toApplied([]));
+  if (plan.hash === '')
     throw new GaiosError('REPAIR_NOT_NEEDED', undefined, { facts: { groups: plan.groups.length } });
-  }
   if (plan.hash !== hash) {
     throw new GaiosError('REPAIR_PLAN_CHANGED', undefined, { facts: { asked: hash, now: plan.hash } });
   }
   // Check all folders before the first one is written.
   for (const { folder, moved } of plan.survivors) {
-    if (moved === undefined) continue;
+    // A copy has to be the latest only in its old generation, which restored folders leave.
+    if (moved === undefined || plan.isRestored) continue;
     throw new GaiosError('STORAGE_MOVED', `${folder}: ${moved}; adopt it first (\`gaios disk adopt\`)`, {
       facts: { folder },
     });
   }
+  const name = nameOf(plan);
   const outcomes = plan.groups.flatMap((group) =>
-    group.kind === 'untouched' ? [] : [outcomeOf(plan.hash, group, plan.survivors)],
+    group.kind === 'untouched' ? [] : [outcomeOf(name, group, plan.survivors)],
   );
   const applied: Applied[] = [];
   for (const survivor of plan.survivors) {
     await onFolder(survivor.identity.nodeId, 'begins');
-    applied.push(await applyTo(survivor, outcomes, plan.survivors));
+    applied.push(await applyTo(survivor, outcomes, plan));
     await onFolder(survivor.identity.nodeId, 'ends');
   }
   return applied;
@@ -72,18 +77,19 @@ const toApplied =
 const isDone = ({ survivors }: RepairPlan, hash: string): boolean =>
   survivors.every(({ groups }) =>
     [...groups.values()].some(({ concluded }) =>
-      concluded?.configuration.formerEras?.some((era) => era.plan === hash),
+      concluded?.configuration.formerEras?.some((era) => hashIn(era.plan) === hash),
     ),
   );
 
 const applyTo = async (
   survivor: Survivor,
   outcomes: readonly Outcome[],
-  survivors: readonly Survivor[],
+  { survivors, isRestored }: RepairPlan,
 ): Promise<Applied> => {
   const { nodeId } = survivor.identity;
   const own = outcomes.filter(({ nodeIds }) => nodeIds.includes(nodeId));
   if (own.length === 0) return toApplied([])(survivor);
+  if (survivor.moved !== undefined) adoptDisk(survivor.folder, { force: true });
   // The folder may be the last copy, so never let the storage set it aside and begin with an empty disk.
   const left = { ifMoved: 'refuse', ifDamaged: 'refuse' } as const;
   const storage = await SqliteLogStorage.open({ dataDir: survivor.folder, nodeId, ...left });
@@ -99,7 +105,7 @@ const applyTo = async (
       const open = await openAbove(storage, outcome);
       writes.push(lastWriteOf(outcome, meta, { open, beginsAt: filling.beginsAt }));
     }
-    await storage.commit(writes);
+    await storage.commit(writes, isRestored ? withoutRollbacks(await storage.nodeRecord()) : undefined);
   } finally {
     await storage.close();
   }

@@ -9,15 +9,31 @@ import { nextGid } from './plan.ts';
 export const planText = (plan: RepairPlan): string => {
   const parts = plan.groups.map((group) => groupText(plan, group));
   const moved = plan.survivors.flatMap(({ folder, moved: why }) =>
-    why === undefined
+    why === undefined || plan.isRestored
       ? []
       : [
           `${printable(folder)} HAS BEEN MOVED and must be adopted first (gaios disk adopt; with --force if its node was killed or its disk was full): ${printable(why)}\n`,
         ],
   );
   const fresh = plan.survivors.flatMap((survivor) => setAsideLine(survivor) ?? []);
-  return [foldersText(plan.survivors), ...moved, ...fresh, ...parts, endText(plan)].join('\n');
+  return [
+    foldersText(plan.survivors),
+    ...(plan.isRestored ? [RESTORED_TEXT] : []),
+    ...moved,
+    ...fresh,
+    ...parts,
+    ...(plan.isRestored ? [] : [RESTORED_HINT]),
+    endText(plan),
+  ].join('\n');
 };
+
+const RESTORED_TEXT = `THESE FOLDERS ARE TAKEN FOR SNAPSHOTS OR COPIES. Every group goes on with the most that any of them has, and shuts
+out all other copies of the cluster. Name the folder of every node that has one, also of learners.
+`;
+
+const RESTORED_HINT = `If any of these folders is a snapshot or a copy that may not be the latest, do not start its node. Plan again with
+--restored.
+`;
 
 /** A warning about a new disk that has learned nothing: the old disk may be all that is left. */
 const setAsideLine = ({ folder, setAside, groups }: Survivor): string | undefined => {
@@ -93,13 +109,13 @@ const repairLines = (plan: RepairPlan, group: RepairedGroup): string[] => {
   const at = certainUpTo + tail.length + 1;
   const nodeIds = members.map(({ nodeId }) => nodeId);
   return [
-    `${votersLeft} of ${voters} voters are left, which is not a quorum`,
+    `${votersLeft} of ${voters} voters are left${plan.isRestored ? '' : ', which is not a quorum'}`,
     ...(certainUpTo === 0 ? [] : [`certain: instances 1-${certainUpTo}, as node ${source} has them`]),
     ...cutLines(plan, { groupIdx: group.groupIdx, source, upTo: certainUpTo, nodeIds }),
     ...tail.map(tailLine),
     ...beyondLines(plan, group),
     `MAY BE LOST: anything chosen after instance ${lastKept(group)} that is on none of these disks; nobody can tell what or how much`,
-    `new: from instance ${at} on, gid ${nextGid(plan.hash, group)} (was ${current.gid}), with ${members.map(memberText).join(', ')}`,
+    `new: from instance ${at} on, ${plan.isRestored ? 'a random gid' : `gid ${nextGid(plan.hash, group)}`} (was ${current.gid}), with ${members.map(memberText).join(', ')}`,
     ...(removed.length === 0
       ? []
       : [
@@ -136,18 +152,20 @@ const memberText = ({ nodeId, address, role, storageId }: RepairedGroup['members
 
 const short = (storageId: string): string => storageId.slice(0, 8);
 
-const endText = ({ hash }: RepairPlan): string =>
-  hash === ''
-    ? 'There is nothing to repair.\n'
-    : `Before you apply this plan, make sure that all nodes that are not listed above are dead and stay dead. If they could
-still serve, there would be two clusters. To apply it, name exactly these folders:
+const endText = ({ hash, isRestored }: RepairPlan): string => {
+  if (hash === '') return 'There is nothing to repair.\n';
+  const unless = isRestored ? ' That is right only for a copy for staging.' : '';
+  return `Before you apply this plan, make sure that all nodes that are not listed above are dead and stay dead. If they could
+still serve, there would be two clusters.${unless} To apply it, name exactly these folders:
 
   gaios repair apply --plan-hash ${hash} FOLDERS
 `;
+};
 
 /** Leaves out the values of the log, which are user data. */
-export const planJson = ({ hash, groups, survivors }: RepairPlan): unknown => ({
+export const planJson = ({ hash, isRestored, groups, survivors }: RepairPlan): unknown => ({
   hash,
+  isRestored,
   folders: survivors.map(({ folder, identity, moved, setAside }) => ({
     folder,
     ...identity,
@@ -160,7 +178,7 @@ export const planJson = ({ hash, groups, survivors }: RepairPlan): unknown => ({
       ? {
           tail: group.tail.map(({ instanceId, fate, from, ballot }) => ({ instanceId, fate, from, ballot })),
           gid: group.current.gid,
-          newGid: nextGid(hash, group),
+          newGid: isRestored ? undefined : nextGid(hash, group),
         }
       : {}),
     survivors: survivors.map(({ identity: { nodeId }, groups: sights }) => {

@@ -19,6 +19,8 @@ export interface GroupSight {
   readonly ballotMax: number;
   /** What was accepted or learned above `meta.chosenUpTo`. */
   readonly tail: readonly LogRecord[];
+  /** When the last chosen instance was proposed, if the log tells. */
+  readonly lastMs?: number;
   /** Instance of the newest checkpoint, or 0. */
   readonly checkpointAt: number;
 }
@@ -31,7 +33,7 @@ export interface Survivor {
   readonly moved?: string;
   /** Set if a node has replaced the disk in this folder by a new one: where it keeps the old disk. */
   readonly setAside?: string;
-  /** Set if a member has shown that the disk was rolled back. It has forgotten votes, so it is part of no quorum. */
+  /** Set if a member or another of the folders has seen a later state of the disk. */
   readonly isRolledBack?: true;
   readonly groups: ReadonlyMap<number, GroupSight>;
 }
@@ -107,6 +109,10 @@ export type GroupPlan = UntouchedGroup | RepairedGroup | FinishedGroup;
 export interface RepairPlan {
   /** '' if there is nothing to do. */
   readonly hash: string;
+  /** The folders are snapshots or copies, as the operator has said or as they show. Then every group is repaired. */
+  readonly isRestored: boolean;
+  /** Set if the plan finishes a repair: the name under which the logs have it. */
+  readonly begun?: string;
   readonly groups: readonly GroupPlan[];
   readonly survivors: readonly Survivor[];
 }

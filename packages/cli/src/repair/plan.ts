@@ -6,14 +6,14 @@
  * An `apply` that reached only some of the folders cannot lead to two histories:
  * - In the new generation, a quorum of the new configuration is needed, and its members are the survivors.
  * - The remaining folders are still in the old generation. They are less than a quorum there, or there would be no
- *   repair.
+ *   repair. Restored folders may be a quorum there, but only while the others are no quorum in the new generation.
  * - A folder moves to the new generation in one commit, so it is never in both. The generations exchange no messages.
  *
- * So the new generation makes progress once a quorum of the survivors has reached it. The old generation never does, as
+ * So the new generation makes progress once a quorum of the survivors has reached it. The old generation then does not, as
  * long as the dead nodes stay dead. The operator vouches for that.
  */
 
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { decodeBatch } from '@gaios/sm-base';
 import {
   ballotAbove,
@@ -29,24 +29,60 @@ import {
 } from '@gaios/core';
 import { agreementOf, checkOneCluster, type Agreement, type Witness } from './agreement.ts';
 import type { FinishedGroup, GroupPlan, GroupSight, RepairedGroup, RepairPlan, Survivor } from './model.ts';
+import { checkOneHistory, lacksVotes } from './restored.ts';
 import { tailOf } from './tail.ts';
 
-/** @throws GaiosError REPAIR_UNDECIDED, REPAIR_FOLDERS */
-export const planRepair = (survivors: readonly Survivor[]): RepairPlan => {
+/** Begins the hash of a plan for restored folders. The logs keep the hash, so an interrupted repair goes on as it began. */
+const RESTORED = 'r';
+
+export const isForRestored = (hash: string): boolean => hash.startsWith(RESTORED);
+
+/**
+ * The name under which the logs keep a repair, and from which its gids follow. The same snapshots may be restored twice,
+ * for production and for staging. Those must become two clusters, so chance is added to the hash.
+ */
+export const nameOf = ({ hash, isRestored, begun }: RepairPlan): string =>
+  begun ?? (isRestored ? `${hash}-${randomBytes(8).toString('hex')}` : hash);
+
+export const hashIn = (name: string): string => name.replace(/-.*/, '');
+
+/**
+ * `restored`: the operator says that the folders are snapshots or copies.
+ * @throws GaiosError REPAIR_UNDECIDED, REPAIR_FOLDERS
+ */
+export const planRepair = (survivors: readonly Survivor[], { restored = false } = {}): RepairPlan => {
   const ordered = survivors.toSorted((a, b) => a.identity.nodeId - b.identity.nodeId);
   checkOneCluster(witnessesOf(0, ordered));
-  const ids = new Set(ordered.flatMap(({ groups }) => [...groups.keys()]));
-  const groups = [...ids]
-    .toSorted((a, b) => a - b)
-    .map((groupIdx) => planGroup(groupIdx, witnessesOf(groupIdx, ordered), ordered));
-  const finished = groups.find((group): group is FinishedGroup => group.kind === 'finish');
-  // An interrupted repair is finished before any other group is repaired. Then the operator plans again.
-  const done =
-    finished === undefined
-      ? groups
-      : groups.map((group) => (group.kind === 'repair' ? postponed(group) : group));
-  return { hash: finished?.plan ?? hashOf(done, ordered), groups: done, survivors: ordered };
+  const ids = [...new Set(ordered.flatMap(({ groups }) => [...groups.keys()]))].toSorted((a, b) => a - b);
+  const planAll = (isRestored: boolean): GroupPlan[] =>
+    ids.map((groupIdx) => planGroup(groupIdx, ordered, isRestored));
+  const isRestored =
+    restored ||
+    ordered.some(({ isRolledBack }) => isRolledBack) ||
+    ids.some((groupIdx) => lacksVotes(witnessesOf(groupIdx, ordered)));
+  const groups = planAll(isRestored);
+  const begun = groups.find((group): group is FinishedGroup => group.kind === 'finish')?.plan;
+  if (begun === undefined)
+    return { hash: hashOf(groups, ordered, isRestored), isRestored, groups, survivors: ordered };
+  // An interrupted repair is finished before any other group is repaired. Then the operator plans again. But nothing would
+  // show later that restored folders still have a group in its old generation, so their repair goes on with all groups.
+  const rest = isForRestored(begun)
+    ? planAll(true).map((group) =>
+        group.kind === 'repair' && isRepairedBy(begun, group) ? done(group) : group,
+      )
+    : groups.map((group) => (group.kind === 'repair' ? postponed(group) : group));
+  return { hash: hashIn(begun), isRestored: isForRestored(begun), begun, groups: rest, survivors: ordered };
 };
+
+const isRepairedBy = (name: string, { current }: RepairedGroup): boolean =>
+  current.formerEras?.at(-1)?.plan === name;
+
+const done = ({ groupIdx, excluded }: RepairedGroup): GroupPlan => ({
+  kind: 'untouched',
+  groupIdx,
+  excluded,
+  why: 'it is repaired already',
+});
 
 const postponed = ({ groupIdx, excluded }: RepairedGroup): GroupPlan => ({
   kind: 'untouched',
@@ -79,11 +115,9 @@ const witnessesOf = (groupIdx: number, survivors: readonly Survivor[]): Witness[
     sight: groups.get(groupIdx) ?? nothing,
   }));
 
-const planGroup = (
-  groupIdx: number,
-  witnesses: readonly Witness[],
-  survivors: readonly Survivor[],
-): GroupPlan => {
+const planGroup = (groupIdx: number, survivors: readonly Survivor[], isRestored: boolean): GroupPlan => {
+  if (isRestored) checkOneHistory(groupIdx, survivors);
+  const witnesses = witnessesOf(groupIdx, survivors);
   const agreement = agreementOf(groupIdx, witnesses);
   const { kept, unfinished, excluded } = agreement;
   const untouched = (why: string): GroupPlan => ({ kind: 'untouched', groupIdx, why, excluded });
@@ -100,7 +134,7 @@ const planGroup = (
   );
   if (isInitial(current)) return untouched(whyUnfounded(survivors));
   const votes = votesIn(current, kept);
-  if (!survivors.some(({ isRolledBack }) => isRolledBack) && isAlive(atCertain, current, kept)) {
+  if (!isRestored && isAlive(atCertain, current, kept)) {
     const isWhole = votes.size === votersOf(current).length;
     return untouched(
       isWhole
@@ -221,7 +255,11 @@ const sha256 = (...parts: readonly (string | Uint8Array)[]): string => {
 /** 128 bits make a collision practically impossible, and are still short enough to type. */
 const HASH_DIGITS = 32;
 
-const hashOf = (groups: readonly GroupPlan[], survivors: readonly Survivor[]): string => {
+const hashOf = (
+  groups: readonly GroupPlan[],
+  survivors: readonly Survivor[],
+  isRestored: boolean,
+): string => {
   const repaired = groups.filter((group): group is RepairedGroup => group.kind === 'repair');
   if (repaired.length === 0) return '';
   const outcome = repaired.map(({ groupIdx, certainUpTo, checksum, tail, current, members }) => ({
@@ -233,10 +271,11 @@ const hashOf = (groups: readonly GroupPlan[], survivors: readonly Survivor[]): s
     members,
   }));
   const disks = survivors.map(({ identity }) => [identity.nodeId, identity.storageId]);
-  return sha256(JSON.stringify({ format: 1, disks, outcome })).slice(0, HASH_DIGITS);
+  const digits = sha256(JSON.stringify({ format: 1, disks, outcome })).slice(0, HASH_DIGITS);
+  return isRestored ? RESTORED + digits : digits;
 };
 
-/** The gid of the next generation. It follows from the plan, so that repeating the same plan gives the same gid. */
+/** The gid of the next generation. It follows from the name of the repair, so that one that is continued gives the same gid. */
 export const nextGid = (plan: string, { groupIdx, current }: RepairedGroup): number => {
   for (let round = 0; ; round++) {
     const digits = sha256(plan, `${groupIdx}/${current.gid}/${round}`).slice(0, 13);

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isCheckpointId } from '@gaios/checkpoint';
-import { GaiosError, type LogRecord, type StoredGroup } from '@gaios/sm-base';
+import { decodeBatch, GaiosError, type LogRecord, type StoredGroup } from '@gaios/sm-base';
 import { decodeConcluded, type ConcludedConfiguration } from '@gaios/core';
 import { decodeRecord, lacks } from '@gaios/engine/internal';
 import { OfflineFolder } from '@gaios/storage-sqlite';
@@ -24,7 +24,6 @@ export const withSurvivors = <T>(
   try {
     for (const folder of folders) open.push(OfflineFolder.open(folder));
     checkNodes(open);
-    checkRollbacks(open);
     return use(survey(open));
   } finally {
     for (const each of open) each.close();
@@ -45,12 +44,9 @@ const checkNodes = (open: readonly OfflineFolder[]): void => {
   }
 };
 
-const rollbackOf = (folder: OfflineFolder): { readonly clusterId: number } | undefined =>
-  decodeRecord(folder.nodeRecord()).past?.rolledBack;
-
-/** A repair of group 0 ends that. The node removes the mark at its next start. */
-const isRolledBack = (folder: OfflineFolder, groups: readonly StoredGroup[]): boolean => {
-  const rollback = rollbackOf(folder);
+/** Whether its node was shown a rollback. A repair of group 0 ends that, even if it has left the mark. */
+const isMarked = (folder: OfflineFolder, groups: readonly StoredGroup[]): boolean => {
+  const rollback = decodeRecord(folder.nodeRecord()).past?.rolledBack;
   const zero = groups.find(({ groupIdx }) => groupIdx === 0);
   const { formerEras = [] } = (zero && concludedOf(folder, zero)?.configuration) ?? {};
   return rollback !== undefined && formerEras.every(({ gid }) => gid !== rollback.clusterId);
@@ -70,16 +66,6 @@ const isShownUp = (folder: OfflineFolder, open: readonly OfflineFolder[]): boole
     .some((seen) => seen.storageId === storageId && lacks(runs, commits, seen));
 };
 
-/** A folder that was rolled back may have gone on with another history. It is used only if no other is left. */
-const checkRollbacks = (open: readonly OfflineFolder[]): void => {
-  if (open.every((each) => rollbackOf(each) !== undefined)) return;
-  const copies = open.filter((each) => rollbackOf(each) !== undefined || isShownUp(each, open));
-  const folders = copies.map(({ folder }) => folder);
-  if (folders.length === 0) return;
-  const detail = `another node has seen a later state of the disk in ${folders.join(' and in ')}, so it was rolled back. Keep such a folder, but plan the repair without it`;
-  throw new GaiosError('REPAIR_FOLDERS', detail, { facts: { folders } });
-};
-
 const survey = (open: readonly OfflineFolder[]): Survivor[] => {
   const stored = open.map((folder) => ({ folder, groups: folder.groups() }));
   const ends = endsOf(stored.flatMap(({ groups }) => groups));
@@ -88,7 +74,7 @@ const survey = (open: readonly OfflineFolder[]): Survivor[] => {
     identity: folder.identity,
     ...(folder.moved === undefined ? {} : { moved: folder.moved }),
     ...setAsideIn(folder),
-    ...(isRolledBack(folder, groups) && { isRolledBack: true as const }),
+    ...((isMarked(folder, groups) || isShownUp(folder, open)) && { isRolledBack: true as const }),
     groups: new Map(groups.map((each) => [each.groupIdx, sightOf(folder, each, ends.get(each.groupIdx)!)])),
   }));
 };
@@ -118,7 +104,7 @@ const sightOf = (folder: OfflineFolder, stored: StoredGroup, ends: ReadonlySet<n
     Math.max(meta.promised, concluded?.ballot ?? 0, chain.ballotMax),
   );
   const checkpointAt = newestCheckpoint(folder.folder, groupIdx);
-  return { meta, concluded, chainAt: chain.chainAt, isWhole: chain.isWhole, ballotMax, tail, checkpointAt };
+  return { ...chain, meta, concluded, ballotMax, tail, checkpointAt };
 };
 
 /** Goes by the folder names. The node itself checks whether a checkpoint is intact. */
@@ -144,15 +130,17 @@ const chainOf = (
   folder: OfflineFolder,
   { groupIdx, meta }: StoredGroup,
   ends: ReadonlySet<number>,
-): Pick<GroupSight, 'chainAt' | 'isWhole' | 'ballotMax'> => {
+): Pick<GroupSight, 'chainAt' | 'isWhole' | 'ballotMax' | 'lastMs'> => {
   const { minChosen, chosenUpTo, checksum } = meta;
   // Checksums that begin with 0 at the first instance of this log, as if nothing came before it.
   const own: Point[] = [{ instanceId: minChosen - 1, sum: 0, bytes: 0 }];
   let [sum, bytes, ballotMax, last] = [0, 0, 0, minChosen - 1];
+  let lastValue: Uint8Array | undefined;
   for (const record of recordsOf(folder, groupIdx, minChosen, chosenUpTo)) {
     const { instanceId, value, ballot } = record;
     if (instanceId !== last + 1) break;
     last = instanceId;
+    lastValue = value;
     ballotMax = Math.max(ballotMax, ballot);
     sum = chainChecksum(sum, value);
     bytes += value.length;
@@ -166,7 +154,9 @@ const chainOf = (
       .filter(({ instanceId }) => ends.has(instanceId))
       .map((point) => [point.instanceId, (point.sum ^ differenceAfter(before, point.bytes)) >>> 0]),
   );
-  return { chainAt, isWhole: isComplete && (minChosen > 1 || sum === checksum), ballotMax };
+  const isWhole = isComplete && (minChosen > 1 || sum === checksum);
+  const lastMs = isWhole && lastValue !== undefined ? decodeBatch(lastValue).timeMs : 0;
+  return { chainAt, isWhole, ballotMax, ...(lastMs > 0 && { lastMs }) };
 };
 
 interface Point {

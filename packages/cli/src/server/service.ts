@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { MATCHED_LOG_LINES } from '@gaios/sm-base/internal';
-import { Node, type NodeOptions } from 'gaios';
+import { Node, type GaiosError, type NodeOptions } from 'gaios';
 import { CliError } from '../failure.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
 
@@ -83,8 +83,18 @@ const storageFailure = (node: Node): Promise<never> =>
     if (node.status().state === 'storage-failed') reject(new CliError('the storage failed during the start'));
   });
 
-/** `start` may go on for as long as the node runs, so only its failure ends the service. */
+/**
+ * `start` may go on for as long as the node runs, so only its failure ends the service. On a disk that was rolled back,
+ * all its calls fail. The node then has to stay, to say so and to hear when it may rebuild.
+ */
 const startFailure = async (node: Node, { start }: MachinesModule): Promise<never> => {
-  await start?.(node);
+  try {
+    await start?.(node);
+  } catch (error) {
+    if (!isOfRollback(error)) throw error;
+  }
   return new Promise(() => {});
 };
+
+const isOfRollback = (error: unknown): boolean =>
+  error instanceof Error && ((error as GaiosError).code === 'DISK_ROLLED_BACK' || isOfRollback(error.cause));

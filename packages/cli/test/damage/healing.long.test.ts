@@ -284,3 +284,32 @@ test.each([
   await cluster.serves(1);
   expect(filesOf(1).filter((name) => /set-aside-\d+$|damaged-/.test(name))).toHaveLength(1);
 });
+
+test.each([
+  ['log', [1]],
+  ['database', [1, 2]],
+])('a backup fails at once if the %s of every replica is known to be damaged', async (what, ids) => {
+  await start(ids);
+  if (what === 'database') {
+    await cluster.checkpoint(1);
+    await cluster.until('the log is cut', () => ids.every((id) => cluster.group(id).minChosen > 1));
+  }
+  for (const id of ids) await cluster.stop(id);
+  for (const id of ids) {
+    const segment = cluster.folder(
+      id,
+      filesOf(id).findLast((name) => name.startsWith('gaios.segment')) ?? '',
+    );
+    if (what === 'log') WAYS.flipped(segment, fs.readFileSync(segment).lastIndexOf('visit'));
+    else WAYS.zeroed(cluster.database(id), 0);
+    remove(id, what === 'log' ? 'machines' : 'checkpoints');
+  }
+  await Promise.all(ids.map((id) => cluster.start(id)));
+  const node = cluster.nodes.get(1);
+  await cluster.until('the status says so', () =>
+    /is damaged:|no live peer/.test(node.status().notices.join()),
+  );
+  await expect(node.backup({ to: cluster.folder('backup') })).rejects.toThrow(
+    /group 0 cannot be backed up: its replica on node \d is damaged/,
+  );
+});

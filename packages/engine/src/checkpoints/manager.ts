@@ -27,7 +27,8 @@ import {
   TIMEOUTS,
   withPin,
 } from '@gaios/checkpoint/internal';
-import { storedIncarnation } from '../recovery/bootstrap.ts';
+import { isStateOf } from '@gaios/core';
+import { storedIncarnation, type StoredIncarnation } from '../recovery/bootstrap.ts';
 import { manifestCodec } from '@gaios/proto';
 import { systemClock } from '../adapters/system-ports.ts';
 import { type EngineOptions, engineRows } from '../api/engine-options.ts';
@@ -154,10 +155,15 @@ export class CheckpointManager {
     const { dataDir } = node.options;
     this.#machinesFolder = filesAreGiven || dataDir === undefined ? undefined : resolve(dataDir, 'machines');
     if (store === undefined) return;
+    const logOf = (groupIdx: number): StoredIncarnation =>
+      storedIncarnation(stored.get(groupIdx) ?? { stored: undefined, tail: [] });
     const aside = new SetAsideCheckpoints({
       store,
-      hasLog: (groupIdx) =>
-        storedIncarnation(stored.get(groupIdx) ?? { stored: undefined, tail: [] }).gid !== 0,
+      hasLog: (groupIdx) => logOf(groupIdx).gid !== 0,
+      isForeign: (manifest) => {
+        const { gid, configuration } = logOf(manifest.groupIdx);
+        return gid !== 0 && configuration !== undefined && !isStateOf(configuration, manifest);
+      },
       exists: (path) => filesAreGiven || existsSync(path),
       onSetAside: ({ groupIdx, id }, why) =>
         node.telemetry.emit('checkpointRemoved', { groupIdx, id, error: new Error(why) }),
@@ -357,6 +363,15 @@ export class CheckpointManager {
     }
     const refusal = group.refusal(true);
     if (refusal !== undefined) throw refusal;
+  }
+
+  /** Whether this replica can execute nothing until another node has made up for a loss on its disk. */
+  isDamaged(groupIdx: number): boolean {
+    const group = this.#groups.get(groupIdx)?.group;
+    if (group === undefined) return false;
+    const { condition, executor, logRepair } = group;
+    const lacksState = condition.now.disk === 'lost' || executor.lacksLog;
+    return lacksState || logRepair.isMissed(executor.executedUpTo + 1);
   }
 
   /** Proposes a marker, and resolves with this node's checkpoint at its instance. Call `checkCanTake` first. */

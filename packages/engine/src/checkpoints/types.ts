@@ -118,7 +118,7 @@ export interface CheckpointedGroup {
   /** The group needs a checkpoint before it can execute its log. */
   waitsForCheckpoint(): void;
   stop(error: unknown): void;
-  readonly logRepair: Pick<LogRepair, 'lostUpTo' | 'read'>;
+  readonly logRepair: Pick<LogRepair, 'lostUpTo' | 'read' | 'isMissed'>;
 }
 
 export const infoOf = ({ id, manifest }: StoredCheckpoint): CheckpointInfo => ({

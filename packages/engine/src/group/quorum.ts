@@ -36,6 +36,14 @@ export class GroupQuorum {
     return votersOf(this.#group.view.configuration).filter((nodeId) => !absent.includes(nodeId));
   }
 
+  /** The voters that run on another disk than the bound one, if the rest can never be a quorum. Otherwise none. */
+  get lostTo(): number[] {
+    const { leadership, view } = this.#group;
+    const mayVote = new Set([...this.liveVoters, ...this.down]);
+    if (view.gid === 0 || leadership.isKnown || quorumSystem(view.configuration).isQuorum(mayVote)) return [];
+    return votersOf(view.configuration).filter((nodeId) => !mayVote.has(nodeId));
+  }
+
   /** The voters that are missing; undefined if there is a quorum. Another leader may reach more nodes than this one. */
   get waitsFor(): number[] | undefined {
     const { leadership, view } = this.#group;

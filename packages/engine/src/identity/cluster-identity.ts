@@ -8,7 +8,7 @@ import { boundStorage, type Configuration } from '@gaios/core';
 import type { Identity } from '@gaios/sm-base';
 import type { Affiliation } from './greeting.ts';
 import type { NodeRecordKeeper, Past } from './node-record.ts';
-import { claimedLine } from './notices.ts';
+import { claimedLine, NO_LOG_LINE } from './notices.ts';
 
 /** How many former ids a greeting names, since it has to stay small. */
 const FORMER_IDS_MAX = 8;
@@ -52,10 +52,13 @@ export class ClusterIdentity {
     return this.#keeper.past.claimedBy !== undefined && this.affiliation.boundAt === 0;
   }
 
-  /** For people, while the node neither founds a cluster nor reaches one. */
-  get lines(): readonly string[] {
+  /** For people, while the node neither founds a cluster nor reaches one. `areAllEmpty`: no peer can give it a log. */
+  lines(areAllEmpty: boolean): readonly string[] {
     const { claimedBy } = this.#keeper.past;
-    return claimedBy === undefined || this.affiliation.clusterId !== 0 ? [] : [claimedLine(claimedBy)];
+    const { clusterId, hasLog } = this.affiliation;
+    if (claimedBy === undefined || hasLog) return [];
+    if (areAllEmpty && clusterId !== 0) return [NO_LOG_LINE];
+    return clusterId === 0 ? [claimedLine(claimedBy)] : [];
   }
 
   /** Takes the id of a peer that connects, if this node has none or a former one. Returns whether it has done so. */

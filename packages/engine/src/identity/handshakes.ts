@@ -1,6 +1,7 @@
 /**
- * What this node says in a handshake, and its verdict on the process at the other end (docs/internals/protocol.md, "Who
- * may connect"). Credentials do not tell clusters apart, since copies of a cluster share them, and its node ids, too.
+ * What this node says in a handshake, and what it does about the process at the other end (docs/internals/protocol.md,
+ * "Who may connect"). It gathers the facts for `verdict.ts`, and carries the verdict out. Credentials do not tell clusters
+ * apart, since copies of a cluster share them, and its node ids, too.
  *
  * A peer without a greeting runs a release up to 0.6.0. Only its disk is judged.
  */
@@ -14,13 +15,15 @@ import {
   copyLine,
   doubtLine,
   elsewhereLine,
+  leftOutLine,
+  removedReason,
   secondProcessLine,
   strangerLine,
-  whyRemoved,
   type TurnedAway,
 } from './notices.ts';
 import type { OwnDisk } from './own-disk.ts';
 import type { RollbackDetector } from './rollback-detector.ts';
+import { judge, type Facts, type Objection } from './verdict.ts';
 
 export interface HandshakesHost extends KnownConfigurations {
   /** The first group of the cluster that has no quorum of voters that are up, without this node. */
@@ -89,16 +92,21 @@ export class Handshakes {
 
   meets(meeting: Meeting): Verdict {
     const { peer, hasDialled } = meeting;
-    const { host, ownDisk, addressOf } = this.#parts;
+    const { host, cluster, ownDisk, detector, addressOf } = this.#parts;
     const greeting = decodeGreeting(meeting.greeting);
     if (greeting === undefined) return ownDisk.isRolledBack ? this.#ownCopy : { rank: rankOf(peer, 0, host) };
     const greeted = { peer, greeting };
     if (hasDialled) this.#reached.set(peer.nodeId, { ...greeted, address: addressOf(peer.nodeId) });
     // The peer's log has an address for this node that leads here, wherever the peer itself is.
     if (!hasDialled) this.#noteClaim(meeting, greeting);
-    const refused =
-      this.#stranger(meeting, greeted) ?? this.#copies(meeting, greeted) ?? this.#elsewhere(greeted);
-    if (refused !== undefined) return refused;
+    const known = greeting.isRolledBack ? `the disk of node ${peer.nodeId} is a restored copy` : undefined;
+    const whyCopy = detector.refuses(peer, meeting.commits, greeting.runs) ?? known;
+    const evidence = ownDisk.evidenceIn(greeting.sightings);
+    const shown = { isCopy: whyCopy !== undefined, hasSeenMore: evidence !== undefined };
+    const { objection, ownDisk: fate } = judge(this.#factsOf(meeting, greeted, shown));
+    if (fate !== 'keep' && evidence !== undefined) ownDisk.shown(peer.nodeId, evidence, cluster.affiliation);
+    if (fate === 'give up') ownDisk.rebuild();
+    if (objection !== undefined) return this.#refuse(objection, meeting, greeted, whyCopy);
     if (!meeting.isRefused && this.#parts.admits(meeting)) this.#pass(meeting, greeted);
     return { rank: this.#rank(greeted) };
   }
@@ -125,6 +133,11 @@ export class Handshakes {
   startOf(nodeId: number): number | undefined {
     const connected = this.#connected.get(nodeId);
     return connected && startOf(connected.greeting);
+  }
+
+  /** Whether that node is connected, and had no log when it connected. */
+  isEmpty(nodeId: number): boolean {
+    return this.#connected.get(nodeId)?.greeting.hasLog === false;
   }
 
   /** Forgets the nodes that are not dialled any more. */
@@ -168,67 +181,92 @@ export class Handshakes {
     this.#parts.cluster.claimed({ nodeId: peer.nodeId, address: introduction.address });
   }
 
-  #stranger({ isRefused }: Meeting, greeted: Greeted): Refusal | undefined {
-    const { cluster, turnedAway, host, addressOf } = this.#parts;
+  #factsOf(meeting: Meeting, greeted: Greeted, shown: Pick<Facts, 'isCopy' | 'hasSeenMore'>): Facts {
+    const { cluster, ownDisk, addressOf, isUp } = this.#parts;
     const { peer, greeting } = greeted;
-    const own = cluster.affiliation;
-    // A repair may also have made a second cluster from copies of the folders. That one runs at other addresses.
-    const isRepairedCopy = isBeforeRepair(own, greeting) && !this.#isWhereExpected(greeted);
-    if (!areStrangers(own, greeting) && !isRepairedCopy) return undefined;
-    // The peer's refusal has a line of its own.
-    if (!isRefused) turnedAway.add(peer.nodeId, 'other-cluster', strangerLine(peer.nodeId, greeting.address));
-    const isLeftOut = own.formerIds.includes(greeting.clusterId) && addressOf(peer.nodeId) === undefined;
-    const removed = isLeftOut ? whyRemoved(host.configurations, peer) : undefined;
-    if (removed !== undefined) return refusal('not-a-peer', removed);
-    const reason = `node ${this.#node.nodeId} belongs to a different cluster: ${own.clusterId}, not ${greeting.clusterId}`;
-    return refusal('other-cluster', reason);
+    const first = this.#connected.get(peer.nodeId);
+    const isAnother = first !== undefined && !isSameProcess(first, greeted);
+    return {
+      ...shown,
+      cluster: this.#clusterOf(greeted),
+      disk: this.#diskOf(greeted),
+      place: this.#placeOf(meeting, greeted),
+      isMember: addressOf(peer.nodeId) !== undefined,
+      isNamed: meeting.isNamed,
+      up: isUp(peer.nodeId) ? (isAnother ? 'another' : 'this one') : 'none',
+      offersRebuild: greeting.mayRebuild,
+      hasDialled: meeting.hasDialled,
+      isRolledBack: ownDisk.isRolledBack,
+      hasLog: cluster.affiliation.hasLog,
+    };
   }
 
-  /** Refuses the peer if either disk lacks what the other node has seen of it. */
-  #copies(meeting: Meeting, greeted: Greeted): Refusal | undefined {
-    const { ownDisk, detector, cluster, turnedAway } = this.#parts;
+  #clusterOf({ peer, greeting }: Greeted): Facts['cluster'] {
+    const { cluster, addressOf } = this.#parts;
+    const own = cluster.affiliation;
+    if (isBeforeRepair(own, greeting)) return 'repaired';
+    if (!areStrangers(own, greeting)) return 'same';
+    const isLeftOut = own.formerIds.includes(greeting.clusterId) && addressOf(peer.nodeId) === undefined;
+    return isLeftOut ? 'left out' : 'other';
+  }
+
+  #diskOf(greeted: Greeted): Facts['disk'] {
+    // Group 0 never takes a disk back, whatever the peer's own log says.
+    if (rankOf(greeted.peer, 0, this.#parts.host) < UNKNOWN) return 'removed';
+    return this.#rank(greeted) === UNKNOWN ? 'unknown' : 'bound';
+  }
+
+  #placeOf({ introduction }: Meeting, greeted: Greeted): Facts['place'] {
     const { peer, greeting } = greeted;
-    const known = greeting.isRolledBack ? `the disk of node ${peer.nodeId} is a restored copy` : undefined;
-    const reason = detector.refuses(peer, meeting.commits, greeting.runs) ?? known;
-    const evidence = ownDisk.evidenceIn(greeting.sightings);
-    if (reason === undefined && this.#isWitness(meeting, greeted)) {
-      if (evidence !== undefined) ownDisk.shown(peer.nodeId, evidence, cluster.affiliation);
-      // A clone must not take the place of its original, so only the process that the member reaches may rebuild.
-      if (greeting.mayRebuild && !meeting.hasDialled) ownDisk.rebuild();
-    }
-    if (reason !== undefined) {
-      this.#reportCopy(peer, reason);
-      return refusal('restored-copy', reason);
-    }
-    if (ownDisk.isRolledBack) return this.#ownCopy;
-    if (evidence === undefined) return undefined;
-    turnedAway.add(peer.nodeId, 'other', doubtLine(peer.nodeId, greeting.address));
-    return refusal('other', `node ${this.#node.nodeId} takes this node for a clone`);
+    if (this.#isAtAddress(greeted)) return 'at its address';
+    const inOptions = this.#node.options.nodes.find(({ nodeId }) => nodeId === peer.nodeId);
+    if (isSameAddress(inOptions?.address, greeting.address)) return 'as in the options';
+    const isNewer = greeting.boundAt > (this.#parts.host.group0?.version ?? 0);
+    return isNewer && isSameAddress(introduction?.address, greeting.address) ? 'moved' : 'elsewhere';
+  }
+
+  /** Notes the objection for the status, and returns what the peer is told. `whyCopy` goes with `copy`. */
+  #refuse(objection: Objection, { isRefused }: Meeting, { peer, greeting }: Greeted, whyCopy = ''): Refusal {
+    const { cluster, turnedAway, addressOf } = this.#parts;
+    const { nodeId } = peer;
+    const self = this.#node.nodeId;
+    const [claimed, known] = [greeting.address, addressOf(nodeId) ?? ''];
+    const noted = (kind: RefusalKind, line: string, reason: string): Refusal => {
+      turnedAway.add(nodeId, kind, line);
+      return refusal(kind, reason);
+    };
+    const refusals: Record<Objection, () => Refusal> = {
+      'other cluster': () => {
+        // The peer's refusal has a line of its own.
+        if (!isRefused) turnedAway.add(nodeId, 'other-cluster', strangerLine(nodeId, claimed));
+        const reason = `node ${self} belongs to a different cluster: ${cluster.affiliation.clusterId}, not ${greeting.clusterId}`;
+        return refusal('other-cluster', reason);
+      },
+      removed: () => noted('not-a-peer', leftOutLine(nodeId, claimed), removedReason(nodeId)),
+      copy: () => {
+        this.#reportCopy(peer, whyCopy);
+        return refusal('restored-copy', whyCopy);
+      },
+      'own copy': () => this.#ownCopy,
+      doubt: () => noted('other', doubtLine(nodeId, claimed), `node ${self} takes this node for a clone`),
+      'second process': () => {
+        const reason = `two processes use this id: node ${nodeId} is already connected from ${known}`;
+        return noted('second-process', secondProcessLine(nodeId, claimed), reason);
+      },
+      elsewhere: () => {
+        const reason = `node ${nodeId} has an unknown disk, and is not at ${known}`;
+        return noted('other-address', elsewhereLine(nodeId, { claimed, known }, true), reason);
+      },
+      'not as in the options': () => {
+        turnedAway.add(nodeId, 'other-address', elsewhereLine(nodeId, { claimed, known }, false));
+        return refusal('not-a-peer', `the options of node ${self} have another address for this node`);
+      },
+    };
+    return refusals[objection]();
   }
 
   get #ownCopy(): Refusal {
     return refusal('other', `the disk of node ${this.#node.nodeId} is a restored copy`);
-  }
-
-  /**
-   * Whether this node believes what the peer has seen of its disk. The clones of a whole cluster have its identity and
-   * its disks, and have met each other's later boots. They must not be able to stop the original.
-   */
-  #isWitness({ isNamed, introduction }: Meeting, greeted: Greeted): boolean {
-    const { peer, greeting } = greeted;
-    const first = this.#parts.isUp(peer.nodeId) ? this.#connected.get(peer.nodeId) : undefined;
-    const isSecond = first !== undefined && !isSameProcess(first, greeted);
-    // A log that was rolled back may lack the peer's move or addition. The peer must be where its own log has it.
-    const isNewer = greeting.boundAt > (this.#parts.host.group0?.version ?? 0);
-    const hasMoved = isNewer && isSameAddress(introduction?.address, greeting.address);
-    const isThere = this.#isWhereExpected(greeted) || hasMoved;
-    return isNamed && isThere && this.#rank(greeted) > UNKNOWN && !isSecond;
-  }
-
-  /** Whether the peer is where the log or the options have it. The options are newer if all nodes have moved at once. */
-  #isWhereExpected(greeted: Greeted): boolean {
-    const inOptions = this.#node.options.nodes.find(({ nodeId }) => nodeId === greeted.peer.nodeId);
-    return this.#isAtAddress(greeted) || isSameAddress(inOptions?.address, greeted.greeting.address);
   }
 
   #reportCopy({ nodeId, storageId, boot }: Identity, reason: string): void {
@@ -236,27 +274,6 @@ export class Handshakes {
     const needy = isUp(nodeId) ? undefined : host.groupThatNeeds(nodeId);
     if (turnedAway.add(nodeId, 'restored-copy', copyLine(nodeId, reason, needy)))
       this.#node.telemetry.emit('copyRefused', { peer: { nodeId, storageId, boot }, reason });
-  }
-
-  #elsewhere(greeted: Greeted): Refusal | undefined {
-    if (!this.#isElsewhere(greeted)) return undefined;
-    const { cluster, turnedAway, addressOf, isUp } = this.#parts;
-    const { nodeId } = greeted.peer;
-    const { hasLog } = cluster.affiliation;
-    const [claimed, known] = [greeted.greeting.address, addressOf(nodeId) ?? ''];
-    // Nobody should be advised to move a member that is running.
-    if (hasLog && isUp(nodeId)) {
-      turnedAway.add(nodeId, 'second-process', secondProcessLine(nodeId, claimed));
-      return refusal(
-        'second-process',
-        `two processes use this id: node ${nodeId} is already connected from ${known}`,
-      );
-    }
-    turnedAway.add(nodeId, 'other-address', elsewhereLine(nodeId, { claimed, known }, hasLog));
-    // A peer that has a log is a member, and must not be advised to move.
-    return hasLog
-      ? refusal('other-address', `node ${nodeId} has an unknown disk, and is not at ${known}`)
-      : refusal('not-a-peer', `the options of node ${this.#node.nodeId} have another address for this node`);
   }
 
   /** Whether nothing but its node id says that the peer is a member. A node without an address here is not admitted. */

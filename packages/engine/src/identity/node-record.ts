@@ -64,6 +64,15 @@ export const decodeRecord = (bytes: Uint8Array): StoredRecord => {
   }
 };
 
+/**
+ * The record for a disk that enters a new generation together with disks that may have been rolled back. They have
+ * forgotten nothing of that generation, so what was seen of them before must not keep them apart.
+ */
+export const withoutRollbacks = (bytes: Uint8Array): Uint8Array => {
+  const { past, ...record } = decodeRecord(bytes);
+  return encodeRecord({ ...record, disks: [], past: { ...past, rolledBack: undefined } });
+};
+
 const unreadable = (cause?: unknown): GaiosError =>
   new GaiosError('STORAGE_DAMAGED', 'the record of the node cannot be read', { cause });
 

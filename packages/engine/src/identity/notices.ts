@@ -137,7 +137,10 @@ export const elsewhereLine = (
     : `a process at ${claimed} tries to connect as node ${nodeId}, for which the \`nodes\` option has ${known}. It is refused, since it may belong to another cluster. If this node is meant to join that node's cluster, correct the option`;
 
 const REPAIR_ADVICE =
-  'stop all nodes, and run `gaios repair plan` on the folders that were not rolled back (docs/recovery.md, "A disk that was rolled back")';
+  'stop all nodes, and run `gaios repair plan --restored` on the folders of all of them. The plan says what is lost (docs/recovery.md, "Snapshots and copies of all nodes")';
+
+const ANEW_ADVICE =
+  'To begin a new cluster on purpose, stop all nodes, and start the founders on new folders';
 
 /** `groupIdx` is a group that has no quorum without that node. */
 export const copyLine = (nodeId: number, reason: string, groupIdx: number | undefined): string =>
@@ -147,6 +150,13 @@ export const copyLine = (nodeId: number, reason: string, groupIdx: number | unde
 
 export const doubtLine = (nodeId: number, address: string): string =>
   `a process at ${address} that calls itself node ${nodeId} has seen a later state of this node's disk, and is refused. If it is a clone, stop it. If it is the real node ${nodeId}, this node's disk was rolled back: stop this node at once`;
+
+export const leftOutLine = (nodeId: number, address: string): string =>
+  `node ${nodeId} at ${address} is no member any more, and is refused. Its folder may hold writes that this cluster has lost in a repair or rollback. Stop node ${nodeId}, and keep its folder`;
+
+/** `nodeIds`: the voters that run on another disk than the bound one. The other voters are no quorum. */
+export const lostQuorumLine = (groupIdx: number, nodeIds: readonly number[]): string =>
+  `group ${groupIdx} cannot get a leader, because too many of its voters run on new disks, which have no vote: node ${nodeIds.join(', ')}. If their old folders exist, start them on those. Otherwise stop all nodes, and run \`gaios repair plan\` on their folders, which may lose writes (docs/recovery.md, "A quorum is lost for good"). ${ANEW_ADVICE}`;
 
 /** `mayRebuild`: the storage can give up its disk. */
 export const rolledBackLine = (
@@ -165,8 +175,11 @@ export const SET_ASIDE_LINE =
 
 export const claimedLine = ({ nodeId, address }: NonNullable<Past['claimedBy']>): string =>
   printable(
-    `this node has no data, and founds no cluster, because node ${nodeId} has it as a member of a cluster that exists. To join that cluster and get its data, add ${nodeId}=${address} to the \`nodes\` option, and restart this node. If most of its voters have lost their disks, it needs a repair first. To begin a new cluster on purpose, stop all nodes, and start the founders on new folders (docs/recovery.md, "Nodes refuse each other")`,
+    `this node has no data, and founds no cluster, because node ${nodeId} has it as a member of a cluster that exists. To join that cluster and get its data, add ${nodeId}=${address} to the \`nodes\` option, and restart this node. If most of its voters have lost their disks, it needs a repair first. ${ANEW_ADVICE} (docs/recovery.md, "Nodes refuse each other")`,
   );
+
+/** For a node that has met its cluster, but has learned nothing from it. */
+export const NO_LOG_LINE = `this node has no data, and founds no cluster, because it has met a cluster that exists. None of its peers has that cluster's data. If a folder with the data is left, start its node. ${ANEW_ADVICE} (docs/recovery.md, "Nodes refuse each other")`;
 
 /**
  * Reports that the data folder was found to be a copy, or to have been moved, at the start (docs/internals/protocol.md,
@@ -192,14 +205,15 @@ export const movedLines = (
     );
 };
 
-/**
- * What a node is told that is a member of no group here. If its disk was bound once, a change or a repair has removed
- * the node. Must be shorter than 123 bytes, which is the limit for the reason of a closed connection.
- */
+/** Must be shorter than 123 bytes, which is the limit for the reason of a closed connection. */
+export const removedReason = (nodeId: number): string =>
+  `node ${nodeId} is removed. To add it again, ${emptyFolderAdvice(nodeId)}`;
+
+/** What a node is told that is a member of no group here. If its disk was bound once, a change or a repair has removed it. */
 export const whyRemoved = (
   configurations: readonly Configuration[],
   { nodeId, storageId }: { readonly nodeId: number; readonly storageId: string },
 ): string | undefined =>
   configurations.some(({ formerDisks = [] }) => formerDisks.includes(storageId))
-    ? `node ${nodeId} is removed. To add it again, ${emptyFolderAdvice(nodeId)}`
+    ? removedReason(nodeId)
     : undefined;

@@ -5,10 +5,15 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import type { NodeContext } from '../context/node-context.ts';
+import { sleep } from '../util/sleep.ts';
 import { lacks, RUNS_MAX, type Run, type Sighting } from './disk-history.ts';
 import type { Affiliation } from './greeting.ts';
 import type { NodeRecordKeeper } from './node-record.ts';
 import { rolledBackLine, SET_ASIDE_LINE } from './notices.ts';
+
+/** A member that is refused dials again within `transportRefusedRetryMs`. The rest is for a busy computer. */
+const DIALS_AWAITED = 1.5;
+const POLL_MS = 50;
 
 export interface OwnDiskHost {
   /** Stops all groups. */
@@ -58,6 +63,19 @@ export class OwnDisk {
     if (!formerIds.includes(rolledBack.clusterId)) return this.#stop();
     this.#keeper.disks.clear();
     this.#keeper.change({ rolledBack: undefined });
+  }
+
+  /**
+   * Holds up the start of a node whose disk was rolled back, until the members have dialled it. Its program may end at its
+   * first call, which fails. Without this wait, no process would live long enough to hear that it may rebuild.
+   * @throws GaiosError DISK_ROLLED_BACK if the next start rebuilds
+   */
+  async awaitRebuild(): Promise<void> {
+    const { clock, options, storage } = this.#node;
+    if (!this.isRolledBack || storage.setAside === undefined) return;
+    const untilMs = clock.monotonicMs() + DIALS_AWAITED * options.tuning.transportRefusedRetryMs;
+    while (!this.#isSetAside && clock.monotonicMs() < untilMs) await sleep(clock, POLL_MS);
+    if (this.#isSetAside) throw new GaiosError('DISK_ROLLED_BACK', SET_ASIDE_LINE);
   }
 
   /** The sighting that this disk does not live up to, if there is one. */

@@ -126,8 +126,19 @@ export class Peers {
   /** Messages for people about this node's place in its cluster, and about connections that are refused. */
   get lines(): readonly string[] {
     // A node that was rolled back refuses everybody.
-    const last = this.#ownDisk.isRolledBack ? [] : [this.#turnedAway];
-    return [this.#ownDisk, this.cluster, this.#refusals, ...last].flatMap(({ lines }) => lines);
+    const turnedAway = this.#ownDisk.isRolledBack ? [] : this.#turnedAway.lines;
+    const areAllEmpty = this.#dialled.every(({ nodeId }) => this.#handshakes.isEmpty(nodeId));
+    return [
+      ...this.#ownDisk.lines,
+      ...this.cluster.lines(areAllEmpty),
+      ...this.#refusals.lines,
+      ...turnedAway,
+    ];
+  }
+
+  /** See `OwnDisk.awaitRebuild`. */
+  awaitRebuild(): Promise<void> {
+    return this.#ownDisk.awaitRebuild();
   }
 
   has(nodeId: number): boolean {

@@ -166,6 +166,11 @@ export class LogRepair {
     return Math.max(0, ...[...this.#jobs.keys()].filter((instanceId) => this.isGone(instanceId)));
   }
 
+  /** Whether the instance is damaged, and the peers have been asked for it in vain. */
+  isMissed(instanceId: number): boolean {
+    return this.#jobs.get(instanceId)?.told !== undefined;
+  }
+
   /** Whether the instance is damaged and no live peer has it any more, so that only a checkpoint can replace it. */
   isGone(instanceId: number): boolean {
     return this.#jobs.get(instanceId)?.told === 'truncated';

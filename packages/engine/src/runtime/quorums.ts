@@ -1,6 +1,7 @@
 /** Whether the cluster can do without a node, as far as this node can see. */
 
 import { quorumSystem } from '@gaios/core';
+import { lostQuorumLine } from '../identity/notices.ts';
 import type { Components } from './components.ts';
 
 /** The first group that has no quorum without the node. One that does not run here is judged by the directory. */
@@ -22,4 +23,13 @@ export const groupThatNeeds = (
     return 2 * voters.filter(({ nodeId }) => isUp(nodeId)).length <= voters.length;
   });
   return (here ?? elsewhere)?.groupIdx;
+};
+
+/** Names the first group that no returning node can give a quorum. The way out is the same for all such groups. */
+export const lostQuorumLines = ({ groups }: Components): string[] => {
+  // A replica that is learning the log passes through configurations whose disks are long gone.
+  const lost = groups.all.find(
+    ({ quorum, view, isStopped }) => !isStopped && !view.isBehind && quorum.lostTo.length > 0,
+  );
+  return lost === undefined ? [] : [lostQuorumLine(lost.groupIdx, lost.quorum.lostTo)];
 };

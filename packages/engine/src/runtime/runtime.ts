@@ -36,7 +36,7 @@ import { Changes } from './changes.ts';
 import type { Components } from './components.ts';
 import { GroupLifecycle, type GroupCallbacks, type StoredGroups } from './group-lifecycle.ts';
 import { Inbound } from './inbound.ts';
-import { groupThatNeeds } from './quorums.ts';
+import { groupThatNeeds, lostQuorumLines } from './quorums.ts';
 import type { Services, ServicesContext } from './services.ts';
 import { Shutdown } from './shutdown.ts';
 
@@ -204,6 +204,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       ...this.directory.lines,
       ...this.peers.lines,
       ...this.peers.liveness.disks.lines,
+      ...lostQuorumLines(this),
       ...this.#clockLines,
       ...(self === undefined ? [] : movedLines(self, this.configurations)),
     ];

@@ -1,6 +1,7 @@
 /** An operator chooses a state, although nodes lag or die. */
 
 import { afterEach, expect, test } from '@jest/globals';
+import { advised } from '../../../../test/advice/list.ts';
 import { CheckpointCluster } from '../../../node/test/checkpoint-cluster.ts';
 
 let world: CheckpointCluster;
@@ -39,6 +40,7 @@ test('if the kept node dies, the status names the way out, and that works', asyn
     condition: 'loading',
     stall: { advice: expect.stringMatching(/^If node 1 cannot .*gaios fork resolve --group 0 --keep NODE/) },
   });
+  expect(advised('kept node gone', group(2).stall.advice)).toContain('resolve');
   await cluster.complete(node(2).keepState(0));
   await cluster.until('node 3 to run', () => group(3).state === 'running');
   await world.propose(3, 1);

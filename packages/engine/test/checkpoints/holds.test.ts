@@ -2,7 +2,8 @@
 
 import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
-import { afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
+import { MemoryFiles } from '../../../testkit/src/index.ts';
 import { CheckpointCluster, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
 
 let world: CheckpointCluster;
@@ -144,3 +145,35 @@ test('the checkpoints of a lost log go to one folder, also those of a group that
     ids.map((id) => `${aside}/${id}/manifest`),
   );
 });
+
+test.each([1, 2])(
+  'a node that ends after it has moved %i of those checkpoints gathers the rest there',
+  async (count) => {
+    await start({}, { voters: 1, groupCount: 2 });
+    const { cluster } = world;
+    await cluster.complete(node().createGroup({ groupIdx: 5, members: [1], kind: '' }));
+    const ids = [];
+    for (const groupIdx of [0, 1, 5]) ids.push(`${groupIdx}/${(await checkpoint(groupIdx)).id}`);
+    const aside = `/checkpoints/set-aside-gid-${node().status().groups[0].gid}`;
+    await cluster.stop(1);
+    const survivor = cluster.volume(1);
+    cluster.loseDisk(1);
+    survivor.copyTo(cluster.volume(1));
+    const rename = Reflect.get(MemoryFiles.prototype, 'rename');
+    let moves = 0;
+    const spy = jest.spyOn(MemoryFiles.prototype, 'rename').mockImplementation(function (from, to) {
+      return to.startsWith(aside) && ++moves > count ? new Promise(() => {}) : rename.call(this, from, to);
+    });
+    await world.boot(1);
+    await cluster.advance(5_000);
+    expect(moves).toBe(count + 1);
+    cluster.crash(1);
+    spy.mockRestore();
+    await world.boot(1);
+    await cluster.advance(5_000);
+    const paths = cluster.volume(1).paths();
+    expect(paths.filter((path) => path.endsWith('/manifest')).toSorted()).toEqual(
+      ids.map((id) => `${aside}/${id}/manifest`),
+    );
+  },
+);

@@ -4,6 +4,7 @@
  */
 
 import { afterEach, expect, test } from '@jest/globals';
+import { advised } from '../../../../test/advice/list.ts';
 import type { GroupStatus, NodeEvents } from '../../../node/src/index.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { LOG, LogMachine, tuning } from '../../../node/test/checkpoint-cluster.ts';
@@ -58,7 +59,8 @@ test.each(['in one life', 'over a restart'] as const)(
     );
     const reason = `a restored copy? boot ${copied.boot}, ${copied.commits} commits`;
     expect(noticesOf(3)).toContain(`node 1 refuses this node: ${reason}`);
-    expect(noticesOf(3)).toContain('with an empty folder, but only if `gaios disk check 3` passes');
+    const [withQuorum] = noticesOf(3).split('If the others cannot get a quorum');
+    expect(advised('copy that cannot rebuild', withQuorum)).toEqual(['disk', 'check', '3']);
     expect(noticesOf(1)).toContain(`node 3 is refused here: ${reason}`);
     for (const { kind } of refusals) expect(kind).toBe('restored-copy');
     for (const { peer } of copies) expect(peer).toMatchObject({ nodeId: 3, boot: copied.boot });

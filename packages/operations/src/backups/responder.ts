@@ -22,6 +22,7 @@ export interface BackupResponderParts {
     readonly isOn: boolean;
     readonly store: CheckpointStore;
     readonly time: Time;
+    isDamaged(groupIdx: number): boolean;
     checkSound(groupIdx: number, instanceId: number): Promise<void>;
   };
 }
@@ -40,8 +41,15 @@ export class BackupResponder {
     const { status, checkpoints, pauseMessages } = this.#parts;
     const { groupIdx, step, by = 0, id = '', forMs = 0, file = 0, offset = 0 } = request;
     if (step === 'groups') {
-      const making = Array.from(this.#making, (each) => each.groupIdx);
+      // A backup does not go on waiting for a replica that has turned out to be damaged.
+      const making = Array.from(this.#making, (each) => each.groupIdx).filter(
+        (each) => !checkpoints.isDamaged(each),
+      );
       return { groups: sourceGroups(status()), isBackingUp: this.#isBackingUp(), making };
+    }
+    if ((step === 'make' || (step === 'pause' && forMs > 0)) && checkpoints.isDamaged(groupIdx)) {
+      const detail = `its replica on node ${this.#parts.nodeId} is damaged or lacks its state: see \`gaios status\``;
+      throw new GaiosError('CHECKPOINT_FAILED', detail, { facts: { groupIdx } });
     }
     if (step === 'pause') return { mark: await pauseMessages(groupIdx, { id, forMs }, { timeoutMs }) };
     if (step === 'make') return { made: await this.#make(request, timeoutMs, signal) };

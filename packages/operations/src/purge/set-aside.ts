@@ -1,7 +1,7 @@
 /** The folders that a node has set aside because they may be the last copy of some data. Only a purge deletes them. */
 
 import { existsSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { nodeFiles } from '@gaios/checkpoint';
 import { internalsOf, mayDelete, TIMEOUTS } from '@gaios/checkpoint/internal';
 import type { OperatedRuntime } from '@gaios/engine/internal';
@@ -17,13 +17,16 @@ export class SetAsideFolders {
 
   /** One line for each folder. */
   get notices(): string[] {
-    const { node, checkpoints } = this.#runtime;
+    const { node, checkpoints, ports } = this.#runtime;
     const nowMs = node.clock.monotonicMs();
     if (nowMs >= this.#found.atMs + TIMEOUTS.setAsideMs)
-      this.#found = { atMs: nowMs, paths: this.#databases };
-    const ofMachines = new Set([...this.#found.paths, ...checkpoints.setAside.values()]);
-    return [...[...ofMachines].filter(existsSync), ...checkpoints.foreign]
-      .filter((path) => !checkpoints.damagedFolders.has(path))
+      this.#found = { atMs: nowMs, paths: [...this.#disks, ...this.#databases] };
+    const found = new Set([...this.#found.paths, ...checkpoints.setAside.values()]);
+    // The disk that was replaced last has a line of its own, as have the folders of damaged machines.
+    const { replaced, isReplacedDeleted } = ports.storage;
+    const named = isReplacedDeleted === true ? undefined : replaced?.keptIn;
+    return [...[...found].filter(existsSync), ...checkpoints.foreign]
+      .filter((path) => !checkpoints.damagedFolders.has(path) && basename(path) !== named)
       .map(
         (path) =>
           `${path} was set aside, and may be the last copy of some data. Delete it once you are sure that the cluster has that data (docs/checkpoints.md)`,
@@ -50,6 +53,15 @@ export class SetAsideFolders {
       } else if (data.ageMs >= olderThanMs) staying.push(path);
     }
     return staying;
+  }
+
+  get #disks(): readonly string[] {
+    try {
+      return this.#runtime.ports.storage.setAsideFolders?.() ?? [];
+    } catch {
+      // The status is needed most when the disk fails.
+      return [];
+    }
   }
 
   get #databases(): string[] {

@@ -4,6 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { advised } from '../../../../test/advice/list.ts';
+import { clusterHealth } from '../../src/health/cluster.ts';
 import { decodePayload } from '@gaios/proto';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { metricRows, StrictMachine, type Node } from '../../../node/src/index.ts';
@@ -313,8 +315,11 @@ test('a replica is not compared while the others make no checkpoint', async () =
   };
   for (const each of machines.slice(1)) Object.assign(each, { beginSnapshot: () => undefined });
   expect(await afterCheckpoint()).toEqual([1, [1, 2, 3]]);
+  const remarks = (): string => clusterHealth([cluster.node(1).status()]).remarks.join('\n');
+  expect(advised('not compared', remarks())).toEqual(['checkpoint', 'create']);
   Reflect.deleteProperty(machines[1], 'beginSnapshot');
   expect(await afterCheckpoint()).toEqual([0, [3]]);
+  expect(remarks()).not.toContain('not compared');
   expect(unmoved(metricsOf.comparison)).toEqual([]);
 });
 

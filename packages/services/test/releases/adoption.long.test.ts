@@ -1,6 +1,8 @@
 /** How a cluster that runs classes comes to use releases, and the trial of classes in all groups. */
 
 import { describe, expect, test } from '@jest/globals';
+import { advised } from '../../../../test/advice/list.ts';
+import { machineLines, machinesOf } from '../../../cli/src/machine/report.ts';
 import type { StateMachine } from '@gaios/sm-base';
 import { ReleaseRegistry } from '../../src/releases/registry.ts';
 import { asClasses, counter, fleets, release, type Fleet } from './fleet.ts';
@@ -145,6 +147,8 @@ describe('the migration of a class', () => {
     for (const groupIdx of [0, 1]) await fleet.call('add', 1, { groupIdx });
     await deployClasses(fleet, asClasses(CHAIN));
     expect(fleet.machine(1, 0)).toMatchObject({ version: 1, upgrade: { waitsFor: [], waitsForGroup: 1 } });
+    const lines = machinesOf([fleet.cluster.node(1).status()]).flatMap(machineLines);
+    expect(advised('migration cannot be tried', lines.join('\n'))).toContain('upgrade');
     expect(await fleet.upgrade()).toBe(2);
   });
 });

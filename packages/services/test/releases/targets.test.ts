@@ -1,6 +1,7 @@
 /** When a release becomes the target of a cluster, and what it waits for. */
 
 import { describe, expect, jest, test } from '@jest/globals';
+import { advised } from '../../../../test/advice/list.ts';
 import { packRelease } from '@gaios/releases/internal';
 import type { Node } from '../../../node/src/index.ts';
 import { PeerReleases } from '../../src/releases/peer-releases.ts';
@@ -131,7 +132,9 @@ describe('a deployment', () => {
     const fleet = await start({ machines: ONE, node });
     expect(await fleet.call('add', 1)).toBe(1);
     await fleet.cluster.deploy(next);
-    expect(await fleet.waiting()).toMatchObject({ reason: 'held' });
+    const waiting = await fleet.waiting();
+    expect(waiting).toMatchObject({ reason: 'held' });
+    expect(advised('release held', waiting.message)).toEqual(['machine', 'upgrade']);
     await expectSilence(fleet);
     expect(await fleet.upgrade()).toBe(2);
     expect(await fleet.call('add', 1)).toBe(11);
@@ -147,6 +150,7 @@ describe('a deployment', () => {
       reason: 'confirmation',
       message: expect.stringContaining('"twice"'),
     });
+    expect(advised('release needs a confirmation', (await fleet.waiting()).message)).toContain('--confirm');
     await expect(fleet.upgrade()).rejects.toMatchObject({ code: 'NOT_DEPLOYED' });
     expect(await fleet.upgrade({ confirm: true })).toBe(3);
     await fleet.inForce(3);

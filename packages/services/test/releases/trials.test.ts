@@ -1,6 +1,7 @@
 /** Where and how often a migration is tried. */
 
 import { afterEach, expect, jest, test } from '@jest/globals';
+import { advised } from '../../../../test/advice/list.ts';
 import { decodeEntry, MachineReplica } from '@gaios/machine';
 import { describeRelease } from '@gaios/releases/internal';
 import { counter, fleets, release, type Fleet } from './fleet.ts';
@@ -114,6 +115,7 @@ test('a trial that has ended its process waits for the operator, also after furt
     expect(await fleet.waiting()).toMatchObject({ reason: 'migration', isInterrupted: true });
   }
   expect([await fleet.call('add', 1), begun]).toEqual([2, []]);
+  expect(advised('trial interrupted', JSON.stringify(await fleet.waiting()))).toEqual(['machine', 'upgrade']);
   expect([await fleet.upgrade(), begun.length]).toEqual([2, 1]);
   await cluster.stop(3);
   expect(await cluster.volume(3).open().list('/trials')).toEqual([]);

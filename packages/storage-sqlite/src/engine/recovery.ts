@@ -44,8 +44,7 @@ export function examine(paths: FolderPaths, nodeId: number): MarkerContent | und
   if (!marker) return undefined;
   const { folder } = paths;
   if (!exists(paths.database) || statSync(paths.database).size === 0) {
-    const remedy =
-      'If `gaios disk check` says that the other nodes can do without this folder, start the node with an empty one. Otherwise keep the folder, and restore a backup (docs/recovery.md)';
+    const remedy = `If \`gaios disk check ${nodeId}\` says that the other nodes can do without this folder, start the node with an empty one. Otherwise keep the folder, and restore a backup (docs/recovery.md)`;
     const detail = `the database ${paths.database} is missing or empty. ${remedy}`;
     throw new GaiosError('STORAGE_MISSING', detail, { facts: { folder } });
   }

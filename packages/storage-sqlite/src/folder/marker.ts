@@ -65,7 +65,7 @@ export function readMarker(path: string): MarkerContent | undefined {
 
 export function lostMarker(path: string, how: 'damaged' | 'missing'): GaiosError {
   const remedy =
-    'If `gaios disk check` says that the other nodes can do without this folder, start the node with an empty one. Otherwise run `gaios disk mend-marker`';
+    'If `gaios disk check NODE` says that the other nodes can do without this folder, start the node with an empty one. Otherwise run `gaios disk mend-marker`';
   return damaged(`the marker file ${path} is ${how}. ${remedy}`, { path, folder: dirname(path) });
 }
 

@@ -7,6 +7,7 @@ const by = (mistake: Mistake, does: string, file: string, find: string, replace:
   bug('identity', does, { by: 'identity', mistake }, { file, find, replace });
 
 const handshakes = engine('identity/handshakes');
+const verdict = engine('identity/verdict');
 
 export const identityBugs = {
   'other-cluster-admitted': by(
@@ -33,16 +34,16 @@ export const identityBugs = {
   'moved-witness-ignored': by(
     'rollback before a move',
     'a rolled-back node does not believe a member that has moved since the snapshot',
-    handshakes,
-    'this.#isWhereExpected(greeted) || hasMoved',
-    'this.#isWhereExpected(greeted)',
+    verdict,
+    "isNamed && place !== 'elsewhere'",
+    "isNamed && place !== 'elsewhere' && place !== 'moved'",
   ),
   'empty-disk-from-anywhere': by(
     'new cluster',
     "an empty disk takes a member's place from any address",
     handshakes,
-    'return isMember && !this.#isAtAddress(greeted) &&',
-    'return false && !this.#isAtAddress(greeted) &&',
+    'if (address === undefined) return false;',
+    'if (address !== undefined) return true;',
   ),
   'second-founding': by(
     'wiped founders',
@@ -62,7 +63,7 @@ export const identityBugs = {
     'rolled-back majority',
     'a node that was shown its rollback goes on with the peers that do not know',
     handshakes,
-    'if (evidence !== undefined) ownDisk.shown(peer.nodeId, evidence, cluster.affiliation);',
+    "if (fate !== 'keep' && evidence !== undefined) ownDisk.shown(peer.nodeId, evidence, cluster.affiliation);",
     '',
   ),
   'rollback-forgotten': by(
@@ -96,9 +97,9 @@ export const identityBugs = {
   'clone-stops-its-original': by(
     'cloned cluster',
     "a node believes what any process has seen of its disk, even a peer's clone",
-    handshakes,
-    'if (reason === undefined && this.#isWitness(meeting, greeted)) {',
-    'if (greeting.hasLog) {',
+    verdict,
+    'return isRealMember && !isCopy && !isStranger(facts);',
+    'return !isStranger(facts);',
   ),
   'first-disk-keeps-its-place': by(
     'returning computer',
