@@ -165,14 +165,14 @@ test(
       const state = { isOver: false };
       const created = live.run(['checkpoint', 'create', ...only(1)]).finally(() => (state.isOver = true));
       while (!state.isOver) await at(1).work();
-      return (await created).out;
+      return created;
     };
-    expect(await create()).toMatch(/ equal$/m);
+    expect(await create()).toMatchObject({ code: 0, out: expect.stringMatching(/ equal$/m) });
     await at(1).damage();
-    expect(await create()).toMatch(/ different: node 3$/m);
+    expect(await create()).toMatchObject({ code: 1, out: expect.stringMatching(/ different: node 3$/m) });
     await known(1);
     await live.stop(3);
-    expect(await create()).toMatch(/ not compared: node 3$/m);
+    expect(await create()).toMatchObject({ code: 0, out: expect.stringMatching(/ not compared: node 3$/m) });
   },
   LONG_MS,
 );

@@ -3,7 +3,13 @@
 import { json } from 'node:stream/consumers';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { CHECK_VALUE, SnapshotStateMachine, type ExecuteContext, type QueryContext } from '../src/engine.ts';
+import {
+  CHECK_VALUE,
+  SnapshotStateMachine,
+  type ExecuteContext,
+  type QueryContext,
+  type Slices,
+} from '../src/engine.ts';
 
 /** Its state lists each value with the version under which it was executed. */
 class Journal extends SnapshotStateMachine<string> {
@@ -253,4 +259,71 @@ test.each([
   await endOf(handle.propose(text('b')));
   await endOf(propose(1, 'c'));
   expect(made.get(1)!.entries).toEqual(['b@1', 'c@1']);
+});
+
+describe('the default comparison', () => {
+  /** The virtual time that each node has spent in `stateHash`. */
+  let spentMs: Map<Journal, number>;
+  const hashing = (steps: number, version = 1) => {
+    spentMs = new Map();
+    class Hashing extends ofVersion(version) {
+      override async stateHash(_: number, slices?: Slices) {
+        for (let step = 0; step < steps; step++) {
+          await new Promise<void>((resolve) => cluster.clock.setTimer(100, resolve));
+          spentMs.set(this, (spentMs.get(this) ?? 0) + 100);
+          await slices?.pause();
+        }
+        return text(`${version} ${this.entries.join()}`);
+      }
+    }
+    return () => [new Hashing()];
+  };
+  const forksOf = (nodeId: number) => groupOf(nodeId).forks ?? [];
+  const work = async (ms: number) => {
+    for (let at = 0; at < ms; at += 4_000) {
+      expect(await endOf(propose(1, 'a'))).toMatch(/^a@/);
+      await cluster.advance(4_000);
+    }
+  };
+  // Rare heartbeats make the long runs cheap.
+  const slow = {
+    node: {
+      tuning: {
+        compareIntervalMs: 100,
+        timeoutMs: 1_000,
+        heartbeatIntervalMs: 2_000,
+        electionTimeoutMs: 10_000,
+      },
+    },
+  };
+
+  test('reports a small state that differs within a minute, until a restart has mended it', async () => {
+    await start(hashing(0), { node: { tuning: { heartbeatIntervalMs: 2_000, electionTimeoutMs: 10_000 } } });
+    await endOf(propose(1, 'a'));
+    made.get(3)!.entries.push('stray');
+    await cluster.until('the fork is found', () => forksOf(1).length > 0, 60_000);
+    expect(forksOf(1)).toMatchObject([{ nodeId: 3, smId: 1, cause: 'minority', reaction: 'serves' }]);
+    await deploy([3], hashing(0));
+    await cluster.until('the fork is gone', () => forksOf(1).length === 0, 60_000);
+  });
+
+  test('takes about 1 % of the time for a large state', async () => {
+    await start(hashing(3), slow);
+    await work(160_000);
+    expect(spentMs.size).toBe(3);
+    for (const ms of spentMs.values()) expect(ms / 160_000).toBeCloseTo(0.01, 2);
+  });
+
+  test('gives up a hash that would make calls time out', async () => {
+    await start(hashing(1_000), slow);
+    await work(200_000);
+    expect([...spentMs.values()]).toEqual([1_200, 1_200, 1_200]);
+  });
+
+  test('does not compare the hashes of different versions', async () => {
+    await start(hashing(0), { node: { tuning: { compareIntervalMs: 100 } } });
+    await deploy([1], hashing(0, 2));
+    await work(4_000);
+    expect(forksOf(1)).toEqual([]);
+  });
 });

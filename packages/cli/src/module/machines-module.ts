@@ -22,6 +22,8 @@ const CALLBACKS = ['onMasterChange', 'onMembershipChange'] as const;
 export interface MachinesModule {
   /** What messages call the module: its path, as the user gave it. */
   readonly name: string;
+  /** The files that were imported for it: the module itself, and that of its `threads`. */
+  readonly entries: readonly string[];
   /** The names of its classes, also those of its release. Empty if the module exports `stateMachines`. */
   readonly names: readonly string[];
   /** The names of the user's strict classes that it exports outside a release. */
@@ -61,16 +63,22 @@ export interface OpenMachines {
   close(): Promise<void>;
 }
 
-/** Loads the user's module or, without a path, the machines that come with Gaios. Rejects with CliError `usage`. */
+/**
+ * Loads the user's module or, without a path, the machines that come with Gaios. `query` is appended to the URLs that are
+ * imported. Rejects with CliError `usage`.
+ */
 export const loadMachines = async (
   path: string | undefined,
   options: BuildOptions = {},
+  query = '',
 ): Promise<MachinesModule> => {
   const name = printable(path ?? 'the recipes');
-  const exports = exportsOf(await namespaceOf(path), (why) => usageError(`${name}: ${why}`));
+  const exports = exportsOf(await namespaceOf(path, query), (why) => usageError(`${name}: ${why}`));
   const source = releaseNamedBy(exports.named.machines, path ?? '');
   const built = source === undefined ? undefined : await builtRelease(source, options);
-  return moduleOf(exports, { built, threaded: await threadedBy(exports.named.threads, path ?? '') }, name);
+  const threaded = await threadedBy(exports.named.threads, path ?? '', query);
+  const entries = [path && resolve(path), threaded && fileURLToPath(threaded.threads.module)];
+  return { ...moduleOf(exports, { built, threaded }, name), entries: entries.flatMap((file) => file ?? []) };
 };
 
 /** The module that the export `threads` names. Commands that run no node make its machines on their own thread. */
@@ -81,13 +89,17 @@ interface Threaded {
 }
 
 /** Older modules may use that name for something else. A path is relative to the module in `file`. */
-const threadedBy = async (exported: unknown, file: string): Promise<Threaded | undefined> => {
+const threadedBy = async (exported: unknown, file: string, query: string): Promise<Threaded | undefined> => {
   const given = (exported instanceof URL ? { module: exported } : Object(exported)) as Threaded['threads'];
   const module = releaseNamedBy(given.module, file);
   if (module === undefined) return undefined;
   const url = moduleUrl(module);
-  const classes = Object.values(await importFile(fileURLToPath(url))).filter(isMachineClass);
-  return { threads: { ...given, module: url }, classes, make: await importMachines(url, given.options) };
+  const classes = Object.values(await importFile(fileURLToPath(url), query)).filter(isMachineClass);
+  return {
+    threads: { ...given, module: url },
+    classes,
+    make: await importMachines(url + query, given.options),
+  };
 };
 
 /**
@@ -100,22 +112,22 @@ export const loadBesideReleases = async (path: string | undefined): Promise<Mach
   isAbsent: path === undefined,
 });
 
-const namespaceOf = async (path: string | undefined): Promise<Exports> => {
+const namespaceOf = async (path: string | undefined, query: string): Promise<Exports> => {
   const { LockMachine, QueueMachine, MapMachine } = recipes;
   if (path === undefined) return { LockMachine, QueueMachine, MapMachine };
-  return path.endsWith(BUILT_SUFFIX) ? { machines: resolve(path) } : importFile(path);
+  return path.endsWith(BUILT_SUFFIX) ? { machines: resolve(path) } : importFile(path, query);
 };
 
 /** The module's own code has thrown what may pass, such as a refused connection of a top-level `await`. */
 export class ModuleFailure extends CliError {}
 
-const importFile = async (path: string): Promise<Exports> => {
+const importFile = async (path: string, query: string): Promise<Exports> => {
   const file = resolve(path);
   let isFile = false;
   try {
     isFile = statSync(file).isFile();
     if (!isFile) throw new Error('it is not a file');
-    return (await import(pathToFileURL(file).href)) as Exports;
+    return (await import(pathToFileURL(file).href + query)) as Exports;
   } catch (error) {
     const message = `the module ${printable(path)} cannot be loaded: ${whyNotLoaded(error)}`;
     const Failure = isFile && !isWrongCode(error) ? ModuleFailure : CliError;
@@ -149,7 +161,7 @@ const moduleOf = (
   { named: exports, values, find }: ModuleExports,
   { built, threaded }: { readonly built: BuiltRelease | undefined; readonly threaded: Threaded | undefined },
   name: string,
-): MachinesModule => {
+): Omit<MachinesModule, 'entries'> => {
   const [given, start, authenticate, authorize] = (
     ['stateMachines', 'start', 'authenticate', 'authorize'] as const
   ).map((key) => {

@@ -11,6 +11,7 @@ import type { Probe } from '../log/inspect.ts';
 import { faithfulJson } from '../log/json.ts';
 import { chooseMachine, isNamed, makeMachines } from '../log/machines.ts';
 import { endOf, lackText, type LogSource } from '../log/source.ts';
+import type { LoadedApart } from '../module/apart.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
 import { counted, groupsText, ranges, table } from '../table.ts';
 import type { Compared, Difference, Pair } from './compare.ts';
@@ -19,7 +20,7 @@ import { checkGroup, type FixedStall, type GroupCheckOptions } from './deploymen
 import { checkRelease } from './release-check.ts';
 import { commandText, startText, thrownText } from './replay.ts';
 
-export interface AgainstOptions {
+export interface AgainstOptions extends Partial<Pick<LoadedApart, 'sharesClass' | 'globals'>> {
   readonly json?: true;
   readonly group?: number;
   readonly from?: number;
@@ -46,6 +47,10 @@ export const checkDeployment = async (
   io: CliIo,
 ): Promise<void> => {
   const coverage = new Coverage();
+  if (options.globals?.length)
+    coverage.omit(
+      `Whatever the versions keep in these global variables, which they share: ${printable(options.globals.join(', '))}.`,
+    );
   const checked = await checkGroups(source, options, coverage, io);
   const last = checked.at(-1)!;
   if (last.difference === undefined)
@@ -103,6 +108,7 @@ const checkGroups = async (
       probe,
       budget,
       coverage,
+      sharesClass: options.sharesClass,
       warn,
     });
     const stalledAt = found.fixed?.command.instanceId;

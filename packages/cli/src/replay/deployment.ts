@@ -10,6 +10,7 @@
 
 import type { Definition } from '@gaios/machine';
 import { contentsOf, inSlices, printable, type StateMachine } from '@gaios/sm-base';
+import { versionOf } from '@gaios/sm-base/internal';
 import { stateOf } from '../log/inspect.ts';
 import { faithfulJson } from '../log/json.ts';
 import { classNameOf, makeMachines } from '../log/machines.ts';
@@ -25,6 +26,8 @@ export interface GroupCheckOptions extends CompareOptions {
   /** Whether the user has chosen where to begin. */
   readonly hasFrom: boolean;
   readonly coverage: Coverage;
+  /** Whether both modules import a file that declares a class of this name. Each of them has its own copy. */
+  readonly sharesClass?: ((name: string) => boolean) | undefined;
 }
 
 /** A command at which the deployed module throws, and which the new one executes. */
@@ -127,7 +130,7 @@ class MachineCheck {
   readonly #next: StateMachine;
   readonly #name: string;
   readonly #startsAfter: number;
-  readonly #at: Readonly<Record<'groupIdx' | 'gid' | 'instanceId' | 'nowMs', number>>;
+  readonly #at: Readonly<Record<'groupIdx' | 'gid' | 'instanceId' | 'nowMs' | 'version', number>>;
 
   constructor(options: GroupCheckOptions, [first, second]: Pair<Replay>, smId: number) {
     const { groupIdx, gid } = options.log;
@@ -136,7 +139,13 @@ class MachineCheck {
     this.#next = second.machines.get(smId)!;
     this.#name = classNameOf(this.#next);
     this.#startsAfter = first.startsAfter;
-    this.#at = { groupIdx, gid, instanceId: options.to, nowMs: Math.max(first.nowMs, Date.now()) };
+    this.#at = {
+      groupIdx,
+      gid,
+      instanceId: options.to,
+      nowMs: Math.max(first.nowMs, Date.now()),
+      version: first.versionOf(smId),
+    };
   }
 
   async run(): Promise<Problem | undefined> {
@@ -160,11 +169,17 @@ class MachineCheck {
   }
 
   #noteOmissions(before: Definition | undefined, after: Definition | undefined): void {
-    const { coverage, probe } = this.#options;
+    const { coverage, probe, sharesClass } = this.#options;
     const name = this.#name;
     if (after !== undefined) coverage.expect(after, before);
+    else if (versionOf(this.#next) > this.#at.version)
+      coverage.omit(`No command has run under version ${versionOf(this.#next)} of ${name}, which is new.`);
     const [one, other] = [before?.machine ?? this.#old, after?.machine ?? this.#next];
-    if (one.constructor === other.constructor)
+    const hasSameSource = String(one.constructor) === String(other.constructor);
+    if (
+      one.constructor === other.constructor ||
+      (hasSameSource && sharesClass?.(one.constructor.name) === true)
+    )
       coverage.omit(
         `Both modules import the same class ${classNameOf(other)}, ` +
           'so changes to that class cannot be detected. Give a copy of the deployed release as the first module.',

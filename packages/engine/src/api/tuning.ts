@@ -483,7 +483,7 @@ export const optionRows = {
     reason:
       'The number of operations between two audits, in which replicas compare their results and their `stateHash`. With 0, this node takes no part.',
     whenToChange:
-      'Set it on all nodes, for example to 100000, if you run state machines on bytes. The other machine classes are compared without it.',
+      'Set it on all nodes, for example to 100000, to compare the results of state machines on bytes, too, and to stop a replica that differs.',
   },
   compareIntervalMs: {
     unit: 'ms',
@@ -491,7 +491,7 @@ export const optionRows = {
     min: 0,
     max: 24 * hour,
     reason:
-      'How soon after a command the replicas of a machine compare their results and states. With 0, this node takes no part, and does not check its replay at the start.',
+      'How soon after a command the replicas of a machine compare their results and states. A state machine on bytes with a `stateHash` is compared after six times as long, or later if the hash is slow. With 0, this node takes no part, and does not check its replay at the start.',
   },
   readRetryMs: {
     unit: 'ms',

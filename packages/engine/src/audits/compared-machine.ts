@@ -53,6 +53,11 @@ export class ComparedMachine extends HashedMachine {
     return this.machine.stateHash !== undefined || this.contents !== undefined;
   }
 
+  /** Whether it is a machine on bytes with a hash of the user's own. */
+  get hasStateHash(): boolean {
+    return this.replica === undefined && this.machine.stateHash !== undefined;
+  }
+
   /** Whether execution need not wait for `wholeState`. */
   get hashesInBackground(): boolean {
     return this.contents?.inBackground !== undefined;
@@ -79,10 +84,18 @@ export class ComparedMachine extends HashedMachine {
     return hash !== undefined && hash !== this.lastState;
   }
 
-  /** Call this from an operation. It is taken within an instance, and so is unlike `smallState`. */
-  wholeState(): Promise<HashRow[]> {
+  /**
+   * Call this from an operation. It is taken within an instance, and so is unlike `smallState`. A hash that works in slices
+   * is given up when it `isLate`.
+   */
+  wholeState(isLate = (): boolean => false): Promise<HashRow[]> {
     const { groupIdx, executor } = this.#parts.group;
-    const hash = async (slices: Slices): Promise<string> => {
+    const hash = async (given: Slices): Promise<string> => {
+      const pause = (): Promise<void> | undefined => {
+        if (isLate()) throw new GaiosError('ABORTED');
+        return given.pause();
+      };
+      const slices = { ...given, pause };
       const contents = this.contents;
       if (contents !== undefined)
         return contents.inBackground?.(slices) ?? inSlices(contents.present(), slices);
@@ -135,6 +148,8 @@ export class ComparedMachines {
   all: readonly ComparedMachine[] = [];
   /** The machines that are `Machine`s. The list is empty if the comparison is turned off. */
   typed: readonly ComparedMachine[] = [];
+  /** The machines on bytes that have a `stateHash`. None if the comparison is turned off. */
+  withStateHash: readonly ComparedMachine[] = [];
   readonly #parts: AuditParts;
 
   constructor(parts: AuditParts) {
@@ -147,6 +162,7 @@ export class ComparedMachines {
     const isOn = tuning.compareIntervalMs > 0;
     this.all = machines.users().map((each) => this.get(each.smId) ?? new ComparedMachine(each, this.#parts));
     this.typed = isOn ? this.all.filter(({ replica }) => replica) : [];
+    this.withStateHash = isOn ? this.all.filter(({ hasStateHash }) => hasStateHash) : [];
     for (const { replica } of this.all) if (replica !== undefined) replica.outcomes.isOn = isOn;
   }
 

@@ -14,6 +14,8 @@ export interface Compare {
   readonly kind: 'compare';
   /** The files of these machines differ between the checkpoints of this instance. Their states are to be hashed. */
   readonly differing?: { readonly checkpoint: number; readonly smIds: readonly number[] };
+  /** The states of these machines on bytes are to be hashed. */
+  readonly states?: readonly number[];
 }
 
 /** What a replica has found in a round. A later value may add to it. */
@@ -48,8 +50,9 @@ export const isComparisonValue = (value: unknown): value is ComparisonValue => {
   const said = (value ?? {}) as ComparisonValue;
   if (said.kind === 'compare')
     return (
-      said.differing === undefined ||
-      (isCount(said.differing?.checkpoint) && isList(said.differing.smIds, isCount))
+      isList(said.states ?? [], isCount) &&
+      (said.differing === undefined ||
+        (isCount(said.differing?.checkpoint) && isList(said.differing.smIds, isCount)))
     );
   if (!isCount(said.nodeId) || !isText(said.storageId)) return false;
   if (said.kind === 'forks') return isCount(said.boot) && isList(said.forks, isFork);

@@ -15,6 +15,7 @@ import { DivergenceDetector } from './divergence-detector.ts';
 import { Round, ROUNDS_KEPT, STATE } from './round.ts';
 import { RoundBudget } from './round-budget.ts';
 import { RoundSchedule } from './round-schedule.ts';
+import { StateRounds } from './state-rounds.ts';
 import { report, proposeAuditValue } from './propose.ts';
 import type { AuditedCheckpoints, AuditParts } from './types.ts';
 import { isMajority } from './verdict.ts';
@@ -35,6 +36,7 @@ export class Comparison {
   readonly machines: ComparedMachines;
   readonly schedule: RoundSchedule;
   readonly checkpointRounds: CheckpointRounds;
+  readonly stateRounds: StateRounds;
   readonly #parts: AuditParts;
   readonly #forks: Forks;
   readonly #detector: DivergenceDetector;
@@ -55,6 +57,7 @@ export class Comparison {
     this.schedule = new RoundSchedule(parts, this.machines, forks, this.#budget);
     this.#detector = new DivergenceDetector(parts, this.machines, forks);
     this.checkpointRounds = new CheckpointRounds(parts, this.machines, this.#detector);
+    this.stateRounds = new StateRounds(parts, this.machines);
   }
 
   attach(checkpoints: AuditedCheckpoints): void {
@@ -70,12 +73,13 @@ export class Comparison {
   // ---------------------------------------------------------------- a round
 
   /** The value is being executed. Never rejects. */
-  compare({ differing }: Compare, instanceId: number): void | Promise<void> {
+  compare({ differing, states }: Compare, instanceId: number): void | Promise<void> {
     const { wholeStates, pending } = this.#begin(instanceId);
-    if (differing === undefined || instanceId <= this.#parts.replayTo) return;
-    return this.checkpointRounds
-      .hashStates(differing, instanceId, pending)
-      .then((rows) => void wholeStates.push(...rows));
+    if (instanceId <= this.#parts.replayTo) return;
+    const hashed = differing
+      ? this.checkpointRounds.hashStates(differing, instanceId, pending)
+      : states && this.stateRounds.hash(states, instanceId);
+    return hashed?.then((rows) => void wholeStates.push(...rows));
   }
 
   /** The marker of a checkpoint is being executed. */
@@ -162,6 +166,7 @@ export class Comparison {
       machine.replica?.outcomes.take();
       machine.isLarge = false;
     }
+    this.stateRounds.restored();
     this.#forget();
   }
 
@@ -206,6 +211,7 @@ export class Comparison {
 
   stop(): void {
     this.schedule.stop();
+    this.#parts.deadlines.remove(this.stateRounds);
     this.#forks.stop();
     this.#forget();
   }

@@ -122,6 +122,7 @@ export class GroupAudit implements AuditHooks {
   progressed(): void {
     const { tuning, leads } = this.#parts.group;
     this.comparison.schedule.progressed();
+    this.comparison.stateRounds.progressed();
     const results = this.confirmations.take();
     if (results !== undefined) void this.#propose(results);
     if (this.#unsaid.length > 0) {

@@ -1,6 +1,7 @@
 /** The hashes that each round of the default comparison takes of a machine, on a replica or in a replay without a node. */
 
 import { contentsOf, type Contents, type Hashing, type StateMachine } from '@gaios/sm-base';
+import { versionOf } from '@gaios/sm-base/internal';
 import type { HashRow } from './comparison-values.ts';
 import { RELEASE, STATE, WHOLE_TEXTS } from './round.ts';
 import type { TypedMachine, TypedMachines } from './types.ts';
@@ -17,7 +18,7 @@ export interface HashingParts {
 /** A machine that cannot be read is left out, so nothing throws. */
 export class HashedMachine {
   readonly smId: number;
-  /** The machine's replica. It is undefined for a machine on bytes, of which only checkpoints are compared. */
+  /** The machine's replica. It is undefined for a machine on bytes, of which only checkpoints and `stateHash` are compared. */
   readonly replica: TypedMachine | undefined;
   /** Whether the machine's state was too large for a round. It is tried again at the next checkpoint. */
   isLarge = false;
@@ -40,7 +41,8 @@ export class HashedMachine {
   }
 
   get scheme(): string {
-    const version = this.safely(() => this.replica?.version(this.groupIdx) ?? 0);
+    // Newer code of a machine on bytes may keep more in its state, or hash it differently. Version 1 counts as none.
+    const version = this.safely(() => this.replica?.version(this.groupIdx) ?? versionOf(this.machine) - 1);
     const texts = this.replica?.isProneToShortWrites === true ? WHOLE_TEXTS : '';
     return `${texts}${SCHEME}/${version}.${this.contents?.schemaVersion ?? 0}`;
   }

@@ -9,13 +9,18 @@ import type { Deadlines } from '../util/deadlines.ts';
 import type { ConfirmingGroup } from './confirmations.ts';
 
 export interface AuditedGroup extends ConfirmingGroup {
-  readonly tuning: { readonly auditInterval: number; readonly compareIntervalMs: number };
+  readonly tuning: {
+    readonly auditInterval: number;
+    readonly compareIntervalMs: number;
+    readonly timeoutMs: number;
+  };
   readonly machines: SMFac;
   readonly executor: Pick<
     Executor,
     | 'executedUpTo'
     | 'checksum'
     | 'lastOperations'
+    | 'lastOperationOf'
     | 'contains'
     | 'isStalled'
     | 'isRestoring'

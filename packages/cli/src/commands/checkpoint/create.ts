@@ -19,7 +19,9 @@ const CREATE_MS = 300_000;
 export const registerCheckpointCreate: Register = (parent, io) => {
   const command = parent
     .command('create')
-    .description('make a checkpoint of each group now, at the same instance on all replicas')
+    .description(
+      'make a checkpoint of each group now, at the same instance on all replicas; exits with 1 if they differ',
+    )
     .argument(
       '[group...]',
       'indexes of the groups (default: all groups that the named nodes run)',
@@ -50,6 +52,9 @@ export const registerCheckpointCreate: Register = (parent, io) => {
       }
       const checkpoints = await withComparisons(made, clients, { ...flags, signal: io.signal });
       io.out(flags.json ? jsonLine({ checkpoints }) : madeText(checkpoints));
+      if (checkpoints.every(({ different = [] }) => different.length === 0)) return;
+      if (!flags.json) io.err('The replicas differ. `gaios status` says what to do.\n');
+      throw new CliError('the replicas differ', { exit: 'told' });
     });
   finishAdmin(command, 'gaios checkpoint create --admin 127.0.0.1:7201');
 };

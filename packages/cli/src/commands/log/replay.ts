@@ -23,6 +23,7 @@ import { faithfulJson } from '../../log/json.ts';
 import { chooseMachine } from '../../log/machines.ts';
 import { withNodes } from '../../log/nodes.ts';
 import { endOf, type LogSource } from '../../log/source.ts';
+import { loadApart } from '../../module/apart.ts';
 import { loadMachines, type MachinesModule } from '../../module/machines-module.ts';
 import { groupIdx, INSTANCE_MAX, instanceId } from '../../parse.ts';
 import { checkDeployment } from '../../replay/against.ts';
@@ -113,18 +114,24 @@ const runReplay = async (args: readonly string[], flags: Flags, io: CliIo): Prom
   const { backup } = flags;
   if (backup !== undefined && path === undefined) throw usageError('--backup needs a data folder');
   const clients = path === undefined ? await clientsOf(flags, io) : [];
-  const other = flags.against === undefined ? undefined : await loadMachines(flags.against);
+  const { against } = flags;
+  const apart = file === undefined || against === undefined ? undefined : await loadApart(file, against);
+  const other = against === undefined ? undefined : (apart?.modules[1] ?? (await loadMachines(against)));
   // Under releases, the log has the deployed code.
-  const module = file === undefined && other?.built !== undefined ? other : await loadMachines(file);
+  const module =
+    apart?.modules[0] ??
+    (file === undefined && other?.built !== undefined ? other : await loadMachines(file));
   const probe = flags.view === undefined ? flags.print : viewProbe(flags.view, flags.argument?.value);
   const act = (source: LogSource): Promise<void> =>
     other === undefined
       ? replayOne(source, module, { ...flags, probe }, io)
-      : checkDeployment(source, { ...flags, modules: [module, other], probe }, io).catch((error: unknown) => {
-          throw file === undefined && module !== other && lacksMachine(error)
-            ? noRelease(other, error)
-            : error;
-        });
+      : checkDeployment(source, { ...flags, ...apart, modules: [module, other], probe }, io).catch(
+          (error: unknown) => {
+            throw file === undefined && module !== other && lacksMachine(error)
+              ? noRelease(other, error)
+              : error;
+          },
+        );
   if (path === undefined) return withNodes(clients, io.signal, act);
   return withScratch(async (scratch) => {
     if (backup === undefined)

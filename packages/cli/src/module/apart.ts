@@ -1,0 +1,67 @@
+/**
+ * Loads the two modules of `--against` so that they share no module but Gaios. A library may keep a registry, as protobufjs does
+ * for its types. The version that was loaded last would otherwise decide what both of them do.
+ */
+
+import { readFileSync } from 'node:fs';
+import Module, { createRequire, register } from 'node:module';
+import { extname } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
+import { initialize, resolve, SIDE } from './apart-hooks.ts';
+import { loadMachines, type MachinesModule } from './machines-module.ts';
+
+export interface LoadedApart {
+  readonly modules: readonly [MachinesModule, MachinesModule];
+  /** Whether a file of the user's that both modules import declares a class of this name. */
+  readonly sharesClass: (name: string) => boolean;
+  /** The global variables that the modules have added. */
+  readonly globals: readonly string[];
+}
+
+/** Hooks stay for as long as the process runs, so they are registered once. */
+let imports: MessagePort | undefined;
+
+const registerHooks = (): MessagePort => {
+  const { port1, port2 } = new MessageChannel();
+  // Node.js 20 has only `register`, and Node.js 26 warns of it.
+  const { registerHooks: inThread } = Module as { readonly registerHooks?: (hooks: object) => void };
+  if (inThread === undefined)
+    register(`./apart-hooks${extname(import.meta.url)}`, import.meta.url, {
+      data: port2,
+      transferList: [port2],
+    });
+  else {
+    void initialize(port2);
+    inThread({ resolve });
+  }
+  return port1;
+};
+
+/** Returns the module, and the files that it has imported. Rejects as `loadMachines` does. */
+const loadSide = async (path: string, side: string): Promise<readonly [MachinesModule, string[]]> => {
+  const port = (imports ??= registerHooks());
+  const { cache } = createRequire(import.meta.url);
+  const before = new Set(Object.keys(cache));
+  const module = await loadMachines(path, {}, `?${SIDE}=${side}`);
+  // CommonJS knows a module by its path alone. A native addon cannot be loaded twice.
+  const files = Object.keys(cache).filter((file) => !before.has(file) && !file.endsWith('.node'));
+  for (const file of files) delete cache[file];
+  for (let got = receiveMessageOnPort(port); got !== undefined; got = receiveMessageOnPort(port))
+    files.push(fileURLToPath(got.message as string));
+  return [module, [...files, ...module.entries]];
+};
+
+/** Rejects as `loadMachines` does. */
+export const loadApart = async (deployed: string, next: string): Promise<LoadedApart> => {
+  const before = new Set(Object.keys(globalThis));
+  const [second, ofSecond] = await loadSide(next, 'new');
+  const [first, ofFirst] = await loadSide(deployed, 'deployed');
+  const shared = ofFirst.filter((file) => ofSecond.includes(file) && !file.includes('/node_modules/'));
+  const classes = new Set(
+    shared.flatMap((file) => readFileSync(file, 'utf8').match(/(?<=\bclass\s+)[\w$]+/g) ?? []),
+  );
+  // Libraries begin a name with an underscore if it is only for their own use.
+  const globals = Object.keys(globalThis).filter((name) => !before.has(name) && !name.startsWith('_'));
+  return { modules: [first, second], sharesClass: (name) => classes.has(name), globals };
+};
