@@ -358,6 +358,9 @@ importers:
       lmdb:
         specifier: ^3.5.9
         version: 3.5.9
+      protobufjs:
+        specifier: 'catalog:'
+        version: 8.8.1
     devDependencies:
       classic-level:
         specifier: ^3.0.0

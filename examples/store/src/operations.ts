@@ -1,5 +1,16 @@
 /** What clients and shards agree on: the operations, and their results. */
 
+import protobuf from 'protobufjs';
+
+const schema = `
+  syntax = "proto3";
+  message Write {
+    string key = 1;
+    optional string value = 2;
+    optional uint64 if_version = 3;
+  }`;
+const message = protobuf.parse(schema).root.lookupType('Write');
+
 /**
  * An operation that sets a key, or deletes it if there is no `value`. With `ifVersion`, it takes effect only if the key
  * has that version.
@@ -23,14 +34,13 @@ export interface Entry {
 export const isKey = (key: unknown): key is string =>
   typeof key === 'string' && /^[^\p{Cc}\p{Cs}]{1,256}$/u.test(key);
 
-export const encode = (write: Write): Uint8Array => Buffer.from(JSON.stringify(write));
+export const encode = (write: Write): Uint8Array => message.encode(write).finish();
 
 /** Reads an operation. Returns undefined if the bytes are not a valid one. */
 export const decode = (bytes: Uint8Array): Write | undefined => {
   try {
-    const { key, value, ifVersion } = JSON.parse(new TextDecoder().decode(bytes)) as Write;
-    const isValid = isKey(key) && typeof (value ?? '') === 'string' && Number.isSafeInteger(ifVersion ?? 0);
-    return isValid ? { key, value: value ?? undefined, ifVersion: ifVersion ?? undefined } : undefined;
+    const write = message.toObject(message.decode(bytes), { longs: Number }) as Write;
+    return isKey(write.key) ? write : undefined;
   } catch {
     return undefined;
   }

@@ -1,11 +1,16 @@
 /** One shard of the store: its keys with their values and versions, in LMDB. */
 
 import { createHash } from 'node:crypto';
-import { FolderStateMachine, type Slices } from 'gaios/engine';
+import { CHECK_VALUE, FolderStateMachine, type ExecuteContext, type Slices } from 'gaios/engine';
 import { open, type RootDatabase } from 'lmdb';
 import { decode, isKey, type Entry, type Written } from './operations.ts';
 
 type Database = RootDatabase<Entry | string, string>;
+
+interface Operation {
+  readonly value: Uint8Array;
+  readonly context: ExecuteContext;
+}
 
 export class Shard extends FolderStateMachine<Database, Written> {
   static readonly groups = 8;
@@ -23,14 +28,14 @@ export class Shard extends FolderStateMachine<Database, Written> {
     return db.get('position') as string | undefined;
   }
 
-  protected applyBatch(
-    db: Database,
-    operations: readonly { value: Uint8Array }[],
-    position: string,
-  ): Written[] {
+  override [CHECK_VALUE](value: Uint8Array): string | undefined {
+    return decode(value) === undefined ? 'it is no Write with a key of 1 to 256 characters' : undefined;
+  }
+
+  protected applyBatch(db: Database, operations: readonly Operation[], position: string): Written[] {
     return db.transactionSync(() => {
       db.putSync('position', position);
-      return operations.map(({ value }) => write(db, value));
+      return operations.map((operation) => write(db, operation));
     });
   }
 
@@ -56,10 +61,10 @@ const read = (db: Database, key: string): Entry =>
   (db.get(`key:${key}`) as Entry | undefined) ?? { version: 0 };
 
 /** A deleted key keeps its version, so that a writer who has missed the deletion is refused. */
-const write = (db: Database, bytes: Uint8Array): Written => {
-  const operation = decode(bytes);
-  if (operation === undefined) return { status: 'invalid' };
-  const { key, value, ifVersion } = operation;
+const write = (db: Database, operation: Operation): Written => {
+  const decoded = decode(operation.value);
+  if (decoded === undefined) return { status: 'invalid' };
+  const { key, value, ifVersion } = decoded;
   const { version } = read(db, key);
   if (ifVersion !== undefined && ifVersion !== version) return { status: 'conflict', version };
   db.putSync(`key:${key}`, { version: version + 1, ...(value !== undefined && { value }) });

@@ -14,6 +14,7 @@ export type { Outsiders } from './sim/outsiders.ts';
 export { runWithOutsiders } from './sim/simulate.ts';
 export { construct, stateIn } from './sim/typed/objects.ts';
 export { Releases, type Objection } from './sim/typed/releases.ts';
+export { RollingRestarts } from './sim/typed/rolling-restarts.ts';
 export { ClassVersions } from './sim/typed/versions.ts';
 export type { World } from './sim/world.ts';
 export { Actors } from './transcript/run.ts';

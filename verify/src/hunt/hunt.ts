@@ -28,6 +28,7 @@ import type {
   ByArchive,
   ByBank,
   ByBytes,
+  ByVersions,
   ByCallers,
   ByDamage,
   ByForks,
@@ -175,6 +176,7 @@ const hunters = {
   recipes: byWorkload<ByRecipes>(drawRecipesScenario, (scenario) => runRecipes(scenario)),
   callers: byWorkload(drawCallersScenario, (scenario, { name }: ByCallers) => runCallers(name, scenario)),
   bytes: byWorkload<ByBytes>(drawBytesScenario, (scenario) => runBytes(scenario)),
+  versions: byWorkload<ByVersions>(workloads.versions.draw, (scenario) => workloads.versions.run(scenario)),
   purges: (by: ByPurges, limits: HuntLimits) => {
     const { draw, run } = workloads[by.name];
     return byWorkload<ByPurges>(draw, (scenario) => run(scenario))(by, limits);

@@ -120,6 +120,11 @@ export interface ByBytes extends Omit<ByJournal, 'by'> {
   readonly by: 'bytes';
 }
 
+/** Simulation of a second version of a machine on bytes: `pnpm sim --workload versions`. */
+export interface ByVersions extends Omit<ByJournal, 'by'> {
+  readonly by: 'versions';
+}
+
 /** Simulation of callers or of messages, with purges: `pnpm sim --workload purge-callers`. */
 export interface ByPurges extends Omit<ByJournal, 'by'> {
   readonly by: 'purges';
@@ -176,6 +181,7 @@ export type Detector =
   | ByRecipes
   | ByCallers
   | ByBytes
+  | ByVersions
   | ByPurges
   | ByArchive
   | ByForks

@@ -12,6 +12,7 @@ import { identityBugs } from './engine/bugs-identity.ts';
 import { leaseBugs, masterBugs } from './bugs-leases.ts';
 import { leftoverBugs } from './engine/bugs-leftovers.ts';
 import { linkBugs } from './engine/bugs-links.ts';
+import { versionBugs } from './engine/bugs-versions.ts';
 import { machineBugs } from './bugs-machines.ts';
 import { membershipBugs } from './bugs-membership.ts';
 import { quorumBugs } from './bugs-quorum.ts';
@@ -55,6 +56,7 @@ export const plantedBugs = {
   ...leftoverBugs,
   ...linkBugs,
   ...slowBugs,
+  ...versionBugs,
 } as const;
 
 export type BugName = keyof typeof plantedBugs;

@@ -20,6 +20,7 @@ import { checkRestore } from '../releases/restore.ts';
 import { drawReleasesScenario, runReleases } from '../releases/workload.ts';
 import { drawStrictScenario, runStrict } from '../strict/workload.ts';
 import { drawTroubleScenario, runTrouble } from '../trouble/workload.ts';
+import { drawVersionsScenario, runVersions } from '../versions/workload.ts';
 
 export interface Workload {
   readonly draw: (options: ScenarioOptions) => Scenario;
@@ -95,6 +96,7 @@ export const workloads = {
   identity: { draw: drawIdentityScenario, run: runIdentity } as Workload,
   bytes: { draw: drawBytesScenario, run: runBytes } as Workload,
   trouble: { draw: drawTroubleScenario, run: runTrouble } as Workload,
+  versions: { draw: drawVersionsScenario, run: runVersions } as Workload,
   hours: { draw: drawHoursScenario, run: runHours } as Workload,
 } satisfies Record<string, Workload>;
 

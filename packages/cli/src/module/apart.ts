@@ -38,15 +38,42 @@ const registerHooks = (): MessagePort => {
   return port1;
 };
 
+interface Loader {
+  _load: (request: string, parent: { readonly path?: string } | undefined, ...rest: unknown[]) => unknown;
+}
+
+/**
+ * Runs `load` with an empty cache of CommonJS, which knows a module by its path alone. Gaios uses protobufjs itself, so it is not
+ * enough to forget what the other side has loaded. Native addons stay, since they cannot be loaded twice.
+ */
+const withEmptyCache = async <T>(side: string, load: () => Promise<T>): Promise<readonly [T, string[]]> => {
+  const { cache } = createRequire(import.meta.url);
+  const takeAll = (): NodeJS.Dict<NodeJS.Module> => {
+    const taken = Object.entries(cache).filter(([file]) => !file.endsWith('.node'));
+    for (const [file] of taken) delete cache[file];
+    return Object.fromEntries(taken);
+  };
+  const before = takeAll();
+  const loader = Module as unknown as Loader;
+  const next = loader['_load'];
+  // Node.js also remembers requests by `parent.path`. A request that it remembers gets a module that has not run yet.
+  loader['_load'] = (request, parent, ...rest) => {
+    const ofSide = parent && (Object.create(parent, { path: { value: `${parent.path}?${side}` } }) as object);
+    return next.call(loader, request, ofSide, ...rest);
+  };
+  try {
+    return [await load(), Object.keys(cache)];
+  } finally {
+    loader['_load'] = next;
+    takeAll();
+    Object.assign(cache, before);
+  }
+};
+
 /** Returns the module, and the files that it has imported. Rejects as `loadMachines` does. */
 const loadSide = async (path: string, side: string): Promise<readonly [MachinesModule, string[]]> => {
   const port = (imports ??= registerHooks());
-  const { cache } = createRequire(import.meta.url);
-  const before = new Set(Object.keys(cache));
-  const module = await loadMachines(path, {}, `?${SIDE}=${side}`);
-  // CommonJS knows a module by its path alone. A native addon cannot be loaded twice.
-  const files = Object.keys(cache).filter((file) => !before.has(file) && !file.endsWith('.node'));
-  for (const file of files) delete cache[file];
+  const [module, files] = await withEmptyCache(side, () => loadMachines(path, {}, `?${SIDE}=${side}`));
   for (let got = receiveMessageOnPort(port); got !== undefined; got = receiveMessageOnPort(port))
     files.push(fileURLToPath(got.message as string));
   return [module, [...files, ...module.entries]];

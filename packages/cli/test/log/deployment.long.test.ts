@@ -1,8 +1,12 @@
 /** `gaios log replay --against` as the check before a deployment. */
 
-import { rmSync, writeFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { StateMachine } from '@gaios/sm-base';
 import { until } from '../../../node/test/sockets.ts';
 import { LiveNodes } from '../nodes.ts';
 import { gaios } from '../support.ts';
@@ -306,3 +310,46 @@ describe('running nodes, of which only node 2 has group 4', () => {
     SLOW_MS,
   );
 });
+
+// Jest has a loader of its own, so this needs a process.
+test(
+  'the two versions share no registry of a library, not even of one that Gaios uses itself',
+  async () => {
+    const folder = newFolder();
+    await withNode(folder, async (node) => void (await node.propose(0, Uint8Array.of(1), 1, CALL)), {
+      stateMachines: () => [
+        new (class extends StateMachine {
+          readonly smId = 1;
+          execute() {}
+        })(),
+      ],
+    });
+    symlinkSync(
+      fileURLToPath(new URL('../../../../examples/store/node_modules', import.meta.url)),
+      join(modules, 'node_modules'),
+    );
+    const [old, next] = ['old', 'new'].map((name) => {
+      const file = join(modules, `registry-${name}.mjs`);
+      const source = `import { StateMachine } from 'gaios/engine'; import protobuf from 'protobufjs/minimal.js';
+        protobuf.roots.default = '${name}';
+        export class Asker extends StateMachine { smId = 1; execute() { return protobuf.roots.default; } }`;
+      writeFileSync(file, source);
+      return file;
+    });
+    const main = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
+    const run = promisify(execFile)(process.execPath, [
+      main,
+      'log',
+      'replay',
+      old,
+      folder,
+      '--against',
+      next,
+    ]);
+    await expect(run).rejects.toMatchObject({
+      code: 1,
+      stdout: expect.stringMatching(/result differs[^]*'old'\n.*'new'/),
+    });
+  },
+  SLOW_MS,
+);

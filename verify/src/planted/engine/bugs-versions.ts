@@ -1,0 +1,48 @@
+/** Planted bugs in the versions of machines on bytes (docs/internals/invariants.md, "Versions of machines on bytes"). */
+
+import { bug, engine, services, type Detector, type PlantedBug } from '../bug.ts';
+
+const deployment: Detector = { by: 'versions', given: { voters: 3, learners: 0, spares: 0, groups: 1 } };
+
+export const versionBugs = {
+  'old-code-goes-on': bug(
+    'versions',
+    'a node with older code executes what follows a new version',
+    deployment,
+    {
+      file: engine('execution/declarations'),
+      find: 'if (own >= inForce) return undefined;',
+      replace: 'if (own >= 1) return undefined;',
+    },
+  ),
+  'checkpoint-forgets-version': bug(
+    'versions',
+    'a node that loads a checkpoint goes back to version 1',
+    deployment,
+    {
+      file: engine('execution/replay-state'),
+      find: 'this.#declarations = snapshot.declarations;',
+      replace: 'this.#declarations = NONE;',
+    },
+  ),
+  'version-without-all-members': bug(
+    'versions',
+    'a version takes effect while a member lacks it',
+    deployment,
+    {
+      file: services('bytes/deployments'),
+      find: 'const version = Math.min(',
+      replace: 'const version = Math.max(',
+    },
+  ),
+  'value-before-its-version': bug(
+    'versions',
+    'a value is proposed before the version that it needs',
+    deployment,
+    {
+      file: services('bytes/deployments'),
+      find: 'if (lacking.length === 0 && isInForce()) return;',
+      replace: 'if (lacking.length > 0 || isInForce()) return;',
+    },
+  ),
+} as const satisfies Readonly<Record<string, PlantedBug>>;

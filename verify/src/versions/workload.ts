@@ -1,0 +1,171 @@
+/**
+ * A machine on bytes gets a second version with a new field, node by node and under faults, and some nodes return with the old
+ * code. The simulator's own clients send the field at any time, as a careless caller would, and its checker of operations
+ * compares each result and state between the replicas. Other callers name the version that they need.
+ */
+
+import { GaiosError, SnapshotStateMachine, type ExecuteContext } from '@gaios/sm-base';
+import { SeededRandom } from '@gaios/testkit';
+import { RollingRestarts, runWithOutsiders, violated, type Outsiders, type World } from '@gaios/testkit/internal';
+import { drawScenario, type RunOptions, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
+import { callAt } from '../harness/operator.ts';
+import { Tally, type WorkloadReport } from '../harness/run.ts';
+
+const SM_ID = 1;
+const CALL_EVERY_MS = 97;
+
+interface Deposit {
+  readonly id: string;
+  readonly amount: number;
+  /** The new field. */
+  readonly bonus?: number;
+  /** Its caller has named version 2. Only the checks read this. */
+  readonly isCareful?: boolean;
+}
+
+const encode = (deposit: Deposit): Uint8Array => Buffer.from(JSON.stringify(deposit));
+const decode = (value: Uint8Array): Deposit => JSON.parse(Buffer.from(value).toString()) as Deposit;
+
+/** Hears of each operation, with the version of the code that executes it. */
+type Witness = (deposit: Deposit, context: ExecuteContext, own: number) => void;
+
+class Account extends SnapshotStateMachine<number> {
+  static readonly version: number = 1;
+  readonly smId = SM_ID;
+  protected balance = 0;
+  readonly #witness: Witness;
+
+  constructor(witness: Witness) {
+    super();
+    this.#witness = witness;
+  }
+
+  execute(value: Uint8Array, context: ExecuteContext): number {
+    const deposit = decode(value);
+    this.#witness(deposit, context, (this.constructor as typeof Account).version);
+    return (this.balance += deposit.amount);
+  }
+
+  override stateHash(): Uint8Array {
+    return Buffer.from(`${this.balance}`);
+  }
+
+  beginSnapshot(): ReturnType<SnapshotStateMachine['beginSnapshot']> {
+    const copy = this.stateHash();
+    async function* bytes(): AsyncGenerator<Uint8Array> {
+      yield copy;
+    }
+    return { bytes: bytes(), abort: () => {} };
+  }
+
+  override async loadSnapshot(_groupIdx: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+    const pieces: Uint8Array[] = [];
+    for await (const piece of bytes) pieces.push(Buffer.from(piece));
+    this.balance = Number(Buffer.concat(pieces).toString());
+  }
+}
+
+class AccountWithBonus extends Account {
+  static override readonly version = 2;
+
+  override execute(value: Uint8Array, context: ExecuteContext): number {
+    if ((context.version ?? 1) >= 2) this.balance += decode(value).bonus ?? 0;
+    return super.execute(value, context);
+  }
+}
+
+export const drawVersionsScenario = (options: ScenarioOptions): Scenario =>
+  drawScenario({ mix: 'checkpoints', simulatedMs: 5_000, operationsPerSecond: 40, ...options });
+
+export const runVersions = async (
+  scenario: Scenario,
+  options: Pick<RunOptions, 'print'> = {},
+): Promise<WorkloadReport> => {
+  let workload!: Workload;
+  const report = await runWithOutsiders(
+    scenario,
+    {
+      ...options,
+      stateMachine: (_groupIdx, nodeId) => workload.machineFor(nodeId),
+      workload: {
+        operation: (index) => ({ kind: 'propose', smId: SM_ID, values: [encode({ id: `${index}`, amount: 1, bonus: 1_000 })] }),
+      },
+    },
+    (world) => (workload = new Workload(scenario, world)),
+  );
+  return { ...report, happened: workload.happened };
+};
+
+class Workload extends Tally implements Outsiders {
+  readonly #world: World;
+  readonly #random: SeededRandom;
+  readonly #restarts: RollingRestarts;
+  #calls = 0;
+  #isDone = false;
+
+  readonly phases = [
+    { name: 'the new version must take effect', check: 'upgrade', lacks: () => this.#lack() },
+    { name: 'the careful callers end', begin: () => void (this.#isDone = true) },
+  ];
+
+  constructor({ seed }: Scenario, world: World) {
+    super();
+    this.#world = world;
+    this.#random = new SeededRandom(seed + 1);
+    this.#restarts = new RollingRestarts({ seed, first: 0, last: 1, goesBack: true, world, attend: () => {} });
+    world.watcher.expectedStalls.push((nodeId, error) => {
+      const isOld = this.#restarts.stageOf(world.node(nodeId)) === 0;
+      const isExpected = isOld && error instanceof GaiosError && error.code === 'MACHINE_VERSION_NEWER';
+      if (isExpected) this.count('old code stops');
+      return isExpected;
+    });
+    this.#callCarefully();
+  }
+
+  machineFor(nodeId: number): Account {
+    const Class = this.#restarts.stageOf(this.#world.node(nodeId)) === 0 ? Account : AccountWithBonus;
+    return new Class((...seen) => this.#world.watcher.check(() => this.#check(...seen)));
+  }
+
+  #check({ id, isCareful }: Deposit, { groupIdx, version = 0 }: ExecuteContext, own: number): void {
+    if (version > own) violated('upgrade', `code of version ${own} executes ${id} under version ${version}`);
+    if (isCareful && version < 2) violated('upgrade', `${id} needs version 2, and runs under ${version}`);
+    const voter = version < 2 ? undefined : this.#restarts.voterWithout(groupIdx, (stage) => stage > 0);
+    if (voter !== undefined) violated('upgrade', `version 2 is in force, and voter ${voter.nodeId} has never had it`);
+  }
+
+  #callCarefully(): void {
+    if (this.#isDone) return;
+    const world = this.#world;
+    const { operations } = world.watcher;
+    world.clock.setTimer(CALL_EVERY_MS, () => this.#callCarefully());
+    const groupIdx = this.#random.below(world.watcher.logs.length);
+    const usesHandle = this.#random.chance(0.5);
+    const value = encode({ id: `careful ${++this.#calls}`, amount: 1, bonus: 1_000, isCareful: true });
+    const text = Buffer.from(value).toString('latin1');
+    const options = { minVersion: 2, timeoutMs: 1_000 };
+    callAt(world, this.#random.pick(world.nodes), async (node) => {
+      // No order is checked, so each value has a proposer of its own.
+      operations.proposed(groupIdx, { nodeId: -this.#calls, boot: 1 }, text);
+      try {
+        if (usesHandle) await node.stateMachine(SM_ID, { groupIdx }).propose(value, options);
+        else await node.propose(groupIdx, value, SM_ID, options);
+        this.count('acknowledged');
+      } catch (error) {
+        if (!(error instanceof GaiosError)) throw error;
+        if (error.code === 'NOT_DEPLOYED') this.count(error.code);
+        if (error.outcome === 'not-executed') world.watcher.check(() => operations.refused(groupIdx, text));
+      }
+    });
+  }
+
+  #lack(): string | undefined {
+    const { living, roster, watcher } = this.#world;
+    if (!this.#restarts.isDone) return 'the deployment has not finished';
+    for (const node of living)
+      for (const groupIdx of watcher.logs.keys())
+        if (roster.isMember(node.nodeId, groupIdx) && node.status(groupIdx)?.versions?.[0]?.inForce !== 2)
+          return `version 2 is not in force in group ${groupIdx} on node ${node.nodeId}`;
+    return this.happened['acknowledged'] === undefined ? 'no careful call has succeeded' : undefined;
+  }
+}
