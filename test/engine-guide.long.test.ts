@@ -64,24 +64,45 @@ test('the programs of the guide compile as strict TypeScript', async () => {
   expect(await project.run(`${command} || true`)).toBe('');
 }, 120_000);
 
-test('`gaios dev` serves the warehouse on threads, and the client calls it', async () => {
-  await save('docs/engine.md');
-  const command = [join(root, 'packages/cli/dist/main.js'), 'dev', 'server.mjs', '--port', '0', '--json'];
-  const dev = spawn(process.execPath, command, { cwd: folder, stdio: ['ignore', 'pipe', 'inherit'] });
-  const closed = once(dev, 'close');
-  try {
-    let nodes;
-    for await (const line of createInterface({ input: dev.stdout }))
-      if (({ nodes } = JSON.parse(line)).nodes) break;
-    dev.stdout.resume();
-    const client = codeBlocks('docs/engine.md', 'js')
-      .at(-1)
-      .replace('gaios/client', join(root, 'packages/client/dist/index.js'))
-      .replace(/connect\('.*'\)/, `connect('${nodes[0].clients}')`);
-    project.write('client.mjs', client);
-    expect(await project.run('node client.mjs')).toBe(codeBlocks('docs/engine.md', 'text')[1]);
-  } finally {
-    dev.kill('SIGINT');
-  }
-  expect(await closed).toEqual([0, null]);
-}, 120_000);
+/** The lines of a diff, without its first one, as they were before it (`-`) or are after it (`+`). */
+const sideOf = (diff, side) =>
+  diff
+    .split('\n')
+    .slice(1, -1)
+    .filter((line) => line[0] !== (side === '+' ? '-' : '+'))
+    .map((line) => line.slice(1))
+    .join('\n');
+const secondVersion = (text) =>
+  codeBlocks('docs/engine.md', 'diff').reduce(
+    (each, diff) => each.replace(sideOf(diff, '-'), sideOf(diff, '+')),
+    text,
+  );
+
+test.each([
+  ['first', (text) => text, codeBlocks('docs/engine.md', 'text')[1]],
+  ['second', secondVersion, expect.stringMatching(/\n0\n$/)],
+])(
+  '`gaios dev` serves the %s version on threads, and the client calls it',
+  async (_, change, printed) => {
+    await save('docs/engine.md', change);
+    const command = [join(root, 'packages/cli/dist/main.js'), 'dev', 'server.mjs', '--port', '0', '--json'];
+    const dev = spawn(process.execPath, command, { cwd: folder, stdio: ['ignore', 'pipe', 'inherit'] });
+    const closed = once(dev, 'close');
+    try {
+      let nodes;
+      for await (const line of createInterface({ input: dev.stdout }))
+        if (({ nodes } = JSON.parse(line)).nodes) break;
+      dev.stdout.resume();
+      const client = codeBlocks('docs/engine.md', 'js')
+        .at(-1)
+        .replace('gaios/client', join(root, 'packages/client/dist/index.js'))
+        .replace(/connect\('.*'\)/, `connect('${nodes[0].clients}')`);
+      project.write('client.mjs', change(client));
+      expect(await project.run('node client.mjs')).toEqual(printed);
+    } finally {
+      dev.kill('SIGINT');
+    }
+    expect(await closed).toEqual([0, null]);
+  },
+  120_000,
+);

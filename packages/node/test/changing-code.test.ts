@@ -125,7 +125,7 @@ describe('a version', () => {
   test('is there for the first call of a new cluster, and later calls do not overtake that call', async () => {
     await start(only(2));
     expect(groupOf(1).versions).toEqual([{ smId: 1, inForce: 1, own: 2 }]);
-    const calls = [propose(1, 'a', 2), endOf(propose(1, 'refused', 3)), propose(1, 'b')];
+    const calls = [propose(1, 'a'), endOf(propose(1, 'refused', 3)), propose(1, 'b')];
     await cluster.complete(Promise.all(calls));
     expect(made.get(1)!.entries).toEqual(['a@2', 'b@2']);
   });
@@ -164,7 +164,13 @@ describe('a version', () => {
         return values.map((value, at) => this.execute(value, contexts[at]!));
       }
     }
-    await start(only(2));
+    await start(only(1));
+    await endOf(propose(1, 'a'));
+    await deploy([1, 2], only(2));
+    await cluster.stop(3);
+    await cluster.advance(3_000);
+    code.set(3, only(2));
+    await cluster.complete(cluster.boot(3));
     // One of these shares its instance with the entry.
     for (
       const calls = [];

@@ -227,9 +227,9 @@ export abstract class StateMachine<R = unknown> {
 
   /**
    * Returns a digest that is the same for equal states. `@gaios/testkit` compares it between replicas, and between two
-   * objects that execute the same operations. A running node calls it at each audit, if `tuning.auditInterval` is set,
-   * and if the files of a checkpoint differ between replicas.
-   * The group executes nothing until the digest is returned. If it throws, the audit ignores this state machine. For
+   * objects that execute the same operations. A running node calls it some time after an operation (docs/forks.md),
+   * at each audit, and if the files of a checkpoint differ between replicas.
+   * The group executes nothing until the digest is returned. If it throws, this state machine is not compared. For
    * a large state, work in `slices`; a running node passes them.
    */
   stateHash?(groupIdx: number, slices?: Slices): Uint8Array | Promise<Uint8Array>;

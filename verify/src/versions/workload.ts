@@ -6,7 +6,13 @@
 
 import { GaiosError, SnapshotStateMachine, type ExecuteContext } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
-import { RollingRestarts, runWithOutsiders, violated, type Outsiders, type World } from '@gaios/testkit/internal';
+import {
+  RollingRestarts,
+  runWithOutsiders,
+  violated,
+  type Outsiders,
+  type World,
+} from '@gaios/testkit/internal';
 import { drawScenario, type RunOptions, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
 import { callAt } from '../harness/operator.ts';
 import { Tally, type WorkloadReport } from '../harness/run.ts';
@@ -88,7 +94,11 @@ export const runVersions = async (
       ...options,
       stateMachine: (_groupIdx, nodeId) => workload.machineFor(nodeId),
       workload: {
-        operation: (index) => ({ kind: 'propose', smId: SM_ID, values: [encode({ id: `${index}`, amount: 1, bonus: 1_000 })] }),
+        operation: (index) => ({
+          kind: 'propose',
+          smId: SM_ID,
+          values: [encode({ id: `${index}`, amount: 1, bonus: 1_000 })],
+        }),
       },
     },
     (world) => (workload = new Workload(scenario, world)),
@@ -112,7 +122,14 @@ class Workload extends Tally implements Outsiders {
     super();
     this.#world = world;
     this.#random = new SeededRandom(seed + 1);
-    this.#restarts = new RollingRestarts({ seed, first: 0, last: 1, goesBack: true, world, attend: () => {} });
+    this.#restarts = new RollingRestarts({
+      seed,
+      first: 0,
+      last: 1,
+      goesBack: true,
+      world,
+      attend: () => {},
+    });
     world.watcher.expectedStalls.push((nodeId, error) => {
       const isOld = this.#restarts.stageOf(world.node(nodeId)) === 0;
       const isExpected = isOld && error instanceof GaiosError && error.code === 'MACHINE_VERSION_NEWER';
@@ -131,7 +148,8 @@ class Workload extends Tally implements Outsiders {
     if (version > own) violated('upgrade', `code of version ${own} executes ${id} under version ${version}`);
     if (isCareful && version < 2) violated('upgrade', `${id} needs version 2, and runs under ${version}`);
     const voter = version < 2 ? undefined : this.#restarts.voterWithout(groupIdx, (stage) => stage > 0);
-    if (voter !== undefined) violated('upgrade', `version 2 is in force, and voter ${voter.nodeId} has never had it`);
+    if (voter !== undefined)
+      violated('upgrade', `version 2 is in force, and voter ${voter.nodeId} has never had it`);
   }
 
   #callCarefully(): void {

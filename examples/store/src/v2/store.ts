@@ -33,11 +33,7 @@ export class Shard extends FolderStateMachine<Database, Written> {
     return decode(value) === undefined ? 'it is no Write with a key of 1 to 256 characters' : undefined;
   }
 
-  protected applyBatch(
-    db: Database,
-    operations: readonly Operation[],
-    position: string,
-  ): Written[] {
+  protected applyBatch(db: Database, operations: readonly Operation[], position: string): Written[] {
     return db.transactionSync(() => {
       db.putSync('position', position);
       return operations.map((operation) => write(db, operation));

@@ -162,14 +162,17 @@ describe('a machine that cannot execute', () => {
 
   test('because it is unknown stalls the group with an error that names it, until it is added', async () => {
     await start();
-    const [one, two] = [leader(), follower()];
-    one.addStateMachine(0, new Counter(2));
-    const stalls = collect(two, 'stalled');
+    const [one, { nodeId }] = [leader(), follower()];
+    // While a member that is up lacks the machine, its first value would be refused.
+    await cluster.stop(nodeId);
+    for (const node of cluster.nodes) node.addStateMachine(0, new Counter(2));
     await cluster.complete(one.propose(0, text('x'), 2));
+    const two = await cluster.complete(cluster.boot(nodeId));
+    const stalls = collect(two, 'stalled');
     await cluster.until('the group stalls', () => stalls.length > 0);
     expect(stalls).toMatchObject([{ smId: 2, error: { code: 'UNKNOWN_STATE_MACHINE' } }]);
     expect(two.status().groups[0]?.reason).toContain('state machine 2');
-    for (const node of cluster.nodes.filter((each) => each !== one)) node.addStateMachine(0, new Counter(2));
+    two.addStateMachine(0, new Counter(2));
     await cluster.waitForConvergence();
     expect(() => one.addStateMachine(0, new Counter(2))).toThrow(GaiosError);
   });

@@ -61,7 +61,7 @@ export class Deployments implements PeerHandler {
     const { groupIdx, machines, executor } = group;
     const machine = machines.get(smId);
     const { minVersion = 1 } = options;
-    const isDeployed = minVersion === 1 && !isBeingAdded(group, smId);
+    const isDeployed = minVersion === 1 && !mustAskFirst(group, smId);
     if (isDeployed && machine?.[CHECK_VALUE] === undefined) return undefined;
     if (machine === undefined || replicaOf(machine) !== undefined) {
       if (minVersion === 1) return undefined;
@@ -79,7 +79,7 @@ export class Deployments implements PeerHandler {
       void Promise.allSettled(waits);
       throw error;
     }
-    if (minVersion > executor.declarationOf(smId).version || isBeingAdded(group, smId))
+    if (minVersion > executor.declarationOf(smId).version || mustAskFirst(group, smId))
       waits.push(this.#deployed(group, smId, minVersion, options));
     return waits.length === 0 ? undefined : Promise.all(waits);
   }
@@ -176,12 +176,12 @@ export class Deployments implements PeerHandler {
     const isInForce = (): boolean => executor.declarationOf(smId).version >= version;
     // This replica may only lag.
     await group.read(left());
-    if (isInForce() && !isBeingAdded(group, smId)) return;
+    if (isInForce() && !mustAskFirst(group, smId)) return;
     const facts = { groupIdx, smId };
     const survey = await limited(this.#context.clock, this.attempt(group, smId), { facts, ...left() });
     // A member that is down must not keep a new machine from serving. If it lacks the machine, it stalls alone.
     const lacking = [...survey]
-      .filter(([, has]) => (isInForce() ? has === 0 && isBeingAdded(group, smId) : (has ?? 0) < version))
+      .filter(([, has]) => (isInForce() ? has === 0 && mustAskFirst(group, smId) : (has ?? 0) < version))
       .map(([nodeId]) => nodeId);
     if (lacking.length === 0 && isInForce()) return;
     if (lacking.length === 0)
@@ -260,9 +260,14 @@ export class Deployments implements PeerHandler {
 
 export const ONLY_FOR_BYTES = 'minVersion is only for the values of a state machine on bytes';
 
-/** Whether a machine's first value could stall other machines on a member that lacks it. */
-const isBeingAdded = ({ executor, machines, members }: DeployedGroup, smId: number): boolean =>
-  executor.lastOperationOf(smId) === undefined && members.length > 1 && machines.users().length > 1;
+/**
+ * Whether the members must be asked before a machine's first value. It could stall other machines on a member that lacks
+ * this one. And a new machine should begin with its newest version, since its code may no longer have the first.
+ */
+const mustAskFirst = ({ executor, machines, members }: DeployedGroup, smId: number): boolean =>
+  executor.lastOperationOf(smId) === undefined &&
+  ((members.length > 1 && machines.users().length > 1) ||
+    ownVersion({ machines }, smId) > executor.declarationOf(smId).version);
 
 const machinesOnBytes = ({ machines }: DeployedGroup): StateMachine[] =>
   machines.users().filter((each) => replicaOf(each) === undefined);
@@ -270,7 +275,7 @@ const machinesOnBytes = ({ machines }: DeployedGroup): StateMachine[] =>
 const newerMachines = (group: DeployedGroup): StateMachine[] =>
   machinesOnBytes(group).filter((each) => versionOf(each) > group.executor.declarationOf(each.smId).version);
 
-const ownVersion = ({ machines }: DeployedGroup, smId: number): number => {
+const ownVersion = ({ machines }: Pick<DeployedGroup, 'machines'>, smId: number): number => {
   const machine = machines.get(smId);
   return machine === undefined ? 0 : versionOf(machine);
 };

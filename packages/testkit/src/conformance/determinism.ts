@@ -7,6 +7,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { CLOSE_GROUP, GaiosError, OPEN_GROUP, type ExecuteContext, type StateMachine } from '@gaios/sm-base';
+import { versionOf } from '@gaios/sm-base/internal';
 import { withTraps } from './determinism-traps.ts';
 
 export interface DeterminismOptions {
@@ -37,6 +38,16 @@ export const contextAt = (operation: number, options: DeterminismOptions = {}): 
   instanceId: operation + 1,
   batchIndex: 0,
   nowMs: (options.nowMs ?? START_MS) + operation * STEP_MS,
+});
+
+/** As `contextAt`, with the machine's own version in force. */
+export const contextFor = (
+  machine: StateMachine,
+  operation: number,
+  options?: DeterminismOptions,
+): ExecuteContext => ({
+  ...contextAt(operation, options),
+  version: versionOf(machine),
 });
 
 /**
@@ -78,7 +89,8 @@ const compareAll = async (
       const seen: Seen[] = [];
       for (const machine of machines) {
         let called: string | undefined;
-        const act = (): Promise<Seen> => execute(machine, value, contextAt(operation, options), operation);
+        const act = (): Promise<Seen> =>
+          execute(machine, value, contextFor(machine, operation, options), operation);
         // Report a trapped call rather than the result or the error that it led to.
         const settled = await watch((what) => (called ??= what), act).then(
           (each) => ({ each }),

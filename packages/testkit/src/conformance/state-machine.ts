@@ -18,8 +18,8 @@ import {
   type ExecuteContext,
   type StateMachine,
 } from '@gaios/sm-base';
-import { whileReadable } from '@gaios/sm-base/internal';
-import { checkDeterminism, contextAt } from './determinism.ts';
+import { versionOf, whileReadable } from '@gaios/sm-base/internal';
+import { checkDeterminism, contextFor } from './determinism.ts';
 import type { TestFramework } from './storage.ts';
 
 export interface StateMachineFixture {
@@ -123,7 +123,7 @@ class Suite {
   async execute(machine: StateMachine, from = 0, to = this.fixture.operations.length): Promise<unknown[]> {
     const results: unknown[] = [];
     for (let at = from; at < to; at++) {
-      results.push(await machine.execute(this.valueAt(at), contextAt(at)));
+      results.push(await machine.execute(this.valueAt(at), contextFor(machine, at)));
     }
     return results;
   }
@@ -145,7 +145,7 @@ interface Look {
 
 const lookAt = async (machine: StateMachine, fixture: StateMachineFixture): Promise<Look> => {
   const answers: unknown[] = [];
-  const at = { groupIdx: GROUP, instanceId: fixture.operations.length };
+  const at = { groupIdx: GROUP, instanceId: fixture.operations.length, version: versionOf(machine) };
   if (machine.query !== undefined) {
     for (const query of fixture.queries ?? [])
       answers.push(await whileReadable(machine, () => machine.query?.(query, at)));
@@ -173,7 +173,7 @@ async function batchesAreAlike(suite: Suite): Promise<void> {
     const [one, many] = [await suite.make(), await suite.make()];
     if (many.executeBatch === undefined) return;
     for (let from = 0; from < operations.length; from += size) {
-      const { values, contexts } = batchAt(suite, from, size);
+      const { values, contexts } = batchAt(suite, many, from, size);
       const expected: unknown[] = [];
       for (const [i, context] of contexts.entries()) {
         expected.push(await one.execute(suite.valueAt(from + i), context));
@@ -188,6 +188,7 @@ async function batchesAreAlike(suite: Suite): Promise<void> {
 /** Operations that share an instance and its time. */
 const batchAt = (
   suite: Suite,
+  machine: StateMachine,
   from: number,
   size: number,
 ): { readonly values: Uint8Array[]; readonly contexts: ExecuteContext[] } => {
@@ -195,7 +196,7 @@ const batchAt = (
   const places = Array.from({ length: count }, (_, batchIndex) => batchIndex);
   return {
     values: places.map((batchIndex) => suite.valueAt(from + batchIndex)),
-    contexts: places.map((batchIndex) => ({ ...contextAt(from), batchIndex })),
+    contexts: places.map((batchIndex) => ({ ...contextFor(machine, from), batchIndex })),
   };
 };
 
@@ -215,7 +216,7 @@ async function buffersAreAlike(suite: Suite): Promise<void> {
   try {
     const results: unknown[] = [];
     for (const at of expected.keys())
-      results.push(await threaded.execute(Buffer.from(suite.valueAt(at)), contextAt(at)));
+      results.push(await threaded.execute(Buffer.from(suite.valueAt(at)), contextFor(threaded, at)));
     const { encodeResult } = await import('gaios');
     // As bytes, a Buffer within a result is equal to a Uint8Array.
     assert.deepEqual(
@@ -277,11 +278,12 @@ async function checkpointReplayIsApart(suite: Suite): Promise<void> {
   const half = Math.ceil(operations.length / 2);
   await suite.execute(active);
   await suite.execute(plain);
-  for (let at = 0; at < half; at++) await active.executeForCheckpoint?.(suite.valueAt(at), contextAt(at));
+  for (let at = 0; at < half; at++)
+    await active.executeForCheckpoint?.(suite.valueAt(at), contextFor(active, at));
   const places = Array.from({ length: operations.length - half }, (_, i) => half + i);
   await active.executeBatchForCheckpoint?.(
     places.map((at) => suite.valueAt(at)),
-    places.map((at) => contextAt(at)),
+    places.map((at) => contextFor(active, at)),
   );
   await assertAlike(active, plain, suite);
 }
@@ -357,7 +359,7 @@ async function* inSmallPieces(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
 async function instanceInPart(suite: Suite): Promise<void> {
   const [donor, plain] = [await suite.make(), await suite.make()];
   const whole = Math.floor(suite.fixture.operations.length / 2);
-  const { values, contexts } = batchAt(suite, whole, Infinity);
+  const { values, contexts } = batchAt(suite, donor, whole, Infinity);
   await suite.execute(donor, 0, whole);
   // A machine that keeps its state only in memory never starts with part of an instance.
   if (donor.getCheckpointInstanceId(GROUP) === 0 || values.length < 2) return;
