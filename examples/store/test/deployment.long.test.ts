@@ -3,7 +3,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -80,7 +80,8 @@ test('the replicas stay equal, and no append is lost or taken for a put', async 
       .then(
         () => 'appended' as const,
         (error: CallError) => {
-          if (error.code === 'NOT_DEPLOYED' && error.outcome === 'not-executed') return 'refused' as const;
+          // The outcome is `unknown` if an earlier attempt was at a node that has stopped. The read below decides.
+          if (error.code === 'NOT_DEPLOYED') return 'refused' as const;
           // All replicas that had the result may have been restarted.
           if (error.code === 'RESULT_LOST' && error.outcome === 'executed') return 'appended' as const;
           throw error;
@@ -132,7 +133,8 @@ test('the replicas stay equal, and no append is lost or taken for a put', async 
 
   const { checkpoints } = JSON.parse(await run(GAIOS, 'checkpoint', 'create', '--json'));
   expect(checkpoints).toMatchObject(Array.from({ length: 8 }, () => ({ different: [], notCompared: [] })));
-  await nodes.get(3)!.stop('SIGTERM');
+  await run(GAIOS, 'backup', '--to', join(root, 'backup'));
+  await Promise.all([...nodes.values()].map((node) => node.stop('SIGTERM')));
   const replay = (module: string, ...more: string[]) =>
     run(GAIOS, 'log', 'replay', module, join(root, '3'), ...more);
   expect(await replay(NEW, '--against', NEW)).toMatch(
@@ -141,4 +143,22 @@ test('the replicas stay equal, and no append is lost or taken for a put', async 
   await expect(replay(OLD, '--print', 'query("a")')).rejects.toThrow(
     'version 2 of state machine 1 is in force',
   );
+
+  // A cluster that is made from a backup has the version in force, too.
+  await run(
+    GAIOS,
+    'checkpoint',
+    'import',
+    join(root, 'backup'),
+    '--node',
+    `1=${peers[0]}`,
+    '--out',
+    join(root, 'new'),
+  );
+  const [restored] = readdirSync(join(root, 'new'), { withFileTypes: true }).filter((each) =>
+    each.isDirectory(),
+  );
+  await expect(
+    run(GAIOS, 'log', 'replay', OLD, join(root, 'new', restored.name), '--group', '5'),
+  ).rejects.toThrow('version 2 of state machine 1 is in force');
 }, 600_000);

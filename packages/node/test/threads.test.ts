@@ -172,3 +172,27 @@ test('TestCluster runs the same module without threads', async () => {
   expect((await cluster.complete(node.read(0, MEMORY, 'given'))).result).toEqual(['', undefined, true]);
   await cluster.close();
 });
+
+test('a machine on a thread refuses values, and is told the versions also when it is rebuilt', async () => {
+  const ofVersion = (version: number) =>
+    run(
+      { module: new URL(`versioned-machine.ts?version=${version}`, import.meta.url), count: 1 },
+      'versions',
+    );
+  const first = await ofVersion(1);
+  await first.propose(0, Uint8Array.of(), 1);
+  await first.close();
+  const node = await ofVersion(2);
+  try {
+    await expect(node.propose(0, Uint8Array.of(1), 1)).rejects.toThrow(
+      'has refused the value: it is not empty',
+    );
+    await node.propose(0, Uint8Array.of(), 1, { minVersion: 2 });
+    await expect(node.read(0, 1, 'exit')).rejects.toThrow();
+    let read;
+    while (read === undefined) read = await node.read(0, 1).catch(() => sleep(50));
+    expect(read.result).toEqual([1, 2, 2]);
+  } finally {
+    await node.close();
+  }
+}, 120_000);

@@ -71,19 +71,30 @@ const withEmptyCache = async <T>(side: string, load: () => Promise<T>): Promise<
 };
 
 /** Returns the module, and the files that it has imported. Rejects as `loadMachines` does. */
-const loadSide = async (path: string, side: string): Promise<readonly [MachinesModule, string[]]> => {
-  const port = (imports ??= registerHooks());
+const loadSide = async (
+  path: string,
+  side: string,
+  port: MessagePort,
+): Promise<readonly [MachinesModule, string[]]> => {
   const [module, files] = await withEmptyCache(side, () => loadMachines(path, {}, `?${SIDE}=${side}`));
   for (let got = receiveMessageOnPort(port); got !== undefined; got = receiveMessageOnPort(port))
     files.push(fileURLToPath(got.message as string));
   return [module, [...files, ...module.entries]];
 };
 
-/** Rejects as `loadMachines` does. */
-export const loadApart = async (deployed: string, next: string): Promise<LoadedApart> => {
+/**
+ * Resolves with undefined if the command is called as a function under a test runner such as Jest, whose own loader takes no
+ * hooks. Rejects as `loadMachines` does.
+ */
+export const loadApart = async (deployed: string, next: string): Promise<LoadedApart | undefined> => {
+  try {
+    imports ??= registerHooks();
+  } catch {
+    return undefined;
+  }
   const before = new Set(Object.keys(globalThis));
-  const [second, ofSecond] = await loadSide(next, 'new');
-  const [first, ofFirst] = await loadSide(deployed, 'deployed');
+  const [second, ofSecond] = await loadSide(next, 'new', imports);
+  const [first, ofFirst] = await loadSide(deployed, 'deployed', imports);
   const shared = ofFirst.filter((file) => ofSecond.includes(file) && !file.includes('/node_modules/'));
   const classes = new Set(
     shared.flatMap((file) => readFileSync(file, 'utf8').match(/(?<=\bclass\s+)[\w$]+/g) ?? []),
