@@ -60,7 +60,12 @@ const restart = async (nodeId: number, module: string, signal: NodeJS.Signals = 
   await nodes.get(nodeId)!.stop(signal);
   nodes.set(nodeId, serve(nodeId, module));
 };
-const ready = () => run(GAIOS, 'ready', '--wait', '60');
+const ready = () =>
+  run(GAIOS, 'ready', '--wait', '60').catch(({ stdout, stderr }) => {
+    throw new Error(
+      [stdout, stderr, ...Array.from(nodes.values(), ({ log }) => log.slice(-1_500))].join('\n'),
+    );
+  });
 
 test('the replicas stay equal, and no append is lost or taken for a put', async () => {
   for (const nodeId of [1, 2, 3]) nodes.set(nodeId, serve(nodeId, OLD));

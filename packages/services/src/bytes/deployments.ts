@@ -19,8 +19,8 @@ import type { Router } from '../machines/router.ts';
 
 export const VERSION_TOPIC = 'machineVersion';
 
-/** How long a member that is up may take to answer. */
-const ASKING: AttemptOptions = { timeoutMs: 500 };
+/** How long a member that is up may take for its answer, ms. A first value or a new session can do without it, but a new version cannot. */
+const ANSWER_MS = { optional: 500, needed: 5_000 };
 
 export type DeployedGroup = Pick<
   ControlledGroup,
@@ -242,15 +242,17 @@ export class Deployments implements PeerHandler {
     const body = { groupIdx, smId, holds };
     if (nodeId === this.#context.nodeId) return this.#offered(group, smId, holds);
     if (!this.#context.peers.liveness.isUp(nodeId)) return undefined;
+    const isNeeded = smId < RESERVED_SM_ID && hasNewerVersion(group, smId);
+    const asking = { timeoutMs: isNeeded ? ANSWER_MS.needed : ANSWER_MS.optional };
     try {
       const request = { kind: 'peer', topic: VERSION_TOPIC, groupIdx, body } as const;
-      return (await this.#router.send(nodeId, request, ASKING)) as number;
+      return (await this.#router.send(nodeId, request, asking)) as number;
     } catch (error) {
       if ((error as Partial<GaiosError>).facts?.['isTooOld'] !== true) return undefined;
     }
     // Gaios 0.7.0 has no versions, but it shows here whether it has the machine.
     return this.#router
-      .ask(nodeId, { kind: 'remembered', requestId: undefined, groupIdx, smId }, ASKING)
+      .ask(nodeId, { kind: 'remembered', requestId: undefined, groupIdx, smId }, asking)
       .then(
         () => 1,
         ({ code }: Partial<GaiosError>) => (code === 'UNKNOWN_STATE_MACHINE' ? 0 : 1),
@@ -264,18 +266,20 @@ export const ONLY_FOR_BYTES = 'minVersion is only for the values of a state mach
  * Whether the members must be asked before a machine's first value. It could stall other machines on a member that lacks
  * this one. And a new machine should begin with its newest version, since its code may no longer have the first.
  */
-const mustAskFirst = ({ executor, machines, members }: DeployedGroup, smId: number): boolean =>
-  executor.lastOperationOf(smId) === undefined &&
-  ((members.length > 1 && machines.users().length > 1) ||
-    ownVersion({ machines }, smId) > executor.declarationOf(smId).version);
+const mustAskFirst = (group: DeployedGroup, smId: number): boolean =>
+  group.executor.lastOperationOf(smId) === undefined &&
+  ((group.members.length > 1 && group.machines.users().length > 1) || hasNewerVersion(group, smId));
+
+const hasNewerVersion = (group: DeployedGroup, smId: number): boolean =>
+  ownVersion(group, smId) > group.executor.declarationOf(smId).version;
 
 const machinesOnBytes = ({ machines }: DeployedGroup): StateMachine[] =>
   machines.users().filter((each) => replicaOf(each) === undefined);
 
 const newerMachines = (group: DeployedGroup): StateMachine[] =>
-  machinesOnBytes(group).filter((each) => versionOf(each) > group.executor.declarationOf(each.smId).version);
+  machinesOnBytes(group).filter(({ smId }) => hasNewerVersion(group, smId));
 
-const ownVersion = ({ machines }: Pick<DeployedGroup, 'machines'>, smId: number): number => {
+const ownVersion = ({ machines }: DeployedGroup, smId: number): number => {
   const machine = machines.get(smId);
   return machine === undefined ? 0 : versionOf(machine);
 };
