@@ -171,13 +171,11 @@ describe('a version', () => {
     await cluster.advance(3_000);
     code.set(3, only(2));
     await cluster.complete(cluster.boot(3));
-    // One of these shares its instance with the entry.
-    for (
-      const calls = [];
-      groupOf(1).versions![0]!.inForce === 1 || calls.length % 50 > 0;
-      await cluster.advance(0.3)
-    )
-      calls.push(propose(1, 'a'));
+    await cluster.advance(50);
+    // The first of these has the entry proposed, amid the others.
+    const calls = [propose(2, 'b', 2)];
+    for (; calls.length < 60; await cluster.advance(0.3)) calls.push(propose(1, 'a'));
+    expect(new Set(await cluster.complete(Promise.all(calls)))).toEqual(new Set(['a@1', 'a@2', 'b@2']));
     await cluster.advance(1_000);
     await deploy([3], () => [new Batching()]);
     expect(made.get(3)!.entries).toEqual(made.get(1)!.entries.filter((each) => each === 'a@1'));
