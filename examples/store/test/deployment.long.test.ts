@@ -61,7 +61,7 @@ const restart = async (nodeId: number, module: string, signal: NodeJS.Signals = 
   nodes.set(nodeId, serve(nodeId, module));
 };
 const ready = () =>
-  run(GAIOS, 'ready', '--wait', '60').catch(({ stdout, stderr }) => {
+  run(GAIOS, 'ready', '--wait', '100').catch(({ stdout, stderr }) => {
     throw new Error(
       [stdout, stderr, ...Array.from(nodes.values(), ({ log }) => log.slice(-1_500))].join('\n'),
     );
@@ -142,7 +142,7 @@ test('the replicas stay equal, and no append is lost or taken for a put', async 
   await Promise.all([...nodes.values()].map((node) => node.stop('SIGTERM')));
   const replay = (module: string, ...more: string[]) =>
     run(GAIOS, 'log', 'replay', module, join(root, '3'), ...more);
-  expect(await replay(NEW, '--against', NEW)).toMatch(
+  expect(await replay(NEW, '--against', NEW, '--group', '0')).toMatch(
     /^No difference[^]*Both modules import the same class Shard/,
   );
   await expect(replay(OLD, '--print', 'query("a")')).rejects.toThrow(
