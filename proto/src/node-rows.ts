@@ -47,9 +47,16 @@ import {
 } from './limits.ts';
 import type { LagMessage, LagMessageMap, SlowDiskMessage } from './lag.ts';
 import type { SteadyLinksMessage } from './links.ts';
-import type { PrioritiesMessage } from './priorities.ts';
 import { instanceValue } from './rows.ts';
 import type { StallsMessage } from './stalls.ts';
+
+/** Tells a peer the sender's `masterPriority` (packages/engine, leadership/priorities.ts). Replaces the last such message. */
+export interface PrioritiesMessage {
+  readonly kind: 'Priorities';
+  /** The priority in all groups that are not listed. */
+  readonly priority: number;
+  readonly groups: readonly { readonly groupIdx: number; readonly priority: number }[];
+}
 
 type Schema = typeof gaios.v1;
 export type NodeMessage =

@@ -354,6 +354,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     machine: ['harness', 'cluster'],
     clients: ['harness', 'cluster', 'peers', 'machine'],
     shop: ['harness', 'peers', 'clients', 'http', 'start'],
+    zones: ['harness', 'peers', 'clients', 'http', 'shop'],
     bank: ['harness', 'peers', 'clients'],
     live: ['harness', 'cluster', 'clients'],
     jobs: ['harness', 'peers', 'clients'],
@@ -371,6 +372,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     '.': [
       'harness',
       'shop',
+      'zones',
       'overload',
       'threads',
       'report',

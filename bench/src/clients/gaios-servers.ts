@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { connect } from '@gaios/client';
 import { commandOf, flagsOf, type Build } from '../harness/builds.ts';
+import { oneZone, type FromAfar } from '../harness/relay.ts';
 import { freePorts } from '../harness/work-dir.ts';
 import { Servers } from '../peers/servers.ts';
-import { oneZone, type FromAfar } from '../zones/relay.ts';
 
 const NODE_IDS = [1, 2, 3];
 

@@ -9,9 +9,9 @@ import { appendFileSync, chownSync, realpathSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path';
 import type { Plan } from '../harness/plan.ts';
 import { leftOut, packageVersion, programVersion } from '../harness/programs.ts';
+import { oneZone, type FromAfar } from '../harness/relay.ts';
 import { orStop } from '../harness/turns.ts';
 import { freePorts } from '../harness/work-dir.ts';
-import { oneZone, type FromAfar } from '../zones/relay.ts';
 import { connectPostgres, USER, type PostgresAddress } from './postgres-client.ts';
 import { Servers, type Owner } from './servers.ts';
 

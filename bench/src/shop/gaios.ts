@@ -5,11 +5,11 @@ import { pathToFileURL } from 'node:url';
 import { connect } from '@gaios/client';
 import { startGaiosServers } from '../clients/gaios-servers.ts';
 import type { Build } from '../harness/builds.ts';
+import type { FromAfar } from '../harness/relay.ts';
 import { orStop } from '../harness/turns.ts';
 import { freePorts } from '../harness/work-dir.ts';
 import type { Servers } from '../peers/servers.ts';
 import { INSTALLED_COMMAND } from '../start/install.ts';
-import type { FromAfar } from '../zones/relay.ts';
 import { emailOf, hashToken, PRODUCTS, tokenOf } from './data.ts';
 
 const SIGN_UPS_AT_ONCE = 200;

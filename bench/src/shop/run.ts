@@ -4,13 +4,13 @@ import { withCallers } from '../clients/callers.ts';
 import type { Build } from '../harness/builds.ts';
 import type { Comparisons } from '../harness/comparisons.ts';
 import type { Plan } from '../harness/plan.ts';
+import { oneZone, type FromAfar } from '../harness/relay.ts';
 import { compareInTurns, ownSides, type Running } from '../harness/turns.ts';
 import { postgresOf } from '../peers/postgres.ts';
 import type { Servers } from '../peers/servers.ts';
 import type { Shop, Work } from './caller-child.ts';
 import { startGaiosShop } from './gaios.ts';
 import { makeProject } from '../start/template.ts';
-import { oneZone, type FromAfar } from '../zones/relay.ts';
 import { startPostgresShop } from './postgres.ts';
 
 interface Row {

@@ -3,8 +3,8 @@
 import type { Build } from '../harness/builds.ts';
 import type { Comparisons } from '../harness/comparisons.ts';
 import type { Plan } from '../harness/plan.ts';
+import { withRelay } from '../harness/relay.ts';
 import { compareShops, shopRows } from '../shop/run.ts';
-import { withRelay } from './relay.ts';
 import { runRoundTrips } from './round-trips.ts';
 
 /** Between the availability zones of one region. */

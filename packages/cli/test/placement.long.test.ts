@@ -43,7 +43,7 @@ test('a new node runs only what it gets, also if the directory is older than the
   const own = groups.filter(({ groupIdx, voters }) => groupIdx === 0 || voters.includes(4));
   expect(world.groupsAt(4)).toEqual(own.map(({ groupIdx }) => groupIdx));
   expect(world.groupsAt(4)).not.toContain(9);
-  expect(nodes[3]).toEqual({ nodeId: 4, zone: 'b', kinds: [] });
+  expect(nodes[3]).toEqual({ nodeId: 4, zone: 'b', kinds: [], priorities: expect.any(Map) });
   expect(world.cluster.node(4).readiness().ready).toBe(true);
 });
 
