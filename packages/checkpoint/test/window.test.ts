@@ -89,9 +89,7 @@ test('many files take few round trips, although the receiver has an older checkp
   await receive(world);
   expect((world.clock.monotonicMs() - beganMs) / 100).toBeLessThan(25);
   expect(world.sent.get(2)?.bytes).toBeLessThan(152 * bytes.length);
-  expect(await contentOf(receiver.store, receiver.installed[0]!)).toEqual(
-    await contentOf(sender.store, sent),
-  );
+  expect(await contentOf(receiver.store, receiver.installed[0])).toEqual(await contentOf(sender.store, sent));
 });
 
 test('a receiver whose disk hashes its older checkpoint slowly does not take the sender for silent', async () => {
@@ -107,6 +105,7 @@ test('a receiver whose disk hashes its older checkpoint slowly does not take the
     return true;
   };
   await receive(world);
+  expect(world.clock.monotonicMs()).toBeGreaterThan(world.options.silenceMs);
 });
 
 test('on a link of 0.5 Mbit/s, a transfer sends little twice, and queues little', async () => {

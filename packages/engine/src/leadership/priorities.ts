@@ -48,7 +48,7 @@ export class Priorities implements Due {
     const peer = this.#peers.liveness.speaker(nodeId);
     if (heard === undefined || heard.from.boot !== peer?.boot || heard.from.storageId !== peer.storageId)
       return PRIORITY_MAX;
-    return heard.groups.get(groupIdx) ?? heard.priority;
+    return Math.min(heard.groups.get(groupIdx) ?? heard.priority, PRIORITY_MAX);
   }
 
   received(from: Identity, { priority, groups }: PrioritiesMessage): void {

@@ -27,7 +27,7 @@ let cluster: TestCluster;
 let priorities: readonly Priority[];
 
 const boot = (nodeId: number): Promise<unknown> =>
-  cluster.boot(nodeId, { masterPriority: priorities[nodeId - 1]! });
+  cluster.boot(nodeId, { masterPriority: priorities[nodeId - 1] });
 
 const leaders = (): number[] => GROUPS.map((groupIdx) => cluster.leaderOf(groupIdx)?.nodeId ?? 0);
 

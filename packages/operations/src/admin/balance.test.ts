@@ -37,7 +37,7 @@ test.each([
   ['the groups go to the highest priority, not to any higher one', [0, 5, 10], [1, 1], [2, 3], [3, 3]],
   ['a better node that is down does not count', [0, 10, 0], [1, 1], [3], [3]],
 ])('%s', (_what, priorities, leaders, up, to) => {
-  const moves = movesToBalance(statusOf(leaders, up), (nodeId) => priorities[nodeId - 1]!);
+  const moves = movesToBalance(statusOf(leaders, up), (nodeId) => priorities[nodeId - 1]);
   expect(moves.map((move) => move.to)).toEqual(to);
 });
 
