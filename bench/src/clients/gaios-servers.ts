@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { connect } from '@gaios/client';
 import { commandOf, flagsOf, type Build } from '../harness/builds.ts';
-import { oneZone, type FromAfar } from '../harness/relay.ts';
 import { freePorts } from '../harness/work-dir.ts';
+import { oneZone, type FromAfar } from '../peers/relay.ts';
 import { Servers } from '../peers/servers.ts';
 
 const NODE_IDS = [1, 2, 3];

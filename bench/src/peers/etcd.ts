@@ -2,8 +2,8 @@
 
 import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
-import { oneZone, type FromAfar } from '../harness/relay.ts';
 import { freePorts } from '../harness/work-dir.ts';
+import { oneZone, type FromAfar } from './relay.ts';
 import { Servers } from './servers.ts';
 
 const MEMBERS = [0, 1, 2] as const;

@@ -9,10 +9,10 @@ import { appendFileSync, chownSync, realpathSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path';
 import type { Plan } from '../harness/plan.ts';
 import { leftOut, packageVersion, programVersion } from '../harness/programs.ts';
-import { oneZone, type FromAfar } from '../harness/relay.ts';
 import { orStop } from '../harness/turns.ts';
 import { freePorts } from '../harness/work-dir.ts';
 import { connectPostgres, USER, type PostgresAddress } from './postgres-client.ts';
+import { oneZone, type FromAfar } from './relay.ts';
 import { Servers, type Owner } from './servers.ts';
 
 const STANDBYS = ['standby1', 'standby2'];

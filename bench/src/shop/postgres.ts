@@ -1,11 +1,11 @@
 /** PostgreSQL's side of `bench shop`: three replicas, and three processes that serve the routes. */
 
 import { fileURLToPath } from 'node:url';
-import type { FromAfar } from '../harness/relay.ts';
 import { orStop } from '../harness/turns.ts';
 import { freePorts } from '../harness/work-dir.ts';
 import { connectPostgres, type PostgresAddress } from '../peers/postgres-client.ts';
 import { startPostgres } from '../peers/postgres.ts';
+import type { FromAfar } from '../peers/relay.ts';
 import { Servers } from '../peers/servers.ts';
 import { emailOf, hashToken, PRODUCTS, tokenOf } from './data.ts';
 

@@ -5,9 +5,9 @@ import type { Build } from '../harness/builds.ts';
 import type { Comparisons, Figures } from '../harness/comparisons.ts';
 import type { Plan } from '../harness/plan.ts';
 import { leftOut, programVersion } from '../harness/programs.ts';
-import { withRelay } from '../harness/relay.ts';
 import { mean, median } from '../harness/statistics.ts';
 import { compareInTurns, ownSides, type Running } from '../harness/turns.ts';
+import { withRelay } from '../peers/relay.ts';
 import { startEtcdStore, startGaiosStore, type Store } from './stores.ts';
 
 const ROUND_TRIP_MS = 100;

@@ -3,7 +3,7 @@
 import type { Build } from '../harness/builds.ts';
 import type { Comparisons } from '../harness/comparisons.ts';
 import type { Plan } from '../harness/plan.ts';
-import { withRelay } from '../harness/relay.ts';
+import { withRelay } from '../peers/relay.ts';
 import { compareShops, shopRows } from '../shop/run.ts';
 import { runRoundTrips } from './round-trips.ts';
 

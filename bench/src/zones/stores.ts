@@ -3,11 +3,11 @@
 import { connect } from '@gaios/client';
 import { startGaiosServers } from '../clients/gaios-servers.ts';
 import type { Build } from '../harness/builds.ts';
-import type { FromAfar } from '../harness/relay.ts';
 import { freePorts } from '../harness/work-dir.ts';
 import { HttpConnection } from '../http/connection.ts';
 import { EtcdClient } from '../peers/etcd-client.ts';
 import { startEtcd } from '../peers/etcd.ts';
+import type { FromAfar } from '../peers/relay.ts';
 
 export interface Caller {
   write(): Promise<unknown>;

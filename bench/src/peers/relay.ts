@@ -2,8 +2,8 @@
 
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
-import { Child } from './child.ts';
-import { median } from './statistics.ts';
+import { Child } from '../harness/child.ts';
+import { median } from '../harness/statistics.ts';
 import type { Link } from './relay-child.ts';
 
 /** Resolves with the port at which other zones reach this port. */

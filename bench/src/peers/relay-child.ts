@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
-import { serveChild } from './serve-child.ts';
+import { serveChild } from '../harness/serve-child.ts';
 
 export interface Link {
   readonly port: number;
