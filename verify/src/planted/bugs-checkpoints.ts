@@ -390,7 +390,7 @@ export const archiveBugs = {
   }),
   'restore-ends-with-listing': bug('archive', 'a restore ends where a listing does', archive, {
     file: operations('archive/reader'),
-    find: '!this.#isDone && !this.#hasReadNewest && first <= newest.sequence',
+    find: 'needsMore && !this.#hasReadNewest && first <= newest.sequence',
     replace: 'false',
   }),
   // N7
