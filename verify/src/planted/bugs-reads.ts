@@ -248,8 +248,8 @@ export const readBugs = {
     change: [
       {
         file: engine('requests/reads'),
-        find: 'else this.#last = { index: instanceId, asked: round.asked };',
-        replace: 'else this.#last = { index: instanceId, asked: this.#parts.leaseClock.moment() };',
+        find: 'this.#last = { index: instanceId, asked: round.asked };',
+        replace: 'this.#last = { index: instanceId, asked: this.#parts.leaseClock.moment() };',
       },
     ],
     // The answers to node 2 take long, while the others go on writing.
