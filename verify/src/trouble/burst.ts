@@ -84,8 +84,13 @@ export const burst = async (run: TroubleRun, given: Partial<Burst> = {}): Promis
   const copies = { none: 1.2, narrows: 1.2, 'node returns': 1.2, lossy: 2, 'leader dies': 4.5 }[hardship];
   const slackMs = 10 * roundTripMs + (hardship === 'lossy' ? 20_000 : hardship === 'none' ? 1_000 : 4_000);
   await checker.succeed('the burst', calls, beganMs + copies * neededMs + slackMs - run.nowMs);
+  // After a change of leader, the second copy of a value may follow the first one in the log.
   const small = Array.from({ length: groups + 1 }, (_, groupIdx) => write(groupIdx, 100));
-  await checker.succeed('small writes after the burst', small, callMs(100) + slackMs);
+  await checker.succeed(
+    'small writes after the burst',
+    small,
+    callMs(100) + slackMs + (hardship === 'leader dies' ? neededMs : 0),
+  );
   if (hardship === 'node returns') {
     const third = await cluster.complete(cluster.boot(3));
     const writes = small.map((_, groupIdx) => third.propose(groupIdx, Buffer.alloc(100), 1, PATIENT));

@@ -9,6 +9,7 @@
 
 import { ballotNode, type Ballot } from '../protocol/ballot.ts';
 import { boundStorage, isInitial, membersOf, type Configuration } from '../protocol/configuration.ts';
+import { linksOf } from '../protocol/links.ts';
 import type { MessageMap, Speaker } from '../protocol/messages.ts';
 import type { EffectBuffer } from '../state/effect-buffer.ts';
 import { mayVote, quorumSystem } from '../protocol/quorum.ts';
@@ -240,10 +241,20 @@ export class Lease {
     }
     this.review();
     if (lease.withoutSinceMs === Infinity) return false;
+    if (this.#areAnswersQueued) this.confirmed();
     const sinceMs = Math.max(lease.withoutSinceMs, lease.confirmedMs);
     if (nowMs >= sinceMs + support.durationMs) return true;
     if (nowMs >= sinceMs + support.durationMs / 2 && lease.probedMs <= sinceMs) this.#probe();
     return false;
+  }
+
+  /** Whether congested links keep a quorum from answering in time. A new leader would only send the same values again. */
+  get #areAnswersQueued(): boolean {
+    const congested = this.#others().filter((nodeId) => linksOf(this.#options).isCongested(nodeId));
+    const voters = new Set([this.#options.self.nodeId, ...congested]);
+    return (
+      congested.length > 0 && this.#configurations().every((each) => quorumSystem(each).isQuorum(voters))
+    );
   }
 
   #probe(): void {

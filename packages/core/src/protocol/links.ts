@@ -10,6 +10,8 @@ type WithValues = 'Accept' | 'PrepareReply' | 'SendLearnValue';
 export interface GroupLinks {
   /** The longest round trip to a live peer, ms. */
   readonly roundTripMs: number;
+  /** Whether that node's answers to heartbeats are overdue, although data keeps passing the link. */
+  isCongested(nodeId: number): boolean;
   /** Whether large messages of this group and kind are on their way to that node. */
   isSending(nodeId: number, kind: WithValues): boolean;
   /** Whether they are on their way from that node. */
@@ -20,7 +22,12 @@ export interface LinkedOptions extends ReplicaOptions {
   readonly links?: GroupLinks;
 }
 
-export const NO_LINKS: GroupLinks = { roundTripMs: 0, isSending: () => false, isReceiving: () => false };
+export const NO_LINKS: GroupLinks = {
+  roundTripMs: 0,
+  isCongested: () => false,
+  isSending: () => false,
+  isReceiving: () => false,
+};
 
 export const linksOf = ({ links = NO_LINKS }: LinkedOptions): GroupLinks => links;
 

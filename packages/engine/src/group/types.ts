@@ -73,6 +73,7 @@ export interface GroupShared extends NodeContext {
     | 'loss'
     | 'roundTripMs'
     | 'disks'
+    | 'isCongested'
   >;
   readonly sender: Pick<PeerSender, 'facts' | 'rows'>;
   readonly lag: Pick<MachineLag, 'watch' | 'lags' | 'lagsAlone' | 'peerLags'>;

@@ -131,9 +131,9 @@ export class Links {
 export class LinksOfGroup implements GroupLinks {
   readonly #groupIdx: number;
   readonly #links: Links;
-  readonly #peers: Pick<GroupLinks, 'roundTripMs'>;
+  readonly #peers: Pick<GroupLinks, 'roundTripMs' | 'isCongested'>;
 
-  constructor(groupIdx: number, links: Links, peers: Pick<GroupLinks, 'roundTripMs'>) {
+  constructor(groupIdx: number, links: Links, peers: Pick<GroupLinks, 'roundTripMs' | 'isCongested'>) {
     this.#groupIdx = groupIdx;
     this.#links = links;
     this.#peers = peers;
@@ -141,6 +141,10 @@ export class LinksOfGroup implements GroupLinks {
 
   get roundTripMs(): number {
     return this.#peers.roundTripMs;
+  }
+
+  isCongested(nodeId: number): boolean {
+    return this.#peers.isCongested(nodeId);
   }
 
   isSending(nodeId: number, kind: LaneKind): boolean {

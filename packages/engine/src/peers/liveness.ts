@@ -73,6 +73,8 @@ interface Peer {
   greeted: boolean;
   /** The last one over this connection. It tells what the peer's release can do. */
   lastHeartbeat?: PairMessageOf<'Heartbeat'>;
+  /** When `dataArrived` was last called for it. */
+  dataMs?: number;
 }
 
 /** After a pause longer than this share of the duration of support, what this node knows of its peers is stale. */
@@ -315,9 +317,20 @@ export class PeerLiveness implements Due {
 
   /** Data or its acknowledgement has come from a peer that sends heartbeats. If those are late, the link is only busy. */
   dataArrived(from: Identity): void {
-    if (!this.isUp(from.nodeId)) return;
-    this.support.prolong(from, this.#parts.clock.monotonicMs());
+    const peer = this.#peers.get(from.nodeId);
+    if (peer?.up !== true) return;
+    peer.dataMs = this.#parts.clock.monotonicMs();
+    this.support.prolong(from, peer.dataMs);
     this.loss.answered(from.nodeId);
+  }
+
+  /** Whether the peer's support has run out for lack of timely answers, although data keeps passing the link. */
+  isCongested(nodeId: number): boolean {
+    const nowMs = this.#parts.clock.monotonicMs();
+    const { dataMs = -Infinity } = this.#peers.get(nodeId) ?? {};
+    if (nowMs - dataMs > this.#parts.limits.electionTimeoutMs || !this.isUp(nodeId) || !this.isBeating)
+      return false;
+    return nowMs >= (this.support.held(nodeId)?.untilMs ?? Infinity);
   }
 
   /** Sends heartbeats every interval, and handles what expires in between. */

@@ -37,7 +37,14 @@ export const linkBugs = {
     { hardship: 'narrows', queueMs: Infinity, mbit: 2, roundTripMs: 300 },
     'a peer whose heartbeats are late is down, although its data keeps arriving',
     engine('peers/liveness'),
-    'this.support.prolong(from, this.#parts.clock.monotonicMs());',
+    'this.support.prolong(from, peer.dataMs);',
+    '',
+  ),
+  'leader-gives-up-on-a-congested-link': by(
+    { hardship: 'narrows', queueMs: Infinity, mbit: 2, roundTripMs: 300 },
+    'a leader steps down because the answers of its followers wait behind data',
+    core('acceptor/lease'),
+    'if (this.#areAnswersQueued) this.confirmed();',
     '',
   ),
   'values-repeated-under-way': by(
