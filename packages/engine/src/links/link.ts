@@ -131,6 +131,11 @@ export class Link implements Due {
     lane.copies = [];
   }
 
+  /** Heartbeats show how near the peer is even while both nodes are idle, which marks cannot. */
+  timed(roundTripMs: number): void {
+    this.#window.timed(roundTripMs);
+  }
+
   acknowledged(id: number): void {
     this.#window.acknowledged(id, this.#parts.clock.monotonicMs());
   }

@@ -129,6 +129,11 @@ export class SendWindow {
     positions.marked = upTo;
   }
 
+  /** Something has taken so long to the peer and back. */
+  timed(roundTripMs: number): void {
+    this.#shortestMs = Math.min(this.#shortestMs, roundTripMs);
+  }
+
   /** A channel keeps its order, so everything before that mark has arrived or is lost. */
   acknowledged(id: number, nowMs: number): void {
     for (const positions of Object.values(this.#channels)) {
@@ -150,7 +155,7 @@ export class SendWindow {
     // If even the smallest window takes too long, the route has become longer.
     const isBase = isAlone || (tookMs > expectedMs && this.#bytes <= BYTES_MIN);
     this.#baseMs = isBase ? tookMs : Math.min(this.#baseMs, tookMs);
-    this.#shortestMs = Math.min(this.#shortestMs, tookMs);
+    this.timed(tookMs);
     const sample = (upTo - acked) / Math.max(1, nowMs - ackedMs);
     this.#bytesPerMs = Math.max(sample, this.#bytesPerMs * (isLate ? expectedMs / tookMs : 1));
     this.#measuredMs = nowMs;

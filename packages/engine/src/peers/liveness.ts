@@ -310,6 +310,11 @@ export class PeerLiveness implements Due {
     this.#refresh(peer);
   }
 
+  /** Of the last heartbeat that the peer has answered; Infinity: none. */
+  roundTripTo(nodeId: number): number {
+    return this.#roundTrips.lastMs(nodeId) ?? Infinity;
+  }
+
   /** Whether this node sends heartbeats at present. */
   get isBeating(): boolean {
     return !this.#silent && !this.disks.standsAside;

@@ -85,8 +85,10 @@ export class Peers {
       record,
       store: (bytes, stored) => this.record.writeSupport(bytes, stored),
       commits: () => node.storage.commits,
-      heartbeat: (peer, message) =>
-        this.rollbackDetector.heard(peer, message, this.#handshakes.startOf(peer.nodeId)),
+      heartbeat: (peer, message) => {
+        host.links.at(peer.nodeId)?.timed(this.liveness.roundTripTo(peer.nodeId));
+        this.rollbackDetector.heard(peer, message, this.#handshakes.startOf(peer.nodeId));
+      },
       voters: () => (this.#voters ??= votersOfAll(host.configurations)),
       writes: disk.commits,
       configurations: () => host.configurations,
