@@ -36,7 +36,6 @@ import {
   formed,
   unsigned32,
 } from './fields.ts';
-import type { FlowMessage, FlowMessageMap } from './flow-messages.ts';
 import type { ForwardMessage, ForwardMessageMap } from './forward-messages.ts';
 import {
   CHUNK_BYTES_MAX,
@@ -46,7 +45,7 @@ import {
   MANIFEST_BYTES_MAX,
 } from './limits.ts';
 import type { LagMessage, LagMessageMap, SlowDiskMessage } from './lag.ts';
-import type { SteadyLinksMessage } from './links.ts';
+import type { FlowMessage, FlowMessageMap, SteadyLinksMessage } from './links.ts';
 import { instanceValue } from './rows.ts';
 import type { StallsMessage } from './stalls.ts';
 

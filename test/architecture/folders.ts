@@ -75,6 +75,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'stores',
       'threads',
       'context',
+      'links',
       'identity',
       'recovery',
       'leadership',
