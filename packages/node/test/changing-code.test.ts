@@ -34,7 +34,7 @@ class Journal extends SnapshotStateMachine<string> {
   beginSnapshot() {
     const copy = Buffer.from(JSON.stringify(this.entries));
     async function* bytes() {
-      yield copy;
+      yield await Promise.resolve(copy);
     }
     return { bytes: bytes(), abort() {} };
   }
@@ -60,7 +60,7 @@ const start = async (machines: () => Journal[], options: TestClusterOptions = {}
   [code, made] = [new Map(), new Map()];
   const stateMachines = (_: number, nodeId: number) => {
     const all = (code.get(nodeId) ?? machines)();
-    made.set(nodeId, all[0]!);
+    made.set(nodeId, all[0]);
     return all;
   };
   cluster = await TestCluster.start({ stateMachines, clients: { expose: [1, 2] }, ...options });
@@ -82,7 +82,7 @@ const propose = (nodeId: number, value: string, minVersion?: number, smId = 1) =
     .node(nodeId)
     .propose(0, text(value), smId, { minVersion })
     .then(({ result }) => result);
-const groupOf = (nodeId: number) => cluster.node(nodeId).status().groups[0]!;
+const groupOf = (nodeId: number) => cluster.node(nodeId).status().groups[0];
 const notDeployed = (...nodeIds: number[]) => ({
   code: 'NOT_DEPLOYED',
   outcome: 'not-executed',
@@ -161,7 +161,7 @@ describe('a version', () => {
   test('ends a batch, so that older code executes nothing behind its entry', async () => {
     class Batching extends Journal {
       override executeBatch(values: readonly Uint8Array[], contexts: readonly ExecuteContext[]) {
-        return values.map((value, at) => this.execute(value, contexts[at]!));
+        return values.map((value, at) => this.execute(value, contexts[at]));
       }
     }
     await start(only(1));
@@ -239,7 +239,7 @@ test.each(['log', 'checkpoint'])(
 
 test.each([
   ['at once', (answer: () => string | undefined) => answer()],
-  ['later', async (answer: () => string | undefined) => answer()],
+  ['later', (answer: () => string | undefined) => Promise.resolve().then(answer)],
 ])('a machine that refuses a value %s keeps it out of the log', async (_, when) => {
   class Strict extends Journal {
     override [CHECK_VALUE](value: Uint8Array) {

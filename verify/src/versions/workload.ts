@@ -59,7 +59,7 @@ class Account extends SnapshotStateMachine<number> {
   beginSnapshot(): ReturnType<SnapshotStateMachine['beginSnapshot']> {
     const copy = this.stateHash();
     async function* bytes(): AsyncGenerator<Uint8Array> {
-      yield copy;
+      yield await Promise.resolve(copy);
     }
     return { bytes: bytes(), abort: () => {} };
   }

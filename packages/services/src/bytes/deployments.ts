@@ -103,11 +103,11 @@ export class Deployments implements PeerHandler {
   }
 
   /** A member that is still learning the log has its code all the same. */
-  async answer(body: object): Promise<number> {
+  answer(body: object): Promise<number> {
     const { groupIdx, smId, holds } = body as { groupIdx: number; smId: number; holds?: Holds };
     const group = this.#context.groups.at(groupIdx);
     if (group === undefined) throw this.#context.directory.absence(groupIdx);
-    return this.#offered(group, smId, holds);
+    return Promise.resolve(this.#offered(group, smId, holds));
   }
 
   #offered(group: DeployedGroup, smId: number, holds: Holds | undefined): number {
