@@ -38,7 +38,11 @@ export const forkBugs = {
   ),
   'versions-compared': bug(
     'different versions of a class are compared',
-    [engine('audits/hashed-machine'), 'this.replica?.version(this.groupIdx) ?? 0', '0'],
+    [
+      engine('audits/hashed-machine'),
+      'this.replica?.version(this.groupIdx) ?? versionOf(this.machine) - 1',
+      '0 * versionOf(this.machine)',
+    ],
     'unlikeVersions',
   ),
   'partial-span-compared': bug(

@@ -110,8 +110,8 @@ export const readBugs = {
     change: [
       {
         file: engine('execution/executor'),
-        find: 'return Math.max(this.#executedUpTo, this.#records.of(smId).containsUpTo);',
-        replace: 'return this.#executedUpTo + 0 * smId;',
+        find: 'const instanceId = Math.max(this.#executedUpTo, this.#records.of(smId).containsUpTo);',
+        replace: 'const instanceId = this.#executedUpTo;',
       },
     ],
     detectors: [
