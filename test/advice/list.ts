@@ -56,6 +56,11 @@ export const ADVICE = {
   fork: { file: 'engine/src/audits/fork.ts', says: 'gaios fork resolve' },
   'kept node gone': { file: 'engine/src/execution/replica-condition.ts', says: 'choose the state to keep' },
   'not compared': { file: 'operations/src/health/cluster.ts', says: 'was not compared' },
+  'hash too slow': {
+    file: 'engine/src/audits/state-rounds.ts',
+    says: 'make the hash faster',
+    untested: 'it is a line of the log; the same command is followed for a replica that was not compared',
+  },
   'handler given up': { file: 'services/src/skips/gate.ts', says: 'gaios machine skip' },
   'handler refused': { file: 'machine/src/replica/skips.ts', says: 'an operator has refused its calls' },
 
