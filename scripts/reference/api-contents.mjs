@@ -61,7 +61,7 @@ export const API_PAGES = [
         heading: 'Handles',
         from: 'gaios',
         names: words(
-          'Handle HandleOptions KeylessMachine AllGroupsHandle GroupResult MachineCallOptions LiveOptions WatchOptions WatchedEvent groupOfKey',
+          'Handle HandleOptions KeylessMachine AllGroupsHandle GroupResult MachineCallOptions ViewOptions LiveOptions WatchOptions WatchedEvent groupOfKey',
         ),
       },
       {

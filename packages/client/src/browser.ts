@@ -20,6 +20,7 @@ export type {
   StateMachineHandle,
   ThrowingHandle,
   Timing,
+  ViewOptions,
   WatchedEvent,
   WatchOptions,
 } from '@gaios/machine/caller';

@@ -23,6 +23,7 @@ export type {
   NodeHandleOptions,
   NodeHandleOptionsOf,
   StateMachineHandle,
+  ViewOptions,
   ViewsOf,
   WatchedEvent,
   WatchOptions,

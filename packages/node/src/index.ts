@@ -91,6 +91,7 @@ export {
   type Handle,
   type HandleOptions,
   type MachineCallOptions,
+  type ViewOptions,
   type MachineClass,
   type MachineEffect,
   type MachineFeed,

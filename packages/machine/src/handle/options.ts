@@ -7,13 +7,7 @@ import { parseCursor } from '../protocol/cursor.ts';
 import { invalid } from '../protocol/errors.ts';
 import { groupOfKey, GROUPS_MAX, shortKey } from '../protocol/keys.ts';
 import { whyNoIdempotencyKey } from '../protocol/service.ts';
-import type {
-  HandleOptions,
-  LiveOptions,
-  MachineCallOptions,
-  NodeHandleOptions,
-  WatchOptions,
-} from './types.ts';
+import type { HandleOptions, LiveOptions, NodeHandleOptions, ViewOptions, WatchOptions } from './types.ts';
 
 /** A timer with a longer delay fires at once. */
 const TIMEOUT_MAX_MS = 2 ** 31 - 1;
@@ -28,7 +22,7 @@ const whyInvalid = (options: unknown, known: readonly string[]): string | undefi
   const unknown = Object.keys(options).find((name) => !known.includes(name));
   if (unknown !== undefined)
     return `"${printable(unknown.slice(0, 80))}" is not an option; the options are ${known.join(', ')}`;
-  const { signal, timeoutMs, idempotencyKey, consistency } = options as MachineCallOptions;
+  const { signal, timeoutMs, idempotencyKey, consistency } = options as ViewOptions;
   if (consistency !== undefined && !isConsistency(consistency)) return LEVELS_TEXT;
   if (signal !== undefined && typeof signal?.addEventListener !== 'function')
     return 'signal must be an AbortSignal';

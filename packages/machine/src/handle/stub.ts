@@ -23,7 +23,7 @@ import type { Seen } from './seen.ts';
 import { Session } from './session.ts';
 import { SharedPolls } from './shared-polls.ts';
 import type { Signals } from './signals.ts';
-import type { MachineCallOptions, WatchOptions } from './types.ts';
+import type { MachineCallOptions, ViewOptions, WatchOptions } from './types.ts';
 import { Watcher, type WatcherParts } from './watcher.ts';
 
 export interface StubParts {
@@ -414,7 +414,7 @@ export class Stub {
     } = (options ?? {}) as MachineCallOptions & { readonly minVersion?: number };
     call.timeoutMs = timeoutMs;
     call.idempotencyKey = idempotencyKey;
-    call.consistency = (options as MachineCallOptions | undefined)?.consistency;
+    call.consistency = (options as ViewOptions | undefined)?.consistency;
     call.minVersion = minVersion;
     call.follow(signal, this.#parts.signals);
   }

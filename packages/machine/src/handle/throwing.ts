@@ -5,7 +5,7 @@ import type { AnyMachine, Callable, StrictClass } from '../protocol/members.ts';
 import { codeOf, isRejection, type Rejection } from '../protocol/rejection.ts';
 import { withMembers } from './handles.ts';
 import { callOrWatcher, LIVE } from './live.ts';
-import type { Handle, LiveName, LiveOptions, MachineCallOptions, ViewsOf } from './types.ts';
+import type { CallOptionsOf, Handle, LiveName, LiveOptions, ViewsOf } from './types.ts';
 
 /** Marks a `RejectionError`. The symbol is registered, so that another copy of this package recognizes the error. */
 const BRAND = Symbol.for('gaios.rejectionError');
@@ -61,7 +61,7 @@ export const isRejectionError = <M extends AnyMachine | StrictClass = never>(
 /** What `throwing` returns: a `Handle` whose results are never rejections. */
 export type ThrowingHandle<M extends AnyMachine> = {
   readonly [K in keyof CallsOf<M>]: (
-    ...parameters: [...CallsOf<M>[K]['arguments'], options?: MachineCallOptions]
+    ...parameters: [...CallsOf<M>[K]['arguments'], options?: CallOptionsOf<M[K & keyof M]>]
   ) => Promise<Exclude<CallsOf<M>[K]['result'], Rejection>>;
 } & Pick<Handle<M>, 'watch'> & {
     /** Watches a view, like `live` of a `Handle`. A rejection ends the iteration with a `RejectionError`. */

@@ -16,12 +16,18 @@ export interface MachineCallOptions {
    * nothing.
    */
   readonly idempotencyKey?: string | undefined;
+}
+
+/** The options of a view, and of `read` on a machine on bytes. */
+export interface ViewOptions extends MachineCallOptions {
   /**
-   * Only for views. With `'local'` or `bounded(ms)`, a near replica answers, which may lack the latest commands of others. It
+   * With `'local'` or `bounded(ms)`, a near replica answers, which may lack the latest commands of others. It
    * never shows less than this node or client has written or seen through its handles. Default: `'linearizable'`.
    */
   readonly consistency?: Consistency | undefined;
 }
+
+export type CallOptionsOf<Member> = '~view' extends keyof Member ? ViewOptions : MachineCallOptions;
 
 /** Which group's machine is meant. Default: that of group 0, unless the class has `static groups`. */
 type WhichGroup =
@@ -131,7 +137,7 @@ export type AllGroupsHandle<M extends AnyMachine> = {
         ? K
         : never
   ]: M[K] extends Callable<infer Arguments, infer Result>
-    ? (...parameters: [...Arguments, options?: MachineCallOptions]) => Promise<GroupResult<Result>[]>
+    ? (...parameters: [...Arguments, options?: CallOptionsOf<M[K]>]) => Promise<GroupResult<Result>[]>
     : never;
 };
 
@@ -153,14 +159,14 @@ export interface StateMachineHandle<R = unknown, Q = unknown, A = unknown> {
    */
   propose(
     value: Uint8Array,
-    options?: Omit<MachineCallOptions, 'idempotencyKey' | 'consistency'> & {
+    options?: Omit<MachineCallOptions, 'idempotencyKey'> & {
       readonly minVersion?: number | undefined;
     },
   ): Promise<R>;
   /** Like the next one, for a `query` that needs no argument. */
   read(...none: undefined extends Q ? [] : [query: never]): Promise<A>;
   /** Resolves with what `query` returns. The read is linearizable, unless you set `consistency`. */
-  read(query: Q, options?: Omit<MachineCallOptions, 'idempotencyKey'>): Promise<A>;
+  read(query: Q, options?: Omit<ViewOptions, 'idempotencyKey'>): Promise<A>;
 }
 
 export interface WatchOptions {
@@ -216,7 +222,7 @@ export type Handle<M extends AnyMachine> = {
   readonly [
     K in keyof M as K extends '~event' | '~caller' | 'state' ? never : M[K] extends Callable ? K : never
   ]: M[K] extends Callable<infer Arguments, infer Result>
-    ? (...parameters: [...Arguments, options?: MachineCallOptions]) => Promise<Result>
+    ? (...parameters: [...Arguments, options?: CallOptionsOf<M[K]>]) => Promise<Result>
     : never;
 } & {
   /**
