@@ -11,8 +11,8 @@ export {
   WHILE_READABLE,
   whileReadable,
 } from './state-machine.ts';
-export { bounded, isConsistency, LEVELS_TEXT } from './consistency.ts';
-export type { BoundedRead, Consistency, SessionRead } from './consistency.ts';
+export { bounded, isConsistency, LEVELS_TEXT } from './reads/consistency.ts';
+export type { BoundedRead, Consistency, SessionRead } from './reads/consistency.ts';
 export type { TypedSmId } from './sm-ctx.ts';
 
 /** The key of the method with which `gaios log replay` gives a `FolderStateMachine` another directory. */

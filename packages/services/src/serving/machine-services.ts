@@ -12,7 +12,7 @@ import { ByteMachine } from '../bytes/byte-machine.ts';
 import { Deployments, VERSION_TOPIC } from '../bytes/deployments.ts';
 import { RecordedGroups } from '../bytes/recorded-groups.ts';
 import { ByteSessions } from '../bytes/sessions.ts';
-import { countCall } from '../bytes/load.ts';
+import { countCall } from '../machines/load/byte-calls.ts';
 import { Catalog } from '../catalog/catalog.ts';
 import { smNameOf } from '../catalog/names.ts';
 import { Linger } from '../machines/commands/linger.ts';

@@ -1,9 +1,9 @@
 /** Counts the calls of handles on machines on bytes, for `gaios top`. The engine runs such a machine, and does not time it. */
 
 import { shortKey } from '@gaios/machine/internal';
-import { subjectOf } from '../machines/load/handler-times.ts';
-import type { LoadMeter } from '../machines/load/load-meter.ts';
-import type { NodeRequest } from '../machines/requests.ts';
+import { subjectOf } from './handler-times.ts';
+import type { LoadMeter } from './load-meter.ts';
+import type { NodeRequest } from '../requests.ts';
 
 /** Call it on the node that serves the request, so that the cluster's sum counts it once. */
 export const countCall = (meter: LoadMeter, request: NodeRequest): void => {
