@@ -15,6 +15,8 @@ const by = (given: Partial<Burst>, does: string, file: string, find: string, rep
   );
 
 const KiB = 1024;
+/** So long a queue that everything waits in one line. A detector travels as JSON, which has no Infinity. */
+const ONE_LINE_MS = 60_000;
 const link = engine('links/link');
 const sendWindow = engine('links/send-window');
 
@@ -27,21 +29,21 @@ export const linkBugs = {
     'return true;',
   ),
   'bulk-without-a-window': by(
-    { queueMs: Infinity },
+    { queueMs: ONE_LINE_MS },
     "large values fill the router's queue, in which heartbeats wait, too",
     sendWindow,
     'return bulk < BYTES_MIN || ',
     'return true || ',
   ),
   'busy-peer-counts-as-down': by(
-    { hardship: 'narrows', queueMs: Infinity, mbit: 2, roundTripMs: 300 },
+    { hardship: 'narrows', queueMs: ONE_LINE_MS, mbit: 2, roundTripMs: 300 },
     'a peer whose heartbeats are late is down, although its data keeps arriving',
     engine('peers/liveness'),
     'this.support.prolong(from, peer.dataMs);',
     '',
   ),
   'leader-gives-up-on-a-congested-link': by(
-    { hardship: 'narrows', queueMs: Infinity, mbit: 2, roundTripMs: 300 },
+    { hardship: 'narrows', queueMs: ONE_LINE_MS, mbit: 2, roundTripMs: 300 },
     'a leader steps down because the answers of its followers wait behind data',
     core('acceptor/lease'),
     'if (this.#areAnswersQueued) this.confirmed();',
