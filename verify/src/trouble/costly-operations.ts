@@ -3,7 +3,7 @@
  * lose their state, as when those threads end, and have to execute everything again.
  */
 
-import { CLOSE_GROUP, GaiosError, OPEN_GROUP, StateMachine, type Clock } from '@gaios/sm-base';
+import { CLOSE_GROUP, OPEN_GROUP, StateMachine, type Clock } from '@gaios/sm-base';
 import { violated } from '@gaios/testkit/internal';
 import { WATCH_LOSS } from 'gaios/internal';
 import { endOf } from '../harness/probe.ts';
@@ -113,11 +113,8 @@ export const costlyOperations = async (
     violated('trouble', 'a caller of a group that rebuilds is told NO_QUORUM, although all nodes are up');
 
   const read = node.read(0, 1, undefined, PATIENT).then(({ result }) => {
-    if (result !== costs.length)
-      throw new GaiosError(
-        'INVALID_ARGUMENT',
-        `the machine has ${String(result)} of ${costs.length} operations`,
-      );
+    if (result === costs.length) return result;
+    throw new Error(`the machine has ${String(result)} of ${costs.length} operations`);
   });
   await checker.succeed('a read after the rebuild', [read], workMs + SLACK_MS);
   await checker.succeed('a write after the rebuild', [write(0)], SLACK_MS);

@@ -40,7 +40,7 @@ export const runTrouble = async (
   const { cause, given } = only ?? { cause: drawn };
   let failure: WorkloadReport['failure'];
   try {
-    await causes[cause](run, given as never);
+    await causes[cause](run, given);
     run.tally.count(cause);
   } catch (error) {
     const { check, message, stack = message } = error as Error & { readonly check?: string };

@@ -43,7 +43,7 @@ test('if all disks are slow, the leader stays, reads do not wait, and the status
   slow(cluster.nodes, 6_000);
   const adding = leader.propose(0, Uint8Array.of(1), 1, { timeoutMs: 30_000 });
   await cluster.advance(5_800);
-  expect(await cluster.complete(others[0]!.read(0, 1, undefined), 100)).toMatchObject({ result: 1 });
+  expect(await cluster.complete(others[0].read(0, 1, undefined), 100)).toMatchObject({ result: 1 });
   expect(namedBy(leader)).toEqual([1, 2, 3]);
   expect(leader.readiness().reasons).toMatchObject([{ code: 'DISK_SLOW' }]);
   expect(cluster.nodes.map((node) => node.readiness({ forTraffic: true }).reasons)).toEqual([[], [], []]);
@@ -56,10 +56,10 @@ test('if all disks are slow, the leader stays, reads do not wait, and the status
 
 test('a slow disk that the quorum needs stays in it', async () => {
   const { cluster, leader, others, add, slow, downs } = await start();
-  cluster.crash(others[0]!.nodeId);
+  cluster.crash(others[0].nodeId);
   await cluster.advance(2_000);
   downs.length = 0;
-  slow([others[1]!], 2_000);
+  slow([others[1]], 2_000);
   for (let i = 0; i < 3; i++) await add(leader);
   expect(downs).toEqual([]);
 });
@@ -69,18 +69,18 @@ test('a leader whose disk hangs gives way to disks that are only slow, and its p
   slow(others, 1_500);
   cluster.disk(leader.nodeId).hang();
   leader.propose(0, Uint8Array.of(1), 1).catch(() => {});
-  for (let i = 0; i < 8; i++) await add(others[0]!, 30_000);
+  for (let i = 0; i < 8; i++) await add(others[0], 30_000);
   expect(cluster.leaderOf(0)?.nodeId).not.toBe(leader.nodeId);
   expect(new Set(downs)).toEqual(
     new Set([`${leader.nodeId}: its disk is slow, so it has stopped sending heartbeats`]),
   );
-  expect(namedBy(others[0]!)).toContain(leader.nodeId);
+  expect(namedBy(others[0])).toContain(leader.nodeId);
 });
 
 test('slow disks elect a leader', async () => {
   const { cluster, leader, others, add, slow } = await start();
   slow(others, 2_000);
   cluster.crash(leader.nodeId);
-  await expect(add(others[0]!, 3_000)).rejects.toThrow(/no leader is known .*slow disks: \d/);
-  expect(await add(others[0]!, 20_000)).toMatchObject({ result: 2 });
+  await expect(add(others[0], 3_000)).rejects.toThrow(/no leader is known .*slow disks: \d/);
+  expect(await add(others[0], 20_000)).toMatchObject({ result: 2 });
 });

@@ -44,16 +44,16 @@ export class LogOutput {
   }
 
   #flush(): void {
-    let [isAtOnce, goesOn] = [true, true];
-    while (goesOn && !this.#isWriting && this.#lines.length > 0) {
+    const flush = { isAtOnce: true, goesOn: true };
+    while (flush.goesOn && !this.#isWriting && this.#lines.length > 0) {
       this.#isWriting = true;
       this.#writeSome(this.#lines, (bytes) => {
         this.#isWriting = false;
-        goesOn = this.#wrote(bytes);
-        if (goesOn && !isAtOnce) this.#flush();
+        flush.goesOn = this.#wrote(bytes);
+        if (flush.goesOn && !flush.isAtOnce) this.#flush();
       });
     }
-    isAtOnce = false;
+    flush.isAtOnce = false;
   }
 
   /** Returns whether the output has taken anything. */
@@ -114,7 +114,9 @@ const toFile = (): WriteSome => {
 
 /** Node.js has no public way to do this. A stream without a handle, such as that of /dev/null, does not block. */
 const setBlocking = (stream: object, blocks: boolean): void =>
-  (stream as { _handle?: { setBlocking?(blocks: boolean): void } })._handle?.setBlocking?.(blocks);
+  (Reflect.get(stream, '_handle') as { setBlocking?(blocks: boolean): void } | undefined)?.setBlocking?.(
+    blocks,
+  );
 
 /**
  * A child process that inherits a pipe makes it block, for this process as well. So each write first undoes that. Lines are

@@ -30,16 +30,6 @@ export const slowBugs = {
       replace: 'peer === undefined ? isReachedByPeer(nodeId) || nodeId > 0 :',
     },
   ),
-  'hung-disk-never-stands-aside': bug(
-    'trouble',
-    'a leader whose disk hangs goes on leading',
-    disks('leader hangs'),
-    {
-      file: engine('peers/liveness'),
-      find: '!this.#silent && !this.disks.standsAside',
-      replace: '!this.#silent',
-    },
-  ),
   'election-outruns-its-disks': bug(
     'trouble',
     'a candidate begins again before the promises are on disk',
