@@ -160,8 +160,8 @@ test('the replicas stay equal, and no append is lost or taken for a put', async 
     '--out',
     join(root, 'new'),
   );
-  const [restored] = readdirSync(join(root, 'new'), { withFileTypes: true }).filter((each) =>
-    each.isDirectory(),
+  const [restored] = readdirSync(join(root, 'new'), { withFileTypes: true }).filter((entry) =>
+    entry.isDirectory(),
   );
   await expect(
     run(GAIOS, 'log', 'replay', OLD, join(root, 'new', restored.name), '--group', '5'),

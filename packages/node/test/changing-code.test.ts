@@ -190,7 +190,7 @@ describe('a version', () => {
       handle.propose(text('a'), { minVersion: 0 }),
       handle.read(0, { minVersion: 2 } as object),
     ];
-    const codes = await cluster.complete(Promise.all(calls.map((call) => call.catch(({ code }) => code))));
+    const codes = await cluster.complete(Promise.all(calls.map((call) => call.catch((error) => error.code))));
     expect(codes).toEqual(calls.map(() => 'INVALID_ARGUMENT'));
   });
 });

@@ -188,7 +188,7 @@ test('a machine on a thread refuses values, and is told the versions also when i
       'has refused the value: it is not empty',
     );
     await node.propose(0, Uint8Array.of(), 1, { minVersion: 2 });
-    await expect(node.read(0, 1, 'exit')).rejects.toThrow();
+    await expect(node.read(0, 1, 'exit')).rejects.toThrow(/thread/);
     let read;
     while (read === undefined) read = await node.read(0, 1).catch(() => sleep(50));
     expect(read.result).toEqual([1, 2, 2]);

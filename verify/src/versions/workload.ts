@@ -14,11 +14,13 @@ import {
   type World,
 } from '@gaios/testkit/internal';
 import { drawScenario, type RunOptions, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
-import { callAt } from '../harness/operator.ts';
+import { callAt, type SimNode } from '../harness/operator.ts';
 import { Tally, type WorkloadReport } from '../harness/run.ts';
 
 const SM_ID = 1;
 const CALL_EVERY_MS = 97;
+/** How long the node that returns keeps the old code. */
+const RETURN_MS = 1_500;
 
 interface Deposit {
   readonly id: string;
@@ -110,6 +112,11 @@ class Workload extends Tally implements Outsiders {
   readonly #world: World;
   readonly #random: SeededRandom;
   readonly #restarts: RollingRestarts;
+  /** The node that returns with the old code once the new version is in force. */
+  #returned: SimNode | undefined;
+  #hasReturned = false;
+  /** Whether each process has the old code. */
+  readonly #isOld = new WeakMap<object, boolean>();
   #calls = 0;
   #isDone = false;
 
@@ -131,7 +138,7 @@ class Workload extends Tally implements Outsiders {
       attend: () => {},
     });
     world.watcher.expectedStalls.push((nodeId, error) => {
-      const isOld = this.#restarts.stageOf(world.node(nodeId)) === 0;
+      const isOld = this.#hasOldCode(world.node(nodeId));
       const isExpected = isOld && error instanceof GaiosError && error.code === 'MACHINE_VERSION_NEWER';
       if (isExpected) this.count('old code stops');
       return isExpected;
@@ -140,8 +147,26 @@ class Workload extends Tally implements Outsiders {
   }
 
   machineFor(nodeId: number): Account {
-    const Class = this.#restarts.stageOf(this.#world.node(nodeId)) === 0 ? Account : AccountWithBonus;
+    const Class = this.#hasOldCode(this.#world.node(nodeId)) ? Account : AccountWithBonus;
     return new Class((...seen) => this.#world.watcher.check(() => this.#check(...seen)));
+  }
+
+  #hasOldCode(node: SimNode): boolean {
+    const isOld = this.#restarts.stageOf(node) === 0 || node === this.#returned;
+    if (node.process === undefined) return isOld;
+    if (!this.#isOld.has(node.process)) this.#isOld.set(node.process, isOld);
+    return this.#isOld.get(node.process) === true;
+  }
+
+  /** The rolling restart itself goes back mostly before the version is in force. */
+  #returnOne(): void {
+    const node = this.#random.pick(this.#world.living);
+    [this.#returned, this.#hasReturned] = [node, true];
+    this.#restarts.install(node, 1);
+    this.#world.clock.setTimer(RETURN_MS, () => {
+      this.#returned = undefined;
+      this.#restarts.install(node, 1);
+    });
   }
 
   #check({ id, isCareful }: Deposit, { groupIdx, version = 0 }: ExecuteContext, own: number): void {
@@ -157,6 +182,7 @@ class Workload extends Tally implements Outsiders {
     const world = this.#world;
     const { operations } = world.watcher;
     world.clock.setTimer(CALL_EVERY_MS, () => this.#callCarefully());
+    if (!this.#hasReturned && this.happened['acknowledged'] !== undefined) this.#returnOne();
     const groupIdx = this.#random.below(world.watcher.logs.length);
     const usesHandle = this.#random.chance(0.5);
     const value = encode({ id: `careful ${++this.#calls}`, amount: 1, bonus: 1_000, isCareful: true });
@@ -180,10 +206,13 @@ class Workload extends Tally implements Outsiders {
   #lack(): string | undefined {
     const { living, roster, watcher } = this.#world;
     if (!this.#restarts.isDone) return 'the deployment has not finished';
+    if (!this.#hasReturned) return 'no careful call has succeeded';
+    if (this.#returned !== undefined || living.some(({ process }) => process && this.#isOld.get(process)))
+      return 'a node has the old code';
     for (const node of living)
       for (const groupIdx of watcher.logs.keys())
         if (roster.isMember(node.nodeId, groupIdx) && node.status(groupIdx)?.versions?.[0]?.inForce !== 2)
           return `version 2 is not in force in group ${groupIdx} on node ${node.nodeId}`;
-    return this.happened['acknowledged'] === undefined ? 'no careful call has succeeded' : undefined;
+    return undefined;
   }
 }

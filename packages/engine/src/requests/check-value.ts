@@ -36,8 +36,8 @@ export const checkValue = (
     throw new GaiosError('MACHINE_QUERY_FAILED', reasonOf(error), { facts, cause: error });
   };
   const refusal = isOnThread(machine)
-    ? (machine[CHECK_VALUE]?.(value) as Promise<string | undefined>).catch(threadFailed)
+    ? (machine[CHECK_VALUE]!(value) as Promise<string | undefined>).catch(threadFailed)
     : refusalOf(machine, value);
-  if (!isThenable(refusal)) return refuse(refusal as string | undefined);
-  return limited(clock, refusal as Promise<string | undefined>, { timeoutMs, signal, facts }).then(refuse);
+  if (!isThenable(refusal)) return refuse(refusal);
+  return limited(clock, refusal, { timeoutMs, signal, facts }).then(refuse);
 };

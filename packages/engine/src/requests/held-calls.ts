@@ -56,7 +56,7 @@ export class HeldCalls {
     try {
       await checked;
       await limited(this.#clock, earlier, { facts: { groupIdx: group.groupIdx }, ...left() });
-      // Not awaited, since the next call may follow as soon as this one is passed on.
+      // oxlint-disable-next-line typescript/return-await -- the next call may follow as soon as this one is passed on
       return propose(left());
     } catch (error) {
       throw notExecuted(error);
