@@ -641,6 +641,25 @@ tests:
                 Checkpoints and migrations may soon fail. Grow the volume; never delete files of the data folder.
                 See "The heap or the disk is getting too small" in docs/recovery.md.
 
+  - name: GaiosDiskLow
+    interval: 1m
+    input_series:
+      - series: gaios_disk_low{instance="bad"}
+        values: 1x90
+      - series: gaios_disk_low{instance="good"}
+        values: 0x90
+    alert_rule_test:
+      - { eval_time: 30s, alertname: GaiosDiskLow, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: GaiosDiskLow
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: bad }
+            exp_annotations:
+              summary: 'The data disk of bad is nearly full.'
+              description: >-
+                The node has freed what it could, and commands will soon be refused. Grow the volume; never delete
+                files of the data folder. See "A disk fills up" in docs/recovery.md.
+
   - name: GaiosDiskFillsUp
     interval: 1m
     input_series:

@@ -134,6 +134,9 @@ export namespace gaios {
             /** Payload slowDisk. */
             slowDisk: gaios.v1.SlowDisk;
 
+            /** Payload diskSpace. */
+            diskSpace: gaios.v1.DiskSpace;
+
             /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @param message Payload message or plain object to encode
@@ -265,6 +268,9 @@ export namespace gaios {
 
                 /** Payload slowDisk */
                 slowDisk?: gaios.v1.SlowDisk.$Properties;
+
+                /** Payload diskSpace */
+                diskSpace?: gaios.v1.DiskSpace.$Properties;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1103,6 +1109,63 @@ export namespace gaios {
 
             /** Shape of a SlowDisk. */
             type $Shape = gaios.v1.SlowDisk.$Properties;
+        }
+
+        /**
+         * Properties of a DiskSpace.
+         * @deprecated Use gaios.v1.DiskSpace.$Properties instead.
+         */
+        interface IDiskSpace extends gaios.v1.DiskSpace.$Properties {
+        }
+
+        /** Represents a DiskSpace. */
+        class DiskSpace {
+
+            /**
+             * Constructs a new DiskSpace.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.DiskSpace.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DiskSpace isFull. */
+            isFull: boolean;
+
+            /**
+             * Encodes the specified DiskSpace message. Does not implicitly {@link gaios.v1.DiskSpace.verify|verify} messages.
+             * @param message DiskSpace message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.DiskSpace.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DiskSpace message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.DiskSpace & gaios.v1.DiskSpace.$Shape} DiskSpace
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.DiskSpace & gaios.v1.DiskSpace.$Shape;
+        }
+
+        namespace DiskSpace {
+
+            /** Properties of a DiskSpace. */
+            interface $Properties {
+
+                /** DiskSpace isFull */
+                isFull?: boolean;
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DiskSpace. */
+            type $Shape = gaios.v1.DiskSpace.$Properties;
         }
 
         /**

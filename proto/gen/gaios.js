@@ -67,6 +67,7 @@ export const gaios = $root.gaios = (() => {
              * @property {gaios.v1.Backlog.$Properties} [backlog] Payload backlog
              * @property {gaios.v1.Priorities.$Properties} [priorities] Payload priorities
              * @property {gaios.v1.SlowDisk.$Properties} [slowDisk] Payload slowDisk
+             * @property {gaios.v1.DiskSpace.$Properties} [diskSpace] Payload diskSpace
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -388,6 +389,14 @@ export const gaios = $root.gaios = (() => {
             Payload.prototype.slowDisk = null;
 
             /**
+             * Payload diskSpace.
+             * @member {gaios.v1.DiskSpace} diskSpace
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.diskSpace = null;
+
+            /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Payload
@@ -476,6 +485,8 @@ export const gaios = $root.gaios = (() => {
                     $root.gaios.v1.Priorities.encode(message.priorities, writer.uint32(/* id 35, wireType 2 =*/282).fork(), _depth + 1).ldelim();
                 if (message.slowDisk != null && $Object.hasOwnProperty.call(message, "slowDisk"))
                     $root.gaios.v1.SlowDisk.encode(message.slowDisk, writer.uint32(/* id 38, wireType 2 =*/306).fork(), _depth + 1).ldelim();
+                if (message.diskSpace != null && $Object.hasOwnProperty.call(message, "diskSpace"))
+                    $root.gaios.v1.DiskSpace.encode(message.diskSpace, writer.uint32(/* id 40, wireType 2 =*/322).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -736,6 +747,12 @@ export const gaios = $root.gaios = (() => {
                             if (wireType !== 2)
                                 break;
                             message.slowDisk = $root.gaios.v1.SlowDisk.decode(reader, reader.size(), $undefined, _depth + 1, message.slowDisk);
+                            continue;
+                        }
+                    case 40: {
+                            if (wireType !== 2)
+                                break;
+                            message.diskSpace = $root.gaios.v1.DiskSpace.decode(reader, reader.size(), $undefined, _depth + 1, message.diskSpace);
                             continue;
                         }
                     }
@@ -2845,6 +2862,142 @@ export const gaios = $root.gaios = (() => {
             };
 
             return SlowDisk;
+        })();
+
+        v1.DiskSpace = (function() {
+
+            /**
+             * Properties of a DiskSpace.
+             * @typedef {Object} gaios.v1.DiskSpace.$Properties
+             * @property {boolean} [isFull] DiskSpace isFull
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a DiskSpace.
+             * @memberof gaios.v1
+             * @interface IDiskSpace
+             * @augments gaios.v1.DiskSpace.$Properties
+             * @deprecated Use gaios.v1.DiskSpace.$Properties instead.
+             */
+
+            /**
+             * Shape of a DiskSpace.
+             * @typedef {gaios.v1.DiskSpace.$Properties} gaios.v1.DiskSpace.$Shape
+             */
+
+            /**
+             * Constructs a new DiskSpace.
+             * @memberof gaios.v1
+             * @classdesc Represents a DiskSpace.
+             * @constructor
+             * @param {gaios.v1.DiskSpace.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const DiskSpace = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * DiskSpace isFull.
+             * @member {boolean} isFull
+             * @memberof gaios.v1.DiskSpace
+             * @instance
+             */
+            DiskSpace.prototype.isFull = false;
+
+            /**
+             * Encodes the specified DiskSpace message. Does not implicitly {@link gaios.v1.DiskSpace.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.DiskSpace
+             * @static
+             * @param {gaios.v1.DiskSpace.$Properties} message DiskSpace message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            DiskSpace.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.isFull != null && $Object.hasOwnProperty.call(message, "isFull") && message.isFull !== false)
+                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.isFull);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a DiskSpace message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.DiskSpace
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.DiskSpace & gaios.v1.DiskSpace.$Shape} DiskSpace
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            DiskSpace.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.DiskSpace();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isFull = value;
+                            else
+                                delete message.isFull;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return DiskSpace;
         })();
 
         v1.ClientUrl = (function() {

@@ -1,4 +1,4 @@
-/** Messages about what is slow on their sender: machines that lag (packages/engine, leadership/machine-lag.ts), and its disk. */
+/** Messages about what holds up their sender: machines that lag (packages/engine, leadership/machine-lag.ts), and its disk. */
 
 export interface LaggingGroup {
   readonly groupIdx: number;
@@ -22,4 +22,10 @@ export interface SlowDiskMessage {
   readonly kind: 'SlowDisk';
   /** How long a write to the sender's log takes, in whole ms. */
   readonly writeMs: number;
+}
+
+/** Sent to all peers every second while the sender's disk is nearly full, and once afterwards (packages/engine, runtime/disk-space.ts). */
+export interface DiskSpaceMessage {
+  readonly kind: 'DiskSpace';
+  readonly isFull: boolean;
 }

@@ -44,7 +44,7 @@ import {
   HASH_PAGE_BYTES,
   MANIFEST_BYTES_MAX,
 } from './limits.ts';
-import type { LagMessage, LagMessageMap, SlowDiskMessage } from './lag.ts';
+import type { DiskSpaceMessage, LagMessage, LagMessageMap, SlowDiskMessage } from './lag.ts';
 import type { FlowMessage, FlowMessageMap, SteadyLinksMessage } from './links.ts';
 import { instanceValue } from './rows.ts';
 import type { StallsMessage } from './stalls.ts';
@@ -67,6 +67,7 @@ export type NodeMessage =
   | CoalescedMessage
   | ForwardMessage
   | ClientUrlMessage
+  | DiskSpaceMessage
   | StallsMessage
   | LagMessage
   | PrioritiesMessage
@@ -280,6 +281,7 @@ export interface NodeRow extends Body<NodeMessageKind> {
     | 'coalesced'
     | 'forward'
     | 'clients'
+    | 'space'
     | 'stalls'
     | 'lag'
     | 'priorities'
@@ -307,6 +309,7 @@ export const nodeRows = Object.fromEntries([
   ...rowsOf('rows', rowSpecs),
   ...rowsOf('forward', forwardSpecs),
   ...rowsOf('clients', { ClientUrl: { url: formed(/^wss?:\/\/\S+$/, 2_048) } }),
+  ...rowsOf('space', { DiskSpace: { isFull: flag } }),
   ...rowsOf('stalls', stallSpecs),
   ...rowsOf('lag', lagSpecs),
   ...rowsOf('priorities', prioritySpecs),

@@ -218,6 +218,11 @@ describe('round trip', () => {
     expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
   });
 
+  test.each([true, false])('DiskSpace: %s', (isFull) => {
+    const payload = { kind: 'space', message: { kind: 'DiskSpace', isFull } } as const;
+    expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
+  });
+
   test('every kind has a generator here', () => {
     expect(anyKind.toSorted()).toEqual(messageKinds.toSorted());
     const ofNodes = [
@@ -228,6 +233,7 @@ describe('round trip', () => {
       ...anyRowKind,
       ...anyForwardKind,
       'ClientUrl',
+      'DiskSpace',
       'Stalls',
       'Lagging',
       'Current',

@@ -22,7 +22,7 @@ import { PAYLOAD_BYTES_MAX } from './limits.ts';
 import { type NodeMessageKind, nodeMessageKinds, nodeRows, type PrioritiesMessage } from './node-rows.ts';
 import { parse } from './reader.ts';
 import { type Row, rows } from './rows.ts';
-import type { LagMessage, SlowDiskMessage } from './lag.ts';
+import type { DiskSpaceMessage, LagMessage, SlowDiskMessage } from './lag.ts';
 import type { FlowMessage, SteadyLinksMessage } from './links.ts';
 import type { StallsMessage } from './stalls.ts';
 import { WireError } from './wire-error.ts';
@@ -41,6 +41,7 @@ export type PeerPayload =
   /** Calls of machines whose group runs on another node. */
   | { readonly kind: 'forward'; readonly message: ForwardMessage }
   | { readonly kind: 'clients'; readonly message: ClientUrlMessage }
+  | { readonly kind: 'space'; readonly message: DiskSpaceMessage }
   | { readonly kind: 'stalls'; readonly message: StallsMessage }
   | { readonly kind: 'lag'; readonly message: LagMessage }
   | { readonly kind: 'priorities'; readonly message: PrioritiesMessage }

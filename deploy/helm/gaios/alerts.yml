@@ -306,6 +306,16 @@ groups:
             Checkpoints and migrations may soon fail. Grow the volume; never delete files of the data folder.
             See "The heap or the disk is getting too small" in docs/recovery.md.
 
+      - alert: GaiosDiskLow
+        expr: gaios_disk_low == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The data disk of {{ $labels.instance }} is nearly full.'
+          description: >-
+            The node has freed what it could, and commands will soon be refused. Grow the volume; never delete
+            files of the data folder. See "A disk fills up" in docs/recovery.md.
+
       - alert: GaiosDiskFillsUp
         expr: >-
           gaios_disk_free_bytes < 2 ^ 30

@@ -112,6 +112,7 @@ needs('root')(
       leaveFree(12 * MiB);
       const { code, out, err } = await run('checkpoint', 'create');
       expect([code, out + err]).toEqual([1, expect.stringContaining('would leave no room for the log')]);
+      expect(await run('disk', 'allow', 'Files', 'add')).toMatchObject({ code: 0 });
       expect(await add(2)).toBe(31);
 
       leaveFree(250 * MiB);

@@ -58,6 +58,7 @@ export type {
   EngineEvents,
   EngineGroupStatus,
   EnginePorts,
+  DiskStatus,
   EngineStatus,
   GroupChange,
   GroupInfo,

@@ -171,6 +171,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     const { releases, backups, notices } = this.#own;
     const progress = this.runtime.node.longOperations.list();
     const sqlite = sqliteVersion();
+    const disk = this.runtime.space.status;
     return {
       nodeId,
       storageId,
@@ -186,6 +187,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       ),
       ...(releases && { releases }),
       ...(backups && { backups }),
+      ...(disk && { disk }),
       ...(progress.length > 0 && { progress }),
       notices,
     };
@@ -282,6 +284,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       load: clusterLoadOf(this.runtime),
       service: this.runtime.services.service,
       changes: this.runtime.changes,
+      space: this.runtime.space,
       underWay: () => this.runtime.node.longOperations.list(),
       placement: new Placement(this.#node, this.runtime, this.runtime.calls),
       console:

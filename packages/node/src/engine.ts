@@ -100,6 +100,7 @@ export {
   type CheckpointProgress,
   type CheckpointsApi,
   type CheckpointStatus,
+  type DiskStatus,
   type Progress,
   type Consistency,
   encodeResult,

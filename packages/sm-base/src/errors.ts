@@ -371,6 +371,13 @@ export const errorCodes = {
    */
   UNKNOWN_NAME: 'the machine has no such member',
   /**
+   * The command was not executed, because the disks that its group would need are nearly full. Views go on.
+   *
+   * What to do: Grow the volumes of `facts.nodeIds`, or free space on them. Commands are then taken again by themselves
+   * (docs/recovery.md, "A disk fills up").
+   */
+  NO_SPACE: 'the disks of the group are nearly full',
+  /**
    * The command changed nothing, because it would add to an outbox that is full.
    *
    * What to do: Find out why the outbox does not drain: a performer is missing or fails, or dead letters have piled up.

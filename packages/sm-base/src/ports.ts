@@ -116,7 +116,10 @@ export interface LogStorage {
   setAside?(why: string): void;
   /** The paths of all disks that were set aside and are still there, for the status. */
   setAsideFolders?(): readonly string[];
-  /** Measures the space that the store takes, for the metrics. Called about twice a minute. */
+  /**
+   * Measures the space that the store takes, and what is left. Called every few seconds, and up to ten times a second
+   * when little is left. Without this method, the node does not notice that its disk fills up.
+   */
   usage?(): Promise<StorageUsage>;
   /** Waits for the commits in progress, then closes the store and unlocks the folder. Idempotent. */
   close(): Promise<void>;
@@ -124,7 +127,7 @@ export interface LogStorage {
 
 export interface StorageUsage {
   readonly bytes: number;
-  /** What is left on the volume. */
+  /** What is left on the volume; Infinity if that is not known. */
   readonly freeBytes: number;
 }
 

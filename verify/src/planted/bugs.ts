@@ -22,6 +22,7 @@ import { releaseBugs } from './bugs-releases.ts';
 import { messageBugs } from './bugs-messages.ts';
 import { skipBugs } from './bugs-skips.ts';
 import { slowBugs } from './engine/bugs-slow.ts';
+import { spaceBugs } from './engine/bugs-space.ts';
 import { sqliteBugs } from './bugs-sqlite.ts';
 import { strictBugs } from './bugs-strict.ts';
 import { timeBugs } from './bugs-time.ts';
@@ -40,6 +41,7 @@ export const plantedBugs = {
   ...checkpointBugs,
   ...membershipBugs,
   ...readmissionBugs,
+  ...spaceBugs,
   ...machineBugs,
   ...strictBugs,
   ...sqliteBugs,

@@ -4,6 +4,7 @@ import type { SimulationReport } from '@gaios/testkit/sim';
 import { mistakeNames } from '../identity/workload.ts';
 import { hardships } from '../trouble/burst.ts';
 import { slowDiskKinds } from '../trouble/slow-disks.ts';
+import { fillers } from '../trouble/filling.ts';
 import { causeNames } from '../trouble/workload.ts';
 import type { WorkloadName } from './workloads.ts';
 
@@ -52,7 +53,7 @@ const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = 
   'archive-fork': ['resolved'],
   hours: ['expired session', 'expired key', 'erased answer', 'backups on schedule', 'purges on schedule'],
   identity: mistakeNames,
-  trouble: [...causeNames, ...hardships, ...slowDiskKinds],
+  trouble: [...causeNames, ...hardships, ...slowDiskKinds, ...fillers],
   'archive-skip': ['archived skip'],
   releases: [
     ['adoption', 'added machine', 'rollback', 'void switch', 'migration failed', 'confirmation'],

@@ -98,6 +98,10 @@ export const engineMetricRows = {
     type: 'gauge',
     help: 'Groups that this node does not serve yet, because it is replaying, is catching up, or cannot vote with this disk',
   },
+  gaios_disk_low: {
+    type: 'gauge',
+    help: '1 if the data disk is nearly full, although the node has freed what it could',
+  },
   gaios_groups_forked: {
     type: 'gauge',
     help: "Groups in which this node's replica differs from other replicas",

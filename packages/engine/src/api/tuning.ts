@@ -659,6 +659,14 @@ export const optionRows = {
     max: 2 ** 50,
     reason: 'Like `cleanLagMax`, for the size of the log that the peer lacks.',
   },
+  diskReserveBytes: {
+    unit: 'bytes',
+    default: 32 * MiB,
+    min: 0,
+    max: 2 ** 50,
+    reason:
+      'A data disk counts as full if the next checkpoint would leave less free space than this. A group that needs such a disk for its quorum refuses commands with `NO_SPACE`. 0 turns this off, and also the early freeing of the log.',
+  },
   cleanSettleMs: {
     unit: 'ms',
     default: 30_000,

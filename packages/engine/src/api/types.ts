@@ -242,6 +242,13 @@ export interface EngineGroupStatus {
   readonly quorumWaitsFor?: readonly number[];
 }
 
+/** The room on a node's data disk (docs/recovery.md, "A disk fills up"). */
+export interface DiskStatus {
+  /** `short`: the node keeps less log. `low`: an operator has to act. `full`: groups that need the node refuse commands. */
+  readonly level: 'enough' | 'short' | 'low' | 'full';
+  readonly freeBytes: number;
+}
+
 export interface EngineStatus {
   readonly nodeId: number;
   /** Id of this node's disk. A new data folder has a new one. */
@@ -258,6 +265,8 @@ export interface EngineStatus {
   readonly state: 'running' | 'storage-failed' | 'closing';
   readonly peers: readonly PeerStatus[];
   readonly groups: readonly EngineGroupStatus[];
+  /** Absent if the storage cannot tell. */
+  readonly disk?: DiskStatus;
   /** The long operations that are under way, oldest first. Absent if there are none. */
   readonly progress?: readonly Progress[];
   /** Problems, for people: a replaced disk, damage to the log, peers that refuse this node. */

@@ -125,8 +125,8 @@ export class GroupCleaning {
     this.#sizes?.executed(executedUpTo, openedBytes);
   }
 
-  /** Call when this node has made a checkpoint. */
-  made(): void {
+  /** Call when this node has made a checkpoint, or its room is short. The size of the log matters then. */
+  review(): void {
     if (this.#measuring === 'no') this.#measuring = 'due';
     this.check();
   }
@@ -237,6 +237,7 @@ export class GroupCleaning {
    * `holdLogBytes` does not apply.
    */
   get #reserveBytes(): number {
+    if (this.#shared.shortage() !== undefined) return 0;
     const { reserve } = this.#shared.logBytes;
     const { holdLogCount, holdLogBytes } = optionRows;
     return this.holdLogCount > holdLogCount.default && reserve === holdLogBytes.default ? Infinity : reserve;
@@ -297,20 +298,23 @@ export class GroupCleaning {
     const older = this.#loaded.map(({ manifest }) => manifest.instanceId);
     const newest = older.pop() ?? 0;
     const heard = replica.peersAt();
+    const { level, freeBytes = Infinity } = this.#shared.shortage() ?? {};
+    const lagBytes = Math.min(logBytes.lag, freeBytes / 2);
+    const isLow = level === 'low' || level === 'full';
     const archive = holdOf(groupIdx, bootstrap.life);
     const archiveFrom = Math.max((archive?.copiedUpTo ?? Infinity) + 1, view.minChosen);
-    const isWithinShare = archiveFrom >= this.#firstWithin(newest, logBytes.lag * (archive?.share ?? 1));
+    const isWithinShare = archiveFrom >= this.#firstWithin(newest, lagBytes * (archive?.share ?? 1));
     return {
       minChosen: view.minChosen,
       checkpointInstanceId: newest,
       older,
       releasedUpTo: this.#releasedUpTo,
       holdFrom: this.#firstWithin(newest, this.#reserveBytes),
-      lagFrom: this.#firstWithin(newest, logBytes.lag),
+      lagFrom: this.#firstWithin(newest, lagBytes),
       archiveFrom: isWithinShare ? archiveFrom : Infinity,
       lostUpTo: logRepair.lostUpTo,
-      needsOlder: store.keep > 1 && isOnlyVoter(view.configuration, self.nodeId),
-      startedAt: time.nowMs() < this.#settledMs ? this.#startedAt : undefined,
+      needsOlder: !isLow && store.keep > 1 && isOnlyVoter(view.configuration, self.nodeId),
+      startedAt: !isLow && time.nowMs() < this.#settledMs ? this.#startedAt : undefined,
       holds: [],
       peers: members.flatMap(({ nodeId }) => {
         const chosenUpTo = Math.max(heard.get(nodeId) ?? 0, this.#reportedBy(nodeId));

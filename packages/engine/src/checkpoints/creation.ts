@@ -49,7 +49,9 @@ export class CheckpointCreation {
   readonly #made: (checkpoint: StoredCheckpoint) => void;
   readonly #alarm: Alarm;
   #policy: CheckpointPolicy | undefined;
+  /** How much log the executor has opened: by now, and when the last checkpoint was complete. */
   #bytes = 0;
+  #coveredBytes = 0;
   /** An automatic checkpoint is being made, or waits for its turn. There is one at a time. */
   #isDue = false;
   /** The last checkpoint failed, or the newest one was lost. */
@@ -91,11 +93,12 @@ export class CheckpointCreation {
   }
 
   /** How much was executed after the last checkpoint, and when that was made or loaded. Undefined: nothing was. */
-  get uncovered(): { readonly instances: number; readonly sinceMs: number } | undefined {
+  get uncovered():
+    { readonly instances: number; readonly bytes: number; readonly sinceMs: number } | undefined {
     if (this.#policy === undefined) return undefined;
     const { instanceId, sinceMs } = this.#policy.last;
     const instances = this.#group.executor.executedUpTo - instanceId;
-    return instances > 0 ? { instances, sinceMs } : undefined;
+    return instances > 0 ? { instances, bytes: this.#bytes - this.#coveredBytes, sinceMs } : undefined;
   }
 
   /** The machines that offer no checkpoints. If there are any, the group has none. */
@@ -109,7 +112,7 @@ export class CheckpointCreation {
     if (this.#policy === undefined) this.#policy = new CheckpointPolicy(policy, instanceId, time.nowMs());
     else this.#policy.made(instanceId, time.nowMs());
     this.#policy.sized(this.#shared.store.newest(this.#group.groupIdx)?.manifest.bytesTotal ?? 0);
-    this.#bytes = this.#group.executor.openedBytes;
+    this.#bytes = this.#coveredBytes = this.#group.executor.openedBytes;
   }
 
   /** Call at the start. The time for `checkpointEveryMs` counts from the first entry after the checkpoint. */
@@ -279,6 +282,7 @@ export class CheckpointCreation {
       const takesTurn = this.#replay.replayer === undefined && frozen?.work.isBlocking !== true;
       const made = await (takesTurn ? writers.take(write) : write());
       this.#isOwed = false;
+      this.#coveredBytes = this.#bytes;
       this.#policy?.made(made.manifest.instanceId, time.nowMs());
       this.#policy?.sized(made.manifest.bytesTotal);
       telemetry.emit('checkpointMade', { groupIdx, durationMs: time.nowMs() - sinceMs, ...infoOf(made) });

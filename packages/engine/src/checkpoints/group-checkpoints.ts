@@ -75,7 +75,7 @@ export class GroupCheckpoints {
     });
     const creation = (this.creation = new CheckpointCreation(shared, group, replay, (made) => {
       checks.begin(made);
-      this.cleaning.made();
+      this.cleaning.review();
     }));
     const transfer = (this.transfer = new CheckpointTransfer(shared, group, {
       checks,

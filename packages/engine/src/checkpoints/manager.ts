@@ -32,7 +32,7 @@ import { storedIncarnation, type StoredIncarnation } from '../recovery/bootstrap
 import { manifestCodec } from '@gaios/proto';
 import { systemClock } from '../adapters/system-ports.ts';
 import { type EngineOptions, engineRows } from '../api/engine-options.ts';
-import type { CallOptions } from '../api/types.ts';
+import type { CallOptions, DiskStatus } from '../api/types.ts';
 import { isByProgress, limited } from '../util/with-timeout.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { checkAdded, endOf, machinesAhead, setAsideAhead } from './ahead-of-log.ts';
@@ -109,6 +109,8 @@ const keepsNone = (facts = {}): GaiosError => {
 export class CheckpointManager {
   /** Set by whoever copies the log elsewhere. */
   holdLog: CheckpointShared['holdOf'] | undefined;
+  /** The room on the disk, while it is short. */
+  shortage: DiskStatus | undefined;
   /** See `CheckpointShared.setAside`. */
   readonly setAside = new Map<string, string>();
   /** The folders of damaged machines that this process has set aside. The notices of the healing name them. */
@@ -569,6 +571,7 @@ export class CheckpointManager {
         lag: tuning.cleanLagBytes,
         transfer: tuning.checkpointHoldBytes,
       },
+      shortage: () => this.shortage,
       valueBytesMax: tuning.valueBytesMax,
       useReplayer: options.useCheckpointReplayer,
       timeoutMs: tuning.timeoutMs,

@@ -26,6 +26,7 @@ import type { Installations } from '../execution/installation.ts';
 import type { Proposals } from '../requests/proposals.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import type { CheckpointInfo } from '../api/checkpoint-types.ts';
+import type { DiskStatus } from '../api/types.ts';
 import type { Semaphore } from '../util/semaphore.ts';
 import type { LongOperations } from '../context/long-operations.ts';
 
@@ -66,6 +67,8 @@ export interface CheckpointShared {
   readonly cleaner: CleanerOptions;
   /** Bounds of the log that is kept: in any case, for a live peer, and for the receiver of a checkpoint. */
   readonly logBytes: { readonly reserve: number; readonly lag: number; readonly transfer: number };
+  /** The room on the disk, if it is short. */
+  readonly shortage: () => DiskStatus | undefined;
   readonly valueBytesMax: number;
   readonly useReplayer: boolean;
   readonly timeoutMs: number;

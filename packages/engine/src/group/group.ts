@@ -303,6 +303,10 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
       : undefined;
   }
 
+  spaceRefusal(smId: number, name?: string): GaiosError | undefined {
+    return this.#shared.space.refusal(this, smId, name);
+  }
+
   get state(): StateAndReason {
     const { executor, draining } = this;
     const stopReason = this.#stopped === undefined ? this.view.stopped : reasonOf(this.#stopped.error);

@@ -46,6 +46,8 @@ export interface ServedGroup {
   readonly stall: GaiosError | undefined;
   /** The error with which every call would fail now, if any. Check it before you propose or read. */
   refusal(forProposal: boolean): GaiosError | undefined;
+  /** The error for a user's command while the disks are nearly full, if any. */
+  spaceRefusal(smId: number, name?: string): GaiosError | undefined;
   readonly proposals: Pick<Proposals, 'propose' | 'start' | 'onExecuted'>;
   /** Queries a machine. Without `smId` and `query`, it is a read barrier. */
   read(options: ReadOptions, smId?: number, query?: unknown): Promise<ReadResult>;

@@ -1,7 +1,7 @@
 /** What a group is made from, and what it shares with the other groups of its node. */
 
-import type { StateMachine } from '@gaios/sm-base';
-import type { Member, StoredReplica } from '@gaios/core';
+import type { GaiosError, StateMachine } from '@gaios/sm-base';
+import type { Member, ReplicaView, StoredReplica } from '@gaios/core';
 import type { TargetMember } from '@gaios/config-sm';
 import type { EngineEvents } from '../api/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
@@ -61,6 +61,13 @@ export interface GroupShared extends NodeContext {
   readonly slowProposals: SlowProposals | undefined;
   /** How many groups run on this node. */
   readonly groupCount: () => number;
+  readonly space: {
+    refusal(
+      group: { groupIdx: number; view: ReplicaView },
+      smId: number,
+      name?: string,
+    ): GaiosError | undefined;
+  };
   readonly liveness: Pick<
     PeerLiveness,
     | 'isUp'

@@ -34,6 +34,14 @@ export class PeerSender {
     this.#transport.send(to, 'consensus', encodePayload({ kind: 'priorities', message }));
   }
 
+  space(to: number, isFull: boolean): void {
+    this.#transport.send(
+      to,
+      'consensus',
+      encodePayload({ kind: 'space', message: { kind: 'DiskSpace', isFull } }),
+    );
+  }
+
   facts(to: number, message: FactMessage): void {
     this.#transport.send(to, 'consensus', encodePayload({ kind: 'facts', message }));
   }

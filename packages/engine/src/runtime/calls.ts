@@ -207,6 +207,10 @@ export class Calls {
   }
 
   #start<T>(group: Group, call: ProposeCall): Promise<T> {
+    for (const { smId } of call.requests) {
+      const refusal = group.spaceRefusal(smId);
+      if (refusal !== undefined) throw refusal;
+    }
     const { confirm } = call.options;
     const result = confirm === undefined ? group.proposals.start(call) : group.audit.confirmations.run(call);
     return result as Promise<T>;

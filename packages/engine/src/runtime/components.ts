@@ -16,6 +16,7 @@ import type { Links } from '../links/links.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { ProposalGate } from '../requests/proposal-gate.ts';
 import type { SlowProposals } from '../requests/slow-proposals.ts';
+import type { DiskSpace } from './disk-space.ts';
 import type { Services } from './services.ts';
 
 export interface Components {
@@ -37,6 +38,7 @@ export interface Components {
   readonly directory: DirectoryManager;
   readonly checkpoints: CheckpointManager;
   readonly healing: HealingManager;
+  readonly space: DiskSpace;
   readonly services: Services;
   /** A write or read of the log has failed. */
   storageFailed(error: unknown): void;

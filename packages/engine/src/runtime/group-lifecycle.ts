@@ -83,6 +83,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
       sender: peers.sender,
       lag: components.lag,
       priorities: components.priorities,
+      space: components.space,
       leaseClock: peers.leaseClock,
       clockWarnings: new ClockWarnings(node.telemetry, node.clock),
       listener: this,

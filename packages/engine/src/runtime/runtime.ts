@@ -34,6 +34,7 @@ import { SlowProposals } from '../requests/slow-proposals.ts';
 import { Calls } from './calls.ts';
 import { Changes } from './changes.ts';
 import type { Components } from './components.ts';
+import { DiskSpace } from './disk-space.ts';
 import { GroupLifecycle, type GroupCallbacks, type StoredGroups } from './group-lifecycle.ts';
 import { Inbound } from './inbound.ts';
 import { groupThatNeeds, lostQuorumLines } from './quorums.ts';
@@ -94,6 +95,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   readonly directory: DirectoryManager;
   readonly checkpoints: CheckpointManager;
   readonly healing: HealingManager;
+  readonly space: DiskSpace;
   readonly services: S;
   readonly calls: Calls;
   readonly changes: Changes;
@@ -156,6 +158,8 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     this.lag = new MachineLag(node, peers, (groupIdx) => groups.at(groupIdx)?.leadership);
     this.stalls = new StalledReplicas(node, peers, groups);
 
+    this.space = new DiskSpace(this);
+
     const lifecycle = new GroupLifecycle(this, this.#shutdown, parts, parts);
     const directory = new DirectoryManager(node, peers.liveness, groups, stored, lifecycle);
     this.#lifecycle = lifecycle;
@@ -202,6 +206,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       ...damage,
       ...this.healing.notices,
       ...this.directory.lines,
+      ...this.space.lines,
       ...this.peers.lines,
       ...this.peers.liveness.disks.lines,
       ...lostQuorumLines(this),
@@ -238,6 +243,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
 
   /** Connects to the peers and takes part in all groups, while the log is still being replayed. */
   async start(): Promise<void> {
+    if (this.ports.storage.usage !== undefined) await this.space.measure();
     await this.peers.listen();
     this.#lifecycle.nodeStarted();
     const replaced = this.#replaced;

@@ -68,6 +68,7 @@ export class Shutdown {
   /** Stops everything at once, without waiting for calls and without handing over. */
   async abandon(): Promise<void> {
     const { balancer, elections, groups, checkpoints, healing, driver, peers, node } = this.#components;
+    this.#components.space.close();
     healing.stop();
     balancer.close();
     elections.close();

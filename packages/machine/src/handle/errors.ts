@@ -20,6 +20,7 @@ const PASSING: ReadonlySet<ErrorCode> = new Set([
   'EFFECTS_OFF',
   'GROUP_STALLED',
   'IDEMPOTENCY_KEYS_FULL',
+  'NO_SPACE',
   'NOT_DEPLOYED',
 ] as const);
 

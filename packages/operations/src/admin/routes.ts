@@ -2,6 +2,7 @@
 
 import { failure, type Answer, type Failure, type Json } from './answer.ts';
 import { checkpointRoutes } from './checkpoint.ts';
+import { diskRoutes } from './disk.ts';
 import { forkRoutes } from './fork.ts';
 import { dataRoutes } from './inspect/data.ts';
 import { findRoutes } from './inspect/find.ts';
@@ -44,6 +45,7 @@ const rows = {
   ...masterRoutes,
   ...placementRoutes,
   ...checkpointRoutes,
+  ...diskRoutes,
   ...logRoutes,
   ...findRoutes,
   ...machineRoutes,

@@ -39,6 +39,7 @@ export interface AdminSource
 export interface AdminInternals {
   readonly placement: Placement;
   readonly changes: Pick<Changes, 'change' | 'currentGroups' | 'hasKnown' | 'destroyGroup'>;
+  readonly space: { allow(smId: number, names: readonly string[]): void };
   readonly checkpoints: CheckpointStore | undefined;
   /** Rejects with REPLICA_DIFFERS if a checkpoint of this instance must not go into a backup. */
   readonly checkSound: (groupIdx: number, instanceId: number) => Promise<void>;

@@ -44,7 +44,7 @@ export const clusterHealth = (nodes: readonly (NodeStatus | Error)[]): ClusterHe
   };
 };
 
-const problemsOfNode = ({ nodeId, state, groups, peers }: NodeStatus): string[] => {
+const problemsOfNode = ({ nodeId, state, groups, peers, disk }: NodeStatus): string[] => {
   const about = (what: string, has: (group: GroupStatus) => boolean): string[] => {
     const found = groups.filter(has).map(({ groupIdx }) => groupIdx);
     return found.length === 0 ? [] : [`node ${nodeId} ${what} group ${ranges(found)}`];
@@ -53,6 +53,7 @@ const problemsOfNode = ({ nodeId, state, groups, peers }: NodeStatus): string[] 
   const members = new Set(groups.flatMap((group) => group.members.map((member) => member.nodeId)));
   return [
     ...(state === 'running' ? [] : [`node ${nodeId} is ${state}`]),
+    ...(disk?.level === 'low' || disk?.level === 'full' ? [`the disk of node ${nodeId} is nearly full`] : []),
     // `stalls` or `forks` tells of a stalled replica, once for all nodes.
     ...about('does not serve', (group) => !runs(group) && !isStalledOn(group, nodeId)),
     ...about('has no leader for', (group) => outageIn(group) === 'leader'),

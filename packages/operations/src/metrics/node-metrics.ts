@@ -70,7 +70,7 @@ export class NodeMetrics {
     try {
       const { bytes, freeBytes } = await node.storage.usage();
       this.port?.gauge('gaios_log_bytes', bytes);
-      this.port?.gauge('gaios_disk_free_bytes', freeBytes, { folder: 'data' });
+      if (freeBytes < Infinity) this.port?.gauge('gaios_disk_free_bytes', freeBytes, { folder: 'data' });
     } catch {
       // The last values stay. A disk that fails is reported by the writes.
     }

@@ -133,6 +133,8 @@ export class ByteMachine {
 
   #start({ sequence, owner }: CallRequest<'command'>, value: AddressedValue, left: TimeLeft): Promise<Reply> {
     const group = this.#group;
+    const noSpace = group.spaceRefusal(value.smId);
+    if (noSpace !== undefined) throw noSpace;
     const requestId = sequence && this.#sessions.requestIdOf(sequence, owner);
     this.#recordedGroups.record(value.smId);
     const requests = [wrapValue({ requestId, ifMasterVersion: undefined, ...value })];

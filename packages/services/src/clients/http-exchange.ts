@@ -26,6 +26,7 @@ const STATUSES: Partial<Record<ErrorCode, number>> = {
   GROUP_DESTROYED: 410,
   VALUE_TOO_LARGE: 413,
   OVERLOADED: 429,
+  NO_SPACE: 507,
   BACKLOG_FULL: 429,
   IDEMPOTENCY_KEYS_FULL: 429,
   // A bug in the handler, and not in the request. The body says that nothing has changed.

@@ -243,10 +243,12 @@ const admitCommand = (
 
 const propose = (
   machine: MachineEndpoint,
-  { name, sequence, owner, caller }: CallRequest<'command'>,
+  { name, sequence, owner, caller, isOfPerformer }: CallRequest<'command'>,
   { definition, argument, ignoresBacklog, idempotency }: Admitted,
   options: AttemptOptions,
 ): Promise<Reply> => {
+  const noSpace = isOfPerformer ? undefined : machine.group.spaceRefusal(machine.replica.smId, name);
+  if (noSpace !== undefined) throw noSpace;
   const { session, number = 0, floor = 0 } = sequence ?? {};
   const one: CommandEntry = {
     kind: 'command',

@@ -63,6 +63,11 @@ export class MemoryDisk {
   delayMs: () => number = () => 0;
   /** Number of transactions that may be under way at once. They still become durable in order. */
   commitsAtOnce = 1;
+  /**
+   * The room for the values of the log. A commit that does not fit fails with STORAGE_FULL. A node sees the limit only if it
+   * had one at its start.
+   */
+  bytesMax = Infinity;
   /** The store that has the disk open. */
   holder: DiskHolder | undefined;
   readonly #groups = new Map<number, Group>();
@@ -112,6 +117,14 @@ export class MemoryDisk {
   /** Whether only the value of a row is damaged, and its instance is chosen. */
   isRepairable(groupIdx: number, instanceId: number): boolean {
     return isRepairable(this.#group(groupIdx), instanceId);
+  }
+
+  /** The size of the values in the log. */
+  get bytes(): number {
+    let bytes = 0;
+    for (const { records } of this.#groups.values())
+      for (const { record } of records.values()) bytes += record.value.length;
+    return bytes;
   }
 
   /** Number of damaged records in all groups. */

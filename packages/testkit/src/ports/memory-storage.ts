@@ -13,10 +13,11 @@ import type {
   LogStorage,
   Random,
   ReadRange,
+  StorageUsage,
   StoredGroup,
 } from '@gaios/sm-base';
 import { checksumOf } from './memory-disk.ts';
-import type { MemoryDisk, UnderWay } from './memory-disk.ts';
+import type { CommitFault, MemoryDisk, UnderWay } from './memory-disk.ts';
 import { SeededRandom } from './seeded-random.ts';
 
 /** Commits that are written and completed together. */
@@ -50,6 +51,7 @@ export interface MemoryStorageOptions {
 export class MemoryLogStorage implements LogStorage {
   readonly identity: Identity;
   readonly created: boolean;
+  readonly usage?: () => Promise<StorageUsage>;
   readonly #disk: MemoryDisk;
   readonly #clock: Clock | undefined;
   #waiting: PendingCommit[] = [];
@@ -65,6 +67,9 @@ export class MemoryLogStorage implements LogStorage {
     this.created = created;
     this.identity = { nodeId: disk.nodeId, storageId: disk.storageId, boot: disk.boot };
     disk.holder = this;
+    if (disk.bytesMax === Infinity) return;
+    this.usage = () =>
+      this.#look(() => ({ bytes: disk.bytes, freeBytes: Math.max(0, disk.bytesMax - disk.bytes) }));
   }
 
   /** Opens a disk: counts the boot and locks the disk. Rejects with `STORAGE_LOCKED` or `STORAGE_WRONG_NODE`. */
@@ -176,13 +181,22 @@ export class MemoryLogStorage implements LogStorage {
   }
 
   #end(done: readonly PendingCommit[]): void {
-    const fault = this.#disk.takeFault(done[0]!.number);
+    const fault = this.#disk.takeFault(done[0]!.number) ?? this.#lackOfRoom(done);
     for (const commit of done) {
       checkUnchanged(commit);
       if (!fault || fault.applied) this.#disk.apply(commit.writes, commit.nodeRecord);
     }
     if (fault) this.#fail(new GaiosError(fault.code, undefined, { facts: { commit: fault.commit } }), done);
     else for (const commit of done) commit.resolve();
+  }
+
+  #lackOfRoom(commits: readonly PendingCommit[]): CommitFault | undefined {
+    const { bytesMax } = this.#disk;
+    if (bytesMax === Infinity) return undefined;
+    const records = commits.flatMap(({ writes }) => writes.flatMap((write) => write.records ?? []));
+    const bytes = records.reduce((sum, { value }) => sum + value.length, 0);
+    const fits = bytes === 0 || this.#disk.bytes + bytes <= bytesMax;
+    return fits ? undefined : { commit: commits[0]!.number, code: 'STORAGE_FULL' };
   }
 
   #fail(failure: GaiosError, done: readonly PendingCommit[]): void {

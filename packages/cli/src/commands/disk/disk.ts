@@ -8,6 +8,7 @@ import { mendMarker } from '@gaios/storage-sqlite/internal';
 import { jsonLine, withExamples, withJson, type Register } from '../../command.ts';
 import { usageError } from '../../failure.ts';
 import { planAdoption, type Adoption } from './adoption.ts';
+import { registerDiskAllow } from './allow.ts';
 import { registerDiskCheck } from './check.ts';
 
 interface Flags {
@@ -20,7 +21,9 @@ interface AdoptFlags extends Flags {
 }
 
 export const registerDisk: Register = (parent, io) => {
-  const disk = parent.command('disk').description('inspect data folders, and adopt moved ones');
+  const disk = parent
+    .command('disk')
+    .description('inspect data folders, adopt moved ones, and get out of a full disk');
   const show = disk
     .command('show')
     .description(
@@ -74,6 +77,7 @@ export const registerDisk: Register = (parent, io) => {
     });
   withExamples(mend, 'gaios disk mend-marker --yes /srv/gaios');
   registerDiskCheck(disk, io);
+  registerDiskAllow(disk, io);
 };
 
 const placeText = ({ place, why = '' }: DiskReport): string =>

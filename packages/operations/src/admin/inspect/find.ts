@@ -23,7 +23,7 @@ export const findRoutes = {
     const live = source.showGroups().filter(({ state }) => state === 'live');
     const all = distinct([...groupsOf(source), ...live.map(({ groupIdx }) => groupIdx)]);
     const options = { timeoutMs: timeoutIn(fields), signal };
-    const machine = await search(
+    const machine = await searchMachine(
       service,
       textIn(query, 'machine'),
       only === undefined ? all : [only],
@@ -47,7 +47,7 @@ export const findRoutes = {
 };
 
 /** A group that is out of reach matters only if no other one has the machine. */
-const search = async (
+export const searchMachine = async (
   service: NodeService,
   wanted: string,
   groupIdxs: readonly number[],
