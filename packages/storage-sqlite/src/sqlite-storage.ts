@@ -25,6 +25,7 @@ import { CommitQueue } from './backend/commit-queue.ts';
 import type { EngineOptions, PurgeProgress } from './engine/engine.ts';
 import type { Synchronous } from './base/database-options.ts';
 import { checkDataDir, toStorageError } from './base/errors.ts';
+import { dropBallastIfFull, keepBallast } from './folder/ballast.ts';
 import { folderPaths } from './folder/files.ts';
 import { readFolderIdentity } from './folder/identity.ts';
 import type { ReplacedDisk } from './folder/identity.ts';
@@ -84,11 +85,18 @@ export class SqliteLogStorage implements LogStorage {
   readonly #folder: string;
   readonly #backend: Backend;
   readonly #queue: CommitQueue;
+  readonly #endBallast: (() => Promise<void>) | undefined;
   #closed: Promise<void> | undefined;
   /** The end of the last purge. One that is under way has begun too early for a later call. */
   #purged: Promise<unknown> = Promise.resolve();
 
-  private constructor(backend: Backend, folder: string, replaced: ReplacedDisk | undefined) {
+  private constructor(
+    backend: Backend,
+    folder: string,
+    replaced: ReplacedDisk | undefined,
+    isDurable: boolean,
+  ) {
+    this.#endBallast = isDurable ? keepBallast(folder) : undefined;
     this.#folder = folder;
     this.#backend = backend;
     this.#queue = new CommitQueue(backend);
@@ -106,11 +114,17 @@ export class SqliteLogStorage implements LogStorage {
   static async open(options: SqliteStorageOptions): Promise<SqliteLogStorage> {
     checkDataDir(options.dataDir);
     const engineOptions = toEngineOptions(options);
+    dropBallastIfFull(engineOptions.dataDir);
     const inWorker = (options.thread ?? threadDefault) === 'worker';
     const backend = inWorker ? await WorkerBackend.open(engineOptions) : new MainThreadBackend(engineOptions);
     try {
       const { folder, identity } = folderPaths(options.dataDir);
-      return new SqliteLogStorage(backend, folder, readFolderIdentity(identity)?.replaced);
+      return new SqliteLogStorage(
+        backend,
+        folder,
+        readFolderIdentity(identity)?.replaced,
+        options.synchronous !== 'off',
+      );
     } catch (error) {
       // The caller gets no store to close, so the folder would stay locked.
       await backend.close().catch(() => {});
@@ -217,6 +231,7 @@ export class SqliteLogStorage implements LogStorage {
 
   async #close(): Promise<void> {
     await this.#queue.idle();
+    await this.#endBallast?.();
     await this.#backend.close();
   }
 }

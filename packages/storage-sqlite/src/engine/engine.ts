@@ -37,6 +37,7 @@ import type { ReplacedDisk } from '../folder/identity.ts';
 import { handleMovedFolder } from '../folder/moved.ts';
 import { Reclaimable } from './reclaimable.ts';
 import { checkFiles, confirmCorruption } from '../folder/confirm-corruption.ts';
+import { freeBytesOf } from '../folder/usage.ts';
 import { Segments } from '../journal/segments.ts';
 import { isShortage } from '../base/shortage.ts';
 import { engineSizes } from '../base/sizes.ts';
@@ -59,6 +60,9 @@ export interface EngineOptions extends DatabaseOptions {
 
 /** A flush finishes by the time the other journal file is filled to 1/`flushLead`. */
 const flushLead = 2;
+
+/** A segment is freed only as a whole, and only once it is ended. So it takes at most this share of the free space. */
+const segmentShare = 1 / 8;
 
 /** `damaged`: an old segment has to stay, because a record in it cannot be read. */
 export type PurgeProgress = 'more' | 'done' | 'damaged';
@@ -283,7 +287,7 @@ export class Engine {
     if (this.#failure) return;
     try {
       this.#goOn();
-      this.#reclaimable.review();
+      this.#reclaimable.review(() => this.#segmentBytes);
       const isReclaiming = this.#reclaimable.isDue;
       if (isReclaiming) this.#background.hurry(() => this.maintain());
       if (this.#inFlight.last !== undefined || !this.#isToTurn) return;
@@ -459,6 +463,19 @@ export class Engine {
       this.#background.step();
   }
 
+  get #segmentBytes(): number {
+    const { segmentBytes, bufferBytesMin } = this.#sizes;
+    try {
+      return Math.min(
+        segmentBytes,
+        Math.max(bufferBytesMin, segmentShare * freeBytesOf(this.#options.dataDir)),
+      );
+    } catch {
+      // A disk that fails is reported by the writes.
+      return segmentBytes;
+    }
+  }
+
   #beginFlush(endsSegment = false): Flush {
     this.#compaction.review();
     const parts = {
@@ -466,7 +483,7 @@ export class Engine {
       memtable: this.#memtable,
       segments: this.#segments,
       checkpoint: this.#walCheckpoint,
-      sizes: this.#sizes,
+      sizes: { ...this.#sizes, segmentBytes: this.#segmentBytes },
     };
     const { buffer: frames, location: standsAt } = this.#journal;
     const flush = new Flush(parts, { frames, upTo: this.#lastCommit, standsAt, endsSegment });

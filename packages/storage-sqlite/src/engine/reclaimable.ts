@@ -31,12 +31,13 @@ export class Reclaimable {
     }
   }
 
-  /** Throws STORAGE_DAMAGED, as the flush would. */
-  review(): void {
+  /** `segmentBytes`: the size at which a segment ends now. Throws STORAGE_DAMAGED, as the flush would. */
+  review(segmentBytes: () => number): void {
     if (this.#isReviewed) return;
     this.#isReviewed = true;
-    // The last segment is still being filled.
-    const closed = this.#tables.segmentRows().slice(0, -1);
+    const rows = this.#tables.segmentRows();
+    // The last segment is still being filled, unless the room has become short.
+    const closed = (rows.at(-1)?.bytes ?? 0) > segmentBytes() ? rows : rows.slice(0, -1);
     if (closed.length === 0) return;
     const gone = new Map<number, number>();
     for (const [groupIdx, below] of this.#deleted) {

@@ -1,5 +1,6 @@
 /** Measures the space that the log takes in its folder. */
 
+import { statfsSync, type StatsFs } from 'node:fs';
 import { readdir, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { StorageUsage } from '@gaios/sm-base';
@@ -12,8 +13,16 @@ export async function measureUsage(folder: string): Promise<StorageUsage> {
   // One after the other, since commits use the same pool of threads.
   for (const name of await readdir(folder))
     if (LOG_FILE.test(name)) bytes += await sizeOf(join(folder, name));
-  const { bavail, bsize } = await statfs(folder);
-  return { bytes, freeBytes: bavail * bsize };
+  return { bytes, freeBytes: freeOf(await statfs(folder)) };
+}
+
+export function freeBytesOf(folder: string): number {
+  return freeOf(statfsSync(folder));
+}
+
+/** A file system that does not know its size reports no blocks. */
+function freeOf({ blocks, bavail, bsize }: StatsFs): number {
+  return blocks === 0 ? Infinity : bavail * bsize;
 }
 
 /** A segment may be deleted after it was listed. */
