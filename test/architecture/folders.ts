@@ -35,6 +35,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'audits',
     ],
     healing: ['util', 'api', 'context', 'execution', 'checkpoints'],
+    space: ['api', 'context', 'peers', 'execution', 'checkpoints'],
     group: [
       'util',
       'api',
@@ -64,6 +65,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'requests',
       'checkpoints',
       'healing',
+      'space',
       'group',
       'directory',
     ],

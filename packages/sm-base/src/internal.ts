@@ -32,7 +32,7 @@ export const MATCHED_LOG_LINES = {
 export { proposalCountOf } from './value.ts';
 export { isTooLate, lacksByteHandles, tooLate } from './errors.ts';
 export { WaitEstimate } from './queues/wait-estimate.ts';
-export { unquotedVariables } from './variables.ts';
+export { unquotedVariables } from './text.ts';
 export { formatDate, parseDate } from './dates.ts';
 
 /** The version of Gaios. `test/architecture/version.test.ts` keeps it equal to that of the manifests and the chart. */

@@ -1,4 +1,4 @@
-/** Text that comes from outside: reading it as JSON, and showing it. */
+/** Text that comes from outside: reading it as JSON or from variables, and showing it. */
 
 /** Far deeper than anything that Gaios writes. */
 const JSON_DEPTH_MAX = 32;
@@ -32,4 +32,16 @@ export const printable = (text: string): string =>
   text.replaceAll(
     UNPRINTABLE,
     (char) => SHORT[char] ?? `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+
+/**
+ * The variables of Gaios and of AWS whose values are in quotes, without those quotes. `docker run --env-file` keeps the
+ * quotes that a shell would remove.
+ */
+export const unquotedVariables = (env: Readonly<Record<string, string | undefined>>): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(env).flatMap(([name, value = '']) => {
+      const quoted = /^(GAIOS|AWS)_/.test(name) ? /^(["'])(.*)\1$/.exec(value.trim()) : null;
+      return quoted === null ? [] : [[name, quoted[2]!]];
+    }),
   );

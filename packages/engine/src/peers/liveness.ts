@@ -200,11 +200,6 @@ export class PeerLiveness implements Due {
     return aheadMs === undefined || roundTripMs === undefined ? undefined : aheadMs + roundTripMs / 2;
   }
 
-  /** The time that the peer's last answer to a heartbeat took, ms. */
-  roundTripTo(nodeId: number): number | undefined {
-    return this.#roundTrips.lastMs(nodeId);
-  }
-
   /** Whether the computer has slept since the last reaction to a sleep. */
   get hasSlept(): boolean {
     const { clock } = this.#parts;

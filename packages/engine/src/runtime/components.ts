@@ -16,7 +16,7 @@ import type { Links } from '../links/links.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { ProposalGate } from '../requests/proposal-gate.ts';
 import type { SlowProposals } from '../requests/slow-proposals.ts';
-import type { DiskSpace } from './disk-space.ts';
+import type { DiskSpace } from '../space/disk-space.ts';
 import type { Services } from './services.ts';
 
 export interface Components {

@@ -2,8 +2,6 @@
 
 import { failure, type Answer, type Failure, type Json } from './answer.ts';
 import { checkpointRoutes } from './checkpoint.ts';
-import { diskRoutes } from './disk.ts';
-import { forkRoutes } from './fork.ts';
 import { dataRoutes } from './inspect/data.ts';
 import { findRoutes } from './inspect/find.ts';
 import { logRoutes } from './log.ts';
@@ -11,6 +9,7 @@ import { machineRoutes, withoutFailureTexts } from './machine.ts';
 import { masterRoutes } from './master.ts';
 import { membershipRoutes } from './membership.ts';
 import { placementRoutes } from './placement.ts';
+import { diskRoutes, forkRoutes } from './recovery.ts';
 import { skipRoutes, withoutCallers } from './skip.ts';
 import { topRoutes } from './top.ts';
 import { showMetrics } from './metrics.ts';

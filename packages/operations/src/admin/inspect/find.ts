@@ -8,7 +8,7 @@ import type { ListedMachine, NodeService } from '@gaios/services/internal';
 import { distinct } from '../../util/lists.ts';
 import { integerField, invalid, onlyFields } from '../body.ts';
 import { fieldsIn } from '../machine.ts';
-import { get, groupsOf } from '../source.ts';
+import { get, groupsOf, type AdminSource } from '../source.ts';
 import { textIn, timeoutIn } from './parameters.ts';
 
 export const findRoutes = {
@@ -20,8 +20,7 @@ export const findRoutes = {
     if (key !== null && query.has('group')) throw invalid('give either a key or a group');
     const isAll = fields['group'] === 'all';
     const only = isAll ? undefined : integerField(fields, 'group', 0, GROUP_MAX);
-    const live = source.showGroups().filter(({ state }) => state === 'live');
-    const all = distinct([...groupsOf(source), ...live.map(({ groupIdx }) => groupIdx)]);
+    const all = liveGroups(source);
     const options = { timeoutMs: timeoutIn(fields), signal };
     const machine = await searchMachine(
       service,
@@ -44,6 +43,12 @@ export const findRoutes = {
     };
     return { code: 200, body: { smId, groupIdxs: await choose() } };
   }),
+};
+
+/** The groups of the cluster, as far as this node knows. */
+export const liveGroups = (source: AdminSource): number[] => {
+  const live = source.showGroups().filter(({ state }) => state === 'live');
+  return distinct([...groupsOf(source), ...live.map(({ groupIdx }) => groupIdx)]);
 };
 
 /** A group that is out of reach matters only if no other one has the machine. */

@@ -1,12 +1,29 @@
-/** `/disk/allow`: lets the commands that delete data through while the disks are nearly full. */
+/**
+ * The operator's ways out of a fault. `/fork` has the two steps of `gaios fork resolve`. `/disk/allow` lets the commands that
+ * delete data through while the disks are nearly full.
+ */
 
+import { NODE_ID_MAX } from '@gaios/engine/internal';
 import { RESERVED_SM_ID } from '@gaios/sm-base';
-import { distinct } from '../util/lists.ts';
 import { invalid, requiredInteger } from './body.ts';
-import { searchMachine } from './inspect/find.ts';
-import { groupsOf, post } from './source.ts';
+import { liveGroups, searchMachine } from './inspect/find.ts';
+import { optionsOf, post, requiredGroup } from './source.ts';
 
 const SEARCH_MS = 5_000;
+
+export const forkRoutes = {
+  '/fork/keep': post('a request to keep a state', ['group', 'timeoutMs'], async (call) => {
+    const groupIdx = requiredGroup(call.fields);
+    await call.source.keepState(groupIdx, optionsOf(call));
+    return { groupIdx };
+  }),
+
+  '/fork/reload': post('a reload', ['group', 'from'], async ({ source, fields }) => {
+    const groupIdx = requiredGroup(fields);
+    await source.reloadState(groupIdx, requiredInteger(fields, 'from', 1, NODE_ID_MAX));
+    return { groupIdx };
+  }),
+};
 
 export const diskRoutes = {
   '/disk/allow': post(
@@ -24,10 +41,7 @@ export const diskRoutes = {
         space.allow(smId, []);
         return { nodeId, smId, commands };
       }
-      const groupIdxs = distinct([
-        ...groupsOf(source),
-        ...source.showGroups().map(({ groupIdx }) => groupIdx),
-      ]);
+      const groupIdxs = liveGroups(source);
       const { smId, members } = await searchMachine(service, machine, groupIdxs, {
         timeoutMs: SEARCH_MS,
         signal,

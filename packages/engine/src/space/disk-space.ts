@@ -4,11 +4,12 @@
  */
 
 import { Alarm } from '@gaios/checkpoint';
-import { quorumSystem, votersOf } from '@gaios/core';
+import { quorumSystem, votersOf, type ReplicaView } from '@gaios/core';
 import { GaiosError, type StorageUsage } from '@gaios/sm-base';
 import type { DiskStatus } from '../api/types.ts';
-import type { Group } from '../group/group.ts';
-import type { Components } from './components.ts';
+import type { CheckpointManager } from '../checkpoints/manager.ts';
+import type { NodeContext } from '../context/node-context.ts';
+import type { Peers } from '../peers/peers.ts';
 import { checkpointSizes, makeRoom, type CheckpointSizes } from './making-room.ts';
 
 /** A node measures again before writes at this rate could have used up its room, but within these times. */
@@ -42,10 +43,16 @@ const levelOf = (
   return freeBytes < 2 * lowBytes + 4 * reserveBytes ? 'short' : 'enough';
 };
 
+interface Parts {
+  readonly node: NodeContext;
+  readonly peers: Peers;
+  readonly checkpoints: CheckpointManager;
+}
+
 export class DiskSpace {
   /** Undefined until it is measured, and if the storage cannot tell. */
   status: DiskStatus | undefined;
-  readonly #components: Pick<Components, 'node' | 'peers' | 'checkpoints'>;
+  readonly #parts: Parts;
   readonly #alarm: Alarm;
   /** When each peer has last said that it is full. */
   readonly #reportedMs = new Map<number, number>();
@@ -56,15 +63,15 @@ export class DiskSpace {
   #actedMs = -Infinity;
   #isClosed = false;
 
-  constructor(components: Pick<Components, 'node' | 'peers' | 'checkpoints'>) {
-    const { clock, deadlines } = components.node;
-    this.#components = components;
+  constructor(parts: Parts) {
+    const { clock, deadlines } = parts.node;
+    this.#parts = parts;
     this.#alarm = new Alarm({ deadlines, nowMs: () => clock.monotonicMs() }, () => void this.measure());
   }
 
   /** Measures now, and from then on by itself. Never rejects. */
   async measure(): Promise<void> {
-    const { node, checkpoints } = this.#components;
+    const { node, checkpoints } = this.#parts;
     if (node.storage.usage === undefined) return;
     // A disk that fails is reported by the writes.
     const usage = await node.storage.usage().catch(() => undefined);
@@ -101,10 +108,10 @@ export class DiskSpace {
   }
 
   /** The error for a user's command, if the group would need a full disk to store it. */
-  refusal(group: Pick<Group, 'groupIdx' | 'view'>, smId: number, name = ''): GaiosError | undefined {
+  refusal(group: { groupIdx: number; view: ReplicaView }, smId: number, name = ''): GaiosError | undefined {
     if (this.#reportedMs.size === 0 && this.status?.level !== 'full') return undefined;
     const { groupIdx, view } = group;
-    const { node, peers } = this.#components;
+    const { node, peers } = this.#parts;
     const up = votersOf(view.configuration).filter((id) => id === node.nodeId || peers.liveness.isUp(id));
     const nodeIds = up.filter((id) => this.#isFull(id));
     const others = new Set(up.filter((id) => !nodeIds.includes(id)));
@@ -125,11 +132,11 @@ export class DiskSpace {
   }
 
   get #nowMs(): number {
-    return this.#components.node.clock.monotonicMs();
+    return this.#parts.node.clock.monotonicMs();
   }
 
   #isFull(nodeId: number): boolean {
-    if (nodeId === this.#components.node.nodeId) return this.status?.level === 'full';
+    if (nodeId === this.#parts.node.nodeId) return this.status?.level === 'full';
     return this.#nowMs < (this.#reportedMs.get(nodeId) ?? -Infinity) + REPORT_MS;
   }
 
@@ -140,7 +147,7 @@ export class DiskSpace {
   }
 
   #found(status: DiskStatus): void {
-    const { node, peers, checkpoints } = this.#components;
+    const { node, peers, checkpoints } = this.#parts;
     const before = this.status?.level ?? 'enough';
     const [isFull, hadWarned] = [status.level === 'full', this.lines.length > 0];
     this.status = status;
