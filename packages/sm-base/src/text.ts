@@ -38,7 +38,9 @@ export const printable = (text: string): string =>
  * The variables of Gaios and of AWS whose values are in quotes, without those quotes. `docker run --env-file` keeps the
  * quotes that a shell would remove.
  */
-export const unquotedVariables = (env: Readonly<Record<string, string | undefined>>): Record<string, string> =>
+export const unquotedVariables = (
+  env: Readonly<Record<string, string | undefined>>,
+): Record<string, string> =>
   Object.fromEntries(
     Object.entries(env).flatMap(([name, value = '']) => {
       const quoted = /^(GAIOS|AWS)_/.test(name) ? /^(["'])(.*)\1$/.exec(value.trim()) : null;

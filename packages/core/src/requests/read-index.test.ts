@@ -150,7 +150,13 @@ describe('at another node', () => {
   test('a later read asks at once, and is not served by the answer to an earlier request', () => {
     const [first, second] = [ask(), ask()];
     expect(sends(s.effects())).toEqual(
-      [first, second].map(({ requestId }) => ({ to: 2, after: 0, kind: 'AskForReadIndex', boot: 4, requestId })),
+      [first, second].map(({ requestId }) => ({
+        to: 2,
+        after: 0,
+        kind: 'AskForReadIndex',
+        boot: 4,
+        requestId,
+      })),
     );
     expect(answer(first, 7)).toBe('taken');
     expect(s.effects()).toEqual({ reads: [{ readId: first.readId, instanceId: 7 }] });

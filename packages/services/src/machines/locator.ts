@@ -75,7 +75,8 @@ export class Locator {
   nearest(groupIdx: number): number | undefined {
     const { nodeId: self, clock, peers } = this.#context;
     const sinceMs = clock.monotonicMs() - AVOID_MS;
-    const distanceOf = (nodeId: number): number => Math.min(peers.liveness.roundTripTo(nodeId), Number.MAX_VALUE);
+    const distanceOf = (nodeId: number): number =>
+      Math.min(peers.liveness.roundTripTo(nodeId), Number.MAX_VALUE);
     return this.#membersOf(groupIdx)
       .map(({ nodeId }) => nodeId)
       .filter(
