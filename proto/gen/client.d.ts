@@ -659,6 +659,9 @@ export namespace gaios {
                 /** Request minVersion. */
                 minVersion: number;
 
+                /** Request isUrgent. */
+                isUrgent: boolean;
+
                 /** Request isNearby. */
                 isNearby: boolean;
 
@@ -748,6 +751,9 @@ export namespace gaios {
 
                     /** Request minVersion */
                     minVersion?: number;
+
+                    /** Request isUrgent */
+                    isUrgent?: boolean;
 
                     /** Request isNearby */
                     isNearby?: boolean;

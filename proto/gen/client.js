@@ -1599,6 +1599,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {string} [traceparent] Request traceparent
                  * @property {gaios.client.v1.Request.Kind} [routedKind] Request routedKind
                  * @property {number} [minVersion] Request minVersion
+                 * @property {boolean} [isUrgent] Request isUrgent
                  * @property {boolean} [isNearby] Request isNearby
                  * @property {number} [instanceId] Request instanceId
                  * @property {number} [staleMs] Request staleMs
@@ -1786,6 +1787,14 @@ export const gaios = $root.gaios = (() => {
                 Request.prototype.minVersion = 0;
 
                 /**
+                 * Request isUrgent.
+                 * @member {boolean} isUrgent
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.isUrgent = false;
+
+                /**
                  * Request isNearby.
                  * @member {boolean} isNearby
                  * @memberof gaios.client.v1.Request
@@ -1863,6 +1872,8 @@ export const gaios = $root.gaios = (() => {
                         writer.uint32(/* id 18, wireType 0 =*/144).int32(message.routedKind);
                     if (message.minVersion != null && $Object.hasOwnProperty.call(message, "minVersion") && !$Object.is(message.minVersion, 0))
                         writer.uint32(/* id 19, wireType 1 =*/153).double(message.minVersion);
+                    if (message.isUrgent != null && $Object.hasOwnProperty.call(message, "isUrgent") && message.isUrgent !== false)
+                        writer.uint32(/* id 20, wireType 0 =*/160).bool(message.isUrgent);
                     if (message.isNearby != null && $Object.hasOwnProperty.call(message, "isNearby") && message.isNearby !== false)
                         writer.uint32(/* id 21, wireType 0 =*/168).bool(message.isNearby);
                     if (message.instanceId != null && $Object.hasOwnProperty.call(message, "instanceId") && !$Object.is(message.instanceId, 0))
@@ -2082,6 +2093,15 @@ export const gaios = $root.gaios = (() => {
                                     message.minVersion = value;
                                 else
                                     delete message.minVersion;
+                                continue;
+                            }
+                        case 20: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.isUrgent = value;
+                                else
+                                    delete message.isUrgent;
                                 continue;
                             }
                         case 21: {

@@ -92,6 +92,7 @@ const fieldsOf = (id: number, request: MachineRequest, timeoutMs: number): Reque
       floor,
       key,
       traceparent,
+      isUrgent: request.isUrgent === true,
     };
   }
   if (request.kind === 'view') {
@@ -158,7 +159,19 @@ export const requestFromWire = (wire: WireRequest): MachineRequest => {
   if (kind === 'command') {
     const sequence = id === '' ? undefined : { session: { gid, id }, number: wire.number, floor: wire.floor };
     const idempotencyKey = (wire.kind as number) === KEYED_COMMAND ? wire.idempotencyKey : undefined;
-    const command = { kind, groupIdx, smId, name, argument, sequence, idempotencyKey, key, traceparent };
+    const isUrgent = wire.isUrgent || undefined;
+    const command = {
+      kind,
+      groupIdx,
+      smId,
+      name,
+      argument,
+      sequence,
+      idempotencyKey,
+      isUrgent,
+      key,
+      traceparent,
+    };
     if ((wire.kind as number) !== VERSIONED_COMMAND) return command;
     if (!Number.isSafeInteger(wire.minVersion) || wire.minVersion < 1)
       throw invalid('minVersion must be an integer from 1');

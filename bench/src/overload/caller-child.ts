@@ -3,7 +3,7 @@
 import { connect, type Client } from '@gaios/client';
 import { serveChild } from '../harness/serve-child.ts';
 import { HttpConnection } from '../http/connection.ts';
-import { loadHandlers, type Call, type Target } from './offer.ts';
+import { loadHandlers, offerBeside, type Call, type Offer, type Target } from './offer.ts';
 
 export interface RemoteTarget extends Target {
   readonly via: 'clients' | 'http';
@@ -20,11 +20,17 @@ let clients: Client[] | undefined;
 const idle: HttpConnection[] = [];
 let connections = 0;
 
-const throughClients = async ({ address, smId, steps }: RemoteTarget): Promise<Call> => {
+/** One for each client. */
+const callsOfClients = async ({ address, smId, steps }: RemoteTarget): Promise<Call[]> => {
   clients ??= await Promise.all(Array.from({ length: CLIENTS }, () => connect(address)));
   const handles = clients.map((client) => client.machine(smId) as unknown as Handle);
+  return handles.map((handle) => (timeoutMs) => handle.work(steps, { timeoutMs }));
+};
+
+const throughClients = async (target: RemoteTarget): Promise<Call> => {
+  const calls = await callsOfClients(target);
   let count = 0;
-  return (timeoutMs) => handles[count++ % CLIENTS]!.work(steps, { timeoutMs });
+  return (timeoutMs) => calls[count++ % CLIENTS]!(timeoutMs);
 };
 
 const overHttp =
@@ -46,6 +52,12 @@ const overHttp =
 
 const NO_CONNECTION = { code: 'no connection' };
 
-serveChild(
-  loadHandlers((target: RemoteTarget) => (target.via === 'http' ? overHttp(target) : throughClients(target))),
-);
+serveChild({
+  ...loadHandlers((target: RemoteTarget) =>
+    target.via === 'http' ? overHttp(target) : throughClients(target),
+  ),
+  offerBeside: async (asked: RemoteTarget & Offer) => {
+    const [bulk, short] = await callsOfClients(asked);
+    return offerBeside(bulk!, short!, asked);
+  },
+});

@@ -1,4 +1,4 @@
-/** The loads of `bench overload`: one that finds the capacity, and one that offers calls whatever becomes of them. */
+/** The loads of `bench overload`: one finds the capacity, one offers calls whatever becomes of them, and one is a bulk job. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -8,6 +8,9 @@ export const PATIENCE_MS = 2_000;
 export const RECOVERY_MS = 5_000;
 export const BURST_LOAD = 3;
 const CALM_LOAD = 0.5;
+/** The bulk job keeps so much work under way that a call behind it would time out. */
+const BULK_MS = 2 * PATIENCE_MS;
+const SHORT_LOAD = 0.1;
 const REPEAT_AFTER_MS = 100;
 const TICK_MS = 2;
 
@@ -42,6 +45,8 @@ export interface Offered {
   /** The calls from `RECOVERY_MS` after the burst, and how many of them have failed in all their attempts. */
   readonly lateCalls: number;
   readonly lateFailures: number;
+  /** Of the attempts that have succeeded during the burst. */
+  readonly medianMs: number;
 }
 
 /** Resolves with the calls per second of callers that each wait for their last call. The first third warms up. */
@@ -59,16 +64,21 @@ export const saturate = async (call: Call, { callers, measureMs }: Saturation): 
   return (1000 * count) / measureMs;
 };
 
-export const offer = async (call: Call, { capacity, attempts, burstMs, calmMs }: Offer): Promise<Offered> => {
+export const offer = async (
+  call: Call,
+  { capacity, attempts, burstMs, calmMs }: Offer,
+  load = BURST_LOAD,
+): Promise<Offered> => {
   const beganMs = performance.now();
   const elapsedMs = (): number => performance.now() - beganMs;
   const failures: Record<string, number> = {};
-  const counts = { offered: 0, succeeded: 0, lateCalls: 0, lateFailures: 0, underWay: 0 };
-  const attempt = (left: number, isLate: boolean): void =>
+  const counts = { offered: 0, lateCalls: 0, lateFailures: 0, underWay: 0 };
+  const waitsMs: number[] = [];
+  const attempt = (left: number, isLate: boolean, fromMs = elapsedMs()): void =>
     void call(PATIENCE_MS).then(
       () => {
         counts.underWay--;
-        return void (elapsedMs() < burstMs && counts.succeeded++);
+        return void (elapsedMs() < burstMs && waitsMs.push(elapsedMs() - fromMs));
       },
       ({ code = 'other' }: { code?: string }) => {
         failures[code] = (failures[code] ?? 0) + 1;
@@ -86,7 +96,7 @@ export const offer = async (call: Call, { capacity, attempts, burstMs, calmMs }:
     // After a pause of this process, only the calls of callers that would still be waiting are made.
     const ms = Math.min(atMs - lastMs, PATIENCE_MS);
     const isLate = lastMs >= burstMs + RECOVERY_MS;
-    for (owed += ((atMs < burstMs ? BURST_LOAD : CALM_LOAD) * capacity * ms) / 1000; owed >= 1; owed--) {
+    for (owed += ((atMs < burstMs ? load : CALM_LOAD) * capacity * ms) / 1000; owed >= 1; owed--) {
       counts.underWay++;
       if (atMs < burstMs) counts.offered++;
       if (isLate) counts.lateCalls++;
@@ -95,8 +105,27 @@ export const offer = async (call: Call, { capacity, attempts, burstMs, calmMs }:
   }
   while (counts.underWay > 0) await sleep(10);
   const possible = (capacity * burstMs) / 1000;
-  const { offered, succeeded, lateCalls, lateFailures } = counts;
-  return { offered: offered / possible, succeeded: succeeded / possible, failures, lateCalls, lateFailures };
+  const { offered, lateCalls, lateFailures } = counts;
+  const medianMs = waitsMs.toSorted((a, b) => a - b)[waitsMs.length >> 1] ?? NaN;
+  const succeeded = waitsMs.length / possible;
+  return { offered: offered / possible, succeeded, failures, lateCalls, lateFailures, medianMs };
+};
+
+/** A bulk job saturates the group, and another caller makes short calls. None of them may fail, so all count as late. */
+export const offerBeside = async (
+  bulk: Call,
+  short: Call,
+  { capacity, burstMs }: Offer,
+): Promise<Offered> => {
+  const bulkRate = saturate(bulk, { callers: Math.ceil((capacity * BULK_MS) / 1000), measureMs: burstMs });
+  await sleep(burstMs / 2);
+  const result = await offer(short, { capacity, attempts: 1, burstMs, calmMs: 0 }, SHORT_LOAD);
+  return {
+    ...result,
+    succeeded: result.succeeded + (await bulkRate) / capacity,
+    lateCalls: Math.round((result.offered * capacity * burstMs) / 1000),
+    lateFailures: Object.values(result.failures).reduce((sum, each) => sum + each, 0),
+  };
 };
 
 /** What a process that makes the calls answers. */

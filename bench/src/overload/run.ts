@@ -7,9 +7,13 @@ import { Child } from '../harness/child.ts';
 import { stepsPerMs } from '../threads/machines.ts';
 import { RECOVERY_MS, type Offered } from './offer.ts';
 
-const SHARE_MIN = 0.6;
+const SHARE_MIN = 0.65;
 const SHARE_AIM = 0.9;
-const MEASURE_MS = 4_000;
+/** For the short calls beside a bulk job. */
+const MEDIAN_MS_MAX = 1_000;
+/** The seconds of each part of a row. */
+const FULL = { measure: 4, burst: 20, calm: 10 };
+const QUICK = { measure: 1.5, burst: 6, calm: 5.5 };
 /** This limit only detects hangs. */
 const ASK_MS = 120_000;
 
@@ -26,45 +30,50 @@ const targets = [
 const habits = [
   { habit: 'give-up', attempts: 1 },
   { habit: 'repeat', attempts: 3 },
+  { habit: 'beside-bulk', attempts: 1, target: 'memory/clients' },
 ] as const;
 
 const print = (...cells: readonly (string | number)[]): void =>
   void process.stdout.write(`| ${cells.join(' | ')} |\n`);
 
-const verdictOf = ({ succeeded, lateFailures }: Offered): string => {
-  if (succeeded < SHARE_MIN || lateFailures > 0) return 'BROKEN';
+const verdictOf = ({ succeeded, lateFailures, medianMs }: Offered, isBeside: boolean): string => {
+  if (succeeded < SHARE_MIN || lateFailures > 0 || (isBeside && medianMs >= MEDIAN_MS_MAX)) return 'BROKEN';
   return succeeded < SHARE_AIM ? 'missed' : '';
 };
 
 const parse = (
   args: readonly string[],
-): Record<'only' | 'dir', string> & Record<'workMs' | 'burstMs' | 'calmMs', number> => {
+): Record<'only' | 'dir', string> & Record<'workMs' | 'measureMs' | 'burstMs' | 'calmMs', number> => {
   const { values } = parseArgs({
     args: [...args],
     options: {
       only: { type: 'string', default: '' },
       work: { type: 'string', default: '0.5' },
-      burst: { type: 'string', default: '20' },
-      calm: { type: 'string', default: '10' },
+      burst: { type: 'string' },
+      calm: { type: 'string' },
+      quick: { type: 'boolean', default: false },
       dir: { type: 'string', default: tmpdir() },
     },
   });
+  const { measure, burst, calm } = values.quick ? QUICK : FULL;
   const [workMs, burstMs, calmMs] = [
     Number(values.work),
-    1000 * Number(values.burst),
-    1000 * Number(values.calm),
+    1000 * Number(values.burst ?? burst),
+    1000 * Number(values.calm ?? calm),
   ];
   if (!(workMs >= 0)) throw new RangeError('--work takes the milliseconds of one call, such as 0.5');
   if (!(burstMs > 0)) throw new RangeError('--burst takes seconds, such as 20');
   if (!(calmMs > RECOVERY_MS)) throw new RangeError(`--calm takes more than ${RECOVERY_MS / 1000} seconds`);
-  return { only: values.only, dir: values.dir, workMs, burstMs, calmMs };
+  return { only: values.only, dir: values.dir, workMs, measureMs: 1000 * measure, burstMs, calmMs };
 };
 
 /** Resolves with the exit code. @throws TypeError or RangeError if the arguments are invalid */
 export const runOverload = async (args: readonly string[]): Promise<number> => {
-  const { only, dir, workMs, burstMs, calmMs } = parse(args);
+  const { only, dir, workMs, measureMs, burstMs, calmMs } = parse(args);
   const habitsOf = (name: string): (typeof habits)[number][] =>
-    habits.filter(({ habit }) => `${name}/${habit}`.includes(only));
+    habits.filter(
+      (each) => `${name}/${each.habit}`.includes(only) && (!('target' in each) || each.target === name),
+    );
   const chosen = targets.filter(({ name }) => habitsOf(name).length > 0);
   if (chosen.length === 0)
     throw new RangeError('--only takes a part of the name of a row, such as sqlite/http/repeat');
@@ -74,11 +83,12 @@ export const runOverload = async (args: readonly string[]): Promise<number> => {
     'capacity (calls/s)',
     'offered',
     'succeeded',
+    'median wait (ms)',
     'failed after the recovery',
     'failed attempts',
     'verdict',
   );
-  print(...Array.from({ length: 7 }, () => '---'));
+  print(...Array.from({ length: 8 }, () => '---'));
   let isBroken = false;
   for (const target of chosen) {
     const nodeChild = new URL('node-child.js', import.meta.url);
@@ -93,15 +103,27 @@ export const runOverload = async (args: readonly string[]): Promise<number> => {
       );
     try {
       // Fresh processes are slower, until V8 has compiled their code.
-      await ask('saturate', { measureMs: MEASURE_MS });
+      await ask('saturate', { measureMs });
+      const capacity = await ask<number>('saturate', { measureMs });
       for (const { habit, attempts } of habitsOf(target.name)) {
-        const capacity = await ask<number>('saturate', { measureMs: MEASURE_MS });
-        const result = await ask<Offered>('offer', { capacity, attempts, burstMs, calmMs });
-        const { offered, succeeded, lateFailures, lateCalls, failures } = result;
+        const isBeside = habit === 'beside-bulk';
+        const result = await ask<Offered>(isBeside ? 'offerBeside' : 'offer', {
+          capacity,
+          attempts,
+          burstMs,
+          calmMs,
+        });
+        const { offered, succeeded, medianMs, lateFailures, lateCalls, failures } = result;
         const ends = Object.entries(failures).map(([code, count]) => `${code}: ${count}`);
-        const shares = [offered.toFixed(2), succeeded.toFixed(2), `${lateFailures} of ${lateCalls}`];
-        print(`${target.name}/${habit}`, Math.round(capacity), ...shares, ends.join(', '), verdictOf(result));
-        isBroken ||= verdictOf(result) === 'BROKEN';
+        const figures = [
+          offered.toFixed(2),
+          succeeded.toFixed(2),
+          Math.round(medianMs),
+          `${lateFailures} of ${lateCalls}`,
+        ];
+        const verdict = verdictOf(result, isBeside);
+        print(`${target.name}/${habit}`, Math.round(capacity), ...figures, ends.join(', '), verdict);
+        isBroken ||= verdict === 'BROKEN';
       }
     } finally {
       await callers.stop();

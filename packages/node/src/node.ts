@@ -768,7 +768,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   }
 
   /**
-   * Sets the threshold for overload, ms. A proposal is refused if it would wait longer, or longer than its timeout allows.
+   * Sets the threshold for overload, ms. A proposal is refused if it waits longer, or until its own time is nearly up.
    * 0, or -1 as in phxpaxos, turns both off.
    */
   setProposeWaitTimeThresholdMs(groupIdx: number, thresholdMs: number): void {

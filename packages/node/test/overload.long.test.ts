@@ -1,8 +1,9 @@
 /** Three times the capacity for 20 s, and then half of it, in virtual time. Callers wait for 2 s. */
 
-import { afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { HttpAdmission } from '../../services/src/clients/http-admission.ts';
+import { Proposals } from '../../engine/src/requests/proposals.ts';
+import { laneOf } from '../../services/src/machines/commands/lanes.ts';
 import { StateMachine, StrictMachine } from '../src/index.ts';
 
 const CAPACITY = 40;
@@ -12,7 +13,10 @@ const VALUE = Buffer.from('x');
 
 let cluster: TestCluster;
 let refusals: Record<string, number>;
-afterEach(() => cluster.close());
+afterEach(() => {
+  jest.restoreAllMocks();
+  return cluster.close();
+});
 
 const sleep = (ms: number) => new Promise<void>((resolve) => cluster.clock.setTimer(ms, resolve));
 
@@ -65,7 +69,7 @@ const timed = () => ({ timeoutMs: PATIENCE_MS });
 
 /** Returns the share of the capacity that succeeded during the burst, and what became of the calls. */
 const offer = async (call: (number: number) => Promise<unknown>, attempts = 1) => {
-  const seen = { inBurst: 0, succeeded: 0, failedLate: 0, refused: 0, others: 0, refusedLate: 0 };
+  const seen = { inBurst: 0, succeeded: 0, failedLate: 0, refused: 0, others: 0, refusedEarly: 0 };
   const beganMs = cluster.clock.monotonicMs();
   const second = () => (cluster.clock.monotonicMs() - beganMs) / 1000;
   const one = async (number: number) => {
@@ -83,7 +87,7 @@ const offer = async (call: (number: number) => Promise<unknown>, attempts = 1) =
       }
       if (error.code === 'OVERLOADED' && error.outcome === 'not-executed') {
         seen.refused++;
-        if (second() - from > 0.1) seen.refusedLate++;
+        if (1000 * (second() - from) < 0.45 * PATIENCE_MS) seen.refusedEarly++;
       } else seen.others++;
       await sleep(100);
     }
@@ -125,13 +129,13 @@ describe.each([
       const clients = await Promise.all(Array.from({ length: count }, () => cluster.connect()));
       const handles = clients.map((client) => client.machine<Counter>(1));
       await cluster.complete(Promise.all(handles.map((handle) => handle.add())));
-      const { share, failedLate, refused, refusedLate, others, succeeded } = await offer(
+      const { share, failedLate, refused, refusedEarly, others, succeeded } = await offer(
         (number) => handles[number % count].add(timed()),
         attempts,
       );
       expect(share).toBeGreaterThan(0.9);
-      expect(failedLate).toBe(0);
-      expect(others + refusedLate).toBeLessThan(refused / 10);
+      expect([failedLate, refusedEarly]).toEqual([0, 0]);
+      expect(others).toBeLessThan(refused / 10);
       // No refused command was executed, and the nodes know of the refusals.
       expect((await cluster.complete(handles[0].count())) - count - succeeded).toBeLessThanOrEqual(others);
       expect((refusals.handles ?? 0) + (refusals.proposals ?? 0)).toBeGreaterThan(0.9 * refused);
@@ -155,30 +159,25 @@ describe('callers that leave without having named a timeout do not take the capa
     expect(failedLate).toBe(0);
   });
 
-  test('over HTTP', async () => {
+  test('over HTTP, where the newest call is served first', async () => {
     await startStore();
-    const admission = new HttpAdmission(cluster.clock, () => {});
-    const { share, failedLate } = await offer((number) => {
-      const exchange = { isNew: true, hasLeft: false };
-      const closed = sleep(PATIENCE_MS).then(() => {
-        exchange.hasLeft = true;
-        throw new Error('closed');
-      });
-      return Promise.race([
-        admission.run('0', 10_000 + number, exchange, () => cluster.node(1).propose(0, VALUE, 1)),
-        closed,
-      ]);
+    // The lane of a command without a session, since the testkit has no HTTP.
+    const lane = laneOf({ sequence: undefined }, 'chained');
+    const begin = Reflect.get(Proposals.prototype, 'start');
+    jest.spyOn(Proposals.prototype, 'start').mockImplementation(function (call) {
+      return begin.call(this, { lane, ...call });
     });
-    expect(share).toBeGreaterThan(0.6);
+    const post = (options) => cluster.node(1).propose(0, VALUE, 1, options);
+    const { share, failedLate } = await offer(() => post({ timeoutMs: 10_000, ...signalled() }));
+    expect(share).toBeGreaterThan(0.9);
     expect(failedLate).toBe(0);
-    // What the port has learned from them does not apply to callers that name a longer timeout.
-    const propose = () => cluster.node(1).propose(0, VALUE, 1, { timeoutMs: 60_000 });
-    const patient = () => admission.run('0', 60_000, { isNew: false, hasLeft: false }, propose);
-    expect(await offer(patient)).toMatchObject({ refused: 0, others: 0 });
+    // They leave nothing behind for callers with the same timeout who do wait for it.
+    const batch = Array.from({ length: 5 * CAPACITY }, () => post({ timeoutMs: 10_000 }));
+    await cluster.complete(Promise.all(batch), 10_000);
   });
 });
 
-test('reads that would time out are refused, and the others are answered', async () => {
+test('reads whose time is nearly up are refused, and the others are answered', async () => {
   let busy = Promise.resolve();
   class Reader extends Store {
     override query() {
@@ -217,3 +216,77 @@ test('an election makes calls wait, but refuses none', async () => {
   );
   expect(await offer(() => handle.add(timed()))).toMatchObject({ refused: 0, others: 0 });
 });
+
+/** Resolves with how long the call has taken. */
+const timeOf = async (call: () => Promise<unknown>) => {
+  const beganMs = cluster.clock.monotonicMs();
+  await cluster.complete(call(), 60_000);
+  return cluster.clock.monotonicMs() - beganMs;
+};
+
+describe('beside a minute of patient work', () => {
+  const saturate = async (callers: number) => {
+    await start({ stateMachines: () => [new Store(), new Lease()], clients: { expose: [1] } });
+    const clients = await Promise.all(Array.from({ length: callers }, () => cluster.connect()));
+    for (let at = 0; at < 60 * CAPACITY; at++)
+      clients[at % callers]
+        .stateMachine(1)
+        .propose(VALUE, { timeoutMs: 600_000 })
+        .catch(() => {});
+    await cluster.advance(3000);
+  };
+  class Lease extends StrictMachine {
+    static smId = 2;
+    state = {};
+    renew = this.command(() => true);
+  }
+
+  test('the short calls of another client take turns with it', async () => {
+    await saturate(1);
+    const handle = (await cluster.connect()).stateMachine(1);
+    await timeOf(() => handle.propose(VALUE));
+    const round = () => Promise.all(Array.from({ length: 5 }, () => handle.propose(VALUE, timed())));
+    for (let count = 0; count < 5; count++) expect(await timeOf(round)).toBeLessThan(1000);
+  });
+
+  test('an urgent handle does not wait for the turns of a hundred clients', async () => {
+    await saturate(100);
+    const client = await cluster.connect();
+    const [ordinary, urgent] = [client.machine(Lease), client.machine(Lease, { urgent: true })];
+    await timeOf(() => Promise.all([ordinary.renew(), urgent.renew()]));
+    expect(await timeOf(() => ordinary.renew())).toBeGreaterThan(2000);
+    expect(await timeOf(() => urgent.renew())).toBeLessThan(600);
+  });
+
+  test("the operator's commands wait only for the log", async () => {
+    await saturate(1);
+    const leader = cluster.leaderOf(0)!;
+    expect(await timeOf(() => leader.transferMaster(0, (leader.nodeId % 3) + 1))).toBeLessThan(2000);
+    expect(
+      await timeOf(() => leader.createGroup({ groupIdx: 1, members: cluster.nodeIds, kind: 'store' })),
+    ).toBeLessThan(5000);
+  });
+});
+
+test.each([
+  ['100 ms between the nodes', { roundTripMs: 100, diskMs: 1 }],
+  ['disks that need 400 ms', { roundTripMs: 1, diskMs: 400 }],
+])(
+  'with %s, a thousand calls take no longer than one, once the log has grown',
+  async (_, { roundTripMs, diskMs }) => {
+    class Sink extends StateMachine {
+      smId = 1;
+      execute() {}
+    }
+    await start({ stateMachines: () => [new Sink()] });
+    for (const nodeId of cluster.nodeIds) cluster.disk(nodeId).delayMs = () => diskMs;
+    cluster.network.setBehaviour({ delayMs: [roundTripMs / 2, roundTripMs / 2] });
+    for (const node of cluster.nodes) {
+      const burst = (length: number) =>
+        timeOf(() => Promise.all(Array.from({ length }, () => node.propose(0, VALUE, 1))));
+      await burst(1000);
+      const manyMs = await burst(1000);
+      expect(manyMs).toBeLessThanOrEqual(1.05 * (await burst(1)));
+    }
+  },
+);

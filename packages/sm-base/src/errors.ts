@@ -113,7 +113,7 @@ export const errorCodes = {
   FOREIGN_SESSION: 'the session does not belong to this group',
   /**
    * Too many calls are waiting on this node or client, or the client has too many watchers. With the fact
-   * `expectedWaitMs`, the call would have waited that long, and its timeout is too short for that.
+   * `expectedWaitMs`, the call has waited behind others until its time was nearly up, and would have taken at least that long.
    *
    * What to do: Try again after a pause, and keep fewer calls or watchers open at once. With `waitForRoom`, `propose`
    * waits instead of failing.
@@ -884,7 +884,7 @@ export class GaiosError extends Error {
 export const tooLate = (expectedWaitMs: number, facts?: Readonly<Record<string, unknown>>): GaiosError =>
   new GaiosError(
     'OVERLOADED',
-    `the call was refused, because it would wait about ${expectedWaitMs} ms behind earlier calls; call less often, or allow more time`,
+    `the call was refused, because it would have taken at least ${expectedWaitMs} ms behind other calls; call less often, or allow more time`,
     { facts: { expectedWaitMs, ...facts }, outcome: 'not-executed' },
   );
 

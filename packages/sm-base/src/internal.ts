@@ -29,9 +29,8 @@ export const MATCHED_LOG_LINES = {
   nodeFailed: 'the node has failed',
 } as const;
 
-export { proposalCountOf } from './value.ts';
 export { isTooLate, lacksByteHandles, tooLate } from './errors.ts';
-export { WaitEstimate } from './queues/wait-estimate.ts';
+export { Throttle, type Passage, type Waiter } from './queues/throttle.ts';
 export { unquotedVariables } from './text.ts';
 export { formatDate, parseDate } from './dates.ts';
 

@@ -184,10 +184,6 @@ const flagsOf = (proposals: readonly Proposal[]): number =>
 /** Whether a frame has an entry for the membership state machine, and so may change the configuration. */
 export const changesConfiguration = (bytes: Uint8Array): boolean => ((bytes[1] ?? 0) & FLAG_SYSTEM) !== 0;
 
-/** The number of proposals that a frame claims to have, without decoding it. No frame has room for 2 ** 24. */
-export const proposalCountOf = (bytes: Uint8Array): number =>
-  (bytes[12] ?? 0) | ((bytes[13] ?? 0) << 8) | ((bytes[14] ?? 0) << 16);
-
 const badFrame = (part: string, at: number): GaiosError =>
   new GaiosError('STORAGE_DAMAGED', `invalid value in the log: bad ${part} at byte ${at}`, {
     facts: { part, at },

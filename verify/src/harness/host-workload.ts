@@ -5,6 +5,7 @@ import { SeededRandom } from '@gaios/testkit';
 import { TOO_LITTLE, type Outsiders, type World } from '@gaios/testkit/internal';
 import type { PlannedOperation, SimulationReport } from '@gaios/testkit/sim';
 import type { Host, HostFault, Life } from './host.ts';
+import { isRefusal, withCheckedRefusals } from './refusals.ts';
 import { Tally, type WorkloadReport } from './run.ts';
 
 /** The share of the operations that come with a fault of their client. */
@@ -32,6 +33,7 @@ export abstract class HostWorkload<Task> extends Tally implements Outsiders {
   protected last = 0;
   protected isHealed = false;
   #healedMs = Infinity;
+  readonly #checked = new WeakMap<Client, Client>();
   readonly #running = new Set<{ readonly life: Life; readonly what: string }>();
 
   constructor(seed: number, world: World) {
@@ -69,12 +71,13 @@ export abstract class HostWorkload<Task> extends Tally implements Outsiders {
   }
 
   /**
-   * Whether the error is a refusal that the manual allows. A handle passes on only the refusal of a call that would have
-   * timed out, and repeats all others. The load is light, so only faults can cause such a backlog.
+   * Whether the error is a refusal that the manual allows. The load is light, so only faults can cause a line. Whether the
+   * call's time was nearly up is checked where it is made (refusals.ts).
    */
-  protected isJustified({ code, facts, outcome }: CallError): boolean {
-    const isForWait = code === 'OVERLOADED' && Number(facts['expectedWaitMs']) > 0;
-    return isForWait && outcome === 'not-executed' && this.world.nowMs < this.#healedMs + RECOVERY_MS;
+  protected isJustified(error: CallError): boolean {
+    return (
+      isRefusal(error) && error.outcome === 'not-executed' && this.world.nowMs < this.#healedMs + RECOVERY_MS
+    );
   }
 
   /** The simulator counts only the calls that it makes itself. */
@@ -106,6 +109,17 @@ export abstract class HostWorkload<Task> extends Tally implements Outsiders {
     },
   };
 
+  #checkedClient({ timeoutMs }: Host, client: Client): Client {
+    const { world } = this;
+    const watch = {
+      timeoutMs,
+      nowMs: () => world.nowMs,
+      check: (run: () => void) => world.watcher.check(run),
+    };
+    if (!this.#checked.has(client)) this.#checked.set(client, withCheckedRefusals(client, watch));
+    return this.#checked.get(client) as Client;
+  }
+
   protected start(
     host: Host,
     groupIdx: number,
@@ -113,8 +127,8 @@ export abstract class HostWorkload<Task> extends Tally implements Outsiders {
     random: SeededRandom,
   ): void {
     const { life } = host;
-    const { client } = life;
-    if (client === undefined) return;
+    if (life.client === undefined) return;
+    const client = this.#checkedClient(host, life.client);
     const running = { life, what: `${run.name} #${++this.last}` };
     const count = (what: string): void => {
       host.tell(`${running.what}: ${what}`);

@@ -44,9 +44,8 @@ const boundsOf = ({ groups }: NodeStatus): Bounds => ({
   'Holdings.#sent': 256,
   'LinkLoss.#links[].silences': 100,
   'Replica.state.learner.checksums': 2_048,
-  // These forget what was executed only when the next proposal comes.
-  'ChosenBacklog.#instances.#items': 65_536,
-  'WaitEstimate.#marks': 4_096,
+  // It forgets what was executed only when the next proposals are chosen.
+  'ChosenTimes.#marks': 1_024,
   // Its bound is a time: the steps of ten minutes. While a member is down, a long run tries a purge every 24 s.
   'PurgeMember.#steps': 256,
   // At most one for each event that is kept, and one more. A long run keeps up to 200.

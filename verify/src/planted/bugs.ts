@@ -15,6 +15,7 @@ import { linkBugs } from './engine/bugs-links.ts';
 import { versionBugs } from './engine/bugs-versions.ts';
 import { machineBugs } from './bugs-machines.ts';
 import { membershipBugs } from './bugs-membership.ts';
+import { overloadBugs } from './engine/bugs-overload.ts';
 import { quorumBugs } from './bugs-quorum.ts';
 import { readBugs } from './bugs-reads.ts';
 import { readmissionBugs } from './bugs-readmission.ts';
@@ -59,6 +60,7 @@ export const plantedBugs = {
   ...linkBugs,
   ...slowBugs,
   ...versionBugs,
+  ...overloadBugs,
 } as const;
 
 export type BugName = keyof typeof plantedBugs;

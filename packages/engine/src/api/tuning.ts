@@ -97,9 +97,8 @@ export const optionRows = {
     min: 0,
     max: hour,
     reason:
-      'A group refuses a proposal that would wait longer than this, or than its own timeout allows. With 0, it refuses none for its wait.',
-    whenToChange:
-      'Lower it if callers with long timeouts must not make the others wait. Those callers then get `OVERLOADED` sooner.',
+      'A group refuses a proposal that waits longer than this, or until its own time is nearly up. With 0, it refuses none for its wait.',
+    whenToChange: 'Lower it if callers should get `OVERLOADED` long before their timeout.',
   },
   overloadIntervalMs: {
     unit: 'ms',
@@ -108,7 +107,7 @@ export const optionRows = {
     min: 10,
     max: 60_000,
     reason:
-      'How long a group measures its rate of proposals for one sample. It refuses none before it has two samples.',
+      'How much work the log of a group holds under overload. Further proposals wait outside it, where urgent ones go first.',
   },
   closeDrainMs: {
     unit: 'ms',

@@ -14,7 +14,7 @@ export interface Query {
   /** 0: the caller wants only the instance (`readBarrier`). */
   readonly smId: number;
   readonly query: unknown;
-  /** The read has ended, for example by a timeout. */
+  /** The read has ended, for example by a timeout. It is not run, but hears of its turn through `fail`. */
   readonly done: boolean;
   answer(instanceId: number, result: unknown): void;
   fail(error: unknown): void;
@@ -63,9 +63,11 @@ export class Queries {
       const query = this.#waiting.first;
       if (query === undefined || (!query.done && this.#window?.isFull === true)) return;
       this.#waiting.shift();
-      if (query.done) continue;
-      this.#run(query, stateAt(query.smId), slice);
-      slice.worked();
+      if (query.done) query.fail(undefined);
+      else {
+        this.#run(query, stateAt(query.smId), slice);
+        slice.worked();
+      }
     }
   }
 

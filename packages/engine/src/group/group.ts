@@ -44,7 +44,6 @@ import { GroupMembership } from '../membership/membership.ts';
 import type { Tuning } from '../api/tuning.ts';
 import type { ReadOptions, ReadResult } from '../api/types.ts';
 import type { GroupView } from '../requests/group-view.ts';
-import { Overload } from '../requests/overload.ts';
 import { Proposals } from '../requests/proposals.ts';
 import type { Query } from '../execution/queries.ts';
 import { Reads } from '../requests/reads.ts';
@@ -166,9 +165,6 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
     this.#others = new OtherVoters(self, replica, liveness);
     this.quorum = new GroupQuorum(this, shared, this.#others, () => this.#mayPropose);
     this.gate = new DurabilityGate(this);
-    const overload = new Overload(tuning, (ratePercent) =>
-      telemetry.emit('overload', { groupIdx, ratePercent }),
-    );
     // Without spreads, because V8 keeps what comes from a spread in a second object.
     this.proposals = new Proposals({
       group: this,
@@ -179,7 +175,6 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
       limits: tuning,
       deadlines,
       telemetry,
-      overload,
       clock,
       slowProposals: shared.slowProposals,
     });

@@ -8,7 +8,6 @@ import type { ProposalRequest } from '@gaios/core';
 import type { EngineEvents, ProposeOptions } from '../api/types.ts';
 import { ByteBudget } from '../util/byte-budget.ts';
 import { Deadlines } from '../util/deadlines.ts';
-import { Overload } from './overload.ts';
 import { ProposalGate } from './proposal-gate.ts';
 import { Proposals } from './proposals.ts';
 import { Telemetry } from '../api/telemetry.ts';
@@ -19,6 +18,10 @@ const limits = {
   pendingBytesMax: 1e6,
   maxWaitingForRoom: 0,
   batchDelayMs: 0,
+  proposeWaitTimeThresholdMs: 0,
+  overloadIntervalMs: 250,
+  windowInstances: 64,
+  batchCount: 1_000,
 };
 
 let clock: VirtualClock;
@@ -49,7 +52,7 @@ beforeEach(() => {
   };
   group = {
     groupIdx: 0,
-    executor: { executedUpTo: 0, executedOfNext: 0 },
+    executor: { executedUpTo: 0, availableUpTo: 0 },
     leadership: { isKnown: true },
     whyNoLeader: {
       code: 'NO_QUORUM',
@@ -58,7 +61,6 @@ beforeEach(() => {
     },
     stall: undefined,
   };
-  const overload = new Overload({ proposeWaitTimeThresholdMs: 0, overloadIntervalMs: 100 }, () => {});
   const telemetry = new Telemetry(new EventEmitter<EngineEvents>(), clock);
   const deadlines = new Deadlines(clock);
   proposals = new Proposals({
@@ -69,8 +71,8 @@ beforeEach(() => {
     driver,
     limits,
     deadlines,
-    overload,
     telemetry,
+    clock,
   });
 });
 
@@ -134,6 +136,8 @@ describe('proposals', () => {
     for (let round = 0; round < 100; round++) {
       for (let i = 0; i < 50; i++) start(1, { timeoutMs: 5 });
       await clock.advance(10);
+      // The log has room again.
+      execute(nextSeq - 1);
     }
     const late = start();
     expect([waiting(), proposals.pending, proposals.calls, ends.size]).toEqual([[1, late], 2, 2, 5_000]);

@@ -1,7 +1,7 @@
 /**
  * The proposals of one group that callers on this node wait for: admission, deadlines, abort signals, and the outcome
- * of each (docs/requests.md, "What becomes of a proposal"). There is one promise per call. All calls share a single
- * entry in the node's deadlines, since nearly all of them end long before their timeout.
+ * of each (docs/requests.md, "What becomes of a proposal"). There is one promise per call. The calls in the log
+ * share a single entry in the node's deadlines, since nearly all of them end long before their timeout.
  */
 
 import {
@@ -25,14 +25,23 @@ import type { Driver } from '../driver/driver.ts';
 import type { GuardedReplica } from '../driver/guarded-replica.ts';
 import type { GroupView } from './group-view.ts';
 import type { WhyNoLeader } from './no-leader.ts';
-import type { Overload } from './overload.ts';
+import { Line, type InLine, type Lane } from './line.ts';
 import type { ProposalGate } from './proposal-gate.ts';
+import { RefusalRate } from './refusal-rate.ts';
+import { ShortLog, type ShortLogLimits } from './short-log.ts';
 import { ChosenTimes, type SlowProposals, type Timeline } from './slow-proposals.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
-export interface ProposalLimits {
+/** That of `node.propose`, whose calls are executed in the order in which they were made. */
+const NODE_LANE: Lane = { id: 'node', order: 'kept' };
+const OWN_LANE: Lane = { id: 'own', order: 'kept', isUrgent: true };
+
+const BEHIND_GAP = 'an earlier command of the session was not executed';
+
+export interface ProposalLimits extends ShortLogLimits {
   timeoutMs: number;
   maxPending: number;
+  proposeWaitTimeThresholdMs: number;
   readonly pendingBytesMax: number;
   readonly maxWaitingForRoom: number;
   readonly batchDelayMs: number;
@@ -46,7 +55,6 @@ export interface ProposalsParts {
   readonly budget: ByteBudget;
   readonly limits: ProposalLimits;
   readonly deadlines: Deadlines;
-  readonly overload: Overload;
   readonly telemetry: Telemetry;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   /** Undefined: calls are not timed. */
@@ -54,8 +62,10 @@ export interface ProposalsParts {
 }
 
 /** One call of `propose` or `batchPropose`. */
-export class PendingProposal {
-  /** 0: the call waits for room or at the gate, and was not passed to the replica yet. */
+export class PendingProposal implements Due, InLine {
+  heapIndex = -1;
+  isInLine = false;
+  /** 0: the call waits in the line or at the gate, and was not passed to the replica yet. */
   firstSeq = 0;
   /** When it left the queue, if calls are timed. */
   sentMs = Infinity;
@@ -66,12 +76,20 @@ export class PendingProposal {
   /** For `batchPropose`. */
   readonly results: ProposeResult[] | undefined;
   readonly bytes: number;
+  readonly startMs: number;
   readonly dueMs: number;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
   readonly confirmation: Confirmation | undefined;
   readonly isBackground: boolean;
-  readonly isOwnWork: boolean;
+  readonly lane: Lane;
+  readonly weight: number;
+  /**
+   * Gaios's own work, an operator's command, or a call that keeps something alive. It goes first, and is not refused
+   * because of ordinary calls. This is the one place that tells the two kinds apart.
+   */
+  readonly isUrgent: boolean;
+  readonly mayLeave: boolean;
   readonly waitsForRoom: boolean;
   /** It has `ifMasterVersion`, so it would fail if a later handover overtook it. */
   readonly isFenced: boolean;
@@ -88,12 +106,16 @@ export class PendingProposal {
     let bytes = 0;
     for (const { payload } of call.requests) bytes += payload.length + PROPOSAL_OVERHEAD_BYTES;
     this.bytes = bytes;
+    this.startMs = nowMs;
     this.dueMs = nowMs + timeoutMs;
     this.timeoutMs = timeoutMs;
     this.signal = call.options.signal;
     this.confirmation = call.confirmation;
     this.isBackground = call.isBackground === true;
-    this.isOwnWork = call.isOwnWork === true;
+    this.lane = call.lane ?? NODE_LANE;
+    this.weight = call.weight ?? this.left;
+    this.isUrgent = this.lane.isUrgent === true;
+    this.mayLeave = call.mayLeave === true && this.signal !== undefined && call.options.waitForRoom !== true;
     this.waitsForRoom = call.options.waitForRoom === true;
     this.isFenced = call.options.ifMasterVersion !== undefined;
   }
@@ -103,7 +125,12 @@ export class PendingProposal {
   }
 
   waitedMs(nowMs: number): number {
-    return nowMs - this.dueMs + this.timeoutMs;
+    return nowMs - this.startMs;
+  }
+
+  /** Only a call outside the log has a deadline of its own. */
+  onDue(nowMs: number): void {
+    this.#owner.expireOutside(this, nowMs);
   }
 
   /** For AbortSignal. */
@@ -124,8 +151,14 @@ export interface ProposeCall {
    * An internal proposal that tells the other nodes something. Neither `close` nor the end of the group waits for it.
    */
   readonly isBackground?: boolean;
-  /** Gaios needs it for its own work, which must go on under overload. */
-  readonly isOwnWork?: boolean;
+  /** Where it waits while the log is full. Default: with the calls of `node.propose`. */
+  readonly lane?: Lane;
+  /** How many calls of users it stands for. Default: the number of its requests. */
+  readonly weight?: number;
+  /** It enters the log at once: it is Gaios's own work, or `takesAtOnce` has promised it. */
+  readonly skipsLine?: boolean;
+  /** Its caller has named no timeout, so only its signal may tell how long it waits. */
+  readonly mayLeave?: boolean;
 }
 
 export class Proposals implements Due, WaitingProposals {
@@ -140,12 +173,25 @@ export class Proposals implements Due, WaitingProposals {
   /** The calls that have room, and wait at the gate. Some of them have ended. */
   #gated: PendingProposal[] = [];
   #pending = 0;
-  readonly #waiting = new Set<PendingProposal>();
-  /** Calls with `waitForRoom` that would time out in the log. They time out here, without being executed. */
-  #late: Set<PendingProposal> | undefined;
+  readonly #log: ShortLog;
+  /** The log counts as empty once this instance is executed, if no caller waits for anything in it. */
+  #abandonedUpTo = 0;
+  readonly #line = new Line<PendingProposal>();
+  /**
+   * The calls in the line, and those with `waitForRoom` whose turn came too late. True for those that count as under way.
+   * The others count against `maxWaitingForRoom`.
+   */
+  readonly #outside = new Map<PendingProposal, boolean>();
+  #outsidePending = 0;
+  #outsideBytes = 0;
+  #withoutRoom = 0;
+  #isAdmitting = false;
+  readonly #refusals: RefusalRate;
   #count = 0;
   /** Calls with `isBackground`, which nobody waits for. */
   #background = 0;
+  /** Urgent calls, which take no room from the others. */
+  #urgent = 0;
   #bytes = 0;
   #ended = false;
   #chosenTimes: ChosenTimes | undefined;
@@ -153,17 +199,28 @@ export class Proposals implements Due, WaitingProposals {
   #sentSeq = 0;
 
   constructor(parts: ProposalsParts) {
-    this.#parts = parts;
+    const { group, limits, telemetry } = (this.#parts = parts);
+    this.#log = new ShortLog(limits, (sentMs) =>
+      this.#chosenTimes?.since(sentMs, group.executor.executedUpTo),
+    );
+    this.#refusals = new RefusalRate(limits.overloadIntervalMs, (ratePercent) =>
+      telemetry.emit('overload', { groupIdx: group.groupIdx, ratePercent }),
+    );
   }
 
-  /** Proposals (not calls) that have got room and have not ended. */
+  /** Proposals (not calls) that are under way, in the line or in the log. */
   get pending(): number {
-    return this.#pending;
+    return this.#pending + this.#outsidePending;
   }
 
   /** Calls that have not ended, including those that wait for room. */
   get calls(): number {
-    return this.#count + this.#withoutRoom - this.#background;
+    return this.#count + this.#outside.size - this.#background;
+  }
+
+  /** Whether so many further proposals would enter the log without waiting in the line. */
+  takesAtOnce(count: number): boolean {
+    return this.#line.size === 0 && this.#logTakes(count, this.#parts.clock.monotonicMs());
   }
 
   /** Proposes one value for Gaios's own work, without an `SMCtx`. */
@@ -178,7 +235,8 @@ export class Proposals implements Due, WaitingProposals {
       single: true,
       options,
       isBackground,
-      isOwnWork: true,
+      lane: OWN_LANE,
+      skipsLine: true,
     };
     return this.start(call) as Promise<ProposeResult<R>>;
   }
@@ -191,20 +249,22 @@ export class Proposals implements Due, WaitingProposals {
     if (signal?.aborted === true)
       return this.#refuse(this.#error('ABORTED', 'not-executed', { cause: signal.reason }));
     const pending = new PendingProposal(this, call, nowMs, timeoutMs);
-    const excessiveMs = this.#excessiveMs(pending, nowMs);
-    const hasRoom = excessiveMs === 0 && this.#waiting.size === 0 && this.#hasRoom(pending);
-    if (!hasRoom && (!pending.waitsForRoom || this.#withoutRoom >= limits.maxWaitingForRoom))
-      return this.#overloaded(pending, excessiveMs);
+    this.#refusals.asked(nowMs);
+    if (this.#line.size === 0) this.#log.throttle.relax(this.#log.size, nowMs);
+    if (this.#exceedsThreshold(pending, nowMs)) return this.#refuse(this.#overloaded(pending, nowMs, {}));
+    const isUnderWay = this.#fits(pending);
+    const mayWaitForRoom = pending.waitsForRoom && this.#withoutRoom < limits.maxWaitingForRoom;
+    if (!isUnderWay && !mayWaitForRoom) return this.#refuse(this.#overloaded(pending, nowMs));
     const promise = new Promise<unknown>((resolve, reject) => {
       pending.resolve = resolve;
       pending.reject = reject;
     });
     if (pending.isBackground) this.#background++;
-    if (this.heapIndex < 0 || pending.dueMs < this.dueMs) this.#parts.deadlines.set(this, pending.dueMs);
+    if (pending.isUrgent) this.#urgent++;
     signal?.addEventListener('abort', pending, { once: true });
-    if (hasRoom) this.#admit(pending);
-    else if (excessiveMs > 0) (this.#late ??= new Set()).add(pending);
-    else this.#waiting.add(pending);
+    const isNext = call.skipsLine === true || (this.#line.size === 0 && this.#logTakes(1, nowMs));
+    if (isUnderWay && isNext) this.#admit(pending);
+    else this.#join(pending, !mayWaitForRoom);
     return promise;
   }
 
@@ -230,6 +290,7 @@ export class Proposals implements Due, WaitingProposals {
 
   /** Called at the end of a turn. Notes which calls have left the queue. Without a leader, they wait for a quorum. */
   turned(): void {
+    if (this.#count === 0) this.#admitWaiting();
     if (!this.#isTiming) return;
     const { replica, group, driver } = this.#parts;
     const handed = this.#handed;
@@ -243,10 +304,9 @@ export class Proposals implements Due, WaitingProposals {
 
   /** These instances can be executed now. */
   chosen(instances: readonly ChosenInstance[]): void {
-    const { group, clock, gate, overload } = this.#parts;
+    const { group, clock, gate } = this.#parts;
     gate.chosen(group.groupIdx);
-    overload.all.chosen(instances, group.executor, this.#turnMs());
-    if (!this.#isTiming) return;
+    if (!this.#isTiming && this.#log.size <= 1) return;
     this.#chosenTimes ??= new ChosenTimes();
     this.#chosenTimes.chosen(
       instances.at(-1)?.instanceId ?? 0,
@@ -257,16 +317,17 @@ export class Proposals implements Due, WaitingProposals {
 
   /** This process's proposal `seq` was executed. */
   executed(seq: number, instanceId: number, batchIndex: number, result: unknown): void {
-    this.#parts.overload.own.served(seq, this.#turnMs());
+    this.#log.executed(seq, this.#turnMs());
     const pending = this.#find(seq);
-    if (pending === undefined) return;
+    if (pending === undefined) return this.#admitWaiting();
+    this.#log.throttle.served();
     const index = seq - pending.firstSeq;
     const context = pending.contexts[index];
     if (context !== undefined) handBack(context, result);
     const own: ProposeResult = { instanceId, batchIndex, result };
     if (pending.results !== undefined) pending.results[index] = own;
     this.#pending--;
-    if (--pending.left > 0) return;
+    if (--pending.left > 0) return this.#admitWaiting();
     this.#measure(pending, 'ok');
     this.onExecuted?.(result, this.#timelineOf(pending, this.#parts.clock.monotonicMs()));
     this.#end(pending);
@@ -276,9 +337,9 @@ export class Proposals implements Due, WaitingProposals {
 
   /** This process's proposal `seq` is in the log and is not executed there. */
   skipped(seq: number, why: Skip): void {
-    this.#parts.overload.own.served(seq, this.#turnMs());
+    this.#log.executed(seq, this.#turnMs());
     const pending = this.#find(seq);
-    if (pending === undefined) return;
+    if (pending === undefined) return this.#admitWaiting();
     // The call still waits, so its seq was not given up. Its row is ahead because a checkpoint was installed: the
     // proposal was executed, and the result is lost.
     if (why === 'repeat') this.#fail(pending, 'RESULT_LOST', 'executed');
@@ -292,31 +353,36 @@ export class Proposals implements Due, WaitingProposals {
 
   /** This node has executed the change that took the binding from its disk. No leader serves the calls that are left. */
   bindingLost(): void {
-    // Ending a call admits those that wait for room.
-    while (this.#count > 0) for (const pending of this.#admitted()) this.#unbound(pending);
+    this.#endEach((pending) => this.#unbound(pending));
   }
 
   onDue(nowMs: number): void {
     let nextMs = Infinity;
-    for (const pending of [...(this.#late ?? NONE), ...this.#waiting, ...this.#admitted()]) {
-      if (pending.dueMs <= nowMs) this.#expire(pending);
-      else nextMs = Math.min(nextMs, pending.dueMs);
-    }
+    for (const pending of this.#admitted()) if (pending.dueMs <= nowMs) this.#expire(pending);
+    // Those that have ended have made room for others.
+    for (const pending of this.#admitted()) nextMs = Math.min(nextMs, pending.dueMs);
     this.#parts.deadlines.set(this, nextMs);
   }
 
   /** @internal */
   abort(pending: PendingProposal): void {
     const nowMs = this.#turnMs();
-    this.#parts.overload.own.left(pending.waitedMs(nowMs), nowMs);
+    if (pending.isInLine) this.#line.left(pending, nowMs);
+    else if (pending.firstSeq > 0) this.#log.throttle.left(pending, nowMs);
     this.#giveUp(pending, 'ABORTED', {}, pending.signal?.reason);
+  }
+
+  /** @internal */
+  expireOutside(pending: PendingProposal, nowMs: number): void {
+    const isRefused = this.#mayRefuse(pending) && this.#log.throttle.isMoving(pending, nowMs);
+    if (isRefused) this.#reject(pending, this.#overloaded(pending, nowMs, { timeoutMs: pending.timeoutMs }));
+    else this.#expire(pending);
   }
 
   /** Ends every call, because the node closes or the group has stopped. */
   endAll(code: ErrorCode, cause?: unknown): void {
     this.#ended = true;
-    for (const pending of [...(this.#late ?? NONE), ...this.#waiting]) this.#giveUp(pending, code, {}, cause);
-    for (const pending of this.#admitted()) this.#giveUp(pending, code, {}, cause);
+    this.#endEach((pending) => this.#giveUp(pending, code, {}, cause));
     this.#parts.deadlines.remove(this);
   }
 
@@ -332,26 +398,81 @@ export class Proposals implements Due, WaitingProposals {
     return driver.nowMs;
   }
 
-  get #withoutRoom(): number {
-    return this.#waiting.size + (this.#late?.size ?? 0);
+  /** The last first, so that none gets the turn of another, or the error for a gap in its lane. */
+  #endEach(end: (pending: PendingProposal) => void): void {
+    const wasAdmitting = this.#isAdmitting;
+    this.#isAdmitting = true;
+    for (const pending of [...this.#outside.keys()].toReversed()) end(pending);
+    this.#isAdmitting = wasAdmitting;
+    for (const pending of this.#admitted()) end(pending);
   }
 
-  #excessiveMs(pending: PendingProposal, nowMs: number): number {
-    const { overload, group } = this.#parts;
-    return pending.isOwnWork ? 0 : overload.excessiveMs(pending, group.executor, nowMs);
+  /** Whether the call may be refused for its wait. */
+  #mayRefuse({ isUrgent, waitsForRoom }: PendingProposal): boolean {
+    return !isUrgent && !waitsForRoom && this.#parts.limits.proposeWaitTimeThresholdMs > 0;
   }
 
-  #hasRoom(pending: PendingProposal): boolean {
+  #exceedsThreshold(pending: PendingProposal, nowMs: number): boolean {
+    const waitMs = pending.waitedMs(nowMs) + this.#log.delayMs;
+    return waitMs > this.#parts.limits.proposeWaitTimeThresholdMs && this.#mayRefuse(pending);
+  }
+
+  /** Whether the bounds of memory allow one more call to be under way. */
+  #fits(pending: PendingProposal): boolean {
+    if (pending.isUrgent) return this.#hasRoom(pending, this.pending, this.#bytes + this.#outsideBytes);
+    if (this.#count + this.#outsidePending > 0 && this.#parts.budget.isUsedUp) return false;
+    // Calls that wait for room keep the log at its bounds. They must not lock the others out.
+    return this.#withoutRoom > 0 && !pending.waitsForRoom
+      ? this.#hasRoom(pending, this.#outsidePending, this.#outsideBytes)
+      : this.#hasRoom(pending, this.pending - this.#urgent, this.#bytes + this.#outsideBytes);
+  }
+
+  /** Urgent calls may use as much again, since the ordinary ones may have used up the bounds. */
+  #hasRoom(pending: PendingProposal, count: number, bytes: number): boolean {
     const { maxPending, pendingBytesMax } = this.#parts.limits;
-    if (this.#count === 0) return true;
-    const count = this.#pending + pending.requests.length;
+    const times = pending.isUrgent ? 2 : 1;
     return (
-      count <= maxPending && this.#bytes + pending.bytes <= pendingBytesMax && !this.#parts.budget.isUsedUp
+      count <= 0 ||
+      (count + pending.left <= times * maxPending && bytes + pending.bytes <= times * pendingBytesMax)
     );
   }
 
+  #logTakes(count: number, nowMs: number): boolean {
+    const log = this.#log;
+    const limit = log.throttle.limit(nowMs) - this.#gated.length - count;
+    // Behind a gap, a call would only wait. If its caller left there, it would make another gap.
+    if (log.size <= limit && !(this.#line.size > 0 && log.hasGap)) return true;
+    // What was given up may never have reached the log.
+    if (this.#count > 0 || this.#parts.group.executor.executedUpTo < this.#abandonedUpTo) return false;
+    log.clear();
+    return limit >= 0;
+  }
+
+  #join(pending: PendingProposal, isUnderWay: boolean): void {
+    this.#outside.set(pending, isUnderWay);
+    this.#countOutside(pending, isUnderWay, 1);
+    this.#parts.deadlines.set(pending, pending.dueMs);
+    this.#line.add(pending);
+    this.#admitWaiting();
+  }
+
+  /** The call enters the log, or has ended. */
+  #leave(pending: PendingProposal): void {
+    this.#countOutside(pending, this.#outside.get(pending) === true, -1);
+    this.#outside.delete(pending);
+    this.#parts.deadlines.remove(pending);
+  }
+
+  #countOutside({ left, bytes }: PendingProposal, isUnderWay: boolean, by: 1 | -1): void {
+    if (!isUnderWay) return void (this.#withoutRoom += by);
+    this.#outsidePending += by * left;
+    this.#outsideBytes += by * bytes;
+    this.#parts.budget.used += by * bytes;
+  }
+
   #admit(pending: PendingProposal): void {
-    const { gate, limits } = this.#parts;
+    const { gate, limits, deadlines } = this.#parts;
+    if (this.heapIndex < 0 || pending.dueMs < this.dueMs) deadlines.set(this, pending.dueMs);
     this.#count++;
     this.#bytes += pending.bytes;
     this.#parts.budget.used += pending.bytes;
@@ -371,11 +492,11 @@ export class Proposals implements Due, WaitingProposals {
   };
 
   #hand(pending: PendingProposal): void {
-    const { replica, group, gate, limits, overload, driver } = this.#parts;
+    const { replica, group, gate, limits, driver } = this.#parts;
     const firstSeq = replica.propose(pending.requests);
     if (firstSeq === 0) return this.#stopped(pending);
     pending.firstSeq = firstSeq;
-    overload.own.add(driver.nowMs, pending.requests.length);
+    this.#log.add(pending, firstSeq, pending.requests.length, this.#bytes, driver.nowMs);
     this.#handed = appended(this.#handed, pending);
     if (limits.batchDelayMs === 0) gate.proposed(group.groupIdx);
   }
@@ -396,15 +517,33 @@ export class Proposals implements Due, WaitingProposals {
     return pending?.waitsFor(seq) === true ? pending : undefined;
   }
 
-  /** Admits calls in order of arrival. A call that is too large for now holds up those behind it. */
+  /** Fills the log from the line. A call that is too large for now holds up those behind it. */
   #admitWaiting(): void {
-    if (this.#waiting.size === 0 || this.#ended) return;
-    for (const pending of this.#waiting) {
-      if (!this.#hasRoom(pending)) return;
-      this.#waiting.delete(pending);
-      if (this.#excessiveMs(pending, this.#turnMs()) === 0) this.#admit(pending);
-      else (this.#late ??= new Set()).add(pending);
+    const line = this.#line;
+    if (line.size === 0 || this.#ended || this.#isAdmitting) return;
+    const nowMs = this.#turnMs();
+    this.#isAdmitting = true;
+    while (line.size > 0 && this.#logTakes(1, nowMs)) {
+      const pending = line.next(nowMs) as PendingProposal;
+      if (this.#dropsLate(pending, nowMs)) continue;
+      const needsBudget = this.#count > 0 && !pending.isUrgent && this.#outside.get(pending) === false;
+      if (needsBudget && this.#parts.budget.isUsedUp) break;
+      if (!this.#hasRoom(pending, this.#pending, this.#bytes)) break;
+      line.serve(pending);
+      this.#leave(pending);
+      this.#admit(pending);
     }
+    this.#isAdmitting = false;
+  }
+
+  /** Takes a call out of the line if its turn has come too late. One with `waitForRoom` then waits for its timeout. */
+  #dropsLate(pending: PendingProposal, nowMs: number): boolean {
+    if (pending.isUrgent || this.#parts.limits.proposeWaitTimeThresholdMs === 0) return false;
+    if (this.#exceedsThreshold(pending, nowMs)) this.#reject(pending, this.#overloaded(pending, nowMs, {}));
+    else if (!this.#log.throttle.isLate(pending, nowMs)) return false;
+    else if (pending.waitsForRoom) this.#line.remove(pending);
+    else this.#reject(pending, this.#overloaded(pending, nowMs, { timeoutMs: pending.timeoutMs }));
+    return true;
   }
 
   #unbound(pending: PendingProposal): void {
@@ -434,7 +573,6 @@ export class Proposals implements Due, WaitingProposals {
   ): void {
     if (this.#verdict(pending) !== 'never-sent')
       return this.#fail(pending, code, 'unknown', { facts, cause });
-    this.#parts.overload.own.dropped(pending.firstSeq);
     if (whyNoLeader === undefined) this.#fail(pending, code, 'not-executed', { facts, cause });
     else {
       const { detail } = whyNoLeader;
@@ -445,14 +583,30 @@ export class Proposals implements Due, WaitingProposals {
 
   #verdict(pending: PendingProposal): 'never-sent' | 'sent' | 'settled' {
     if (pending.firstSeq === 0) return 'never-sent';
+    this.#log.givenUp(pending.firstSeq);
+    this.#abandonedUpTo = this.#parts.group.executor.availableUpTo;
     return this.#parts.replica.giveUp(pending.firstSeq);
   }
 
   #fail(pending: PendingProposal, code: ErrorCode, outcome: Outcome, more: ErrorDetails = {}): void {
-    this.#end(pending);
-    this.#measure(pending, code);
-    pending.reject(this.#error(code, outcome, more));
+    this.#reject(pending, this.#error(code, outcome, more));
+  }
+
+  #reject(pending: PendingProposal, error: GaiosError): void {
+    // The machine would not execute the commands behind a gap. Their handle sends them again.
+    const behind = pending.isInLine && pending.lane.order === 'chained' ? this.#line.behind(pending) : NONE;
+    this.#settle(pending, error);
+    if (behind.length > 0) {
+      const gap = this.#error('NOT_EXECUTED', 'not-executed', { detail: BEHIND_GAP });
+      for (const each of behind) this.#settle(each, gap);
+    }
     this.#admitWaiting();
+  }
+
+  #settle(pending: PendingProposal, error: GaiosError): void {
+    this.#end(pending);
+    this.#measure(pending, error.code);
+    pending.reject(error);
   }
 
   #measure(pending: PendingProposal, end: 'ok' | ErrorCode): void {
@@ -484,8 +638,9 @@ export class Proposals implements Due, WaitingProposals {
   #end(pending: PendingProposal): void {
     pending.signal?.removeEventListener('abort', pending);
     if (pending.isBackground) this.#background--;
-    if (this.#waiting.size > 0 && this.#waiting.delete(pending)) return;
-    if (pending.firstSeq === 0 && this.#late?.delete(pending) === true) return;
+    if (pending.isUrgent) this.#urgent--;
+    if (pending.isInLine) this.#line.remove(pending);
+    if (pending.firstSeq === 0 && this.#outside.has(pending)) return this.#leave(pending);
     this.#count--;
     this.#bytes -= pending.bytes;
     this.#parts.budget.used -= pending.bytes;
@@ -494,13 +649,15 @@ export class Proposals implements Due, WaitingProposals {
     this.#handed = withoutEnded(this.#handed, this.#count, isLive);
   }
 
-  #overloaded({ left }: PendingProposal, excessiveMs: number): Promise<never> {
+  /** Counts a refusal, and makes its error. With `ofWait`, the call is refused for its wait, and otherwise for memory. */
+  #overloaded(pending: PendingProposal, nowMs: number, ofWait?: { readonly timeoutMs?: number }): GaiosError {
     const { telemetry, group } = this.#parts;
-    const facts = { groupIdx: group.groupIdx, ...this.#loadFacts() };
-    telemetry.count('gaios_overload_refusals_total', left, { place: 'proposals' });
-    return this.#refuse(
-      excessiveMs > 0 ? tooLate(excessiveMs, facts) : this.#error('OVERLOADED', 'not-executed', { facts }),
-    );
+    const facts = { groupIdx: group.groupIdx, ...this.#loadFacts(), ...ofWait };
+    telemetry.count('gaios_overload_refusals_total', pending.weight, { place: 'proposals' });
+    this.#refusals.refused();
+    return ofWait === undefined
+      ? this.#error('OVERLOADED', 'not-executed', { facts })
+      : tooLate(this.#log.throttle.expectedWaitMs(pending, nowMs), facts);
   }
 
   #refuse(error: GaiosError): Promise<never> {
@@ -517,8 +674,8 @@ export class Proposals implements Due, WaitingProposals {
 
   #loadFacts(): Record<string, unknown> {
     const { maxPending, pendingBytesMax } = this.#parts.limits;
-    const { ratePercent } = this.#parts.overload;
-    return { pending: this.#pending, maxPending, pendingBytes: this.#bytes, pendingBytesMax, ratePercent };
+    const [pendingBytes, ratePercent] = [this.#bytes + this.#outsideBytes, this.#refusals.percent];
+    return { pending: this.pending, maxPending, pendingBytes, pendingBytesMax, ratePercent };
   }
 }
 

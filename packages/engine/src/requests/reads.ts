@@ -5,7 +5,7 @@
  */
 
 import { GaiosError, type Clock, type ErrorCode } from '@gaios/sm-base';
-import { tooLate, WaitEstimate } from '@gaios/sm-base/internal';
+import { Throttle, tooLate, type Passage } from '@gaios/sm-base/internal';
 import { appended, NONE } from '@gaios/core';
 import { SLEEP_SLACK_MS } from '../api/limits.ts';
 import type { Consistency, ReadOptions, ReadResult } from '../api/types.ts';
@@ -13,7 +13,7 @@ import type { Deadlines, Due } from '../util/deadlines.ts';
 import { withoutEnded } from '../util/lists.ts';
 import type { GuardedReplica } from '../driver/guarded-replica.ts';
 import type { GroupView } from './group-view.ts';
-import { PATIENCE_SHARE } from './overload.ts';
+import { Line, type InLine, type Lane } from './line.ts';
 import type { LeaseClock, Moment } from '../peers/lease-clock.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
 import type { Query } from '../execution/queries.ts';
@@ -47,14 +47,18 @@ export interface ReadCall {
   readonly options: ReadOptions;
 }
 
-class PendingRead implements Due, Query {
+const LANE: Lane = { id: '', order: 'none' };
+
+class PendingRead implements Due, Query, InLine, Passage {
   dueMs = Infinity;
   heapIndex = -1;
   done = false;
   /** The read index; 0: not known yet. */
   index = 0;
-  /** Its place among the queries that were ready to run; 0: it is not ready, or has no query. */
-  position = 0;
+  isInLine = false;
+  /** When the executor got its query, and how many it had then. `count` is 0 unless the executor has it. */
+  enteredMs = 0;
+  count = 0;
   /** The `gid` at which the read must be answered; 0: any. */
   readonly gid: number;
   round: Round | undefined;
@@ -76,12 +80,20 @@ class PendingRead implements Due, Query {
     this.signal = options.signal;
   }
 
-  waitedMs(nowMs: number): number {
-    return nowMs - this.dueMs + this.timeoutMs;
+  get startMs(): number {
+    return this.dueMs - this.timeoutMs;
   }
 
-  onDue(): void {
-    this.#owner.expire(this);
+  get lane(): Lane {
+    return LANE;
+  }
+
+  get weight(): number {
+    return 1;
+  }
+
+  onDue(nowMs: number): void {
+    this.#owner.expire(this, nowMs);
   }
 
   handleEvent(): void {
@@ -94,6 +106,7 @@ class PendingRead implements Due, Query {
 
   fail(error: unknown): void {
     this.#owner.fail(this, error);
+    this.#owner.release(this);
   }
 }
 
@@ -133,8 +146,11 @@ export class Reads implements Due {
   #notBeforeMs = 0;
   /** How long the last successful round took. */
   #roundMs = 0;
-  /** Of the queries that are ready to run. Undefined until there is one. */
-  #backlog: WaitEstimate | undefined;
+  /** The queries that the executor has. While they take too long, further ones wait in the line. */
+  #running = 0;
+  readonly #throttle = new Throttle();
+  /** Undefined until it is needed. */
+  #line: Line<PendingRead> | undefined;
 
   constructor(parts: ReadsParts) {
     this.#parts = parts;
@@ -222,20 +238,46 @@ export class Reads implements Due {
     else this.#run(read);
   }
 
-  /** Passes the query to the executor, unless it would time out behind the others. */
   #run(read: PendingRead): void {
     const { group, clock } = this.#parts;
     if (read.smId === 0 || read.done) return group.query(read);
-    const backlog = (this.#backlog ??= new WaitEstimate());
     const nowMs = clock.monotonicMs();
-    const timeoutMs = read.signal ? backlog.observedPatienceMs(read.timeoutMs, nowMs) : read.timeoutMs;
-    const excessiveMs = backlog.excessiveMs(PATIENCE_SHARE * (timeoutMs - read.waitedMs(nowMs)), nowMs);
-    if (excessiveMs > 0) {
-      this.#countRefusal();
-      return this.fail(read, tooLate(excessiveMs, { groupIdx: group.groupIdx }));
+    if (!this.#line?.size) this.#throttle.relax(this.#running, nowMs);
+    if (!this.#throttle.stands) return this.#pass(read, nowMs);
+    (this.#line ??= new Line()).add(read);
+    this.#passWaiting();
+  }
+
+  #pass(read: PendingRead, nowMs: number): void {
+    read.enteredMs = nowMs;
+    read.count = ++this.#running;
+    this.#parts.group.query(read);
+  }
+
+  /** @internal The executor is done with the query. */
+  release(read: PendingRead): void {
+    if (read.count === 0) return;
+    read.count = 0;
+    this.#running--;
+    if (this.#line?.size) this.#parts.group.wake();
+  }
+
+  #passWaiting(): void {
+    const [line, throttle] = [this.#line, this.#throttle];
+    if (!line?.size) return;
+    const nowMs = this.#parts.clock.monotonicMs();
+    while (line.size > 0 && this.#running < throttle.limit(nowMs)) {
+      const read = line.next(nowMs) as PendingRead;
+      line.serve(read);
+      if (throttle.isLate(read, nowMs)) this.#refuseLate(read, nowMs);
+      else this.#pass(read, nowMs);
     }
-    read.position = backlog.add(nowMs);
-    group.query(read);
+  }
+
+  #refuseLate(read: PendingRead, nowMs: number): void {
+    const facts = { groupIdx: this.#parts.group.groupIdx, timeoutMs: read.timeoutMs };
+    this.#countRefusal();
+    this.fail(read, tooLate(this.#throttle.expectedWaitMs(read, nowMs), facts));
   }
 
   #countRefusal(): void {
@@ -248,6 +290,7 @@ export class Reads implements Due {
    */
   flush(): void {
     const { group, replica, clock, leaseClock, leaseReads, limits, deadlines } = this.#parts;
+    this.#passWaiting();
     // Without standing, a campaign only asks the peers for newer instances.
     if (this.#wantsToLearn) replica.campaign(false);
     this.#wantsToLearn = false;
@@ -332,7 +375,8 @@ export class Reads implements Due {
   }
 
   /** @internal */
-  expire(read: PendingRead): void {
+  expire(read: PendingRead, nowMs: number): void {
+    if (read.isInLine && this.#throttle.isMoving(read, nowMs)) return this.#refuseLate(read, nowMs);
     const { group } = this.#parts;
     const { timeoutMs } = read;
     if (read.index !== 0 || group.leadership.isKnown)
@@ -345,7 +389,8 @@ export class Reads implements Due {
   /** @internal */
   abort(read: PendingRead): void {
     const nowMs = this.#parts.clock.monotonicMs();
-    this.#backlog?.left(read.waitedMs(nowMs), nowMs);
+    if (read.isInLine) this.#line?.left(read, nowMs);
+    else if (read.count > 0) this.#throttle.left(read, nowMs);
     this.fail(read, this.#error('ABORTED', {}, read.signal?.reason));
   }
 
@@ -353,9 +398,11 @@ export class Reads implements Due {
   answer(read: PendingRead, result: ReadResult): void {
     const { clock, telemetry } = this.#parts;
     const nowMs = clock.monotonicMs();
-    if (read.position > 0) this.#backlog?.served(read.position, nowMs);
+    if (read.count > 0) this.#throttle.answered(read, read, nowMs);
+    this.release(read);
     if (read.done) return;
-    if (telemetry.measures) telemetry.observe('gaios_read_seconds', read.waitedMs(nowMs) / 1000);
+    this.#throttle.served();
+    if (telemetry.measures) telemetry.observe('gaios_read_seconds', (nowMs - read.startMs) / 1000);
     this.#end(read, 'ok');
     read.resolve(result);
   }
@@ -370,6 +417,7 @@ export class Reads implements Due {
   #end(read: PendingRead, how: string): void {
     const { group, replica, deadlines, telemetry } = this.#parts;
     read.done = true;
+    if (read.isInLine) this.#line?.remove(read);
     this.#pending--;
     this.#all = withoutEnded(this.#all, this.#pending, isLive);
     this.#behind = withoutEnded(this.#behind, this.#pending, isLive);

@@ -86,8 +86,9 @@ export class Calls {
       const group = this.#proposingGroup(groupIdx, options);
       const requests = [requestOf(group, value, smIdOrSMCtx, options)];
       const contexts = typeof smIdOrSMCtx === 'number' ? NO_CONTEXTS : [smIdOrSMCtx];
+      const mayLeave = options.timeoutMs === undefined;
       const admitted = this.#admit(group, smIdOf(smIdOrSMCtx), [value], checked);
-      return this.#propose(group, { requests, contexts, options: checked, single: true }, admitted);
+      return this.#propose(group, { requests, contexts, options: checked, single: true, mayLeave }, admitted);
     } catch (error) {
       return Promise.reject(notExecuted(error));
     }
@@ -105,8 +106,13 @@ export class Calls {
       const targets = targetsOf(values, smIdOrSMCtxs);
       const requests = requestsOf(group, values, targets, options);
       const contexts = contextsOf(targets);
+      const mayLeave = options.timeoutMs === undefined;
       const admitted = this.#admitBatch(group, targets.map(smIdOf), values, checked);
-      return this.#propose(group, { requests, contexts, options: checked, single: false }, admitted);
+      return this.#propose(
+        group,
+        { requests, contexts, options: checked, single: false, mayLeave },
+        admitted,
+      );
     } catch (error) {
       return Promise.reject(notExecuted(error));
     }

@@ -2,7 +2,6 @@
 
 import { decodeValue } from '@gaios/codec';
 import { errorCodes, GaiosError, printable, type Clock, type ErrorCode, type Timer } from '@gaios/sm-base';
-import type { WaitEstimate } from '@gaios/sm-base/internal';
 import type { Consistency } from '@gaios/sm-base/internal';
 import { Rejection } from '../protocol/rejection.ts';
 import type { AttemptOptions, FailureCause, Reply } from '../protocol/service.ts';
@@ -45,10 +44,15 @@ export class Call {
   isOfPerformer = false;
   /** Only of a command: the live views that must hear when it returns. */
   watching: WatchingCallers | undefined;
-  /** Its place in the queue in which it is, from 1. */
+  /** Its caller has named no timeout, so only its signal may tell how long it waits. */
+  mayLeave = false;
+  /** Its place among the commands of its session, from 1. */
   position = 0;
-  /** The backlog of that queue. */
-  backlog: Pick<WaitEstimate, 'dropped'> | undefined;
+  /** Set while it waits for its turn. */
+  line: { timedOut(call: Call): void } | undefined;
+  /** When its last attempt began, and how many its line had under way then. */
+  enteredMs = 0;
+  count = 0;
   readonly promise: Promise<unknown>;
   readonly startMs: number;
   readonly #clock: CallerClock;
@@ -126,7 +130,8 @@ export class Call {
   }
 
   timeOut(): void {
-    this.#giveUp(this.#timeout());
+    this.line?.timedOut(this);
+    if (!this.isOver) this.#giveUp(this.#timeout());
   }
 
   /** For AbortSignal. */
@@ -154,10 +159,7 @@ export class Call {
 
   /** Fails the call with an error that others may share. */
   refuse(error: CallError): void {
-    if (!this.#end()) return;
-    // A node does not hear that a caller has left, and keeps its call.
-    if (error.code !== 'ABORTED') this.backlog?.dropped(this.position);
-    this.#reject(error);
+    if (this.#end()) this.#reject(error);
   }
 
   #giveUp(error: GaiosError): void {

@@ -185,6 +185,7 @@ export class Handles {
         service: (isUrgent ? this.#parts.urgentService?.() : undefined) ?? this.#parts.service,
         target: { groupIdx: groupIdx ?? 0, smId },
         stubIn: groupIdx === undefined ? (found) => this.#stubOf(smId, found, isUrgent) : undefined,
+        isUrgent,
         signals: this.#signals,
         seen,
         groupCounts: this.#groupCounts,

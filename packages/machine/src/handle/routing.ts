@@ -4,15 +4,14 @@
  */
 
 import type { MachineRequest, MachineService, Routed } from '../protocol/service.ts';
-import { Admission, type AdmissionParts } from './admission.ts';
-import { CallQueue } from './call-queue.ts';
+import { CallLine, type CallLineParts } from './call-line.ts';
 import { backoffMs, type Call } from './call.ts';
 import { isTransient } from './errors.ts';
 
 /** The most commands that ask for their group at once, or wait for one that does. */
 const WINDOW = 256;
 
-export interface RoutingParts<C extends Call> extends AdmissionParts {
+export interface RoutingParts<C extends Call> extends CallLineParts {
   readonly service: MachineService;
   readonly smId: number;
   /** Hands a call over to its group. */
@@ -26,23 +25,20 @@ interface Turn<C> {
 
 export class Routing<C extends Call> {
   readonly #parts: RoutingParts<C>;
-  readonly #admission: Admission;
   /** Commands beyond the window. */
-  readonly #queue: CallQueue<C>;
+  readonly #queue: CallLine<C>;
   /** Commands within the window, in call order. The answers may come in any order. */
   readonly #turns: Turn<C>[] = [];
   #closed: unknown;
 
   constructor(parts: RoutingParts<C>) {
     this.#parts = parts;
-    this.#admission = new Admission(parts);
-    this.#queue = new CallQueue(parts.clock);
+    this.#queue = new CallLine(parts);
   }
 
   add(call: C, kind: 'command' | 'view'): void {
     if (kind === 'view') return this.#ask(call, kind, (groupIdx) => this.#parts.pass(call, kind, groupIdx));
-    if (!this.#admission.admit(call)) return;
-    if (this.#queue.first === undefined && this.#turns.length < WINDOW) this.#begin(call);
+    if (this.#turns.length < WINDOW && this.#queue.isOpen()) this.#begin(call);
     else this.#queue.push(call);
   }
 
@@ -55,9 +51,9 @@ export class Routing<C extends Call> {
   #begin(call: C): void {
     const turn: Turn<C> = { call, groupIdx: undefined };
     this.#turns.push(turn);
+    this.#queue.sent(call);
     this.#ask(call, 'command', (groupIdx) => {
       turn.groupIdx = groupIdx;
-      this.#admission.served(call.position);
       if (this.#turns[0] !== turn) call.wait();
       this.#advance();
     });
@@ -69,10 +65,15 @@ export class Routing<C extends Call> {
       if (!call.isOver && groupIdx === undefined) break;
       this.#turns.shift();
       call.stopWaiting();
-      if (!call.isOver) this.#parts.pass(call, 'command', groupIdx as number);
+      if (call.isOver) this.#queue.failed(call);
+      else {
+        this.#queue.answered(call);
+        this.#parts.pass(call, 'command', groupIdx as number);
+      }
     }
-    for (let call = this.#queue.first; call && this.#turns.length < WINDOW; call = this.#queue.first) {
-      this.#queue.shift();
+    while (this.#turns.length < WINDOW) {
+      const call = this.#queue.next();
+      if (call === undefined) return;
       this.#begin(call);
     }
   };

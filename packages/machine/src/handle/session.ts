@@ -7,10 +7,15 @@
 import { GaiosError, InvariantViolation, type Timer } from '@gaios/sm-base';
 import { SESSION_WINDOW, WIDE_WINDOW, WIDE_WINDOW_BYTES } from '../protocol/service.ts';
 import type { MachineService, MachineTarget, Reply, SessionId } from '../protocol/service.ts';
-import { Admission } from './admission.ts';
-import { CallQueue } from './call-queue.ts';
+import { CallLine, type CallLineParts } from './call-line.ts';
 import { backoffMs, type Call, type CallerClock } from './call.ts';
 import { isTransient } from './errors.ts';
+
+export interface SessionParts extends CallLineParts {
+  readonly service: MachineService;
+  readonly target: MachineTarget;
+  readonly isUrgent: boolean;
+}
 
 interface Slot {
   readonly number: number;
@@ -22,9 +27,10 @@ export class Session {
   readonly #service: MachineService;
   readonly #clock: CallerClock;
   readonly #target: MachineTarget;
-  readonly #admission: Admission;
+  readonly #isUrgent: true | undefined;
   /** Calls without a number. */
-  readonly #queue: CallQueue;
+  readonly #queue: CallLine;
+  #added = 0;
   /** Calls with a number, in its order. Some may be over. */
   #slots: Slot[] = [];
   /** The slots before it are over. */
@@ -35,7 +41,6 @@ export class Session {
   /** The position of the last call that got a number in this session. */
   #lastNumbered = 0;
   #isOpening = false;
-  #underWay = 0;
   #bytesUnderWay = 0;
   /** A slot has to be sent again. Nothing is sent until no attempt is under way and the backoff is over. */
   #mustRepeat = false;
@@ -44,17 +49,17 @@ export class Session {
   /** Why the machine no longer knows this session. */
   #ended: GaiosError | undefined;
 
-  constructor(service: MachineService, clock: CallerClock, target: MachineTarget, refused?: () => void) {
-    this.#admission = new Admission({ clock, refused });
-    this.#service = service;
-    this.#clock = clock;
-    this.#target = target;
-    this.#queue = new CallQueue(clock);
+  constructor(parts: SessionParts) {
+    this.#service = parts.service;
+    this.#clock = parts.clock;
+    this.#target = parts.target;
+    this.#isUrgent = parts.isUrgent || undefined;
+    this.#queue = new CallLine(parts);
   }
 
   add(call: Call): void {
-    if (!this.#admission.admit(call)) return;
-    if (this.#queue.first === undefined && this.#hasRoom()) return this.#begin(call);
+    call.position = ++this.#added;
+    if (this.#hasRoom() && this.#queue.isOpen()) return this.#begin(call);
     this.#queue.push(call);
     this.#advance();
   }
@@ -90,15 +95,15 @@ export class Session {
 
   readonly #advance = (): void => {
     if (this.#mustRepeat) {
-      if (this.#underWay === 0)
+      if (this.#queue.underWay === 0)
         this.#backoff ??= this.#clock.setTimer(backoffMs(this.#failures++), this.#repeat);
       return;
     }
-    for (let call = this.#queue.first; call !== undefined; call = this.#queue.first) {
+    while (this.#queue.first !== undefined) {
       if (this.#id === undefined) return void this.#open();
-      if (!this.#hasRoom()) return;
-      this.#queue.shift();
-      if (!this.#admission.drops(call, this.#underWay)) this.#begin(call);
+      const call = this.#hasRoom() ? this.#queue.next() : undefined;
+      if (call === undefined) return;
+      this.#begin(call);
     }
   };
 
@@ -128,11 +133,11 @@ export class Session {
   }
 
   readonly #repeat = (): void => {
-    if (this.#underWay !== 0)
+    if (this.#queue.underWay !== 0)
       throw new InvariantViolation('H3: nothing is repeated while an attempt is under way');
     this.#backoff = undefined;
     this.#mustRepeat = false;
-    this.#slots = this.#slots.filter(({ call }) => !call.isOver);
+    this.#slots = this.#slots.filter(({ call }) => !call.isOver && !this.#queue.refusesLate(call));
     this.#first = 0;
     if (this.#ended !== undefined) this.#leave(this.#ended);
     const floor = this.#floor();
@@ -163,7 +168,7 @@ export class Session {
     if (number - sequence.floor >= this.#window)
       throw new InvariantViolation('H4: a command is sent only within the window of its session');
     slot.isUnderWay = true;
-    this.#underWay++;
+    this.#queue.sent(call);
     this.#bytesUnderWay += argument.length;
     this.#service
       .request(
@@ -178,6 +183,7 @@ export class Session {
           idempotencyKey,
           minVersion,
           isOfPerformer,
+          isUrgent: this.#isUrgent,
           key,
           traceparent,
         },
@@ -191,7 +197,6 @@ export class Session {
 
   #settle(slot: Slot, conclude: () => void): void {
     slot.isUnderWay = false;
-    this.#underWay--;
     this.#bytesUnderWay -= slot.call.argument.length;
     conclude();
     if (!slot.call.isOver) {
@@ -203,20 +208,21 @@ export class Session {
 
   #replied(call: Call, reply: Reply): void {
     if (reply.status === 'expired') this.#ended = new GaiosError('SESSION_EXPIRED');
-    else if (reply.status !== 'early') {
-      this.#failures = 0;
-      this.#admission.served(call.position);
-      call.answer(reply);
-    }
+    if (reply.status === 'expired' || reply.status === 'early') return void this.#queue.failed(call);
+    this.#failures = 0;
+    this.#queue.answered(call);
+    call.answer(reply);
   }
 
   #failed(call: Call, error: unknown): void {
     const known = error instanceof GaiosError ? error : undefined;
     if (known?.outcome !== 'not-executed') call.isUnaccounted = true;
     call.failure = error;
+    const isRefused = this.#queue.failed(call, error);
     if (known?.code === 'FOREIGN_SESSION') this.#ended = known;
     else if (!isTransient(error)) call.fail(error);
-    else if (this.#admission.heeds(call, error)) {
+    // Only a repeat can tell what has become of an earlier copy.
+    else if (isRefused && !call.isUnaccounted) {
       call.fail(error);
       // Later commands would be early until the floor has passed this number, and would only fill the log.
       this.#mustRepeat = true;

@@ -9,7 +9,7 @@ import type { AttemptOptions, EventPage, MachineService, MachineTarget } from '.
 import type { MachineRequest, MemberDescription } from '../protocol/service.ts';
 import { FEED_ARGUMENT_BYTES_MAX } from '../protocol/service.ts';
 import { isSilence, needsBound, notRepeated } from '../protocol/silences.ts';
-import { Admission } from './admission.ts';
+import { CallLine } from './call-line.ts';
 import { CallQueue } from './call-queue.ts';
 import { backoffMs, Call, type CallerClock } from './call.ts';
 import { CallError, isTransient } from './errors.ts';
@@ -36,6 +36,7 @@ export interface StubParts {
   readonly seen: Seen;
   readonly timeoutMs: () => number;
   readonly isOfNode: boolean;
+  readonly isUrgent: boolean;
   readonly isPerforming?: () => boolean;
   readonly refused?: () => void;
   readonly groupCounts: GroupCounts;
@@ -98,7 +99,7 @@ export class Stub {
   #isDescribing = false;
   #isConfirming = false;
   /** By view, since a quick one does not wait for one that runs in a reader. */
-  readonly #views = new Map<string, Admission>();
+  readonly #views = new Map<string, CallLine>();
   readonly #polls = new SharedPolls();
   readonly #watching: WatchingCallers;
   #watchersMade = 0;
@@ -108,7 +109,7 @@ export class Stub {
 
   constructor(parts: StubParts) {
     this.#parts = parts;
-    this.#session = new Session(parts.service, parts.clock, parts.target, parts.refused);
+    this.#session = new Session(parts);
     this.#queue = new CallQueue(parts.clock);
     this.#watching = new WatchingCallers(parts.clock);
     const { service, clock, target, stubIn, refused } = parts;
@@ -223,6 +224,7 @@ export class Stub {
   close(error: GaiosError, timeoutMs: number): Promise<void> {
     this.#closed = error;
     this.#queue.failAll(error);
+    for (const line of this.#views.values()) line.failAll(error);
     this.#routing?.close(error);
     return this.#session.close(error, timeoutMs);
   }
@@ -388,8 +390,9 @@ export class Stub {
   #send(call: NamedCall, kind: 'command' | 'view'): void {
     call.seen = this.#parts.seen;
     if (kind === 'view') {
-      if (!this.#views.has(call.name)) this.#views.set(call.name, new Admission(this.#parts));
-      return this.#views.get(call.name)!.admit(call) ? this.#view(call, 0) : undefined;
+      let line = this.#views.get(call.name);
+      if (line === undefined) this.#views.set(call.name, (line = new CallLine(this.#parts)));
+      return line.isOpen() ? this.#view(line, call) : line.push(call);
     }
     call.watching = this.#watching;
     this.#session.add(call);
@@ -406,20 +409,18 @@ export class Stub {
   }
 
   #apply(call: Call, options: unknown): void {
-    const {
-      timeoutMs = this.#parts.timeoutMs(),
-      signal,
-      idempotencyKey,
-      minVersion,
-    } = (options ?? {}) as MachineCallOptions & { readonly minVersion?: number };
-    call.timeoutMs = timeoutMs;
+    const { timeoutMs, signal, idempotencyKey, minVersion } = (options ?? {}) as MachineCallOptions & {
+      readonly minVersion?: number;
+    };
+    call.timeoutMs = timeoutMs ?? this.#parts.timeoutMs();
+    call.mayLeave = timeoutMs === undefined && signal !== undefined;
     call.idempotencyKey = idempotencyKey;
     call.consistency = (options as ViewOptions | undefined)?.consistency;
     call.minVersion = minVersion;
     call.follow(signal, this.#parts.signals);
   }
 
-  #view(call: Call, failures: number, unansweredAttempts = 0): void {
+  #view(line: CallLine, call: Call, failures = 0, unansweredAttempts = 0): void {
     if (call.isOver) return;
     if (this.#closed !== undefined) return call.fail(this.#closed);
     const { service, clock, target, seen } = this.#parts;
@@ -439,22 +440,30 @@ export class Stub {
       key,
       traceparent,
     } as const;
+    line.sent(call);
     service.request(request, call.attempt()).then(
       (reply) => {
-        this.#views.get(name)?.served(call.position);
-        return call.answer(reply);
+        line.answered(call);
+        call.answer(reply);
+        return this.#nextViews(line);
       },
       (error: unknown) => {
+        const isRefused = line.failed(call, error);
+        this.#nextViews(line);
         if (needsBound(request) && error instanceof GaiosError && error.code === 'NOT_DEPLOYED')
           return call.fail(notRepeated(name, error));
-        if (!isTransient(error) || this.#views.get(name)!.heeds(call, error)) return call.fail(error);
+        if (!isTransient(error) || isRefused) return call.fail(error);
         call.failure = error;
         call.wait();
         const again = (): void =>
-          this.#view(call, failures + 1, unansweredAttempts + Number(isSilence(error)));
+          this.#view(line, call, failures + 1, unansweredAttempts + Number(isSilence(error)));
         return void clock.setTimer(backoffMs(failures), again);
       },
     );
+  }
+
+  #nextViews(line: CallLine): void {
+    for (let call = line.next(); call !== undefined; call = line.next()) this.#view(line, call);
   }
 }
 

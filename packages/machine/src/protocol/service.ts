@@ -187,6 +187,8 @@ interface Exchanges {
       readonly minVersion?: number | undefined;
       /** A performer waits for it, so it must not wait for room in the outbox. Clients cannot set this. */
       readonly isOfPerformer?: boolean;
+      /** It comes from an urgent handle, and goes first under overload. Nodes before Gaios 0.8.0 ignore this. */
+      readonly isUrgent?: true | undefined;
     },
     answer: Reply,
   ];

@@ -18,6 +18,7 @@ import {
 } from '@gaios/sm-base';
 import { keyGroupsOf, notExecuted, reasonOf, requestOf, timeLeft } from '@gaios/engine/internal';
 import type { ProposeResult, ServedGroup, TimeLeft } from '@gaios/engine/internal';
+import { laneOf } from '../machines/commands/lanes.ts';
 import type { MachinesContext } from '../machines/context.ts';
 import { readNearby, withPosition } from '../machines/nearby.ts';
 import type { CallRequest, NodeRequest, RequestOptions } from '../machines/requests.ts';
@@ -131,7 +132,8 @@ export class ByteMachine {
       );
   }
 
-  #start({ sequence, owner }: CallRequest<'command'>, value: AddressedValue, left: TimeLeft): Promise<Reply> {
+  #start(request: CallRequest<'command'>, value: AddressedValue, left: TimeLeft): Promise<Reply> {
+    const { sequence, owner } = request;
     const group = this.#group;
     const noSpace = group.spaceRefusal(value.smId);
     if (noSpace !== undefined) throw noSpace;
@@ -143,6 +145,7 @@ export class ByteMachine {
       contexts: NO_CONTEXTS,
       single: true,
       options: left(),
+      lane: laneOf(request, 'kept'),
     });
     return (proposed as Promise<ProposeResult>).then(
       ({ result }) => commandReply(result, true),

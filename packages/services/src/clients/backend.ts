@@ -2,6 +2,7 @@
 
 import { decodeValue, encodeValue } from '@gaios/codec';
 import type { EventPage, LiveAnswer, MachineAnswer, MachineRequest, Reply } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/machine/caller';
 import { isPoll, type NodeUrl, type Welcome } from '@gaios/proto/client';
 import { GaiosError, printable, type ErrorCode } from '@gaios/sm-base';
 import { systemClock, andThen, reasonOf, type ServedRuntime } from '@gaios/engine/internal';
@@ -134,17 +135,21 @@ export class Backend {
   }
 
   /** Pass what it rejects with to `explain`. */
-  request(given: MachineRequest, timeoutMs: number, client: Admitted): Promise<MachineAnswer> {
+  request(given: MachineRequest, attempt: AttemptOptions, client: Admitted): Promise<MachineAnswer> {
     const { caller } = client;
     const request = caller === undefined ? given : { ...given, caller: caller.bytes, owner: caller.subject };
     // A client can register no other number than that of the class.
     const isHarmless = request.kind === 'groups' && this.staticGroups.has(request.smId);
-    if (!this.#hooks.authorizes || isHarmless) return this.#ask(request, timeoutMs);
-    return this.#askIfAllowed(request, timeoutMs, client);
+    if (!this.#hooks.authorizes || isHarmless) return this.#ask(request, attempt);
+    return this.#askIfAllowed(request, attempt, client);
   }
 
-  async #askIfAllowed(request: MachineRequest, timeoutMs: number, client: Admitted): Promise<MachineAnswer> {
-    if (request.kind === 'route') return this.#route(request, timeoutMs, client);
+  async #askIfAllowed(
+    request: MachineRequest,
+    attempt: AttemptOptions,
+    client: Admitted,
+  ): Promise<MachineAnswer> {
+    if (request.kind === 'route') return this.#route(request, attempt, client);
     let checked: Parameters<Guard>[0] | undefined;
     const guard: Guard = (argument) => {
       checked = argument;
@@ -153,8 +158,8 @@ export class Backend {
     let answer: MachineAnswer;
     try {
       answer = await ('argument' in request
-        ? this.#ask(request, timeoutMs, guard)
-        : andThen(this.#hooks.authorize(client, request), () => this.#ask(request, timeoutMs)));
+        ? this.#ask(request, attempt, guard)
+        : andThen(this.#hooks.authorize(client, request), () => this.#ask(request, attempt)));
     } catch (error) {
       // A client that may not make the call learns that, and not what else is wrong with it.
       const isUnasked = 'argument' in request && checked === undefined;
@@ -170,11 +175,11 @@ export class Backend {
   /** `authorize` decides on the call that follows. If none follows, it decides whether the client may learn why. */
   async #route(
     request: MachineRequest<'route'>,
-    timeoutMs: number,
+    attempt: AttemptOptions,
     client: Admitted,
   ): Promise<MachineAnswer> {
     try {
-      return await this.#ask(request, timeoutMs);
+      return await this.#ask(request, attempt);
     } catch (error) {
       if (error instanceof GaiosError && !isPassing(error))
         await this.#hooks.authorize(client, request, error);
@@ -182,10 +187,14 @@ export class Backend {
     }
   }
 
-  #ask(request: MachineRequest, timeoutMs: number, guard?: Guard): Promise<MachineAnswer> {
+  #ask(
+    request: MachineRequest,
+    { timeoutMs, signal }: AttemptOptions,
+    guard?: Guard,
+  ): Promise<MachineAnswer> {
     if (this.isClosing)
       return Promise.reject(new GaiosError('CLOSED', undefined, { outcome: 'not-executed' }));
-    const options = { timeoutMs: Math.min(Math.max(1, timeoutMs), ATTEMPT_MS_MAX), guard };
+    const options = { timeoutMs: Math.min(Math.max(1, timeoutMs), ATTEMPT_MS_MAX), signal, guard };
     const asked = this.#exposed.has(request.smId) ? ({ reachesBytes: true, ...request } as const) : request;
     const answer = this.#runtime.services.service.request(asked, options);
     return this.#runtime.services.options.development && request.kind === 'command'

@@ -284,7 +284,7 @@ export class ClientConnection implements FrameHandlers {
       this.#count(call, -1);
       return this.#fail(id, refusal);
     }
-    backend.request(request, timeoutMs, client).then(
+    backend.request(request, { timeoutMs }, client).then(
       (answer) => {
         this.#count(call, -1);
         // The timer of the expiry is late if the node was busy, or its clock has jumped.

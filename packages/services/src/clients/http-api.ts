@@ -21,7 +21,6 @@ import type { Access } from './access.ts';
 import { bytesOf, overloaded, type Backend } from './backend.ts';
 import type { Buffers } from './buffers.ts';
 import { unauthenticated, type Admitted, type Hooks } from './hooks.ts';
-import { HttpAdmission } from './http-admission.ts';
 import { HttpExchange } from './http-exchange.ts';
 import { nearbyOf, positionText, targetOf, tokenInQuery, type HttpTarget } from './http-target.ts';
 import { parseArgument, toJson } from './json.ts';
@@ -36,7 +35,7 @@ export interface HttpApiParts {
   readonly openApi: OpenApiOptions;
   readonly buffers: Buffers;
   readonly sockets: Sockets;
-  readonly clock: Pick<Clock, 'setTimer' | 'monotonicMs' | 'defer'>;
+  readonly clock: Pick<Clock, 'setTimer' | 'defer'>;
   /** For requests that name none. */
   readonly timeoutMs: number;
 }
@@ -44,6 +43,7 @@ export interface HttpApiParts {
 /** Makes a request for one client. Rejects with a `GaiosError` that has an outcome. */
 type Ask = <K extends RequestKind>(
   request: MachineRequest<K> & { readonly kind: K },
+  signal?: AbortSignal,
 ) => Promise<MachineAnswer<K>>;
 
 const OVERVIEW = /^\/(machines|openapi\.json)\/?(?:\?|$)/;
@@ -62,11 +62,11 @@ export class HttpApi {
   readonly #parts: HttpApiParts;
   /** The response that is being worked on, for each connection. */
   readonly #latest = new WeakMap<Socket, ServerResponse>();
-  readonly #admission: HttpAdmission;
+  /** The commands and views that have no answer yet. */
+  #calls = 0;
 
   constructor(parts: HttpApiParts) {
     this.#parts = parts;
-    this.#admission = new HttpAdmission(parts.clock, () => parts.backend.countRefusals('client_port'));
   }
 
   /** `url` is what follows the path of the port. Never rejects. */
@@ -160,12 +160,19 @@ export class HttpApi {
       key,
       traceparent: request.headers['traceparent'] as string | undefined,
     };
-    const queue = member.kind === 'view' ? `${groupIdx}/${machine.smId}/${name}` : `${groupIdx}`;
-    const { status, value, position } = await this.#admission.run(queue, target.timeoutMs, exchange, () =>
-      ask(call),
-    );
+    if (exchange.isNew && this.#calls > 0) await this.#checkCaller(exchange);
+    this.#calls++;
+    const { status, value, position } = await ask(call, exchange.signal()).finally(() => this.#calls--);
     response.setHeader('gaios-position', positionText(groupIdx, position ?? UNKNOWN_POSITION));
     exchange.answer(status === 'rejected' ? 422 : 200, bodyOf(resultOf(name, status, value), isStrict));
+  }
+
+  /** A busy node accepts connections late, and their callers may have left by then. Rejects with ABORTED. */
+  async #checkCaller(exchange: HttpExchange): Promise<void> {
+    const { clock } = this.#parts;
+    // Node.js reads the end of a connection one round of the event loop after its data.
+    await new Promise<void>((resolve) => clock.defer(() => clock.defer(resolve)));
+    if (exchange.hasLeft) throw new GaiosError('ABORTED', 'the caller has closed its connection');
   }
 
   async #describeAll(exchange: HttpExchange, overview: string, url: string): Promise<void> {
@@ -211,12 +218,12 @@ export class HttpApi {
 
   #asker(client: Admitted, timeoutMs: number): Ask {
     const { hooks, backend } = this.#parts;
-    const ask = async (request: MachineRequest): Promise<MachineAnswer> => {
+    const ask = async (request: MachineRequest, signal?: AbortSignal): Promise<MachineAnswer> => {
       const bytes = bytesOf(request);
       const full = backend.admit(client, bytes);
       if (full !== undefined) throw full;
       try {
-        const answer = await backend.request(request, timeoutMs, client);
+        const answer = await backend.request(request, { timeoutMs, signal }, client);
         // Only a stream goes on after its request was let in.
         if (isPoll(request) && hooks.hasExpired(client)) throw unauthenticated('the token has expired');
         return answer;

@@ -58,6 +58,7 @@ export class HttpExchange implements Holder {
   readonly #buffers: Buffers;
   readonly #clock: Pick<Clock, 'setTimer'>;
   #bodyBytes = 0;
+  #left: AbortController | undefined;
   isOver = false;
   /** Whether this is the first request of its connection. */
   isNew = false;
@@ -80,6 +81,11 @@ export class HttpExchange implements Holder {
   /** Known a moment before `isOver`. */
   get hasLeft(): boolean {
     return this.isOver || !this.request.socket.writable;
+  }
+
+  /** Aborts if the caller closes the connection from now on, before it has the answer. */
+  signal(): AbortSignal {
+    return (this.#left = new AbortController()).signal;
   }
 
   get bufferedBytes(): number {
@@ -161,6 +167,7 @@ export class HttpExchange implements Holder {
 
   #forget(): void {
     this.isOver = true;
+    if (!this.response.writableEnded) this.#left?.abort('the connection was closed');
     this.#buffers.forget(this);
   }
 

@@ -8,6 +8,7 @@ import {
   isThenable,
   type ServedGroup,
   notExecuted,
+  type ProposeCall,
   type ProposeOptions,
   type ProposeResult,
   type ReadResult,
@@ -198,10 +199,15 @@ export class LocalMachine {
     return this.group.proposals.propose<Reply>(request, options, isBackground).then(replyOf);
   }
 
-  /** Like `propose`, for the commands of callers. Only these are refused if they would time out. */
-  proposeCommands(entry: Entry, options: AttemptOptions): Promise<Reply> {
+  /** Like `propose`, for the commands of callers. Only these wait in the group's line, and may be refused there. */
+  proposeCommands(
+    entry: Entry,
+    options: AttemptOptions,
+    turn: Pick<ProposeCall, 'lane' | 'weight' | 'skipsLine'>,
+  ): Promise<Reply> {
     const requests = [this.#requestOf(this.encode(entry), options)];
-    const result = this.group.proposals.start({ requests, contexts: NO_CONTEXTS, single: true, options });
+    const call = { requests, contexts: NO_CONTEXTS, single: true, options, ...turn };
+    const result = this.group.proposals.start(call);
     return (result as Promise<ProposeResult<Reply>>).then(replyOf);
   }
 

@@ -11,6 +11,7 @@ import type { AttemptOptions, Reply, SessionId } from '@gaios/machine/caller';
 import { GaiosError, NO_BYTES, printable } from '@gaios/sm-base';
 import { andThen, isThenable, limited, notExecuted, timeLeft, type TimeLeft } from '@gaios/engine/internal';
 import type { ServiceMetricName } from '../api/service-metrics.ts';
+import { laneOf } from '../machines/commands/lanes.ts';
 import type { CommandOrder } from '../machines/commands/order.ts';
 import { checkGroup } from './derived-keys.ts';
 import { firstAnswer, idempotencyOf } from '../machines/idempotency.ts';
@@ -243,12 +244,14 @@ const admitCommand = (
 
 const propose = (
   machine: MachineEndpoint,
-  { name, sequence, owner, caller, isOfPerformer }: CallRequest<'command'>,
+  request: CallRequest<'command'>,
   { definition, argument, ignoresBacklog, idempotency }: Admitted,
   options: AttemptOptions,
 ): Promise<Reply> => {
+  const { name, sequence, owner, caller, isOfPerformer } = request;
   const noSpace = isOfPerformer ? undefined : machine.group.spaceRefusal(machine.replica.smId, name);
   if (noSpace !== undefined) throw noSpace;
+  const lane = laneOf(request, 'chained');
   const { session, number = 0, floor = 0 } = sequence ?? {};
   const one: CommandEntry = {
     kind: 'command',
@@ -262,8 +265,8 @@ const propose = (
   };
   const { version, isStrict } = definition;
   const reply = isStrict
-    ? machine.batches.propose(one, { version, owner, caller }, options)
-    : proposeLegacy(machine, one, options);
+    ? machine.batches.propose(one, { version, owner, caller }, options, lane)
+    : proposeLegacy(machine, one, options, lane);
   // The check has found the name in the class, so callers cannot invent labels.
   const { telemetry } = machine.shared;
   if (telemetry.measures)

@@ -71,7 +71,7 @@ describe.each(kinds)('%s', (_, List) => {
   });
 });
 
-test('a tick waits in line with other callers that wait for room', async () => {
+test('a tick is not starved by other callers that wait for room', async () => {
   const { cluster, leader, list, done, status } = await start(MemoryList, { diskMs: [50, 50] });
   await done(list.after(500));
   leader.setMaxPending(0, 2);
@@ -92,9 +92,11 @@ test('a group without room even to wait is offered at most 20 ticks a second, an
   leader.setMaxPending(0, 2);
   const controller = new AbortController();
   const flood = async () => {
-    while (!controller.signal.aborted) await leader.propose(0, Uint8Array.of(1), MemoryList.smId);
+    // A tick may use twice the room of ordinary calls.
+    const values = range(4).map(() => Uint8Array.of(1));
+    while (!controller.signal.aborted) await leader.batchPropose(0, values, MemoryList.smId);
   };
-  for (const _ of range(2)) void flood();
+  void flood();
   const { ticks } = await within(cluster, 2_500);
   expect(ticks).toBeGreaterThan(1);
   expect(ticks).toBeLessThanOrEqual(45);

@@ -2,12 +2,14 @@
  * Puts commands that arrive together into one entry, so that they share its header, its proposal and its way through the
  * executor. They wait until the running code and the promises that it has settled are done. While several sessions call
  * at once, their commands linger, since other connections may have more.
+ *
+ * An entry that has to wait in the group's line holds the commands of only one caller, so that callers take turns.
  */
 
 import type { CommandEntry, CommandsEntry, Entry } from '@gaios/machine';
 import type { AttemptOptions, Reply } from '@gaios/machine/caller';
 import { featuresOf, revisionOf } from '@gaios/machine/internal';
-import { notExecuted } from '@gaios/engine/internal';
+import { notExecuted, type Lane } from '@gaios/engine/internal';
 import type { LocalMachine } from '../local-machine.ts';
 
 const COMMANDS_MAX = 16;
@@ -26,6 +28,10 @@ interface Part extends CommandsEntry {
 interface Batch {
   readonly version: number;
   readonly parts: Part[];
+  /** That of its first command. */
+  readonly lane: Lane;
+  /** The log had room for it when it was opened. */
+  readonly skipsLine: boolean;
   readonly openedMs: number;
   readonly firstTimeoutMs: number;
   timeoutMs: number;
@@ -58,18 +64,23 @@ export class CommandBatches {
   }
 
   /** Commands reach the log in the order of these calls. May also throw. */
-  propose(command: CommandEntry, origin: Origin, options: AttemptOptions): Promise<Reply> {
+  propose(command: CommandEntry, origin: Origin, options: AttemptOptions, lane: Lane): Promise<Reply> {
+    const { tuning, proposals } = this.#machine.group;
+    const last = this.#open.at(-1);
+    const skipsLine = last?.skipsLine !== false && proposals.takesAtOnce(this.#open.length + 1);
     // Commands that each fit the limit of a value must not exceed it together.
-    const hasRoom = this.#machine.group.tuning.valueBytesMax >= 4 * BYTES_MAX;
-    if (!hasRoom || options.signal !== undefined || !this.#quick.has(command.name)) {
+    const hasRoom = tuning.valueBytesMax >= 4 * BYTES_MAX;
+    // Without a session, a signal only says that a connection has closed. That matters only in the line.
+    const heedsSignal = options.signal !== undefined && (command.session !== '' || !skipsLine);
+    if (!hasRoom || heedsSignal || lane.isUrgent === true || !this.#quick.has(command.name)) {
       this.flush();
-      return this.#propose({ kind: 'commands', commands: [command], ...origin }, options).then(
-        this.#explained,
-      );
+      const entry: Entry = { kind: 'commands', commands: [command], ...origin };
+      return this.#machine.proposeCommands(entry, options, { lane }).then(this.#explained);
     }
     this.#flushLater(command.session);
-    const last = this.#open.at(-1);
-    const batch = last && this.#fits(last, command, origin, options) ? last : this.#begin(origin, options);
+    const fits =
+      last && (last.skipsLine || last.lane.id === lane.id) && this.#fits(last, command, origin, options);
+    const batch = last && fits ? last : this.#begin(origin, options, lane, skipsLine);
     const part = batch.parts.at(-1);
     if (part !== undefined && continues(part, command, origin)) part.commands.push(command);
     else
@@ -84,11 +95,13 @@ export class CommandBatches {
   flush(): void {
     if (this.#open.length === 0) return;
     const nowMs = this.#machine.shared.clock.monotonicMs();
-    for (const { version, parts, openedMs, timeoutMs, resolve } of this.#open.splice(0)) {
+    for (const batch of this.#open.splice(0)) {
+      const { version, parts, lane, skipsLine, commands: weight, openedMs, resolve } = batch;
+      const timeoutMs = Math.max(1, Math.ceil(openedMs + batch.timeoutMs - nowMs));
       const entry: Entry =
         parts.length === 1 ? { version, ...(parts[0] as Part) } : { version, kind: 'shared', parts };
       try {
-        resolve(this.#propose(entry, { timeoutMs: Math.max(1, Math.ceil(openedMs + timeoutMs - nowMs)) }));
+        resolve(this.#machine.proposeCommands(entry, { timeoutMs }, { lane, weight, skipsLine }));
       } catch (error) {
         resolve(Promise.reject(notExecuted(error)));
       }
@@ -152,12 +165,14 @@ export class CommandBatches {
     );
   }
 
-  #begin({ version }: Origin, { timeoutMs }: AttemptOptions): Batch {
+  #begin({ version }: Origin, { timeoutMs }: AttemptOptions, lane: Lane, skipsLine: boolean): Batch {
     let resolve!: Batch['resolve'];
     const reply = new Promise<Reply>((settle) => (resolve = settle));
     const batch: Batch = {
       version,
       parts: [],
+      lane,
+      skipsLine,
       openedMs: this.#machine.shared.clock.monotonicMs(),
       firstTimeoutMs: timeoutMs,
       timeoutMs,
@@ -171,10 +186,6 @@ export class CommandBatches {
     this.#underWay++;
     void reply.then(this.#ended, this.#ended);
     return batch;
-  }
-
-  #propose(entry: Entry, options: AttemptOptions): Promise<Reply> {
-    return this.#machine.proposeCommands(entry, options);
   }
 }
 

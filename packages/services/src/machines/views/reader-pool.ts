@@ -6,6 +6,7 @@
 import type { AttemptOptions } from '@gaios/machine/caller';
 import type { SharedFile } from '@gaios/machine/internal';
 import { GaiosError, type Clock, type Timer } from '@gaios/sm-base';
+import { tooLate } from '@gaios/sm-base/internal';
 import { reasonOf } from '@gaios/engine/internal';
 import type { ReaderProcess, StartReader } from '../../api/reader-types.ts';
 
@@ -13,6 +14,8 @@ import type { ReaderProcess, StartReader } from '../../api/reader-types.ts';
 export const WAITING_JOBS_MAX = 1_000;
 /** A reader without a job is ended after this long, ms. So is one that does not get ready. */
 export const READER_IDLE_MS = 60_000;
+/** A job is refused after this share of its time, if more wait than there are readers. */
+const LATE_SHARE = 2 / 3;
 /** How often a job asks again whether its file admits it, ms. */
 const ADMIT_RETRY_MS = 20;
 /** After a reader has failed to start, none is started for this long, ms. */
@@ -40,6 +43,8 @@ export interface JobOptions extends AttemptOptions {
 
 interface Job {
   readonly began: JobOptions['began'];
+  readonly startMs: number;
+  readonly waitMsMax: number;
   readonly file: SharedFile;
   readonly message: unknown;
   /** Ends the job, and kills the reader if it is still running the job. Only the first call counts. */
@@ -89,7 +94,15 @@ export class ReaderPool {
         timer.cancel();
         timer = this.#parts.clock.setTimer(runMs, timeOut);
       };
-      const job: Job = { file, message, began: begin, end };
+      const waitMsMax = runMs === undefined ? LATE_SHARE * timeoutMs : Infinity;
+      const job: Job = {
+        file,
+        message,
+        began: begin,
+        startMs: this.#parts.clock.monotonicMs(),
+        waitMsMax,
+        end,
+      };
       const abort = (): void => end(new GaiosError('ABORTED', undefined, { cause: signal?.reason }));
       const timeOut = (): void => {
         const isInReader = this.#readerOf(job) !== undefined;
@@ -125,7 +138,11 @@ export class ReaderPool {
     const shut = new Set<SharedFile>();
     for (const job of this.#waiting) {
       const reader = this.#readers.find(({ state }) => state === 'idle');
+      const waitedMs = clock.monotonicMs() - job.startMs;
+      // Otherwise each job of a long line would begin just before its timeout, and cost a reader.
+      const isLate = waitedMs > job.waitMsMax && this.#waiting.length > readersMax;
       if (job.file.isReplaced) job.end({ kind: 'evicted' });
+      else if (isLate && reader !== undefined) job.end(tooLate(Math.ceil(waitedMs)));
       else if (reader !== undefined && !shut.has(job.file) && !this.#give(job, reader)) shut.add(job.file);
     }
     this.#retry?.cancel();

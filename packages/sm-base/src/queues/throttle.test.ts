@@ -1,0 +1,51 @@
+import { expect, test } from '@jest/globals';
+import { Throttle } from './throttle.ts';
+
+/** A stage that has answered a call every 10 ms for a second. All of them entered at the time 0. */
+const busy = (timeoutMs = 2000) => {
+  const throttle = new Throttle();
+  for (let count = 1; count <= 100; count++)
+    throttle.answered({ startMs: 0, timeoutMs }, { enteredMs: 0, count, fixedMs: 0 }, 10 * count);
+  return throttle;
+};
+
+test('the limit is about the work of a quarter of a second, and is forgotten later', () => {
+  expect([1000, 10_000].map((nowMs) => busy().limit(nowMs))).toEqual([35, 64]);
+});
+
+test('a fixed delay does not lower the limit, however long it is', () => {
+  const throttle = new Throttle();
+  const passage = { enteredMs: 0, count: 64, fixedMs: 3000, isFixed: true, wasFull: true };
+  throttle.answered({ startMs: 0, timeoutMs: 10_000 }, passage, 3000);
+  expect(throttle.limit(3000)).toBeGreaterThan(1000);
+});
+
+test('a call is late only for its own time, and only while the line stands', () => {
+  const call = { startMs: 0, timeoutMs: 9000 };
+  expect([6000, 8000].map((nowMs) => busy().isLate(call, nowMs))).toEqual([false, true]);
+  expect(busy(60_000).isLate(call, 8000)).toBe(false);
+  const relaxed = busy();
+  relaxed.relax(0, 1000);
+  expect(relaxed.isLate(call, 8000)).toBe(false);
+});
+
+test('a pause is no overload, neither while it lasts nor after it', () => {
+  const throttle = new Throttle();
+  const call = { startMs: 0, timeoutMs: 2000 };
+  expect(throttle.isMoving(call, 1800)).toBe(false);
+  for (let count = 1; count <= 100; count++) throttle.answered(call, { enteredMs: 0, count }, 1800 + count);
+  expect(throttle.isLate(call, 1900)).toBe(false);
+});
+
+test('callers that leave affect only those without a timeout, and only if they leave one after the other', () => {
+  const late = (throttle: Throttle) =>
+    [true, false].map((mayLeave) => throttle.isLate({ startMs: 0, timeoutMs: 60_000, mayLeave }, 1100));
+  const [together, inTurn] = [busy(60_000), busy(60_000)];
+  for (let at = 0; at < 8; at++) {
+    together.left({ startMs: 0, timeoutMs: 60_000 }, 1000);
+    inTurn.left({ startMs: 0, timeoutMs: 60_000 }, 1000 + at);
+  }
+  expect([...late(together), ...late(inTurn)]).toEqual([false, false, true, false]);
+  inTurn.relax(0, 1100);
+  expect(late(inTurn)).toEqual([false, false]);
+});
