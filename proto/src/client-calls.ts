@@ -274,7 +274,7 @@ export const answerFromWire = <K extends RequestKind>(kind: K, wire: WireAnswer)
   const { gid, instanceId } = wire;
   return gid === 0 || kind === 'open'
     ? answer
-    : ({ position: { gid, instanceId }, ...(answer as Reply) } as never);
+    : { position: { gid, instanceId }, ...(answer as Reply) };
 };
 
 export const failureToWire = ({ code, message, outcome, facts }: GaiosError): gaios.client.v1.IFailure => ({

@@ -114,7 +114,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'machines/hangs',
     ],
     leader: ['util', 'api', 'machines/load', 'machines/legacy', 'machines'],
-    bytes: ['machines'],
+    bytes: ['api', 'machines'],
     live: ['machines/views'],
     releases: ['api', 'machines/trials', 'machines'],
     previous: ['machines/trials', 'machines', 'releases'],
@@ -396,6 +396,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'start',
     ],
   },
+  'examples/store/src': { v2: ['.'], '.': ['v2'] },
   'examples/kv/src': {
     resp: [],
     machine: ['resp'],

@@ -71,7 +71,7 @@ afterEach(() => cluster.close());
 
 /** All nodes answer as if they did not know the table of sessions. */
 const asOfOlderRelease = () => {
-  const { received } = ForwardedRequests.prototype;
+  const received = Reflect.get(ForwardedRequests.prototype, 'received');
   return jest.spyOn(ForwardedRequests.prototype, 'received').mockImplementation(function (...parameters) {
     const handler = this.handlers.get(VERSION_TOPIC);
     this.handlers.delete(VERSION_TOPIC);
@@ -256,7 +256,7 @@ test.each([
   ['is ready for it', () => {}, true],
 ])('whether a session writes an entry if a member %s', async (_, change, writes) => {
   await startEchoes();
-  await change();
+  await Promise.resolve(change());
   await cluster.advance(5_000);
   const execute = jest.spyOn(SessionTable.prototype, 'execute');
   await cluster.complete(cluster.node(1).stateMachine(SUM).propose(ONE));
@@ -287,7 +287,7 @@ test('a node that lags behind the directory finds a new group, also for its clie
   for (const from of members) cluster.network.setLink(from, far.nodeId, { delayMs: [100, 100] });
   await cluster.complete(near.createGroup({ groupIdx: 5, members, kind: '' }));
   const calls = [far, client].map((each) => each.stateMachine(SUM, { groupIdx: 5 }).propose(ONE));
-  expect((await cluster.complete(Promise.all(calls))).toSorted()).toEqual([1, 2]);
+  expect((await cluster.complete(Promise.all(calls))).toSorted((a, b) => a - b)).toEqual([1, 2]);
   expect(await failureOf(far.stateMachine(SUM, { groupIdx: 6 }).propose(ONE))).toMatchObject({
     code: 'UNKNOWN_GROUP',
   });

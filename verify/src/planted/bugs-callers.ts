@@ -20,7 +20,7 @@ export const callerBugs = {
     probe('groupNotStarted'),
     {
       file: services('clients/backend'),
-      find: '< options.groupCount) return true;',
+      find: '< this.#runtime.options.groupCount) return true;',
       replace: '< 0) return true;',
     },
   ),

@@ -229,7 +229,8 @@ export class Link implements Due {
   // ---------------------------------------------------------------- out of the lanes
 
   #pump(ignoresWindow = false): void {
-    while (ignoresWindow || this.#window.hasRoom) {
+    const maySend = (): boolean => ignoresWindow || this.#window.hasRoom;
+    while (maySend()) {
       const lane = this.#lanes.next;
       if (this.#lost.length > 0) this.#lost.shift()?.();
       else if (lane === undefined) break;
@@ -290,7 +291,10 @@ export class Link implements Due {
     const [id, nowMs] = [nextId(), clock.monotonicMs()];
     this.#window.sent('bulk', data.length, nowMs);
     this.#window.marked('bulk', id, nowMs, (isSkipped) => {
-      if (isSkipped) return void this.#lost.push(() => this.#sendFragment(item, fragmented, offset, data));
+      if (isSkipped) {
+        this.#lost.push(() => this.#sendFragment(item, fragmented, offset, data));
+        return;
+      }
       fragmented.unackedBytes -= data.length;
       if (fragmented.unackedBytes > 0) return;
       this.#fragmented.delete(item);

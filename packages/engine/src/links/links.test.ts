@@ -187,7 +187,7 @@ describe('an older release', () => {
     const rig = new Rig({ wallMs: 1 });
     const [first, mark, ...others] = rig.turn([0, accept(MiB)], [0, accept(MiB, 2)]);
     expect([first?.payload.kind, mark?.payload.kind, others]).toEqual(['messages', 'forward', []]);
-    rig.links.answered(2, (mark!.payload as Extract<PeerPayload, { kind: 'forward' }>).message.id);
+    rig.links.answered(2, (mark.payload as Extract<PeerPayload, { kind: 'forward' }>).message.id);
     expect(rig.kinds()).toEqual(['bulk: Accept', 'bulk: ForwardedRequest']);
   });
 
