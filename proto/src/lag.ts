@@ -24,7 +24,7 @@ export interface SlowDiskMessage {
   readonly writeMs: number;
 }
 
-/** Sent to all peers every second while the sender's disk is nearly full, and once afterwards (packages/engine, runtime/disk-space.ts). */
+/** Sent to all peers every second while the sender's disk is nearly full, and once afterwards (packages/engine, space/disk-space.ts). */
 export interface DiskSpaceMessage {
   readonly kind: 'DiskSpace';
   readonly isFull: boolean;

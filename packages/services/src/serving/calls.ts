@@ -248,8 +248,11 @@ const propose = (
   { definition, argument, ignoresBacklog, idempotency }: Admitted,
   options: AttemptOptions,
 ): Promise<Reply> => {
-  const { name, sequence, owner, caller, isOfPerformer } = request;
-  const noSpace = isOfPerformer ? undefined : machine.group.spaceRefusal(machine.replica.smId, name);
+  const { name, sequence, owner, caller, isOfPerformer, isUrgent } = request;
+  const noSpace =
+    isOfPerformer === true || isUrgent === true
+      ? undefined
+      : machine.group.spaceRefusal(machine.replica.smId, name);
   if (noSpace !== undefined) throw noSpace;
   const lane = laneOf(request, 'chained');
   const { session, number = 0, floor = 0 } = sequence ?? {};
