@@ -237,7 +237,8 @@ export class Link implements Due {
       else this.#lanes.sent(lane, this.#sendNext(lane.items[0] as Item));
       if (this.#window.needsMark('bulk')) this.#mark('bulk');
     }
-    if (this.#unmarked.length > 0) this.#mark('bulk');
+    // The window may have shrunk below what was sent since the last mark. Only an acknowledgement opens it again.
+    if (this.#unmarked.length > 0 || this.#window.needsMark('bulk')) this.#mark('bulk');
   }
 
   /** Returns how much of the item has left. */
