@@ -17,10 +17,17 @@ export class Arrivals {
   backlog = { lanes: new Set<number>(), atMs: -Infinity };
   readonly #incomplete = new Map<number, Incomplete>();
   #heldBytes = 0;
+  /**
+   * The payloads that take no more fragments: all before `#oldestId`, and later ones that were complete. Their fragments come
+   * again if acknowledgements are lost, and a forwarded call that was delivered twice would be executed twice.
+   */
+  #oldestId = 0;
+  readonly #delivered = new Set<number>();
 
   /** Returns the payload if it is complete now. @throws WireError if the fragments do not fit together */
   add({ payloadId, oldestId, offset, totalBytes, data }: FlowMessageOf<'Fragment'>): Uint8Array | undefined {
-    for (const id of this.#incomplete.keys()) if (id < oldestId) this.#forget(id);
+    if (oldestId > this.#oldestId) this.#forgetBefore(oldestId);
+    if (payloadId < this.#oldestId || this.#delivered.has(payloadId)) return undefined;
     if (this.#heldBytes + data.length > HELD_BYTES_MAX) throw new WireError('too many incomplete payloads');
     const incomplete = this.#incomplete.get(payloadId) ?? {
       fragments: new Map<number, Uint8Array>(),
@@ -40,7 +47,22 @@ export class Arrivals {
       parts.push(part);
       at += part.length;
     }
+    this.#delivered.add(payloadId);
     return Buffer.concat(parts);
+  }
+
+  /** The peer is down. It may not have noticed that, and go on with the same payloads, so the delivered ones stay known. */
+  clear(): void {
+    this.backlog = { lanes: new Set(), atMs: -Infinity };
+    this.#incomplete.clear();
+    this.#heldBytes = 0;
+    this.#oldestId = 0;
+  }
+
+  #forgetBefore(oldestId: number): void {
+    this.#oldestId = oldestId;
+    for (const id of this.#incomplete.keys()) if (id < oldestId) this.#forget(id);
+    for (const id of this.#delivered) if (id < oldestId) this.#delivered.delete(id);
   }
 
   #forget(payloadId: number): void {

@@ -105,6 +105,23 @@ describe('order', () => {
   });
 });
 
+test('a window that shrinks below the bytes sent since the last mark opens again', async () => {
+  const rig = new Rig();
+  const forward = (bytes: number): void => {
+    const message = { kind: 'ForwardedRequest', id: 1, timeoutMs: 1, body: new Uint8Array(bytes) } as const;
+    rig.links.send(2, 0, 'forward', encodePayload({ kind: 'forward', message }));
+  };
+  for (const { id } of rig.fragments([0, accept(30 * KiB)])) rig.ack(id);
+  forward(100 * KiB);
+  expect(rig.kinds()).toEqual(['bulk: ForwardedRequest']);
+  // The rate is forgotten.
+  await rig.clock.advance(11_000);
+  forward(10);
+  const marks = rig.turn().flatMap(({ payload }) => (payload.kind === 'flow' ? payload.message : []));
+  for (const mark of marks) if (mark.kind === 'Mark') rig.ack(mark.id);
+  expect(rig.kinds()).toEqual(['bulk: ForwardedRequest']);
+});
+
 describe('repetitions', () => {
   test('are dropped until the first copy has arrived and its answer is overdue', async () => {
     const rig = new Rig();
@@ -155,6 +172,22 @@ describe('fragments', () => {
     const data = new Uint8Array(length);
     return { kind: 'Fragment', id: 1, isAlive: true, payloadId, oldestId, offset, totalBytes: 10, data };
   };
+
+  test.each([false, true])(
+    'whose acknowledgements were all lost deliver their payload once (sender seen as down: %s)',
+    async (isDown) => {
+      const [sender, { links: receiver }] = [new Rig(), new Rig()];
+      const first = sender.fragments([0, accept(20 * KiB)]);
+      expect(first.flatMap((fragment) => receiver.received(peer, fragment) ?? [])).toHaveLength(1);
+      if (isDown) receiver.peerDown(peer.nodeId);
+      await sender.clock.advance(100);
+      // The peer answers the probe.
+      sender.ack((first.at(-1) as FlowMessageOf<'Fragment'>).id + 1);
+      const again = sender.fragments();
+      expect(again).toHaveLength(first.length);
+      expect(again.flatMap((fragment) => receiver.received(peer, fragment) ?? [])).toHaveLength(0);
+    },
+  );
 
   test('that overlap are refused', () => {
     const arrivals = new Arrivals();

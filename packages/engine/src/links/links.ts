@@ -62,7 +62,7 @@ export class Links {
     const link = this.#links.get(nodeId);
     if (link !== undefined) this.#parts.deadlines.remove(link);
     this.#links.delete(nodeId);
-    this.#arrivals.delete(nodeId);
+    this.#arrivals.get(nodeId)?.arrivals.clear();
   }
 
   /** Sends a payload on the bulk channel. Those of one group and kind keep their order. */
