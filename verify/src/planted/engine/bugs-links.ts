@@ -81,8 +81,8 @@ export const linkBugs = {
     { hardship: 'lossy', valueBytes: 4_096 * KiB },
     'one lost fragment makes a whole value be sent again',
     link,
-    'if (isSkipped) return void this.#lost',
-    'if (false) return void this.#lost',
+    'if (isSkipped) {',
+    'if (false) {',
   ),
   'pages-asked-for-under-way': by(
     { hardship: 'node returns', valueBytes: 1_024 * KiB, mbit: 2, busyMs: 8_000 },
