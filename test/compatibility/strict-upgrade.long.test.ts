@@ -1,4 +1,4 @@
-/** Follows docs/upgrading.md from 0.3.0, with three processes whose strict machines and recipes are under load. */
+/** Follows docs/older-versions.md from 0.3.0, with three processes whose strict machines and recipes are under load. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
