@@ -1,4 +1,4 @@
-/** docs/testing.md shows the tested example, letter for letter but for the name under which it is installed. */
+/** The pages on testing show the tested examples, letter for letter but for the name of the installed package. */
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
@@ -6,12 +6,12 @@ import { expect, test } from '@jest/globals';
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
 
 test.each([
-  './seats.ts',
-  './unit-example.test.ts',
-  './machine-example.long.test.ts',
-  './cluster-example.test.ts',
-  './example.test.ts',
-])('docs/testing.md shows %s', (name) => {
+  ['testing.md', './seats.ts'],
+  ['testing.md', './unit-example.test.ts'],
+  ['testing.md', './machine-example.long.test.ts'],
+  ['testing.md', './cluster-example.test.ts'],
+  ['testing-on-bytes.md', './example.test.ts'],
+])('docs/%s shows %s', (page, name) => {
   const example = read(name).replaceAll("'@gaios/testkit", "'gaios/testkit");
-  expect(read('../../../docs/testing.md')).toContain(`\`\`\`ts\n${example}\`\`\`\n`);
+  expect(read(`../../../docs/${page}`)).toContain(`\`\`\`ts\n${example}\`\`\`\n`);
 });
