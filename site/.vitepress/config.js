@@ -46,6 +46,7 @@ export default defineConfig({
     nav: [
       { text: 'Get started', link: '/docs/getting-started' },
       { text: 'Contents', link: '/docs/README' },
+      { text: 'Recover', link: '/docs/recovery' },
       { text: 'Reference', link: '/docs/reference' },
     ],
     sidebar: sections.map(({ title, pages }, index) => ({
