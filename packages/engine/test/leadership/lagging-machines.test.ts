@@ -40,11 +40,11 @@ const start = async (node: TestClusterOptions['node'] = {}): Promise<void> => {
 
 afterEach(() => cluster.close());
 
-/** Ten writes a second, for which nobody waits. */
-const load = async (ms: number): Promise<void> => {
+/** Ten writes a second, for which nobody waits. A slow node would keep its own writes out of the log. */
+const load = async (ms: number, writer = 3): Promise<void> => {
   for (let at = 0; at < ms; at += 100) {
     cluster
-      .node(3)
+      .node(writer)
       .propose(0, Buffer.from('+'), 1)
       .catch(() => {});
     await cluster.advance(100);
@@ -99,7 +99,7 @@ describe('a follower that lags', () => {
   test('is refused as the target of a transfer, and is no successor for a restart', async () => {
     await start();
     slow(2, 3);
-    await load(5_000);
+    await load(5_000, 1);
     const refusal = { code: 'TRANSFER_FAILED', message: expect.stringContaining('node 2 lag behind') };
     await expect(cluster.complete(cluster.node(1).transferMaster(0, 2))).rejects.toMatchObject(refusal);
     expect(reasons(1, { forRestart: true })).toEqual(['NO_SUCCESSOR']);
@@ -116,7 +116,7 @@ describe('a leader that lags', () => {
     await cluster.complete(cluster.boot(2, { masterPriority: 0 }));
     cluster.network.setLink(3, 1, { delayMs: [50, 50] });
     slow(...lagging);
-    await load(6_000);
+    await load(6_000, successor);
     expect(leaders).toEqual([successor]);
   });
 
@@ -142,6 +142,12 @@ describe('a leader that lags', () => {
   test('stays if all lag alike, and then every node takes traffic', async () => {
     await start();
     slow(1, 2, 3);
+    // Only a burst gets into the log before the node knows how slow it is.
+    for (let count = 0; count < 60; count++)
+      cluster
+        .node(3)
+        .propose(0, Buffer.from('+'), 1)
+        .catch(() => {});
     await load(6_000);
     expect([1, 2, 3].map((nodeId) => reasons(nodeId))).toEqual([1, 2, 3].map(() => ['MACHINE_LAGS']));
     expect([1, 2, 3].flatMap((nodeId) => reasons(nodeId, { forTraffic: true }))).toEqual([]);

@@ -58,9 +58,12 @@ test('a machine that is used before all nodes have it executes the same everywhe
   const more = { stateMachines: () => [new LogMachine(8), new LogMachine()] };
   await propose(1, 5);
   await restart(1, more);
-  await propose(1, 30, 8);
-  expect(cluster.node(2).status().groups[0]).toMatchObject({ state: 'stalled' });
   await restart(2, more);
+  // While a member that is up lacks the machine, its first value would be refused.
+  await cluster.stop(3);
+  await propose(1, 30, 8);
+  await cluster.complete(cluster.boot(3));
+  await cluster.until('node 3 stalls', () => cluster.node(3).status().groups[0]?.state === 'stalled');
   await restart(3, more);
   await cluster.waitForConvergence();
   for (const nodeId of [1, 2, 3]) {
