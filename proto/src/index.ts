@@ -1,5 +1,4 @@
 /** `@gaios/proto`: encodes and decodes the messages between nodes, and the contents of checkpoints. */
-export type { FlowMessage, FlowMessageOf } from './links.ts';
 export type { ForwardMessage, ForwardMessageOf } from './forward-messages.ts';
 export {
   FORWARDED_ANSWER_BYTES_MAX,

@@ -1,7 +1,8 @@
 /** What is on its way from one process of a peer: payloads of which fragments have come, and the lanes that it says are busy. */
 
-import { WireError, type FlowMessageOf } from '@gaios/proto';
+import { WireError } from '@gaios/proto';
 import { QUEUE_BYTES_MAX } from './link.ts';
+import type { FlowMessageOf } from './messages.ts';
 
 /** A sender stays well below this. */
 const HELD_BYTES_MAX = 2 * QUEUE_BYTES_MAX;

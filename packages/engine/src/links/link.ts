@@ -5,13 +5,14 @@
  */
 
 import type { GroupMessage } from '@gaios/core';
-import { encodePayload, type FlowMessage, type FlowMessageOf } from '@gaios/proto';
+import { encodePayload } from '@gaios/proto';
 import { NO_BYTES, type Channel, type Clock, type Transport } from '@gaios/sm-base';
 import type { Tuning } from '../api/tuning.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
 import { Lanes, type Copy, type Item, type Lane, type LaneKind } from './lanes.ts';
 import { PIECE_BYTES_MIN, SendWindow } from './send-window.ts';
 import { MESSAGE_BYTES, spanOf, valueBytes, without } from './values.ts';
+import type { FlowMessage, FlowMessageOf } from './messages.ts';
 
 /** The most that waits for one peer. Further messages are dropped, as the default transport does at the same size. */
 export const QUEUE_BYTES_MAX = 128 * 1024 * 1024;

@@ -1,12 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Message } from '@gaios/core';
-import { decodePayload, encodePayload, type FlowMessageOf, type PeerPayload } from '@gaios/proto';
+import { decodePayload, encodePayload, type PeerPayload } from '@gaios/proto';
 import type { Channel, Identity, PeerStatus, Transport } from '@gaios/sm-base';
 import { VirtualClock } from '@gaios/testkit';
 import { Outbox } from '../driver/outbox.ts';
 import { Deadlines } from '../util/deadlines.ts';
 import { Arrivals } from './arrivals.ts';
 import { Links } from './links.ts';
+import type { FlowMessageOf } from './messages.ts';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;

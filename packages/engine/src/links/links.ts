@@ -3,11 +3,12 @@
 import type { GroupMessage, Message } from '@gaios/core';
 import type { GroupLinks } from '@gaios/core/internal';
 import type { PairMessageOf } from '@gaios/master';
-import { encodePayload, type FlowMessage } from '@gaios/proto';
+import { encodePayload } from '@gaios/proto';
 import type { Identity, PeerStatus } from '@gaios/sm-base';
 import { Arrivals } from './arrivals.ts';
 import { laneNumber, type LaneKind } from './lanes.ts';
 import { Link, markAsRequest, type LinkParts } from './link.ts';
+import type { FlowMessage } from './messages.ts';
 
 /** For which share of the election timeout a `Backlog` counts. It is repeated with every heartbeat. */
 const BACKLOG_SHARE = 1 / 2;

@@ -5,11 +5,12 @@
 
 import type { Channel, Identity } from '@gaios/sm-base';
 import type { GroupMessage } from '@gaios/core';
-import { decodePayload, WireError, type DecodedPayload, type FlowMessage } from '@gaios/proto';
+import { decodePayload, WireError, type DecodedPayload } from '@gaios/proto';
 import type { Group } from '../group/group.ts';
 import { stoppedAnswer } from '../group/sender.ts';
 import { reasonOf } from '../util/errors.ts';
 import type { Components } from './components.ts';
+import type { FlowMessage } from '../links/messages.ts';
 
 export class Inbound {
   readonly #components: Components;
