@@ -114,7 +114,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'machines/hangs',
     ],
     leader: ['util', 'api', 'machines/load', 'machines/legacy', 'machines'],
-    bytes: ['api', 'machines'],
+    bytes: ['api', 'machines', 'machines/commands'],
     live: ['machines/views'],
     releases: ['api', 'machines/trials', 'machines'],
     previous: ['machines/trials', 'machines', 'releases'],
