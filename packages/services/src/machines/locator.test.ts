@@ -9,6 +9,7 @@ type Known = { group?: unknown; state?: string; down?: number[] };
 const locatorOf = ({ group, state = 'live', down = [] }: Known = {}): Locator =>
   new Locator({
     nodeId: 9,
+    clock: { monotonicMs: () => 0 },
     groups: { at: () => group },
     directory: { entryOf: () => ({ state, members: [member(1, 'learner'), member(2), member(3)] }) },
     peers: { liveness: { isUp: (nodeId: number) => !down.includes(nodeId) } },
