@@ -245,6 +245,8 @@ test.each([
     override [CHECK_VALUE](value: Uint8Array) {
       return when(() => {
         if (value.length === 0) throw new Error('it is empty');
+        // Only JavaScript allows this.
+        if (value.length === 2) return new Error('it is even') as never;
         return value.length > 1 ? 'it is too long' : undefined;
       });
     }
@@ -258,6 +260,7 @@ test.each([
   const handle = (await cluster.connect()).stateMachine(1);
   expect(await endOf(handle.propose(text('')))).toMatchObject(refused('it is empty'));
   expect(await endOf(propose(1, 'long'))).toMatchObject(refused('it is too long'));
+  expect(await endOf(propose(1, 'no'))).toMatchObject(refused('it is even'));
   const batch = cluster.node(1).batchPropose(0, [text('a'), text('long')], 1);
   expect(await endOf(batch)).toMatchObject(refused('it is too long'));
   await endOf(handle.propose(text('b')));

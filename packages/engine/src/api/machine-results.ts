@@ -77,8 +77,10 @@ export const checkResults = (results: unknown, count: number, asked: Asked): rea
   throw wrongAnswer(asked, 'executeBatch', `an array with one result for each operation, here ${count}`, got);
 };
 
-const reasonIn = (answer: unknown): string | undefined =>
-  typeof answer === 'string' ? answer : answer === false ? 'its check has returned false' : undefined;
+const reasonIn = (answer: unknown): string | undefined => {
+  if (typeof answer === 'string' || answer instanceof Error) return reasonOf(answer);
+  return answer === false ? 'its check has returned false' : undefined;
+};
 
 /** Why a machine refuses a value, if it does. Neither throws nor rejects. */
 export const refusalOf = (
