@@ -11,7 +11,7 @@ import {
 } from '@gaios/sm-base';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { SessionTable } from '../../engine/src/execution/session-table.ts';
-import { groupOfKey, StrictMachine } from '../../node/src/index.ts';
+import { groupOfKey, StrictMachine, type Node } from '../../node/src/index.ts';
 import { VERSION_TOPIC } from '../src/bytes/deployments.ts';
 import { ForwardedRequests } from '../src/machines/forwarded.ts';
 import { requestRows } from '../src/machines/requests.ts';
@@ -262,6 +262,17 @@ test.each([
   await cluster.complete(cluster.node(1).stateMachine(SUM).propose(ONE));
   expect(execute.mock.calls.length > 0).toBe(writes);
   execute.mockRestore();
+});
+
+test.each([
+  ['a node', (node: Node) => node.propose(0, ONE, SUM, { timeoutMs: 300 }).then(({ result }) => result)],
+  ['a handle', (node: Node) => node.stateMachine(SUM, { groupIdx: 0 }).propose(ONE, { timeoutMs: 300 })],
+])('the first value of %s keeps a short timeout while a member is up, but silent', async (_, propose) => {
+  await start();
+  const leader = cluster.leaderOf(0)!;
+  const [other, silent] = cluster.nodeIds.filter((nodeId) => nodeId !== leader.nodeId);
+  cluster.partition([[leader.nodeId, other], [silent]], { silent: true });
+  expect(await cluster.complete(propose(leader))).toBe(1);
 });
 
 test('`readLog` marks a repeat, and says where it cannot tell', async () => {

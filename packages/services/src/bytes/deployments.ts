@@ -19,7 +19,7 @@ import type { Router } from '../machines/router.ts';
 
 export const VERSION_TOPIC = 'machineVersion';
 
-/** How long a member that is up may take for its answer, ms. A first value or a new session can do without it, but a new version cannot. */
+/** How long a member that is up may take for its answer, ms. A first value or a new session can do without it, but a new version or a purge cannot. */
 const ANSWER_MS = { optional: 500, needed: 5_000 };
 
 export type DeployedGroup = Pick<
@@ -43,7 +43,7 @@ export class Deployments implements PeerHandler {
   readonly #context: MachinesContext<ControlledGroup>;
   readonly #router: Pick<Router, 'ask' | 'send'>;
   readonly #rollouts = new Map<number, Rollout>();
-  /** The attempts under way, by `groupIdx/smId`. All who need one share it. */
+  /** The attempts under way, by group, machine and way of asking. All who need one share it. */
   readonly #attempts = new Map<string, Promise<Survey>>();
 
   constructor(context: MachinesContext<ControlledGroup>, router: Pick<Router, 'ask' | 'send'>) {
@@ -178,7 +178,8 @@ export class Deployments implements PeerHandler {
     await group.read(left());
     if (isInForce() && !mustAskFirst(group, smId)) return;
     const facts = { groupIdx, smId };
-    const survey = await limited(this.#context.clock, this.attempt(group, smId), { facts, ...left() });
+    const attempt = this.attempt(group, smId, left().timeoutMs);
+    const survey = await limited(this.#context.clock, attempt, { facts, ...left() });
     // A member that is down must not keep a new machine from serving. If it lacks the machine, it stalls alone.
     const lacking = [...survey]
       .filter(([, has]) => (isInForce() ? has === 0 && mustAskFirst(group, smId) : (has ?? 0) < version))
@@ -194,20 +195,28 @@ export class Deployments implements PeerHandler {
     throw new GaiosError('NOT_DEPLOYED', detail, { facts: { ...facts, nodeIds: lacking } });
   }
 
-  /** Asks the members, and puts the newest version in force that they all have. Never rejects. */
-  attempt(group: DeployedGroup, smId: number, holds?: Holds): Promise<Survey> {
-    const key = `${group.groupIdx}/${smId}/${holds}`;
+  /** Asks the members, and puts the newest version in force that they all have. `leftMs`: the caller's time. Never rejects. */
+  attempt(group: DeployedGroup, smId: number, leftMs = Infinity, holds?: Holds): Promise<Survey> {
+    const isNeeded = holds === undefined ? hasNewerVersion(group, smId) : holds === 'overrules holds';
+    const answerMs = isNeeded ? ANSWER_MS.needed : optionalAnswerMs(leftMs);
+    const key = `${group.groupIdx}/${smId}/${holds}/${answerMs}`;
     const attempt =
-      this.#attempts.get(key) ?? this.#advance(group, smId, holds).finally(() => this.#attempts.delete(key));
+      this.#attempts.get(key) ??
+      this.#advance(group, smId, holds, answerMs).finally(() => this.#attempts.delete(key));
     this.#attempts.set(key, attempt);
     return attempt;
   }
 
   /** A member may go back to older code after its answer. That is safe, since its executor checks each version itself. */
-  async #advance(group: DeployedGroup, smId: number, holds: Holds | undefined): Promise<Survey> {
+  async #advance(
+    group: DeployedGroup,
+    smId: number,
+    holds: Holds | undefined,
+    answerMs: number,
+  ): Promise<Survey> {
     const { groupIdx, executor } = group;
     const asked = group.members.map(
-      async ({ nodeId }) => [nodeId, await this.#ask(group, smId, nodeId, holds)] as const,
+      async ({ nodeId }) => [nodeId, await this.#ask(group, smId, nodeId, holds, answerMs)] as const,
     );
     const survey = new Map(await Promise.all(asked));
     const version = Math.min(ownVersion(group, smId), ...Array.from(survey.values(), (has) => has ?? 0));
@@ -237,13 +246,13 @@ export class Deployments implements PeerHandler {
     smId: number,
     nodeId: number,
     holds: Holds | undefined,
+    answerMs: number,
   ): Promise<number | undefined> {
     const { groupIdx } = group;
     const body = { groupIdx, smId, holds };
     if (nodeId === this.#context.nodeId) return this.#offered(group, smId, holds);
     if (!this.#context.peers.liveness.isUp(nodeId)) return undefined;
-    const isNeeded = smId < RESERVED_SM_ID && hasNewerVersion(group, smId);
-    const asking = { timeoutMs: isNeeded ? ANSWER_MS.needed : ANSWER_MS.optional };
+    const asking = { timeoutMs: answerMs };
     try {
       const request = { kind: 'peer', topic: VERSION_TOPIC, groupIdx, body } as const;
       return (await this.#router.send(nodeId, request, asking)) as number;
@@ -269,6 +278,13 @@ export const ONLY_FOR_BYTES = 'minVersion is only for the values of a state mach
 const mustAskFirst = (group: DeployedGroup, smId: number): boolean =>
   group.executor.lastOperationOf(smId) === undefined &&
   ((group.members.length > 1 && group.machines.users().length > 1) || hasNewerVersion(group, smId));
+
+/** At most half of the caller's time. There are only a few such values, so that callers can share an attempt. */
+const optionalAnswerMs = (leftMs: number): number => {
+  let answerMs = ANSWER_MS.optional;
+  while (answerMs > 1 && 2 * answerMs > leftMs) answerMs >>= 1;
+  return answerMs;
+};
 
 const hasNewerVersion = (group: DeployedGroup, smId: number): boolean =>
   ownVersion(group, smId) > group.executor.declarationOf(smId).version;

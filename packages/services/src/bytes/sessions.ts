@@ -120,7 +120,7 @@ export class ByteSessions {
     const group = this.#group;
     const refusal = group.refusal(false);
     if (refusal !== undefined) throw refusal;
-    const attempt = this.#deployments.attempt(group, SESSIONS_SM_ID, holds);
+    const attempt = this.#deployments.attempt(group, SESSIONS_SM_ID, timeoutMs, holds);
     const left = timeLeft(this.#context.clock, { timeoutMs, signal });
     await group.read(left());
     const survey = await limited(this.#context.clock, attempt, {
