@@ -63,7 +63,7 @@ test('every entry of the list is in the sources', () => {
   expect(entries.filter(([, advice]) => !found.some((each) => isFor(advice, each)))).toEqual([]);
 });
 
-test('a test follows every entry, unless the list says why none does', () => {
+test('a test follows every entry', () => {
   const tests = ['src', 'test']
     .flatMap(filesIn)
     .filter((file) => file.endsWith('.test.ts'))
@@ -71,5 +71,5 @@ test('a test follows every entry, unless the list says why none does', () => {
     .filter((text) => text.includes('advice/list.ts'))
     .join('\n');
   const isFollowed = (name: string): boolean => new RegExp(`advised\\(\\s*'${name}'`).test(tests);
-  expect(entries.filter(([name, { untested }]) => isFollowed(name) === (untested !== undefined))).toEqual([]);
+  expect(entries.filter(([name]) => !isFollowed(name))).toEqual([]);
 });

@@ -9,8 +9,6 @@ export interface Advice {
   readonly file: string;
   /** Words that are both in the line of the source that names the command, and in the message. */
   readonly says: string;
-  /** Why no test follows it. */
-  readonly untested?: string;
 }
 
 const identity = 'engine/src/identity/notices.ts';
@@ -59,7 +57,6 @@ export const ADVICE = {
   'hash too slow': {
     file: 'engine/src/audits/state-rounds.ts',
     says: 'make the hash faster',
-    untested: 'it is a line of the log; the same command is followed for a replica that was not compared',
   },
   'handler given up': { file: 'services/src/skips/gate.ts', says: 'gaios machine skip' },
   'handler refused': { file: 'machine/src/replica/skips.ts', says: 'an operator has refused its calls' },
@@ -73,8 +70,6 @@ export const ADVICE = {
   'confirmation in the status': {
     file: 'operations/src/console/releases.ts',
     says: 'If that is safe, confirm it',
-    untested:
-      'it needs a group that was left out of the trial; the same command is followed for the release as a whole',
   },
   'trial interrupted': { file: 'services/src/machines/trials/local-trial.ts', says: 'repeat the trial with' },
   'recipe of version 1': { file: 'recipes/src/callers/link/link.ts', says: 'and version 1 is in force' },

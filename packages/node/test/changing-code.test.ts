@@ -3,6 +3,7 @@
 import { json } from 'node:stream/consumers';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
+import { advised } from '../../../test/advice/list.ts';
 import {
   CHECK_VALUE,
   SnapshotStateMachine,
@@ -325,6 +326,22 @@ describe('the default comparison', () => {
     await start(hashing(1_000), slow);
     await work(200_000);
     expect([...spentMs.values()]).toEqual([1_200, 1_200, 1_200]);
+  });
+
+  test.each([
+    ['a faster hash', () => deploy([1, 2, 3], hashing(0)), () => work(4_000)],
+    ['a checkpoint', () => {}, () => cluster.complete(cluster.node(1).checkpoint(0, { timeoutMs: 60_000 }))],
+  ])('that has given up advises %s, which finds a fork', async (_, beforeFork, afterFork) => {
+    let log = '';
+    const logger = { log: (_level: string, message: string) => void (log += `${message}\n`) };
+    await start(hashing(10), { node: { ...slow.node, logger } });
+    await work(200_000);
+    expect(advised('hash too slow', log)).toEqual(['checkpoint', 'create']);
+    await beforeFork();
+    made.get(3)!.entries.push('stray');
+    await afterFork();
+    await cluster.until('the fork is found', () => forksOf(1).length > 0, 60_000);
+    expect(forksOf(1)).toMatchObject([{ nodeId: 3, smId: 1, cause: 'minority' }]);
   });
 
   test('does not compare the hashes of different versions', async () => {

@@ -1,14 +1,16 @@
 /** Releases in a cluster with a group that cannot serve. */
 
 import { expect, test } from '@jest/globals';
+import { advised } from '../../../../test/advice/list.ts';
+import { summarizeReleases } from '../../../operations/src/console/releases.ts';
 import { counter, fleets, release } from './fleet.ts';
 
 const start = fleets();
 const [ONE, TEN] = [release(counter(1)), release(counter(10))];
 
 /** Node 3 is in group 7 and no other. */
-const withGroup = async (isFounded) => {
-  const fleet = await start({ voters: 2, learners: 1, machines: ONE });
+const withGroup = async (isFounded, first = ONE) => {
+  const fleet = await start({ voters: 2, learners: 1, machines: first });
   const { cluster } = fleet;
   await fleet.call('add', 1);
   if (!isFounded) cluster.crash(3);
@@ -42,4 +44,29 @@ test('a group without a quorum is left out if its missing nodes are, and follows
   await fleet.cluster.complete(fleet.cluster.boot(3, { machines: TEN }));
   await fleet.inForce(2);
   expect(await fleet.call('add', 1, { groupIdx: 7 })).toBe(11);
+});
+
+test('a group that was left out of the trial waits for a confirmation of its own, as the status advises', async () => {
+  // Only group 7 skips the release without `peek`, and so sees a command turn into a view.
+  const fleet = await withGroup(true, release(counter(1, 'peek = this.command(() => 0);')));
+  const { cluster } = fleet;
+  const last = release(counter(100, 'peek = this.view(() => 0);'));
+  expect(await fleet.upgrade({ without: [3] })).toBe(2);
+  await cluster.deploy(last, { nodeIds: [1, 2] });
+  await cluster.advance(5_000);
+  expect(await fleet.upgrade({ without: [3] })).toBe(3);
+  await cluster.complete(cluster.boot(3, { machines: last }));
+  const remarks = () => summarizeReleases(cluster.nodes.map((node) => node.status()))!.remarks;
+  await cluster.until('the status advises', () => remarks().some(({ remedy }) => remedy !== undefined));
+  const [{ text, remedy }] = remarks();
+  expect(text).toContain('to release 3 in group 7 waits for an operator');
+  const words = advised('confirmation in the status', `${remedy!.purpose}: \`${remedy!.command}\``);
+  expect(words).toEqual(['machine', 'upgrade', '--confirm']);
+  expect(await fleet.call('add', 1, { groupIdx: 7 })).toBe(2);
+
+  // The command asks a node of the group that is behind.
+  const admin = cluster.node(2).machineAdmin(1, { groupIdx: 7 });
+  await fleet.inForce(await cluster.complete(admin.upgrade({ confirm: true })));
+  expect(await fleet.call('add', 1, { groupIdx: 7 })).toBe(102);
+  expect(remarks()).toEqual([]);
 });
