@@ -27,7 +27,7 @@ export function dropBallastIfFull(folder: string): void {
   }
 }
 
-/** Writes the ballast in the background as soon as there is room for it. Returns the function that ends this. */
+/** Writes the ballast in the background whenever it is missing and there is room for it. Returns the function that ends this. */
 export function keepBallast(folder: string, checkMs = CHECK_MS): () => Promise<void> {
   const path = join(folder, NAME);
   let writing: Promise<void> | undefined;
@@ -36,12 +36,9 @@ export function keepBallast(folder: string, checkMs = CHECK_MS): () => Promise<v
       (file) => file.size,
       () => 0,
     );
-    if (size < BALLAST_BYTES) {
-      if (freeBytesOf(folder) < FREE_BYTES_MIN) return;
-      // Zeros would take no room on a file system that compresses.
-      await writeFile(path, Array<Buffer>(BALLAST_BLOCKS).fill(randomBytes(BLOCK_BYTES)), { mode: 0o600 });
-    }
-    clearInterval(timer);
+    if (size >= BALLAST_BYTES || freeBytesOf(folder) < FREE_BYTES_MIN) return;
+    // Zeros would take no room on a file system that compresses.
+    await writeFile(path, Array<Buffer>(BALLAST_BLOCKS).fill(randomBytes(BLOCK_BYTES)), { mode: 0o600 });
   };
   const check = (): void => {
     // A disk that fails is reported by the commits.
