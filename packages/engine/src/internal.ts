@@ -140,3 +140,4 @@ export { warnOfSwitch } from './threads/switch.ts';
 export { WorkerSide, type LoadedModule } from './threads/worker-side.ts';
 export { keyGroupsOf } from './api/machine-results.ts';
 export { Arrivals } from './links/arrivals.ts';
+export { HeldCalls } from './requests/held-calls.ts';

@@ -351,3 +351,16 @@ describe('the default comparison', () => {
     expect(forksOf(1)).toEqual([]);
   });
 });
+
+test('the values of a handle do not overtake each other while they are checked', async () => {
+  class Slow extends Journal {
+    override [CHECK_VALUE](value: Uint8Array) {
+      const delayMs = 10 - value.length;
+      return new Promise<undefined>((resolve) => cluster.clock.setTimer(delayMs, () => resolve(undefined)));
+    }
+  }
+  await start(() => [new Slow()]);
+  const handle = cluster.node(1).stateMachine(1);
+  await cluster.complete(Promise.all(['a', 'bb', 'ccc'].map((each) => handle.propose(text(each)))));
+  expect(made.get(1)!.entries).toEqual(['a@1', 'bb@1', 'ccc@1']);
+});

@@ -122,14 +122,14 @@ export class ByteMachine {
     const { smId } = this.#machine;
     this.#checkGroup(true);
     const value = requestOf(this.#group, decodeValue(argument) as Uint8Array, smId, {});
+    const { held } = this.#deployments;
+    held.checkRoom(this.#group);
     const admitted = this.#deployments.admit(this.#group, smId, [value.payload], { minVersion, ...left() });
-    if (admitted === undefined) return this.#start(request, value, left);
-    return admitted
-      .then(() => this.#checkGroup(true))
-      .then(
-        () => this.#start(request, value, left),
-        (error: unknown) => Promise.reject(notExecuted(error)),
-      );
+    if (admitted === undefined && !held.has(this.#group)) return this.#start(request, value, left);
+    return held.add(this.#group, admitted, left(), () => {
+      this.#checkGroup(true);
+      return this.#start(request, value, left);
+    });
   }
 
   #start(request: CallRequest<'command'>, value: AddressedValue, left: TimeLeft): Promise<Reply> {

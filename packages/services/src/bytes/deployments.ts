@@ -8,7 +8,7 @@ import type { AttemptOptions } from '@gaios/machine/caller';
 import { invalid } from '@gaios/machine/internal';
 import { CHECK_VALUE, GaiosError, RESERVED_SM_ID, type StateMachine } from '@gaios/sm-base';
 import { versionOf } from '@gaios/sm-base/internal';
-import { checkValue, limited, timeLeft, versionEntry } from '@gaios/engine/internal';
+import { checkValue, HeldCalls, limited, timeLeft, versionEntry } from '@gaios/engine/internal';
 import type { ControlledGroup, Due } from '@gaios/engine/internal';
 import type { MachinesStatus } from '../api/service-types.ts';
 import type { MachinesContext } from '../machines/context.ts';
@@ -40,6 +40,8 @@ interface Rollout extends Due {
 }
 
 export class Deployments implements PeerHandler {
+  /** The commands of handles that wait for `admit`, and those behind them. */
+  readonly held: HeldCalls;
   readonly #context: MachinesContext<ControlledGroup>;
   readonly #router: Pick<Router, 'ask' | 'send'>;
   readonly #rollouts = new Map<number, Rollout>();
@@ -47,6 +49,7 @@ export class Deployments implements PeerHandler {
   readonly #attempts = new Map<string, Promise<Survey>>();
 
   constructor(context: MachinesContext<ControlledGroup>, router: Pick<Router, 'ask' | 'send'>) {
+    this.held = new HeldCalls(context.clock);
     this.#context = context;
     this.#router = router;
   }
