@@ -5,7 +5,7 @@
  * The compiler cannot update such a build, so this is only for a copy that is thrown away, as in `.ci/run`.
  */
 import { execFileSync } from 'node:child_process';
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bundle, BUNDLED, modulesOf } from './bundle.mjs';
 import { publishedFolders, root } from './workspace.mjs';
@@ -20,7 +20,9 @@ for (const folder of publishedFolders()) {
   if (existsSync(join(folder, BUNDLED))) continue;
   const dist = join(folder, 'dist');
   const modules = modulesOf(folder);
-  for (const { name } of modules) for (const file of [name, `${name}.map`]) rmSync(join(dist, file));
+  // This includes what the compiler has left of deleted sources, which would get into the package.
+  for (const name of readdirSync(dist, { recursive: true, encoding: 'utf8' }))
+    if (/\.js(\.map)?$/.test(name)) rmSync(join(dist, name));
   const entries = named.map((path) => join(folder, path));
   await bundle(modules, dist, entries);
   writeFileSync(join(folder, BUNDLED), '');
