@@ -43,7 +43,7 @@ export const identityBugs = {
     "an empty disk takes a member's place from any address",
     handshakes,
     'if (address === undefined) return false;',
-    'if (address !== undefined) return true;',
+    'if (address === undefined) return false;\n    if (nodeId > 0) return true;',
   ),
   'second-founding': by(
     'wiped founders',

@@ -89,7 +89,7 @@ export const linkBugs = {
     'a node that catches up asks again for a page that is on its way',
     core('learner/learner'),
     "this.#links.isReceiving(ask.peer, 'SendLearnValue')",
-    'false',
+    'ask.peer < 0',
   ),
   'campaign-ends-before-its-reports': by(
     { hardship: 'leader dies', valueBytes: 1_024 * KiB, mbit: 2, busyMs: 8_000 },
