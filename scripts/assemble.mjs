@@ -75,6 +75,8 @@ export const assembleCode = async (destination) => {
   const main = specifierOf(join(cli.copy, cli.manifest.bin.gaios), bin, destination);
   const lines = [
     '#!/usr/bin/env node',
+    '// Process 1 of a container does not get a signal without a handler. This one serves until the command has its own.',
+    "process.once('SIGTERM', () => process.listenerCount('SIGTERM') > 0 || process.exit(process.argv[2] === 'serve' ? 0 : 130));",
     '// The version needs none of Gaios loaded.',
     `if (['--version', '-V'].includes(process.argv[2])) console.log('${cli.manifest.version}');`,
     `else await import('${main}');`,
