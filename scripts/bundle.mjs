@@ -4,7 +4,7 @@
  *
  * Rolldown does this rather than esbuild, which renames classes, or else sets the name of every closure at run time.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { rolldown } from 'rolldown';
 
@@ -12,6 +12,8 @@ const RELATIVE_IMPORT = /(?:\bfrom |\bimport |\bimport\()['"](\.[^'"\n]+)['"]/g;
 /** Outside of comments. */
 const USES_META = /^(?!\s*(?:\*|\/[*/])).*\bimport\.meta\b/m;
 const ONLY_TYPES = /^export \{\};$/m;
+/** A second file costs an installation more than the source map of so little code costs a start. */
+const SMALL_LENGTH = 3_000;
 
 /** The file that marks a package whose build is bundled already (bundle-in-place.mjs). */
 export const BUNDLED = 'dist/.bundled';
@@ -71,7 +73,7 @@ export const bundle = async (modules, dist, entries) => {
     makeAbsoluteExternalsRelative: true,
     plugins: [plugin],
   });
-  await build.write({
+  const { output } = await build.write({
     dir: dist,
     keepNames: true,
     minify: false,
@@ -81,4 +83,15 @@ export const bundle = async (modules, dist, entries) => {
     sourcemapExcludeSources: true,
   });
   await build.close();
+  for (const { type, fileName, code } of output)
+    if (type === 'chunk' && code.length < SMALL_LENGTH) inlineMap(join(dist, fileName));
+};
+
+/** Moves the source map of a file into that file, if it has one. */
+const inlineMap = (file) => {
+  const map = `${file}.map`;
+  if (!existsSync(map)) return;
+  const url = `data:application/json;base64,${readFileSync(map, 'base64')}`;
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/(?<=^\/\/# sourceMappingURL=).*/m, url));
+  rmSync(map);
 };
