@@ -100,6 +100,7 @@ const FIELDS: Record<string, string[]> = {
   '/machine/resume': ['machine', 'group', 'toMachine', 'toGroup', 'resend'],
   '/machine/skip': ['machine', 'group', 'refuse', 'acceptLoss', 'retry'],
   '/machine/allow': ['machine', 'group'],
+  '/disk/allow': ['machine', 'commands'],
   '/fork/keep': ['group'],
   '/fork/reload': ['group', 'from'],
   // It has no field `group`, so few of these requests are valid. Each valid one takes two seconds.
