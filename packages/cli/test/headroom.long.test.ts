@@ -104,14 +104,16 @@ needs('root')(
       const server = await serve();
       for (let count = 0; count < 30; count++) await add(2);
       expect(await run('checkpoint', 'create')).toMatchObject({ code: 0 });
+      expect(await gauge('gaios_disk_low')).toBe(0);
       leaveFree(75 * MiB);
-      await server.prints('the disk has');
+      await server.prints('free for a state of');
       expect((await run('status')).out).toContain('grow the volume');
       expect(await gauge('gaios_state_bytes')).toBeGreaterThan(25 * MiB);
 
       leaveFree(12 * MiB);
       const { code, out, err } = await run('checkpoint', 'create');
       expect([code, out + err]).toEqual([1, expect.stringContaining('would leave no room for the log')]);
+      while ((await gauge('gaios_disk_low')) !== 1) await sleep(500);
       expect(await run('disk', 'allow', 'Files', 'add')).toMatchObject({ code: 0 });
       expect(await add(2)).toBe(31);
 

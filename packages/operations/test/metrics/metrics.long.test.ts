@@ -60,7 +60,7 @@ const metricsOf = {
     'gaios_execution_lag_instances',
   ],
   // In packages/cli/test/headroom.long.test.ts, since they need a process and a disk of their own.
-  headroom: ['gaios_heap_live_bytes', 'gaios_heap_limit_bytes', 'gaios_state_bytes'],
+  headroom: ['gaios_heap_live_bytes', 'gaios_heap_limit_bytes', 'gaios_state_bytes', 'gaios_disk_low'],
   joining: ['gaios_groups_joining'],
   pause: ['gaios_pauses_total', 'gaios_event_loop_delay_seconds'],
   checkpoints: [
