@@ -272,9 +272,7 @@ export const answerToWire = <K extends RequestKind>(
 export const answerFromWire = <K extends RequestKind>(kind: K, wire: WireAnswer): MachineAnswer<K> => {
   const answer = answers[kind].fromWire(wire);
   const { gid, instanceId } = wire;
-  return gid === 0 || kind === 'open'
-    ? answer
-    : { position: { gid, instanceId }, ...(answer as Reply) };
+  return gid === 0 || kind === 'open' ? answer : { position: { gid, instanceId }, ...(answer as Reply) };
 };
 
 export const failureToWire = ({ code, message, outcome, facts }: GaiosError): gaios.client.v1.IFailure => ({
