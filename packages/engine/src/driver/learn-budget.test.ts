@@ -46,3 +46,21 @@ test('pages that are still on their way count, however long they take', async ()
   budget.acknowledged(2, 2, 7);
   expect(sent).toHaveLength(5);
 });
+
+test('small pages that were sent twice and acknowledged once do not use up the budget', async () => {
+  const { clock, budget, sent, load } = await start(0);
+  const pageUpTo = (instanceId) => () => {
+    sent.push(instanceId);
+    return Promise.resolve([{ instanceId, ballot: 1, chosen: true, value: new Uint8Array(400) }]);
+  };
+  sent.length = 0;
+  for (let upTo = 10; upTo < 60; upTo++) {
+    for (let copy = 0; copy < 2; copy++) {
+      budget.load(0, { peer: 2, from: upTo, to: upTo, bytesMax: 1000, after: 0 }, pageUpTo(upTo));
+      await clock.advance(1);
+    }
+    budget.acknowledged(0, 2, upTo);
+  }
+  load(1);
+  expect(sent).toHaveLength(101);
+});

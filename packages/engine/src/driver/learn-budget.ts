@@ -69,7 +69,10 @@ class PeerBudget implements Due {
     this.#serveWaiting();
   }
 
-  /** A peer does not acknowledge a page that it no longer wants. So a large page stands for the earlier ones that have arrived. */
+  /**
+   * A peer does not acknowledge a page that it no longer wants. So a page stands for the earlier ones that have arrived: a small
+   * one for those of its group, and a large one for all.
+   */
   acknowledged(groupIdx: number, upTo: number): void {
     const earlier: Page[] = [];
     for (const page of this.#pages) {
@@ -80,6 +83,7 @@ class PeerBudget implements Due {
       this.#parts.deadlines.remove(this);
       break;
     }
+    this.#releaseArrived([...this.#pages].filter((page) => page.groupIdx === groupIdx && page.upTo <= upTo));
     this.#serveWaiting();
   }
 
