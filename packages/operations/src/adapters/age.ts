@@ -15,7 +15,13 @@ const NAME_STANZA = 'gaios-recipient';
 /** A key for X25519 is named in full, and a post-quantum key by its beginning. */
 const nameOf = (publicKey: string): string => publicKey.slice(0, 62);
 
-export const loadAge = (): Promise<typeof Age> => import('age-encryption');
+/** It is not exported, because the types of the library need those of the DOM, which a user may not have. */
+const loadAge = (): Promise<typeof Age> => import('age-encryption');
+
+/** Begins to load the library. If that fails, its first use reports the error. */
+export const preloadAge = (): void => {
+  loadAge().catch(() => {});
+};
 
 export const isAge = (head: Buffer): boolean => head.toString('latin1', 0, 19) === 'age-encryption.org/';
 

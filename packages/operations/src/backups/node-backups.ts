@@ -11,7 +11,7 @@ import {
   reasonOf,
   type Telemetry,
 } from '@gaios/engine/internal';
-import { loadAge } from '../adapters/age.ts';
+import { preloadAge } from '../adapters/age.ts';
 import { publicKeysIn } from '../api/age-keys.ts';
 import { backupViolations } from '../api/backup-options.ts';
 import type { ArchiverParts, LogArchiver } from '../archive/archiver.ts';
@@ -138,7 +138,7 @@ export class NodeBackups {
 
   start(): void {
     // Loading it later would be a pause for the callers. If it fails, so does the first backup.
-    if (this.#encryptTo !== undefined) loadAge().catch(() => {});
+    if (this.#encryptTo !== undefined) preloadAge();
     this.archiver?.start();
     this.schedule?.start();
   }
