@@ -81,6 +81,8 @@ export class ProcessWatchdog implements Watchdog {
   #run = 0;
   #depth = 0;
   #name = '';
+  /** Asked once for all handlers of an entry, since it takes as long as a small handler. */
+  #isDebugged = false;
   #current: HandlerRun | OtherRun | undefined;
   readonly #label = (): object => ({
     watchdog: this,
@@ -191,8 +193,9 @@ export class ProcessWatchdog implements Watchdog {
       this.#name = name;
     }
     this.#run = (this.#run + 4) | 0;
+    if (!('handler' in run) || run.handler === 0) this.#isDebugged = isDebugged();
     // A handler at a breakpoint must not be blamed if the developer ends the process there.
-    Atomics.store(words, STATE, this.#run | (isDebugged() ? IDLE : RUNNING));
+    Atomics.store(words, STATE, this.#run | (this.#isDebugged ? IDLE : RUNNING));
   }
 
   /**
@@ -201,7 +204,8 @@ export class ProcessWatchdog implements Watchdog {
    */
   #beat(): void {
     const { words } = this.#shared;
-    if (!isDebugged()) Atomics.add(words, BEAT, 1);
+    this.#isDebugged = isDebugged();
+    if (!this.#isDebugged) Atomics.add(words, BEAT, 1);
     else Atomics.store(words, BEAT, 0);
   }
 

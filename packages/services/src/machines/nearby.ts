@@ -20,8 +20,9 @@ export const withPosition = <Answer>(
 ): Promise<Answer> =>
   SHOWING.has(kind)
     ? answer.then((shown) => {
-        const position: Reply['position'] = { gid: group.gid, instanceId: group.executor.reachedBy(smId) };
-        return { position: position.gid === 0 ? undefined : position, ...shown };
+        const { gid, executor } = group;
+        if (gid === 0 || 'position' in (shown as Reply)) return shown;
+        return { ...shown, position: { gid, instanceId: executor.reachedBy(smId) } };
       })
     : answer;
 

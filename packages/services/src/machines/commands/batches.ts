@@ -67,11 +67,12 @@ export class CommandBatches {
   propose(command: CommandEntry, origin: Origin, options: AttemptOptions, lane: Lane): Promise<Reply> {
     const { tuning, proposals } = this.#machine.group;
     const last = this.#open.at(-1);
-    const skipsLine = last?.skipsLine !== false && proposals.takesAtOnce(this.#open.length + 1);
+    const skipsLine = (): boolean =>
+      last?.skipsLine !== false && proposals.takesAtOnce(this.#open.length + 1);
     // Commands that each fit the limit of a value must not exceed it together.
     const hasRoom = tuning.valueBytesMax >= 4 * BYTES_MAX;
     // Without a session, a signal only says that a connection has closed. That matters only in the line.
-    const heedsSignal = options.signal !== undefined && (command.session !== '' || !skipsLine);
+    const heedsSignal = options.signal !== undefined && (command.session !== '' || !skipsLine());
     if (!hasRoom || heedsSignal || lane.isUrgent === true || !this.#quick.has(command.name)) {
       this.flush();
       const entry: Entry = { kind: 'commands', commands: [command], ...origin };
@@ -80,7 +81,7 @@ export class CommandBatches {
     this.#flushLater(command.session);
     const fits =
       last && (last.skipsLine || last.lane.id === lane.id) && this.#fits(last, command, origin, options);
-    const batch = last && fits ? last : this.#begin(origin, options, lane, skipsLine);
+    const batch = last && fits ? last : this.#begin(origin, options, lane, skipsLine());
     const part = batch.parts.at(-1);
     if (part !== undefined && continues(part, command, origin)) part.commands.push(command);
     else
