@@ -80,7 +80,7 @@ export const runOverload = async (args: readonly string[]): Promise<number> => {
   const steps = Math.round(workMs * stepsPerMs());
   print(
     'row',
-    'capacity (calls/s)',
+    'capacity before, after (calls/s)',
     'offered',
     'succeeded',
     'median wait (ms)',
@@ -104,15 +104,20 @@ export const runOverload = async (args: readonly string[]): Promise<number> => {
     try {
       // Fresh processes are slower, until V8 has compiled their code.
       await ask('saturate', { measureMs });
-      const capacity = await ask<number>('saturate', { measureMs });
+      let capacity = await ask<number>('saturate', { measureMs });
       for (const { habit, attempts } of habitsOf(target.name)) {
         const isBeside = habit === 'beside-bulk';
-        const result = await ask<Offered>(isBeside ? 'offerBeside' : 'offer', {
+        const burst = await ask<Offered>(isBeside ? 'offerBeside' : 'offer', {
           capacity,
           attempts,
           burstMs,
           calmMs,
         });
+        // The speed of a host drifts, so a burst is compared with the capacity on both sides of it.
+        const before = capacity;
+        capacity = await ask<number>('saturate', { measureMs });
+        const share = (2 * before) / (before + capacity);
+        const result = { ...burst, offered: burst.offered * share, succeeded: burst.succeeded * share };
         const { offered, succeeded, medianMs, lateFailures, lateCalls, failures } = result;
         const ends = Object.entries(failures).map(([code, count]) => `${code}: ${count}`);
         const figures = [
@@ -122,7 +127,13 @@ export const runOverload = async (args: readonly string[]): Promise<number> => {
           `${lateFailures} of ${lateCalls}`,
         ];
         const verdict = verdictOf(result, isBeside);
-        print(`${target.name}/${habit}`, Math.round(capacity), ...figures, ends.join(', '), verdict);
+        print(
+          `${target.name}/${habit}`,
+          `${Math.round(before)}, ${Math.round(capacity)}`,
+          ...figures,
+          ends.join(', '),
+          verdict,
+        );
         isBroken ||= verdict === 'BROKEN';
       }
     } finally {
