@@ -811,7 +811,7 @@ tests:
               summary: 'The handler pay of machine 1 keeps failing in bad.'
               description: >-
                 Each failure is undone, and its caller gets COMMAND_FAILED. The log of each node has the
-                stack. Fix the bug in a new version of the class; see "Finding the cause" in docs/failures.md.
+                stack. Fix the bug, and deploy again; see "Finding the cause" in docs/failures.md.
 
   - name: GaiosDeadLetters
     interval: 1m

@@ -396,7 +396,7 @@ groups:
           summary: 'The handler {{ $labels.name }} of machine {{ $labels.sm_id }} keeps failing in {{ $labels.job }}.'
           description: >-
             Each failure is undone, and its caller gets COMMAND_FAILED. The log of each node has the stack.
-            Fix the bug in a new version of the class; see "Finding the cause" in docs/failures.md.
+            Fix the bug, and deploy again; see "Finding the cause" in docs/failures.md.
 
       - alert: GaiosDeadLetters
         expr: max by (job, namespace, sm_id) (gaios_machine_dead_letters) > 0
