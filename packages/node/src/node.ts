@@ -684,7 +684,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   /**
    * Removes deleted data from the disks of all members (docs/erasure.md). Resolves only when every member has done so.
    *
-   * Rejects with PURGE_INCOMPLETE (`facts.nodeIds`), NOT_DEPLOYED (a member is older than Gaios 0.4.0), INVALID_ARGUMENT,
+   * Rejects with PURGE_INCOMPLETE (`facts.nodeIds`), NOT_DEPLOYED (a member runs a version of Gaios that cannot purge), INVALID_ARGUMENT,
    * ABORTED and CLOSED.
    */
   purge(options: PurgeOptions = {}): Promise<PurgeResult> {

@@ -624,7 +624,7 @@ export const errorCodes = {
    */
   STORAGE_NEWER_FORMAT: 'the data folder was written by a newer version of Gaios',
   /**
-   * A version of Gaios from before 0.1.0 wrote the data folder. No release can convert it.
+   * An unreleased, early version of Gaios wrote the data folder. No release can convert it.
    *
    * What to do: Read the data with the version that wrote it, and load it into a new cluster.
    */
