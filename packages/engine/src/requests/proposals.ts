@@ -172,6 +172,7 @@ export class Proposals implements Due, WaitingProposals {
   #handed: readonly PendingProposal[] = NONE;
   /** The calls that have room, and wait at the gate. Some of them have ended. */
   #gated: PendingProposal[] = [];
+  #gatedWeight = 0;
   #pending = 0;
   readonly #log: ShortLog;
   /** The log counts as empty once this instance is executed, if no caller waits for anything in it. */
@@ -218,9 +219,9 @@ export class Proposals implements Due, WaitingProposals {
     return this.#count + this.#outside.size - this.#background;
   }
 
-  /** Whether so many further proposals would enter the log without waiting in the line. */
-  takesAtOnce(count: number): boolean {
-    return this.#line.size === 0 && this.#logTakes(count, this.#parts.clock.monotonicMs());
+  /** Whether so many further proposals, with this `weight` together, would enter the log without waiting in the line. */
+  takesAtOnce(count: number, weight: number): boolean {
+    return this.#line.size === 0 && this.#logTakes(this.#parts.clock.monotonicMs(), count, weight);
   }
 
   /** Proposes one value for Gaios's own work, without an `SMCtx`. */
@@ -250,7 +251,7 @@ export class Proposals implements Due, WaitingProposals {
       return this.#refuse(this.#error('ABORTED', 'not-executed', { cause: signal.reason }));
     const pending = new PendingProposal(this, call, nowMs, timeoutMs);
     this.#refusals.asked(nowMs);
-    if (this.#line.size === 0) this.#log.throttle.relax(this.#log.size, nowMs);
+    if (this.#line.size === 0) this.#log.throttle.relax(this.#log.weight, nowMs);
     if (this.#exceedsThreshold(pending, nowMs)) return this.#refuse(this.#overloaded(pending, nowMs, {}));
     const isUnderWay = this.#fits(pending);
     const mayWaitForRoom = pending.waitsForRoom && this.#withoutRoom < limits.maxWaitingForRoom;
@@ -262,7 +263,7 @@ export class Proposals implements Due, WaitingProposals {
     if (pending.isBackground) this.#background++;
     if (pending.isUrgent) this.#urgent++;
     signal?.addEventListener('abort', pending, { once: true });
-    const isNext = call.skipsLine === true || (this.#line.size === 0 && this.#logTakes(1, nowMs));
+    const isNext = call.skipsLine === true || (this.#line.size === 0 && this.#logTakes(nowMs));
     if (isUnderWay && isNext) this.#admit(pending);
     else this.#join(pending, !mayWaitForRoom);
     return promise;
@@ -437,15 +438,15 @@ export class Proposals implements Due, WaitingProposals {
     );
   }
 
-  #logTakes(count: number, nowMs: number): boolean {
+  #logTakes(nowMs: number, count = 1, weight = 1): boolean {
     const log = this.#log;
-    const limit = log.throttle.limit(nowMs) - this.#gated.length - count;
+    const [allCount, allWeight] = [this.#gated.length + count, this.#gatedWeight + weight];
     // Behind a gap, a call would only wait. If its caller left there, it would make another gap.
-    if (log.size <= limit && !(this.#line.size > 0 && log.hasGap)) return true;
+    if (log.takes(allCount, allWeight, nowMs) && !(this.#line.size > 0 && log.hasGap)) return true;
     // What was given up may never have reached the log.
     if (this.#count > 0 || this.#parts.group.executor.executedUpTo < this.#abandonedUpTo) return false;
     log.clear();
-    return limit >= 0;
+    return log.takes(allCount, allWeight, nowMs);
   }
 
   #join(pending: PendingProposal, isUnderWay: boolean): void {
@@ -481,6 +482,7 @@ export class Proposals implements Due, WaitingProposals {
     const waits = gate.isClosed && !pending.isFenced && limits.batchDelayMs === 0;
     if (!waits && this.#gated.length === 0) return this.#hand(pending);
     this.#gated.push(pending);
+    this.#gatedWeight += pending.weight;
     if (!waits) this.#handGated();
     else if (this.#gated.length === 1) gate.wait(this.#handGated);
   }
@@ -489,6 +491,7 @@ export class Proposals implements Due, WaitingProposals {
     // The list stays until all are handed, so that a call which is admitted meanwhile comes behind them.
     for (const pending of this.#gated) if (isGated(pending)) this.#hand(pending);
     this.#gated = [];
+    this.#gatedWeight = 0;
   };
 
   #hand(pending: PendingProposal): void {
@@ -523,7 +526,7 @@ export class Proposals implements Due, WaitingProposals {
     if (line.size === 0 || this.#ended || this.#isAdmitting) return;
     const nowMs = this.#turnMs();
     this.#isAdmitting = true;
-    while (line.size > 0 && this.#logTakes(1, nowMs)) {
+    while (line.size > 0 && this.#logTakes(nowMs)) {
       const pending = line.next(nowMs) as PendingProposal;
       if (this.#dropsLate(pending, nowMs)) continue;
       const needsBudget = this.#count > 0 && !pending.isUrgent && this.#outside.get(pending) === false;

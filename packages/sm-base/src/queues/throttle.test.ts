@@ -9,8 +9,8 @@ const busy = (timeoutMs = 2000) => {
   return throttle;
 };
 
-test('the limit is about the work of a quarter of a second, and is forgotten later', () => {
-  expect([1000, 10_000].map((nowMs) => busy().limit(nowMs))).toEqual([35, 64]);
+test('the limit is about the work of an eighth of a second, and is forgotten later', () => {
+  expect([1000, 10_000].map((nowMs) => busy().limit(nowMs))).toEqual([23, 64]);
 });
 
 test('a fixed delay does not lower the limit, however long it is', () => {

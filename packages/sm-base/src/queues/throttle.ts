@@ -8,6 +8,8 @@
  */
 
 const LIMIT_FIRST = 64;
+/** The limit aims at this share of the allowed backlog, since the speed of a busy host can halve from one moment to the next. */
+const AIM_SHARE = 0.5;
 /** By how much the limit may grow with one round of answers: at first, and after the backlog has been too long. */
 const [GROWTH_FIRST, GROWTH_LATER] = [16, 2];
 /** With so few calls under way, the whole delay counts as fixed. Otherwise a longer route would keep the limit this low. */
@@ -67,6 +69,11 @@ export class Throttle {
     return nowMs < this.#keptUntilMs ? this.#limit : LIMIT_FIRST;
   }
 
+  /** How many calls the stage may have whatever they cost. That is 0 soon after its backlog has been too long. */
+  limitOnTrust(nowMs: number): number {
+    return nowMs < this.#waryUntilMs ? 0 : Math.min(LIMIT_FIRST, this.limit(nowMs));
+  }
+
   /** The stage has finished a call, whether or not its caller still waits. */
   answered(call: Waiter, passage: Passage, nowMs: number): void {
     const { enteredMs, count, fixedMs = Infinity, wasFull } = passage;
@@ -80,7 +87,7 @@ export class Throttle {
     const isFixed = passage.isFixed ?? (wasPaused || count <= FEW);
     this.#fixedMs = Math.min(delayMs, fixedMs, isFixed ? Infinity : this.#fixedMs);
 
-    const slackMs = Math.max(this.#fixedMs, Math.min(this.#backlogMs, timeoutMs / 4), 1);
+    const slackMs = Math.max(this.#fixedMs, AIM_SHARE * Math.min(this.#backlogMs, timeoutMs / 4), 1);
     const targetMs = this.#fixedMs + slackMs;
     // On a long route, growing by the ratio of the delays would take many round trips.
     const idleGrowth =

@@ -21,8 +21,8 @@ export const overloadBugs = {
     { by: 'trouble', cause: 'overload', given: { load: 3, habits: [{}], nodes: 1, clients: 0 } },
     {
       file: engine('requests/proposals'),
-      find: 'log.size <= limit && !(',
-      replace: 'limit > -Infinity || !(',
+      find: 'log.takes(allCount, allWeight, nowMs) && !(',
+      replace: 'allWeight > 0 || !(',
     },
   ),
 } as const;

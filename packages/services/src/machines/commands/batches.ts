@@ -50,6 +50,7 @@ export class CommandBatches {
   readonly #quick = new Set<string>();
   /** The batches that are not proposed yet. Only the last one takes further commands. */
   readonly #open: Batch[] = [];
+  #openCommands = 0;
   /** The batches that have no reply yet. */
   #underWay = 0;
   /** The session of the previous command, and whether a batch was under way when it came. */
@@ -68,7 +69,7 @@ export class CommandBatches {
     const { tuning, proposals } = this.#machine.group;
     const last = this.#open.at(-1);
     const skipsLine = (): boolean =>
-      last?.skipsLine !== false && proposals.takesAtOnce(this.#open.length + 1);
+      last?.skipsLine !== false && proposals.takesAtOnce(this.#open.length + 1, this.#openCommands + 1);
     // Commands that each fit the limit of a value must not exceed it together.
     const hasRoom = tuning.valueBytesMax >= 4 * BYTES_MAX;
     // Without a session, a signal only says that a connection has closed. That matters only in the line.
@@ -87,6 +88,7 @@ export class CommandBatches {
     else
       batch.parts.push({ kind: 'commands', commands: [command], owner: origin.owner, caller: origin.caller });
     const index = batch.commands++;
+    this.#openCommands++;
     batch.bytes += bytesOf(command, origin);
     batch.timeoutMs = Math.min(batch.timeoutMs, options.timeoutMs);
     // An entry that is void has one reply for all.
@@ -96,6 +98,7 @@ export class CommandBatches {
   flush(): void {
     if (this.#open.length === 0) return;
     const nowMs = this.#machine.shared.clock.monotonicMs();
+    this.#openCommands = 0;
     for (const batch of this.#open.splice(0)) {
       const { version, parts, lane, skipsLine, commands: weight, openedMs, resolve } = batch;
       const timeoutMs = Math.max(1, Math.ceil(openedMs + batch.timeoutMs - nowMs));
