@@ -1,6 +1,6 @@
 /** Flow control between this node and all its peers, in both directions (docs/internals/subsystems.md, "Narrow links"). */
 
-import type { GroupMessage, Message } from '@gaios/core';
+import type { GroupMessage } from '@gaios/core';
 import type { GroupLinks } from '@gaios/core/internal';
 import type { PairMessageOf } from '@gaios/master';
 import { encodePayload } from '@gaios/proto';
@@ -32,8 +32,8 @@ export class Links {
   readonly #parts: LinkParts;
   readonly #links = new Map<number, Link>();
   readonly #arrivals = new Map<number, { readonly from: Identity; readonly arrivals: Arrivals }>();
-  /** By their first message, which another link may still have in a lane. */
-  readonly #encoded = new WeakMap<Message, Encoded>();
+  /** Only the last. A WeakMap would keep each payload until a full collection, and so cause one every second. */
+  #encoded: Encoded | undefined;
   readonly #dropped = new Map<number, number>();
   #lastId = 0;
 
@@ -121,10 +121,8 @@ export class Links {
   }
 
   #encode(messages: readonly GroupMessage[]): Uint8Array {
-    const { message } = messages[0] as GroupMessage;
-    const encoded = encodedAnew(messages, this.#encoded.get(message));
-    this.#encoded.set(message, encoded);
-    return encoded.bytes;
+    this.#encoded = encodedAnew(messages, this.#encoded);
+    return this.#encoded.bytes;
   }
 }
 
