@@ -32,7 +32,7 @@ export class Links {
   readonly #parts: LinkParts;
   readonly #links = new Map<number, Link>();
   readonly #arrivals = new Map<number, { readonly from: Identity; readonly arrivals: Arrivals }>();
-  /** Only the last. A WeakMap would keep each payload until a full collection, and so cause one every second. */
+  /** The last payload of this turn, which the next link often sends, too. A WeakMap would cause frequent full collections. */
   #encoded: Encoded | undefined;
   readonly #dropped = new Map<number, number>();
   #lastId = 0;
@@ -81,6 +81,7 @@ export class Links {
 
   ship(): void {
     for (const link of this.#links.values()) link.ship();
+    this.#encoded = undefined;
   }
 
   flush(): void {
