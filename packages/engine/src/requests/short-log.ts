@@ -62,7 +62,7 @@ export class ShortLog {
   /** Whether it has room for so many more proposals, which have this weight together. */
   takes(count: number, weight: number, nowMs: number): boolean {
     // Otherwise a first burst of quick commands would need several round trips.
-    if (this.size + count <= this.throttle.limitOnTrust(nowMs)) return true;
+    if (this.size + count <= this.throttle.initialLimit(nowMs)) return true;
     return this.weight + weight <= this.throttle.limit(nowMs);
   }
 

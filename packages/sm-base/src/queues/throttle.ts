@@ -9,7 +9,7 @@
 
 const LIMIT_FIRST = 64;
 /** The limit aims at this share of the allowed backlog, since the speed of a busy host can halve from one moment to the next. */
-const AIM_SHARE = 0.5;
+const TARGET_SHARE = 0.5;
 /** By how much the limit may grow with one round of answers: at first, and after the backlog has been too long. */
 const [GROWTH_FIRST, GROWTH_LATER] = [16, 2];
 /** With so few calls under way, the whole delay counts as fixed. Otherwise a longer route would keep the limit this low. */
@@ -69,8 +69,8 @@ export class Throttle {
     return nowMs < this.#keptUntilMs ? this.#limit : LIMIT_FIRST;
   }
 
-  /** How many calls the stage may have whatever they cost. That is 0 soon after its backlog has been too long. */
-  limitOnTrust(nowMs: number): number {
+  /** How many calls the stage may have before their cost is known. That is 0 soon after its backlog has been too long. */
+  initialLimit(nowMs: number): number {
     return nowMs < this.#waryUntilMs ? 0 : Math.min(LIMIT_FIRST, this.limit(nowMs));
   }
 
@@ -87,7 +87,7 @@ export class Throttle {
     const isFixed = passage.isFixed ?? (wasPaused || count <= FEW);
     this.#fixedMs = Math.min(delayMs, fixedMs, isFixed ? Infinity : this.#fixedMs);
 
-    const slackMs = Math.max(this.#fixedMs, AIM_SHARE * Math.min(this.#backlogMs, timeoutMs / 4), 1);
+    const slackMs = Math.max(this.#fixedMs, TARGET_SHARE * Math.min(this.#backlogMs, timeoutMs / 4), 1);
     const targetMs = this.#fixedMs + slackMs;
     // On a long route, growing by the ratio of the delays would take many round trips.
     const idleGrowth =
