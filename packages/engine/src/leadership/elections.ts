@@ -196,13 +196,14 @@ export class Elections {
   }
 
   #noteFree(candidacy: Candidacy, nowMs: number): void {
-    const isHighest = this.#node.options.masterPriority(candidacy.group.groupIdx) === PRIORITY_MAX;
-    if (!isHighest && this.#isFree(candidacy, nowMs)) candidacy.freeMs ??= nowMs;
+    const { group } = candidacy;
+    if (this.#node.options.masterPriority(group.groupIdx) === PRIORITY_MAX) return;
+    if (this.#hasLivePeer(group) && this.#isFree(candidacy, nowMs)) candidacy.freeMs ??= nowMs;
   }
 
   /**
-   * Until when this node leaves an election to live voters with a higher priority. After a crash, nobody can stand until
-   * the support for the last leader has ended. That uses up the delay by priority, so it is counted again from then.
+   * Until when this node leaves an election to live voters with a higher priority. Nobody can stand until a peer is up,
+   * and the support for the last leader has ended. That uses up the delay by priority, so it is counted again from then.
    */
   #outrankedUntil(candidacy: Candidacy, nowMs: number): number {
     this.#noteFree(candidacy, nowMs);

@@ -34,7 +34,7 @@ const leaders = (): number[] => GROUPS.map((groupIdx) => cluster.leaderOf(groupI
 const writeAll = (nodeId: number): Promise<unknown> =>
   cluster.complete(Promise.all(GROUPS.map((groupIdx) => cluster.node(nodeId).propose(groupIdx, VALUE, 1))));
 
-const start = async (roundTripMs: RoundTripMs, given: readonly Priority[]): Promise<void> => {
+const create = (roundTripMs: RoundTripMs, given: readonly Priority[]): void => {
   priorities = given;
   const stateMachines = (): Counter[] => [new Counter()];
   cluster = new TestCluster({ voters: given.length, groupCount: GROUPS.length, stateMachines });
@@ -44,6 +44,10 @@ const start = async (roundTripMs: RoundTripMs, given: readonly Priority[]): Prom
       cluster.network.setLink(from, to, { delayMs: [ms, 1.05 * ms] });
     }
   }
+};
+
+const start = async (roundTripMs: RoundTripMs, given: readonly Priority[]): Promise<void> => {
+  create(roundTripMs, given);
   await cluster.complete(Promise.all(cluster.nodeIds.map(boot)));
   await cluster.waitForLeaders();
   await cluster.advance(3_000);
@@ -75,6 +79,15 @@ describe.each([
     expect(leaders()).toEqual(GROUPS.map(() => 2));
     await restart(2);
     expect(leaders()).toEqual(GROUPS.map(() => 1));
+  });
+
+  test('a node with the lowest priority wins no first election by having started earlier', async () => {
+    create(roundTripMs, [10, 10, 0]);
+    await cluster.complete(boot(3));
+    await cluster.advance(3_000);
+    await cluster.complete(Promise.all([1, 2].map(boot)));
+    await writeAll(3);
+    expect(leaders()).not.toContain(3);
   });
 
   test('after a crash, the best node that is left leads, and no call fails', async () => {
