@@ -59,6 +59,9 @@ export const startGaiosStore = async (
     },
   );
   await servers.until('the first node leads', async () => {
+    // In the first election, a node may lead for a moment and then lose to another. After a write, that is over.
+    const caller = overHttp(addresses[LEADER]!);
+    await caller.write().finally(() => caller.close());
     const metrics = await (await fetch(`http://127.0.0.1:${adminPort}/metrics`)).text();
     return /^gaios_groups_led(\{.*\})? 1$/m.test(metrics);
   });

@@ -17,6 +17,6 @@ test('in a smoke run, a read at a follower crosses the relay', () => {
   );
   expect(status === 0 ? '' : `exit code ${status}: ${stderr}`).toBe('');
   expect(stdout).toContain('its first write');
-  const [, p50Ms = ''] = /a read at a follower .*\| ([\d,]+) +\|$/m.exec(stdout) ?? [];
-  expect(Number(p50Ms.replace(',', ''))).toBeGreaterThanOrEqual(100);
+  const [, p50Ms] = /a read at a follower .*\| ([\d,.]+) +\|$/m.exec(stdout) ?? [];
+  expect(Number(p50Ms?.replace(',', ''))).toBeGreaterThanOrEqual(100);
 });
