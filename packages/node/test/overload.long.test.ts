@@ -217,6 +217,15 @@ test('an election makes calls wait, but refuses none', async () => {
   expect(await offer(() => handle.add(timed()))).toMatchObject({ refused: 0, others: 0 });
 });
 
+test('a handle whose first calls have timed out in an outage opens its session while further calls come', async () => {
+  await start({ stateMachines: () => [new Counter()] });
+  cluster.network.setBehaviour({ delayMs: [50, 50] });
+  const handle = cluster.node((cluster.leaderOf(0)!.nodeId % 3) + 1).machine(Counter);
+  cluster.partition([[1], [2], [3]]);
+  cluster.clock.setTimer(5000, () => cluster.heal());
+  expect(await offer(() => handle.add(timed()))).toMatchObject({ failedLate: 0 });
+});
+
 /** Resolves with how long the call has taken. */
 const timeOf = async (call: () => Promise<unknown>) => {
   const beganMs = cluster.clock.monotonicMs();
@@ -239,6 +248,7 @@ describe('beside a minute of patient work', () => {
     static smId = 2;
     state = {};
     renew = this.command(() => true);
+    isHeld = this.view(() => true);
   }
 
   test('the short calls of another client take turns with it', async () => {
@@ -256,6 +266,24 @@ describe('beside a minute of patient work', () => {
     await timeOf(() => Promise.all([ordinary.renew(), urgent.renew()]));
     expect(await timeOf(() => ordinary.renew())).toBeGreaterThan(2000);
     expect(await timeOf(() => urgent.renew())).toBeLessThan(600);
+  });
+
+  test('new clients that give up opening their sessions do not hold up the line', async () => {
+    await saturate(1);
+    const urgent = cluster.leaderOf(0)!.machine(Lease, { urgent: true });
+    await timeOf(() => urgent.renew());
+    cluster.network.setBehaviour({ delayMs: [50, 50] });
+    const handles = [];
+    for (let count = 0; count < 100; count++)
+      handles.push((await cluster.connect({ via: [cluster.leaderOf(0)!.nodeId] })).machine(Lease));
+    await timeOf(() => Promise.all(handles.map((handle) => handle.isHeld())));
+    for (const [at, handle] of handles.entries())
+      cluster.clock.setTimer(
+        30 * at,
+        () => void handle.renew({ timeoutMs: at % 2 === 0 ? 2000 : 60 }).catch(() => {}),
+      );
+    await cluster.advance(1000);
+    expect(await timeOf(() => urgent.renew())).toBeLessThan(1000);
   });
 
   test("the operator's commands wait only for the log", async () => {
