@@ -242,6 +242,15 @@ export class Proposals implements Due, WaitingProposals {
     return this.start(call) as Promise<ProposeResult<R>>;
   }
 
+  /**
+   * Like `propose`, but at the front of the line. That is for work which any number of callers ask for, with their own
+   * timeouts. If it skipped the line, each one that left would make a new gap, and the line would never move.
+   */
+  proposeInLine<R>(request: ProposalRequest, options: ProposeOptions): Promise<ProposeResult<R>> {
+    const call = { requests: [request], contexts: NONE, single: true, options, lane: OWN_LANE };
+    return this.start(call) as Promise<ProposeResult<R>>;
+  }
+
   /** Resolves with one `ProposeResult` if `call.single`, else with `ProposeResult[]`. */
   start(call: ProposeCall): Promise<unknown> {
     const { limits } = this.#parts;

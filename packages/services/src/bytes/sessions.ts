@@ -134,6 +134,8 @@ export class ByteSessions {
     const refusal = this.#group.refusal(true);
     if (refusal !== undefined) throw refusal;
     const options = { timeoutMs, signal, waitForRoom: true };
-    await this.#group.proposals.propose(sessionEntryOf(entry), options, entry.kind === 'purge');
+    const { proposals } = this.#group;
+    if (entry.kind === 'open') await proposals.proposeInLine(sessionEntryOf(entry), options);
+    else await proposals.propose(sessionEntryOf(entry), options, entry.kind === 'purge');
   }
 }

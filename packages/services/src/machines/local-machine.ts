@@ -184,7 +184,9 @@ export class LocalMachine {
       } catch (error) {
         throw notExecuted(error);
       }
-      const reply = await this.propose(value, options, isBackground);
+      const reply = await (entry.kind === 'open'
+        ? this.group.proposals.proposeInLine<Reply>(this.#requestOf(value, options), options).then(replyOf)
+        : this.propose(value, options, isBackground));
       if (reply.status !== 'early') return { value, reply };
     }
   }
@@ -199,7 +201,7 @@ export class LocalMachine {
     return this.group.proposals.propose<Reply>(request, options, isBackground).then(replyOf);
   }
 
-  /** Like `propose`, for the commands of callers. Only these wait in the group's line, and may be refused there. */
+  /** Like `propose`, for the commands of callers. They wait in the group's line, and may be refused there. */
   proposeCommands(
     entry: Entry,
     options: AttemptOptions,
