@@ -203,6 +203,12 @@ test('sends no heartbeats while its disk is slow and the others do without it, n
   expect(await pass(300)).toBe(0);
   rig.writing.sinceMs = undefined;
   expect(await pass()).toBe(5);
+  // The peer's slow write ends first, and the peer is then idle. That does not make its disk a fast one.
+  rig.writing.sinceMs = rig.clock.monotonicMs();
+  expect([await pass(1000), await pass(), await pass(), await pass()]).toEqual([5, 5, 5, 5]);
+  rig.writing.sinceMs = rig.clock.monotonicMs();
+  expect([await pass(), await pass()]).toEqual([5, 0]);
+  rig.writing.sinceMs = undefined;
   rig.liveness.silence();
   expect(await pass()).toBe(0);
 });

@@ -96,18 +96,19 @@ export class SlowDisks {
     );
   }
 
-  #writeMs(nodeId: number): number {
-    const { clock, writes } = this.#parts;
-    if (nodeId === this.#parts.nodeId) return writes.writeMs;
+  /** For a peer: its last report, if that still counted at `atMs`. */
+  #writeMs(nodeId: number, atMs = this.#parts.clock.monotonicMs()): number {
+    if (nodeId === this.#parts.nodeId) return this.#parts.writes.writeMs;
     const report = this.#reports.get(nodeId);
-    return report !== undefined && clock.monotonicMs() < report.untilMs ? report.writeMs : 0;
+    return report !== undefined && atMs < report.untilMs ? report.writeMs : 0;
   }
 
+  /** A peer that falls silent about its disk during this node's write may only be idle. So its last report stands. */
   #othersDoBetter(ownMs: number): boolean {
-    const { nodeId: self, limits, speaker, isReachedByPeer } = this.#parts;
+    const { nodeId: self, limits, writes, speaker, isReachedByPeer } = this.#parts;
     const hasFasterQuorum = (configuration: Configuration): boolean => {
       const faster = votersOf(configuration).filter((nodeId) => {
-        if (nodeId === self || this.#writeMs(nodeId) > ownMs * FASTER) return false;
+        if (nodeId === self || this.#writeMs(nodeId, writes.underWaySinceMs) > ownMs * FASTER) return false;
         const peer = speaker(nodeId);
         return peer === undefined ? isReachedByPeer(nodeId) : mayVote(configuration, peer);
       });
