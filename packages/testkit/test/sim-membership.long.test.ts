@@ -142,6 +142,17 @@ describe('the outcome that callers receive', () => {
     expect(() => changes.ended(1, refusal)).toThrow(/proposed/);
   });
 
+  test('a proposal does not belong to a later call that removes a node which is no member', () => {
+    const changes = new Changes([{ madeAt: () => ({ members: [member(1), member(2), member(3)] }) }]);
+    changes.began(call);
+    changes.began({ ...call, id: 2, operation: { kind: 'removeMember', nodeId: 7 } });
+    changes.progress('1.1', 0, { kind: 'planned', plan: { target: [member(1), member(2)] } });
+    changes.progress('1.1', 0, { kind: 'proposing', step: 'dropVoter', fromVersion: 5 });
+    const refusal = { kind: 'failed', code: 'UNKNOWN_MEMBER', done: [] };
+    expect(() => changes.ended(2, refusal)).not.toThrow();
+    expect(() => changes.ended(1, refusal)).toThrow(/proposed/);
+  });
+
   test('a successful change has the requested members', () => {
     const members = [member(1), member(2), member(3)];
     expect(() => begun().ended(1, { kind: 'ok', version: 6, members })).toThrow(/members are/);

@@ -87,13 +87,18 @@ export class Changes {
   /**
    * A process runs one change per group at a time. Other calls may be open meanwhile, since a call for group 0 first asks for
    * the members of all groups. So a proposal belongs to the latest open call that wants the target of the last plan.
+   * A call that removes a node which is no member fits every target, so it comes last.
    */
   progress(life: string, groupIdx: number, event: ProgressEvent): void {
     if (event.kind === 'planned') this.#targets.set(`${life}/${groupIdx}`, event.plan.target);
     if (event.kind !== 'proposing') return;
     const target = this.#targets.get(`${life}/${groupIdx}`) ?? [];
     const open = [...this.#open.values()].filter((each) => each.life === life && each.groupIdx === groupIdx);
-    const call = open.findLast(({ operation }) => isAsAsked(operation, target)) ?? open.at(-1);
+    const fitting = open.filter(({ operation }) => isAsAsked(operation, target));
+    const before = this.#logs[groupIdx]?.madeAt(event.fromVersion)?.members;
+    const removesStranger = ({ operation }: Open): boolean =>
+      operation.kind === 'removeMember' && before !== undefined && isAsAsked(operation, before);
+    const call = fitting.findLast((each) => !removesStranger(each)) ?? fitting.at(-1) ?? open.at(-1);
     if (call === undefined)
       violated('changes', `${life} proposes a change of group ${groupIdx} that nobody requested`);
     else {
