@@ -185,12 +185,13 @@ class Workload extends Tally implements Outsiders {
     if (!this.#hasReturned && this.happened['acknowledged'] !== undefined) this.#returnOne();
     const groupIdx = this.#random.below(world.watcher.logs.length);
     const usesHandle = this.#random.chance(0.5);
-    const value = encode({ id: `careful ${++this.#calls}`, amount: 1, bonus: 1_000, isCareful: true });
+    const number = ++this.#calls;
+    const value = encode({ id: `careful ${number}`, amount: 1, bonus: 1_000, isCareful: true });
     const text = Buffer.from(value).toString('latin1');
     const options = { minVersion: 2, timeoutMs: 1_000 };
     callAt(world, this.#random.pick(world.nodes), async (node) => {
       // No order is checked, so each value has a proposer of its own.
-      operations.proposed(groupIdx, { nodeId: -this.#calls, boot: 1 }, text);
+      operations.proposed(groupIdx, { nodeId: -number, boot: 1 }, text);
       try {
         if (usesHandle) await node.stateMachine(SM_ID, { groupIdx }).propose(value, options);
         else await node.propose(groupIdx, value, SM_ID, options);
