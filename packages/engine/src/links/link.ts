@@ -202,11 +202,15 @@ export class Link implements Due {
     return message && { ...groupMessage, message };
   }
 
-  /** How long after the arrival of a message its answer is overdue. Forwarded proposals are answered by an `Accept`. */
+  /**
+   * How long after the arrival of a message its answer is overdue. Forwarded proposals are answered by an `Accept`, and the
+   * `Backlog` that announces it may wait behind a full window.
+   */
   #answerMs({ groupIdx, kind }: Lane): number {
     const { tuning, isReceiving } = this.#parts;
-    const isComing = kind === 'SendNewValue' && isReceiving(this.#nodeId, groupIdx, 'Accept');
-    return isComing ? FORWARDED_PATIENCE * tuning.retryMaxMs : tuning.retryMinMs;
+    if (kind !== 'SendNewValue') return tuning.retryMinMs;
+    const isComing = isReceiving(this.#nodeId, groupIdx, 'Accept');
+    return isComing ? FORWARDED_PATIENCE * tuning.retryMaxMs : tuning.electionTimeoutMs;
   }
 
   #queue(kind: LaneKind, content: GroupMessage, values: number): void {

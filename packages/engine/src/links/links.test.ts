@@ -6,6 +6,7 @@ import { VirtualClock } from '@gaios/testkit';
 import { Outbox } from '../driver/outbox.ts';
 import { Deadlines } from '../util/deadlines.ts';
 import { Arrivals } from './arrivals.ts';
+import { laneNumber } from './lanes.ts';
 import { Links } from './links.ts';
 import type { FlowMessageOf } from './messages.ts';
 
@@ -135,6 +136,30 @@ describe('repetitions', () => {
     await rig.clock.advance(400);
     expect(rig.deadlines.size).toBe(0);
     expect(rig.kinds([0, accept(500)])).toEqual(['bulk: Accept', 'bulk: Mark']);
+  });
+
+  test("of proposals are dropped while the leader's `Backlog` is late behind its fragments", async () => {
+    const rig = new Rig();
+    const repeats = (): boolean => rig.kinds([0, forwarded()]).includes('bulk: SendNewValue');
+    rig.turn([0, forwarded()]);
+    rig.ack(1);
+    await rig.clock.advance(650);
+    expect(repeats()).toBe(false);
+    rig.links.received(peer, { kind: 'Backlog', lanes: [laneNumber(0, 'Accept')] });
+    for (let offset = 0; offset < 20; offset++) {
+      await rig.clock.advance(100);
+      const place = { payloadId: 1, oldestId: 1, offset, totalBytes: 100 };
+      rig.links.received(peer, {
+        kind: 'Fragment',
+        id: offset + 2,
+        isAlive: true,
+        ...place,
+        data: Uint8Array.of(1),
+      });
+    }
+    expect(repeats()).toBe(false);
+    await rig.clock.advance(700);
+    expect(repeats()).toBe(true);
   });
 
   test('of proposals that the leader has refused are sent at once', () => {

@@ -89,10 +89,8 @@ export class Links {
   }
 
   isReceiving(nodeId: number, groupIdx: number, kind: LaneKind): boolean {
-    const { clock, tuning } = this.#parts;
-    const { lanes, atMs = -Infinity } = this.#arrivals.get(nodeId)?.arrivals.backlog ?? {};
-    if (lanes?.has(laneNumber(groupIdx, kind)) !== true) return false;
-    return clock.monotonicMs() - atMs < BACKLOG_SHARE * tuning.electionTimeoutMs;
+    const backlog = this.#arrivals.get(nodeId)?.arrivals.backlog;
+    return backlog?.lanes.has(laneNumber(groupIdx, kind)) === true && this.#counts(backlog);
   }
 
   /** Returns a payload whose last missing fragment this was. */
@@ -105,12 +103,21 @@ export class Links {
       const ack = { kind: 'Ack', id: message.id, isAlive: isBeating() } as const;
       transport.send(from.nodeId, 'consensus', encodePayload({ kind: 'flow', message: ack }));
     }
-    return message.kind === 'Fragment' ? this.#arrivalsOf(from).add(message) : undefined;
+    if (message.kind !== 'Fragment') return undefined;
+    const arrivals = this.#arrivalsOf(from);
+    // The next `Backlog` may wait behind these fragments.
+    if (this.#counts(arrivals.backlog)) arrivals.backlog.atMs = clock.monotonicMs();
+    return arrivals.add(message);
   }
 
   /** The answer to a forwarded request acknowledges a mark if the request stood for one. */
   answered(nodeId: number, requestId: number): void {
     if (requestId >= markAsRequest(this.#lastId)) this.at(nodeId)?.acknowledged(markAsRequest(requestId));
+  }
+
+  #counts({ atMs }: Arrivals['backlog']): boolean {
+    const { clock, tuning } = this.#parts;
+    return clock.monotonicMs() - atMs < BACKLOG_SHARE * tuning.electionTimeoutMs;
   }
 
   /** Each process of a peer counts its ids from 1. */

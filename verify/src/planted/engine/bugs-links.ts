@@ -60,8 +60,8 @@ export const linkBugs = {
     { writer: 2, valueBytes: 4_096 * KiB },
     "a follower forwards a proposal again while the leader's Accept for it is on its way",
     link,
-    "const isComing = kind === 'SendNewValue' &&",
-    'const isComing = false &&',
+    'const isComing = isReceiving(',
+    'const isComing = false && isReceiving(',
   ),
   'chosen-overtakes-its-values': by(
     { valueBytes: 200 * KiB, writer: 2 },
