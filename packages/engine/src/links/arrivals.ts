@@ -14,7 +14,7 @@ interface Incomplete {
 }
 
 export class Arrivals {
-  /** The peer's last `Backlog`, and when it or a fragment after it came. */
+  /** The peer's last `Backlog`, and when it came. */
   backlog = { lanes: new Set<number>(), atMs: -Infinity };
   readonly #incomplete = new Map<number, Incomplete>();
   #heldBytes = 0;

@@ -35,6 +35,8 @@ export interface Copy {
   readonly leads: boolean;
   /** When it was known to have arrived, or to be lost; Infinity: not yet. */
   arrivedMs: number;
+  /** It has left in fragments. So it is large, and cannot be lost. */
+  isFragmented: boolean;
 }
 
 export interface Item {

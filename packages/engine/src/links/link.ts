@@ -157,8 +157,7 @@ export class Link implements Due {
     for (const channel of ['consensus', 'bulk'] as const) this.#probe(channel, nowMs);
     const busy: number[] = [];
     for (const [number, lane] of this.#lanes.all) {
-      const waitMs = this.#answerMs(lane);
-      lane.copies = lane.copies.filter(({ arrivedMs }) => nowMs < arrivedMs + waitMs);
+      lane.copies = lane.copies.filter((copy) => nowMs < copy.arrivedMs + this.#answerMs(lane, copy));
       if (lane.items.length + lane.copies.length === 0) this.#lanes.all.delete(number);
       else if (lane.isBusy) busy.push(number);
     }
@@ -204,20 +203,21 @@ export class Link implements Due {
 
   /**
    * How long after the arrival of a message its answer is overdue. Forwarded proposals are answered by an `Accept`, and the
-   * `Backlog` that announces it may wait behind a full window.
+   * `Backlog` that announces it may wait behind a full window. A copy that may have been lost does not wait for that.
    */
-  #answerMs({ groupIdx, kind }: Lane): number {
+  #answerMs({ groupIdx, kind }: Lane, { isFragmented }: Copy): number {
     const { tuning, isReceiving } = this.#parts;
     if (kind !== 'SendNewValue') return tuning.retryMinMs;
     const isComing = isReceiving(this.#nodeId, groupIdx, 'Accept');
-    return isComing ? FORWARDED_PATIENCE * tuning.retryMaxMs : tuning.electionTimeoutMs;
+    if (isComing) return FORWARDED_PATIENCE * tuning.retryMaxMs;
+    return Math.max(tuning.retryMinMs, isFragmented ? tuning.electionTimeoutMs : 0);
   }
 
   #queue(kind: LaneKind, content: GroupMessage, values: number): void {
     // If every message led, a busy group would never return to the consensus channel.
     const waits = (this.#lanes.at(content.groupIdx, kind)?.items.length ?? 0) > 0;
     const leads = waits || !this.#fits(values, this.#parts.clock.monotonicMs());
-    const copy = { span: spanOf(content), leads, arrivedMs: Infinity };
+    const copy = { span: spanOf(content), leads, arrivedMs: Infinity, isFragmented: false };
     this.#add(content.groupIdx, kind, { content, bytes: MESSAGE_BYTES + values, copy });
   }
 
@@ -280,6 +280,7 @@ export class Link implements Due {
       fragmented = { payloadId: this.#parts.nextId(), payload, unackedBytes: payload.length };
       this.#fragmented.set(item, fragmented);
       item.content = payload;
+      if (item.copy !== undefined) item.copy.isFragmented = true;
     }
     const rest = item.content as Uint8Array;
     const { pieceBytes } = this.#window;

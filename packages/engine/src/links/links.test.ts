@@ -32,8 +32,8 @@ const success = (chosenUpTo: number): Message => ({
   chosenUpTo,
   checksum: 0,
 });
-const forwarded = (): Message => {
-  const proposal = { ...peer, nodeId: 1, seq: 1, floor: 1, smId: 1, payload: new Uint8Array(500) };
+const forwarded = (bytes = 500): Message => {
+  const proposal = { ...peer, nodeId: 1, seq: 1, floor: 1, smId: 1, payload: new Uint8Array(bytes) };
   return { kind: 'SendNewValue', boot: 1, units: [[proposal]] };
 };
 
@@ -138,28 +138,24 @@ describe('repetitions', () => {
     expect(rig.kinds([0, accept(500)])).toEqual(['bulk: Accept', 'bulk: Mark']);
   });
 
-  test("of proposals are dropped while the leader's `Backlog` is late behind its fragments", async () => {
+  test("of a large proposal are dropped while the leader's `Backlog` waits behind a full window", async () => {
+    const [rig, large] = [new Rig(), forwarded(20 * KiB)];
+    for (const { id } of rig.fragments([0, large])) rig.ack(id);
+    for (let count = 0; count < 3; count++) {
+      await rig.clock.advance(650);
+      expect(rig.fragments([0, large])).toEqual([]);
+      rig.links.received(peer, { kind: 'Backlog', lanes: [laneNumber(0, 'Accept')] });
+    }
+    await rig.clock.advance(1_200);
+    expect(rig.kinds([0, large])).not.toEqual([]);
+  });
+
+  test('of a small proposal, which may have been lost, are sent once its answer is overdue', async () => {
     const rig = new Rig();
-    const repeats = (): boolean => rig.kinds([0, forwarded()]).includes('bulk: SendNewValue');
     rig.turn([0, forwarded()]);
     rig.ack(1);
-    await rig.clock.advance(650);
-    expect(repeats()).toBe(false);
-    rig.links.received(peer, { kind: 'Backlog', lanes: [laneNumber(0, 'Accept')] });
-    for (let offset = 0; offset < 20; offset++) {
-      await rig.clock.advance(100);
-      const place = { payloadId: 1, oldestId: 1, offset, totalBytes: 100 };
-      rig.links.received(peer, {
-        kind: 'Fragment',
-        id: offset + 2,
-        isAlive: true,
-        ...place,
-        data: Uint8Array.of(1),
-      });
-    }
-    expect(repeats()).toBe(false);
-    await rig.clock.advance(700);
-    expect(repeats()).toBe(true);
+    await rig.clock.advance(400);
+    expect(rig.kinds([0, forwarded()])).toEqual(['bulk: SendNewValue', 'bulk: Mark']);
   });
 
   test('of proposals that the leader has refused are sent at once', () => {

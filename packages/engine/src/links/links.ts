@@ -10,8 +10,11 @@ import { laneNumber, type LaneKind } from './lanes.ts';
 import { Link, markAsRequest, type LinkParts } from './link.ts';
 import type { FlowMessage } from './messages.ts';
 
-/** For which share of the election timeout a `Backlog` counts. It is repeated with every heartbeat. */
-const BACKLOG_SHARE = 1 / 2;
+/**
+ * For which share of the election timeout a `Backlog` counts. It is repeated with every heartbeat, but may wait behind a full
+ * window. That is allowed for only with `Accept`s, since the other kinds hold up an election or a learner.
+ */
+const backlogShare = (kind: LaneKind): number => (kind === 'Accept' ? 1 : 1 / 2);
 
 export interface Encoded {
   readonly messages: readonly GroupMessage[];
@@ -89,8 +92,10 @@ export class Links {
   }
 
   isReceiving(nodeId: number, groupIdx: number, kind: LaneKind): boolean {
-    const backlog = this.#arrivals.get(nodeId)?.arrivals.backlog;
-    return backlog?.lanes.has(laneNumber(groupIdx, kind)) === true && this.#counts(backlog);
+    const { clock, tuning } = this.#parts;
+    const { lanes, atMs = -Infinity } = this.#arrivals.get(nodeId)?.arrivals.backlog ?? {};
+    if (lanes?.has(laneNumber(groupIdx, kind)) !== true) return false;
+    return clock.monotonicMs() - atMs < backlogShare(kind) * tuning.electionTimeoutMs;
   }
 
   /** Returns a payload whose last missing fragment this was. */
@@ -103,21 +108,12 @@ export class Links {
       const ack = { kind: 'Ack', id: message.id, isAlive: isBeating() } as const;
       transport.send(from.nodeId, 'consensus', encodePayload({ kind: 'flow', message: ack }));
     }
-    if (message.kind !== 'Fragment') return undefined;
-    const arrivals = this.#arrivalsOf(from);
-    // The next `Backlog` may wait behind these fragments.
-    if (this.#counts(arrivals.backlog)) arrivals.backlog.atMs = clock.monotonicMs();
-    return arrivals.add(message);
+    return message.kind === 'Fragment' ? this.#arrivalsOf(from).add(message) : undefined;
   }
 
   /** The answer to a forwarded request acknowledges a mark if the request stood for one. */
   answered(nodeId: number, requestId: number): void {
     if (requestId >= markAsRequest(this.#lastId)) this.at(nodeId)?.acknowledged(markAsRequest(requestId));
-  }
-
-  #counts({ atMs }: Arrivals['backlog']): boolean {
-    const { clock, tuning } = this.#parts;
-    return clock.monotonicMs() - atMs < BACKLOG_SHARE * tuning.electionTimeoutMs;
   }
 
   /** Each process of a peer counts its ids from 1. */
