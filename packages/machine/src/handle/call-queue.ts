@@ -47,21 +47,19 @@ export class CallQueue<C extends Call = Call> {
   /**
    * Repeats `attempt` while the first call `needs` it.
    * Undefined: it does not any more, or those that need it have failed with its error.
-   *
-   * A repeat gets the time of the most patient call. While calls keep coming, the first one never has enough left.
    */
   async obtain<T>(
     attempt: (options: AttemptOptions) => Promise<T>,
     needs: (call: C) => boolean = () => true,
   ): Promise<T | undefined> {
-    let patient: C | undefined;
     for (
       let failures = 0, call = this.first;
       call !== undefined && needs(call);
       failures++, call = this.first
     ) {
+      // While calls keep coming, the first one never has enough time left. So the newest lends it some.
+      const leftMs = Math.max(call.leftMs, Math.min(call.timeoutMs, (this.#calls.at(-1) ?? call).leftMs));
       try {
-        const leftMs = Math.max(call.leftMs, patient?.leftMs ?? 0);
         return await attempt({ timeoutMs: Math.max(1, Math.floor(leftMs * ATTEMPT_SHARE)) });
       } catch (error) {
         const waiting = this.#calls.slice(this.#head);
@@ -69,11 +67,7 @@ export class CallQueue<C extends Call = Call> {
           for (const each of waiting) if (needs(each)) each.fail(error);
           break;
         }
-        patient = call;
-        for (const each of waiting) {
-          each.failure = error;
-          if (!each.isOver && needs(each) && each.leftMs > patient.leftMs) patient = each;
-        }
+        for (const each of waiting) each.failure = error;
       }
       await new Promise<void>((resolve) => void this.#clock.setTimer(backoffMs(failures), resolve));
     }
