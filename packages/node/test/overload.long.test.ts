@@ -233,6 +233,16 @@ const timeOf = async (call: () => Promise<unknown>) => {
   return cluster.clock.monotonicMs() - beganMs;
 };
 
+test('300 new clients open their sessions together, and not as few at a time as the log takes calls', async () => {
+  await start({ stateMachines: () => [new Counter()] });
+  const via = [cluster.leaderOf(0)!.nodeId];
+  const handles = [];
+  for (let count = 0; count < 301; count++) handles.push((await cluster.connect({ via })).machine(Counter));
+  await cluster.complete(Promise.all([handles[0].add(), ...handles.map((handle) => handle.count())]));
+  cluster.network.setBehaviour({ delayMs: [100, 100] });
+  expect(await timeOf(() => Promise.all(handles.slice(1).map((handle) => handle.add())))).toBeLessThan(1100);
+});
+
 describe('beside a minute of patient work', () => {
   const saturate = async (callers: number) => {
     await start({ stateMachines: () => [new Store(), new Lease()], clients: { expose: [1] } });

@@ -243,8 +243,8 @@ export class Proposals implements Due, WaitingProposals {
   }
 
   /**
-   * Like `propose`, but at the front of the line. That is for work which any number of callers ask for, with their own
-   * timeouts. If it skipped the line, each one that left would make a new gap, and the line would never move.
+   * Like `propose`, but it waits at the front of the line while the log has a gap. That is for work which any number of callers
+   * ask for, with their own timeouts. Otherwise each one that left would make a new gap, and the line would never move.
    */
   proposeInLine<R>(request: ProposalRequest, options: ProposeOptions): Promise<ProposeResult<R>> {
     const call = { requests: [request], contexts: NONE, single: true, options, lane: OWN_LANE };
@@ -535,7 +535,7 @@ export class Proposals implements Due, WaitingProposals {
     if (line.size === 0 || this.#ended || this.#isAdmitting) return;
     const nowMs = this.#turnMs();
     this.#isAdmitting = true;
-    while (line.size > 0 && this.#logTakes(nowMs)) {
+    while (line.size > 0 && (this.#logTakes(nowMs) || this.#isOwnWorkNext(nowMs))) {
       const pending = line.next(nowMs) as PendingProposal;
       if (this.#dropsLate(pending, nowMs)) continue;
       const needsBudget = this.#count > 0 && !pending.isUrgent && this.#outside.get(pending) === false;
@@ -546,6 +546,11 @@ export class Proposals implements Due, WaitingProposals {
       this.#admit(pending);
     }
     this.#isAdmitting = false;
+  }
+
+  /** Gaios's own work needs no room in the log, and waits only for a gap. */
+  #isOwnWorkNext(nowMs: number): boolean {
+    return this.#urgent > 0 && !this.#log.hasGap && this.#line.next(nowMs)?.lane === OWN_LANE;
   }
 
   /** Takes a call out of the line if its turn has come too late. One with `waitForRoom` then waits for its timeout. */
