@@ -17,7 +17,7 @@ export type LagMessage = {
   [K in keyof LagMessageMap]: { readonly kind: K } & LagMessageMap[K];
 }[keyof LagMessageMap];
 
-/** Sent to all peers in each heartbeat interval while the sender's disk is slow (packages/engine, peers/slow-disks.ts). */
+/** Sent to all peers in each heartbeat interval while the sender's disk is slow, and once afterwards (packages/engine, peers/slow-disks.ts). */
 export interface SlowDiskMessage {
   readonly kind: 'SlowDisk';
   /** How long a write to the sender's log takes, in whole ms. */

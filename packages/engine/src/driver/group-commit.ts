@@ -89,6 +89,10 @@ export class GroupCommit {
     return Math.max(nowMs - (this.underWaySinceMs ?? nowMs), lastMs);
   }
 
+  get lastMs(): number {
+    return this.#last.tookMs;
+  }
+
   /** Says so if the disk is too slow for calls, each of which may have to wait for two writes. */
   whyTooSlow({
     timeoutMs,

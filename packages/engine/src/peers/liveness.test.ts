@@ -7,6 +7,7 @@ import { VirtualClock } from '@gaios/testkit';
 import type { EngineEvents } from '../api/types.ts';
 import { Deadlines } from '../util/deadlines.ts';
 import { PeerLiveness } from './liveness.ts';
+import { SlowDisks } from './slow-disks.ts';
 import { Telemetry } from '../api/telemetry.ts';
 
 const limits = {
@@ -74,6 +75,7 @@ const setUp = (record: NodeRecord = { longestMs: 1000, cleanBoot: 2 }, pauseMs =
     heartbeat: () => {},
     voters: () => [1, 2].map((nodeId) => ({ nodeId, role: 'voter' })),
     writes: {
+      lastMs: 0,
       get underWaySinceMs() {
         return writing.sinceMs;
       },
@@ -211,6 +213,17 @@ test('sends no heartbeats while its disk is slow and the others do without it, n
   rig.writing.sinceMs = undefined;
   rig.liveness.silence();
   expect(await pass()).toBe(0);
+});
+
+test('says once that its disk is fast again, and not just because it is idle', () => {
+  const writes = { underWaySinceMs: undefined, writeMs: 0, lastMs: 0 };
+  const disks = new SlowDisks({ limits, writes } as never);
+  const reportAt = (writeMs: number, lastMs: number) => {
+    Object.assign(writes, { writeMs, lastMs });
+    return disks.nextReport() ?? 'nothing';
+  };
+  const reports = [reportAt(0, 2), reportAt(3000, 3000), reportAt(0, 3000), reportAt(0, 2), reportAt(0, 2)];
+  expect(reports).toEqual(['nothing', 3000, 'nothing', 2, 'nothing']);
 });
 
 test('after a pause of this process, waiting messages are received before support is withdrawn', () => {

@@ -392,7 +392,7 @@ export class PeerLiveness implements Due {
 
   /** A node that stands aside says this, too, so that its peers can tell why it is down. */
   #reportDisk(): void {
-    const writeMs = this.disks.report;
+    const writeMs = this.disks.nextReport();
     if (writeMs === undefined || this.#silent) return;
     const payload = encodePayload({ kind: 'disk', message: { kind: 'SlowDisk', writeMs } });
     for (const { nodeId, identity } of this.#peers.values())

@@ -13,6 +13,8 @@ export interface Writes {
   readonly underWaySinceMs: number | undefined;
   /** How long a write takes at present. */
   readonly writeMs: number;
+  /** How long the last write has taken, however long ago that was. */
+  readonly lastMs: number;
 }
 
 export interface SlowDisksParts {
@@ -41,16 +43,22 @@ export class SlowDisks {
   readonly #parts: SlowDisksParts;
   /** What each peer has last said about its disk. It counts for one election timeout. */
   readonly #reports = new Map<number, { readonly writeMs: number; readonly untilMs: number }>();
+  #hasReportedSlow = false;
 
   constructor(parts: SlowDisksParts) {
     this.#parts = parts;
   }
 
-  /** The time of a write that the peers have to know of. Undefined: this disk is faster than any that may stand aside. */
-  get report(): number | undefined {
-    const { writes, limits } = this.#parts;
-    const { writeMs } = writes;
-    return writeMs > limits.electionTimeoutMs * SLOW * FASTER ? Math.ceil(writeMs) : undefined;
+  /** What to tell the peers now: the time of a slow write, or once that of a fast one that follows. */
+  nextReport(): number | undefined {
+    const { writeMs, lastMs } = this.#parts.writes;
+    if (this.#matters(writeMs)) {
+      this.#hasReportedSlow = true;
+      return Math.ceil(writeMs);
+    }
+    if (!this.#hasReportedSlow || this.#matters(lastMs)) return undefined;
+    this.#hasReportedSlow = false;
+    return Math.max(1, Math.ceil(lastMs));
   }
 
   heard(nodeId: number, writeMs: number): void {
@@ -77,7 +85,8 @@ export class SlowDisks {
   /** How much longer than usual an election may take, because of the disks of this node and of the peers that are up. */
   get electionDelayMs(): number {
     const up = [...this.#reports.keys()].filter((nodeId) => this.#parts.speaker(nodeId) !== undefined);
-    return ELECTION_WRITES * Math.max(this.report ?? 0, ...up.map((nodeId) => this.#writeMs(nodeId)));
+    const times = [this.#parts.nodeId, ...up].map((nodeId) => Math.ceil(this.#writeMs(nodeId)));
+    return ELECTION_WRITES * Math.max(0, ...times.filter((writeMs) => this.#matters(writeMs)));
   }
 
   /** The nodes whose writes take longer than an election timeout. This node may be one. */
@@ -96,6 +105,11 @@ export class SlowDisks {
     );
   }
 
+  /** If not, a disk with such writes is faster than any that may stand aside. */
+  #matters(writeMs: number): boolean {
+    return writeMs > this.#parts.limits.electionTimeoutMs * SLOW * FASTER;
+  }
+
   /** For a peer: its last report, if that still counted at `atMs`. */
   #writeMs(nodeId: number, atMs = this.#parts.clock.monotonicMs()): number {
     if (nodeId === this.#parts.nodeId) return this.#parts.writes.writeMs;
@@ -103,7 +117,7 @@ export class SlowDisks {
     return report !== undefined && atMs < report.untilMs ? report.writeMs : 0;
   }
 
-  /** A peer that falls silent about its disk during this node's write may only be idle. So its last report stands. */
+  /** A peer that falls silent about its disk during this node's write is only idle, so its last report stands. */
   #othersDoBetter(ownMs: number): boolean {
     const { nodeId: self, limits, writes, speaker, isReachedByPeer } = this.#parts;
     const hasFasterQuorum = (configuration: Configuration): boolean => {
