@@ -200,6 +200,28 @@ test('a burst whose callers have the patience succeeds whole', async () => {
   expect(refusals).toEqual({});
 });
 
+test.each([
+  ['values', { maxPending: 30 }],
+  ['bytes', { pendingBytesMax: 35_000 }],
+])("the bound of %s also holds for calls that wait for a machine's first value", async (_, tuning) => {
+  await start({ stateMachines: () => [new Store()], node: { tuning } });
+  cluster.partition([[1], [2], [3]]);
+  const values = Array.from({ length: 10 }, () => Buffer.alloc(1000));
+  const call = (options = {}) =>
+    cluster
+      .node(1)
+      .batchPropose(0, values, 1, { timeoutMs: 60_000, ...options })
+      .then(
+        () => 'ok',
+        ({ code }) => code,
+      );
+  const calls = [call(), call(), call(), call(), call({ waitForRoom: true })];
+  await cluster.advance(100);
+  expect(refusals).toEqual({ proposals: 10 });
+  cluster.heal();
+  expect(await cluster.complete(Promise.all(calls))).toEqual(['ok', 'ok', 'ok', 'OVERLOADED', 'ok']);
+});
+
 test('100,000 calls that are made at once all succeed', async () => {
   await start({ voters: 1, stateMachines: () => [new Counter()] });
   const handle = cluster.node(1).machine(Counter);

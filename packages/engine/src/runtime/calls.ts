@@ -48,7 +48,7 @@ export class Calls {
 
   constructor(components: Components) {
     this.#components = components;
-    this.#held = new HeldCalls(components.node.clock);
+    this.#held = new HeldCalls(components.node);
     this.timeoutMs = components.node.options.tuning.timeoutMs;
     this.isTimeoutSet = components.node.options.tuned.includes('timeoutMs');
   }
@@ -182,7 +182,7 @@ export class Calls {
   #admit(group: Group, smId: number, values: readonly Uint8Array[], options: ProposeOptions): Admitted {
     const refusal = group.refusal(true);
     if (refusal !== undefined) throw refusal;
-    this.#held.checkRoom(group);
+    this.#held.checkRoom(group, values, options.waitForRoom);
     return this.#components.services.admit(group, smId, values, options as WithTimeout);
   }
 
@@ -205,7 +205,11 @@ export class Calls {
 
   #propose<T>(group: Group, call: ProposeCall, admitted: Admitted): Promise<T> {
     if (admitted === undefined && !this.#held.has(group)) return this.#start(group, call);
-    return this.#held.add(group, admitted, call.options as WithTimeout, (left) => {
+    const load = {
+      values: call.requests.map(({ payload }) => payload),
+      waitForRoom: call.options.waitForRoom,
+    };
+    return this.#held.add(group, load, admitted, call.options as WithTimeout, (left) => {
       const refusal = this.isClosed ? new GaiosError('CLOSED') : group.refusal(true);
       if (refusal !== undefined) throw refusal;
       return this.#start(group, { ...call, options: { ...call.options, ...left } });

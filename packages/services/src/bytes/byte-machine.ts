@@ -123,10 +123,11 @@ export class ByteMachine {
     this.#checkGroup(true);
     const value = requestOf(this.#group, decodeValue(argument) as Uint8Array, smId, {});
     const { held } = this.#deployments;
-    held.checkRoom(this.#group);
-    const admitted = this.#deployments.admit(this.#group, smId, [value.payload], { minVersion, ...left() });
+    const values = [value.payload];
+    held.checkRoom(this.#group, values);
+    const admitted = this.#deployments.admit(this.#group, smId, values, { minVersion, ...left() });
     if (admitted === undefined && !held.has(this.#group)) return this.#start(request, value, left);
-    return held.add(this.#group, admitted, left(), () => {
+    return held.add(this.#group, { values }, admitted, left(), () => {
       this.#checkGroup(true);
       return this.#start(request, value, left);
     });

@@ -49,7 +49,7 @@ export class Deployments implements PeerHandler {
   readonly #attempts = new Map<string, Promise<Survey>>();
 
   constructor(context: MachinesContext<ControlledGroup>, router: Pick<Router, 'ask' | 'send'>) {
-    this.held = new HeldCalls(context.clock);
+    this.held = new HeldCalls(context);
     this.#context = context;
     this.#router = router;
   }
