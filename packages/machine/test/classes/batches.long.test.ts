@@ -111,9 +111,9 @@ describe.each(strictKinds)('%s', (_, Base) => {
     await done(callAs('s0', ''));
     const propose = jest.spyOn(CommandBatches.prototype, 'propose');
     await done(callAs('s0', ''));
-    const [[command, origin, options]] = propose.mock.calls;
+    const [[command, ...rest]] = propose.mock.calls;
     const withoutSession = () =>
-      propose.mock.contexts[0].propose({ ...command, session: '', number: 0, floor: 0 }, origin, options);
+      propose.mock.contexts[0].propose({ ...command, session: '', number: 0, floor: 0 }, ...rest);
     for (let count = 0; count < 3; count++) await done(withoutSession());
     expect(hold).not.toHaveBeenCalled();
     await done(Promise.all(range(3).map(withoutSession)));
