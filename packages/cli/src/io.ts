@@ -131,7 +131,8 @@ export const processIo = (): ServerIo & { readonly isServer: () => boolean } => 
       writesBytes = true;
       return process.stdout.isTTY ? undefined : process.stdout;
     },
-    ...(fstatSync(1).isFile() && fileOutput(stop.signal)),
+    // After a plain `fstat` of a pipe, the imports of Node.js 20 stop resolving symbolic links.
+    ...(fstatSync(1, { bigint: true }).isFile() && fileOutput(stop.signal)),
     becomeServer: () => void (isServer = true),
     isServer: () => isServer,
     isTerminal: process.stderr.isTTY,

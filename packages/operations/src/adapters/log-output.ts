@@ -133,4 +133,9 @@ const toStream: WriteSome = ([line], done) => {
   done(bytes);
 };
 
-export const standardOutput = (): WriteSome => (fstatSync(1).isFile() ? toFile() : toStream);
+/**
+ * `bigint` avoids a bug of Node.js 20: after a plain `fstat` of a pipe, imports stop resolving symbolic links. A package that
+ * pnpm has installed is then loaded twice.
+ */
+export const standardOutput = (): WriteSome =>
+  fstatSync(1, { bigint: true }).isFile() ? toFile() : toStream;
