@@ -12,7 +12,7 @@ import type { FlowMessage } from './messages.ts';
 
 /**
  * For which share of the election timeout a `Backlog` counts. It is repeated with every heartbeat, but may wait behind a full
- * window. That is allowed for only with `Accept`s, since the other kinds hold up an election or a learner.
+ * window. Only `Accept`s get that extra time, since waiting for the other kinds holds up an election or a learner.
  */
 const backlogShare = (kind: LaneKind): number => (kind === 'Accept' ? 1 : 1 / 2);
 

@@ -105,7 +105,7 @@ export class SlowDisks {
     );
   }
 
-  /** If not, a disk with such writes is faster than any that may stand aside. */
+  /** Whether such a write is slow enough to report. A faster disk counts as fast beside any that may stand aside. */
   #matters(writeMs: number): boolean {
     return writeMs > this.#parts.limits.electionTimeoutMs * SLOW * FASTER;
   }

@@ -57,7 +57,7 @@ export class CallQueue<C extends Call = Call> {
       call !== undefined && needs(call);
       failures++, call = this.first
     ) {
-      // While calls keep coming, the first one never has enough time left. So the newest lends it some.
+      // While calls keep coming, the oldest has hardly any time left. So the attempt may last as long as the newest waits.
       const leftMs = Math.max(call.leftMs, Math.min(call.timeoutMs, (this.#calls.at(-1) ?? call).leftMs));
       try {
         return await attempt({ timeoutMs: Math.max(1, Math.floor(leftMs * ATTEMPT_SHARE)) });
