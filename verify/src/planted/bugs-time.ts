@@ -79,15 +79,8 @@ export const timeBugs = {
         replace: 'if (estimate === undefined) return logMs;',
       },
     ],
-    // The leader is lost, and the promise that its successor needs comes from a node whose heartbeats have paused.
-    detectors: [
-      quietUntil(
-        7_000,
-        [1, 2, 3],
-        [fault('isolateLeader', [0], [4_000, 9_000]), fault('hungDisk', [3], [4_000, 7_500])],
-        { tuning: { campaignTimeoutMs: 5_000 } },
-      ),
-    ],
+    // The leader's first value comes right after all nodes were paused, when the clocks that it has heard are too old.
+    detectors: [quietUntil(7_001, [1, 2, 3], [fault('pause', [1, 2, 3], [4_000, 7_000])])],
   },
   'earlier-clock-wins': {
     rule: 'time',
