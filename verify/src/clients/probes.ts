@@ -111,6 +111,18 @@ export const clientProbes = {
       cluster.network.filter = undefined;
     }),
 
+  // A single node restarts with a higher `groupCount`. Its disk is slow, so a call arrives before group 1 is created.
+  groupNotCreated: (): Promise<void> =>
+    onCluster({ clients: {}, voters: 1, stateMachines: () => [new MapMachine()] }, async (cluster) => {
+      await cluster.stop(1);
+      cluster.disk(1).delayMs = () => 100;
+      const node = await cluster.complete(cluster.boot(1, { groupCount: 2 }));
+      await cluster.until('the node leads', () => node.status().groups[0]?.leader === 1);
+      const map = new ReplicatedMap(await cluster.connect(), { groupIdx: 1 });
+      expectEqual('the groups of the node', node.status().groups.length, 1);
+      expectEqual('a call in group 1', await endOf(() => cluster.complete(map.get('key'))), undefined);
+    }),
+
   routing: staged(async ({ cluster, leader, follower }) => {
     const map = new ReplicatedMap(await cluster.connect({ via: [follower] }));
     await cluster.complete(map.set('key', 1));

@@ -16,8 +16,8 @@ const SUBSCRIPTIONS = services('serving/watchers/subscriptions');
 export const callerBugs = {
   'unstarted-group-unknown': bug(
     'clients',
-    'a node tells a client that a group does not exist which it has yet to start',
-    probe('groupNotStarted'),
+    'a node tells a client that a group does not exist which it has yet to create',
+    probe('groupNotCreated'),
     {
       file: services('clients/backend'),
       find: '< this.#runtime.options.groupCount) return true;',
