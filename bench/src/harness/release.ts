@@ -8,8 +8,8 @@ import { promisify } from 'node:util';
 
 /** The commit of Gaios 0.1.0. */
 export const FIRST_RELEASE = 'd9f09a4';
-/** The commit of Gaios 0.7.0. */
-export const LAST_RELEASE = '62843ede';
+/** The commit of Gaios 0.8.0. */
+export const LAST_RELEASE = '98342ec5';
 
 const thisCheckout = fileURLToPath(new URL('../../..', import.meta.url));
 const run = promisify(execFile);

@@ -35,4 +35,4 @@ export { unquotedVariables } from './text.ts';
 export { formatDate, parseDate } from './dates.ts';
 
 /** The version of Gaios. `test/architecture/version.test.ts` keeps it equal to that of the manifests and the chart. */
-export const version: string = '0.8.0';
+export const version: string = '0.9.0';
