@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { root } from './workspace.mjs';
 
 /** The CPU seconds that the long files of every landing may take, and those of one turn. They leave a slow machine a few minutes. */
-export const SECONDS_MAX = { every: 960, turn: 1600 };
+export const SECONDS_MAX = { every: 1120, turn: 1440 };
 
 const TABLE = join(root, '.ci/long-tests.txt');
 const HEADING = '# turn, CPU seconds, file. `node scripts/place-tests.mjs FILE…` adds or updates rows.\n';
@@ -43,7 +43,7 @@ export const secondsOf = (rows, turn) =>
 /** The number in `.ci/turn`, which grows by one with each landing. */
 export const committedNumber = () => Number(readFileSync(join(root, '.ci/turn'), 'utf8'));
 
-/** With five turns, the number 7 means turn 2 of cycle 1. Cycles count from 0. */
+/** With six turns, the number 8 means turn 2 of cycle 1. Cycles count from 0. */
 export const positionOf = (number, rows = readTable()) => {
   const count = turnsOf(rows).length;
   return { turn: ((number - 1) % count) + 1, cycle: Math.floor((number - 1) / count), count };

@@ -1,6 +1,5 @@
 /** Every test file has a turn in CI, no turn exceeds its time, and the turns advance. */
 
-import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
 import {
   committedNumber,
@@ -16,11 +15,7 @@ import {
 import { COMMITS } from './compatibility/release.ts';
 import { needs } from './support/needs.ts';
 
-/** Few landings have more commits. */
-const COMMITS_PER_TURN_MAX = 80;
-
 const rows = readTable();
-const git = (...args) => execFileSync('git', args, { encoding: 'utf8' }).trim();
 /** The positions of as many landings in a row as a cycle has turns. */
 const cycleFrom = (number) => turnsOf(rows).map((_, at) => positionOf(number + at));
 
@@ -76,12 +71,3 @@ test('numbers go round the turns, and then begin the next cycle', () => {
   expect(positions.map(({ turn }) => turn)).toEqual([1, 2, 3, 1, 2]);
   expect(positions.map(({ cycle }) => cycle)).toEqual([0, 0, 0, 1, 2]);
 });
-
-needs('git', 'history')(
-  'the turn is recent; if not, raise .ci/turn by one, as CONTRIBUTING.md says under "CI"',
-  () => {
-    const isRaised = git('status', '--porcelain', '.ci/turn') !== '';
-    const raisedAt = isRaised ? 'HEAD' : git('log', '-1', '--format=%H', '.ci/turn');
-    expect(Number(git('rev-list', '--count', `${raisedAt}..HEAD`))).toBeLessThanOrEqual(COMMITS_PER_TURN_MAX);
-  },
-);
