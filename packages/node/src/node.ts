@@ -223,14 +223,24 @@ export class Node extends GuardedEmitter implements NodeApi {
   }
 
   /**
-   * Starts `task` each time this node becomes the master of the group, but not before its last run has ended. The task
-   * gets a `MasterTaskContext`. If it throws, the error is logged, and it starts again after a second. Returns a
-   * function that stops the task for good.
+   * Starts `task` each time this node becomes the master of any group, including groups that it gets later. The task
+   * gets a `MasterTaskContext`, which names the group. In each group, a run starts only after the last one has ended. If
+   * the task throws, the error is logged, and it starts again after a second. Returns a function that stops the task
+   * for good.
+   * @throws GaiosError MASTER_NOT_USED, CLOSED
+   */
+  whileMaster(task: MasterTask): () => void;
+  /**
+   * The same for one group. The task ends for good when that group is destroyed.
    * @throws GaiosError INVALID_ARGUMENT, UNKNOWN_GROUP, MASTER_NOT_USED, CLOSED
    */
-  whileMaster(groupIdx: number, task: MasterTask): () => void {
+  whileMaster(groupIdx: number, task: MasterTask): () => void;
+  whileMaster(groupIdxOrTask: number | MasterTask, task?: MasterTask): () => void {
     this.#calls.check(NO_OPTIONS);
-    return this.#runtime.services.whileMaster(groupIdx, task);
+    const { masterTasks } = this.#runtime.services;
+    return typeof groupIdxOrTask === 'function' && task === undefined
+      ? masterTasks.addToEveryGroup(groupIdxOrTask)
+      : masterTasks.addToGroup(groupIdxOrTask as number, task as MasterTask);
   }
 
   // Proposals and reads

@@ -22,6 +22,8 @@ export interface CheckedOptions extends Omit<Defaulted<typeof engineRows>, 'mast
   readonly masterPriority: (groupIdx: number) => number;
   readonly followNodeId: number | undefined;
   readonly useMaster: (groupIdx: number) => boolean;
+  /** False if `useMaster` rules out every group. */
+  readonly mayHaveMasters: boolean;
   /** The rows of `tuning` that the user has set. Some defaults adapt to the state or the load, and these must not. */
   readonly tuned: readonly OptionName[];
   readonly tuning: Tuning;
@@ -75,6 +77,7 @@ export const checkEngineOptions = <Options extends EngineOptions>(
     masterPriority: (groupIdx) => priorities[groupIdx] ?? laterPriority(options, priorities, groupIdx),
     followNodeId: options.followNodeId,
     useMaster: (groupIdx) => usesMaster(options, groupIdx),
+    mayHaveMasters: options.useMaster !== false,
     tuned: [...Object.entries(options.tuning ?? {}), ['timeoutMs', options.timeoutMs]].flatMap(
       ([name, value]) => (value === undefined ? [] : (name as OptionName)),
     ),

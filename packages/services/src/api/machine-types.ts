@@ -67,7 +67,12 @@ export const performer = <M extends AnyMachine, Name extends keyof EffectsOf<M> 
 ): PerformerExport => [machineClass, name, perform, options];
 
 export interface MasterTaskContext {
-  /** Aborts when this node is no longer the master, or the task is ended. In a paused process, that can be late. */
+  /** The group of which this node has become the master. */
+  readonly groupIdx: number;
+  /**
+   * Aborts when this node is no longer the master, or the task is stopped, even if the task has returned by then. In a
+   * paused process, that can be late.
+   */
   readonly signal: AbortSignal;
   /** The version of the master, for fencing and for `ifMasterVersion`. */
   readonly version: number;

@@ -7,28 +7,39 @@ import { Mastership } from './mastership.ts';
 /** The wait before a task that failed is started again, ms. */
 const RESTART_MS = 1_000;
 
+/** A call of `whileMaster`. */
+export interface RegisteredTask {
+  readonly task: MasterTask;
+  /** The groups in which a run has not ended. A run may outlast its runner, and the next runner waits for it. */
+  readonly runsIn: Set<number>;
+}
+
 export class MasterTaskRunner {
   readonly #group: ServedGroup;
   readonly #shared: NodeContext;
   readonly #task: MasterTask;
   readonly #mastership: Mastership;
-  /** Shared with the runner of the group's last life on this node, whose run may outlast it. */
-  readonly #turn: { isRunning: boolean };
+  readonly #runsIn: Set<number>;
   /** The mastership for which the task has done its work. */
   #doneFor: AbortSignal | undefined;
   #notBeforeMs = 0;
 
-  constructor(group: ServedGroup, shared: NodeContext, task: MasterTask, earlier?: MasterTaskRunner) {
-    this.#turn = earlier === undefined ? { isRunning: false } : earlier.#turn;
+  constructor(group: ServedGroup, shared: NodeContext, { task, runsIn }: RegisteredTask) {
+    this.#runsIn = runsIn;
     this.#group = group;
     this.#shared = shared;
     this.#task = task;
     this.#mastership = new Mastership(group, shared, () => this.review());
   }
 
+  /** The incarnation of the group. Undefined until the replica is founded, because its options may name the wrong one. */
+  get foundedLife(): number | undefined {
+    return this.#group.gid === 0 ? undefined : this.#group.bootstrap.life;
+  }
+
   review(): void {
     const signal = this.#mastership.check();
-    if (signal === undefined || signal === this.#doneFor || this.#turn.isRunning) return;
+    if (signal === undefined || signal === this.#doneFor || this.#runsIn.has(this.#group.groupIdx)) return;
     if (this.#shared.clock.monotonicMs() >= this.#notBeforeMs) void this.#run(signal);
   }
 
@@ -40,11 +51,11 @@ export class MasterTaskRunner {
     const { clock, telemetry } = this.#shared;
     const { groupIdx, master } = this.#group;
     const { version } = master.known;
-    this.#turn.isRunning = true;
+    this.#runsIn.add(groupIdx);
     // Not within the turn of the group.
     await Promise.resolve();
     try {
-      if (!signal.aborted) await this.#task({ signal, version });
+      if (!signal.aborted) await this.#task({ groupIdx, signal, version });
       this.#doneFor = signal;
     } catch (error) {
       if (!signal.aborted) {
@@ -52,7 +63,7 @@ export class MasterTaskRunner {
         this.#notBeforeMs = clock.monotonicMs() + RESTART_MS;
       }
     }
-    this.#turn.isRunning = false;
+    this.#runsIn.delete(groupIdx);
     this.review();
   }
 }

@@ -2,11 +2,17 @@
 
 import { replicaOf, type MachineReplica, type MachineStatus } from '@gaios/machine';
 import { Handles, type AttemptOptions, type MachineService, type MachineTarget } from '@gaios/machine/caller';
-import { allowReaders, delayCommits, setTestClock, invalid } from '@gaios/machine/internal';
+import { allowReaders, delayCommits, setTestClock } from '@gaios/machine/internal';
 import type { ForwardMessage } from '@gaios/proto';
 import { GaiosError, RESERVED_SM_ID, type SMCtx, type StateMachine } from '@gaios/sm-base';
-import { type ControlledGroup, keyGroupsOf, noMachine, type Services } from '@gaios/engine/internal';
-import type { MasterTask, Performer, PerformOptions } from '../api/machine-types.ts';
+import {
+  type ControlledGroup,
+  type GroupInfo,
+  keyGroupsOf,
+  noMachine,
+  type Services,
+} from '@gaios/engine/internal';
+import type { Performer, PerformOptions } from '../api/machine-types.ts';
 import type { MachinesStatus } from '../api/service-types.ts';
 import { ByteMachine } from '../bytes/byte-machine.ts';
 import { Deployments, VERSION_TOPIC } from '../bytes/deployments.ts';
@@ -38,7 +44,7 @@ import { Observation } from '../machines/load/observation.ts';
 import { liveQueuesOf } from '../machines/views/fair-queue.ts';
 import { LocalService } from './local-service.ts';
 import { Locator, type Location } from '../machines/locator.ts';
-import { MasterTaskRunner } from '../leader/master-task.ts';
+import { MasterTasks } from '../leader/master-tasks.ts';
 import { PeerCode } from '../machines/peer-code.ts';
 import { PerformerCalls } from '../machines/performer-calls.ts';
 import type { MachinePurge } from '../machines/purge/machine-purge.ts';
@@ -58,12 +64,6 @@ interface Running {
   readonly relay: MessageRelay;
   /** All that the leader does for the machine, including these two. */
   readonly workers: readonly { review(): void; stop(): void }[];
-}
-
-/** A call of `whileMaster`. It outlasts its group, which may leave this node and come back. */
-interface Task {
-  readonly task: MasterTask;
-  runner: MasterTaskRunner | undefined;
 }
 
 export class MachineServices implements Services {
@@ -89,6 +89,7 @@ export class MachineServices implements Services {
   });
   readonly skips: SkipCoordinator;
   readonly userCode: UserCode;
+  readonly masterTasks: MasterTasks;
   /** Chooses the release that the cluster is to run. Undefined without the option `machines`. */
   readonly targets: Targets | undefined;
   readonly #released: ReleasedMachines | undefined;
@@ -106,7 +107,6 @@ export class MachineServices implements Services {
   readonly #running = new Map<number, readonly Running[]>();
   /** The machines of each group's last start. They may have opened their files even if that start failed. */
   readonly #withFiles = new Map<number, readonly MachineReplica[]>();
-  readonly #tasks = new Map<number, Set<Task>>();
   /** The registered performers, by `smId/name`. */
   readonly #registrations = new Map<string, Registration>();
   /** The smIds of the machine classes that this node has run. */
@@ -138,6 +138,7 @@ export class MachineServices implements Services {
     this.#receivers = new Receivers(context, this.#router, this.#locator);
     this.userCode = new UserCode(context, { isReleased: released !== undefined });
     this.#views = new Views(context);
+    this.masterTasks = new MasterTasks(context, context.options.performEffects);
     this.skips = new SkipCoordinator(context, skips, this);
     const observation = new Observation(context);
     const { tracer } = observation;
@@ -284,26 +285,6 @@ export class MachineServices implements Services {
     };
   }
 
-  /** @throws GaiosError INVALID_ARGUMENT, UNKNOWN_GROUP, MASTER_NOT_USED */
-  whileMaster(groupIdx: number, task: MasterTask): () => void {
-    const { groups } = this.#context;
-    if (typeof task !== 'function') throw invalid('the task must be a function');
-    if (!Number.isInteger(groupIdx) || !this.#context.directory.exists(groupIdx))
-      throw this.#context.directory.absence(groupIdx);
-    if (!this.#context.options.useMaster(groupIdx))
-      throw new GaiosError('MASTER_NOT_USED', undefined, { facts: { groupIdx } });
-    if (!this.options.performEffects) return () => {};
-    const group = groups.at(groupIdx);
-    const added: Task = { task, runner: group && new MasterTaskRunner(group, this.#context, task) };
-    const tasks = this.#tasks.get(groupIdx) ?? new Set();
-    this.#tasks.set(groupIdx, tasks.add(added));
-    added.runner?.review();
-    return () => {
-      tasks.delete(added);
-      added.runner?.stop();
-    };
-  }
-
   /**
    * Begins, prolongs or ends a pause of the messages to a group that runs here. Resolves with a mark, which
    * stays the same for as long as the group takes no delivery.
@@ -388,8 +369,7 @@ export class MachineServices implements Services {
     for (const machine of group.machines.users()) this.added(group, machine);
     // A start that is repeated has the machines of its first attempt.
     this.#released?.complete([], [group], this.#remove);
-    for (const each of this.#tasks.get(group.groupIdx) ?? [])
-      each.runner = new MasterTaskRunner(group, this.#context, each.task, each.runner);
+    this.masterTasks.started(group);
   }
 
   added(group: ControlledGroup, stateMachine: StateMachine): void {
@@ -409,11 +389,10 @@ export class MachineServices implements Services {
 
   changed(groupIdx: number): void {
     const running = this.#running.get(groupIdx);
-    const tasks = this.#tasks.get(groupIdx);
     this.skips.changed(groupIdx);
     this.#deployments.changed(groupIdx);
     if (running !== undefined) for (const each of running) review(each);
-    if (tasks !== undefined) for (const { runner } of tasks) runner?.review();
+    this.masterTasks.changed(groupIdx);
     this.targets?.review(groupIdx);
   }
 
@@ -422,7 +401,9 @@ export class MachineServices implements Services {
     if (groupIdx === 0 && this.skips.status(0).givenUp !== undefined) this.#context.directory.startGroups();
   }
 
-  listed({ state, life }: { readonly state: string; readonly life: number }): void {
+  listed(group: GroupInfo): void {
+    const { state, life } = group;
+    this.masterTasks.listed(group);
     this.targets?.reconsider();
     // A node that loads a checkpoint of the directory may see only the successor of a destroyed group.
     if (state !== 'destroyed' && life === 0) return;
@@ -430,6 +411,7 @@ export class MachineServices implements Services {
   }
 
   ended(groupIdx: number): void {
+    this.masterTasks.ended(groupIdx);
     this.#stopWork(groupIdx);
     this.#deployments.ended(groupIdx);
     for (const { machine } of this.#running.get(groupIdx) ?? []) machine.ended();
@@ -439,8 +421,8 @@ export class MachineServices implements Services {
 
   /** Ends the master's work, and lets the calls of handles finish. Undefined if there is nothing to wait for. */
   drain(drainMs: number): Promise<void> | undefined {
-    for (const groupIdx of [...this.#running.keys(), ...this.#tasks.keys()]) this.#stopWork(groupIdx);
-    this.#tasks.clear();
+    this.masterTasks.close();
+    for (const groupIdx of this.#running.keys()) this.#stopWork(groupIdx);
     this.targets?.stop();
     return this.#handles?.close(new GaiosError('CLOSED'), drainMs);
   }
@@ -504,7 +486,6 @@ export class MachineServices implements Services {
   }
 
   #stopWork(groupIdx: number): void {
-    for (const { runner } of this.#tasks.get(groupIdx) ?? []) runner?.stop();
     for (const each of this.#running.get(groupIdx) ?? []) stop(each);
   }
 

@@ -1,6 +1,7 @@
 /** Ticks, effects and tasks: what the leader and the master do by themselves. */
 
 import { expect, test } from '@jest/globals';
+import { placementOf } from '@gaios/engine/internal';
 import { gate, MemoryList, range, start } from '../../../machine/test/classes/kinds.ts';
 
 test('timers that are not due, or that wait for the outbox, put nothing into the log', async () => {
@@ -173,7 +174,7 @@ test('a task does not start again before its last run has ended, also in a new l
   const { open, opened } = gate();
   let runs = 0;
   await create();
-  leader.whileMaster(1, () => ++runs && opened);
+  leader.whileMaster(({ groupIdx }) => groupIdx === 1 && ++runs && opened);
   await cluster.until('it runs', () => runs === 1);
   await done(leader.destroyGroup(1));
   await create();
@@ -182,4 +183,84 @@ test('a task does not start again before its last run has ended, also in a new l
   open();
   await cluster.advance(1_000);
   expect(runs).toBe(2);
+});
+
+test('the task of a destroyed group does not start in the next group with its index', async () => {
+  const { cluster, leader, done } = await start(MemoryList, { voters: 1 });
+  const runs = [];
+  for (const tenant of ['first', 'second']) {
+    await done(leader.createGroup({ groupIdx: 7, members: [1], kind: '' }));
+    leader.whileMaster(7, ({ signal }) => void runs.push({ tenant, signal }));
+    await cluster.advance(3_000);
+    await done(leader.destroyGroup(7));
+  }
+  expect(runs).toMatchObject(['first', 'second'].map((tenant) => ({ tenant, signal: { aborted: true } })));
+});
+
+test('a task starts in a group that a raised groupCount has yet to create, and ends with an initial group', async () => {
+  const { cluster, done } = await start(MemoryList, { voters: 1, groupCount: 2 });
+  await cluster.stop(1);
+  const node = await done(cluster.boot(1, { groupCount: 3 }));
+  const runs = [];
+  for (const groupIdx of [1, 2]) node.whileMaster(groupIdx, () => void runs.push(groupIdx));
+  await cluster.advance(5_000);
+  await done(node.destroyGroup(1));
+  await done(node.createGroup({ groupIdx: 1, members: [1], kind: '' }));
+  await cluster.advance(3_000);
+  expect(runs).toEqual([1, 2]);
+});
+
+test('the task of a group starts again when the group returns to the node', async () => {
+  const { cluster, done } = await start(MemoryList);
+  const [first, second] = cluster.nodes;
+  const signals = [];
+  await done(first.createGroup({ groupIdx: 1, members: [1], kind: '' }));
+  first.whileMaster(1, ({ signal }) => void signals.push(signal));
+  for (const [from, nodeId] of [
+    [first, 2],
+    [second, 1],
+  ]) {
+    await cluster.advance(3_000);
+    await done(
+      placementOf(from).move(1, [{ nodeId, address: cluster.addressOf(nodeId), role: 'voter' }], {}),
+    );
+  }
+  await cluster.advance(3_000);
+  expect(signals.map(({ aborted }) => aborted)).toEqual([true, false]);
+});
+
+test('a task for every group follows the mastership of present and later groups, until it is stopped', async () => {
+  const node = { useMaster: (groupIdx) => groupIdx !== 2 };
+  const { cluster, leader, done } = await start(MemoryList, { node });
+  const working = new Set();
+  const stops = cluster.nodes.map((each) =>
+    each.whileMaster(({ groupIdx, signal }) => {
+      working.add(`${each.nodeId} in ${groupIdx}`);
+      signal.addEventListener('abort', () => working.delete(`${each.nodeId} in ${groupIdx}`));
+    }),
+  );
+  const expectMastersOf = async (groupIdxs) => {
+    await cluster.advance(5_000);
+    const masterOf = (groupIdx) => cluster.nodes.find((each) => each.isMaster(groupIdx)).nodeId;
+    expect(working).toEqual(new Set(groupIdxs.map((groupIdx) => `${masterOf(groupIdx)} in ${groupIdx}`)));
+  };
+  for (const groupIdx of [1, 2, 3])
+    await done(leader.createGroup({ groupIdx, members: [1, 2, 3], kind: '' }));
+  await expectMastersOf([0, 1, 3]);
+  await done(leader.destroyGroup(3));
+  await expectMastersOf([0, 1]);
+  cluster.partition([cluster.nodeIds.filter((each) => each !== leader.nodeId)], { silent: true });
+  await expectMastersOf([0, 1]);
+  for (const stop of stops) stop();
+  expect(working.size).toBe(0);
+  await done(
+    cluster.nodes.find((each) => each !== leader).createGroup({ groupIdx: 4, members: [1, 2, 3], kind: '' }),
+  );
+  await expectMastersOf([]);
+});
+
+test('a task for every group is refused if no group can have a master', async () => {
+  const { leader } = await start(MemoryList, { voters: 1, node: { useMaster: false } });
+  expect(() => leader.whileMaster(() => {})).toThrow(expect.objectContaining({ code: 'MASTER_NOT_USED' }));
+  expect(() => leader.whileMaster()).toThrow(expect.objectContaining({ code: 'INVALID_ARGUMENT' }));
 });
