@@ -215,15 +215,20 @@ test('sends no heartbeats while its disk is slow and the others do without it, n
   expect(await pass()).toBe(0);
 });
 
-test('says once that its disk is fast again, and not just because it is idle', () => {
-  const writes = { underWaySinceMs: undefined, writeMs: 0, lastMs: 0 };
-  const disks = new SlowDisks({ limits, writes } as never);
-  const reportAt = (writeMs: number, lastMs: number) => {
+test('keeps telling a slow peer that its own disk is fast again, but not just because it is idle', async () => {
+  const [clock, writes] = [new VirtualClock(), { underWaySinceMs: undefined, writeMs: 0, lastMs: 0 }];
+  const disks = new SlowDisks({ nodeId: 1, clock, limits, writes } as never);
+  const reportsAt = (writeMs: number, lastMs: number) => {
     Object.assign(writes, { writeMs, lastMs });
-    return disks.nextReport() ?? 'nothing';
+    return [2, 3].map((nodeId) => disks.reportFor(nodeId) ?? 'nothing');
   };
-  const reports = [reportAt(0, 2), reportAt(3000, 3000), reportAt(0, 3000), reportAt(0, 2), reportAt(0, 2)];
-  expect(reports).toEqual(['nothing', 3000, 'nothing', 2, 'nothing']);
+  disks.heard(2, 500);
+  expect(reportsAt(3000, 3000)).toEqual([3000, 3000]);
+  expect(reportsAt(0, 3000)).toEqual(['nothing', 'nothing']);
+  expect(reportsAt(0, 2)).toEqual([2, 'nothing']);
+  expect(reportsAt(0, 2)).toEqual([2, 'nothing']);
+  await clock.advance(1000);
+  expect(reportsAt(0, 2)).toEqual(['nothing', 'nothing']);
 });
 
 test('after a pause of this process, waiting messages are received before support is withdrawn', () => {

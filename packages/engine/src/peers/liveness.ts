@@ -392,11 +392,13 @@ export class PeerLiveness implements Due {
 
   /** A node that stands aside says this, too, so that its peers can tell why it is down. */
   #reportDisk(): void {
-    const writeMs = this.disks.nextReport();
-    if (writeMs === undefined || this.#silent) return;
-    const payload = encodePayload({ kind: 'disk', message: { kind: 'SlowDisk', writeMs } });
-    for (const { nodeId, identity } of this.#peers.values())
-      if (identity !== undefined) this.#parts.transport.sendUrgent(nodeId, payload);
+    if (this.#silent) return;
+    for (const { nodeId, identity } of this.#peers.values()) {
+      const writeMs = this.disks.reportFor(nodeId);
+      if (writeMs === undefined || identity === undefined) continue;
+      const payload = encodePayload({ kind: 'disk', message: { kind: 'SlowDisk', writeMs } });
+      this.#parts.transport.sendUrgent(nodeId, payload);
+    }
   }
 
   #noticeSleep(): void {

@@ -31,34 +31,38 @@ export interface SlowDisksParts {
 }
 
 /** A disk counts as faster than another if its writes take at most this share of the other's time. */
-const FASTER = 1 / 4;
+const FASTER_SHARE = 1 / 4;
 /** A node may stand aside once a write has taken this many election timeouts. */
-const SLOW = 1 / 2;
-/** After this many, the disk hangs. The node then stands aside for any group that this helps, although others may need it. */
-const HUNG = 3;
-/** An election waits for this many writes: those of the candidate and of a voter, each behind one that is under way. */
+const SLOW_TIMEOUTS = 1 / 2;
+/**
+ * A disk hangs once a write has taken this many election timeouts. Its node then stands aside if that helps any group, even if
+ * other groups need the node.
+ */
+const HUNG_TIMEOUTS = 3;
+/** An election waits for this many writes: the promises of the candidate and of a voter, each behind a write that is under way. */
 const ELECTION_WRITES = 4;
 
 export class SlowDisks {
   readonly #parts: SlowDisksParts;
-  /** What each peer has last said about its disk. It counts for one election timeout. */
+  /** The last report of each peer about its disk. A report expires after one election timeout. */
   readonly #reports = new Map<number, { readonly writeMs: number; readonly untilMs: number }>();
-  #hasReportedSlow = false;
 
   constructor(parts: SlowDisksParts) {
     this.#parts = parts;
   }
 
-  /** What to tell the peers now: the time of a slow write, or once that of a fast one that follows. */
-  nextReport(): number | undefined {
+  /**
+   * The time of a write that this node reports to a peer in this heartbeat interval; undefined: no report is due. A slow disk
+   * is reported to every peer. A fast disk is reported to the peers whose disks are slow, since they may still hold an older
+   * report against it.
+   *
+   * Invariant: a report is repeated for as long as it matters, so no decision depends on one message.
+   */
+  reportFor(nodeId: number): number | undefined {
     const { writeMs, lastMs } = this.#parts.writes;
-    if (this.#matters(writeMs)) {
-      this.#hasReportedSlow = true;
-      return Math.ceil(writeMs);
-    }
-    if (!this.#hasReportedSlow || this.#matters(lastMs)) return undefined;
-    this.#hasReportedSlow = false;
-    return Math.max(1, Math.ceil(lastMs));
+    if (this.#isReportable(writeMs)) return Math.ceil(writeMs);
+    const isAwaited = this.#isReportable(this.#writeMs(nodeId)) && !this.#isReportable(lastMs);
+    return isAwaited ? Math.max(1, Math.ceil(lastMs)) : undefined;
   }
 
   heard(nodeId: number, writeMs: number): void {
@@ -74,7 +78,7 @@ export class SlowDisks {
   get standsAside(): boolean {
     const { writes, clock, limits } = this.#parts;
     const waitedMs = clock.monotonicMs() - (writes.underWaySinceMs ?? Infinity);
-    return waitedMs > limits.electionTimeoutMs * SLOW && this.#othersDoBetter(waitedMs);
+    return waitedMs > limits.electionTimeoutMs * SLOW_TIMEOUTS && this.#othersDoBetter(waitedMs);
   }
 
   /** Whether calls would be served sooner without this node's disk. */
@@ -86,7 +90,7 @@ export class SlowDisks {
   get electionDelayMs(): number {
     const up = [...this.#reports.keys()].filter((nodeId) => this.#parts.speaker(nodeId) !== undefined);
     const times = [this.#parts.nodeId, ...up].map((nodeId) => Math.ceil(this.#writeMs(nodeId)));
-    return ELECTION_WRITES * Math.max(0, ...times.filter((writeMs) => this.#matters(writeMs)));
+    return ELECTION_WRITES * Math.max(0, ...times.filter((writeMs) => this.#isReportable(writeMs)));
   }
 
   /** The nodes whose writes take longer than an election timeout. This node may be one. */
@@ -105,31 +109,35 @@ export class SlowDisks {
     );
   }
 
-  /** Whether such a write is slow enough to report. A faster disk counts as fast beside any that may stand aside. */
-  #matters(writeMs: number): boolean {
-    return writeMs > this.#parts.limits.electionTimeoutMs * SLOW * FASTER;
+  /** Whether a write is slow enough to report. A disk below this limit is faster than every disk that may stand aside. */
+  #isReportable(writeMs: number): boolean {
+    return writeMs > this.#parts.limits.electionTimeoutMs * SLOW_TIMEOUTS * FASTER_SHARE;
   }
 
-  /** For a peer: its last report, if that still counted at `atMs`. */
+  /** How long a write of that node takes. For a peer, that is its last report, or 0 if the report had expired by `atMs`. */
   #writeMs(nodeId: number, atMs = this.#parts.clock.monotonicMs()): number {
     if (nodeId === this.#parts.nodeId) return this.#parts.writes.writeMs;
     const report = this.#reports.get(nodeId);
     return report !== undefined && atMs < report.untilMs ? report.writeMs : 0;
   }
 
-  /** A peer that falls silent about its disk during this node's write is only idle, so its last report stands. */
+  /**
+   * Whether the other voters are a quorum of faster disks. A slow peer stops reporting when it is idle, so a report that was
+   * valid when this node's write began counts until that write ends, or until the peer reports again.
+   */
   #othersDoBetter(ownMs: number): boolean {
     const { nodeId: self, limits, writes, speaker, isReachedByPeer } = this.#parts;
     const hasFasterQuorum = (configuration: Configuration): boolean => {
       const faster = votersOf(configuration).filter((nodeId) => {
-        if (nodeId === self || this.#writeMs(nodeId, writes.underWaySinceMs) > ownMs * FASTER) return false;
+        if (nodeId === self || this.#writeMs(nodeId, writes.underWaySinceMs) > ownMs * FASTER_SHARE)
+          return false;
         const peer = speaker(nodeId);
         return peer === undefined ? isReachedByPeer(nodeId) : mayVote(configuration, peer);
       });
       return quorumSystem(configuration).isQuorum(new Set(faster));
     };
     const configurations = this.#parts.configurations();
-    return ownMs > limits.electionTimeoutMs * HUNG
+    return ownMs > limits.electionTimeoutMs * HUNG_TIMEOUTS
       ? configurations.some(hasFasterQuorum)
       : configurations.every(hasFasterQuorum);
   }
