@@ -59,6 +59,7 @@ interface LedGroup {
     'masterLeaseMs' | 'heartbeatIntervalMs' | 'electionTimeoutMs' | 'campaignTimeoutMs' | 'executeLagMs'
   >;
   readonly master: Pick<GroupMaster, 'isUsed' | 'transfer' | 'endAll'>;
+  readonly membership: { readonly without: Configuration | undefined };
   readonly leads: boolean;
   readonly isStopped: boolean;
   readonly state: StateAndReason;
@@ -121,6 +122,10 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
     // A node that may not vote asks its peers instead of standing. It may have become a voter without knowing it (core
     // `campaign`).
     return !isStopped && !this.#isBlocked && view.role === 'follower' && !this.isKnown;
+  }
+
+  get isOutside(): boolean {
+    return this.#group.membership.without !== undefined;
   }
 
   /** Whether this node could lead the group, and would lead it well. */

@@ -21,6 +21,7 @@ const limits = {
   electionPriorityMs: 100,
   electionRetryMs: 200,
   electionConcurrency: 4,
+  retryMaxMs: 4_000,
 };
 
 class Group implements Candidate {
@@ -37,6 +38,7 @@ class Group implements Candidate {
   };
   needsLeader = true;
   lagsAlone = false;
+  isOutside = false;
   readonly #clock: VirtualClock;
 
   constructor(groupIdx: number, clock: VirtualClock) {
@@ -102,6 +104,35 @@ describe('elections', () => {
     await clock.advance(1000);
     expect(group.campaigns).toHaveLength(before);
     expect(elections.size).toBe(0);
+  });
+
+  test.each([
+    [1, 20],
+    [200, 1_500],
+  ])('%d replicas that are no members ask at most %d times in a minute', async (count, most) => {
+    const { clock, elections, groups } = setUp(4, count);
+    for (const group of groups) {
+      group.isOutside = true;
+      elections.consider(group);
+    }
+    for (let second = 0; second < 60; second++) {
+      await clock.advance(1_000);
+      elections.hurryAll();
+    }
+    expect(groups.flatMap(({ campaigns }) => campaigns).length).toBeLessThanOrEqual(most);
+    expect(Math.min(...groups.map(({ campaigns }) => campaigns.length))).toBeGreaterThan(2);
+  });
+
+  test('a replica that has become a member does not wait for its next question', async () => {
+    const { clock, elections, groups } = setUp();
+    const [group] = groups as [Group];
+    group.isOutside = true;
+    elections.consider(group);
+    while (group.campaigns.length < 10) await clock.advance(100);
+    const before = group.campaigns.length;
+    group.isOutside = false;
+    await clock.advance(limits.electionTimeoutMs);
+    expect(group.campaigns.length).toBeGreaterThan(before);
   });
 
   test('the node that stands first differs from group to group', async () => {

@@ -24,6 +24,8 @@ export interface Candidate {
   readonly needsLeader: boolean;
   /** The machines of this node lag behind the log, and those of a live voter do not. */
   readonly lagsAlone: boolean;
+  /** The peers say that this node is no member. The campaign of its empty replica only asks them for the members again. */
+  readonly isOutside: boolean;
   readonly view: {
     readonly role: string;
     readonly configuration: Configuration;
@@ -49,6 +51,8 @@ const PATIENCE = 2;
  * are long enough.
  */
 const RUSH = 64;
+/** How many times a second a node asks for the members of the groups in which it is no member, over all such groups. */
+const POLLS_PER_SECOND = 20;
 
 class Candidacy implements Due {
   dueMs = Infinity;
@@ -68,6 +72,8 @@ class Candidacy implements Due {
   readonly sinceMs: number;
   /** When this node could first have stood. Undefined: not yet, or it has the highest priority and waits for nobody. */
   freeMs: number | undefined;
+  /** When a replica that is no member may ask for the members again. */
+  pollMs = 0;
   readonly group: Candidate;
   readonly #owner: Elections;
 
@@ -171,6 +177,9 @@ export class Elections {
     const { group } = candidacy;
     if (nowMs < this.#liveness.graceUntilMs) return this.#liveness.graceUntilMs + this.#delayMs(group);
     if (!this.#hasLivePeer(group)) return nowMs + this.#node.options.tuning.electionRetryMs;
+    // The replica may become a member at any moment, and must not sleep through an election then.
+    if (group.isOutside && nowMs < candidacy.pollMs)
+      return Math.min(candidacy.pollMs, nowMs + this.#node.options.tuning.electionTimeoutMs);
     if (group.lagsAlone && this.#isPatient(candidacy, nowMs)) return nowMs + this.#retryMs();
     const yieldedMs = Math.max(this.#yieldsUntil(candidacy, nowMs), this.#outrankedUntil(candidacy, nowMs));
     if (yieldedMs > nowMs) return yieldedMs;
@@ -188,7 +197,17 @@ export class Elections {
     if (!candidacy.running) this.#running++;
     candidacy.running = true;
     this.#node.deadlines.set(candidacy, nowMs + this.#retryMs());
+    if (candidacy.group.isOutside) candidacy.pollMs = nowMs + this.#pollDelayMs(candidacy, nowMs);
     candidacy.group.campaign(this.#isFree(candidacy, nowMs));
+  }
+
+  /**
+   * Invariant: work that nobody has asked for is spread out, and backs off. A leader tells a node that it has been added, so
+   * a replica that is no member need not ask often. Its delay doubles up to `retryMaxMs`, and grows with the number of groups.
+   */
+  #pollDelayMs({ sinceMs }: Candidacy, nowMs: number): number {
+    const backOffMs = Math.min(nowMs - sinceMs, this.#node.options.tuning.retryMaxMs);
+    return this.#jittered(Math.max(backOffMs, (1000 * this.#candidacies.size) / POLLS_PER_SECOND));
   }
 
   #isFree(candidacy: Candidacy, nowMs: number): boolean {
@@ -262,13 +281,13 @@ export class Elections {
     return untilMs > nowMs && this.#rank(group) > 0 ? untilMs : nowMs;
   }
 
-  /**
-   * Between half and one and a half times the configured time, so that two candidates that collided do not collide
-   * again.
-   */
   #retryMs(): number {
-    const { random } = this.#node;
-    return this.#node.options.tuning.electionRetryMs * (0.5 + random.next());
+    return this.#jittered(this.#node.options.tuning.electionRetryMs);
+  }
+
+  /** Between half and one and a half times the delay, so that two candidates that collided do not collide again. */
+  #jittered(delayMs: number): number {
+    return delayMs * (0.5 + this.#node.random.next());
   }
 
   /**
