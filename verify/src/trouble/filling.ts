@@ -130,6 +130,11 @@ export const filling = async (run: TroubleRun, given: Partial<Filling> = {}): Pr
       violated('space', `${count} writes were executed, and ${ends.executed} acknowledged`);
   };
 
+  const order = (): Promise<{ readonly instanceId: number }> =>
+    writer.propose(0, Buffer.alloc(1), 1, { requestId: { clientId: 'repeats', number: 1 } });
+  const first = await cluster.complete(order());
+  ends.executed++;
+
   const taken = { 'program on one disk': [2], 'program on all disks': [1, 2, 3] }[filler as string] ?? [];
   // What is left holds the few small writes that the others have room for.
   for (const nodeId of taken) cluster.disk(nodeId).bytesMax = RESERVE_BYTES * 0.9;
@@ -147,6 +152,8 @@ export const filling = async (run: TroubleRun, given: Partial<Filling> = {}): Pr
       .status()
       .notices.some((line) => line.includes('MiB free'));
   if (mustRefuse && !isLow(2)) violated('space', 'the status does not tell of the full disk');
+  const repeat = await cluster.complete(order().catch(() => undefined));
+  if (repeat?.instanceId !== first.instanceId) violated('space', 'a repeat has not got its first result');
   await checkCount();
 
   for (const nodeId of cluster.nodeIds) cluster.disk(nodeId).bytesMax = 3 * DISK_BYTES;

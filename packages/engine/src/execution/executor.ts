@@ -194,6 +194,11 @@ export class Executor {
     return this.#parts.state.skipped.statusOf(instanceId, batchIndex);
   }
 
+  /** What a copy of this request would find if it were executed now. Undefined: the copy would run. */
+  findRequest(requestId: RequestId): ClientResult<Uint8Array | undefined> | 'expired' | undefined {
+    return this.#parts.state.find(requestId);
+  }
+
   /** What is remembered of a client's request. */
   answerTo(
     requestId: RequestId,

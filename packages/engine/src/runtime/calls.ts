@@ -27,6 +27,7 @@ import {
 } from '../requests/validate-proposal.ts';
 import { notExecuted } from '../util/errors.ts';
 import type { Components } from './components.ts';
+import { withFirstResult } from './first-result.ts';
 import { BY_PROGRESS } from '../util/with-timeout.ts';
 
 const NO_CONTEXTS: readonly undefined[] = [];
@@ -87,8 +88,15 @@ export class Calls {
       const requests = [requestOf(group, value, smIdOrSMCtx, options)];
       const contexts = typeof smIdOrSMCtx === 'number' ? NO_CONTEXTS : [smIdOrSMCtx];
       const mayLeave = options.timeoutMs === undefined;
-      const admitted = this.#admit(group, smIdOf(smIdOrSMCtx), [value], checked);
-      return this.#propose(group, { requests, contexts, options: checked, single: true, mayLeave }, admitted);
+      const call = { requests, contexts, options: checked, single: true, mayLeave };
+      const smId = smIdOf(smIdOrSMCtx);
+      const { requestId } = checked;
+      if (requestId === undefined) return this.#proposeValue(group, smId, value, call);
+      const request = { requestId, smId, context: contexts[0], options: checked as WithTimeout };
+      const proposed = withFirstResult(group, this.#components.node.clock, request, () =>
+        this.#proposeValue(group, smId, value, call),
+      );
+      return proposed as Promise<ProposeResult<R>>;
     } catch (error) {
       return Promise.reject(notExecuted(error));
     }
@@ -201,6 +209,10 @@ export class Calls {
       if (admitted !== undefined) waits.push(admitted);
     }
     return waits.length === 0 ? undefined : Promise.all(waits);
+  }
+
+  #proposeValue<T>(group: Group, smId: number, value: Uint8Array, call: ProposeCall): Promise<T> {
+    return this.#propose(group, call, this.#admit(group, smId, [value], call.options));
   }
 
   #propose<T>(group: Group, call: ProposeCall, admitted: Admitted): Promise<T> {

@@ -66,11 +66,13 @@ export const runKeyed = (store: Store, header: Header, command: KeyedCommand, ru
   return reply;
 };
 
-/** What a repeat would get, if the key has an answer. */
-export const answerTo = (store: Store, command: KeyedCommand): Reply | undefined => {
+/** What a repeat would get, if the key has an answer. Pass `nowMs` if the state's own time may be old. */
+export const answerTo = (store: Store, command: KeyedCommand, nowMs = 0): Reply | undefined => {
   const header = store.readHeader();
   const known = header.strict && find(store, header, idOf(subjectOf(command), command.idempotency[0]));
-  return known === undefined || known.expiresMs <= header.nowMs ? undefined : replyTo(command, known);
+  return known === undefined || known.expiresMs <= Math.max(nowMs, header.nowMs)
+    ? undefined
+    : replyTo(command, known);
 };
 
 /**

@@ -3,8 +3,9 @@
 import { answerTo, fingerprintOfCall, type Idempotency } from '@gaios/machine';
 import { whyNoIdempotencyKey, type MachineRequest, type Reply } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
+import { andThen, notExecuted, timeLeft } from '@gaios/engine/internal';
 import type { LocalMachine } from './local-machine.ts';
-import type { CallRequest, RequestOptions } from './requests.ts';
+import type { CallRequest, Guard, RequestOptions } from './requests.ts';
 
 /**
  * The idempotency key and the fingerprint of a call, or undefined for a call without a key.
@@ -21,33 +22,52 @@ export const idempotencyOf = (
   return [idempotencyKey, fingerprint];
 };
 
-const isRefusalOfKey = ({ code }: GaiosError): boolean => code === 'WRONG_GROUP' || code === 'KEY_FAILED';
-
 /** Whether the class has refused the name, the argument or the key of a call. */
-export const isRefusalOfClass = (error: unknown): error is GaiosError =>
+export const isRefusalOfClass = (error: unknown): boolean =>
   error instanceof GaiosError &&
   (error.code === 'UNKNOWN_NAME' ||
-    isRefusalOfKey(error) ||
+    error.code === 'WRONG_GROUP' ||
+    error.code === 'KEY_FAILED' ||
     ((error.code === 'INVALID_ARGUMENT' || error.code === 'NOT_DEPLOYED') && 'name' in error.facts));
 
 /**
- * A class may refuse what it took the first time: a date has passed since, or a release has renamed the command. The caller
- * of a repeat must not conclude that nothing has run. Rejects with `error` unless the key has an answer.
+ * Calls `propose`, and answers from the table of keys if the command is refused. A repeat may meet a refusal that its first
+ * attempt did not: the disk has filled up since, or a release has renamed the command. Its caller must not conclude that
+ * nothing has run.
  */
-export const firstAnswer = async (
+export const withFirstAnswer = (
   machine: LocalMachine,
   { name, caller }: CallRequest,
   idempotency: Idempotency,
-  error: unknown,
   { guard, ...options }: RequestOptions,
+  propose: (guard: Guard | undefined) => Promise<Reply>,
 ): Promise<Reply> => {
-  if (!isRefusalOfClass(error)) throw error;
-  // A key is checked only once the guard has agreed.
-  if (!isRefusalOfKey(error)) await guard?.(error);
-  await machine.read(options);
-  const reply = machine.peek((replica, at) =>
-    replica.read(at, (store) => answerTo(store, { name, idempotency, caller })),
-  );
-  if (reply === undefined) throw error;
-  return reply;
+  const { clock } = machine.shared;
+  const left = timeLeft(clock, options);
+  // Only a caller that the guard has admitted may learn the answer.
+  let isAuthorized = guard === undefined;
+  const refused = async (refusal: unknown): Promise<Reply> => {
+    if (isRefusalOfClass(refusal)) {
+      if (!isAuthorized) await guard?.(refusal as GaiosError);
+      await machine.read(left());
+    } else if (!isAuthorized || !(refusal instanceof GaiosError) || refusal.outcome !== 'not-executed')
+      throw refusal;
+    // After the other refusals, a barrier would add to the load, or wait for a quorum that is gone.
+    else if (refusal.code === 'NO_SPACE') await machine.read(left()).catch(() => {});
+    const reply = machine.peek((replica, at) => {
+      machine.checkBound();
+      return replica.read(at, (store) => answerTo(store, { name, idempotency, caller }, clock.wallMs()));
+    });
+    if (reply === undefined) throw refusal;
+    return reply;
+  };
+  const notingGuard: Guard = (argument) => {
+    isAuthorized = false;
+    return andThen(guard?.(argument), () => void (isAuthorized = true));
+  };
+  try {
+    return propose(guard && notingGuard).catch(refused);
+  } catch (error) {
+    return refused(notExecuted(error));
+  }
 };

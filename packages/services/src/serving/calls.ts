@@ -14,7 +14,7 @@ import type { ServiceMetricName } from '../api/service-metrics.ts';
 import { laneOf } from '../machines/commands/lanes.ts';
 import type { CommandOrder } from '../machines/commands/order.ts';
 import { checkGroup } from './derived-keys.ts';
-import { firstAnswer, idempotencyOf } from '../machines/idempotency.ts';
+import { idempotencyOf, withFirstAnswer } from '../machines/idempotency.ts';
 import { keyRefusal, proposeLegacy } from '../machines/legacy/commands.ts';
 import { readNearby } from '../machines/nearby.ts';
 import { checkBesideOwn } from '../releases/new-arguments.ts';
@@ -51,14 +51,9 @@ export const command = (
 ): Promise<Reply> => {
   const idempotency = idempotencyOf(request);
   if (idempotency === undefined) return start(machine, request, options, order);
-  const left = timeLeft(machine.shared.clock, options);
-  const failed = (error: unknown): Promise<Reply> =>
-    firstAnswer(machine, request, idempotency, error, { ...options, ...left() });
-  try {
-    return start(machine, request, options, order, idempotency).catch(failed);
-  } catch (error) {
-    return failed(notExecuted(error));
-  }
+  return withFirstAnswer(machine, request, idempotency, options, (guard) =>
+    start(machine, request, { ...options, guard }, order, idempotency),
+  );
 };
 
 /** Nothing is awaited on the usual way, so that commands reach the log in the order in which they came. */

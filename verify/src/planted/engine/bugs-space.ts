@@ -35,4 +35,11 @@ export const spaceBugs = {
     'if (isFull) this.#reportedMs.set(nodeId, this.#nowMs);',
     'if (isFull) return;',
   ),
+  'full-disk-refuses-a-repeat': by(
+    { filler: 'program on all disks' },
+    'a node says of an executed request that it was not executed',
+    'runtime/first-result',
+    'if (known?.smId !== smId) throw refusal;',
+    'if (known?.smId !== smId || refusal.code === "NO_SPACE") throw refusal;',
+  ),
 } satisfies Record<string, PlantedBug>;
