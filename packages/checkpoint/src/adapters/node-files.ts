@@ -3,8 +3,9 @@
  * to `GaiosError`.
  */
 
-import { constants } from 'node:fs';
+import { constants, fsync } from 'node:fs';
 import { type FileHandle, link, lstat, mkdir, open, readdir, rename, rm, statfs } from 'node:fs/promises';
+import { promisify } from 'node:util';
 import { GaiosError, type FileStat, type FileSystem, type OpenFile, type OpenMode } from '@gaios/sm-base';
 
 const { O_CREAT, O_EXCL, O_RDONLY, O_RDWR } = constants;
@@ -44,6 +45,9 @@ const unlessMissing = async <T>(instead: T, act: () => Promise<T>): Promise<T> =
     throw error;
   }
 };
+
+/** Yarn's Plug'n'Play replaces `open`, and `sync()` of its handles throws. */
+const sync = ({ fd }: FileHandle): Promise<void> => promisify(fsync)(fd);
 
 class NodeFile implements OpenFile {
   readonly #handle: FileHandle;
@@ -87,7 +91,7 @@ class NodeFile implements OpenFile {
   }
 
   sync(): Promise<void> {
-    return attempt('sync', this.#path, () => this.#handle.sync());
+    return attempt('sync', this.#path, () => sync(this.#handle));
   }
 
   async close(): Promise<void> {
@@ -125,7 +129,7 @@ const filesWith = (permissions: number): FileSystem => ({
     attempt('syncFolder', path, async () => {
       const handle = await open(path, O_RDONLY);
       try {
-        await handle.sync();
+        await sync(handle);
       } finally {
         await handle.close();
       }

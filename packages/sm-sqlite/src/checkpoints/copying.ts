@@ -1,7 +1,7 @@
 /** Makes a file of a pinned database: a clone that shares its blocks, or a copy. */
 
 import { execFile } from 'node:child_process';
-import { constants } from 'node:fs';
+import { constants, fdatasync, fsync } from 'node:fs';
 import { copyFile, mkdir, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -57,10 +57,11 @@ export const copyDatabase = async (pin: Pin, directory: string, sliceBytes: numb
       written += piece.length;
       // Do not write faster than the disk can sync, since the group's log may be on the same disk.
       if (written - synced < BACKUP_SYNC_BYTES) continue;
-      await copy.datasync();
+      await promisify(fdatasync)(copy.fd);
       synced = written;
     }
-    await copy.sync();
+    // Under Yarn's Plug'n'Play, `copy.sync()` throws.
+    await promisify(fsync)(copy.fd);
   } finally {
     await copy.close();
   }

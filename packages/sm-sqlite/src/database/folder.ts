@@ -7,6 +7,7 @@
 import {
   closeSync,
   existsSync,
+  fsync,
   fsyncSync,
   mkdirSync,
   openSync,
@@ -17,6 +18,7 @@ import {
 } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 
 import { toGaiosError } from '../base/errors.ts';
 import type { Owner } from './connection-options.ts';
@@ -116,7 +118,8 @@ export const removeDatabase = async (path: string): Promise<void> => {
 export const syncPath = async (path: string): Promise<void> => {
   const handle = await open(path, 'r');
   try {
-    await handle.sync();
+    // Under Yarn's Plug'n'Play, `handle.sync()` throws.
+    await promisify(fsync)(handle.fd);
   } finally {
     await handle.close();
   }
