@@ -3,6 +3,7 @@
 import { GaiosError, RESERVED_SM_ID } from '@gaios/sm-base';
 import { staticGroupsOf } from '../protocol/classes.ts';
 import type { AnyMachine, MachineClass } from '../protocol/members.ts';
+import { isProbe } from '../protocol/probes.ts';
 import type { MachineService } from '../protocol/service.ts';
 import type { CallerClock } from './call.ts';
 import type { CallError } from './errors.ts';
@@ -243,11 +244,11 @@ const proxyOf = (stub: Stub, binding: Binding, call: Stub['call']): object => {
   return withMembers(known, (name, parameters) => call(binding, name, parameters));
 };
 
-/** A proxy, because a client has only the type of a machine. `await` and `JSON.stringify` must not take it for theirs. */
+/** A proxy, because a client has only the type of a machine. */
 export const withMembers = (known: object, call: (name: string, parameters: unknown[]) => unknown): object =>
   new Proxy(known, {
     get: (target, name): unknown =>
-      typeof name === 'symbol' || name in target || name === 'then' || name === 'toJSON'
+      typeof name === 'symbol' || name in target || isProbe(name)
         ? Reflect.get(target, name)
         : (...parameters: unknown[]) => call(name, parameters),
   });
