@@ -3,6 +3,7 @@
  * this stage alone, so a new check of the options belongs here.
  */
 
+import { fsyncSync } from 'node:fs';
 import { OwnCertificate, systemClock } from '@gaios/engine/internal';
 import { checkOptions, type CheckedNodeOptions, type NodeOptions } from '@gaios/operations/internal';
 import { checkPerformers, tlsOf } from '@gaios/services/internal';
@@ -21,6 +22,7 @@ export interface CheckedStart {
 /** Opens nothing, so there is nothing to close. Rejects as `Node.run` does. */
 export const checkStart = async (given: NodeOptions): Promise<CheckedStart> => {
   const first = checkOptions(given);
+  checkRuntime(given);
   const release = given.machines === undefined ? undefined : await openRelease(given.machines);
   const options = release === undefined ? given : fittedTo(release, given, first);
   const checked = release === undefined ? first : checkOptions(options);
@@ -32,6 +34,36 @@ export const checkStart = async (given: NodeOptions): Promise<CheckedStart> => {
   checkAddresses(options);
   checkPerformers(options.performers ?? []);
   return { options, checked, release, certificate };
+};
+
+/** No process has so many open files. */
+const UNUSED_DESCRIPTOR = 2 ** 31 - 1;
+
+/**
+ * Refuses a runtime on which a node would give other results than its peers, or could not sync its files.
+ * @throws GaiosError UNSUPPORTED_RUNTIME
+ */
+const checkRuntime = ({ ports, synchronous }: NodeOptions): void => {
+  const other = ['Bun', 'Deno'].find((name) => name.toLowerCase() in process.versions);
+  if (other !== undefined) {
+    const detail = `a node needs Node.js, because ${other} cannot execute commands in the same way. Start this program with \`node\`. Under ${other}, use gaios/client to call nodes that run elsewhere`;
+    throw new GaiosError('UNSUPPORTED_RUNTIME', detail);
+  }
+  if (ports?.storage === undefined && synchronous !== 'off' && isSyncForbidden()) {
+    const detail =
+      'the permission model of Node.js forbids fsync, which a node needs to keep its data. Start Node.js without --permission';
+    throw new GaiosError('UNSUPPORTED_RUNTIME', detail);
+  }
+};
+
+/** Only some versions of the permission model forbid it. They do so before they look at the descriptor. */
+const isSyncForbidden = (): boolean => {
+  try {
+    if ('permission' in process) fsyncSync(UNUSED_DESCRIPTOR);
+    return false;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ERR_ACCESS_DENIED';
+  }
 };
 
 /** Refuses two ports of this node at one address. @throws GaiosError TRANSPORT_ADDRESS */

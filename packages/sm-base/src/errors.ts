@@ -22,6 +22,13 @@ export const errorCodes = {
    */
   INVALID_OPTIONS: 'one or more options are invalid',
   /**
+   * This process cannot execute commands as the other nodes do, or cannot sync files. Bun and Deno cannot run a node, and
+   * neither can Node.js with `--permission`.
+   *
+   * What to do: Run the node with Node.js, and without the flag that the message names. A client runs on Bun and Deno, too.
+   */
+  UNSUPPORTED_RUNTIME: 'this runtime cannot run a node',
+  /**
    * An argument has the wrong type or value, or does not pass the schema of the command or view.
    *
    * What to do: Correct the argument that the message names. Repeating the same call will not help.

@@ -10,7 +10,9 @@
  */
 
 import { types } from 'node:util';
-import { promiseHooks } from 'node:v8';
+// Not `{ promiseHooks }`: Deno lacks that export, and could not load Gaios far enough to be told so.
+import v8 from 'node:v8';
+import { runtimeFailure } from '../determinism/runtime-failure.ts';
 import { reasonOf } from '../replica/handlers.ts';
 import type { Failure } from '../replica/rules.ts';
 
@@ -59,7 +61,11 @@ export const isLateWork = (): boolean => frame?.isLate === true;
 /** Runs a handler, and follows its late work. */
 export const followLateWork = <T>(run: Run, handler: () => T): T => {
   const work: Work = { run, isReported: false, hasLeftWork: false };
-  enter(work, false);
+  try {
+    enter(work, false);
+  } catch (error) {
+    throw runtimeFailure(error);
+  }
   try {
     return handler();
   } catch (thrown) {
@@ -117,7 +123,7 @@ const CALLBACK_HOOKS = {
 
 const awaitEnd = async (promise: Promise<unknown>, work: Work): Promise<void> => {
   pending.set(promise, work);
-  if (pendingCount++ === 0) stopCallbackHooks = promiseHooks.createHook(CALLBACK_HOOKS) as () => void;
+  if (pendingCount++ === 0) stopCallbackHooks = v8.promiseHooks.createHook(CALLBACK_HOOKS) as () => void;
   try {
     await promise;
   } catch (thrown) {
@@ -179,7 +185,7 @@ const install = (): (() => void) => {
   const { setTimeout, setInterval, setImmediate, queueMicrotask } = globalThis;
   // oxlint-disable-next-line typescript/unbound-method
   const { nextTick } = process;
-  const stopHook = promiseHooks.onInit(onInit) as () => void;
+  const stopHook = v8.promiseHooks.onInit(onInit) as () => void;
   globalThis.setTimeout = timeoutFor(setTimeout);
   globalThis.setInterval = intervalFor(setInterval);
   globalThis.setImmediate = immediateFor(setImmediate);

@@ -5,6 +5,7 @@
 
 import { types } from 'node:util';
 import { GaiosError, printable } from '@gaios/sm-base';
+import { throwIfRuntimeFailure } from '../determinism/runtime-failure.ts';
 import type { SwitchEntry } from '../protocol/entry-kinds.ts';
 import { revisionAtLevel } from '../protocol/features.ts';
 import { REVISION, revisionOf } from '../protocol/revisions.ts';
@@ -214,6 +215,7 @@ const attempt = (
     // Anything but an error may be a part of the state, which cannot be read once the transaction has ended.
     const failure = { reason: reasonOf(thrown), cause: types.isNativeError(thrown) ? thrown : undefined };
     takeover.rollback();
+    throwIfRuntimeFailure(thrown);
     return failure;
   }
   migrated?.();

@@ -3,6 +3,7 @@
 import { types } from 'node:util';
 import { GaiosError } from '@gaios/sm-base';
 import { withAgreedGlobals } from '../determinism/agreed-globals.ts';
+import { runtimeFailure, throwIfRuntimeFailure } from '../determinism/runtime-failure.ts';
 import { SeededRandom } from '../determinism/seeded-random.ts';
 import { seedOf } from '../protocol/entry.ts';
 import { featuresOf } from '../protocol/features.ts';
@@ -108,6 +109,7 @@ export class Transactions {
     }
     if (verdict.status === 'done') changes.apply();
     else transaction.rollback();
+    if (verdict.status === 'failed') throwIfRuntimeFailure(verdict.failure.cause);
     const error = verdict.status === 'failed' && this.#overflow(operation, call, number, verdict.failure);
     if (error === false) return verdict;
     const overflow = { handler: number, kind: call.kind, name: call.name, error };
@@ -247,5 +249,13 @@ export const withContext = <T>(
     const statement = statements++;
     return () => new SeededRandom((seed ??= Uint8Array.from(seedOf(value))), `sql ${part} ${statement}`);
   };
-  return withAgreedGlobals({ nowMs, random, ofProcess, nextStream }, cloneDraft, () => body(at));
+  let hasBegun = false;
+  try {
+    return withAgreedGlobals({ nowMs, random, ofProcess, nextStream }, cloneDraft, () => {
+      hasBegun = true;
+      return body(at);
+    });
+  } catch (thrown) {
+    throw hasBegun ? thrown : runtimeFailure(thrown);
+  }
 };
