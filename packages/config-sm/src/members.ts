@@ -45,6 +45,14 @@ export const everybody = ({ members, outgoing = [] }: Configuration): Member[] =
   ...outgoing.filter(({ nodeId }) => find(members, nodeId) === undefined),
 ];
 
+/** The members on which the group depends. In a joint configuration, a voter of either side is a voter. */
+export const neededMembers = (configuration: Configuration): Target => {
+  const outgoingVoters = voterIds(configuration.outgoing ?? []);
+  return toTarget(everybody(configuration)).map((member) =>
+    outgoingVoters.includes(member.nodeId) ? { ...member, role: 'voter' } : member,
+  );
+};
+
 /** Equal for two configurations that differ at most in disks and version. */
 export const shapeOf = ({ members, outgoing }: Sides): string =>
   JSON.stringify([toTarget(members), outgoing === undefined ? null : toTarget(outgoing)]);

@@ -11,7 +11,7 @@
 import { StateMachine, SYSTEM_SM_ID, type ExecuteContext } from '@gaios/sm-base';
 import type { Configuration, ConfigurationChange, Member } from '@gaios/core';
 import type { CoreRules } from './core-rules.ts';
-import { toTarget, type TargetMember } from './members.ts';
+import { neededMembers, type TargetMember } from './members.ts';
 import { decodeMembership, encodeMembership } from './membership-state.ts';
 
 /** The result of a change, for its proposer. `applied: false`: it had no effect, on any replica. */
@@ -27,7 +27,10 @@ export type ChangeResult =
       readonly version: number;
     };
 
-/** Must not throw. `isLoaded`: the configuration comes from a checkpoint, so earlier ones may not have been reported. */
+/**
+ * Must not throw. `members` has both sides of a joint configuration. `isLoaded`: the configuration comes from a
+ * checkpoint, so earlier ones may not have been reported.
+ */
 export type MembershipChangeHandler = (
   groupIdx: number,
   members: readonly TargetMember[],
@@ -55,7 +58,7 @@ export class SystemVSM extends StateMachine<ChangeResult> {
   readonly #options: SystemVSMOptions;
   #configuration: Configuration;
   #started = false;
-  /** The last reported version. Each version is reported at most once per run of the process. */
+  /** The last reported version. Each version is reported at most once by this replica. */
   #toldUpTo = 0;
 
   constructor(options: SystemVSMOptions) {
@@ -112,10 +115,10 @@ export class SystemVSM extends StateMachine<ChangeResult> {
 
   #tell(isLoaded = false): void {
     const { groupIdx, onMembershipChange } = this.#options;
-    const { version, members } = this.#configuration;
+    const { version } = this.#configuration;
     if (version <= this.#toldUpTo) return;
     this.#toldUpTo = version;
-    onMembershipChange(groupIdx, toTarget(members), version, this.#configuration, isLoaded);
+    onMembershipChange(groupIdx, neededMembers(this.#configuration), version, this.#configuration, isLoaded);
   }
 }
 

@@ -81,6 +81,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
   readonly #node: N;
   readonly #metrics: NodeMetrics;
   readonly #certificate: OwnCertificate | undefined;
+  /** Set when the node has started. */
+  #callbacks: ReturnType<typeof userCallbacks> | undefined;
   #watchdog: ProcessWatchdog | undefined;
   #headroom: Headroom | undefined;
   #threads: ThreadPool | undefined;
@@ -134,9 +136,15 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
 
   /** The admin port answers until everything else is closed, so that operators can see that this node is closing. */
   close(): Promise<void> {
+    this.releaseCallbacks();
     this.#closing ??= this.#close();
     this.runtime.calls.isClosed = true;
     return this.#closing;
+  }
+
+  /** The program has called the node, so the callbacks that wait until it has the node need not wait any longer. */
+  releaseCallbacks(): void {
+    this.#callbacks?.release();
   }
 
   addStateMachine(groupIdx: number, machine: StateMachine): void {
@@ -214,7 +222,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     const released =
       release &&
       releasedMachines(release, options, this.telemetry, (...added) => this.addStateMachine(...added));
-    const callbacks = userCallbacks(options, this.telemetry);
+    const callbacks = userCallbacks(options, this.telemetry, (groupIdx) => this.runtime?.groups.at(groupIdx));
     const { threads, dataDir } = options;
     const limitMs = (): number => (isDebugged() ? 0 : checked.handlerLimitMs);
     this.#threads =
@@ -326,6 +334,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     this.#certificate?.watch((level, message) => this.telemetry.log(level, message, {}));
     this.backups.start();
     this.purges.start();
+    this.#callbacks = callbacks;
+    callbacks.nodeRuns(ports.clock);
   }
 
   async #close(): Promise<void> {

@@ -362,6 +362,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * CLOSED, GROUP_STOPPED or MASTER_NOT_USED.
    */
   waitFor(target: WaitTarget, options: CallOptions = {}): Promise<void> {
+    this.#assembly.releaseCallbacks();
     return this.#calls.waitFor(target, options);
   }
 
@@ -601,6 +602,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * @throws GaiosError UNKNOWN_GROUP, MASTER_NOT_USED
    */
   isMaster(groupIdx: number): boolean {
+    this.#assembly.releaseCallbacks();
     return this.#changes.masterOf(groupIdx).isMine;
   }
 

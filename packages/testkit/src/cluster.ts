@@ -357,7 +357,10 @@ export class TestCluster {
   /** Crashes a node if it runs, and starts it again. */
   async restart(nodeId: number, underWay: UnderWay = 'lost'): Promise<Node> {
     this.crash(nodeId, underWay);
-    return this.complete(this.boot(nodeId));
+    const node = await this.complete(this.boot(nodeId));
+    // The stored master is reported just after the start.
+    if (this.#options.onMasterChange !== undefined) await this.advance(0);
+    return node;
   }
 
   /** Closes a node in an orderly way. */

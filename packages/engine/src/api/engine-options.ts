@@ -264,25 +264,30 @@ class EngineRows {
     flag: ['boolean', 'whether leaders record themselves as masters'],
   };
   /**
-   * Called for each version of the master, in order, and once per version in the life of this process. After a start,
-   * it first reports the stored version, once the log on disk is replayed. The callback reports history: another node
-   * may be master already. Use `isMaster` to find out. Runs synchronously and must not throw.
+   * Called for each version of the master, in order, and once per version in the life of this process. The first call
+   * for a group comes after `Node.run` has resolved, and reports the latest version that the node knows by then. The
+   * callback reports history: another node may be master already. Use `isMaster` to find out, and `whileMaster` to start
+   * and stop work. A group that is created anew begins with new versions. Runs synchronously and must not throw.
    */
   onMasterChange: Row<(groupIdx: number, node: number, version: number) => void> = {
     check: must.beFunctionOf('groupIdx, node and version'),
   };
   /**
-   * Called for each membership that is executed, in order, and once per version in the life of this process. After a
-   * start, it first reports the stored membership, once the log on disk is replayed. Never called for a membership that
-   * is not on this node's disk. Runs synchronously and must not throw.
+   * Called for each membership that is executed, in order, and once per version in the life of this process. During a
+   * joint change, `members` has the old and the new members, since the group needs both. Never called for a membership
+   * that is not on this node's disk. Runs synchronously and must not throw.
+   *
+   * At a restart, it first reports the stored membership, before `Node.run` resolves. If the callback throws then, for
+   * example because the program has no node yet, it gets the group's latest membership again after `Node.run` has resolved.
    */
   onMembershipChange: Row<(groupIdx: number, members: readonly NodeAddress[], version: number) => void> = {
     check: must.beFunctionOf('groupIdx, members and version'),
   };
   /**
    * Called for each group that is created, drained or destroyed, and when its members change, as this node executes
-   * group 0. At the start it is called for all known groups. Not called before the first `createGroup` or
-   * `destroyGroup` of the cluster, because there is no directory of groups until then.
+   * group 0. At the start it is called for all known groups, before `Node.run` resolves, and again afterwards if it
+   * throws. Not called before the first `createGroup` or `destroyGroup` of the cluster, because there is no directory of
+   * groups until then.
    */
   onGroupChange: Row<(group: GroupInfo) => void> = { check: must.beFunctionOf('the group') };
   /**

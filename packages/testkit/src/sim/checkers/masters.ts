@@ -11,7 +11,7 @@ export class Masters {
   /** The last version that each process was told, by life and group. */
   readonly #told = new Map<string, number>();
 
-  /** The process has deleted its replica of the group. A later one is told all versions again. */
+  /** Forgets what the process was told. A group that merely returns to a process must not repeat a version. */
   dropped(life: string, groupIdx: number): void {
     this.#told.delete(`${life}/${groupIdx}`);
   }

@@ -3,6 +3,7 @@
  * exactly one. A process must be told each version at most once, in order, and only when it is on the disk of its node.
  */
 
+import type { Configuration } from '@gaios/core';
 import type { NodeAddress } from 'gaios';
 import type { LogChecker } from './log.ts';
 import { violated } from './violation.ts';
@@ -14,6 +15,22 @@ export const textOfMembers = (members: readonly NodeAddress[]): string =>
     .toSorted()
     .join(' ');
 
+/** What a callback must report: the members of both sides, with every voter of either side as a voter. */
+export const bothSides = ({
+  members,
+  outgoing = [],
+}: Pick<Configuration, 'members' | 'outgoing'>): NodeAddress[] => {
+  const all = [...outgoing, ...members];
+  const votes = (nodeId: number): boolean =>
+    all.some((each) => each.nodeId === nodeId && each.role === 'voter');
+  const addresses = new Map(all.map(({ nodeId, address }) => [nodeId, address]));
+  return [...addresses].map(([nodeId, address]) => ({
+    nodeId,
+    address,
+    role: votes(nodeId) ? 'voter' : 'learner',
+  }));
+};
+
 /** The node that is told. */
 export interface Told {
   readonly nodeId: number;
@@ -23,7 +40,7 @@ export interface Told {
 
 export class Memberships {
   readonly #logs: readonly LogChecker[];
-  /** Members by group and version. */
+  /** Members by group and version, as callbacks and as the status report them. */
   readonly #known = new Map<string, string>();
   /** The last version that each process was told, by life and group. */
   readonly #told = new Map<string, number>();
@@ -32,7 +49,7 @@ export class Memberships {
     this.#logs = logs;
   }
 
-  /** The process has deleted its replica of the group. A later one is told all versions again. */
+  /** Forgets what the process was told. A group that merely returns to a process must not repeat a version. */
   dropped(life: string, groupIdx: number): void {
     this.#told.delete(`${life}/${groupIdx}`);
   }
@@ -55,20 +72,30 @@ export class Memberships {
         `${life} is told version ${version} of group ${groupIdx}, which its disk does not have`,
       );
     }
-    this.known(groupIdx, version, members);
+    this.#check(`told/${groupIdx}/${version}`, groupIdx, version, members, bothSides);
   }
 
   /**
    * Checks a membership that a node reports. Version 0 comes from the options, which may be outdated, so it is ignored.
    */
   known(groupIdx: number, version: number, members: readonly NodeAddress[]): void {
-    if (version === 0) return;
+    if (version !== 0)
+      this.#check(`${groupIdx}/${version}`, groupIdx, version, members, (made) => made.members);
+  }
+
+  #check(
+    key: string,
+    groupIdx: number,
+    version: number,
+    members: readonly NodeAddress[],
+    expectedOf: (made: Configuration) => readonly NodeAddress[],
+  ): void {
     const text = textOfMembers(members);
     const log = this.#logs[groupIdx];
     const made = log?.madeAt(version);
-    const canonical = made === undefined ? undefined : textOfMembers(made.members);
-    const known = canonical ?? this.#known.get(`${groupIdx}/${version}`) ?? text;
-    this.#known.set(`${groupIdx}/${version}`, known);
+    const canonical = made === undefined ? undefined : textOfMembers(expectedOf(made));
+    const known = canonical ?? this.#known.get(key) ?? text;
+    this.#known.set(key, known);
     const isMade = made !== undefined || version > (log?.length ?? 0);
     if (known === text && isMade) return;
     violated('membership', `version ${version} of group ${groupIdx} is ${known}, but a node reports ${text}`);

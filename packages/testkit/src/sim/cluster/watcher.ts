@@ -321,9 +321,8 @@ export class Watcher {
 
   #dropped({ nodeId, life, disk }: WatchedNode, groupIdx: number): void {
     this.readmissions.dropped(nodeId, disk.storageId, groupIdx);
-    const { progress, operations, reads, masters, memberships, shipping } = this;
-    for (const checker of [progress, operations, reads, masters, memberships, shipping])
-      checker.dropped(life, groupIdx);
+    const { progress, operations, reads, shipping } = this;
+    for (const checker of [progress, operations, reads, shipping]) checker.dropped(life, groupIdx);
   }
 
   // ---------------------------------------------------------------- machines

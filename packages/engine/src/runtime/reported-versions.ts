@@ -1,0 +1,31 @@
+/**
+ * The last version of each group's master, or of its members, that this process has reported. A group that returns to
+ * this node executes its log again, and its new replica does not know what the old one has reported.
+ */
+
+import type { Group } from '../group/group.ts';
+
+export type GroupAt = (groupIdx: number) => Pick<Group, 'bootstrap' | 'membership'> | undefined;
+
+export class ReportedVersions {
+  readonly #groupAt: GroupAt;
+  /** Versions begin anew in each incarnation of a group, and may go back when a repair gives the group a new gid. */
+  readonly #groups = new Map<number, { readonly life: number; readonly byGid: Map<number, number> }>();
+
+  constructor(groupAt: GroupAt) {
+    this.#groupAt = groupAt;
+  }
+
+  /** Returns false if this version or a later one was reported before. */
+  add(groupIdx: number, version: number): boolean {
+    const group = this.#groupAt(groupIdx);
+    if (group === undefined) return true;
+    const { life } = group.bootstrap;
+    const { gid } = group.membership.machine.configuration;
+    let reported = this.#groups.get(groupIdx);
+    if (reported?.life !== life) this.#groups.set(groupIdx, (reported = { life, byGid: new Map() }));
+    if (version <= (reported.byGid.get(gid) ?? 0)) return false;
+    reported.byGid.set(gid, version);
+    return true;
+  }
+}
