@@ -151,6 +151,7 @@ const soak = async (folder: string, minutes: number, commands: number): Promise<
     ...leaksOf(samples),
     ...losses,
     ...(lostJobs > 0 ? [`${lostJobs} jobs were added, and never handled`] : []),
+    ...Object.keys(all['backups']?.failed ?? {}).map((reason) => `a backup has failed: ${reason}`),
     ...idle.map(([name]) => `no step of "${name}" has succeeded`),
   ];
 };

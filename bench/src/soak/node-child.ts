@@ -97,7 +97,6 @@ serveNode({
       everyMs: BACKUP_EVERY_MS,
       keep: 2,
       logEveryMs: 1_000,
-      partial: true,
     },
     tuning: {
       // On a busy machine, constant elections would leave the nodes no time for calls.

@@ -34,6 +34,25 @@ test('it also removes a checkpoint that is reserved for a backup', async () => {
   expect(store.list(made.groupIdx)).toEqual([made]);
 });
 
+test.each([
+  ['the end of its hold', (_store, release) => release()],
+  ['a purge', async (store) => store.removeBefore(await make(store, 200))],
+  ['the next start', (_store, _release, volume) => openStore(volume)],
+])('a checkpoint that is reserved for a backup outlives its group until %s', async (_, end) => {
+  const volume = new MemoryVolume();
+  const store = await openStore(volume);
+  const made = await make(store, 100);
+  const release = store.reserve(made.groupIdx, made.id);
+  await store.removeGroup(made.groupIdx);
+  expect(store.list(made.groupIdx)).toEqual([]);
+  const pin = store.pin(made.groupIdx, made.id);
+  await (await store.open(pin.checkpoint, made.manifest.files[0])).close();
+  pin.release();
+  await end(store, release, volume);
+  await new Promise(setImmediate);
+  expect(volume.paths().filter((path) => path.includes(made.id))).toEqual([]);
+});
+
 test('a damaged checkpoint that could not be renamed goes with the next sound one', async () => {
   const store = await openStore(new MemoryVolume());
   const { groupIdx, id } = await make(store, 100);

@@ -37,6 +37,8 @@ const backUpFrom = async (id: string, send: (response: ServerResponse) => unknow
   const directory = mkdtempSync(join(tmpdir(), 'gaios-backup-'));
   const answers: Record<string, unknown> = {
     '/status': { groups: [{ groupIdx: 0, gid: 1, state: 'running' }], notices: [] },
+    '/checkpoint/holds': { done: {} },
+    '/checkpoint/directory': { done: { entries: [], instanceId: 1, nowMs: 1 } },
     '/challenge': { challenge: 'c' },
     '/checkpoint/create': { done: { groupIdx: 0, id, instanceId: 1, bytes: 2 * CONTENT.length } },
   };

@@ -281,8 +281,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       nodesOnRecord: () => [...checked.nodes, ...ports.transport.peers()],
       ...ports,
       checkpoints,
-      checkSound: (groupIdx, instanceId) => this.runtime.checkpoints.checkSound(groupIdx, instanceId),
-      examine,
+      backups: this.backups,
       pauseMessages: (...call) => this.runtime.services.pauseMessages(...call),
       logOf: (groupIdx) => ({
         ...readableLog(this.runtime.calls.group(groupIdx), checkpoints),

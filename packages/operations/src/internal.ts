@@ -65,7 +65,13 @@ export { NodeBackups } from './backups/node-backups.ts';
 export { backupsOf } from './backups/of-node.ts';
 export { ahead, directoryOf, groupsNamedBy, isLevel, oldGroup, type OldGroup } from './backups/old-group.ts';
 export { PAUSE_ANSWER_MS } from './backups/pause.ts';
-export { type BackupSource, type OpenCheckpoint, type OpenOptions, sourceGroups } from './backups/ports.ts';
+export {
+  type BackupSource,
+  type Directory,
+  type OpenCheckpoint,
+  type OpenOptions,
+  sourceGroups,
+} from './backups/ports.ts';
 export {
   backupNameOf,
   DESTINATION,

@@ -10,6 +10,7 @@
  *   <root>/<groupIdx>/damaged-<id>/…           a damaged checkpoint, which is not used any more
  *   <root>/<groupIdx>/differs-<instanceId>     an empty folder: this replica's state differs up to this instance
  *   <root>/<groupIdx>/forks.json               how this replica differs from others (fork-note.ts)
+ *   <root>/.gone-<groupIdx>-<id>/…             a checkpoint of a destroyed group, until a backup has read it
  *   <root>/set-aside-gid-…/<groupIdx>/<id>     a checkpoint that this node cannot use, and that may be the last copy
  *
  * A folder has the name of a checkpoint only while it is complete. It gets the name by a rename after everything in it
@@ -91,8 +92,12 @@ const KEEP_DEFAULT = 2;
 
 /** What only Gaios itself may do with a store. */
 interface StoreInternals {
-  /** The group's table of holds. */
-  readonly holds: (groupIdx: number) => Holds;
+  /** The group's table of holds. With `id`, the table for that checkpoint, which may have outlived its group. */
+  readonly holds: (groupIdx: number, id?: string) => Holds;
+  /** The holds that were taken in all groups. */
+  readonly taken: () => (Hold & { readonly groupIdx: number })[];
+  /** Where a pinned checkpoint is now. */
+  readonly folderOf: (checkpoint: StoredCheckpoint) => Promise<string>;
   /** Includes the groups that have only damaged checkpoints. */
   readonly groups: () => number[];
   /** Moves a sound or damaged checkpoint from this folder to `set-aside-gid-<suffix>`. */
@@ -122,6 +127,11 @@ export class CheckpointStore {
   /** How many checkpoints of each group stay. */
   readonly keep: number;
   readonly #groups = new Map<number, Group>();
+  /**
+   * The checkpoints that have outlived their groups because a backup has yet to read them, each with the holds of its group.
+   * Without such a checkpoint, the backup would have to start over.
+   */
+  readonly #orphans = new Map<StoredCheckpoint, Holds>();
   /** Removals and changes of `differsAt` run one after another, since two of them could affect the same folder. */
   #removing: Promise<void> = Promise.resolve();
   /**
@@ -133,7 +143,12 @@ export class CheckpointStore {
 
   static {
     internalsOf = (store) => ({
-      holds: (groupIdx) => store.#group(groupIdx).holds,
+      holds: (groupIdx, id) => store.#orphan(groupIdx, id)?.[1] ?? store.#group(groupIdx).holds,
+      taken: () => [
+        ...[...store.#groups].flatMap(([groupIdx, { holds }]) => takenIn(groupIdx, holds)),
+        ...[...store.#orphans].flatMap(([{ groupIdx }, holds]) => takenIn(groupIdx, holds)),
+      ],
+      folderOf: (checkpoint) => store.#folderOf(checkpoint),
       groups: () => [...store.#groups.keys()],
       moveAside: (groupIdx, folder, suffix) =>
         store.#move(groupIdx, folder, join(store.#root, FOREIGN + suffix, String(groupIdx), nameOf(folder))),
@@ -164,6 +179,7 @@ export class CheckpointStore {
     await ports.files.syncFolder(parentOf(options.root));
     for (const name of await ports.files.list(options.root)) {
       if (/^\d{1,5}$/.test(name)) await store.#scan(Number(name));
+      else if (name.startsWith(GONE)) await ports.files.remove(join(options.root, name));
       else if (name.startsWith(FOREIGN)) store.#setAside.add(join(options.root, name));
     }
     return store;
@@ -193,7 +209,7 @@ export class CheckpointStore {
 
   /** Holds a checkpoint. @throws GaiosError CHECKPOINT_NOT_FOUND */
   pin(groupIdx: number, id: string): Pin {
-    const checkpoint = this.get(groupIdx, id);
+    const checkpoint = this.get(groupIdx, id) ?? this.#orphan(groupIdx, id)?.[0];
     if (checkpoint === undefined) {
       throw new GaiosError('CHECKPOINT_NOT_FOUND', undefined, { facts: { groupIdx, id } });
     }
@@ -283,7 +299,11 @@ export class CheckpointStore {
   }
 
   open(checkpoint: StoredCheckpoint, file: ManifestFile): Promise<OpenFile> {
-    return this.files.open(this.pathOf(checkpoint, file), 'read');
+    const openIn = (folder: string): Promise<OpenFile> =>
+      this.files.open(this.pathOf({ folder }, file), 'read');
+    return this.#orphans.has(checkpoint)
+      ? this.#folderOf(checkpoint).then(openIn)
+      : openIn(checkpoint.folder);
   }
 
   pathOf({ folder }: { readonly folder: string }, { smId, path }: ManifestFile): string {
@@ -363,8 +383,8 @@ export class CheckpointStore {
   }
 
   /**
-   * Removes the other checkpoints up to the instance of this one, the one that was being received, and what a failed removal
-   * has left. Resolves with false if a pinned checkpoint has to stay.
+   * Removes the other checkpoints up to the instance of this one, the one that was being received, those of destroyed groups,
+   * and what a failed removal has left. Resolves with false if a pinned checkpoint has to stay.
    */
   async removeBefore(checkpoint: StoredCheckpoint): Promise<boolean> {
     const { groupIdx, id, manifest } = checkpoint;
@@ -379,6 +399,7 @@ export class CheckpointStore {
     const clearing = this.#removePartial(groupIdx);
     const [, areGone] = await Promise.all([clearing, this.#replace(older, checkpoint, 'purge')]);
     await this.removeDamaged(checkpoint);
+    await this.#removeOrphans(() => true);
     await this.#afterRemovals(() => this.#finishMoves(groupIdx));
     return areGone;
   }
@@ -437,8 +458,12 @@ export class CheckpointStore {
     return this.#afterRemovals(() => writeForkNote(this.files, this.groupFolder(groupIdx), note));
   }
 
-  /** Removes all checkpoints and side folders of a group that no longer exists, also one that is just being adopted. */
+  /**
+   * Removes all checkpoints and side folders of a group that no longer exists, also one that is just being adopted. A
+   * checkpoint that a backup holds is moved out of the group's folder, and is removed when that hold ends.
+   */
   async removeGroup(groupIdx: number): Promise<void> {
+    this.#keepOrphans(groupIdx);
     this.#groups.delete(groupIdx);
     await this.#adopting;
     this.#groups.delete(groupIdx);
@@ -455,6 +480,45 @@ export class CheckpointStore {
     });
   }
 
+  #keepOrphans(groupIdx: number): void {
+    const group = this.#groups.get(groupIdx);
+    if (group === undefined || group.differsAt > 0) return;
+    for (const checkpoint of group.checkpoints) {
+      const { id, folder } = checkpoint;
+      if (!group.holds.taken.some((hold) => hold.holder === 'backup' && hold.checkpoint === id)) continue;
+      this.#orphans.set(checkpoint, group.holds);
+      // If this fails, the checkpoint is removed with the group's folder.
+      this.#afterRemovals(() => this.files.rename(folder, this.#orphanFolder(checkpoint))).catch(() => {});
+    }
+  }
+
+  #orphan(groupIdx: number, id: string | undefined): [StoredCheckpoint, Holds] | undefined {
+    if (id === undefined) return undefined;
+    return [...this.#orphans].find(([each]) => each.groupIdx === groupIdx && each.id === id);
+  }
+
+  #orphanFolder({ groupIdx, id }: StoredCheckpoint): string {
+    return join(this.#root, `${GONE}${groupIdx}-${id}`);
+  }
+
+  async #folderOf(checkpoint: StoredCheckpoint): Promise<string> {
+    if (!this.#orphans.has(checkpoint)) return checkpoint.folder;
+    await this.#removing;
+    return this.#orphanFolder(checkpoint);
+  }
+
+  /** An orphan whose removal fails stays in the table, so the next call tries again. */
+  async #removeOrphans(isDue: (id: string, holds: Holds) => boolean): Promise<void> {
+    for (const [checkpoint, holds] of this.#orphans) {
+      if (!isDue(checkpoint.id, holds)) continue;
+      await this.#afterRemovals(async () => {
+        await this.files.remove(this.#orphanFolder(checkpoint));
+        await this.files.syncFolder(this.#root);
+      });
+      this.#orphans.delete(checkpoint);
+    }
+  }
+
   #afterRemovals(act: () => Promise<void>): Promise<void> {
     const done = this.#removing.then(act);
     this.#removing = done.catch(() => {
@@ -467,7 +531,11 @@ export class CheckpointStore {
     let group = this.#groups.get(groupIdx);
     if (group === undefined) {
       // Errors are ignored here. The next removal tries again.
-      const holds = new Holds(({ checkpoint }) => void (checkpoint && this.retain(groupIdx).catch(() => {})));
+      const holds = new Holds(({ checkpoint }) => {
+        if (checkpoint === undefined) return;
+        this.retain(groupIdx).catch(() => {});
+        this.#removeOrphans(isUnheld).catch(() => {});
+      });
       group = { checkpoints: [], damaged: new Set(), differsAt: 0, holds };
       this.#groups.set(groupIdx, group);
     }
@@ -589,7 +657,7 @@ export class CheckpointStore {
 export const pinFor = (store: CheckpointStore, checkpoint: StoredCheckpoint, by: Hold): Pin => ({
   checkpoint,
   release: internalsOf(store)
-    .holds(checkpoint.groupIdx)
+    .holds(checkpoint.groupIdx, checkpoint.id)
     .take({ ...by, checkpoint: checkpoint.id }),
 });
 
@@ -610,6 +678,12 @@ export const readManifest = async (
   await checkIsFile(files, folder, MANIFEST_NAME);
   return unsealManifest(codec, await readFile(files, join(folder, MANIFEST_NAME), MANIFEST_BYTES_MAX));
 };
+
+const takenIn = (groupIdx: number, holds: Holds): ReturnType<StoreInternals['taken']> =>
+  holds.taken.map((hold) => ({ groupIdx, ...hold }));
+
+const isUnheld = (id: string, holds: Holds): boolean =>
+  holds.taken.every(({ checkpoint }) => checkpoint !== id);
 
 const nameOf = (path: string): string => path.slice(parentOf(path).length + 1);
 

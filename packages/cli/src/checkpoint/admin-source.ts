@@ -10,12 +10,13 @@ import {
   sourceGroups,
   TOO_OLD_TO_EXAMINE,
   type BackupSource,
+  type Directory,
   type Examined,
   type OpenCheckpoint,
   type OpenOptions,
   type Sources,
 } from '@gaios/operations/internal';
-import { answersOf, askAll, errorsOf, type Heard } from '../admin/ask.ts';
+import { answersOf, askAll, askEach, errorsOf, type Heard } from '../admin/ask.ts';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { CliError } from '../failure.ts';
 
@@ -32,13 +33,57 @@ export const adminSources = async (
   options: AdminSourceOptions,
 ): Promise<Sources> => sourcesAmong(await askAll(clients, (client) => client.status()), options);
 
-export const sourcesAmong = (heard: readonly Heard<NodeStatus>[], options: AdminSourceOptions): Sources => {
+/**
+ * Sources that follow the groups which are created and destroyed during a backup. That needs a quorum in group 0, and a
+ * node of 0.9.0 or later.
+ */
+export const runningSources = async (
+  heard: readonly Heard<NodeStatus>[],
+  options: AdminSourceOptions,
+): Promise<Sources> => {
+  const clients = heard.flatMap((each) => ('answer' in each ? each.client : []));
+  const brief = { signal: options.signal, timeoutMs: PAUSE_ANSWER_MS };
+  const renewed = await askEach(clients, (client) => client.post('/checkpoint/holds', {}, brief));
+  const holders = renewed.flatMap((each) => ('answer' in each ? each.client : []));
+  const sources = sourcesAmong(heard, options, holders);
+  const read = (): Promise<Directory | undefined> =>
+    Promise.any(holders.map((client) => client.post('/checkpoint/directory', {}, brief))).catch(
+      () => undefined,
+    );
+  const first = await read();
+  if (first === undefined) return sources;
+  let last = first;
+  const running: Sources['running'] = {
+    sources: async () => {
+      const now = await askEach(clients, (client) => client.status({ signal: options.signal }));
+      return sourcesAmong(now, { ...options, onFork: () => {} }, holders).sources;
+    },
+    directory: async () => (last = (await read()) ?? last),
+    updateHolds: (step) => {
+      // A command that is interrupted still ends its holds.
+      const given = { ...brief, signal: AbortSignal.timeout(PAUSE_ANSWER_MS) };
+      return Promise.allSettled(
+        holders.map((client) => client.post('/checkpoint/holds', { end: step === 'end' }, given)),
+      );
+    },
+  };
+  return { ...sources, running };
+};
+
+/** `holders` are the nodes that are to hold their checkpoints until they are fetched. */
+const sourcesAmong = (
+  heard: readonly Heard<NodeStatus>[],
+  options: AdminSourceOptions,
+  holders: readonly AdminClient[] = [],
+): Sources => {
   const silent = errorsOf(heard).map(({ message }) => message);
   const groups = answersOf(heard).flatMap((status) => status.groups);
   for (const text of new Set(groups.flatMap(({ forks = [] }) => forks.map((fork) => fork.text))))
     options.onFork?.(text);
   return {
-    sources: heard.flatMap((each) => ('answer' in each ? sourceOf(each.client, each.answer, options) : [])),
+    sources: heard.flatMap((each) =>
+      'answer' in each ? sourceOf(each.client, each.answer, options, holders.includes(each.client)) : [],
+    ),
     absent: (groupIdx) => {
       const advice = `none of the nodes that answered runs group ${groupIdx}: name more nodes with --admin`;
       return new GaiosError('CHECKPOINT_INCOMPLETE', [advice, ...silent].join('; '));
@@ -46,11 +91,22 @@ export const sourcesAmong = (heard: readonly Heard<NodeStatus>[], options: Admin
   };
 };
 
-const sourceOf = (client: AdminClient, status: NodeStatus, options: AdminSourceOptions): BackupSource => ({
+const sourceOf = (
+  client: AdminClient,
+  status: NodeStatus,
+  options: AdminSourceOptions,
+  hold: boolean,
+): BackupSource => ({
   name: client.address,
   groups: sourceGroups(status),
   checkpoint: (group) =>
-    ofNode(client.post('/checkpoint/create', { group, timeoutMs: options.timeoutMs }, options)),
+    ofNode(
+      client.post(
+        '/checkpoint/create',
+        { group, timeoutMs: options.timeoutMs, ...(hold && { hold }) },
+        options,
+      ),
+    ),
   pause: async (group, pause) => {
     // A command that is interrupted still ends its pause.
     const signal = pause.forMs === 0 ? new AbortController().signal : options.signal;

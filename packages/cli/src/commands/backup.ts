@@ -5,7 +5,7 @@ import type { BackupResult, NodeStatus } from 'gaios';
 import { publicKeysIn, type Sources } from '@gaios/operations/internal';
 import { answersOf, askAll, type Heard } from '../admin/ask.ts';
 import { clientsOf, finishAdmin } from '../admin/options.ts';
-import { sourcesAmong } from '../checkpoint/admin-source.ts';
+import { runningSources } from '../checkpoint/admin-source.ts';
 import { bytesText } from '../checkpoint/bar.ts';
 import { encryptToOf } from '../checkpoint/key-options.ts';
 import { save, tellSaved, withTarget, type SaveFlags } from '../checkpoint/save.ts';
@@ -35,7 +35,7 @@ export const registerBackup: Register = (parent, io) => {
       // If no node answers, that is reported only after the mistakes in the destination.
       const heard = askAll(clients, (client) => client.status());
       const ofNodes = await heard.then(keysOf, () => undefined);
-      const findSources = async (): Promise<Sources> => sourcesAmong(await heard, options);
+      const findSources = async (): Promise<Sources> => runningSources(await heard, options);
       const saved = await save({ ...flags, encryptTo: given ?? ofNodes }, io, 'fetching', findSources);
       if (flags.json) io.out(jsonLine(saved));
       else tellSaved(saved, checkpointsText(saved), io);

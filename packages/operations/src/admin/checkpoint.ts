@@ -2,18 +2,35 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { isCheckpointId, piecesOf, type CheckpointStore, type StoredCheckpoint } from '@gaios/checkpoint';
-import { invalid, requiredInteger } from './body.ts';
+import { invalid, requiredInteger, type Fields } from './body.ts';
 import { Download } from './download.ts';
 import { optionsOf, post, requiredGroup, timeoutOf } from './source.ts';
 
 const PAUSE_MS_MAX = 60_000;
 const PAUSE_ID_LENGTH_MAX = 64;
 
+const flagIn = (fields: Fields, name: string): boolean => {
+  const { [name]: flag = false } = fields;
+  if (typeof flag !== 'boolean') throw invalid(`${name} must be true or false`);
+  return flag;
+};
+
 export const checkpointRoutes = {
-  '/checkpoint/create': post('a checkpoint', ['group', 'timeoutMs'], async (call) => {
-    const groupIdx = requiredGroup(call.fields);
-    return { groupIdx, ...(await call.source.checkpoint(groupIdx, optionsOf(call))) };
+  /** With `hold`, the node keeps the checkpoint for a backup. */
+  '/checkpoint/create': post('a checkpoint', ['group', 'hold', 'timeoutMs'], async (call) => {
+    const [groupIdx, holds] = [requiredGroup(call.fields), flagIn(call.fields, 'hold')];
+    const made = await call.source.checkpoint(groupIdx, optionsOf(call));
+    if (holds) call.backups.responder.holds.take('backup', { groupIdx, id: made.id });
+    return { groupIdx, ...made };
   }),
+
+  '/checkpoint/holds': post('a change of holds', ['end'], ({ backups, fields }) => {
+    backups.responder.holds.update(flagIn(fields, 'end') ? 'end' : 'renew', 0);
+    return {};
+  }),
+
+  /** Tells a backup which groups have been created or destroyed while it runs. */
+  '/checkpoint/directory': post('a read of the directory', [], ({ backups }) => backups.currentDirectory()),
 
   /** `/purge` replaces the checkpoints and the log of all members (docs/erasure.md). `purge` checks the values. */
   '/purge': post('a purge', ['olderThanMs', 'shrink', 'timeoutMs'], ({ source, fields, signal }) =>
@@ -43,12 +60,11 @@ export const checkpointRoutes = {
   '/checkpoint/fetch': post(
     'a download',
     ['group', 'id', 'examine'],
-    async ({ checkpoints: store, checkSound, examine, fields, signal }) => {
+    async ({ checkpoints: store, backups, fields, signal }) => {
       const groupIdx = requiredGroup(fields);
       const { id } = fields;
       if (typeof id !== 'string' || !isCheckpointId(id)) throw invalid('id is not a valid checkpoint id');
-      const { examine: examines = false } = fields;
-      if (typeof examines !== 'boolean') throw invalid('examine must be true or false');
+      const examines = flagIn(fields, 'examine');
       const facts = { groupIdx, id };
       if (store === undefined)
         throw new GaiosError(
@@ -57,9 +73,9 @@ export const checkpointRoutes = {
           { facts },
         );
       const pin = store.pin(groupIdx, id);
-      const { folder, sealed, manifest } = pin.checkpoint;
-      const examined = await checkSound(groupIdx, manifest.instanceId)
-        .then(() => (examines ? examine?.(folder, manifest, signal) : undefined))
+      const { sealed, manifest } = pin.checkpoint;
+      const examined = await backups.responder
+        .check(pin.checkpoint, examines, signal)
         .catch((error: unknown) => {
           pin.release();
           throw error;

@@ -18,7 +18,7 @@ import {
 import type { MachineAdmin, NodeService, SkipRecord } from '@gaios/services/internal';
 import type { NodeApi, NodeEvents } from '../api/node-types.ts';
 import type { PurgeOptions, PurgeResult } from '../api/purge-types.ts';
-import type { Examine } from '../backups/examination.ts';
+import type { NodeBackups } from '../backups/node-backups.ts';
 import type { PauseMessages } from '../backups/requests.ts';
 import type { NodeConsole } from '../console/console.ts';
 import type { ClusterLoad } from '../top/cluster-load.ts';
@@ -41,9 +41,7 @@ export interface AdminInternals {
   readonly changes: Pick<Changes, 'change' | 'currentGroups' | 'hasKnown' | 'destroyGroup'>;
   readonly space: { allow(smId: number, names: readonly string[]): void };
   readonly checkpoints: CheckpointStore | undefined;
-  /** Rejects with REPLICA_DIFFERS if a checkpoint of this instance must not go into a backup. */
-  readonly checkSound: (groupIdx: number, instanceId: number) => Promise<void>;
-  readonly examine: Examine | undefined;
+  readonly backups: Pick<NodeBackups, 'responder' | 'currentDirectory'>;
   readonly underWay: () => readonly Progress[];
   readonly pauseMessages: PauseMessages;
   /** @throws GaiosError UNKNOWN_GROUP, NOT_A_MEMBER */

@@ -17,11 +17,13 @@ import {
   type Manifest,
   type ManifestFile,
 } from '@gaios/checkpoint';
+import { TIMEOUTS } from '@gaios/checkpoint/internal';
 import type { DirectoryState } from '@gaios/config-sm';
 import { decodeConcluded } from '@gaios/core';
 import { manifestCodec } from '@gaios/proto';
 import { GaiosError } from '@gaios/sm-base';
 import { formatDate } from '@gaios/sm-base/internal';
+import { systemClock } from '@gaios/engine/internal';
 import type { BackupResult } from '../api/backup-types.ts';
 import { CONTENTS_NAME, encodeContents } from './contents.ts';
 import { Cut, type Chosen, type CutGroup, type CutOptions } from './cut.ts';
@@ -47,6 +49,22 @@ export interface BackUpOptions extends CutOptions {
 
 /** @throws GaiosError CHECKPOINT_INCOMPLETE, the last error of a group's sources, and what `writer` throws */
 export const backUp = async (options: BackUpOptions, writer: BackupWriter): Promise<BackupResult> => {
+  const { running, clock = systemClock } = options;
+  if (running === undefined) return write(options, writer);
+  const renew = (): void => {
+    void running.updateHolds('renew');
+    timer = clock.setTimer(TIMEOUTS.backupHoldMs / 4, renew);
+  };
+  let timer = clock.setTimer(TIMEOUTS.backupHoldMs / 4, renew);
+  try {
+    return await write(options, writer);
+  } finally {
+    timer.cancel();
+    await running.updateHolds('end');
+  }
+};
+
+const write = async (options: BackUpOptions, writer: BackupWriter): Promise<BackupResult> => {
   const cut = await Cut.make(options);
   const bytesTotal = cut.groups.reduce((sum, { chosen }) => sum + (chosen?.bytes ?? 0), 0);
   const copier = new Copier(cut, writer, options, options.onBegin?.(bytesTotal));

@@ -29,7 +29,7 @@ const setUp = ({ withMessages = [1, 2], partial = false, hooks = {}, entries } =
     })),
     pause: async (groupIdx, { forMs }) => {
       await call(name, `${forMs > 0 ? 'pause' : 'end'} ${groupIdx}`);
-      return `${marks[groupIdx]}`;
+      return `1/${marks[groupIdx]}`;
     },
     checkpoint: async (groupIdx) => {
       await call(name, `make ${groupIdx}`);
@@ -38,12 +38,25 @@ const setUp = ({ withMessages = [1, 2], partial = false, hooks = {}, entries } =
   }));
   const running = entries && {
     sources: () => Promise.resolve(sources),
-    lookUp: (groupIdx) => Promise.resolve({ entry: entries[groupIdx], instanceId: 9, nowMs: 90 }),
+    directory: () => {
+      const all = Object.entries(entries).map(([groupIdx, entry]) => ({
+        groupIdx: Number(groupIdx),
+        ...entry,
+      }));
+      return Promise.resolve({ entries: all, instanceId: 9, nowMs: 90 });
+    },
   };
   const done = (promise) => clock.complete(promise, 600_000);
   return {
     calls,
     clock,
+    /** Creates a group with messages, which has taken so many deliveries. */
+    create: (groupIdx, deliveries) => {
+      marks[groupIdx] = deliveries;
+      entries[groupIdx] = LIVE;
+      for (const { groups } of sources)
+        groups.push({ groupIdx, gid: 1, state: 'running', hasMessages: true });
+    },
     done,
     make: () => done(Cut.make({ sources, running, partial, clock, signal: controller.signal })),
   };
@@ -128,9 +141,10 @@ const LIVE = { gid: 1, life: 1, version: 1, state: 'live' };
 const named = (...groupIdxs) => groupIdxs.map((groupIdx) => ({ groupIdx, life: 1 }));
 
 test('a destroyed group needs a new cut only if it had messages', async () => {
-  const entries = { 2: { ...LIVE, state: 'destroyed' }, 3: { ...LIVE, life: 2 } };
+  const entries = {};
   const { calls, make, done } = setUp({ entries });
   const cut = await make();
+  Object.assign(entries, { 2: { ...LIVE, state: 'destroyed' }, 3: { ...LIVE, life: 2, gid: 2 } });
   calls.length = 0;
   cut.forget(3);
   expect([await done(cut.expect(named(3))), calls]).toEqual([false, []]);
@@ -138,6 +152,31 @@ test('a destroyed group needs a new cut only if it had messages', async () => {
   cut.forget(2);
   expect(await done(cut.expect(named(2, 3)))).toBe(true);
   expect([calls, cut.destroyed]).toEqual([['pause 1', 'make 1', 'make 0', 'end 1'], []]);
+});
+
+test('a group that is destroyed within the pause needs no new cut', async () => {
+  const entries = { 2: LIVE };
+  const drain = () => void (entries[2] = { ...LIVE, state: 'draining' });
+  const { calls, make, done } = setUp({ entries, hooks: { 'make 0': drain, 'end 2': fail } });
+  const cut = await make();
+  entries[2] = { ...LIVE, state: 'destroyed' };
+  expect(await done(cut.expect(named(2)))).toBe(false);
+  expect(calls.filter((call) => call === 'make 0')).toHaveLength(1);
+  expect(cut.destroyed).toMatchObject([{ groupIdx: 2, life: 1 }]);
+});
+
+test.each([
+  [0, ['make 4']],
+  [1, ['make 4', 'make 1', 'make 2']],
+])('a group that is created within the pause joins it, after %i deliveries', async (deliveries, made) => {
+  const hooks = {};
+  const { calls, make, create } = setUp({ entries: {}, hooks });
+  hooks['make 2'] = () => {
+    hooks['make 2'] = undefined;
+    create(4, deliveries);
+  };
+  await make();
+  expect(calls).toEqual(['make 3', ...ROUND.toSpliced(4, 0, 'pause 4', ...made), 'end 4']);
 });
 
 test('a group that was missed gets a checkpoint, within a new pause if it has messages', async () => {

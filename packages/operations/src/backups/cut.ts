@@ -5,7 +5,7 @@
  * All checkpoints are made before the first is copied, so that they are close in time. Each group is at an instance of
  * its own. The groups that have messages get theirs within one pause of the deliveries, so that they fit together.
  *
- * The checkpoint of group 0 says which groups belong to the backup. Each of them needs a checkpoint, or the directory's word
+ * A group that is created during the pause joins it. The checkpoint of group 0 says which groups belong to the backup. Each of them needs a checkpoint, or the directory's word
  * that it has been destroyed since. Any other group may be forgotten.
  */
 
@@ -18,7 +18,7 @@ import type { SourceGroup } from './requests.ts';
 import { eachAtOnce } from '../util/at-once.ts';
 import { groupBy } from '../util/lists.ts';
 import { GROUPS_AT_ONCE, Pause } from './pause.ts';
-import type { BackupSource, RunningCluster } from './ports.ts';
+import type { BackupSource, Directory, RunningCluster } from './ports.ts';
 
 export interface CutOptions {
   readonly sources: readonly BackupSource[];
@@ -73,6 +73,8 @@ interface Setback {
 
 type Incarnation = Pick<DestroyedGroup, 'groupIdx' | 'life'>;
 
+type Entry = Directory['entries'][number];
+
 interface Replica extends SourceGroup {
   readonly source: BackupSource;
 }
@@ -84,6 +86,8 @@ interface Replica extends SourceGroup {
 const WORTH_REPEATING = new Set(['CHECKPOINT_NOT_FOUND', 'CHECKPOINT_AHEAD', 'RESULT_LOST']);
 const TRIES = 3;
 const PAUSES_MAX = 5;
+/** How often one pause takes in new groups. Messages wait all that time. */
+const ROUNDS_MAX = 10;
 /** How long to wait for a group that is draining, and has given no checkpoint. */
 const DRAIN_MS = 30_000;
 const POLL_MS = 100;
@@ -101,6 +105,8 @@ export class Cut {
    */
   #together: readonly Candidates[] = [];
   #pauses = 0;
+  /** The directory at the end of the last pause, by group. */
+  #entriesInPause: ReadonlyMap<number, Entry> = new Map();
   readonly #forgotten = new Map<number, Candidates>();
   /** The groups that were added after group 0 had named them, as `groupIdx/life`. Each gets one such chance. */
   readonly #late = new Set<string>();
@@ -200,14 +206,18 @@ export class Cut {
     const replicas = this.#late.has(`${groupIdx}/${life}`) ? [] : found;
     this.#late.add(`${groupIdx}/${life}`);
     const before = this.#forgotten.get(groupIdx);
-    const destroyed = await this.#destructionOf({ groupIdx, life }, replicas.length === 0 ? DRAIN_MS : 0);
+    const destroyed = await this.#destructionOf({ groupIdx, life }, DRAIN_MS);
     if (destroyed === undefined && replicas.length === 0) {
       this.#add(groupIdx, [], before?.error);
       return false;
     }
     const { hasMessages } =
       destroyed === undefined ? candidatesOf(groupIdx, replicas, undefined) : (before ?? {});
-    const beginsAgain = hasMessages ?? this.#together.length > 0;
+    // A group that was given up within the pause has delivered nothing since the others' checkpoints, so they fit without it.
+    const entry = this.#entriesInPause.get(groupIdx);
+    const wasGivenUp =
+      entry !== undefined && (entry.life === life ? entry.state !== 'live' : entry.life > life);
+    const beginsAgain = !(destroyed && wasGivenUp) && (hasMessages ?? this.#together.length > 0);
     if (beginsAgain && this.#pauses >= PAUSES_MAX) {
       const detail = `it may have messages, and such groups were created or destroyed during each of ${PAUSES_MAX} attempts`;
       this.#add(groupIdx, [], new GaiosError('CHECKPOINT_INCOMPLETE', detail));
@@ -226,7 +236,8 @@ export class Cut {
     if (running === undefined)
       return destroyed?.find((each) => each.groupIdx === groupIdx && each.life === life);
     for (let waitedMs = 0; ; waitedMs += POLL_MS) {
-      const { entry, instanceId, nowMs } = await running.lookUp(groupIdx);
+      const { entries, instanceId, nowMs } = await running.directory();
+      const entry = entries.find((each) => each.groupIdx === groupIdx);
       if (entry === undefined || entry.life < life) return undefined;
       if (entry.life > life || entry.state === 'destroyed') return { groupIdx, life, instanceId, nowMs };
       if (entry.state === 'live' || waitedMs >= waitMs) return undefined;
@@ -236,10 +247,14 @@ export class Cut {
   }
 
   /** Whether a group has failed because it is coming or going. */
-  async #isInFlux({ groupIdx, gids }: Candidates): Promise<boolean> {
-    const entry = groupIdx === 0 ? undefined : (await this.#running?.lookUp(groupIdx))?.entry;
-    if (entry === undefined) return false;
-    return entry.state !== 'live' || isUnfounded(entry) || (entry.life > 0 && !gids.includes(entry.gid));
+  async #isInFlux(group: Candidates): Promise<boolean> {
+    const entry = group.groupIdx === 0 ? undefined : (await this.#entries()).get(group.groupIdx);
+    return entry !== undefined && (isUnfounded(entry) || isOver(group, entry));
+  }
+
+  async #entries(): Promise<ReadonlyMap<number, Entry>> {
+    const { entries = [] } = (await this.#running?.directory()) ?? {};
+    return new Map(entries.map((entry) => [entry.groupIdx, entry]));
   }
 
   #add(groupIdx: number, replicas: readonly Replica[], error?: GaiosError): Candidates {
@@ -273,25 +288,77 @@ export class Cut {
     const { clock = systemClock, signal } = this.#options;
     // A group without a source keeps the older checkpoint that it has got.
     const groups = this.#together.filter(
-      (each) => this.#groups.has(each.groupIdx) && (each.sources.length > 0 || this.#pauses === 0),
+      (each) => this.#has(each) && (each.sources.length > 0 || this.#pauses === 0),
     );
     const pause = new Pause(`${clock.wallMs()}/${++this.#pauses}`, clock);
-    const paused = groups.filter(({ hasMessages }) => hasMessages !== false);
     try {
-      await eachAtOnce(paused, GROUPS_AT_ONCE, (group) =>
-        this.#ask(group, (source) => pause.add(group, source)),
+      await this.#pause(pause, groups);
+      await this.#chooseOthers(
+        pause,
+        groups.filter(({ groupIdx }) => groupIdx !== 0),
       );
-      const others = groups.filter(({ groupIdx }) => groupIdx !== 0);
-      await eachAtOnce(others, GROUPS_AT_ONCE, (group) => this.#choose(group));
       // Here group 0 comes last. A group that was created meanwhile may have got messages, and must not go unnoticed.
       if (groups[0]?.groupIdx === 0) await this.#choose(groups[0]);
+      this.#entriesInPause = await this.#entries();
     } catch (error) {
       await pause.end().catch(() => {});
       throw error;
     }
+    // A group that is being destroyed cannot confirm its pause.
+    for (const group of this.#together) {
+      const entry = this.#entriesInPause.get(group.groupIdx);
+      if (entry !== undefined && this.#has(group) && isOver(group, entry)) this.forget(group.groupIdx);
+    }
     const changed = await pause.end();
     signal.throwIfAborted();
     return changed.find(({ sources }) => sources.length > 0)?.groupIdx;
+  }
+
+  #has(group: Candidates): boolean {
+    return this.#groups.get(group.groupIdx) === group;
+  }
+
+  #pause(pause: Pause, groups: readonly Candidates[]): Promise<void> {
+    return eachAtOnce(
+      groups.filter(({ hasMessages }) => hasMessages !== false),
+      GROUPS_AT_ONCE,
+      (group) => this.#ask(group, (source) => pause.add(group, source)),
+    );
+  }
+
+  /**
+   * Chooses checkpoints of the paused groups, and of those that are created meanwhile. A new group that has taken no message
+   * is as good as paused from the start. As a rule it has taken none, because a pause also holds back the first message of
+   * a channel. If it has, the checkpoint of the sender may lack that message, so all checkpoints are made again.
+   */
+  async #chooseOthers(pause: Pause, paused: Candidates[]): Promise<void> {
+    for (let round = 0; round < ROUNDS_MAX; round++) {
+      const added = await this.#addNew();
+      if (round > 0 && added.length === 0) return;
+      await this.#pause(pause, added);
+      const areOthersDue = round === 0 || added.some((group) => pause.hasTaken(group));
+      const others = paused.filter(({ sources }) => areOthersDue && (round === 0 || sources.length > 0));
+      await eachAtOnce([...added, ...others], GROUPS_AT_ONCE, (group) => this.#choose(group));
+      paused.push(...added);
+    }
+  }
+
+  /** Adds the groups that have begun to run since the cut last looked, and returns them. */
+  async #addNew(): Promise<Candidates[]> {
+    const entries = [...(await this.#entries()).values()].filter((entry) => {
+      const known = this.#groups.get(entry.groupIdx);
+      const isKnown = known?.gids.every((gid) => gid === 0 || gid === entry.gid) === true;
+      return entry.state === 'live' && entry.life > 0 && !isKnown;
+    });
+    const all = replicasOf(entries.length === 0 ? [] : ((await this.#running?.sources()) ?? []));
+    const added = entries.flatMap(({ groupIdx, gid }) => {
+      const replicas = all.get(groupIdx)?.filter((each) => each.gid === gid) ?? [];
+      if (!replicas.some(isSound)) return [];
+      if (this.#groups.has(groupIdx)) this.forget(groupIdx);
+      return this.#add(groupIdx, replicas);
+    });
+    this.#together = [...this.#together, ...added.filter(isTogether)];
+    return added;
   }
 
   async #choose(group: Candidates): Promise<void> {
@@ -340,6 +407,10 @@ const replicasOf = (sources: readonly BackupSource[]): ReadonlyMap<number, Repli
 
 const isTogether = ({ groupIdx, hasMessages }: Candidates): boolean =>
   hasMessages !== false || groupIdx === 0;
+
+/** Whether the incarnation that the cut knows is destroyed, or is being destroyed. */
+const isOver = ({ gids }: Candidates, { state, life, gid }: Entry): boolean =>
+  state !== 'live' || (life > 0 && !gids.includes(gid));
 
 const isEmpty = ({ gid, state }: Replica): boolean => gid === 0 && state === 'joining';
 

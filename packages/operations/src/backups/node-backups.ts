@@ -2,7 +2,6 @@
 
 import { setMaxListeners } from 'node:events';
 import { finished } from 'node:stream/promises';
-import { TIMEOUTS } from '@gaios/checkpoint/internal';
 import { GaiosError, type Clock } from '@gaios/sm-base';
 import {
   type EventRows,
@@ -22,7 +21,7 @@ import type { BackupEvents, BackupOptions, BackupResult, BackupSchedule } from '
 import { backUpTo, type Sources } from './destination.ts';
 import { BackupResponder, type BackupResponderParts } from './responder.ts';
 import { nodeSource, type NodeSourceParts } from './node-source.ts';
-import type { BackupSource, RunningCluster } from './ports.ts';
+import type { BackupSource, Directory } from './ports.ts';
 import { Schedule, type ScheduleParts } from './schedule.ts';
 import { DESTINATION, openSeries, type GivenDestination } from './series.ts';
 
@@ -50,7 +49,9 @@ export interface NodeBackupsParts extends BackupResponderParts {
   readonly groups: () => Promise<
     readonly { readonly groupIdx: number; readonly nodeIds: readonly number[] }[]
   >;
-  readonly lookUp: RunningCluster['lookUp'];
+  /** Resolves when this node has executed all that is chosen in group 0. */
+  readonly barrier: () => Promise<unknown>;
+  readonly directory: () => Directory;
   readonly askPeer: (nodeId: number, request: BackupRequest, options: AskOptions) => Promise<BackupAnswer>;
   readonly newArchiver: (parts: ArchiverParts) => LogArchiver;
 }
@@ -154,6 +155,12 @@ export class NodeBackups {
     return made.finally(() => this.#underWay.delete(made));
   }
 
+  /** The directory as it is now. Rejects without a quorum in group 0. */
+  async currentDirectory(): Promise<Directory> {
+    await this.#parts.barrier();
+    return this.#parts.directory();
+  }
+
   /** Ends the backups under way, and resolves when they have cleaned up. */
   async close(): Promise<void> {
     this.#closing.abort();
@@ -176,7 +183,6 @@ export class NodeBackups {
     const stream = typeof to === 'string' ? undefined : to.on('error', () => {});
     let done = 0;
     let total: number | undefined;
-    const endRenewals = this.#renewHolds();
     const ended = this.#parts.longOperations.begin({ kind: 'backup' }, () => ({ done, total }));
     try {
       signal.throwIfAborted();
@@ -214,20 +220,14 @@ export class NodeBackups {
       throw error;
     } finally {
       ended();
-      endRenewals();
     }
   }
 
-  /** Keeps the checkpoints that a long backup has yet to read, on all nodes. Returns the function that ends this. */
-  #renewHolds(): () => void {
-    const { nodeId: by, clock } = this.#parts;
-    const request = { step: 'renew', groupIdx: 0, by } as const;
-    const renew = (): void => {
-      void Promise.allSettled([this.responder.answer(request, PEER_MS), this.#askPeers(request, () => true)]);
-      timer = clock.setTimer(TIMEOUTS.backupHoldMs / 4, renew);
-    };
-    let timer = clock.setTimer(TIMEOUTS.backupHoldMs / 4, renew);
-    return () => timer.cancel();
+  async #updateHolds(step: 'renew' | 'end'): Promise<void> {
+    // The backups of one node share their holds.
+    if (step === 'end' && this.#underWay.size > 1) return;
+    const request = { step, groupIdx: 0, by: this.#parts.nodeId };
+    await Promise.allSettled([this.responder.answer(request, PEER_MS), this.#askPeers(request, () => true)]);
   }
 
   async #isPeerBackingUp(): Promise<boolean> {
@@ -248,7 +248,7 @@ export class NodeBackups {
   }
 
   async #sources(options: SourceOptions): Promise<Sources> {
-    const { nodeId, groups, isUp, lookUp } = this.#parts;
+    const { nodeId, groups, isUp, directory } = this.#parts;
     const silent: string[] = [];
     const members = new Map((await groups()).map(({ groupIdx, nodeIds }) => [groupIdx, nodeIds]));
     const inside = new Set([nodeId, ...(members.get(0) ?? [])]);
@@ -271,7 +271,11 @@ export class NodeBackups {
     return {
       sources: (await Promise.all(sources)).flat(),
       absent: () => new GaiosError('CHECKPOINT_INCOMPLETE', why()),
-      running: { lookUp, sources: async () => (await this.#sources(options)).sources },
+      running: {
+        sources: async () => (await this.#sources(options)).sources,
+        directory: () => this.currentDirectory().catch(directory),
+        updateHolds: (step) => this.#updateHolds(step),
+      },
     };
   }
 

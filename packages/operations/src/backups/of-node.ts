@@ -39,11 +39,17 @@ export const backupsOf = (
     },
     newArchiver: (given) => new LogArchiver(runtime, given),
     groups: () => currentGroups(runtime),
-    lookUp: async (groupIdx) => {
-      // Without a quorum the answer may be old, but a group that it calls destroyed is so.
-      await calls.ownBarrier(0, BARRIER_MS).catch(() => {});
+    barrier: () => calls.ownBarrier(0, BARRIER_MS),
+    directory: () => {
       const { executedUpTo: instanceId, nowMs } = calls.group(0).executor;
-      return { entry: directory.machine.get(groupIdx), instanceId, nowMs };
+      const entries = directory.machine.entries.map(({ groupIdx, gid, life, state, version }) => ({
+        groupIdx,
+        gid,
+        life,
+        state,
+        version,
+      }));
+      return { entries, instanceId, nowMs };
     },
     isUp: (peer) => liveness.isUp(peer),
     askPeer: (peer, request, options) =>

@@ -40,6 +40,11 @@ export class Pause {
     this.#begun.set(group, { source, mark: await this.#ask(source, group, PAUSE_MS) });
   }
 
+  /** Whether the group may have taken a message at any time before its pause. A mark ends with the number of deliveries. */
+  hasTaken(group: PausedGroup): boolean {
+    return this.#begun.get(group)?.mark?.endsWith('/0') === false;
+  }
+
   /** Lets the messages go on. Resolves with the groups that may have taken some meanwhile. */
   async end(): Promise<PausedGroup[]> {
     this.#isOver = true;

@@ -38,12 +38,19 @@ export interface BackupSource {
 export interface RunningCluster {
   /** The sources, with the groups that they have now. */
   sources(): Promise<readonly BackupSource[]>;
-  /** What the directory says of a group now, with the instance of group 0 and its agreed time. */
-  lookUp(groupIdx: number): Promise<{
-    readonly entry: GroupEntry | undefined;
-    readonly instanceId: number;
-    readonly nowMs: number;
-  }>;
+  directory(): Promise<Directory>;
+  /** Renews or ends the holds on the checkpoints that the backup has yet to read. Never rejects. */
+  updateHolds(step: 'renew' | 'end'): Promise<unknown>;
+}
+
+/**
+ * The directory of groups, with the instance of group 0 and its agreed time. Without a quorum in group 0 it may be old, but a
+ * group that it calls destroyed is so.
+ */
+export interface Directory {
+  readonly entries: readonly Pick<GroupEntry, 'groupIdx' | 'gid' | 'life' | 'state' | 'version'>[];
+  readonly instanceId: number;
+  readonly nowMs: number;
 }
 
 export interface OpenOptions {

@@ -8,8 +8,8 @@ import type { Examined } from './examination.ts';
 export const BACKUP_TOPIC = 'backup';
 
 export interface BackupRequest {
-  /** `groups` and `renew` ignore `groupIdx`. `pause` has the fields of a `MessagePause`. `open`, `read` and `close` name the `id` of a checkpoint. */
-  readonly step: 'groups' | 'pause' | 'make' | 'open' | 'read' | 'close' | 'renew';
+  /** `groups`, `renew` and `end` (since 0.9.0) ignore `groupIdx`. `pause` has the fields of a `MessagePause`. `open`, `read` and `close` name the `id` of a checkpoint. */
+  readonly step: 'groups' | 'pause' | 'make' | 'open' | 'read' | 'close' | 'renew' | 'end';
   readonly groupIdx: number;
   /** The node that makes the backup. Absent before 0.7.0, which also refuses `renew`. */
   readonly by?: number;

@@ -1,38 +1,36 @@
 /** What a node does for a backup that it or one of its peers is making: it makes checkpoints, and lets them be read. */
 
-import { COPY_BYTES, readExactly, withFile, type CheckpointStore, type Time } from '@gaios/checkpoint';
-import { internalsOf, TIMEOUTS, withPin } from '@gaios/checkpoint/internal';
+import { COPY_BYTES, readExactly, withFile, type StoredCheckpoint } from '@gaios/checkpoint';
+import { internalsOf, withPin } from '@gaios/checkpoint/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { BY_PROGRESS, type CheckpointInfo, type CheckpointOptions } from '@gaios/engine/internal';
 import type { BackupAnswer, BackupRequest, PauseMessages } from './requests.ts';
 import type { NodeStatus } from '../api/node-types.ts';
-import type { Examine } from './examination.ts';
+import type { Examine, Examined } from './examination.ts';
+import { BackupHolds, type BackupHoldsParts } from './holds.ts';
 import { sourceGroups } from './ports.ts';
 
-export interface BackupResponderParts {
-  readonly nodeId: number;
-  readonly isUp: (nodeId: number) => boolean;
+export interface BackupResponderParts extends BackupHoldsParts {
   readonly status: () => NodeStatus;
   readonly checkpoint: (groupIdx: number, options: CheckpointOptions) => Promise<CheckpointInfo>;
   readonly pauseMessages: PauseMessages;
   /** Examines the databases in a checkpoint. It is undefined if the checkpoints are not in real files. */
   readonly examine: Examine | undefined;
-  /** `store` throws if this node keeps no checkpoints; `checkSound` rejects if its state differs. */
-  readonly checkpoints: {
-    readonly isOn: boolean;
-    readonly store: CheckpointStore;
-    readonly time: Time;
+  /** `checkSound` rejects if this node's state differs. */
+  readonly checkpoints: BackupHoldsParts['checkpoints'] & {
     isDamaged(groupIdx: number): boolean;
     checkSound(groupIdx: number, instanceId: number): Promise<void>;
   };
 }
 
 export class BackupResponder {
+  readonly holds: BackupHolds;
   readonly #parts: BackupResponderParts;
   readonly #isBackingUp: () => boolean;
   readonly #making = new Set<BackupRequest>();
 
   constructor(parts: BackupResponderParts, isBackingUp: () => boolean) {
+    this.holds = new BackupHolds(parts);
     this.#parts = parts;
     this.#isBackingUp = isBackingUp;
   }
@@ -54,30 +52,46 @@ export class BackupResponder {
     if (step === 'pause') return { mark: await pauseMessages(groupIdx, { id, forMs }, { timeoutMs }) };
     if (step === 'make') return { made: await this.#make(request, timeoutMs, signal) };
     if (step === 'open') return this.#open(request, signal);
-    if (step === 'close') this.#release(request);
-    if (step === 'renew') this.#renew(by);
-    if (step === 'close' || step === 'renew') return {};
+    if (step === 'close' || step === 'renew' || step === 'end') {
+      if (step === 'close') this.holds.release(request);
+      else this.holds.update(step, by);
+      return {};
+    }
     return withPin(checkpoints.store, { groupIdx, id }, async (stored) => {
       const wanted = stored.manifest.files[file];
       if (step !== 'read' || wanted === undefined || !(offset >= 0 && offset < wanted.size))
         throw new GaiosError('INVALID_ARGUMENT', 'the node does not understand the request for a backup');
       // A reader renews its hold by reading, so that a backup that hangs does not delay purges.
-      this.#hold('reader', request);
+      this.holds.take('reader', request);
       const bytes = new Uint8Array(Math.min(COPY_BYTES, wanted.size - offset));
       await withFile(checkpoints.store.open(stored, wanted), (open) => readExactly(open, bytes, offset));
       return { bytes };
     });
   }
 
+  /** Checks a pinned checkpoint before it goes into a backup. Rejects with REPLICA_DIFFERS. */
+  async check(
+    stored: StoredCheckpoint,
+    examines: boolean,
+    signal?: AbortSignal,
+  ): Promise<Examined | undefined> {
+    const { checkpoints, examine } = this.#parts;
+    const { groupIdx, id, manifest } = stored;
+    // A checkpoint outlives its group only if the replica was sound, and the index may belong to another group by now.
+    if (checkpoints.store.get(groupIdx, id) !== undefined)
+      await checkpoints.checkSound(groupIdx, manifest.instanceId);
+    if (!examines) return undefined;
+    return examine?.(await internalsOf(checkpoints.store).folderOf(stored), manifest, signal);
+  }
+
   #open(request: BackupRequest, signal?: AbortSignal): Promise<BackupAnswer> {
     const { groupIdx, id = '', examine: examines = false } = request;
-    const { checkpoints, examine } = this.#parts;
+    const { checkpoints } = this.#parts;
     // This pin has no time limit, since the checks may take long.
-    return withPin(checkpoints.store, { groupIdx, id }, async ({ folder, manifest, sealed }) => {
-      await checkpoints.checkSound(groupIdx, manifest.instanceId);
-      const examined = examines ? await examine?.(folder, manifest, signal) : undefined;
-      this.#hold('reader', request);
-      return { bytes: sealed, examined: examined ?? {} };
+    return withPin(checkpoints.store, { groupIdx, id }, async (stored) => {
+      const examined = await this.check(stored, examines, signal);
+      this.holds.take('reader', request);
+      return { bytes: stored.sealed, examined: examined ?? {} };
     });
   }
 
@@ -90,36 +104,7 @@ export class BackupResponder {
     };
     this.#making.add(request);
     const made = await this.#parts.checkpoint(groupIdx, options).finally(() => this.#making.delete(request));
-    // A backup makes all checkpoints before it copies the first, and a busy group makes newer ones meanwhile.
-    this.#hold('backup', { ...request, id: made.id });
+    this.holds.take('backup', { ...request, id: made.id });
     return made;
-  }
-
-  /** Holds a checkpoint for the node `by` (0: it has not said). A node has one `backup` hold in a group, its latest. */
-  #hold(holder: 'backup' | 'reader', { by = 0, groupIdx, id = '' }: Omit<BackupRequest, 'step'>): void {
-    const { checkpoints, nodeId, isUp } = this.#parts;
-    const key = holder === 'backup' ? `backup ${by}` : `reader ${by} ${id}`;
-    const hold = { holder, checkpoint: id, ...(by !== 0 && { nodeId: by }) };
-    const isDown = (): boolean => by !== 0 && by !== nodeId && !isUp(by);
-    internalsOf(checkpoints.store)
-      .holds(groupIdx)
-      .lease(key, hold, checkpoints.time, TIMEOUTS.backupHoldMs, isDown);
-  }
-
-  #renew(by: number): void {
-    const { checkpoints } = this.#parts;
-    for (const groupIdx of checkpoints.isOn ? checkpoints.store.groups() : [])
-      for (const { holder, nodeId, checkpoint: id = '' } of internalsOf(checkpoints.store).holds(groupIdx)
-        .taken)
-        if (holder === 'backup' && nodeId === by) this.#hold(holder, { by, groupIdx, id });
-  }
-
-  /** Ends what that node's backup holds of a checkpoint. */
-  #release({ by = 0, groupIdx, id }: BackupRequest): void {
-    const holds = internalsOf(this.#parts.checkpoints.store).holds(groupIdx);
-    holds.release(`reader ${by} ${id}`);
-    holds.end(
-      ({ holder, nodeId = 0, checkpoint }) => holder === 'backup' && nodeId === by && checkpoint === id,
-    );
   }
 }

@@ -38,6 +38,7 @@ export class MessageRelay implements Due {
   heapIndex = -1;
   readonly #machine: LocalMachine;
   readonly #receivers: Receivers;
+  readonly #isPaused: (options: AttemptOptions) => boolean;
   /** The channels that are being worked on, by `groupIdx/smId`. */
   readonly #active = new Map<string, Progress>();
   /** The count of messages at the last look. */
@@ -47,9 +48,11 @@ export class MessageRelay implements Due {
   #warnedMs = -Infinity;
   #isStopped = false;
 
-  constructor(machine: LocalMachine, receivers: Receivers) {
+  /** `isPaused` tells whether a backup has paused the machine's group, or group 0. */
+  constructor(machine: LocalMachine, receivers: Receivers, isPaused: (options: AttemptOptions) => boolean) {
     this.#machine = machine;
     this.#receivers = receivers;
+    this.#isPaused = isPaused;
   }
 
   /** Called when the state or the leader may have changed. It only sets a deadline, as the group may be in its turn. */
@@ -188,6 +191,8 @@ export class MessageRelay implements Due {
 
   async #bind({ groupIdx, smId, sent: upTo }: Channel): Promise<ChannelStep> {
     const receivers = this.#receivers;
+    // The receiver may be so new that the backup has not paused it. A message to it would make the backup start over.
+    if (this.#isPaused(ATTEMPT)) throw new GaiosError('UNAVAILABLE', 'a backup has paused the messages');
     try {
       return { step: 'bind', life: await receivers.request({ kind: 'life', groupIdx, smId }, ATTEMPT) };
     } catch (error) {

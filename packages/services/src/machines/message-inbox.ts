@@ -94,17 +94,30 @@ export class MessageInbox {
     return resultOf('pause', reply.status, reply.value) as number;
   }
 
-  /** The backup may have died, or this state comes from it. Resolves with whether no pause is left. */
+  /** Whether a backup has paused the deliveries. A pause that was abandoned does not count, and is ended. */
+  isPaused(options: AttemptOptions): boolean {
+    const pauses = this.#machine.peek((replica, at) => replica.read(at, pausesIn)) ?? [];
+    const abandoned = this.#abandonedAmong(pauses);
+    for (const { id } of abandoned) this.pause({ id, forMs: 0 }, options).catch(() => {});
+    return abandoned.length < pauses.length;
+  }
+
+  /** Resolves with whether no pause is left. */
   async #endAbandoned(pauses: readonly Pause[], options: AttemptOptions): Promise<boolean> {
+    const abandoned = this.#abandonedAmong(pauses);
+    for (const { id } of abandoned) await this.pause({ id, forMs: 0 }, options);
+    return abandoned.length === pauses.length;
+  }
+
+  /** The backup may have died, or this state comes from it. */
+  #abandonedAmong(pauses: readonly Pause[]): Pause[] {
     const { group, shared } = this.#machine;
     const nowMs = shared.clock.monotonicMs();
     const keyOf = ({ id, instanceId }: Pause): string => `${instanceId}/${id}`;
     const seenMs = new Map(pauses.map((each) => [keyOf(each), this.#seenMs.get(keyOf(each)) ?? nowMs]));
     this.#seenMs = seenMs;
-    const abandoned = pauses.filter(
+    return pauses.filter(
       (each) => each.gid !== group.gid || nowMs - (seenMs.get(keyOf(each)) as number) >= each.forMs,
     );
-    for (const { id } of abandoned) await this.pause({ id, forMs: 0 }, options);
-    return abandoned.length === pauses.length;
   }
 }

@@ -379,7 +379,11 @@ export class MachineServices implements Services {
     const machine = new MachineEndpoint(group, replica, this.#shared, this.#views, this.skips, this.targets);
     const effects = new EffectRunner(machine, (name) => this.#registrations.get(`${replica.smId}/${name}`));
     const others = this.#running.get(group.groupIdx) ?? [];
-    const relay = new MessageRelay(machine, this.#receivers);
+    const relay = new MessageRelay(machine, this.#receivers, (options) =>
+      [group.groupIdx, 0].some((each) =>
+        this.#running.get(each)?.some((one) => one.machine.inbox.isPaused(options)),
+      ),
+    );
     const workers = replica.definition.isStrict
       ? [new Ticker(machine), new Stopwatch(machine), effects, relay]
       : [new Ticker(machine), effects];
