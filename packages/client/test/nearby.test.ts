@@ -143,3 +143,26 @@ test('after an answer without a position, or from another history, a linearizabl
   seen.note({ gid: 6, instanceId: 3 });
   expect(seen.nearby('local', 0)).toBeUndefined();
 });
+
+test('a replica whose machine lags passes on the reads that would wait for it', async () => {
+  let slow = 0;
+  const stateMachines = (_, nodeId) => {
+    let count = 0;
+    const execute = async () => {
+      if (nodeId === slow) await new Promise((resolve) => cluster.clock.setTimer(300, resolve));
+      return ++count;
+    };
+    return [new Counter(), { smId: 2, execute, query: () => count, getCheckpointInstanceId: () => 0 }];
+  };
+  const { leader, near } = await start({ stateMachines });
+  slow = near;
+  for (let count = 0; count < 50; count++) {
+    void leader.propose(0, Uint8Array.of(1), 2);
+    await cluster.advance(100);
+  }
+  const read = (consistency) =>
+    cluster.complete(cluster.node(near).stateMachine(2).read(0, { consistency, timeoutMs: 500 }));
+  expect(await read('local')).toBeLessThan(25);
+  expect(await read(bounded(100))).toBe(50);
+  expect(await read('local')).toBe(50);
+});

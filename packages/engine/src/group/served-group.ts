@@ -32,7 +32,7 @@ export interface ServedGroup {
 
   /** Whether this node believes that it leads. Only `master.isMine` rules out a second leader. */
   readonly leads: boolean;
-  readonly leadership: Pick<GroupLeadership, 'isKnown' | 'handOver'>;
+  readonly leadership: Pick<GroupLeadership, 'isKnown' | 'handOver' | 'lagsAlone'>;
   readonly master: Pick<GroupMaster, 'isUsed' | 'check' | 'isMine' | 'known'>;
   /** The explanation for a call that found no leader. */
   readonly whyNoLeader: WhyNoLeader;

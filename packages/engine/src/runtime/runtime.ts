@@ -174,7 +174,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       this.checkpoints.at(groupIdx)?.creation.owe(instanceId);
     const checkpointsOf: ServicesContext['checkpointsOf'] = (idx) => this.checkpoints.at(idx)?.status;
     const ofCheckpoints = { upgraded, wantsCheckpoint, checkpointsOf };
-    this.services = parts.services({ peers, groups, directory, ...ofCheckpoints, ...node });
+    this.services = parts.services({ peers, lag: this.lag, groups, directory, ...ofCheckpoints, ...node });
     try {
       directory.reconciler.begin();
     } catch (error) {

@@ -8,11 +8,13 @@ import type { NodeContext } from '../context/node-context.ts';
 import type { DirectoryManager } from '../directory/manager.ts';
 import type { ControlledGroup, ServedGroup } from '../group/served-group.ts';
 import type { GroupShared } from '../group/types.ts';
+import type { MachineLag } from '../leadership/machine-lag.ts';
 import type { Peers } from '../peers/peers.ts';
 
 /** What the services are made from. */
 export interface ServicesContext<G extends ServedGroup = ServedGroup> extends NodeContext {
   readonly peers: Pick<Peers, 'liveness' | 'sender' | 'has'>;
+  readonly lag: Pick<MachineLag, 'peerLags'>;
   /** The groups that run on this node. */
   readonly groups: { readonly all: readonly G[]; at(groupIdx: number): G | undefined };
   readonly directory: Pick<

@@ -3,6 +3,7 @@
 import type { TargetMember } from '@gaios/config-sm';
 import { isOutdatedLearner } from '@gaios/engine/internal';
 import type { MachinesContext } from './context.ts';
+import type { CallRequest } from './requests.ts';
 
 /** A hint, which may be out of date. */
 export interface Location {
@@ -71,9 +72,19 @@ export class Locator {
     return nodeId;
   }
 
-  /** The other member with the shortest round trip, if one is up and has not just failed. */
-  nearest(groupIdx: number): number | undefined {
-    const { nodeId: self, clock, peers } = this.#context;
+  /**
+   * The peer that gets a read from nearby: the member with the shortest round trip that is up, has not just failed, and does not
+   * lag. Undefined if there is none, or if this node's own replica can answer without a long wait.
+   */
+  nearest(
+    groupIdx: number,
+    { instanceId, staleMs }: NonNullable<CallRequest<'view'>['nearby']>,
+  ): number | undefined {
+    const { nodeId: self, clock, peers, groups, lag } = this.#context;
+    const own = this.serves(groupIdx) ? groups.at(groupIdx) : undefined;
+    if (own?.leadership.lagsAlone === false) return undefined;
+    if (own !== undefined && staleMs === Infinity && own.executor.executedUpTo >= instanceId)
+      return undefined;
     const sinceMs = clock.monotonicMs() - AVOID_MS;
     const distanceOf = (nodeId: number): number =>
       Math.min(peers.liveness.roundTripTo(nodeId), Number.MAX_VALUE);
@@ -81,7 +92,10 @@ export class Locator {
       .map(({ nodeId }) => nodeId)
       .filter(
         (nodeId) =>
-          nodeId !== self && this.#isUp(nodeId) && (this.#failedMs.get(nodeId) ?? -Infinity) < sinceMs,
+          nodeId !== self &&
+          this.#isUp(nodeId) &&
+          !lag.peerLags(nodeId, groupIdx) &&
+          (this.#failedMs.get(nodeId) ?? -Infinity) < sinceMs,
       )
       .toSorted((a, b) => distanceOf(a) - distanceOf(b))[0];
   }

@@ -101,11 +101,7 @@ export class Router implements NodeService {
     options: RequestOptions,
   ): Promise<NodeAnswer<K>> {
     const { groupIdx } = request;
-    const isHere = this.#isClosed || this.#locator.serves(groupIdx);
-    const isNearby = (request as Partial<CallRequest<'view'>>).nearby !== undefined;
-    const to = isHere
-      ? undefined
-      : ((isNearby ? this.#locator.nearest(groupIdx) : undefined) ?? this.#locator.peerFor(groupIdx));
+    const to = this.#isClosed ? undefined : this.#peerFor(request);
     if (to === undefined) {
       const answer = this.#local.request(request, options);
       return this.#context.groups.at(groupIdx)?.view.votes === false
@@ -116,6 +112,14 @@ export class Router implements NodeService {
     if (guard === undefined) return this.ask(to, request, options);
     const peer: NodeService = { request: (each, attempt) => this.ask(to, each, attempt) };
     return this.#guarded.forward(peer, request as CallRequest, guard, options) as Promise<NodeAnswer<K>>;
+  }
+
+  /** As `Locator.peerFor`. Undefined: this node answers. */
+  #peerFor(request: NodeRequest): number | undefined {
+    const { groupIdx } = request;
+    const { nearby } = request as Partial<CallRequest<'view'>>;
+    const nearest = nearby && this.#locator.nearest(groupIdx, nearby);
+    return nearest ?? (this.#locator.serves(groupIdx) ? undefined : this.#locator.peerFor(groupIdx));
   }
 
   /** Asks this one peer. */
