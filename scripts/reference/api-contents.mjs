@@ -214,7 +214,7 @@ them. \`onMasterChange\` and \`onMembershipChange\` are [options](options.md). $
         from: 'gaios/engine',
         names: [
           ...words(
-            'StateMachine ExecuteContext QueryContext CheckpointFiles OPEN_GROUP CLOSE_GROUP CHECK_VALUE',
+            'StateMachine ExecuteContext QueryContext StateContext CheckpointFiles OPEN_GROUP CLOSE_GROUP CHECK_VALUE',
           ),
           { name: 'SnapshotStateMachine', members: words('beginSnapshot loadSnapshot') },
           {

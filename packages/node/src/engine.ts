@@ -72,6 +72,7 @@ export {
   type PeerStatus,
   type Proposal,
   type QueryContext,
+  type StateContext,
   type Random,
   type ReadRange,
   type RefusalKind,

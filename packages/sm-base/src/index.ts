@@ -65,6 +65,7 @@ export {
   type ExecutedBefore,
   type OperationCodec,
   type QueryContext,
+  type StateContext,
 } from './state-machine.ts';
 export {
   checkRequestId,

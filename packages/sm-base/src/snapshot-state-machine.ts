@@ -4,7 +4,7 @@
  */
 
 import type { Slices } from './slices.ts';
-import { StateMachine } from './state-machine.ts';
+import { StateMachine, type StateContext } from './state-machine.ts';
 
 /** The number of bytes, and their SHA-256 in lower-case hex. */
 export interface SnapshotDigest {
@@ -55,7 +55,7 @@ export abstract class SnapshotStateMachine<R = unknown> extends StateMachine<R> 
    * snapshot ends. Or let the group wait with `slices.hold()`, and read the state itself in slices. A group has one
    * snapshot at a time. If this method throws, the checkpoint fails.
    */
-  abstract beginSnapshot(groupIdx: number, slices?: Slices): Snapshot;
+  abstract beginSnapshot(groupIdx: number, slices?: Slices, at?: StateContext): Snapshot;
 
   /**
    * Replaces the whole state by that of a snapshot. No operation or query runs in the meantime. If this method throws,
@@ -65,6 +65,7 @@ export abstract class SnapshotStateMachine<R = unknown> extends StateMachine<R> 
     groupIdx: number,
     bytes: AsyncIterable<Uint8Array>,
     slices?: Slices,
+    at?: StateContext,
   ): void | Promise<void>;
 
   /** The instance of the loaded checkpoint, or 0 to replay the whole log. */
@@ -78,10 +79,11 @@ export abstract class SnapshotStateMachine<R = unknown> extends StateMachine<R> 
     bytes: AsyncIterable<Uint8Array>,
     instanceId: number,
     slices?: Slices,
+    at?: StateContext,
   ): void | Promise<void> {
     // If loading fails halfway, the state belongs to no instance.
     this.#loaded.delete(groupIdx);
-    const loading = this.loadSnapshot(groupIdx, bytes, slices);
+    const loading = this.loadSnapshot(groupIdx, bytes, slices, at);
     const note = (): void => void this.#loaded.set(groupIdx, instanceId);
     // In plain JavaScript, it may have returned anything.
     return typeof loading?.then === 'function' ? loading.then(note) : note();

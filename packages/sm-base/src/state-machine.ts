@@ -35,6 +35,12 @@ export interface QueryContext {
   readonly version?: number;
 }
 
+/** What `stateHash`, `beginSnapshot` and `loadSnapshot` are told about the state. Gaios always passes it; your own test may leave it out. */
+export interface StateContext {
+  /** The `static version` of the machine that is in force. For `loadSnapshot`, it is the one that `beginSnapshot` was told. */
+  readonly version: number;
+}
+
 export interface CheckpointFiles {
   readonly directory: string;
   /** Paths relative to `directory`, separated by `/`, without `..` and symbolic links. */
@@ -230,9 +236,10 @@ export abstract class StateMachine<R = unknown> {
    * objects that execute the same operations. A running node calls it some time after an operation (docs/forks.md),
    * at each audit, and if the files of a checkpoint differ between replicas.
    * The group executes nothing until the digest is returned. If it throws, this state machine is not compared. For
-   * a large state, work in `slices`; a running node passes them.
+   * a large state, work in `slices`; a running node passes them. An `async` method that has no parameter for them is called
+   * only for audits and checkpoints.
    */
-  stateHash?(groupIdx: number, slices?: Slices): Uint8Array | Promise<Uint8Array>;
+  stateHash?(groupIdx: number, slices?: Slices, at?: StateContext): Uint8Array | Promise<Uint8Array>;
 }
 
 /** The key under which an object that stands for a user's machine has the `static version` of the user's class. */

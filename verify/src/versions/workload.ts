@@ -4,7 +4,13 @@
  * compares each result and state between the replicas. Other callers name the version that they need.
  */
 
-import { GaiosError, SnapshotStateMachine, type ExecuteContext } from '@gaios/sm-base';
+import {
+  GaiosError,
+  SnapshotStateMachine,
+  type ExecuteContext,
+  type Slices,
+  type StateContext,
+} from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
 import {
   RollingRestarts,
@@ -58,18 +64,33 @@ class Account extends SnapshotStateMachine<number> {
     return Buffer.from(`${this.balance}`);
   }
 
-  beginSnapshot(): ReturnType<SnapshotStateMachine['beginSnapshot']> {
-    const copy = this.stateHash();
+  /** Each version of the code writes other bytes for the same state, which is no fork. */
+  beginSnapshot(
+    _groupIdx: number,
+    _slices?: Slices,
+    at?: StateContext,
+  ): ReturnType<SnapshotStateMachine['beginSnapshot']> {
+    const copy = Buffer.from(
+      `${this.balance} ${at?.version} ${(this.constructor as typeof Account).version}`,
+    );
     async function* bytes(): AsyncGenerator<Uint8Array> {
       yield await Promise.resolve(copy);
     }
     return { bytes: bytes(), abort: () => {} };
   }
 
-  override async loadSnapshot(_groupIdx: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+  override async loadSnapshot(
+    _groupIdx: number,
+    bytes: AsyncIterable<Uint8Array>,
+    _slices?: Slices,
+    at?: StateContext,
+  ): Promise<void> {
     const pieces: Uint8Array[] = [];
     for await (const piece of bytes) pieces.push(Buffer.from(piece));
-    this.balance = Number(Buffer.concat(pieces).toString());
+    const [balance, version] = Buffer.concat(pieces).toString().split(' ').map(Number);
+    if (version !== at?.version)
+      violated('upgrade', `a snapshot of version ${version} is loaded as one of ${at?.version}`);
+    this.balance = balance!;
   }
 }
 

@@ -1,6 +1,12 @@
 /** Loads state machines from a checkpoint. */
 
-import { GaiosError, isSnapshotMachine, type Slices, type StateMachine } from '@gaios/sm-base';
+import {
+  GaiosError,
+  isSnapshotMachine,
+  type Slices,
+  type StateContext,
+  type StateMachine,
+} from '@gaios/sm-base';
 import { piecesOf } from '../base/file-io.ts';
 import { instanceOf } from './machine-results.ts';
 import { SNAPSHOT_PATH } from './maker.ts';
@@ -31,6 +37,7 @@ export const loadMachine = async (
   machine: StateMachine,
   slices?: Slices,
   verified: Uint8Array[] = [],
+  at: StateContext = { version: 1 },
 ): Promise<number> => {
   const { groupIdx, folder, manifest, id } = checkpoint;
   const { smId } = machine;
@@ -53,6 +60,7 @@ export const loadMachine = async (
       watched(kept.length > 0 ? drained(kept) : bytesOf(store, checkpoint, smId), reading),
       part.instanceId,
       slices,
+      at,
     );
     if (reading.isWaiting) {
       const detail = `loadSnapshot of state machine ${smId} ended while it was still reading: it must return a promise that resolves when the state is loaded`;

@@ -41,6 +41,8 @@ export interface FrozenGroup {
    * instance is below `instanceId`.
    */
   readonly lastOperations: ReadonlyMap<number, number>;
+  /** The version of a state machine that is in force. Asked only while the group is frozen. Default 1. */
+  readonly versionOf?: (smId: number) => number;
 }
 
 export type Offered = 'snapshot' | 'files' | 'none';
@@ -333,7 +335,7 @@ export class Making {
 /** A state machine that builds its files by replay is not pinned, since the replay stops at the right instance. */
 const beginWith = (
   machine: StateMachine,
-  { groupIdx, instanceId }: FrozenGroup,
+  { groupIdx, instanceId, versionOf }: FrozenGroup,
   newSlices?: () => Slices,
 ): Begun => {
   if (isSnapshotMachine(machine)) {
@@ -346,7 +348,8 @@ const beginWith = (
         return slices.hold();
       },
     };
-    const snapshot = checkSnapshot(machine.beginSnapshot(groupIdx, watched));
+    const at = { version: versionOf?.(machine.smId) ?? 1 };
+    const snapshot = checkSnapshot(machine.beginSnapshot(groupIdx, watched, at));
     return { machine, snapshot, blocksGroup, isPinned: false, isDone: false, instanceAtFreeze: 0 };
   }
   const isPinned = machine.pinCheckpointState !== undefined && !needsReplay(machine);

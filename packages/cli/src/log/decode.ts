@@ -17,7 +17,7 @@ import { SESSIONS_SM_ID } from '@gaios/sm-base/internal';
 import { decodeChange } from '@gaios/core';
 import { decodeCommand } from '@gaios/config-sm';
 import { decodeMasterRecord } from '@gaios/master';
-import { VERSIONS_SM_ID } from '@gaios/engine/internal';
+import { OWN_MACHINE_NAMES, VERSIONS_SM_ID } from '@gaios/engine/internal';
 import { entryText } from '@gaios/operations/internal';
 import { describeRegistryEntry, RELEASES_SM_ID } from '@gaios/services/internal';
 import { MachineEntry } from './typed-machines.ts';
@@ -28,18 +28,18 @@ const textOf = ({ buffer, byteOffset, length }: Uint8Array): string =>
   Buffer.from(buffer, byteOffset, length).toString();
 const fromJson: Decode = (value) => parseJson(textOf(value));
 
-const BUILT_IN: ReadonlyMap<number, { readonly name: string; readonly decode: Decode }> = new Map([
-  [SYSTEM_SM_ID, { name: 'membership', decode: decodeChange }],
-  [MASTER_SM_ID, { name: 'master', decode: decodeMasterRecord }],
-  [DIRECTORY_SM_ID, { name: 'directory', decode: decodeCommand }],
-  [CHECKPOINT_SM_ID, { name: 'checkpoint', decode: fromJson }],
-  [RELEASES_SM_ID, { name: 'releases', decode: describeRegistryEntry }],
-  [SESSIONS_SM_ID, { name: 'sessions', decode: fromJson }],
-  [AUDIT_SM_ID, { name: 'audit', decode: fromJson }],
-  [VERSIONS_SM_ID, { name: 'versions', decode: fromJson }],
+const BUILT_IN: ReadonlyMap<number, Decode> = new Map<number, Decode>([
+  [SYSTEM_SM_ID, decodeChange],
+  [MASTER_SM_ID, decodeMasterRecord],
+  [DIRECTORY_SM_ID, decodeCommand],
+  [CHECKPOINT_SM_ID, fromJson],
+  [RELEASES_SM_ID, describeRegistryEntry],
+  [SESSIONS_SM_ID, fromJson],
+  [AUDIT_SM_ID, fromJson],
+  [VERSIONS_SM_ID, fromJson],
 ]);
 
-export const machineName = (smId: number): string => BUILT_IN.get(smId)?.name ?? String(smId);
+export const machineName = (smId: number): string => OWN_MACHINE_NAMES.get(smId) ?? String(smId);
 
 /** Decodes a value of the log. If no decoder fits, the result is text if the value is UTF-8, and bytes otherwise. */
 export const decodeValue = async (
@@ -50,7 +50,7 @@ export const decodeValue = async (
   const { codec } = (machine ?? {}) as Partial<TypedStateMachine<unknown>>;
   try {
     // The codec gets a copy, because it may change what it is given.
-    const decoded = await (BUILT_IN.get(smId)?.decode(value) ??
+    const decoded = await (BUILT_IN.get(smId)?.(value) ??
       MachineEntry.from(value) ??
       codec?.decode(Uint8Array.from(value)));
     if (decoded !== undefined) return decoded;

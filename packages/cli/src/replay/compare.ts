@@ -251,14 +251,15 @@ class Comparison {
 export const ownDigest = (
   a: StateMachine,
   b: StateMachine,
-  { groupIdx }: Pick<QueryContext, 'groupIdx'>,
+  { groupIdx, version = 1 }: Pick<QueryContext, 'groupIdx' | 'version'>,
 ): ((machine: StateMachine) => Promise<string>) | undefined => {
   if (a.stateHash !== undefined && b.stateHash !== undefined)
-    return async (machine) => faithfulJson(await machine.stateHash?.(groupIdx));
+    return async (machine) => faithfulJson(await machine.stateHash?.(groupIdx, undefined, { version }));
   if (!isSnapshotMachine(a) || !isSnapshotMachine(b)) return undefined;
   return async (machine) => {
     const hash = createHash('sha256');
-    for await (const piece of (machine as typeof a).beginSnapshot(groupIdx).bytes) hash.update(piece);
+    for await (const piece of (machine as typeof a).beginSnapshot(groupIdx, undefined, { version }).bytes)
+      hash.update(piece);
     return hash.digest('hex');
   };
 };

@@ -5,7 +5,7 @@
 
 import { types } from 'node:util';
 import { GaiosError, printable, type SMFac, type StateMachine } from '@gaios/sm-base';
-import { contextOf } from '@gaios/sm-base/internal';
+import { versionOf, contextOf } from '@gaios/sm-base/internal';
 import { CheckpointStore, join, loadMachine, Making, nodeFiles as files } from '@gaios/checkpoint';
 import type { ReplayOperation } from '@gaios/checkpoint';
 import { delayCommits } from '@gaios/machine/internal';
@@ -260,7 +260,12 @@ export class Replay {
   /** Call after `executeAll`. */
   async writeCheckpoint(root: string): Promise<void> {
     const { to, lenient } = this.#options;
-    if (lenient !== undefined) this.#registry.forget(movedMachines(this.#registry, this.#module.built));
+    if (lenient !== undefined) {
+      this.#registry.forget(movedMachines(this.#registry, this.#module.built));
+      for (const machine of this.machines.users())
+        if (versionOf(machine) < this.versionOf(machine.smId))
+          this.#state.lowerVersion(machine.smId, versionOf(machine));
+    }
     const store = await CheckpointStore.open({ files, codec: manifestCodec }, { root });
     const frozen = { ...this.#state.freeze(to), lastOperations: this.#lastOperations };
     await Making.freeze(frozen, this.used).run({ store });
@@ -299,7 +304,9 @@ export class Replay {
 
   /** @throws GaiosError MACHINE_VERSION_NEWER */
   #checkVersion(machine: StateMachine, inForce: number): void {
-    const error = inForce === 1 ? undefined : whyTooOld(machine, inForce, this.#options.log.groupIdx);
+    const { log, lenient } = this.#options;
+    const error =
+      inForce === 1 || lenient !== undefined ? undefined : whyTooOld(machine, inForce, log.groupIdx);
     if (error !== undefined) throw error;
   }
 
@@ -333,11 +340,14 @@ export class Replay {
       if (machine === undefined) continue;
       this.#checkVersion(machine, this.versionOf(smId));
       this.#lastOperations.set(smId, 0);
-      await loadMachine(store, store.get(groupIdx, id)!, machine).catch((cause: unknown) => {
-        if (isOfAnotherKind(cause) && this.#leaveOut(smId)) return;
-        const what = `machine ${smId} of ${this.#module.name} cannot load checkpoint ${id} of group ${groupIdx}`;
-        throw new CliError(`${what}\n${thrownText(cause)}`, { cause });
-      });
+      const at = { version: this.versionOf(smId) };
+      await loadMachine(store, store.get(groupIdx, id)!, machine, undefined, [], at).catch(
+        (cause: unknown) => {
+          if (isOfAnotherKind(cause) && this.#leaveOut(smId)) return;
+          const what = `machine ${smId} of ${this.#module.name} cannot load checkpoint ${id} of group ${groupIdx}`;
+          throw new CliError(`${what}\n${thrownText(cause)}`, { cause });
+        },
+      );
     }
     await store.removeGroup(groupIdx);
     this.startsAfter = manifest.instanceId;

@@ -3,7 +3,8 @@
  * never. What has only one meaning is accepted.
  */
 
-import { CHECK_VALUE, GaiosError, type StateMachine } from '@gaios/sm-base';
+import { types } from 'node:util';
+import { CHECK_VALUE, CONTENTS, GaiosError, type StateMachine } from '@gaios/sm-base';
 import { reasonOf } from '../util/errors.ts';
 import { isThenable } from '../util/thenable.ts';
 import { abandon } from './hooks.ts';
@@ -67,6 +68,39 @@ export const keyGroupsOf = (machine: StateMachine): number => {
   const { constructor } = Object.getPrototypeOf(machine) as object;
   const groups: unknown = Reflect.get(machine, STATIC_GROUPS) ?? Reflect.get(constructor, 'groups');
   return Number.isInteger(groups) ? Math.max(0, groups as number) : 0;
+};
+
+/** What the node reads from the class of a machine on bytes. For a machine on a thread, the worker reads it. */
+export interface Traits {
+  /** Why a `version` that the class has does not count. */
+  readonly versionMistake: string | undefined;
+  readonly hasAsyncHashWithoutSlices: boolean;
+  /** The number of `migrations` of a `SqliteStateMachine`, or 0. */
+  readonly migrations: number;
+}
+
+/** The key under which a machine on a thread has the traits of the user's class. */
+export const TRAITS: unique symbol = Symbol('traits');
+
+export const traitsOf = (machine: StateMachine): Traits => {
+  if (TRAITS in machine) return machine[TRAITS] as Traits;
+  const hash: unknown = Reflect.get(machine, 'stateHash');
+  const migrations: unknown = CONTENTS in machine && Reflect.get(machine, 'migrations');
+  return {
+    versionMistake: versionMistakeOf(machine),
+    hasAsyncHashWithoutSlices: typeof hash === 'function' && types.isAsyncFunction(hash) && hash.length < 2,
+    migrations: Array.isArray(migrations) ? migrations.length : 0,
+  };
+};
+
+const versionMistakeOf = (machine: StateMachine): string | undefined => {
+  const { constructor } = Object.getPrototypeOf(machine) as object;
+  const version: unknown = Reflect.get(constructor, 'version');
+  if (version !== undefined && !(Number.isSafeInteger(version) && (version as number) >= 0))
+    return `its \`static version\` must be an integer, not ${typeof version === 'number' ? version : whatIs(version)}`;
+  const field: unknown = Object.getOwnPropertyDescriptor(machine, 'version')?.value;
+  const lacksStatic = version === undefined && Number.isSafeInteger(field) && (field as number) > 1;
+  return lacksStatic ? 'its field `version` is not `static`' : undefined;
 };
 
 /** @throws GaiosError INVALID_ARGUMENT */

@@ -490,7 +490,7 @@ export const optionRows = {
     min: 0,
     max: 24 * hour,
     reason:
-      'How soon after a command the replicas of a machine compare their results and states. A state machine on bytes with a `stateHash` is compared after six times as long, or later if the hash is slow. With 0, this node takes no part, and does not check its replay at the start.',
+      'How soon after a command the replicas of a machine compare their results and states. A state machine on bytes with a `stateHash` is compared after six times as long, or later if the hash is slow. It is left out if its hash takes more than a quarter of `electionTimeoutMs` or of `timeoutMs`. With 0, this node takes no part, and does not check its replay at the start.',
   },
   readRetryMs: {
     unit: 'ms',

@@ -39,7 +39,11 @@ export interface MadeReport {
    * these in `machines`, and would raise an alarm for any difference there.
    */
   readonly databases?: Readonly<Record<string, string>>;
+  /** The `static version` of each machine on bytes that has one above 1. Newer code may write other files. Absent before 0.9.0. */
+  readonly machineVersions?: Readonly<Record<string, number>>;
 }
+
+const versionIn = ({ machineVersions }: MadeReport, smId: string): number => machineVersions?.[smId] ?? 1;
 
 interface CheckpointRound {
   readonly round: Round;
@@ -160,7 +164,14 @@ export class CheckpointRounds {
         ),
       );
     const databases = part(true);
-    const own = Object.keys(databases).length === 0 ? files : { ...files, machines: part(false), databases };
+    const newer = this.#machines.all.filter(({ ownVersion }) => ownVersion > 1);
+    const own: MadeReport = {
+      ...files,
+      ...(Object.keys(databases).length > 0 && { machines: part(false), databases }),
+      ...(newer.length > 0 && {
+        machineVersions: Object.fromEntries(newer.map(({ smId, ownVersion }) => [smId, ownVersion])),
+      }),
+    };
     keepLatest(this.#own, own.instanceId, own, REPORTS_KEPT);
     this.emitDivergences(own.instanceId);
     this.#weigh(own, true);
@@ -183,7 +194,8 @@ export class CheckpointRounds {
     for (const theirs of this.#others.filter((each) => each.instanceId === instanceId)) {
       const differences = mine.framework === theirs.framework ? [] : ["the framework's state"];
       for (const [smId, hash] of Object.entries(mine.machines))
-        if ((theirs.machines[smId] ?? hash) !== hash) differences.push(`the files of machine ${smId}`);
+        if ((theirs.machines[smId] ?? hash) !== hash && versionIn(mine, smId) === versionIn(theirs, smId))
+          differences.push(`the files of machine ${smId}`);
       for (const smId of Object.keys(mine.databases ?? {}))
         if (hasEqualState(this.#at(instanceId), theirs.nodeId, Number(smId)) === false)
           differences.push(`the files of machine ${smId}`);
@@ -194,14 +206,15 @@ export class CheckpointRounds {
     }
   }
 
-  #weigh({ nodeId, instanceId, version, framework, machines, databases }: MadeReport, isOwn: boolean): void {
+  #weigh(made: MadeReport, isOwn: boolean): void {
+    const { nodeId, instanceId, version, framework, machines, databases } = made;
     const found = this.#at(instanceId);
     if (found === undefined) return;
-    // Where the files alone decide, the same release must have written them.
+    // Where the files alone decide, the same versions of Gaios and of the machine must have written them.
     const release = typeof version === 'string' ? version : 'earlier';
     const rows = Object.entries({ ...machines, ...databases, 0: framework }).map(([smId, hash]): HashRow => {
       const isHint = this.#machines.get(Number(smId))?.hashesState === true;
-      return [Number(smId), FILES, isHint ? '' : release, hash];
+      return [Number(smId), FILES, isHint ? '' : `${release}/${versionIn(made, smId)}`, hash];
     });
     if (isOwn) {
       found.round.mine.push(...rows);

@@ -9,8 +9,8 @@ import {
   type Slices,
   type StateMachine,
 } from '@gaios/sm-base';
-import { whileReadable } from '@gaios/sm-base/internal';
-import { checkStateHash } from '../api/machine-results.ts';
+import { versionOf, whileReadable } from '@gaios/sm-base/internal';
+import { checkStateHash, traitsOf } from '../api/machine-results.ts';
 import type { HashRow } from './comparison-values.ts';
 import { advance, HashedMachine } from './hashed-machine.ts';
 import { DATABASE, STATE, type Round } from './round.ts';
@@ -58,6 +58,11 @@ export class ComparedMachine extends HashedMachine {
     return this.replica === undefined && this.machine.stateHash !== undefined;
   }
 
+  /** Whether `wholeState` waits for something, such as a disk or a server, and cannot be given up. */
+  get hasUnboundedHash(): boolean {
+    return traitsOf(this.machine).hasAsyncHashWithoutSlices && this.contents === undefined;
+  }
+
   /** Whether execution need not wait for `wholeState`. */
   get hashesInBackground(): boolean {
     return this.contents?.inBackground !== undefined;
@@ -70,6 +75,11 @@ export class ComparedMachine extends HashedMachine {
 
   get hashesCheckpoints(): boolean {
     return this.contents?.inCheckpoint !== undefined;
+  }
+
+  /** The `static version` of a machine on bytes, which decides how its code writes a checkpoint. It is 1 for a typed machine. */
+  get ownVersion(): number {
+    return this.replica === undefined ? versionOf(this.machine) : 1;
   }
 
   /** A hash of the source of its class, or `RELEASED`. */
@@ -99,7 +109,8 @@ export class ComparedMachine extends HashedMachine {
       const contents = this.contents;
       if (contents !== undefined)
         return contents.inBackground?.(slices) ?? inSlices(contents.present(), slices);
-      const bytes = await whileReadable(this.machine, () => this.machine.stateHash?.(groupIdx, slices));
+      const at = { version: executor.declarationOf(this.smId).version };
+      const bytes = await whileReadable(this.machine, () => this.machine.stateHash?.(groupIdx, slices, at));
       return short(checkStateHash(bytes, { groupIdx, smId: this.smId }));
     };
     return this.#row(STATE, `${this.scheme}/whole`, () => executor.inSlices(hash));

@@ -16,6 +16,8 @@ export interface Compare {
   readonly differing?: { readonly checkpoint: number; readonly smIds: readonly number[] };
   /** The states of these machines on bytes are to be hashed. */
   readonly states?: readonly number[];
+  /** Only this node hashes these machines on bytes, to learn how long that takes. */
+  readonly trial?: { readonly nodeId: number; readonly smIds: readonly number[] };
 }
 
 /** What a replica has found in a round. A later value may add to it. */
@@ -51,6 +53,7 @@ export const isComparisonValue = (value: unknown): value is ComparisonValue => {
   if (said.kind === 'compare')
     return (
       isList(said.states ?? [], isCount) &&
+      (said.trial === undefined || isList(said.trial?.smIds, isCount)) &&
       (said.differing === undefined ||
         (isCount(said.differing?.checkpoint) && isList(said.differing.smIds, isCount)))
     );

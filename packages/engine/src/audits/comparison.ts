@@ -68,17 +68,18 @@ export class Comparison {
   peerUp(): void {
     this.#forks.remind();
     this.schedule.peerUp();
+    this.stateRounds.compareAgain();
   }
 
   // ---------------------------------------------------------------- a round
 
   /** The value is being executed. Never rejects. */
-  compare({ differing, states }: Compare, instanceId: number): void | Promise<void> {
+  compare(value: Compare, instanceId: number): void | Promise<void> {
     const { wholeStates, pending } = this.#begin(instanceId);
     if (instanceId <= this.#parts.replayTo) return;
-    const hashed = differing
-      ? this.checkpointRounds.hashStates(differing, instanceId, pending)
-      : states && this.stateRounds.hash(states, instanceId);
+    const hashed = value.differing
+      ? this.checkpointRounds.hashStates(value.differing, instanceId, pending)
+      : this.stateRounds.hash(value, instanceId);
     return hashed?.then((rows) => void wholeStates.push(...rows));
   }
 
@@ -166,7 +167,7 @@ export class Comparison {
       machine.replica?.outcomes.take();
       machine.isLarge = false;
     }
-    this.stateRounds.restored();
+    this.stateRounds.compareAgain();
     this.#forget();
   }
 
@@ -211,7 +212,7 @@ export class Comparison {
 
   stop(): void {
     this.schedule.stop();
-    this.#parts.deadlines.remove(this.stateRounds);
+    this.stateRounds.stop();
     this.#forks.stop();
     this.#forget();
   }

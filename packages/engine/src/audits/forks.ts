@@ -70,8 +70,7 @@ export class Forks implements Due {
     this.#checkpoints = checkpoints;
     const { forks } = (checkpoints.note ?? {}) as { readonly forks?: unknown };
     for (const fork of Array.isArray(forks) ? forks.filter(isFork) : []) {
-      // Only an audit could find it mended.
-      if (fork.smId === AUDIT_SM_ID && this.#parts.group.tuning.auditInterval === 0) continue;
+      if (this.#isTurnedOff(fork)) continue;
       this.#own.set(fork.smId, { ...fork, reaction: 'serves', isUnanswered: false });
       this.#inherited.add(fork.smId);
     }
@@ -79,6 +78,14 @@ export class Forks implements Due {
     if (checkpoints.note === undefined) return;
     this.#published = '';
     this.#parts.deadlines.set(this, this.#parts.clock.monotonicMs());
+  }
+
+  /** Whether the comparison that would find this fork mended is turned off. The alarm would then never end. */
+  #isTurnedOff({ smId, name, aspects }: Fork): boolean {
+    const { auditInterval, compareIntervalMs } = this.#parts.group.tuning;
+    if (smId === AUDIT_SM_ID) return auditInterval === 0;
+    // Only typed machines have a name.
+    return compareIntervalMs === 0 && name === '' && Object.keys(aspects).every((each) => each === STATE);
   }
 
   stop(): void {

@@ -223,8 +223,9 @@ export class GroupAudit implements AuditHooks {
     const states: Record<string, string> = {};
     for (const machine of machines) {
       try {
+        const at = { version: group.executor.declarationOf(machine.smId).version };
         const hash = await group.executor.inSlices((slices) =>
-          whileReadable(machine, () => machine.stateHash?.(groupIdx, slices)),
+          whileReadable(machine, () => machine.stateHash?.(groupIdx, slices, at)),
         );
         if (hash === undefined) continue;
         const bytes = checkStateHash(hash, { groupIdx, smId: machine.smId });

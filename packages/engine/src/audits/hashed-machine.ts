@@ -2,6 +2,7 @@
 
 import { contentsOf, type Contents, type Hashing, type StateMachine } from '@gaios/sm-base';
 import { versionOf } from '@gaios/sm-base/internal';
+import { isOnThread, traitsOf } from '../api/machine-results.ts';
 import type { HashRow } from './comparison-values.ts';
 import { RELEASE, STATE, WHOLE_TEXTS } from './round.ts';
 import type { TypedMachine, TypedMachines } from './types.ts';
@@ -44,7 +45,10 @@ export class HashedMachine {
     // Newer code of a machine on bytes may keep more in its state, or hash it differently. Version 1 counts as none.
     const version = this.safely(() => this.replica?.version(this.groupIdx) ?? versionOf(this.machine) - 1);
     const texts = this.replica?.isProneToShortWrites === true ? WHOLE_TEXTS : '';
-    return `${texts}${SCHEME}/${version}.${this.contents?.schemaVersion ?? 0}`;
+    // A database on a thread is hashed by the user's `stateHash`, and so is unlike one on the main thread.
+    const onThread = isOnThread(this.machine) ? traitsOf(this.machine).migrations : 0;
+    const schema = onThread > 0 ? `thread.${onThread}` : (this.contents?.schemaVersion ?? 0);
+    return `${texts}${SCHEME}/${version}.${schema}`;
   }
 
   /**

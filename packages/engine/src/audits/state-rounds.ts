@@ -1,39 +1,48 @@
 /**
- * The rounds in which machines on bytes are compared by their `stateHash`, by default. Gaios cannot tell what such a hash
- * costs before it has taken one, and the group waits for it. So the time that one has taken decides when the next is due.
+ * The rounds in which machines on bytes are compared by their `stateHash`, by default. The group waits for such a hash, and
+ * nobody has asked for it, so it must be short. Gaios cannot tell what a hash costs before it has taken one. So the first
+ * hash is a trial on one follower, which the group can do without, and the time that a hash has taken decides when the next is due.
  */
 
+import { votersOf } from '@gaios/core';
 import type { Due } from '../util/deadlines.ts';
 import type { ComparedMachine, ComparedMachines } from './compared-machine.ts';
-import type { HashRow } from './comparison-values.ts';
+import type { Compare, HashRow } from './comparison-values.ts';
+import type { Asker } from '../util/hash-turns.ts';
 import { proposeAuditValue } from './propose.ts';
 import type { AuditParts } from './types.ts';
+import { isMajority } from './verdict.ts';
 
 /** The least time before a round, in units of `compareIntervalMs`. */
 const INTERVALS = 6;
 /** The hashes of all groups together get about one part in this many of a node's time. */
 const REST_FACTOR = 100;
-/** How much longer a follower waits, so that it is usually the leader who asks. */
+/** How much longer the last follower waits, so that it is usually the leader who asks, and followers never ask together. */
 const FOLLOWER_DELAY = 0.5;
-/** A hash may hold up the group for this share of `timeoutMs`. Calls that wait for it must still succeed. */
-const PAUSE_SHARE = 0.5;
-/** A machine is left out once this many hashes in a row were too slow. One may have met a pause of the process. */
-const TOO_SLOW_MAX = 2;
+/** A hash may hold up the group for this share of the timeout of a call or of an election, whichever is shorter. */
+const PAUSE_SHARE = 0.25;
+/** A machine is left out once its slow hashes in a row have taken this many times the limit. One may have met a pause of the process. */
+const LIMITS_MAX = 2;
 
-export class StateRounds implements Due {
+const TOO_SLOW = 'holds up its group for too long';
+const TAKES_NO_SLICES =
+  'is async and has no parameter for slices, so it could hold up its group for any time';
+
+export class StateRounds implements Due, Asker {
   dueMs = Infinity;
   heapIndex = -1;
   readonly #parts: AuditParts;
   readonly #machines: ComparedMachines;
   /** The instance in which this process has last hashed each machine, by smId. */
   readonly #hashedAt = new Map<number, number>();
-  /** How many hashes in a row were too slow, by smId. */
-  readonly #tooSlow = new Map<number, number>();
+  /** The smIds of the machines that this process has hashed within the limit. */
+  readonly #quick = new Set<number>();
+  /** How many times the limit the last slow hashes in a row have taken, by smId. */
+  readonly #limitsTaken = new Map<number, number>();
   #roundAt = 0;
   #hashedMs = -Infinity;
   #restMs = 0;
-  #hasLeftToLeader = false;
-  #isAsking = false;
+  #step: 'idle' | 'left to others' | 'waits for its turn' | 'asks' | 'stopped' = 'idle';
 
   constructor(parts: AuditParts, machines: ComparedMachines) {
     this.#parts = parts;
@@ -42,68 +51,139 @@ export class StateRounds implements Due {
 
   /** Further instances were executed. */
   progressed(): void {
-    if (this.heapIndex < 0 && this.#machines.withStateHash.length > 0 && this.#mayAsk) this.#wait(1);
+    if (this.heapIndex >= 0 || this.#machines.withStateHash.length === 0) return;
+    if (this.#step === 'idle' && this.#mayAsk) this.#wait(1);
+  }
+
+  /** A checkpoint has replaced the states, or a peer may have started with another state. */
+  compareAgain(): void {
+    this.#hashedAt.clear();
+    this.progressed();
+  }
+
+  stop(): void {
+    this.#step = 'stopped';
+    this.#parts.deadlines.remove(this);
+    this.#parts.hashTurns.remove(this);
   }
 
   onDue(): void {
-    if (!this.#mayAsk) return;
-    if (this.#parts.group.leads || this.#hasLeftToLeader) return void this.#ask();
-    this.#hasLeftToLeader = true;
-    this.#wait(FOLLOWER_DELAY);
+    const { group, hashTurns } = this.#parts;
+    if (this.#step === 'idle' && !group.leads) {
+      this.#step = 'left to others';
+      return this.#wait((FOLLOWER_DELAY * (this.#rank + 1)) / Math.max(1, this.#members.length));
+    }
+    this.#step = 'waits for its turn';
+    hashTurns.add(this);
   }
 
-  /** A checkpoint has replaced the states. */
-  restored(): void {
-    this.#hashedAt.clear();
+  async ask(): Promise<void> {
+    const { self, hashTurns } = this.#parts;
+    this.#leaveOutUnbounded();
+    const changed = this.#mayAsk ? this.#changed : [];
+    const untried = this.#mayTry ? changed.filter((smId) => !this.#quick.has(smId)) : [];
+    const states = changed.filter((smId) => this.#quick.has(smId));
+    const asked = untried.length > 0 ? { trial: { nodeId: self.nodeId, smIds: untried } } : { states };
+    this.#step = 'idle';
+    if (untried.length + states.length === 0) return;
+    this.#step = 'asks';
+    await proposeAuditValue(this.#parts, { kind: 'compare', ...asked });
+    if (this.#step !== 'asks') return;
+    const hasPassed = untried.some((smId) => this.#quick.has(smId));
+    this.#step = hasPassed ? 'waits for its turn' : 'idle';
+    if (hasPassed) hashTurns.add(this);
+    else this.progressed();
   }
 
-  /** The value that asks for these hashes is being executed. Never rejects. */
-  async hash(smIds: readonly number[], instanceId: number): Promise<HashRow[]> {
+  /** A value that may ask for hashes is being executed. Returns undefined if it asks for none here. Never rejects. */
+  hash({ states, trial }: Compare, instanceId: number): Promise<HashRow[]> | undefined {
+    if (states !== undefined) return this.#hashForRound(states, instanceId);
+    if (trial?.nodeId !== this.#parts.self.nodeId) return undefined;
+    return this.#timed(this.#hashable(trial.smIds, instanceId)).then(() => []);
+  }
+
+  async #hashForRound(smIds: readonly number[], instanceId: number): Promise<HashRow[]> {
     // Hashes must be of the same place in the log, and there may be operations between two values of one instance.
     if (instanceId === this.#roundAt) return [];
     this.#roundAt = instanceId;
-    const { group, clock, deadlines, groupCount } = this.#parts;
-    const startMs = clock.monotonicMs();
-    const rows: HashRow[] = [];
+    const { clock, deadlines, hashTurns } = this.#parts;
     // A replica that catches up passes many rounds at once.
-    const hasRested = startMs >= this.#hashedMs + this.#restMs / 2;
-    // A machine with a state of its own may be ahead of the log.
-    const machines = this.#compared.filter(
-      ({ smId }) => hasRested && smIds.includes(smId) && !group.executor.contains(smId, instanceId - 1),
-    );
-    for (const machine of machines) {
-      this.#hashedAt.set(machine.smId, instanceId);
-      rows.push(...(await this.#limited(machine, (PAUSE_SHARE * group.tuning.timeoutMs) / machines.length)));
-    }
-    if (machines.length > 0) {
-      this.#hashedMs = clock.monotonicMs();
-      this.#restMs = REST_FACTOR * groupCount() * (this.#hashedMs - startMs);
-    }
-    this.#hasLeftToLeader = false;
+    const hasRested = clock.monotonicMs() >= this.#hashedMs + this.#restMs / 2;
+    const machines = hasRested ? this.#hashable(smIds, instanceId) : [];
+    for (const { smId } of machines) this.#hashedAt.set(smId, instanceId);
+    const rows = await this.#timed(machines);
+    if (machines.length > 0) this.#hashedMs = clock.monotonicMs();
+    if (this.#step !== 'asks' && this.#step !== 'stopped') this.#step = 'idle';
     deadlines.remove(this);
-    // For the same reason, they are unlike those that a checkpoint asks for.
+    hashTurns.remove(this);
+    // They are taken within an instance, and so are unlike those that a checkpoint asks for.
     return rows.map(([smId, aspect, scheme, hash]) => [smId, aspect, `${scheme}/periodic`, hash]);
   }
 
-  async #limited(machine: ComparedMachine, limitMs: number): Promise<HashRow[]> {
-    const { group, clock, telemetry } = this.#parts;
-    const { smId } = machine;
-    const endMs = clock.monotonicMs() + limitMs;
-    const isLate = (): boolean => clock.monotonicMs() > endMs;
-    const rows = await machine.wholeState(isLate);
-    const tooSlow = isLate() ? (this.#tooSlow.get(smId) ?? 0) + 1 : 0;
-    this.#tooSlow.set(smId, tooSlow);
-    if (tooSlow === TOO_SLOW_MAX) {
-      const message =
-        'stateHash of a machine holds up its group for too long, so this node no longer compares it automatically: ' +
-        'make the hash faster, or compare the replicas with `gaios checkpoint create`';
-      telemetry.log('warn', message, { groupIdx: group.groupIdx, smId, limitMs });
-    }
+  #hashable(smIds: readonly number[], instanceId: number): ComparedMachine[] {
+    const { group, hashTurns } = this.#parts;
+    if (hashTurns.hasJustSpent(this.#limitMs)) return [];
+    this.#leaveOutUnbounded();
+    // A machine with a state of its own may be ahead of the log.
+    return this.#compared.filter(
+      ({ smId }) => smIds.includes(smId) && !group.executor.contains(smId, instanceId - 1),
+    );
+  }
+
+  async #timed(machines: readonly ComparedMachine[]): Promise<HashRow[]> {
+    const { clock, groupCount, hashTurns } = this.#parts;
+    const rows: HashRow[] = [];
+    if (machines.length === 0) return rows;
+    const startMs = clock.monotonicMs();
+    for (const machine of machines)
+      rows.push(...(await this.#limited(machine, this.#limitMs / machines.length)));
+    const tookMs = clock.monotonicMs() - startMs;
+    this.#restMs = REST_FACTOR * groupCount() * tookMs;
+    hashTurns.hashed(tookMs, this.#rank);
     return rows;
   }
 
+  async #limited(machine: ComparedMachine, limitMs: number): Promise<HashRow[]> {
+    const { clock, hashTurns } = this.#parts;
+    const { smId } = machine;
+    const startMs = clock.monotonicMs();
+    const rows = await machine.wholeState(() => clock.monotonicMs() - startMs > limitMs);
+    const limits = (clock.monotonicMs() - startMs) / limitMs;
+    const inARow = limits > 1 ? (this.#limitsTaken.get(smId) ?? 0) + limits : 0;
+    this.#limitsTaken.set(smId, inARow);
+    if (limits <= 1) this.#quick.add(smId);
+    if (limits > LIMITS_MAX) hashTurns.leftOut.add(smId);
+    if (inARow > LIMITS_MAX) this.#warn(smId, TOO_SLOW);
+    return rows;
+  }
+
+  /** Even the trial of such a hash could fail the calls of its node. */
+  #leaveOutUnbounded(): void {
+    for (const { smId, hasUnboundedHash } of this.#compared) {
+      if (!hasUnboundedHash) continue;
+      this.#parts.hashTurns.leftOut.add(smId);
+      this.#warn(smId, TAKES_NO_SLICES);
+    }
+  }
+
+  #warn(smId: number, why: string): void {
+    const { group, telemetry } = this.#parts;
+    const message =
+      `stateHash of a machine ${why}. This node does not compare it automatically: ` +
+      'make the hash faster, and let it work in slices, or compare the replicas with `gaios checkpoint create`';
+    telemetry.log('warn', message, { groupIdx: group.groupIdx, smId, limitMs: this.#limitMs });
+  }
+
+  get #limitMs(): number {
+    const { timeoutMs, electionTimeoutMs } = this.#parts.group.tuning;
+    return PAUSE_SHARE * Math.min(timeoutMs, electionTimeoutMs);
+  }
+
   get #compared(): ComparedMachine[] {
-    return this.#machines.withStateHash.filter(({ smId }) => this.#tooSlow.get(smId) !== TOO_SLOW_MAX);
+    const { leftOut } = this.#parts.hashTurns;
+    return this.#machines.withStateHash.filter(
+      ({ smId }) => !leftOut.has(smId) && (this.#limitsTaken.get(smId) ?? 0) <= LIMITS_MAX,
+    );
   }
 
   /** The machines with a state that this process has not hashed. That includes the state with which it has started. */
@@ -114,22 +194,32 @@ export class StateRounds implements Due {
       .filter((smId) => (executor.lastOperationOf(smId) ?? -1) >= (this.#hashedAt.get(smId) ?? 0));
   }
 
+  get #members(): readonly { readonly nodeId: number }[] {
+    return this.#parts.group.membership.machine.configuration.members;
+  }
+
+  get #rank(): number {
+    return this.#members.filter(({ nodeId }) => nodeId < this.#parts.self.nodeId).length;
+  }
+
   get #mayAsk(): boolean {
-    const { group } = this.#parts;
-    const hasPeers = group.membership.machine.configuration.members.length > 1;
-    return hasPeers && !this.#isAsking && this.#changed.length > 0 && group.refusal(true) === undefined;
+    return (
+      this.#members.length > 1 && this.#changed.length > 0 && this.#parts.group.refusal(true) === undefined
+    );
+  }
+
+  /** A trial may block this process. So it waits while the group needs this voter because another one is down, perhaps in its own trial. */
+  get #mayTry(): boolean {
+    const { group, self, speaker } = this.#parts;
+    const voters = votersOf(group.membership.machine.configuration);
+    const others = voters.filter((nodeId) => nodeId !== self.nodeId);
+    const up = others.filter((nodeId) => speaker(nodeId) !== undefined);
+    return !group.leads && (up.length === others.length || isMajority(up.length, voters));
   }
 
   #wait(share: number): void {
     const { group, clock, deadlines } = this.#parts;
     const waitMs = Math.max(INTERVALS * group.tuning.compareIntervalMs, this.#restMs);
     deadlines.set(this, clock.monotonicMs() + share * waitMs);
-  }
-
-  async #ask(): Promise<void> {
-    this.#isAsking = true;
-    await proposeAuditValue(this.#parts, { kind: 'compare', states: this.#changed });
-    this.#isAsking = false;
-    this.progressed();
   }
 }

@@ -7,12 +7,14 @@ import type { ReplicaCondition } from '../execution/replica-condition.ts';
 import type { Reads } from '../requests/reads.ts';
 import type { Deadlines } from '../util/deadlines.ts';
 import type { ConfirmingGroup } from './confirmations.ts';
+import type { HashTurns } from '../util/hash-turns.ts';
 
 export interface AuditedGroup extends ConfirmingGroup {
   readonly tuning: {
     readonly auditInterval: number;
     readonly compareIntervalMs: number;
     readonly timeoutMs: number;
+    readonly electionTimeoutMs: number;
   };
   readonly machines: SMFac;
   readonly executor: Pick<
@@ -21,6 +23,7 @@ export interface AuditedGroup extends ConfirmingGroup {
     | 'checksum'
     | 'lastOperations'
     | 'lastOperationOf'
+    | 'declarationOf'
     | 'contains'
     | 'isStalled'
     | 'isRestoring'
@@ -78,6 +81,7 @@ export interface AuditParts {
   readonly speaker: (nodeId: number) => Identity | undefined;
   /** How many groups run on this node. */
   readonly groupCount: () => number;
+  readonly hashTurns: HashTurns;
 }
 
 /** The checkpoints of the group, if this node keeps any. */

@@ -338,6 +338,7 @@ export class CheckpointCreation {
         configuration: encodeConcluded({ configuration: base.configuration, ballot: base.ballot }),
         framework: framework === undefined ? frameworkPieces(state) : hashedPieces(state, framework),
         lastOperations: new Map(executor.lastOperations),
+        versionOf: (smId) => executor.declarationOf(smId).version,
       };
       // A machine that never had an operation is not named, so that a start without it does not miss it.
       const used = machines.users().filter(({ smId }) => group.lastOperations.has(smId));

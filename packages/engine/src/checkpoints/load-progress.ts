@@ -54,12 +54,12 @@ export const followLoads = (
       ? machine
       : {
           ...machine,
-          load: (slices) =>
+          load: (slices, at) =>
             followReading(
               shared,
               'load',
               checkpoint,
-              (step) => load(slices && counted(slices, step)),
+              (step) => load(slices && counted(slices, step), at),
               machine.smId,
             ),
         },

@@ -59,6 +59,15 @@ export class OfflineState {
     return declarationOf(this.#state.declarations, smId).version;
   }
 
+  /** Takes back a version that is in force. Only `gaios dev` may do that, since it makes a new cluster for each edit. */
+  lowerVersion(smId: number, version: number): void {
+    const snapshot = this.#state.snapshot();
+    const declarations = snapshot.declarations.map((each) =>
+      each.smId === smId ? { ...each, version } : each,
+    );
+    this.#state.restore({ ...snapshot, declarations });
+  }
+
   get checksum(): number {
     return this.#state.checksum;
   }
@@ -101,6 +110,7 @@ export class OfflineState {
       checksum: state.checksum,
       configuration: encodeConcluded({ configuration, ballot }),
       framework: frameworkPieces(state),
+      versionOf: (smId) => this.versionOf(smId),
     };
   }
 }

@@ -3,7 +3,14 @@
  * checkpoint above the log on disk belongs to an interrupted installation, which is completed.
  */
 
-import { CONTENTS, GaiosError, isSnapshotMachine, type Slices, type StateMachine } from '@gaios/sm-base';
+import {
+  CONTENTS,
+  GaiosError,
+  isSnapshotMachine,
+  type Slices,
+  type StateContext,
+  type StateMachine,
+} from '@gaios/sm-base';
 import { decodeConcluded, isStateOf, type CheckpointBase, type ReplicaView } from '@gaios/core';
 import { loadMachine, machinesToLoad, type StoredCheckpoint } from '@gaios/checkpoint';
 import { mayDelete } from '@gaios/checkpoint/internal';
@@ -31,7 +38,7 @@ export const localCheckpoint = async (
   const loads = checkpoint.manifest.machines.map(({ smId, instanceId }) => ({
     smId,
     instanceId,
-    load: async (slices?: Slices): Promise<void> => {
+    load: async (slices?: Slices, at?: StateContext): Promise<void> => {
       await ready?.();
       // The pause throws if the group has stopped meanwhile.
       await release(checkpoint.groupIdx)?.then(() => slices?.pause());
@@ -40,7 +47,7 @@ export const localCheckpoint = async (
       // The load verifies the checkpoint before it replaces anything.
       if (!mayDelete({ kind: 'state', isOutvoted }, { kind: 'successor', instanceId, isChecked: true }))
         await setAsideOutvoted(shared, group, machine);
-      await loadMachine(store, checkpoint, machine, slices, snapshots?.get(smId));
+      await loadMachine(store, checkpoint, machine, slices, snapshots?.get(smId), at);
     },
   }));
   return { base, state, loads: [...loads, ...newcomers(group.machines.users(), checkpoint)] };

@@ -7,12 +7,9 @@ import type { ProposalRequest } from '@gaios/core';
 import { AUDIT_SM_ID, GaiosError, NO_BYTES, parseJson, type StateMachine } from '@gaios/sm-base';
 import { versionOf } from '@gaios/sm-base/internal';
 import { keyGroupsOf } from '../api/machine-results.ts';
+import { VERSIONS_SM_ID } from '../api/own-machines.ts';
 
-/**
- * The id of the entries that put a version in force, and of the declarations in a checkpoint. Gaios 0.7.0 takes it for that of
- * a machine which it lacks, and so stalls at such an entry.
- */
-export const VERSIONS_SM_ID = 100_000_007;
+export { VERSIONS_SM_ID };
 
 export interface Declaration {
   readonly smId: number;

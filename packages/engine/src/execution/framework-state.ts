@@ -18,6 +18,7 @@ import {
   type StoredClient,
 } from '@gaios/proto';
 import { decodeDeclarations, encodeDeclarations, VERSIONS_SM_ID, type Declarations } from './declarations.ts';
+import { machineInWords } from '../api/own-machines.ts';
 import type { ReplaySnapshot, ReplayState } from './replay-state.ts';
 
 /** A machine of Gaios's own, which every replica of a group has. */
@@ -108,7 +109,8 @@ export const restoreFramework = (
   const snapshot = decodeFramework(encoded, base);
   const stored = new Map(snapshot.machines.map(({ smId, state: bytes }) => [smId, bytes]));
   const missing = machines.find(({ smId, mayBeAbsent }) => mayBeAbsent !== true && !stored.has(smId));
-  if (missing !== undefined) throw damaged(`the state of machine ${missing.smId} is missing`);
+  if (missing !== undefined)
+    throw damaged(`the state of ${machineInWords(missing.smId, 'machine')} is missing`);
   state.restore(snapshot);
   for (const machine of machines) machine.loadState(stored.get(machine.smId) ?? NO_BYTES);
 };

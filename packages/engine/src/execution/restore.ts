@@ -4,7 +4,14 @@
  * turn the checkpoint covers end, with as much as is known about them.
  */
 
-import { GaiosError, unwrapRequest, type Slices, type SMFac, type StateMachine } from '@gaios/sm-base';
+import {
+  GaiosError,
+  unwrapRequest,
+  type Slices,
+  type StateContext,
+  type SMFac,
+  type StateMachine,
+} from '@gaios/sm-base';
 import type { CheckpointBase, ProposalRequest } from '@gaios/core';
 import { declarationOf, whyTooOld } from './declarations.ts';
 import { previewFramework, restoreFramework, type FrameworkMachine } from './framework-state.ts';
@@ -21,7 +28,7 @@ export interface MachineLoad {
    * Tried again until it succeeds, so it must replace whatever an earlier attempt left. Absent: the machine had no
    * operation yet, and begins empty.
    */
-  readonly load?: (slices?: Slices) => void | Promise<void>;
+  readonly load?: (slices?: Slices, at?: StateContext) => void | Promise<void>;
 }
 
 export interface Restore {
@@ -197,7 +204,7 @@ export class RestoreQueue {
         if (lack !== undefined) throw lack;
         this.#loading = { ...at, isLoad: true };
         stalls.watch();
-        await this.#parts.executor.inSlices((slices) => machineLoad.load?.(slices));
+        await this.#parts.executor.inSlices((slices) => machineLoad.load?.(slices, { version }));
         records.of(smId).containsUpTo = instanceId;
       } catch (error) {
         this.#endLoad();

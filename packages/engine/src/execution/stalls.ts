@@ -7,9 +7,10 @@
  * does not count as a stall.
  */
 
-import { GaiosError, type Clock } from '@gaios/sm-base';
+import { AUDIT_SM_ID, GaiosError, type Clock } from '@gaios/sm-base';
 import type { Deadlines, Due } from '../util/deadlines.ts';
 import { reasonOf } from '../util/errors.ts';
+import { machineInWords } from '../api/own-machines.ts';
 
 export type WaitsFor = 'machine' | 'checkpoint' | 'operator';
 
@@ -217,7 +218,9 @@ export class Stalls implements Due {
     const { host } = this.#parts;
     const silentMs = this.#silentMs;
     const facts = { groupIdx: host.groupIdx, instanceId, smId, silentMs };
-    const promise = isQuery === true ? 'the promise of a query' : 'its promise';
+    // The audit machine waits only for the hashes of the user's machines.
+    const awaited = isQuery === true ? 'a query' : smId === AUDIT_SM_ID ? 'stateHash' : undefined;
+    const promise = awaited === undefined ? 'its promise' : `the promise of ${awaited}`;
     const detail = `${promise} has not settled for ${silentMs / 1000} s`;
     const error = new GaiosError('TIMEOUT', detail, { facts });
     this.#report({ instanceId, smId, error, attempt: this.#attempt, silent: true });
@@ -233,7 +236,9 @@ export class Stalls implements Due {
   error(): GaiosError {
     const { instanceId, smId, error } = this.#stall ?? {};
     const facts = { groupIdx: this.#parts.host.groupIdx, instanceId, smId };
-    const place = this.isForked ? '' : `machine ${smId} cannot execute instance ${instanceId}: `;
+    const place = this.isForked
+      ? ''
+      : `${machineInWords(smId ?? 0, 'machine')} cannot execute instance ${instanceId}: `;
     return new GaiosError('GROUP_STALLED', `the group is stalled: ${place}${reasonOf(error)}`, {
       facts,
       cause: error,

@@ -140,6 +140,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
       replayTo,
       speaker: (nodeId) => liveness.speaker(nodeId),
       groupCount: shared.groupCount,
+      hashTurns: shared.hashTurns,
       typedMachines: shared.typedMachines,
     });
     const builtIn = [

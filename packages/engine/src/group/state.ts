@@ -7,6 +7,7 @@ import type { Condition } from '../execution/condition.ts';
 import type { LongLoad, Stall } from '../execution/stalls.ts';
 import { LEARNS_ONLY, outsideLine, silentLine } from '../requests/no-leader.ts';
 import { unboundReason } from '../membership/disk-binding.ts';
+import { machineInWords } from '../api/own-machines.ts';
 import { reasonOf } from '../util/errors.ts';
 
 export interface StateAndReason {
@@ -56,7 +57,7 @@ export const describeState = (facts: StateFacts): StateAndReason => {
       };
     if (waitsFor === 'checkpoint' || waitsFor === 'operator')
       return { state: 'stalled', reason: reasonOf(error) };
-    const reason = `state machine ${smId} cannot execute instance ${instanceId} (attempt ${attempt}): ${reasonOf(error)}`;
+    const reason = `${machineInWords(smId)} cannot execute instance ${instanceId} (attempt ${attempt}): ${reasonOf(error)}`;
     return { state: 'stalled', reason };
   }
   if (longLoad !== undefined) {

@@ -18,6 +18,7 @@ import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
 import type { LeaseClock } from '../peers/lease-clock.ts';
 import type { Tuning } from '../api/tuning.ts';
+import type { HashTurns } from '../util/hash-turns.ts';
 import type { TypedMachines } from '../audits/types.ts';
 import type { PeerSender } from '../peers/peer-sender.ts';
 import type { ProposalGate } from '../requests/proposal-gate.ts';
@@ -61,6 +62,7 @@ export interface GroupShared extends NodeContext {
   readonly slowProposals: SlowProposals | undefined;
   /** How many groups run on this node. */
   readonly groupCount: () => number;
+  readonly hashTurns: HashTurns;
   readonly space: {
     refusal(
       group: { groupIdx: number; view: ReplicaView },

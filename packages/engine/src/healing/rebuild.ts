@@ -5,6 +5,7 @@
 
 import type { ReplayOperation } from '@gaios/checkpoint';
 import { GaiosError, type Identity, type Slices, type StateMachine } from '@gaios/sm-base';
+import { declarationOf } from '../execution/declarations.ts';
 import { Feeder } from '../execution/feeder.ts';
 import type { LocalCheckpoint } from '../execution/installation.ts';
 import { ReplayState } from '../execution/replay-state.ts';
@@ -35,12 +36,13 @@ export const rebuild = async (task: Rebuild, from: LocalCheckpoint | undefined):
   const { self, group, machine, slices, reached } = task;
   const { groupIdx, bootstrap, executor, logRepair } = group;
   const { smId } = machine;
-  const second = new SecondState(new ReplayState(self, bootstrap), groupIdx);
+  const state = new ReplayState(self, bootstrap);
+  const second = new SecondState(state, groupIdx);
   let { containsUpTo = 0 } = task;
   if (from !== undefined) second.restore(from.state, from.base);
   if (from !== undefined && containsUpTo < from.base.instanceId) {
     const own = from.loads.find((each) => each.smId === smId);
-    await own?.load?.(slices);
+    await own?.load?.(slices, { version: declarationOf(state.declarations, smId).version });
     containsUpTo = own?.instanceId ?? containsUpTo;
   }
   const end = executor.nextOperation;

@@ -7,6 +7,7 @@ import { abandon } from '../api/hooks.ts';
 import { whatIs } from '../api/option-rows.ts';
 import { invalidOptions } from '../api/options.ts';
 import type { GroupInfo } from '../api/types.ts';
+import { HashTurns } from '../util/hash-turns.ts';
 import { CheckpointMarker } from '../checkpoints/marker.ts';
 import type { GroupHost } from '../directory/context.ts';
 import { budgetsOf } from '../group/budgets.ts';
@@ -89,6 +90,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
       listener: this,
       typedMachines: user.typedMachines,
       groupCount: () => groups.size,
+      hashTurns: new HashTurns(node),
       checkMembers: (groupIdx, members) => components.directory.checkMembers(groupIdx, members),
       mayNotFound: () => peers.cluster.mayNotFound,
       whyUnreached: (nodeId) => peers.whyUnreached(nodeId),

@@ -1,6 +1,7 @@
 /** What the main thread and a worker ask of each other. */
 
 import { SMCtx, type ExecuteContext } from '@gaios/sm-base';
+import type { Traits } from '../api/machine-results.ts';
 
 /** What a worker is started with. */
 export interface WorkerData<Code = unknown> {
@@ -46,6 +47,7 @@ export interface Shape {
   readonly version: number;
   /** Whether it has `CHECK_VALUE`. */
   readonly checksValues: boolean;
+  readonly traits: Traits;
 }
 
 /** The answer to `describe`. */

@@ -11,9 +11,10 @@ import {
   type Slices,
   type SMCtx,
   type Snapshot,
+  type StateContext,
 } from '@gaios/sm-base';
 import { STATIC_VERSION } from '@gaios/sm-base/internal';
-import { asPrefix, STATIC_GROUPS, WATCH_LOSS } from '../api/machine-results.ts';
+import { asPrefix, STATIC_GROUPS, TRAITS, WATCH_LOSS, type Traits } from '../api/machine-results.ts';
 import { BATCH_LIMITS_MAX } from './activity.ts';
 import { canCross, isCopyOf, unpacked } from './channel.ts';
 import {
@@ -69,6 +70,7 @@ export class ThreadMachine extends StateMachine {
   readonly smId: number;
   readonly [STATIC_GROUPS]: number;
   readonly [STATIC_VERSION]: number;
+  readonly [TRAITS]: Traits;
   readonly #parts: ThreadMachineParts;
   /** The thread that has the state. If it ends, or the machine is closed, all calls fail until the node has opened this machine again. */
   #thread: Thread | undefined;
@@ -85,6 +87,7 @@ export class ThreadMachine extends StateMachine {
     this.smId = parts.shape.smId;
     this[STATIC_GROUPS] = parts.shape.groups;
     this[STATIC_VERSION] = parts.shape.version;
+    this[TRAITS] = parts.shape.traits;
     this.#parts = parts;
     // The copy leaves out the rest of the value's buffer.
     if (parts.shape.checksValues)
@@ -177,14 +180,16 @@ export class ThreadMachine extends StateMachine {
       executeBatchForCheckpoint: plain('executeBatchForCheckpoint'),
       pinCheckpointState: plain('pinCheckpointState'),
       unlockCheckpointState: plain('unlockCheckpointState'),
-      stateHash: (_groupIdx: number, slices?: Slices) => this.#call('stateHash', [], { slices }),
+      stateHash: (_groupIdx: number, slices?: Slices, at?: StateContext) =>
+        this.#call('stateHash', [at], { slices }),
       lockCheckpointState: (groupIdx: number, executedUpTo: number, slices?: Slices) =>
         this.#callAndTrack('lockCheckpointState', [groupIdx, executedUpTo], { slices }),
       getCheckpointState: (_groupIdx: number, slices?: Slices) =>
         this.#callAndTrack('getCheckpointState', [], { slices }),
       setAsideGroup: async (groupIdx: number) =>
         this.#callAndTrack('setAsideGroup', [groupIdx], { thread: await this.#opened() }),
-      beginSnapshot: (_groupIdx: number, slices?: Slices) => this.#beginSnapshot(slices),
+      beginSnapshot: (_groupIdx: number, slices?: Slices, at?: StateContext) =>
+        this.#beginSnapshot(slices, at),
       // A load needs no earlier state. So if its thread ends, the next attempt takes a new one.
       loadCheckpointState: async (
         groupIdx: number,
@@ -202,10 +207,11 @@ export class ThreadMachine extends StateMachine {
         bytes: AsyncIterable<Uint8Array>,
         instanceId: number,
         slices?: Slices,
+        at?: StateContext,
       ) => {
         const thread = await this.#opened();
         const pieces = bytes[Symbol.asyncIterator]();
-        const loaded = this.#callAndTrack('loadCheckpoint', [instanceId], {
+        const loaded = this.#callAndTrack('loadCheckpoint', [instanceId, at], {
           slices,
           thread,
           next: () => pieces.next(),
@@ -262,14 +268,14 @@ export class ThreadMachine extends StateMachine {
     return result;
   }
 
-  #beginSnapshot(slices: Slices | undefined): Snapshot {
+  #beginSnapshot(slices: Slices | undefined, at: StateContext | undefined): Snapshot {
     const thread = this.#present;
     const callbacksId = thread.register({ pause: () => slices?.pause() });
-    const call = <T>(method: Request['method']): Promise<T> =>
-      thread.call({ incarnation: this.#parts.incarnation, smId: this.smId, method, given: [], callbacksId });
+    const call = <T>(method: Request['method'], ...given: unknown[]): Promise<T> =>
+      thread.call({ incarnation: this.#parts.incarnation, smId: this.smId, method, given, callbacksId });
     // Whether the machine blocks its group is known only from its answer.
     const release = slices?.hold() ?? nothing;
-    const begun = call<boolean>('beginSnapshot');
+    const begun = call<boolean>('beginSnapshot', at);
     begun.then((isBlocking) => isBlocking || release(), release);
     let piece: SnapshotPiece | undefined;
     async function* bytes(): AsyncGenerator<Uint8Array> {

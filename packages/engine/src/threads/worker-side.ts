@@ -12,11 +12,18 @@ import {
   type Slices,
   type Snapshot,
   type SnapshotStateMachine,
+  type StateContext,
   type StateMachine,
 } from '@gaios/sm-base';
 import { versionOf, whileReadable } from '@gaios/sm-base/internal';
 import { systemClock } from '../adapters/system-ports.ts';
-import { checkpointInstanceOf, checkResults, keyGroupsOf, refusalOf } from '../api/machine-results.ts';
+import {
+  checkpointInstanceOf,
+  checkResults,
+  keyGroupsOf,
+  refusalOf,
+  traitsOf,
+} from '../api/machine-results.ts';
 import { isThenable } from '../util/thenable.ts';
 import { Activity, BATCH_LIMITS_MAX, type Work } from './activity.ts';
 import { Channel, packed, Salvageable, type Port } from './channel.ts';
@@ -138,10 +145,15 @@ export class WorkerSide {
       case 'removeGroup':
         return Promise.resolve(call(method, groupIdx)).then(() => this.#machines.delete(keyOf(request)));
       case 'beginSnapshot':
-        return this.#beginSnapshot(machine as SnapshotStateMachine, groupIdx, callbacksId);
+        return this.#beginSnapshot(
+          machine as SnapshotStateMachine,
+          groupIdx,
+          callbacksId,
+          given[0] as StateContext,
+        );
       case 'loadCheckpoint':
         return positioned(
-          call(method, groupIdx, this.#piecesOf(callbacksId), given[0], this.#slices(callbacksId)),
+          call(method, groupIdx, this.#piecesOf(callbacksId), given[0], this.#slices(callbacksId), given[1]),
         );
       case 'getCheckpointState':
         return positioned(checkpointState(machine, groupIdx, this.#slices(callbacksId)));
@@ -150,7 +162,7 @@ export class WorkerSide {
       case 'setAsideGroup':
         return positioned(call(method, ...given, this.#slices(callbacksId)));
       case 'stateHash':
-        return whileReadable(machine, () => call(method, groupIdx, this.#slices(callbacksId)));
+        return whileReadable(machine, () => call(method, groupIdx, this.#slices(callbacksId), given[0]));
       case 'query':
         return whileReadable(machine, () => call(method, ...given));
       case 'executeForCheckpoint':
@@ -211,9 +223,14 @@ export class WorkerSide {
   }
 
   /** Returns whether the machine blocks its group. */
-  #beginSnapshot(machine: SnapshotStateMachine, groupIdx: number, callbacksId: number): boolean {
+  #beginSnapshot(
+    machine: SnapshotStateMachine,
+    groupIdx: number,
+    callbacksId: number,
+    at: StateContext,
+  ): boolean {
     const blockers = new Set<object>();
-    const snapshot = machine.beginSnapshot(groupIdx, this.#slices(callbacksId, blockers));
+    const snapshot = machine.beginSnapshot(groupIdx, this.#slices(callbacksId, blockers), at);
     async function* pieces(): AsyncGenerator<Uint8Array> {
       yield* snapshot.bytes;
     }
@@ -256,6 +273,7 @@ const shapeOf = (machine: StateMachine): Shape => ({
   groups: keyGroupsOf(machine),
   version: versionOf(machine),
   checksValues: machine[CHECK_VALUE] !== undefined,
+  traits: traitsOf(machine),
 });
 
 /** The node cannot look into a database on a thread, and its files may differ although its rows are equal. */

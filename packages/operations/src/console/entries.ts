@@ -1,38 +1,14 @@
 /** Reads the newest entries of a group's log. */
 
 import { replicaOf } from '@gaios/machine';
-import {
-  AUDIT_SM_ID,
-  CHECKPOINT_SM_ID,
-  decodeBatch,
-  DIRECTORY_SM_ID,
-  MASTER_SM_ID,
-  RESERVED_SM_ID,
-  SYSTEM_SM_ID,
-  unwrapRequest,
-  type LogRecord,
-} from '@gaios/sm-base';
-import { SESSIONS_SM_ID } from '@gaios/sm-base/internal';
-import { RELEASES_SM_ID } from '@gaios/services/internal';
-import { VERSIONS_SM_ID, type OperatedGroup } from '@gaios/engine/internal';
+import { decodeBatch, RESERVED_SM_ID, unwrapRequest, type LogRecord } from '@gaios/sm-base';
+import { OWN_MACHINE_NAMES, type OperatedGroup } from '@gaios/engine/internal';
 import type { Entry } from './data.ts';
 import { showValue } from './values.ts';
 
 const ENTRIES_MAX = 25;
 /** No further instance is read once this much has been. */
 const READ_BYTES_MAX = 1024 * 1024;
-
-const BUILT_IN: Readonly<Record<number, string>> = {
-  0: 'none',
-  [SYSTEM_SM_ID]: 'membership',
-  [MASTER_SM_ID]: 'master',
-  [DIRECTORY_SM_ID]: 'directory',
-  [CHECKPOINT_SM_ID]: 'checkpoint',
-  [AUDIT_SM_ID]: 'audit',
-  [RELEASES_SM_ID]: 'releases',
-  [VERSIONS_SM_ID]: 'versions',
-  [SESSIONS_SM_ID]: 'sessions',
-};
 
 /** The newest first. @throws GaiosError STORAGE_DAMAGED */
 export const newestEntries = async (group: OperatedGroup, withValues: boolean): Promise<Entry[]> => {
@@ -71,7 +47,8 @@ const entriesOf = (
         batchIndex: proposals.length - 1 - back,
         timeMs,
         origin: proposal.nodeId,
-        machine: BUILT_IN[smId] ?? replicaOf(machines.get(smId))?.name ?? smId,
+        machine:
+          (smId === 0 ? 'none' : OWN_MACHINE_NAMES.get(smId)) ?? replicaOf(machines.get(smId))?.name ?? smId,
         isOwn: smId >= RESERVED_SM_ID,
         bytes: payload.length,
       };

@@ -4,11 +4,12 @@
  */
 
 import { decodeState, encodeState } from '@gaios/codec';
+import { RELEASES_SM_ID } from '@gaios/engine/internal';
 import type { MigrationCost } from '@gaios/machine/internal';
 import { GaiosError, NO_BYTES, StateMachine, type ExecuteContext } from '@gaios/sm-base';
 import type { ReleaseTarget } from '../api/release-types.ts';
 
-export const RELEASES_SM_ID = 100_000_006;
+export { RELEASES_SM_ID };
 
 /** A target with its code. */
 export interface KeptRelease extends Pick<ReleaseTarget, 'number' | 'hash' | 'label'> {

@@ -122,7 +122,8 @@ const execute = async (
     if (!isDeepStrictEqual(bytes, Uint8Array.from(value))) {
       throw refusal({ operation, reason: 'value-changed' });
     }
-    return { result, stateHash: await machine.stateHash?.(context.groupIdx) };
+    const at = { version: versionOf(machine) };
+    return { result, stateHash: await machine.stateHash?.(context.groupIdx, undefined, at) };
   } catch (thrown) {
     if (thrown instanceof GaiosError && thrown.code === 'NOT_DETERMINISTIC') throw thrown;
     throw refusal({ operation, reason: 'threw' }, thrown);

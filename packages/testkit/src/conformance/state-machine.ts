@@ -135,7 +135,7 @@ class Suite {
 }
 
 const hashOf = async (machine: StateMachine): Promise<unknown> =>
-  whileReadable(machine, () => machine.stateHash?.(GROUP));
+  whileReadable(machine, () => machine.stateHash?.(GROUP, undefined, { version: versionOf(machine) }));
 
 /** Everything that is visible of a state from outside. */
 interface Look {
@@ -319,14 +319,15 @@ async function snapshotIsComplete(suite: Suite): Promise<void> {
     const [donor, heir, plain] = [await suite.make(), await suite.make(), await suite.make()];
     if (!isSnapshotMachine(donor) || !isSnapshotMachine(heir)) return;
     await suite.execute(donor, 0, taken);
-    const snapshot = donor.beginSnapshot(GROUP);
+    const at = { version: versionOf(donor) };
+    const snapshot = donor.beginSnapshot(GROUP, undefined, at);
     // Operations go on before the snapshot is read.
     await suite.execute(donor, taken);
     const pieces: Uint8Array[] = [];
     for await (const piece of snapshot.bytes) pieces.push(Uint8Array.from(piece));
     // A node that has fallen behind, or whose state differs, loads a snapshot over the state that it has.
     await suite.execute(heir);
-    await heir.loadCheckpoint(GROUP, inSmallPieces(Buffer.concat(pieces)), taken);
+    await heir.loadCheckpoint(GROUP, inSmallPieces(Buffer.concat(pieces)), taken, undefined, at);
     const when = `after ${taken} of ${length} operations`;
     await suite.execute(plain, 0, taken);
     assert.deepEqual(

@@ -25,6 +25,16 @@ export const versionBugs = {
       replace: 'this.#declarations = NONE;',
     },
   ),
+  'snapshot-told-old-version': bug(
+    'versions',
+    'a machine that loads a snapshot is told version 1',
+    deployment,
+    {
+      file: engine('execution/restore'),
+      find: 'machineLoad.load?.(slices, { version })',
+      replace: 'machineLoad.load?.(slices, { version: 1 })',
+    },
+  ),
   'version-without-all-members': bug(
     'versions',
     'a version takes effect while a member lacks it',

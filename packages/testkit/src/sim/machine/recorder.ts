@@ -11,6 +11,7 @@ import {
   StateMachine,
   type ExecuteContext,
   type Slices,
+  type StateContext,
 } from '@gaios/sm-base';
 import {
   EXAMINER,
@@ -87,6 +88,7 @@ export class Recorder extends StateMachine {
     bytes: AsyncIterable<Uint8Array>,
     instanceId: number,
     slices?: Slices,
+    at?: StateContext,
   ) => unknown;
 
   constructor(inner: StateMachine, listener: RecorderListener) {
@@ -136,9 +138,10 @@ export class Recorder extends StateMachine {
         this.#loaded(groupIdx, given[2], inner.loadCheckpointState?.(groupIdx, ...given));
     }
     if (!isSnapshotMachine(inner)) return;
-    this.beginSnapshot = (groupIdx: number, slices?: Slices) => inner.beginSnapshot(groupIdx, slices);
-    this.loadCheckpoint = (groupIdx, bytes, instanceId, slices) =>
-      this.#loaded(groupIdx, instanceId, inner.loadCheckpoint(groupIdx, bytes, instanceId, slices));
+    this.beginSnapshot = (groupIdx: number, slices?: Slices, at?: StateContext) =>
+      inner.beginSnapshot(groupIdx, slices, at);
+    this.loadCheckpoint = (groupIdx, bytes, instanceId, slices, at) =>
+      this.#loaded(groupIdx, instanceId, inner.loadCheckpoint(groupIdx, bytes, instanceId, slices, at));
   }
 
   override get needCallBeforePropose(): boolean {
@@ -169,12 +172,15 @@ export class Recorder extends StateMachine {
     return this.waits()?.then(() => result) ?? result;
   }
 
-  /** Hash of the present state. Empty if there is none, or if it is computed asynchronously. */
+  /**
+   * Hash of the present state. Empty if there is none, or if it is computed asynchronously. It is always that of version 1, since
+   * the checkers compare hashes that were taken before and after a version took effect.
+   */
   state(groupIdx: number): string {
     const { inner } = this;
     const hash =
       this.#isOpen && this.#hashesAtOnce && inner.stateHash !== undefined
-        ? whileReadable(inner, () => inner.stateHash?.(groupIdx))
+        ? whileReadable(inner, () => inner.stateHash?.(groupIdx, undefined, { version: 1 }))
         : undefined;
     if (!isPromise(hash)) return hash === undefined ? '' : String(hashOf(hash));
     this.#hashesAtOnce = false;
