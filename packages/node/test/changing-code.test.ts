@@ -10,6 +10,7 @@ import {
   type ExecuteContext,
   type QueryContext,
   type Slices,
+  type StateContext,
 } from '../src/engine.ts';
 
 /** Its state lists each value with the version under which it was executed. */
@@ -83,6 +84,11 @@ const propose = (nodeId: number, value: string, minVersion?: number, smId = 1) =
     .node(nodeId)
     .propose(0, text(value), smId, { minVersion })
     .then(({ result }) => result);
+/** The options of nodes that add their warnings and errors to `lines`. */
+const loggingTo = (lines: string[], tuning = {}) => ({
+  tuning,
+  logger: { log: (level: string, line: string) => void (/warn|error/.test(level) && lines.push(line)) },
+});
 const groupOf = (nodeId: number) => cluster.node(nodeId).status().groups[0];
 const notDeployed = (...nodeIds: number[]) => ({
   code: 'NOT_DEPLOYED',
@@ -180,6 +186,100 @@ describe('a version', () => {
     await cluster.advance(1_000);
     await deploy([3], () => [new Batching()]);
     expect(made.get(3)!.entries).toEqual(made.get(1)!.entries.filter((each) => each === 'a@1'));
+  });
+
+  test('that a value needs is missed before old code checks the value', async () => {
+    class Checking extends Journal {
+      override [CHECK_VALUE](value: Uint8Array) {
+        return value.length > 1 ? 'unknown operation' : undefined;
+      }
+    }
+    await start(() => [new Checking()]);
+    await deploy([1], only(2));
+    expect(await endOf(propose(2, 'clear', 2))).toMatchObject(notDeployed(2, 3));
+    expect(await endOf(propose(2, 'clear'))).toMatchObject({ code: 'INVALID_ARGUMENT' });
+  });
+
+  test('that a far learner lacks holds up no other value', async () => {
+    await start(only(1), { learners: 1 });
+    await deploy([1, 2, 3], only(2));
+    cluster.network.setLink(4, 1, { delayMs: [200, 200] });
+    await endOf(propose(1, 'a'));
+    expect(await endOf(propose(1, 'early', 2))).toMatchObject(notDeployed(4));
+    const early = propose(1, 'early', 2).catch((error: unknown) => error);
+    const beganMs = cluster.clock.monotonicMs();
+    expect(await endOf(propose(1, 'b'))).toBe('b@1');
+    expect(cluster.clock.monotonicMs() - beganMs).toBeLessThan(50);
+    expect(await early).toMatchObject(notDeployed(4));
+    await deploy([4], only(2));
+    expect(await endOf(propose(1, 'c', 2))).toBe('c@2');
+  });
+
+  test.each([
+    ['must be an integer, not a string', Object.assign(ofVersion(1), { version: '2' })],
+    ['must be an integer, not 1.1', ofVersion(1.1)],
+    [
+      'is not `static`',
+      class extends ofVersion(undefined as never) {
+        version = 2;
+      },
+    ],
+  ])('that %s counts as 1, with one warning', async (why, Class) => {
+    const lines: string[] = [];
+    await start(() => [new Class()], { voters: 1, groupCount: 2, node: loggingTo(lines) });
+    expect(await endOf(propose(1, 'a'))).toBe('a@1');
+    expect(lines).toEqual([expect.stringContaining(why)]);
+  });
+
+  test('is told to the hash and to the snapshot methods', async () => {
+    const told = new Set<string>();
+    class Telling extends ofVersion(2) {
+      override stateHash(_: number, __?: Slices, at?: StateContext) {
+        told.add(`hash ${at?.version}`);
+        return text('');
+      }
+
+      override beginSnapshot(_?: number, __?: Slices, at?: StateContext) {
+        told.add(`begin ${at?.version}`);
+        return super.beginSnapshot();
+      }
+
+      override loadSnapshot(_: number, bytes: AsyncIterable<Uint8Array>, __?: Slices, at?: StateContext) {
+        told.add(`load ${at?.version}`);
+        return super.loadSnapshot(0, bytes);
+      }
+    }
+    const toldAround = async (nodeIds: number[]) => {
+      await deploy(nodeIds, () => [new Telling()]);
+      told.clear();
+      await endOf(propose(1, 'a'));
+      await cluster.complete(cluster.node(1).checkpoint(0));
+      await deploy([1], () => [new Telling()]);
+      return [...told].toSorted();
+    };
+    await start(only(1), { node: { tuning: { compareIntervalMs: 100 } } });
+    expect(await toldAround([1, 2])).toEqual(['begin 1', 'hash 1', 'load 1']);
+    expect(await toldAround([3])).toEqual(['begin 2', 'hash 2', 'load 2']);
+  });
+
+  test('may write other snapshots than the one before, but not than its own', async () => {
+    class Wider extends ofVersion(2) {
+      override entries = ['a new field'];
+    }
+    const [lines, events]: string[][] = [[], []];
+    await start(only(1), { node: loggingTo(lines) });
+    await endOf(propose(1, 'a'));
+    await deploy([1], () => [new Wider()]);
+    for (const node of cluster.nodes) node.on('checkpointDivergence', () => events.push('divergence'));
+    const forksAfterCheckpoint = async () => {
+      await endOf(propose(1, 'a'));
+      await cluster.complete(cluster.node(1).checkpoint(0));
+      await cluster.advance(5_000);
+      return groupOf(1).forks ?? [];
+    };
+    expect([await forksAfterCheckpoint(), events]).toEqual([[], []]);
+    await deploy([2, 3], only(2));
+    expect(await forksAfterCheckpoint()).toMatchObject([{ nodeId: 1, cause: 'minority' }]);
   });
 
   test('that is no integer from 1, or is named for no machine, is an invalid argument', async () => {
@@ -316,7 +416,7 @@ describe('the default comparison', () => {
   });
 
   test('takes about 1 % of the time for a large state', async () => {
-    await start(hashing(3), slow);
+    await start(hashing(2), slow);
     await work(160_000);
     expect(spentMs.size).toBe(3);
     for (const ms of spentMs.values()) expect(ms / 160_000).toBeCloseTo(0.01, 2);
@@ -325,7 +425,68 @@ describe('the default comparison', () => {
   test('gives up a hash that would make calls time out', async () => {
     await start(hashing(1_000), slow);
     await work(200_000);
-    expect([...spentMs.values()]).toEqual([1_200, 1_200, 1_200]);
+    // Only the followers have tried it.
+    expect([...spentMs.values()]).toEqual([600, 600]);
+  });
+
+  /** A hash that takes so long, and cannot be given up. Returns when each one began, by node. */
+  const startBlocking = async (ms: number, isAsync: boolean, options: TestClusterOptions) => {
+    const hashes: { nodeId: number; atMs: number }[] = [];
+    const hashOn = (nodeId: number) => {
+      hashes.push({ nodeId, atMs: cluster.clock.monotonicMs() });
+      return new Promise<Uint8Array>((resolve) => cluster.clock.setTimer(ms, () => resolve(text(''))));
+    };
+    const stateMachines = (_: number, nodeId: number) => [
+      Object.assign(new Journal(), {
+        stateHash: isAsync ? async () => hashOn(nodeId) : () => hashOn(nodeId),
+      }),
+    ];
+    await start(only(1), { stateMachines, ...options });
+    return hashes;
+  };
+
+  test('never calls an async hash without slices, and says so', async () => {
+    const lines: string[] = [];
+    const hashes = await startBlocking(15_000, true, { node: loggingTo(lines, slow.node.tuning) });
+    await work(12_000);
+    expect(hashes).toEqual([]);
+    expect(lines).toEqual(Array(3).fill(expect.stringContaining('has no parameter for slices')));
+  });
+
+  test('tries a hash that cannot be given up once, on the followers, and names it', async () => {
+    const hashes = await startBlocking(15_000, false, slow);
+    const leader = cluster.leaderOf(0)!.nodeId;
+    const reasons = new Set<string | undefined>();
+    for (let round = 0; round < 30; round++) {
+      expect(await endOf(propose(leader, 'a'))).toBe('a@1');
+      await cluster.advance(2_000);
+      for (const nodeId of cluster.nodeIds) reasons.add(groupOf(nodeId).reason);
+    }
+    const followers = cluster.nodeIds.filter((nodeId) => nodeId !== leader);
+    expect(hashes.map(({ nodeId }) => nodeId)).toEqual(followers);
+    expect([...reasons].join()).toMatch(/Gaios's audit machine cannot .* the promise of stateHash has not/);
+  });
+
+  test('hashes the groups of a node one after the other, with gaps', async () => {
+    const hashes = await startBlocking(200, false, { ...slow, groupCount: 8 });
+    for (let groupIdx = 0; groupIdx < 8; groupIdx++)
+      await endOf(cluster.node(1).propose(groupIdx, text('a'), 1));
+    await cluster.advance(60_000);
+    for (const nodeId of cluster.nodeIds) {
+      const times = hashes.filter((each) => each.nodeId === nodeId).map(({ atMs }) => atMs);
+      expect(times.length).toBeGreaterThanOrEqual(8);
+      for (const [at, ms] of times.slice(2).entries()) expect(ms - times[at]).toBeGreaterThan(1_000);
+    }
+  });
+
+  test('that is turned off ends its alarm', async () => {
+    await start(hashing(0), slow);
+    await endOf(propose(1, 'a'));
+    made.get(3)!.entries.push('stray');
+    await cluster.until('the fork is found', () => forksOf(1).length > 0, 60_000);
+    await cluster.stop(3);
+    await cluster.complete(cluster.boot(3, { tuning: { ...slow.node.tuning, compareIntervalMs: 0 } }));
+    expect(forksOf(3)).toEqual([]);
   });
 
   test.each([

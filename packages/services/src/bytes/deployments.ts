@@ -8,7 +8,7 @@ import type { AttemptOptions } from '@gaios/machine/caller';
 import { invalid } from '@gaios/machine/internal';
 import { CHECK_VALUE, GaiosError, RESERVED_SM_ID, type StateMachine } from '@gaios/sm-base';
 import { versionOf } from '@gaios/sm-base/internal';
-import { checkValue, HeldCalls, limited, timeLeft, versionEntry } from '@gaios/engine/internal';
+import { checkValue, HeldCalls, limited, timeLeft, traitsOf, versionEntry } from '@gaios/engine/internal';
 import type { ControlledGroup, Due } from '@gaios/engine/internal';
 import type { MachinesStatus } from '../api/service-types.ts';
 import type { MachinesContext } from '../machines/context.ts';
@@ -47,6 +47,10 @@ export class Deployments implements PeerHandler {
   readonly #rollouts = new Map<number, Rollout>();
   /** The attempts under way, by group, machine and way of asking. All who need one share it. */
   readonly #attempts = new Map<string, Promise<Survey>>();
+  /** The last survey of each machine, by smId. All are forgotten when a peer comes up, since it may have other code. */
+  #surveys = new WeakMap<DeployedGroup, Map<number, Survey>>();
+  /** The smIds of the machines whose mistaken version is in the log output. */
+  readonly #warned = new Set<number>();
 
   constructor(context: MachinesContext<ControlledGroup>, router: Pick<Router, 'ask' | 'send'>) {
     this.held = new HeldCalls(context);
@@ -61,7 +65,7 @@ export class Deployments implements PeerHandler {
     values: readonly Uint8Array[],
     options: AttemptOptions & { readonly minVersion?: number | undefined },
   ): Promise<unknown> | undefined {
-    const { groupIdx, machines, executor } = group;
+    const { groupIdx, machines } = group;
     const machine = machines.get(smId);
     const { minVersion = 1 } = options;
     const isDeployed = minVersion === 1 && !mustAskFirst(group, smId);
@@ -73,18 +77,40 @@ export class Deployments implements PeerHandler {
     const check = { groupIdx, clock: this.#context.clock, ...options };
     const waits: Promise<unknown>[] = [];
     try {
-      if (machine[CHECK_VALUE] !== undefined)
+      // Older code would take a new kind of value for an invalid one. `#deployed` refuses it.
+      if (machine[CHECK_VALUE] !== undefined && minVersion <= versionOf(machine))
         for (const value of values) {
           const checked = checkValue(machine, value, check);
           if (checked !== undefined) waits.push(checked);
         }
+      this.#refuseEarly(group, smId, minVersion);
     } catch (error) {
       void Promise.allSettled(waits);
       throw error;
     }
-    if (minVersion > executor.declarationOf(smId).version || mustAskFirst(group, smId))
+    if (minVersion > usableVersion(group, smId) || mustAskFirst(group, smId))
       waits.push(this.#deployed(group, smId, minVersion, options));
     return waits.length === 0 ? undefined : Promise.all(waits);
+  }
+
+  /**
+   * A call that waits for a survey holds up all later proposals of its node. So the last survey answers early calls at once,
+   * and the next one is made in the background.
+   * @throws GaiosError NOT_DEPLOYED
+   */
+  #refuseEarly(group: DeployedGroup, smId: number, version: number): void {
+    const survey = this.#surveys.get(group)?.get(smId);
+    if (survey === undefined || version <= usableVersion(group, smId)) return;
+    const { nodeId: self, peers } = this.#context;
+    // A member that is up and has not answered, or that lacked the machine, may have the version by now without a restart.
+    const stillLacks = (nodeId: number, has = 0): boolean =>
+      has < version && (has > 0 || (nodeId !== self && !peers.liveness.isUp(nodeId)));
+    const lacking = group.members
+      .map(({ nodeId }) => nodeId)
+      .filter((nodeId) => survey.has(nodeId) && stillLacks(nodeId, survey.get(nodeId)));
+    if (lacking.length === 0) return;
+    void this.attempt(group, smId);
+    throw notDeployed(group, smId, version, lacking, survey);
   }
 
   status(groupIdx: number): Pick<MachinesStatus, 'versions'> {
@@ -121,6 +147,7 @@ export class Deployments implements PeerHandler {
 
   added(group: DeployedGroup): void {
     const { groupIdx } = group;
+    for (const machine of machinesOnBytes(group)) this.#warnOfMistake(machine);
     if (this.#rollouts.has(groupIdx) || newerMachines(group).length === 0) return;
     const onDue = (): void => void this.#rollOut(group, rollout);
     const rollout: Rollout = {
@@ -134,6 +161,15 @@ export class Deployments implements PeerHandler {
     this.changed(groupIdx);
   }
 
+  /** The class is not refused, since its `version` may mean something else, as it could before Gaios 0.8.0. */
+  #warnOfMistake(machine: StateMachine): void {
+    const [{ smId }, { versionMistake }] = [machine, traitsOf(machine)];
+    if (versionMistake === undefined || this.#warned.has(smId)) return;
+    this.#warned.add(smId);
+    const message = `state machine ${smId} counts as version 1, because ${versionMistake}. To give it a version, write \`static version = 2\``;
+    this.#context.telemetry.log('warn', message, { smId });
+  }
+
   changed(groupIdx: number): void {
     const rollout = this.#rollouts.get(groupIdx);
     if (rollout === undefined || rollout.isAsking || rollout.heapIndex >= 0) return;
@@ -143,6 +179,7 @@ export class Deployments implements PeerHandler {
 
   /** The peer may have been restarted with other code. */
   peerUp(): void {
+    this.#surveys = new WeakMap();
     for (const [groupIdx, rollout] of this.#rollouts) {
       rollout.waitMs = ASK_AGAIN_MS.min;
       this.#context.deadlines.remove(rollout);
@@ -174,9 +211,9 @@ export class Deployments implements PeerHandler {
     version: number,
     options: AttemptOptions,
   ): Promise<void> {
-    const { groupIdx, executor } = group;
+    const { groupIdx } = group;
     const left = timeLeft(this.#context.clock, options);
-    const isInForce = (): boolean => executor.declarationOf(smId).version >= version;
+    const isInForce = (): boolean => usableVersion(group, smId) >= version;
     // This replica may only lag.
     await group.read(left());
     if (isInForce() && !mustAskFirst(group, smId)) return;
@@ -192,10 +229,7 @@ export class Deployments implements PeerHandler {
       throw new GaiosError('UNAVAILABLE', `version ${version} of state machine ${smId} is not in force yet`, {
         facts,
       });
-    const what = version === 1 ? `state machine ${smId}` : `version ${version} of state machine ${smId}`;
-    const why = lacking.map((nodeId) => `${nodesInWords([nodeId])} ${lackInWords(survey.get(nodeId))}`);
-    const detail = `${what} is not deployed to all members of group ${groupIdx}: ${why.join('; ')}`;
-    throw new GaiosError('NOT_DEPLOYED', detail, { facts: { ...facts, nodeIds: lacking } });
+    throw notDeployed(group, smId, version, lacking, survey);
   }
 
   /** Asks the members, and puts the newest version in force that they all have. `leftMs`: the caller's time. Never rejects. */
@@ -221,7 +255,11 @@ export class Deployments implements PeerHandler {
     const asked = group.members.map(
       async ({ nodeId }) => [nodeId, await this.#ask(group, smId, nodeId, holds, answerMs)] as const,
     );
+    // If a peer comes up meanwhile, this survey is forgotten with the others.
+    const surveys = this.#surveys.get(group) ?? new Map<number, Survey>();
+    this.#surveys.set(group, surveys);
     const survey = new Map(await Promise.all(asked));
+    surveys.set(smId, survey);
     const version = Math.min(ownVersion(group, smId), ...Array.from(survey.values(), (has) => has ?? 0));
     if (version <= executor.declarationOf(smId).version || group.refusal(true) !== undefined) return survey;
     try {
@@ -289,6 +327,10 @@ const optionalAnswerMs = (leftMs: number): number => {
   return answerMs;
 };
 
+/** The version in force, unless this node's code is older. */
+const usableVersion = (group: DeployedGroup, smId: number): number =>
+  Math.min(group.executor.declarationOf(smId).version, ownVersion(group, smId));
+
 const hasNewerVersion = (group: DeployedGroup, smId: number): boolean =>
   ownVersion(group, smId) > group.executor.declarationOf(smId).version;
 
@@ -301,6 +343,22 @@ const newerMachines = (group: DeployedGroup): StateMachine[] =>
 const ownVersion = ({ machines }: DeployedGroup, smId: number): number => {
   const machine = machines.get(smId);
   return machine === undefined ? 0 : versionOf(machine);
+};
+
+const notDeployed = (
+  { groupIdx }: DeployedGroup,
+  smId: number,
+  version: number,
+  nodeIds: readonly number[],
+  survey: Survey,
+): GaiosError => {
+  const what = version === 1 ? `state machine ${smId}` : `version ${version} of state machine ${smId}`;
+  const why = nodeIds.map((nodeId) => `${nodesInWords([nodeId])} ${lackInWords(survey.get(nodeId))}`);
+  const detail = `${what} is not deployed to all members of group ${groupIdx}: ${why.join('; ')}`;
+  return new GaiosError('NOT_DEPLOYED', detail, {
+    facts: { groupIdx, smId, nodeIds },
+    outcome: 'not-executed',
+  });
 };
 
 const lackInWords = (version: number | undefined): string =>
