@@ -39,7 +39,7 @@ export const ADVICE = {
     file: 'config-sm/src/wait-reason.ts',
     says: 'passes, and repeat the change',
   },
-  'added to a group that it has left': { file: 'config-sm/src/wait-reason.ts', says: 'Let `gaios rebalance' },
+  'added at another address': { file: 'config-sm/src/operations.ts', says: 'is already a learner' },
   'still a member elsewhere': { file: 'engine/src/directory/rollout.ts', says: 'gaios drain' },
   'node down': { file: 'operations/src/console/health.ts', says: 'is gone for good' },
   'created without voters': { file: 'engine/src/directory/calls.ts', says: 'since it lacks voters' },

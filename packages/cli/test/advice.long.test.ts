@@ -339,9 +339,8 @@ test('a node returns to a group that it has left', async () => {
   const list = (host: number) => node(host).machine(List, { groupIdx: 1 });
   await list(1).add('other');
   await node(1).removeMember(1, 3);
-  const refusal = await failureOf(node(1).addMember(1, 3, at(3).address, { timeoutMs: 3_000 }));
-  const rebalance = advised('added to a group that it has left', refusal);
-  expect(advised('disk has left a group', await says(3, 'has left the group before'))).toEqual(rebalance);
+  await node(1).addLearner(1, 3, at(3).address);
+  const rebalance = advised('disk has left a group', await says(3, 'has left the group before'));
   await succeeds(rebalance.map((word) => (word === 'N' ? 3 : word)));
   expect(
     node(1)
@@ -350,6 +349,21 @@ test('a node returns to a group that it has left', async () => {
   ).toEqual(['voter', 'voter', 'voter']);
   await expectHealthy(['first']);
   expect(await list(3).all()).toEqual(['other']);
+});
+
+test('a node was added at a wrong address', async () => {
+  await begin();
+  await boot(4, { nodes: [at(1), { ...at(4), role: 'learner' }] });
+  const addAt = (address: string, timeoutMs: number) => node(1).addMember(0, 4, address, { timeoutMs });
+  await node(1).addLearner(0, 4, '127.0.0.1:1');
+  expect(await failureOf(addAt('127.0.0.1:1', 2_000))).toContain('node 4 does not answer at 127.0.0.1:1');
+  const move = advised('added at another address', await failureOf(addAt(at(4).address, 30_000)));
+  await succeeds(
+    move.map((word) => (word === 'ADDRESS' ? at(4).address : word)),
+    THREE,
+  );
+  await addAt(at(4).address, 30_000);
+  await expectHealthy(['first']);
 });
 
 test('a node of another cluster was added by mistake, and is removed', async () => {

@@ -133,7 +133,7 @@ export class MembershipChanger {
     if (this.#ended) return;
     if (nowMs >= this.#deadlineMs) {
       if (this.#refusal !== undefined) return this.#fail(this.#refusal.error);
-      const detail = `the membership change did not finish in ${Math.round(this.#deadlineMs - this.#options.startMs)} ms: ${waitReason(this.#last, this.#options)}`;
+      const detail = `the membership change did not finish in ${Math.round(this.#deadlineMs - this.#options.startMs)} ms: ${waitReason(this.#last, this.#configuration?.members ?? [], this.#options)}`;
       return this.#fail(new GaiosError('TIMEOUT', detail, this.#facing()));
     }
     if (nowMs >= this.#factsAtMs) {
@@ -196,7 +196,7 @@ export class MembershipChanger {
    * may still allow it.
    */
   #plan(configuration: Configuration, facts: GroupFacts): Target | undefined {
-    const { operation, fromVersion, force, continues } = this.#options.request;
+    const { operation, fromVersion, force, continues, readmit = [] } = this.#options.request;
     if (fromVersion !== undefined && fromVersion !== configuration.version) {
       const known = { expected: fromVersion, actual: configuration.version };
       throw new GaiosError('VERSION_CONFLICT', undefined, { facts: known });
@@ -205,7 +205,12 @@ export class MembershipChanger {
     const nothing = { kind: 'changeMembership', target: toTarget(configuration.members) } as const;
     const plan = planMembership(configuration, rest ?? nothing, facts);
     this.#options.checkPeers?.(newAddresses(configuration, plan.target));
-    const error = force === true ? undefined : (plan.refusals[0] ?? this.#options.refusal?.());
+    // A learner whose disk this change readmits lacks nothing else.
+    const returns = plan.steps.some(
+      (step) => readmissionOf(configuration, step, facts, readmit) !== undefined,
+    );
+    const refusal = plan.refusals.find(({ code }) => !returns || code !== 'LEARNER_BEHIND');
+    const error = force === true ? undefined : (refusal ?? this.#options.refusal?.());
     if (error !== undefined && this.#mayPass(error)) return undefined;
     this.#events.push({ kind: 'planned', plan });
     if (error !== undefined) throw error;

@@ -118,9 +118,13 @@ const added = (now: Target, member: TargetMember): Target => {
   requireNodeId(member.nodeId);
   const present = find(now, member.nodeId);
   if (present === undefined) return [...now, member];
-  throw new GaiosError('DUPLICATE_MEMBER', undefined, {
-    facts: { nodeId: member.nodeId, role: present.role },
-  });
+  const { nodeId, role, address } = present;
+  // An addition with a mistyped address leaves a learner behind.
+  const detail =
+    role === 'learner' && !isSameAddress(address, member.address)
+      ? `node ${nodeId} is already a learner, at ${address}. If that address is wrong, correct it with \`gaios member move ${nodeId} ADDRESS\` or changeAddress, and repeat the change`
+      : undefined;
+  throw new GaiosError('DUPLICATE_MEMBER', detail, { facts: { nodeId, role } });
 };
 
 const without = (now: Target, gone: number): Target => now.filter(({ nodeId }) => nodeId !== gone);

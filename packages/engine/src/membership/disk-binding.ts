@@ -81,7 +81,7 @@ export const formerLine = (groupIdx: number, { nodeId }: Identity, configuration
   const isMember = memberOf(configuration, nodeId) !== undefined;
   if (groupIdx !== 0) {
     return isMember
-      ? 'this disk has left the group before: `gaios rebalance --replicas N` or `gaios drain` binds it again, if it is bound in group 0'
+      ? 'this disk has left the group before: if it is bound in group 0, it is bound here again when the node becomes a voter, for example through `gaios rebalance --replicas N`'
       : `node ${nodeId} was removed from the group`;
   }
   return isMember

@@ -81,6 +81,11 @@ export class PeerClocks {
     this.#clearedMs = nowMs;
   }
 
+  /** Whether the last heartbeat of some peer was of release 0.1.0. */
+  get hasPeerWithoutClock(): boolean {
+    return [...this.#reports.values()].some(({ wallMs }) => wallMs === undefined);
+  }
+
   /** Undefined: the node was not heard lately. */
   of(nodeId: number, own: ClockReading): HeardClock | undefined {
     if (nodeId === this.#nodeId) return { wall: exactly(own.wallMs), agreed: undefined };

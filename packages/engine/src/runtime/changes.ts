@@ -24,6 +24,7 @@ import { notExecuted } from '../util/errors.ts';
 import type { Calls } from './calls.ts';
 import { waitUntil } from '../util/sleep.ts';
 import type { Components } from './components.ts';
+import { returningDisks } from './returning-disks.ts';
 
 /** How long `reloadState` waits for the other node to say how far it is. */
 const ANSWER_MS = 1_000;
@@ -81,6 +82,10 @@ export class Changes {
     const checked = this.#calls.checkLong(options);
     requireOperation(operation);
     const groups = groupIdx === 0 && checked.force !== true ? await this.#checkLeaving(operation) : undefined;
+    const mayReadmit = returningDisks(this.#components, this.#calls.group(groupIdx), operation).length > 0;
+    const { readmit, left } = mayReadmit
+      ? await this.#readmission(groupIdx, operation, checked)
+      : { readmit: [], left: checked };
     const { membership } = this.#calls.group(groupIdx);
     const { directory } = this.#components;
     if (directory.isUnfounded(groupIdx)) {
@@ -91,7 +96,11 @@ export class Changes {
       throw new GaiosError('CHANGE_UNDER_WAY', detail, { facts: { groupIdx, version: 0 } });
     }
     const refusal = groups === undefined || isPart ? undefined : this.#refusalToLeave(operation, groups);
-    const { configuration, steps } = await membership.change(operation, checked, { continues, refusal });
+    const { configuration, steps } = await membership.change(operation, left, {
+      continues,
+      refusal,
+      readmit,
+    });
     const { version, members } = configuration;
     return { groupIdx, version, members, steps };
   }
@@ -172,6 +181,25 @@ export class Changes {
     const chosenUpTo = membership.answerOf(fromNodeId, askedMs)?.chosenUpTo ?? Infinity;
     if (chosenUpTo + 1 < group.view.minChosen) throw lacksState(fromNodeId, groupIdx);
     await group.audit.forks.reload(fromNodeId);
+  }
+
+  /**
+   * The disks to bind again, and the options for the rest of the call. Only a current group 0 proves that a disk was not
+   * replaced. Without that proof the change goes on, since its node may come with a new disk.
+   */
+  async #readmission(
+    groupIdx: number,
+    operation: MembershipOperation,
+    options: ChangeOptions,
+  ): Promise<{ readonly readmit: readonly string[]; readonly left: ChangeOptions }> {
+    const { clock } = this.#components.node;
+    const { timeoutMs = 0, signal } = options;
+    const untilMs = clock.monotonicMs() + timeoutMs;
+    const readmit = await this.#calls.readBarrier(0, { timeoutMs: timeoutMs / 2, signal }).then(
+      () => returningDisks(this.#components, this.#calls.group(groupIdx), operation),
+      () => [],
+    );
+    return { readmit, left: { ...options, timeoutMs: Math.max(0, untilMs - clock.monotonicMs()) } };
   }
 
   /** Rejects with LAST_VOTER if all voters of some other group would leave group 0. Resolves with the groups. */

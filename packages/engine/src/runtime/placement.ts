@@ -28,9 +28,8 @@ export class Placement {
   }
 
   /**
-   * Moves a group to other members. Unlike in `changeMembership`, a node that has left the group may return, with the
-   * disk that is bound in group 0. Any other disk was replaced, so the group may have forgotten which of its proposals
-   * it has executed.
+   * Moves a group to other members. A node that has left the group may return, with the disk that is bound in group 0.
+   * Any other disk was replaced, so the group may have forgotten which of its proposals it has executed.
    */
   async move(groupIdx: number, target: readonly TargetMember[], options: CallOptions): Promise<ChangeReport> {
     const operation = { kind: 'changeMembership', target } as const;

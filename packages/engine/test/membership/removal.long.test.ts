@@ -172,13 +172,63 @@ test('a node that is added again does not take the result of an old proposal for
   const runs = (): boolean => last.status().groups.length === 2;
   await cluster.complete(first.removeMember(1, 3));
   await cluster.until('node 3 has left', () => !runs());
-  // The call does not succeed, since the disk has lost its binding. But node 3 learns the log, which contains its first
-  // proposal.
-  const added = first.addMember(1, 3, cluster.addressOf(3), { timeoutMs: 5_000 }).catch(() => {});
+  // The disk of a learner is not bound again. But node 3 learns the log, which contains its first proposal.
+  const added = first.addLearner(1, 3, cluster.addressOf(3));
   await cluster.until('node 3 learns the group', runs);
   const again = last.propose(1, text('b'), COUNTER, { timeoutMs: 3_000 }).catch((error: unknown) => error);
   expect(await cluster.complete(again)).toMatchObject({ outcome: 'not-executed' });
   await cluster.complete(added);
+});
+
+const votersOf = (groupIdx: number): number[] =>
+  cluster
+    .node(1)
+    .showMembership(groupIdx)
+    .members.flatMap(({ nodeId, role }) => (role === 'voter' ? nodeId : []));
+
+const waysBack = {
+  addMember: (node, address) => node.addMember(1, 3, address),
+  changeMember: (node, address) => node.changeMember(1, 2, { nodeId: 3, address }),
+  changeMembership: (node, address) =>
+    node.changeMembership(1, [...node.showMembership(1).members, { nodeId: 3, address, role: 'voter' }]),
+  promote: (node, address) => node.addLearner(1, 3, address).then(() => node.promote(1, 3)),
+};
+
+test.each(
+  Object.keys(waysBack).flatMap((way) => [
+    [way, 'a created'],
+    [way, 'an initial'],
+  ]),
+)('%s brings a node back to %s group with its old disk', async (way, which) => {
+  const groupCount = which === 'an initial' ? 2 : 1;
+  cluster = await TestCluster.start({ groupCount, stateMachines: () => [new Counter()] });
+  const [first, last] = [cluster.node(1), cluster.node(3)];
+  if (groupCount === 1)
+    await cluster.complete(first.createGroup({ groupIdx: 1, members: [1, 2, 3], kind: '' }));
+  await cluster.complete(last.propose(1, text('a'), COUNTER));
+  await cluster.complete(first.removeMember(1, 3));
+  await cluster.advance(3_000);
+  await cluster.complete(waysBack[way](first, cluster.addressOf(3)));
+  await cluster.advance(1_000);
+  expect(votersOf(1)).toContain(3);
+  cluster.crash(2);
+  expect(await cluster.complete(last.propose(1, text('b'), COUNTER))).toMatchObject({ result: 2 });
+});
+
+test('an old disk is not bound again while group 0 cannot confirm it', async () => {
+  await start(5);
+  const first = cluster.node(1);
+  await cluster.complete(first.createGroup({ groupIdx: 1, members: [1, 3], kind: '' }));
+  await cluster.complete(first.removeMember(1, 3));
+  for (const nodeId of [2, 4, 5]) cluster.crash(nodeId);
+  await cluster.advance(3_000);
+  const add = () => cluster.complete(first.addMember(1, 3, cluster.addressOf(3), { timeoutMs: 5_000 }));
+  await expect(add()).rejects.toMatchObject({ code: 'TIMEOUT' });
+  expect(votersOf(1)).toEqual([1]);
+  await cluster.restart(2);
+  await cluster.advance(3_000);
+  await add();
+  expect(votersOf(1)).toEqual([1, 3]);
 });
 
 test.each(['has left', 'is a learner again', 'is learning the log again'])(

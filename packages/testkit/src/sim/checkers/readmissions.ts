@@ -48,7 +48,7 @@ export class Readmissions {
   readonly #removals = new Map<string, number>();
   /** By disk, group and ballot: the last instance that its owner had concluded when it first used the ballot. */
   readonly #ballots = new Map<string, number>();
-  /** By process and group: the disks that group 0 had replaced when the process was first asked for a move. */
+  /** By process and group: the disks that group 0 had replaced when the process was first asked for a change. */
   readonly #replaced = new Map<string, readonly string[]>();
 
   constructor(logs: readonly LogChecker[]) {
@@ -60,7 +60,7 @@ export class Readmissions {
     return this.#logs.flatMap(({ applied }) => applied.filter(isReturn)).length;
   }
 
-  /** A process is asked to move a group. */
+  /** A process is asked to move a group, or to change its members. */
   requested({ storageId, boot }: OpenDisk, groupIdx: number): void {
     const key = `${storageId}.${boot}/${groupIdx}`;
     if (!this.#replaced.has(key)) this.#replaced.set(key, this.#logs[0]?.configuration.formerDisks ?? []);
@@ -110,7 +110,7 @@ export class Readmissions {
         const name = `version ${after.version} of group ${groupIdx} readmits a disk`;
         const replaced = this.#replaced.get(`${by.storageId}.${by.boot}/${groupIdx}`);
         if (groupIdx === 0 || replaced === undefined)
-          violated('readmission', `${name}, which only a move of another group than 0 may do`);
+          violated('readmission', `${name}, which only a requested change of another group than 0 may do`);
         else if (readmittedBy(change).some((disk) => replaced.includes(disk)))
           violated('readmission', `${name} that group 0 had replaced`);
       }

@@ -208,6 +208,7 @@ export class Operator {
       nodeId,
       `change #${id} of group ${groupIdx}: ${JSON.stringify(operation)} ${JSON.stringify({ ...options, signal: undefined })}`,
     );
+    watcher.readmissions.requested(disk, groupIdx);
     if (options.force === true) watcher.joins.forced(disk, groupIdx);
     const { nowMs } = watcher;
     watcher.check(() =>

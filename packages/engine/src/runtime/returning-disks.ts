@@ -1,0 +1,33 @@
+/**
+ * Finds the disks that a user's change may bind again, although they have left the group (docs/internals/subsystems.md,
+ * "Returning to a group").
+ */
+
+import type { MembershipOperation } from '@gaios/config-sm';
+import { boundStorage } from '@gaios/core';
+import type { Group } from '../group/group.ts';
+import type { Components } from './components.ts';
+
+/** The former disks of the nodes that are to vote, if group 0 binds them, as far as this node knows. */
+export const returningDisks = (
+  { groups, peers: { liveness } }: Components,
+  group: Group,
+  operation: MembershipOperation,
+): string[] => {
+  const zero = groups.at(0)?.view.configuration;
+  const { formerDisks = [] } = group.view.configuration;
+  if (group.groupIdx === 0 || zero === undefined) return [];
+  // Release 0.1.0 would not apply such a change. It is the only one whose heartbeats have no clock.
+  if (liveness.clocks.hasPeerWithoutClock) return [];
+  return futureVoters(operation)
+    .map((nodeId) => boundStorage(zero, nodeId))
+    .filter((disk) => formerDisks.includes(disk));
+};
+
+/** The operation is not validated yet. */
+const futureVoters = (operation: MembershipOperation): number[] => {
+  if (operation.kind === 'addMember' || operation.kind === 'promote') return [operation.nodeId];
+  if (operation.kind === 'changeMember') return [operation.to?.nodeId];
+  if (operation.kind !== 'changeMembership') return [];
+  return operation.target.filter((member) => member?.role === 'voter').map(({ nodeId }) => nodeId);
+};
