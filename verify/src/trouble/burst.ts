@@ -14,6 +14,7 @@ export interface Burst {
   readonly valueBytes: number;
   readonly mbit: number;
   readonly roundTripMs: number;
+  readonly electionTimeoutMs: number;
   readonly queueMs: number;
   /** How long the burst keeps a link busy. */
   readonly busyMs: number;
@@ -30,11 +31,20 @@ const NARROWS_BY = 8;
 /** Calls have all the time that they need, so that the checker says what took too long. */
 const PATIENT = { timeoutMs: 600_000 };
 
+/** The default election timeout and the two that the manual advises, each with round trips of up to two thirds of it. */
+const ROUTES = [
+  { electionTimeoutMs: 1_000, roundTrips: [1, 30, 100, 100, 300, 600] },
+  { electionTimeoutMs: 500, roundTrips: [1, 30, 100, 290] },
+  { electionTimeoutMs: 250, roundTrips: [1, 30, 100, 160] },
+].flatMap(({ electionTimeoutMs, roundTrips }) =>
+  roundTrips.map((roundTripMs) => ({ electionTimeoutMs, roundTripMs })),
+);
+
 const drawBurst = ({ random }: TroubleRun): Burst => ({
+  ...random.pick(ROUTES),
   groups: random.pick([1, 1, 4, 16, 16, 100]),
   valueBytes: random.pick([4 * KiB, 24 * KiB, 200 * KiB, 200 * KiB, MiB, 4 * MiB]),
   mbit: random.pick([2, 10, 10, 20, 100]),
-  roundTripMs: random.pick([1, 30, 100, 100, 300]),
   queueMs: random.pick([20, 100, Infinity]),
   busyMs: random.between(2_000, 8_000),
   writer: random.pick([1, 1, 2]),
@@ -43,10 +53,11 @@ const drawBurst = ({ random }: TroubleRun): Burst => ({
 
 export const burst = async (run: TroubleRun, given: Partial<Burst> = {}): Promise<void> => {
   const plan = { ...drawBurst(run), ...given };
-  const { groups, valueBytes, roundTripMs, queueMs, hardship } = plan;
+  const { groups, valueBytes, roundTripMs, electionTimeoutMs, queueMs, hardship } = plan;
   run.tell(JSON.stringify({ ...plan, queueMs: `${queueMs}` }));
   run.tally.count(hardship);
-  await run.start({ groupCount: groups + 1 });
+  const tuning = { electionTimeoutMs, heartbeatIntervalMs: electionTimeoutMs / 10 };
+  await run.start({ groupCount: groups + 1, node: { tuning } });
   const { cluster, wires } = run;
   const bytesPerMs = plan.mbit * 125;
   wires.bandwidth = { bytesPerMs: hardship === 'narrows' ? NARROWS_BY * bytesPerMs : bytesPerMs, queueMs };

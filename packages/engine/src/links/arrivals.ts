@@ -4,11 +4,11 @@ import { WireError } from '@gaios/proto';
 import { QUEUE_BYTES_MAX } from './link.ts';
 import type { FlowMessageOf } from './messages.ts';
 
-/** A sender stays well below this. */
+/** The most bytes of incomplete payloads. A correct sender stays well below this limit. */
 const HELD_BYTES_MAX = 2 * QUEUE_BYTES_MAX;
 
 interface Incomplete {
-  /** By offset. A lost fragment comes after later ones, and one whose acknowledgement was lost comes twice. */
+  /** By offset. A fragment that was lost comes late, and a fragment whose acknowledgement was lost comes twice. */
   readonly fragments: Map<number, Uint8Array>;
   bytes: number;
 }

@@ -8,7 +8,7 @@ import type { GroupMessage } from '@gaios/core';
 import { Heap } from '@gaios/sm-base';
 import type { Span } from './values.ts';
 
-/** The longest turn. A larger message takes several. */
+/** The most bytes that a lane sends in one turn. A larger message takes several turns. */
 const TURN_BYTES = 256 * 1024;
 
 /** The kinds of lanes. A `Backlog` names a lane by its number, so the order is part of the protocol. */
@@ -29,22 +29,25 @@ export const laneNumber = (groupIdx: number, kind: LaneKind): number =>
   groupIdx * KINDS_MAX + KINDS.indexOf(kind);
 
 /** A message of a group, from when it is queued until its answer is overdue. */
-export interface Copy {
+export interface Transmission {
   readonly span: Span | undefined;
-  /** Whether later messages of its lane must follow it until it has arrived. Otherwise it is only following another one. */
-  readonly leads: boolean;
+  /**
+   * Whether later messages of its lane must use the bulk channel until this message has arrived. False for a small message
+   * that uses the bulk channel only because an earlier message is still in flight there.
+   */
+  readonly holdsOrder: boolean;
   /** When it was known to have arrived, or to be lost; Infinity: not yet. */
   arrivedMs: number;
-  /** It has left in fragments. So it is large, and cannot be lost. */
+  /** The message has left in fragments. Each lost fragment is sent again, so the message cannot be lost. */
   isFragmented: boolean;
 }
 
 export interface Item {
   /** A message is encoded when it leaves, so the lanes to all peers share its values. */
   content: GroupMessage | Uint8Array;
-  /** What is left to send. */
+  /** The bytes that are left to send. */
   bytes: number;
-  readonly copy: Copy | undefined;
+  readonly transmission: Transmission | undefined;
 }
 
 export class Lane {
@@ -52,10 +55,10 @@ export class Lane {
   readonly groupIdx: number;
   readonly kind: LaneKind;
   readonly items: Item[] = [];
-  copies: Copy[] = [];
-  /** The highest number in the spans of its copies. */
+  transmissions: Transmission[] = [];
+  /** The highest number in the spans of its transmissions. */
   highest = 0;
-  /** What is left of its turn, and the virtual time at which the turn ends. */
+  /** The bytes that are left of the lane's turn, and the virtual time at which the turn ends. */
   turnBytes = 0;
   finish = 0;
 
@@ -67,7 +70,8 @@ export class Lane {
   /** Whether a message on the consensus channel would overtake this lane. */
   get isBusy(): boolean {
     return (
-      this.items.length > 0 || this.copies.some(({ leads, arrivedMs }) => leads && arrivedMs === Infinity)
+      this.items.length > 0 ||
+      this.transmissions.some(({ holdsOrder, arrivedMs }) => holdsOrder && arrivedMs === Infinity)
     );
   }
 }
@@ -78,8 +82,8 @@ export class Lanes {
   readonly all = new Map<number, Lane>();
   /** The lanes that have items. */
   readonly #waiting = new Heap<Lane>();
-  /** The virtual time: what a lane that always had items would have sent if all lanes sent at once. */
-  #share = 0;
+  /** The virtual time of fair queueing: the bytes that a lane would have sent so far if it always had items. */
+  #virtualTime = 0;
 
   at(groupIdx: number, kind: LaneKind): Lane | undefined {
     return this.all.size === 0 ? undefined : this.all.get(laneNumber(groupIdx, kind));
@@ -93,10 +97,10 @@ export class Lanes {
   add(groupIdx: number, kind: LaneKind, item: Item): void {
     const lane = this.at(groupIdx, kind) ?? new Lane(groupIdx, kind);
     this.all.set(laneNumber(groupIdx, kind), lane);
-    if (item.copy !== undefined) lane.copies.push(item.copy);
-    lane.highest = Math.max(lane.highest, item.copy?.span?.to ?? 0);
+    if (item.transmission !== undefined) lane.transmissions.push(item.transmission);
+    lane.highest = Math.max(lane.highest, item.transmission?.span?.to ?? 0);
     this.bytes += item.bytes;
-    if (lane.items.push(item) === 1) this.#queue(lane, this.#share);
+    if (lane.items.push(item) === 1) this.#queue(lane, this.#virtualTime);
   }
 
   /** So many bytes of the first item of the lane have left. */
@@ -104,17 +108,17 @@ export class Lanes {
     const item = lane.items[0] as Item;
     item.bytes -= bytes;
     this.bytes -= bytes;
-    this.#share += bytes / this.#waiting.size;
+    this.#virtualTime += bytes / this.#waiting.size;
     lane.turnBytes -= bytes;
     if (item.bytes === 0) lane.items.shift();
-    if (lane.turnBytes <= 0) this.#queue(lane, Math.max(this.#share, lane.finish));
+    if (lane.turnBytes <= 0) this.#queue(lane, Math.max(this.#virtualTime, lane.finish));
   }
 
   /** Drops the items of a lane but the first, which may have begun to leave. */
   shorten(lane: Lane): void {
-    for (const { bytes, copy } of lane.items.splice(1)) {
+    for (const { bytes, transmission } of lane.items.splice(1)) {
       this.bytes -= bytes;
-      if (copy !== undefined) copy.arrivedMs = -Infinity;
+      if (transmission !== undefined) transmission.arrivedMs = -Infinity;
     }
   }
 

@@ -1,7 +1,12 @@
 /**
  * The values that this node sends to one peer, while the peer is up (docs/internals/subsystems.md, "Narrow links"). Small ones
  * share the consensus channel with heartbeats and votes, as far as the window allows. All others wait in lanes, and leave on
- * the bulk channel. A value that is on its way there is not sent again, however often its replica asks for that.
+ * the bulk channel. A `Mark` asks the peer to acknowledge all that has come before it.
+ *
+ * Invariants:
+ * 1. A value that waits in a lane, or is in flight on the bulk channel, is not sent again, however often its replica repeats it.
+ * 2. The values of one lane arrive in order: the consensus channel takes none while the lane is busy.
+ * 3. While anything is in flight, an acknowledgement is requested in each heartbeat interval. So no lost message closes the window.
  */
 
 import type { GroupMessage } from '@gaios/core';
@@ -9,21 +14,23 @@ import { encodePayload } from '@gaios/proto';
 import { NO_BYTES, type Channel, type Clock, type Transport } from '@gaios/sm-base';
 import type { Tuning } from '../api/tuning.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
-import { Lanes, type Copy, type Item, type Lane, type LaneKind } from './lanes.ts';
-import { PIECE_BYTES_MIN, SendWindow } from './send-window.ts';
+import { Lanes, type Transmission, type Item, type Lane, type LaneKind } from './lanes.ts';
+import { SEGMENT_BYTES_MIN, SendWindow } from './send-window.ts';
 import { MESSAGE_BYTES, spanOf, valueBytes, without } from './values.ts';
 import type { FlowMessage, FlowMessageOf } from './messages.ts';
 
-/** The most that waits for one peer. Further messages are dropped, as the default transport does at the same size. */
+/** The most bytes that wait for one peer. Further messages are dropped, as the default transport does at the same size. */
 export const QUEUE_BYTES_MAX = 128 * 1024 * 1024;
-/** The same for the number of messages in one lane. */
+/** The most messages that wait in one lane. */
 const LANE_ITEMS_MAX = 16_384;
-/** For how many times `retryMaxMs` forwarded proposals are not repeated while their leader's answer may be in its lane. */
+/** While the leader has `Accept`s for this node in its lane, forwarded proposals are repeated after this many times `retryMaxMs`. */
 const FORWARDED_PATIENCE = 16;
+/** A link is stuck after this many election timeouts without an acknowledgement. */
+const STUCK_TIMEOUTS = 3;
 
 /**
  * Releases up to 0.7.0 know neither marks nor fragments. But they answer every forwarded request under its id, even an empty
- * one, so that serves as a mark. Its id is far above those of real requests.
+ * request. So an empty request serves as a mark. Its id is far above the ids of real requests.
  */
 export const markAsRequest = (id: number): number => Number.MAX_SAFE_INTEGER - id;
 
@@ -40,7 +47,7 @@ export interface LinkParts {
     | 'retryMinMs'
     | 'retryMaxMs'
   >;
-  /** For marks and fragmented payloads. It never repeats in this process. */
+  /** An id for a mark or a fragmented payload. No id repeats in this process. */
   readonly nextId: () => number;
   readonly encode: (messages: readonly GroupMessage[]) => Uint8Array;
   /** Whether this node sends heartbeats at present. */
@@ -63,24 +70,24 @@ export class Link implements Due {
   dueMs = Infinity;
   heapIndex = -1;
   readonly #nodeId: number;
-  readonly #isOlder: boolean;
+  readonly #isLegacy: boolean;
   readonly #parts: LinkParts;
   readonly #window: SendWindow;
   readonly #lanes = new Lanes();
-  /** Those of which the peer lacks something, oldest first. */
+  /** The payloads of which the peer lacks a fragment, oldest first. */
   readonly #fragmented = new Map<Item, Fragmented>();
-  /** Each sends a lost fragment again. */
+  /** For each lost fragment, a function that sends it again. */
   readonly #lost: (() => void)[] = [];
   /** Messages that leave in one payload, and their size. */
   #batch: GroupMessage[] = [];
   #batchBytes = 0;
-  /** What has left whole since the last mark. */
-  #unmarked: Copy[] = [];
+  /** The messages that have left unfragmented since the last mark. */
+  #unrequested: Transmission[] = [];
 
-  /** `isOlder`: the peer runs a release up to 0.7.0. */
-  constructor(nodeId: number, isOlder: boolean, parts: LinkParts) {
+  /** `isLegacy`: the peer runs a release up to 0.7.0. */
+  constructor(nodeId: number, isLegacy: boolean, parts: LinkParts) {
     this.#nodeId = nodeId;
-    this.#isOlder = isOlder;
+    this.#isLegacy = isLegacy;
     this.#parts = parts;
     this.#window = new SendWindow(parts.tuning);
   }
@@ -89,11 +96,15 @@ export class Link implements Due {
     return this.#lanes.bytes;
   }
 
+  get isSendingBulk(): boolean {
+    return this.#window.lastRequest('bulk') !== undefined;
+  }
+
   /** Whether such messages of the group are under way, or have arrived so recently that no answer is due yet. */
   isSending(groupIdx: number, kind: LaneKind): boolean {
     if (this.#lanes.at(groupIdx, kind) === undefined) return false;
-    // A report holds up elections, which it may do only while the channel works.
-    return kind !== 'PrepareReply' || !this.#window.isStuck(this.#parts.clock.monotonicMs());
+    // Elections wait for a report of phase 1, so a report on a stuck link does not count.
+    return kind !== 'PrepareReply' || !this.#isStuck(this.#parts.clock.monotonicMs());
   }
 
   /** Whether so many bytes of values may go on the consensus channel. If so, the caller must send them in this turn. */
@@ -119,8 +130,8 @@ export class Link implements Due {
 
   /** Sends a payload that is no message of a replica on the bulk channel, as soon as it has its turn. */
   send(groupIdx: number, kind: LaneKind, payload: Uint8Array): void {
-    this.#window.age(this.#parts.clock.monotonicMs());
-    this.#add(groupIdx, kind, { content: payload, bytes: payload.length, copy: undefined });
+    this.#window.expire(this.#parts.clock.monotonicMs());
+    this.#add(groupIdx, kind, { content: payload, bytes: payload.length, transmission: undefined });
     this.#pump();
   }
 
@@ -129,12 +140,11 @@ export class Link implements Due {
     const lane = this.#lanes.at(groupIdx, 'SendNewValue');
     if (lane === undefined) return;
     this.#lanes.shorten(lane);
-    lane.copies = [];
+    lane.transmissions = [];
   }
 
-  /** Heartbeats show how near the peer is even while both nodes are idle, which marks cannot. */
-  timed(roundTripMs: number): void {
-    this.#window.timed(roundTripMs);
+  heartbeatAnswered(roundTripMs: number): void {
+    this.#window.heartbeatAnswered(roundTripMs, this.#parts.clock.monotonicMs());
   }
 
   acknowledged(id: number): void {
@@ -143,7 +153,7 @@ export class Link implements Due {
 
   /** Sends what the window has room for. Called at the end of a turn, after the consensus channel has got its messages. */
   ship(): void {
-    if (this.#window.needsMark('consensus')) this.#mark('consensus');
+    if (this.#window.needsAck('consensus')) this.#requestAck('consensus');
     if (this.#lanes.bytes > 0 || this.#lost.length > 0) this.#pump();
   }
 
@@ -154,16 +164,22 @@ export class Link implements Due {
 
   /** Runs once in a heartbeat interval, while anything is under way. */
   onDue(nowMs: number): void {
-    for (const channel of ['consensus', 'bulk'] as const) this.#probe(channel, nowMs);
+    for (const channel of ['consensus', 'bulk'] as const) this.#repeatRequest(channel, nowMs);
     const busy: number[] = [];
     for (const [number, lane] of this.#lanes.all) {
-      lane.copies = lane.copies.filter((copy) => nowMs < copy.arrivedMs + this.#answerMs(lane, copy));
-      if (lane.items.length + lane.copies.length === 0) this.#lanes.all.delete(number);
+      lane.transmissions = lane.transmissions.filter(
+        (transmission) => nowMs < transmission.arrivedMs + this.#answerMs(lane, transmission),
+      );
+      if (lane.items.length + lane.transmissions.length === 0) this.#lanes.all.delete(number);
       else if (lane.isBusy) busy.push(number);
     }
-    if (busy.length > 0 && !this.#isOlder && !this.#window.isStuck(nowMs))
+    if (busy.length > 0 && !this.#isLegacy && !this.#isStuck(nowMs))
       this.#sendFlow('consensus', { kind: 'Backlog', lanes: busy });
     if (this.#lanes.all.size > 0 || this.#window.awaitsAck) this.#watch();
+  }
+
+  #isStuck(nowMs: number): boolean {
+    return this.#window.stalledMs(nowMs) > STUCK_TIMEOUTS * this.#parts.tuning.electionTimeoutMs;
   }
 
   #watch(): void {
@@ -174,12 +190,15 @@ export class Link implements Due {
   // ---------------------------------------------------------------- into the lanes
 
   #fits(values: number, nowMs: number): boolean {
-    this.#window.age(nowMs);
+    this.#window.expire(nowMs);
     const isShared = this.#lanes.bytes > 0;
     return values <= this.#parts.tuning.bulkBytes && this.#window.admits(MESSAGE_BYTES + values, isShared);
   }
 
-  /** A follower that heard what is chosen before it has the values would ask for them. */
+  /**
+   * Queues the news of what is chosen behind the group's `Accept`s, and returns whether it did. A follower that got the news
+   * before the values would ask for the values.
+   */
   #followsAccepts(groupMessage: GroupMessage): boolean {
     const { groupIdx, message } = groupMessage;
     const lane = this.#lanes.at(groupIdx, 'Accept');
@@ -190,10 +209,10 @@ export class Link implements Due {
     return true;
   }
 
-  #withoutRepeats({ copies, highest }: Lane, groupMessage: GroupMessage): GroupMessage | undefined {
+  #withoutRepeats({ transmissions, highest }: Lane, groupMessage: GroupMessage): GroupMessage | undefined {
     const own = spanOf(groupMessage);
     if (own === undefined || own.from > highest) return groupMessage;
-    const spans = copies.flatMap(({ span }) =>
+    const spans = transmissions.flatMap(({ span }) =>
       span !== undefined && span.to >= own.from && span.series === own.series ? span : [],
     );
     if (spans.length === 0) return groupMessage;
@@ -202,10 +221,10 @@ export class Link implements Due {
   }
 
   /**
-   * How long after the arrival of a message its answer is overdue. Forwarded proposals are answered by an `Accept`, and the
-   * `Backlog` that announces it may wait behind a full window. A copy that may have been lost does not wait for that.
+   * How long after the arrival of a message its answer is overdue. The answer to forwarded proposals is an `Accept`. The `Backlog`
+   * that announces that `Accept` may wait behind a full window, so fragmented proposals, which cannot be lost, get more time.
    */
-  #answerMs({ groupIdx, kind }: Lane, { isFragmented }: Copy): number {
+  #answerMs({ groupIdx, kind }: Lane, { isFragmented }: Transmission): number {
     const { tuning, isReceiving } = this.#parts;
     if (kind !== 'SendNewValue') return tuning.retryMinMs;
     const isComing = isReceiving(this.#nodeId, groupIdx, 'Accept');
@@ -214,18 +233,19 @@ export class Link implements Due {
   }
 
   #queue(kind: LaneKind, content: GroupMessage, values: number): void {
-    // If every message led, a busy group would never return to the consensus channel.
+    // A message that is here only to keep the order does not hold later messages on the bulk channel. Otherwise a busy group
+    // would never return to the consensus channel.
     const waits = (this.#lanes.at(content.groupIdx, kind)?.items.length ?? 0) > 0;
-    const leads = waits || !this.#fits(values, this.#parts.clock.monotonicMs());
-    const copy = { span: spanOf(content), leads, arrivedMs: Infinity, isFragmented: false };
-    this.#add(content.groupIdx, kind, { content, bytes: MESSAGE_BYTES + values, copy });
+    const holdsOrder = waits || !this.#fits(values, this.#parts.clock.monotonicMs());
+    const transmission = { span: spanOf(content), holdsOrder, arrivedMs: Infinity, isFragmented: false };
+    this.#add(content.groupIdx, kind, { content, bytes: MESSAGE_BYTES + values, transmission });
   }
 
   /** A group that has filled the queue does not keep out the small messages of others. */
   #add(groupIdx: number, kind: LaneKind, item: Item): void {
     const isFull = this.#lanes.bytes > 0 && this.#lanes.bytes + item.bytes > QUEUE_BYTES_MAX;
     const waiting = this.#lanes.at(groupIdx, kind)?.items.length ?? 0;
-    if (waiting >= LANE_ITEMS_MAX || (isFull && (item.bytes > PIECE_BYTES_MIN || waiting > 0)))
+    if (waiting >= LANE_ITEMS_MAX || (isFull && (item.bytes > SEGMENT_BYTES_MIN || waiting > 0)))
       return this.#parts.dropped(this.#nodeId);
     this.#lanes.add(groupIdx, kind, item);
     this.#watch();
@@ -240,18 +260,19 @@ export class Link implements Due {
       if (this.#lost.length > 0) this.#lost.shift()?.();
       else if (lane === undefined) break;
       else this.#lanes.sent(lane, this.#sendNext(lane.items[0] as Item));
-      if (this.#window.needsMark('bulk')) this.#mark('bulk');
+      if (this.#window.needsAck('bulk')) this.#requestAck('bulk');
     }
     // The window may have shrunk below what was sent since the last mark. Only an acknowledgement opens it again.
-    if (this.#unmarked.length > 0 || this.#window.needsMark('bulk')) this.#mark('bulk');
+    if (this.#unrequested.length > 0 || this.#window.needsAck('bulk')) this.#requestAck('bulk');
   }
 
-  /** Returns how much of the item has left. */
+  /** Sends the item, or its next fragment. Returns the number of bytes that this has taken from the item. */
   #sendNext(item: Item): number {
-    const { content, bytes, copy } = item;
-    const { pieceBytes } = this.#window;
+    const { content, bytes, transmission } = item;
+    const { segmentBytes } = this.#window;
     const { clock, transport, tuning } = this.#parts;
-    if (this.#fragmented.has(item) || (bytes > pieceBytes && !this.#isOlder)) return this.#sendPiece(item);
+    if (this.#fragmented.has(item) || (bytes > segmentBytes && !this.#isLegacy))
+      return this.#sendSegment(item);
     this.#window.sent('bulk', bytes, clock.monotonicMs());
     if (ArrayBuffer.isView(content)) transport.send(this.#nodeId, 'bulk', content);
     else {
@@ -259,7 +280,7 @@ export class Link implements Due {
       this.#batch.push(content);
       this.#batchBytes += bytes;
     }
-    if (copy !== undefined) this.#unmarked.push(copy);
+    if (transmission !== undefined) this.#unrequested.push(transmission);
     return bytes;
   }
 
@@ -271,8 +292,8 @@ export class Link implements Due {
     this.#parts.transport.send(this.#nodeId, 'bulk', payload);
   }
 
-  /** The size of a message is an estimate. Its last fragment has whatever the payload has left. */
-  #sendPiece(item: Item): number {
+  /** Sends the next fragment. `item.bytes` is only an estimate, so the last fragment takes all the rest of the payload. */
+  #sendSegment(item: Item): number {
     const { content, bytes } = item;
     let fragmented = this.#fragmented.get(item);
     if (fragmented === undefined) {
@@ -280,24 +301,24 @@ export class Link implements Due {
       fragmented = { payloadId: this.#parts.nextId(), payload, unackedBytes: payload.length };
       this.#fragmented.set(item, fragmented);
       item.content = payload;
-      if (item.copy !== undefined) item.copy.isFragmented = true;
+      if (item.transmission !== undefined) item.transmission.isFragmented = true;
     }
     const rest = item.content as Uint8Array;
-    const { pieceBytes } = this.#window;
-    const isLast = Math.min(bytes, rest.length) <= pieceBytes;
-    const data = isLast ? rest : rest.subarray(0, pieceBytes);
+    const { segmentBytes } = this.#window;
+    const isLast = Math.min(bytes, rest.length) <= segmentBytes;
+    const data = isLast ? rest : rest.subarray(0, segmentBytes);
     item.content = rest.subarray(data.length);
     this.#sendFragment(item, fragmented, fragmented.payload.length - rest.length, data);
-    return isLast ? bytes : pieceBytes;
+    return isLast ? bytes : segmentBytes;
   }
 
   /** Each fragment is a mark. A transport may lose it, and then only this fragment is sent again. */
   #sendFragment(item: Item, fragmented: Fragmented, offset: number, data: Uint8Array): void {
     const { clock, nextId, isBeating } = this.#parts;
-    if (this.#unmarked.length > 0) this.#mark('bulk');
+    if (this.#unrequested.length > 0) this.#requestAck('bulk');
     const [id, nowMs] = [nextId(), clock.monotonicMs()];
     this.#window.sent('bulk', data.length, nowMs);
-    this.#window.marked('bulk', id, nowMs, (isSkipped) => {
+    this.#window.requested('bulk', id, nowMs, (isSkipped) => {
       if (isSkipped) {
         this.#lost.push(() => this.#sendFragment(item, fragmented, offset, data));
         return;
@@ -305,7 +326,7 @@ export class Link implements Due {
       fragmented.unackedBytes -= data.length;
       if (fragmented.unackedBytes > 0) return;
       this.#fragmented.delete(item);
-      if (item.copy !== undefined) item.copy.arrivedMs = clock.monotonicMs();
+      if (item.transmission !== undefined) item.transmission.arrivedMs = clock.monotonicMs();
     });
     const { payloadId, payload } = fragmented;
     const oldestId = (this.#fragmented.values().next().value as Fragmented).payloadId;
@@ -316,30 +337,31 @@ export class Link implements Due {
 
   // ---------------------------------------------------------------- marks
 
-  #mark(channel: Channel, isAlive = this.#parts.isBeating()): void {
+  #requestAck(channel: Channel, isAlive = this.#parts.isBeating()): void {
     const { clock, nextId } = this.#parts;
-    const copies = channel === 'bulk' ? this.#unmarked.splice(0) : [];
-    const arrived = (): void => copies.forEach((copy) => (copy.arrivedMs = clock.monotonicMs()));
+    const transmissions = channel === 'bulk' ? this.#unrequested.splice(0) : [];
+    const arrived = (): void =>
+      transmissions.forEach((transmission) => (transmission.arrivedMs = clock.monotonicMs()));
     const id = nextId();
     if (channel === 'bulk') this.#sendBatch();
-    this.#window.marked(channel, id, clock.monotonicMs(), copies.length > 0 ? arrived : nothing);
+    this.#window.requested(channel, id, clock.monotonicMs(), transmissions.length > 0 ? arrived : nothing);
     this.#sendMark(channel, { kind: 'Mark', id, isAlive });
     this.#watch();
   }
 
   /**
-   * The last mark or its acknowledgement may be lost, and nothing else would show that. A probe is no sign of life, since it is
-   * also sent to a peer that is not heard.
+   * Keeps invariant 3: the last mark or its acknowledgement may be lost, and nothing else would show that. A repeated mark is no
+   * sign of life, since it is also sent to a peer that this node does not hear.
    */
-  #probe(channel: Channel, nowMs: number): void {
-    const last = this.#window.lastMark(channel);
+  #repeatRequest(channel: Channel, nowMs: number): void {
+    const last = this.#window.lastRequest(channel);
     if (last === undefined || nowMs - last.sentMs < this.#parts.tuning.heartbeatIntervalMs) return;
     if (last.settled === nothing) this.#sendMark(channel, { kind: 'Mark', id: last.id, isAlive: false });
-    else this.#mark(channel, false);
+    else this.#requestAck(channel, false);
   }
 
   #sendMark(channel: Channel, mark: FlowMessageOf<'Mark'>): void {
-    if (!this.#isOlder) return this.#sendFlow(channel, mark);
+    if (!this.#isLegacy) return this.#sendFlow(channel, mark);
     const message = {
       kind: 'ForwardedRequest',
       id: markAsRequest(mark.id),

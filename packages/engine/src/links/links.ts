@@ -11,8 +11,8 @@ import { Link, markAsRequest, type LinkParts } from './link.ts';
 import type { FlowMessage } from './messages.ts';
 
 /**
- * For which share of the election timeout a `Backlog` counts. It is repeated with every heartbeat, but may wait behind a full
- * window. Only `Accept`s get that extra time, since waiting for the other kinds holds up an election or a learner.
+ * The share of the election timeout after which a `Backlog` expires. The peer repeats it in each heartbeat interval, but it may
+ * wait behind a full window. Only `Accept`s get the time for that, since waiting for other kinds holds up an election or a learner.
  */
 const backlogShare = (kind: LaneKind): number => (kind === 'Accept' ? 1 : 1 / 2);
 
@@ -50,7 +50,7 @@ export class Links {
     };
   }
 
-  /** Undefined while the peer is down. Little is sent to it then, and the transport alone limits that. */
+  /** Undefined while the peer is down. Little is sent to such a peer, and only the transport limits it. */
   at(nodeId: number): Link | undefined {
     return this.#links.get(nodeId);
   }
@@ -96,6 +96,13 @@ export class Links {
     const { lanes, atMs = -Infinity } = this.#arrivals.get(nodeId)?.arrivals.backlog ?? {};
     if (lanes?.has(laneNumber(groupIdx, kind)) !== true) return false;
     return clock.monotonicMs() - atMs < backlogShare(kind) * tuning.electionTimeoutMs;
+  }
+
+  /** Whether the bulk channel is busy, in either direction. */
+  carriesBulk(nodeId: number): boolean {
+    const { clock, tuning } = this.#parts;
+    const { atMs = -Infinity } = this.#arrivals.get(nodeId)?.arrivals.backlog ?? {};
+    return this.at(nodeId)?.isSendingBulk === true || clock.monotonicMs() - atMs < tuning.electionTimeoutMs;
   }
 
   /** Returns a payload whose last missing fragment this was. */

@@ -1,183 +1,211 @@
 /**
- * Limits the bytes that were sent to a peer and have not arrived yet, wherever they wait: in the transport, the kernel or
- * a router. The limit is what the link carries in a round trip and a little more, so the link stays busy, and a heartbeat
- * waits only for that little. Acknowledged marks measure the delivery rate and the round trip, as in TCP's BBR.
+ * Limits the bytes in flight to a peer, wherever they wait: in the transport, the kernel or a router. The limit is what the link
+ * carries in a round trip plus a short queue. So the link stays busy, and a heartbeat waits only behind that queue. Acknowledgements
+ * measure the delivery rate and the round trip, as in TCP's BBR.
+ *
+ * Invariants:
+ * 1. The window covers at least one and a half round trips at the measured rate, whatever the election timeout is (up to
+ *    `BYTES_MAX`). So only the link limits the rate, and a window that is too small grows by half in each round trip.
+ * 2. Each channel may always have `BYTES_MIN` in flight, so neither channel starves the other.
+ * 3. On each channel, acked <= requested <= sent.
  */
 
-import type { Channel } from '@gaios/sm-base';
+import { InvariantViolation, type Channel } from '@gaios/sm-base';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
 
-/** What each channel may always have under way. A link of 1 Mbit/s carries it in a quarter of a second. */
-const BYTES_MIN = 32 * KiB;
-/** Half of what the default transport queues on each channel. */
+/** The smallest fragment, and the fewest bytes between two requests for an acknowledgement. */
+export const SEGMENT_BYTES_MIN = 16 * KiB;
+/** The smallest window of each channel. A link of 1 Mbit/s carries it in a quarter of a second. */
+export const BYTES_MIN = 2 * SEGMENT_BYTES_MIN;
+/** The largest windows: half of what the default transport queues on each channel. */
 const BYTES_MAX = { consensus: 4 * MiB, bulk: 64 * MiB };
-/** The smallest fragment, and the least distance between two marks. */
-export const PIECE_BYTES_MIN = 16 * KiB;
-/** How many pieces fill the window. */
-const PIECES = 8;
+/** How many segments fill the window. */
+const SEGMENTS = 8;
 
-/** These are shares of the election timeout: the queue on a link without delay, and the longest round trip with a queue. */
+/** How many round trips the window covers (invariant 1). */
+const GAIN = 1.5;
+/** The window also covers this share of the election timeout, so that a busy peer need not acknowledge at once. */
 const QUEUE_SHARE = 0.1;
-const ROUND_TRIP_SHARE = 0.55;
-/** A longer link gets a longer queue, by this share of its round trip. That also lets the window grow quickly. */
-const QUEUE_GROWTH = 0.5;
-/** A round trip that exceeds the expected one by this factor shows that the link has become slower. */
+/** A round trip that exceeds the target by this factor shows that the link has become slower. */
 const LATE = 1.25;
 /** A rate is forgotten after this many election timeouts without a measurement. */
 const RATE_LIFE = 10;
-/** After this many without an acknowledgement, nobody is asked to wait for the bulk channel. */
-const STUCK = 3;
 /**
- * On a longer round trip, the consensus channel gets only `BYTES_MIN`. TCP needs many round trips to send a sudden burst,
- * whatever the link could carry, and heartbeats would wait for that.
+ * If the round trip is longer than this, the consensus channel gets only `BYTES_MIN`. TCP needs many round trips to send a sudden
+ * burst, whatever the link could carry, and heartbeats would wait behind that burst.
  */
 const NEAR_MS = 20;
 
-/** A position in a channel that the peer is asked to acknowledge. */
-interface Mark {
+/** A position in a channel that the peer was asked to acknowledge. On the wire, that is a `Mark` or a `Fragment`. */
+interface AckRequest {
   readonly id: number;
   readonly upTo: number;
   readonly sentMs: number;
-  /** The channel's `acked` and `ackedMs` when the mark was sent. */
+  /** The channel's `acked` and `ackedMs` when the request was sent. */
   readonly acked: number;
   readonly ackedMs: number;
-  /** No other mark was under way, so its round trip includes no queue of this node's making. */
+  /** No other request was in flight, so the round trip of this request includes no queue of this node's making. */
   readonly isAlone: boolean;
-  /** `isSkipped`: a later mark was acknowledged first, so this one or its acknowledgement is lost. */
+  /** `isSkipped`: a later request was acknowledged first, so this request or its acknowledgement is lost. */
   readonly settled: (isSkipped: boolean) => void;
 }
 
-/** Positions count the bytes since the peer came up. */
-class Positions {
+/** How far one channel is, in bytes since the peer came up. */
+class Progress {
   sent = 0;
-  marked = 0;
+  /** The position of the newest request. */
+  requested = 0;
   acked = 0;
-  /** When `acked` last moved, or the channel ceased to be idle. */
+  /** When `acked` last moved, or when the channel ceased to be idle. */
   ackedMs = 0;
-  /** Oldest first. */
-  readonly marks: Mark[] = [];
+  /** The requests in flight, oldest first. */
+  readonly requests: AckRequest[] = [];
+
+  get inFlight(): number {
+    return this.sent - this.acked;
+  }
 }
 
 export class SendWindow {
-  readonly #channels: Record<Channel, Positions> = { consensus: new Positions(), bulk: new Positions() };
+  readonly #channels: Record<Channel, Progress> = { consensus: new Progress(), bulk: new Progress() };
   readonly #limits: { readonly electionTimeoutMs: number };
+  /** The delivery rate, and when it was last measured. */
   #bytesPerMs = 0;
   #measuredMs = -Infinity;
-  /** The round trip without a queue, as it is now, and the shortest that there ever was. */
+  /** The round trip without a queue. It follows a route that changes. */
   #baseMs = Infinity;
+  /** The shortest round trip on this route. Unlike the base, it does not rise while the peer is busy. */
   #shortestMs = Infinity;
 
   constructor(limits: { readonly electionTimeoutMs: number }) {
     this.#limits = limits;
   }
 
+  /** The size of the window, which both channels share. */
+  get bytes(): number {
+    const bytes = this.#bytesPerMs === 0 ? 0 : this.#bytesPerMs * this.#targetMs;
+    return Math.min(Math.max(BYTES_MIN, bytes), BYTES_MAX.bulk);
+  }
+
   /** The largest payload that is sent whole. */
-  get pieceBytes(): number {
-    return Math.max(PIECE_BYTES_MIN, Math.floor(this.#bytes / PIECES));
+  get segmentBytes(): number {
+    return Math.max(SEGMENT_BYTES_MIN, Math.floor(this.bytes / SEGMENTS));
   }
 
-  /** Whether the bulk channel may send another piece. */
+  /** Whether the bulk channel may send another segment. */
   get hasRoom(): boolean {
-    const bulk = this.#unacked('bulk');
-    return bulk < BYTES_MIN || bulk + this.#unacked('consensus') < this.#bytes;
-  }
-
-  get awaitsAck(): boolean {
-    return this.#channels.consensus.marks.length + this.#channels.bulk.marks.length > 0;
-  }
-
-  /** Whether the bulk channel has delivered nothing for far longer than a piece takes. */
-  isStuck(nowMs: number): boolean {
-    const { marks, ackedMs } = this.#channels.bulk;
-    return marks.length > 0 && nowMs - ackedMs > STUCK * this.#limits.electionTimeoutMs;
+    const { consensus, bulk } = this.#channels;
+    return bulk.inFlight < BYTES_MIN || bulk.inFlight + consensus.inFlight < this.bytes;
   }
 
   /** Whether the consensus channel may send these bytes. `isShared`: the bulk channel waits for room, too. */
   admits(bytes: number, isShared: boolean): boolean {
-    return this.#unacked('consensus') + bytes <= (isShared ? BYTES_MIN : this.#consensusBytes);
+    return this.#channels.consensus.inFlight + bytes <= (isShared ? BYTES_MIN : this.#consensusBytes);
   }
 
-  /** Whether so much was sent since the last mark that the window would soon close without another one. */
-  needsMark(channel: Channel): boolean {
-    const { sent, marked } = this.#channels[channel];
-    if (sent - marked < PIECE_BYTES_MIN) return false;
-    return sent - marked >= (channel === 'bulk' ? this.pieceBytes : this.#consensusBytes / 4);
+  get awaitsAck(): boolean {
+    return this.#channels.consensus.requests.length + this.#channels.bulk.requests.length > 0;
   }
 
-  /** The newest mark of a channel that is not acknowledged. */
-  lastMark(channel: Channel): Pick<Mark, 'id' | 'sentMs' | 'settled'> | undefined {
-    return this.#channels[channel].marks.at(-1);
+  /** For how long the bulk channel has been waiting for any acknowledgement; 0: it waits for none. */
+  stalledMs(nowMs: number): number {
+    const { requests, ackedMs } = this.#channels.bulk;
+    return requests.length === 0 ? 0 : nowMs - ackedMs;
+  }
+
+  /** Whether so much was sent since the last request that the window would soon close without another request. */
+  needsAck(channel: Channel): boolean {
+    const { sent, requested } = this.#channels[channel];
+    if (sent - requested < SEGMENT_BYTES_MIN) return false;
+    return sent - requested >= (channel === 'bulk' ? this.segmentBytes : this.#consensusBytes / 4);
+  }
+
+  /** The newest request of a channel that is not acknowledged. */
+  lastRequest(channel: Channel): Pick<AckRequest, 'id' | 'sentMs' | 'settled'> | undefined {
+    return this.#channels[channel].requests.at(-1);
   }
 
   /** Call this before the window is asked for room after a pause. The link may have changed meanwhile. */
-  age(nowMs: number): void {
+  expire(nowMs: number): void {
     if (nowMs - this.#measuredMs > RATE_LIFE * this.#limits.electionTimeoutMs) this.#bytesPerMs = 0;
   }
 
   sent(channel: Channel, bytes: number, nowMs: number): void {
-    const positions = this.#channels[channel];
-    if (positions.sent === positions.acked) positions.ackedMs = nowMs;
-    positions.sent += bytes;
+    const progress = this.#channels[channel];
+    if (progress.inFlight === 0) progress.ackedMs = nowMs;
+    progress.sent += bytes;
   }
 
-  marked(channel: Channel, id: number, nowMs: number, settled: Mark['settled']): void {
-    const positions = this.#channels[channel];
-    const { sent: upTo, acked, ackedMs } = positions;
-    positions.marks.push({ id, upTo, sentMs: nowMs, acked, ackedMs, isAlone: !this.awaitsAck, settled });
-    positions.marked = upTo;
+  /** The peer is asked to acknowledge all that was sent on this channel. */
+  requested(channel: Channel, id: number, nowMs: number, settled: AckRequest['settled']): void {
+    const progress = this.#channels[channel];
+    const { sent: upTo, acked, ackedMs } = progress;
+    progress.requests.push({ id, upTo, sentMs: nowMs, acked, ackedMs, isAlone: !this.awaitsAck, settled });
+    progress.requested = upTo;
   }
 
-  /** Something has taken so long to the peer and back. */
-  timed(roundTripMs: number): void {
-    this.#shortestMs = Math.min(this.#shortestMs, roundTripMs);
+  /**
+   * A heartbeat has taken so long to the peer and back. If an idle link takes longer than a full window should, the route has
+   * changed, and the measurements of the old route are dropped.
+   */
+  heartbeatAnswered(roundTripMs: number, nowMs: number): void {
+    const isIdle = !this.awaitsAck && nowMs - this.#measuredMs > this.#limits.electionTimeoutMs;
+    if (isIdle && roundTripMs > this.#targetMs) {
+      this.#bytesPerMs = 0;
+      this.#baseMs = this.#shortestMs = Infinity;
+    }
+    this.#timed(roundTripMs, false);
   }
 
-  /** A channel keeps its order, so everything before that mark has arrived or is lost. */
+  /** A channel keeps its order, so everything before that request has arrived or is lost. */
   acknowledged(id: number, nowMs: number): void {
-    for (const positions of Object.values(this.#channels)) {
-      const passed = positions.marks.splice(0, positions.marks.findIndex((mark) => mark.id === id) + 1);
-      const mark = passed.at(-1);
-      if (mark === undefined) continue;
-      positions.acked = mark.upTo;
-      positions.ackedMs = nowMs;
-      this.#measure(mark, nowMs);
-      for (const each of passed) each.settled(each !== mark);
+    for (const progress of Object.values(this.#channels)) {
+      const { requests, acked, requested } = progress;
+      const passed = requests.splice(0, requests.findIndex((request) => request.id === id) + 1);
+      const request = passed.at(-1);
+      if (request === undefined) continue;
+      if (request.upTo < acked || request.upTo > requested)
+        throw new InvariantViolation('acked <= requested <= sent', { acked, upTo: request.upTo, requested });
+      progress.acked = request.upTo;
+      progress.ackedMs = nowMs;
+      this.#measure(request, nowMs);
+      for (const each of passed) each.settled(each !== request);
     }
   }
 
-  /** A sample of the rate is never too high, but it is too low if there was little to send. So only a late one lowers it. */
-  #measure({ upTo, sentMs, acked, ackedMs, isAlone }: Mark, nowMs: number): void {
+  /**
+   * A sample of the rate is never too high, but it is too low if there was little to send. So only a late acknowledgement lowers
+   * the rate.
+   */
+  #measure({ upTo, sentMs, acked, ackedMs, isAlone }: AckRequest, nowMs: number): void {
     const tookMs = nowMs - sentMs;
-    const expectedMs = this.#roundTripMs;
-    const isLate = tookMs > LATE * expectedMs;
+    const targetMs = this.#targetMs;
     // If even the smallest window takes too long, the route has become longer.
-    const isBase = isAlone || (tookMs > expectedMs && this.#bytes <= BYTES_MIN);
-    this.#baseMs = isBase ? tookMs : Math.min(this.#baseMs, tookMs);
-    this.timed(tookMs);
+    const hasNoQueue = isAlone || (tookMs > targetMs && this.bytes <= BYTES_MIN);
+    // A peer of an older release gets large payloads whole, and their time says more about the rate than about the route.
+    this.#timed(tookMs, hasNoQueue && upTo - acked <= 2 * BYTES_MIN);
     const sample = (upTo - acked) / Math.max(1, nowMs - ackedMs);
-    this.#bytesPerMs = Math.max(sample, this.#bytesPerMs * (isLate ? expectedMs / tookMs : 1));
+    this.#bytesPerMs = Math.max(
+      sample,
+      this.#bytesPerMs * (tookMs > LATE * targetMs ? targetMs / tookMs : 1),
+    );
     this.#measuredMs = nowMs;
   }
 
-  /** How long a round trip takes while the window is full. */
-  get #roundTripMs(): number {
-    const { electionTimeoutMs } = this.#limits;
-    const queueMs = QUEUE_SHARE * electionTimeoutMs + QUEUE_GROWTH * this.#baseMs;
-    return Math.min(this.#baseMs + queueMs, ROUND_TRIP_SHARE * electionTimeoutMs);
+  /** Any round trip may lower the base, but only a round trip without a queue may raise it. */
+  #timed(roundTripMs: number, hasNoQueue: boolean): void {
+    this.#baseMs = hasNoQueue ? roundTripMs : Math.min(this.#baseMs, roundTripMs);
+    this.#shortestMs = Math.min(this.#shortestMs, roundTripMs);
   }
 
-  get #bytes(): number {
-    return Math.min(Math.max(BYTES_MIN, this.#bytesPerMs * this.#roundTripMs), BYTES_MAX.bulk);
+  /** How long a round trip takes while the window is full. Invariant 1 is kept here. */
+  get #targetMs(): number {
+    return GAIN * this.#baseMs + QUEUE_SHARE * this.#limits.electionTimeoutMs;
   }
 
   get #consensusBytes(): number {
-    return this.#shortestMs > NEAR_MS ? BYTES_MIN : Math.min(this.#bytes, BYTES_MAX.consensus);
-  }
-
-  #unacked(channel: Channel): number {
-    const { sent, acked } = this.#channels[channel];
-    return sent - acked;
+    return this.#shortestMs > NEAR_MS ? BYTES_MIN : Math.min(this.bytes, BYTES_MAX.consensus);
   }
 }

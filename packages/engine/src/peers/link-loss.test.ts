@@ -6,7 +6,7 @@ const verdictOn = (intervals: string): string => {
   const loss = new LinkLoss();
   for (const each of intervals) {
     if (each === '.') loss.answered(2);
-    loss.endInterval(each !== '?');
+    loss.endInterval(() => each !== '?');
   }
   return loss.lossy.includes(2) ? 'lossy' : loss.steady.includes(2) ? 'steady' : 'neither';
 };

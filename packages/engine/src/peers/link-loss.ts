@@ -12,7 +12,7 @@ const STEADY_UP_TO = 1;
 /** The most intervals that count of one silence. An outage or a pause of the peer says little about the link. */
 const RUN_MAX = 5;
 
-interface Link {
+interface History {
   /** For each remembered interval, whether it had no answer. Oldest first. */
   readonly silences: boolean[];
   silent: number;
@@ -21,7 +21,7 @@ interface Link {
 }
 
 export class LinkLoss {
-  readonly #links = new Map<number, Link>();
+  readonly #links = new Map<number, History>();
 
   get lossy(): number[] {
     return this.#nodesWith(({ silent }) => silent >= LOSSY_FROM);
@@ -43,18 +43,18 @@ export class LinkLoss {
     this.#links.delete(nodeId);
   }
 
-  /** An interval has ended. `counts` is false if this node may itself be the reason for a missing answer. */
-  endInterval(counts: boolean): void {
-    for (const link of this.#links.values()) {
+  /** An interval has ended. `counts` is false for a link on which something other than loss may explain a missing answer. */
+  endInterval(counts: (nodeId: number) => boolean): void {
+    for (const [nodeId, link] of this.#links) {
       const run = link.unanswered++;
-      if (!counts || run > RUN_MAX) continue;
+      if (!counts(nodeId) || run > RUN_MAX) continue;
       link.silences.push(run > 0);
       if (run > 0) link.silent++;
       if (link.silences.length > WINDOW && link.silences.shift() === true) link.silent--;
     }
   }
 
-  #nodesWith(holds: (link: Link) => boolean): number[] {
+  #nodesWith(holds: (link: History) => boolean): number[] {
     return [...this.#links].flatMap(([nodeId, link]) => (holds(link) ? nodeId : []));
   }
 }

@@ -54,6 +54,8 @@ export interface PeerLivenessParts extends Pick<SlowDisksParts, 'writes' | 'conf
   readonly heartbeat: (peer: Identity, message: PairMessageOf<'Heartbeat'>) => void;
   /** The voters of all groups of this node, each once. */
   readonly voters: () => Side;
+  /** Whether large values are on their way to that peer, or from it. */
+  readonly carriesBulk: (nodeId: number) => boolean;
   readonly up: (peer: Identity, heartbeat: PairMessageOf<'Heartbeat'>) => void;
   readonly down: (nodeId: number) => void;
   /** A peer's support for this node has begun or lapsed. */
@@ -362,7 +364,9 @@ export class PeerLiveness implements Due {
       (nodeId) => (this.isUp(nodeId) && this.#roundTrips.lastMs(nodeId)) || 0,
     );
     this.roundTripMs = Math.min(Math.max(0, ...roundTrips), limits.electionTimeoutMs);
-    this.loss.endInterval(isPunctual && this.isBeating);
+    const isWatching = isPunctual && this.isBeating;
+    // On a narrow link, answers wait behind large values. Such a link is judged by its rate instead.
+    this.loss.endInterval((nodeId) => isWatching && !this.#parts.carriesBulk(nodeId));
     for (const to of this.loss.lossy) {
       const nodeIds = this.loss.steady;
       if (nodeIds.length > 0 && this.isUp(to))

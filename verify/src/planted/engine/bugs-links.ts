@@ -4,7 +4,15 @@ import type { Burst } from '../../trouble/burst.ts';
 import { bug, core, engine, type PlantedBug } from '../bug.ts';
 
 /** What the bug does not need is as plain as possible, and short. */
-const plain = { groups: 4, mbit: 10, roundTripMs: 100, busyMs: 4_000, writer: 1, hardship: 'none' } as const;
+const plain = {
+  groups: 4,
+  mbit: 10,
+  roundTripMs: 100,
+  electionTimeoutMs: 1_000,
+  busyMs: 4_000,
+  writer: 1,
+  hardship: 'none',
+} as const;
 
 const by = (given: Partial<Burst>, does: string, file: string, find: string, replace: string): PlantedBug =>
   bug(
@@ -25,15 +33,29 @@ export const linkBugs = {
     { groups: 16, valueBytes: 4 * KiB, mbit: 2 },
     'any number of small values shares the connection of the heartbeats',
     sendWindow,
-    "return this.#unacked('consensus') + bytes <= (isShared ? BYTES_MIN : this.#consensusBytes);",
+    'return this.#channels.consensus.inFlight + bytes <= (isShared ? BYTES_MIN : this.#consensusBytes);',
     'return true;',
   ),
   'bulk-without-a-window': by(
     { queueMs: ONE_LINE_MS },
     "large values fill the router's queue, in which heartbeats wait, too",
     sendWindow,
-    'return bulk < BYTES_MIN || ',
+    'return bulk.inFlight < BYTES_MIN || ',
     'return true || ',
+  ),
+  'window-shorter-than-a-round-trip': by(
+    { electionTimeoutMs: 250, roundTripMs: 160, mbit: 20 },
+    'a short election timeout limits the window of a long link',
+    sendWindow,
+    'return GAIN * this.#baseMs + ',
+    'return Math.min(GAIN * this.#baseMs, 0.45 * this.#limits.electionTimeoutMs) + ',
+  ),
+  'full-link-counts-as-lossy': by(
+    { electionTimeoutMs: 250, mbit: 2, valueBytes: 200 * KiB, queueMs: ONE_LINE_MS },
+    'a leader gives up because its own values delay the answers to its heartbeats',
+    engine('peers/liveness'),
+    ' && !this.#parts.carriesBulk(nodeId)',
+    ' && nodeId > 0',
   ),
   'busy-peer-counts-as-down': by(
     { hardship: 'narrows', queueMs: ONE_LINE_MS, mbit: 2, roundTripMs: 300 },
