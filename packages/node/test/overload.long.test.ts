@@ -294,10 +294,10 @@ describe('beside a minute of patient work', () => {
   test('an urgent handle does not wait for the turns of a hundred clients', async () => {
     await saturate(100);
     const client = await cluster.connect();
-    const [ordinary, urgent] = [client.machine(Lease), client.machine(Lease, { urgent: true })];
-    await timeOf(() => Promise.all([ordinary.renew(), urgent.renew()]));
-    expect(await timeOf(() => ordinary.renew())).toBeGreaterThan(2000);
-    expect(await timeOf(() => urgent.renew())).toBeLessThan(600);
+    const [ordinary, urgent] = [client.stateMachine(1), client.stateMachine(1, { urgent: true })];
+    await timeOf(() => Promise.all([ordinary.propose(VALUE), urgent.propose(VALUE)]));
+    expect(await timeOf(() => ordinary.propose(VALUE))).toBeGreaterThan(2000);
+    expect(await timeOf(() => urgent.propose(VALUE))).toBeLessThan(600);
   });
 
   test('new clients that give up opening their sessions do not hold up the line', async () => {

@@ -30,7 +30,15 @@ export const MATCHED_LOG_LINES = {
 } as const;
 
 export { isTooLate, lacksByteHandles, tooLate } from './errors.ts';
-export { Throttle, type Passage, type Waiter } from './queues/throttle.ts';
+export { LoadShedder, type Waiter } from './queues/load-shedder.ts';
+export {
+  FEW_CALLS,
+  GROWTH_MAX,
+  INITIAL_WINDOW,
+  KEPT_DELAYS,
+  Throttle,
+  type Passage,
+} from './queues/throttle.ts';
 export { unquotedVariables } from './text.ts';
 export { formatDate, parseDate } from './dates.ts';
 

@@ -565,6 +565,7 @@ export class Executor {
   /** Ends as many of the next operations as there are results. */
   #settle(results: readonly unknown[]): true {
     this.#stalls.end();
+    this.#parts.proposals.stepEnded?.(results.length);
     for (const result of results) {
       let instance = this.#open[0];
       while (instance !== undefined && this.#next >= instance.operations.length) {
@@ -701,6 +702,7 @@ export class Executor {
     this.#noteIdle();
     if (this.#stopped) return;
     this.#stalls.heard();
+    this.#parts.proposals.stepEnded?.(0);
     this.#continue();
   }
 

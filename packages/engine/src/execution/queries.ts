@@ -18,6 +18,8 @@ export interface Query {
   readonly done: boolean;
   answer(instanceId: number, result: unknown): void;
   fail(error: unknown): void;
+  /** It was the last query that the executor had. Those that are added now may begin at the same instance. */
+  wasLast?(): void;
 }
 
 export class Queries {
@@ -68,6 +70,9 @@ export class Queries {
         this.#run(query, stateAt(query.smId), slice);
         slice.worked();
       }
+      if (this.#waiting.length > 0) continue;
+      query.wasLast?.();
+      left += this.#waiting.length;
     }
   }
 

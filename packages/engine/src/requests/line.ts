@@ -1,9 +1,19 @@
 /**
- * The calls of one group that wait outside the log, or for the queries before them (docs/overload.md). Here a caller that
- * leaves costs nothing. Each caller has a lane. Lanes take turns, and urgent lanes come before all others.
+ * The admission queue of one group: the calls that wait for room in the log, or for the queries before them
+ * (docs/overload.md). Here a caller that leaves costs nothing. Each caller has a *lane*. The invariants:
+ *
+ * 1. Urgent lanes come before all others.
+ * 2. Lanes that wait get equal shares of the group's time. So cheap calls do not queue up behind another caller's slow ones.
+ * 3. A lane that promises an order is served in that order.
+ *
+ * The turns follow self-clocked fair queueing (Golestani, 1994): a call is due at the virtual time of the call that was
+ * served last, plus its own cost.
  */
 
-import { Queue } from '../util/queue.ts';
+import { Heap, InvariantViolation, type HeapItem } from '@gaios/sm-base';
+
+/** Even a call that seems to cost nothing advances the virtual time, so that no lane waits for ever. */
+const COST_MIN = 1e-4;
 
 export interface Lane {
   /** Calls with the same id share a lane. */
@@ -21,36 +31,62 @@ export interface Lane {
 export interface InLine {
   readonly lane: Lane;
   readonly startMs: number;
-  /** How many turns it takes. */
+  /** How many calls of users it stands for. */
   readonly weight: number;
   /** Belongs to `Line`. */
   isInLine: boolean;
 }
 
-interface Queued<T> {
+interface Queued<T> extends HeapItem {
   readonly id: string;
+  readonly turns: Turns<T>;
   /** From `head` on. Some of them have left. */
   calls: T[];
   head: number;
   size: number;
-  /** How many turns the lane has taken in advance. */
-  debt: number;
+  /** The virtual time of the lane's next turn. Lanes with the same time are served by `ticket`. */
+  dueAt: number;
+  ticket: number;
   newestFirstUntilMs: number;
+}
+
+/** The lanes of one priority. */
+class Turns<T> {
+  readonly lanes = new Heap<Queued<T>>((a, b) => a.ticket < b.ticket);
+  virtualTime = 0;
 }
 
 export class Line<T extends InLine> {
   size = 0;
+  readonly #costOf: (laneId: string) => number;
   readonly #lanes = new Map<string, Queued<T>>();
-  /** The urgent lanes and the others, each in the order of their turns. Some are empty. */
-  readonly #turns = [new Queue<Queued<T>>(), new Queue<Queued<T>>()] as const;
+  readonly #urgent = new Turns<T>();
+  readonly #ordinary = new Turns<T>();
+  #tickets = 0;
+
+  /** `costOf` estimates the cost of one call of a lane, where 1 is a full window. */
+  constructor(costOf: (laneId: string) => number = () => 0) {
+    this.#costOf = costOf;
+  }
 
   add(call: T): void {
     const id = idOf(call.lane);
     let lane = this.#lanes.get(id);
     if (lane === undefined) {
-      lane = { id, calls: [], head: 0, size: 0, debt: 0, newestFirstUntilMs: -Infinity };
+      const turns = call.lane.isUrgent === true ? this.#urgent : this.#ordinary;
+      lane = {
+        id,
+        turns,
+        calls: [],
+        head: 0,
+        size: 0,
+        dueAt: 0,
+        ticket: 0,
+        newestFirstUntilMs: -Infinity,
+        heapIndex: -1,
+      };
       this.#lanes.set(id, lane);
-      this.#turns[call.lane.isUrgent === true ? 0 : 1].push(lane);
+      this.#schedule(lane, call);
     }
     call.isInLine = true;
     lane.calls.push(call);
@@ -60,20 +96,19 @@ export class Line<T extends InLine> {
 
   /** The call whose turn it is. It stays in the line until it is served or removed. */
   next(nowMs: number): T | undefined {
-    for (const turns of this.#turns)
-      for (let lane = turns.first; lane !== undefined; lane = turns.first) {
-        if (lane.size > 0 && lane.debt === 0)
-          return nowMs < lane.newestFirstUntilMs ? lane.calls.at(-1) : lane.calls[lane.head];
-        turns.shift();
-        lane.debt--;
-        if (lane.size > 0) turns.push(lane);
-      }
-    return undefined;
+    const lane = this.#urgent.lanes.first ?? this.#ordinary.lanes.first;
+    if (lane === undefined) return undefined;
+    return nowMs < lane.newestFirstUntilMs ? lane.calls.at(-1) : lane.calls[lane.head];
   }
 
+  /** Removes the call that `next` has returned, and ends the turn of its lane. */
   serve(call: T): void {
-    this.#laneOf(call).debt += call.weight;
+    const lane = this.#laneOf(call);
+    if (call.lane.order !== 'none' && call !== lane.calls[lane.head])
+      throw new InvariantViolation('the calls of a lane are served in order');
+    lane.turns.virtualTime = lane.dueAt;
     this.remove(call);
+    if (lane.size > 0) this.#schedule(lane, lane.calls[lane.head] as T);
   }
 
   /**
@@ -88,24 +123,29 @@ export class Line<T extends InLine> {
     const lane = this.#laneOf(call);
     call.isInLine = false;
     lane.size--;
-    if (lane.size === 0) this.#lanes.delete(lane.id);
+    this.size--;
+    if (lane.size === 0) {
+      this.#lanes.delete(lane.id);
+      return lane.turns.lanes.remove(lane);
+    }
     if (lane.calls.length > 2 * lane.size) {
       lane.calls = lane.calls.filter(({ isInLine }) => isInLine);
       lane.head = 0;
     }
     while (lane.calls[lane.head]?.isInLine === false) lane.head++;
     while (lane.calls.at(-1)?.isInLine === false) lane.calls.pop();
-    this.size--;
-    // While nothing is served, nothing else would remove the empty lanes.
-    for (const turns of this.#turns)
-      if (turns.length > 2 * this.#lanes.size)
-        for (const each of turns.takeAll()) if (each.size > 0) turns.push(each);
   }
 
   /** The calls that came after this one in its lane. */
   behind(call: T): T[] {
     const { calls, head } = this.#laneOf(call);
     return calls.slice(calls.indexOf(call, head) + 1).filter(({ isInLine }) => isInLine);
+  }
+
+  #schedule(lane: Queued<T>, call: T): void {
+    lane.dueAt = lane.turns.virtualTime + call.weight * Math.max(COST_MIN, this.#costOf(call.lane.id));
+    lane.ticket = this.#tickets++;
+    lane.turns.lanes.set(lane, lane.dueAt);
   }
 
   #laneOf({ lane }: T): Queued<T> {

@@ -27,18 +27,18 @@ import type { GroupView } from './group-view.ts';
 import type { WhyNoLeader } from './no-leader.ts';
 import { Line, type InLine, type Lane } from './line.ts';
 import type { ProposalGate } from './proposal-gate.ts';
+import { ProposalWindow, type WindowLimits } from './proposal-window.ts';
 import { RefusalRate } from './refusal-rate.ts';
-import { ShortLog, type ShortLogLimits } from './short-log.ts';
 import { ChosenTimes, type SlowProposals, type Timeline } from './slow-proposals.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
-/** That of `node.propose`, whose calls are executed in the order in which they were made. */
+/** The lane of `node.propose`, whose calls are executed in the order in which they were made. */
 const NODE_LANE: Lane = { id: 'node', order: 'kept' };
 const OWN_LANE: Lane = { id: 'own', order: 'kept', isUrgent: true };
 
 const BEHIND_GAP = 'an earlier command of the session was not executed';
 
-export interface ProposalLimits extends ShortLogLimits {
+export interface ProposalLimits extends WindowLimits {
   timeoutMs: number;
   maxPending: number;
   proposeWaitTimeThresholdMs: number;
@@ -174,10 +174,10 @@ export class Proposals implements Due, WaitingProposals {
   #gated: PendingProposal[] = [];
   #gatedWeight = 0;
   #pending = 0;
-  readonly #log: ShortLog;
+  readonly #window: ProposalWindow;
   /** The log counts as empty once this instance is executed, if no caller waits for anything in it. */
   #abandonedUpTo = 0;
-  readonly #line = new Line<PendingProposal>();
+  readonly #line = new Line<PendingProposal>((laneId) => this.#window.costOf(laneId));
   /**
    * The calls in the line, and those with `waitForRoom` whose turn came too late. True for those that count as under way.
    * The others count against `maxWaitingForRoom`.
@@ -201,7 +201,7 @@ export class Proposals implements Due, WaitingProposals {
 
   constructor(parts: ProposalsParts) {
     const { group, limits, telemetry } = (this.#parts = parts);
-    this.#log = new ShortLog(limits, (sentMs) =>
+    this.#window = new ProposalWindow(limits, (sentMs) =>
       this.#chosenTimes?.since(sentMs, group.executor.executedUpTo),
     );
     this.#refusals = new RefusalRate(limits.overloadIntervalMs, (ratePercent) =>
@@ -220,8 +220,11 @@ export class Proposals implements Due, WaitingProposals {
   }
 
   /** Whether so many further proposals, with this `weight` together, would enter the log without waiting in the line. */
-  takesAtOnce(count: number, weight: number): boolean {
-    return this.#line.size === 0 && this.#logTakes(this.#parts.clock.monotonicMs(), count, weight);
+  takesAtOnce(count: number, weight: number, lane = NODE_LANE): boolean {
+    return (
+      this.#line.size === 0 &&
+      this.#windowTakes(lane, count, weight, Infinity, this.#parts.clock.monotonicMs())
+    );
   }
 
   /** Proposes one value for Gaios's own work, without an `SMCtx`. */
@@ -260,7 +263,8 @@ export class Proposals implements Due, WaitingProposals {
       return this.#refuse(this.#error('ABORTED', 'not-executed', { cause: signal.reason }));
     const pending = new PendingProposal(this, call, nowMs, timeoutMs);
     this.#refusals.asked(nowMs);
-    if (this.#line.size === 0) this.#log.throttle.relax(this.#log.weight, nowMs);
+    const isNext = this.#line.size === 0 && this.#takes(pending, nowMs);
+    if (isNext) this.#window.shedder.reset();
     if (this.#exceedsThreshold(pending, nowMs)) return this.#refuse(this.#overloaded(pending, nowMs, {}));
     const isUnderWay = this.#fits(pending);
     const mayWaitForRoom = pending.waitsForRoom && this.#withoutRoom < limits.maxWaitingForRoom;
@@ -272,8 +276,7 @@ export class Proposals implements Due, WaitingProposals {
     if (pending.isBackground) this.#background++;
     if (pending.isUrgent) this.#urgent++;
     signal?.addEventListener('abort', pending, { once: true });
-    const isNext = call.skipsLine === true || (this.#line.size === 0 && this.#logTakes(nowMs));
-    if (isUnderWay && isNext) this.#admit(pending);
+    if (isUnderWay && (isNext || call.skipsLine === true)) this.#admit(pending);
     else this.#join(pending, !mayWaitForRoom);
     return promise;
   }
@@ -316,7 +319,7 @@ export class Proposals implements Due, WaitingProposals {
   chosen(instances: readonly ChosenInstance[]): void {
     const { group, clock, gate } = this.#parts;
     gate.chosen(group.groupIdx);
-    if (!this.#isTiming && this.#log.size <= 1) return;
+    if (!this.#isTiming && this.#window.size === 0) return;
     this.#chosenTimes ??= new ChosenTimes();
     this.#chosenTimes.chosen(
       instances.at(-1)?.instanceId ?? 0,
@@ -325,12 +328,17 @@ export class Proposals implements Due, WaitingProposals {
     );
   }
 
+  stepEnded(count: number): void {
+    // A lone proposal holds up no other, so its cost does not matter.
+    if (this.#window.size > 1) this.#window.stepEnded(count, this.#parts.clock.monotonicMs());
+  }
+
   /** This process's proposal `seq` was executed. */
   executed(seq: number, instanceId: number, batchIndex: number, result: unknown): void {
-    this.#log.executed(seq, this.#turnMs());
+    this.#window.executed(seq, this.#turnMs());
     const pending = this.#find(seq);
     if (pending === undefined) return this.#admitWaiting();
-    this.#log.throttle.served();
+    this.#window.shedder.served();
     const index = seq - pending.firstSeq;
     const context = pending.contexts[index];
     if (context !== undefined) handBack(context, result);
@@ -347,7 +355,7 @@ export class Proposals implements Due, WaitingProposals {
 
   /** This process's proposal `seq` is in the log and is not executed there. */
   skipped(seq: number, why: Skip): void {
-    this.#log.executed(seq, this.#turnMs());
+    this.#window.executed(seq, this.#turnMs());
     const pending = this.#find(seq);
     if (pending === undefined) return this.#admitWaiting();
     // The call still waits, so its seq was not given up. Its row is ahead because a checkpoint was installed: the
@@ -378,13 +386,13 @@ export class Proposals implements Due, WaitingProposals {
   abort(pending: PendingProposal): void {
     const nowMs = this.#turnMs();
     if (pending.isInLine) this.#line.left(pending, nowMs);
-    else if (pending.firstSeq > 0) this.#log.throttle.left(pending, nowMs);
+    else if (pending.firstSeq > 0) this.#window.shedder.left(pending, nowMs);
     this.#giveUp(pending, 'ABORTED', {}, pending.signal?.reason);
   }
 
   /** @internal */
   expireOutside(pending: PendingProposal, nowMs: number): void {
-    const isRefused = this.#mayRefuse(pending) && this.#log.throttle.isMoving(pending, nowMs);
+    const isRefused = this.#mayRefuse(pending) && this.#window.shedder.isMoving(pending, nowMs);
     if (isRefused) this.#reject(pending, this.#overloaded(pending, nowMs, { timeoutMs: pending.timeoutMs }));
     else this.#expire(pending);
   }
@@ -423,7 +431,7 @@ export class Proposals implements Due, WaitingProposals {
   }
 
   #exceedsThreshold(pending: PendingProposal, nowMs: number): boolean {
-    const waitMs = pending.waitedMs(nowMs) + this.#log.delayMs;
+    const waitMs = pending.waitedMs(nowMs) + this.#window.delayMs;
     return waitMs > this.#parts.limits.proposeWaitTimeThresholdMs && this.#mayRefuse(pending);
   }
 
@@ -447,15 +455,20 @@ export class Proposals implements Due, WaitingProposals {
     );
   }
 
-  #logTakes(nowMs: number, count = 1, weight = 1): boolean {
-    const log = this.#log;
+  #takes({ lane, weight, dueMs }: PendingProposal, nowMs: number): boolean {
+    return this.#windowTakes(lane, 1, weight, dueMs - nowMs, nowMs);
+  }
+
+  #windowTakes(lane: Lane, count: number, weight: number, leftMs: number, nowMs: number): boolean {
+    const window = this.#window;
     const [allCount, allWeight] = [this.#gated.length + count, this.#gatedWeight + weight];
     // Behind a gap, a call would only wait. If its caller left there, it would make another gap.
-    if (log.takes(allCount, allWeight, nowMs) && !(this.#line.size > 0 && log.hasGap)) return true;
+    const isBlocked = this.#line.size > 0 && window.hasGap;
+    if (!isBlocked && window.takes(lane, allCount, allWeight, leftMs, nowMs)) return true;
     // What was given up may never have reached the log.
     if (this.#count > 0 || this.#parts.group.executor.executedUpTo < this.#abandonedUpTo) return false;
-    log.clear();
-    return log.takes(allCount, allWeight, nowMs);
+    window.clear();
+    return window.takes(lane, allCount, allWeight, leftMs, nowMs);
   }
 
   #join(pending: PendingProposal, isUnderWay: boolean): void {
@@ -508,7 +521,7 @@ export class Proposals implements Due, WaitingProposals {
     const firstSeq = replica.propose(pending.requests);
     if (firstSeq === 0) return this.#stopped(pending);
     pending.firstSeq = firstSeq;
-    this.#log.add(pending, firstSeq, pending.requests.length, this.#bytes, driver.nowMs);
+    this.#window.add(pending, firstSeq, pending.requests.length, this.#bytes - pending.bytes, driver.nowMs);
     this.#handed = appended(this.#handed, pending);
     if (limits.batchDelayMs === 0) gate.proposed(group.groupIdx);
   }
@@ -532,11 +545,13 @@ export class Proposals implements Due, WaitingProposals {
   /** Fills the log from the line. A call that is too large for now holds up those behind it. */
   #admitWaiting(): void {
     const line = this.#line;
-    if (line.size === 0 || this.#ended || this.#isAdmitting) return;
+    if (line.size === 0) return this.#window.relax();
+    if (this.#ended || this.#isAdmitting) return;
     const nowMs = this.#turnMs();
     this.#isAdmitting = true;
-    while (line.size > 0 && (this.#logTakes(nowMs) || this.#isOwnWorkNext(nowMs))) {
-      const pending = line.next(nowMs) as PendingProposal;
+    for (let pending = line.next(nowMs); pending !== undefined; pending = line.next(nowMs)) {
+      // Gaios's own work needs no room in the window, and waits only for a gap.
+      if (!this.#takes(pending, nowMs) && (pending.lane !== OWN_LANE || this.#window.hasGap)) break;
       if (this.#dropsLate(pending, nowMs)) continue;
       const needsBudget = this.#count > 0 && !pending.isUrgent && this.#outside.get(pending) === false;
       if (needsBudget && this.#parts.budget.isUsedUp) break;
@@ -548,16 +563,11 @@ export class Proposals implements Due, WaitingProposals {
     this.#isAdmitting = false;
   }
 
-  /** Gaios's own work needs no room in the log, and waits only for a gap. */
-  #isOwnWorkNext(nowMs: number): boolean {
-    return this.#urgent > 0 && !this.#log.hasGap && this.#line.next(nowMs)?.lane === OWN_LANE;
-  }
-
   /** Takes a call out of the line if its turn has come too late. One with `waitForRoom` then waits for its timeout. */
   #dropsLate(pending: PendingProposal, nowMs: number): boolean {
     if (pending.isUrgent || this.#parts.limits.proposeWaitTimeThresholdMs === 0) return false;
     if (this.#exceedsThreshold(pending, nowMs)) this.#reject(pending, this.#overloaded(pending, nowMs, {}));
-    else if (!this.#log.throttle.isLate(pending, nowMs)) return false;
+    else if (!this.#window.shedder.isLate(pending, nowMs)) return false;
     else if (pending.waitsForRoom) this.#line.remove(pending);
     else this.#reject(pending, this.#overloaded(pending, nowMs, { timeoutMs: pending.timeoutMs }));
     return true;
@@ -600,7 +610,7 @@ export class Proposals implements Due, WaitingProposals {
 
   #verdict(pending: PendingProposal): 'never-sent' | 'sent' | 'settled' {
     if (pending.firstSeq === 0) return 'never-sent';
-    this.#log.givenUp(pending.firstSeq);
+    this.#window.givenUp(pending.firstSeq);
     this.#abandonedUpTo = this.#parts.group.executor.availableUpTo;
     return this.#parts.replica.giveUp(pending.firstSeq);
   }
@@ -674,7 +684,7 @@ export class Proposals implements Due, WaitingProposals {
     this.#refusals.refused();
     return ofWait === undefined
       ? this.#error('OVERLOADED', 'not-executed', { facts })
-      : tooLate(this.#log.throttle.expectedWaitMs(pending, nowMs), facts);
+      : tooLate(this.#window.shedder.expectedWaitMs(pending, nowMs), facts);
   }
 
   #refuse(error: GaiosError): Promise<never> {

@@ -45,9 +45,11 @@ export interface ReadCall {
   readonly smId: number;
   readonly query: unknown;
   readonly options: ReadOptions;
+  /** Where it waits while the machines have enough queries. Default: with the calls of `node.read`. */
+  readonly lane?: Lane | undefined;
 }
 
-const LANE: Lane = { id: '', order: 'none' };
+const NODE_LANE: Lane = { id: 'node', order: 'none' };
 
 class PendingRead implements Due, Query, InLine, Passage {
   dueMs = Infinity;
@@ -64,13 +66,15 @@ class PendingRead implements Due, Query, InLine, Passage {
   round: Round | undefined;
   readonly smId: number;
   readonly query: unknown;
+  readonly lane: Lane;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
   resolve!: (result: ReadResult) => void;
   reject!: (error: unknown) => void;
   readonly #owner: Reads;
 
-  constructor(owner: Reads, { smId, query, options }: ReadCall, timeoutMs: number) {
+  constructor(owner: Reads, { smId, query, options, lane }: ReadCall, timeoutMs: number) {
+    this.lane = lane ?? NODE_LANE;
     this.#owner = owner;
     this.smId = smId;
     this.query = query;
@@ -82,10 +86,6 @@ class PendingRead implements Due, Query, InLine, Passage {
 
   get startMs(): number {
     return this.dueMs - this.timeoutMs;
-  }
-
-  get lane(): Lane {
-    return LANE;
   }
 
   get weight(): number {
@@ -107,6 +107,10 @@ class PendingRead implements Due, Query, InLine, Passage {
   fail(error: unknown): void {
     this.#owner.fail(this, error);
     this.#owner.release(this);
+  }
+
+  wasLast(): void {
+    this.#owner.passWaiting();
   }
 }
 
@@ -146,7 +150,7 @@ export class Reads implements Due {
   #notBeforeMs = 0;
   /** How long the last successful round took. */
   #roundMs = 0;
-  /** The queries that the executor has. While they take too long, further ones wait in the line. */
+  /** The queries that the executor has. They run in the order of their arrival, so further ones wait in the line, and take turns. */
   #running = 0;
   readonly #throttle = new Throttle();
   /** Undefined until it is needed. */
@@ -242,10 +246,12 @@ export class Reads implements Due {
     const { group, clock } = this.#parts;
     if (read.smId === 0 || read.done) return group.query(read);
     const nowMs = clock.monotonicMs();
-    if (!this.#line?.size) this.#throttle.relax(this.#running, nowMs);
-    if (!this.#throttle.stands) return this.#pass(read, nowMs);
+    if (!this.#line?.size) {
+      this.#throttle.relax(this.#running, nowMs);
+      if (this.#throttle.admits(read, this.#running + 1, nowMs)) return this.#pass(read, nowMs);
+    }
     (this.#line ??= new Line()).add(read);
-    this.#passWaiting();
+    this.passWaiting();
   }
 
   #pass(read: PendingRead, nowMs: number): void {
@@ -262,12 +268,13 @@ export class Reads implements Due {
     if (this.#line?.size) this.#parts.group.wake();
   }
 
-  #passWaiting(): void {
+  /** @internal Gives the executor as many queries from the line as it has room for. */
+  passWaiting(): void {
     const [line, throttle] = [this.#line, this.#throttle];
     if (!line?.size) return;
     const nowMs = this.#parts.clock.monotonicMs();
-    while (line.size > 0 && this.#running < throttle.limit(nowMs)) {
-      const read = line.next(nowMs) as PendingRead;
+    for (let read = line.next(nowMs); read !== undefined; read = line.next(nowMs)) {
+      if (!throttle.admits(read, this.#running + 1, nowMs)) return;
       line.serve(read);
       if (throttle.isLate(read, nowMs)) this.#refuseLate(read, nowMs);
       else this.#pass(read, nowMs);
@@ -290,7 +297,7 @@ export class Reads implements Due {
    */
   flush(): void {
     const { group, replica, clock, leaseClock, leaseReads, limits, deadlines } = this.#parts;
-    this.#passWaiting();
+    this.passWaiting();
     // Without standing, a campaign only asks the peers for newer instances.
     if (this.#wantsToLearn) replica.campaign(false);
     this.#wantsToLearn = false;
@@ -376,7 +383,9 @@ export class Reads implements Due {
 
   /** @internal */
   expire(read: PendingRead, nowMs: number): void {
-    if (read.isInLine && this.#throttle.isMoving(read, nowMs)) return this.#refuseLate(read, nowMs);
+    const isCrowdedOut = (read.isInLine || read.count > 0) && this.#throttle.isMoving(read, nowMs);
+    this.#throttle.stands ||= isCrowdedOut;
+    if (isCrowdedOut && read.isInLine) return this.#refuseLate(read, nowMs);
     const { group } = this.#parts;
     const { timeoutMs } = read;
     if (read.index !== 0 || group.leadership.isKnown)

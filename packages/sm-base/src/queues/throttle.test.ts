@@ -2,22 +2,32 @@ import { expect, test } from '@jest/globals';
 import { Throttle } from './throttle.ts';
 
 /** A stage that has answered a call every 10 ms for a second. All of them entered at the time 0. */
-const busy = (timeoutMs = 2000) => {
+const busy = (timeoutMs = 1400) => {
   const throttle = new Throttle();
   for (let count = 1; count <= 100; count++)
-    throttle.answered({ startMs: 0, timeoutMs }, { enteredMs: 0, count, fixedMs: 0 }, 10 * count);
+    throttle.answered({ startMs: 0, timeoutMs }, { enteredMs: 0, count }, 10 * count);
   return throttle;
 };
 
-test('the limit is about the work of an eighth of a second, and is forgotten later', () => {
-  expect([1000, 10_000].map((nowMs) => busy().limit(nowMs))).toEqual([23, 64]);
+test('while the line stands, the limit is about the work of an eighth of a second, and is forgotten later', () => {
+  expect([1000, 10_000].map((nowMs) => busy().limit(nowMs))).toEqual([27, 64]);
+});
+
+test('while callers get their answers with time to spare, the limit is about the work of a second', () => {
+  const throttle = busy(2000);
+  expect([throttle.stands, throttle.limit(1000)]).toEqual([false, 114]);
 });
 
 test('a fixed delay does not lower the limit, however long it is', () => {
   const throttle = new Throttle();
-  const passage = { enteredMs: 0, count: 64, fixedMs: 3000, isFixed: true, wasFull: true };
-  throttle.answered({ startMs: 0, timeoutMs: 10_000 }, passage, 3000);
-  expect(throttle.limit(3000)).toBeGreaterThan(1000);
+  const call = { startMs: 0, timeoutMs: 10_000 };
+  for (let count = 1; count <= 64; count++) throttle.answered(call, { enteredMs: 0, count }, 3000);
+  expect(throttle.limit(3000)).toBeGreaterThan(128);
+  // Only a call that could not wait for further rounds may exceed the limit.
+  expect([call, { ...call, timeoutMs: 60_000 }].map((each) => throttle.admits(each, 1000, 3000))).toEqual([
+    true,
+    false,
+  ]);
 });
 
 test('a call is late only for its own time, and only while the line stands', () => {

@@ -2,7 +2,7 @@
 
 import { bug, engine } from '../bug.ts';
 
-const THROTTLE = 'packages/sm-base/src/queues/throttle.ts';
+const SHEDDER = 'packages/sm-base/src/queues/load-shedder.ts';
 
 export const overloadBugs = {
   'refusal-with-time-left': bug(
@@ -10,7 +10,7 @@ export const overloadBugs = {
     'a line that stands refuses calls that have most of their time left',
     { by: 'trouble', cause: 'overload' },
     {
-      file: THROTTLE,
+      file: SHEDDER,
       find: 'timeoutMs - nowMs < reserveMs;',
       replace: 'timeoutMs - nowMs < 0.9 * timeoutMs;',
     },
@@ -21,8 +21,8 @@ export const overloadBugs = {
     { by: 'trouble', cause: 'overload', given: { load: 3, habits: [{}], nodes: 1, clients: 0 } },
     {
       file: engine('requests/proposals'),
-      find: 'log.takes(allCount, allWeight, nowMs) && !(',
-      replace: 'allWeight > 0 || !(',
+      find: '!isBlocked && window.takes(',
+      replace: 'allCount > 0 || window.takes(',
     },
   ),
 } as const;

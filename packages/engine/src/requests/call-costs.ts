@@ -1,0 +1,111 @@
+/**
+ * Estimates what the calls in flight cost, as a share of the proposal window. Each lane has its own estimate, since one
+ * client's calls may take 200 ms each, and another's no time at all.
+ */
+
+/** Beyond this many lanes, those without calls in flight are forgotten. */
+const LANES_MAX = 4096;
+
+/** A moving average of the cost of one call. */
+class Average {
+  cost = 0;
+  weight = 0;
+
+  get value(): number {
+    return this.cost > 0 ? this.cost / this.weight : 0;
+  }
+
+  /** `kept`: the share of the earlier samples that still counts. */
+  add(cost: number, weight: number, kept: number): void {
+    this.cost = kept * this.cost + cost;
+    this.weight = kept * this.weight + weight;
+  }
+}
+
+/** The cost of a lane's calls. Its `weight` is 0 until the first is measured. */
+export class LaneCost extends Average {
+  inFlight = 0;
+}
+
+export class CallCosts {
+  readonly #lanes = new Map<string, LaneCost>();
+  #lanesMax = LANES_MAX;
+  /** The cost of all recent calls. It stands in for lanes that are not measured yet. */
+  #mean = new Average();
+  /** By how much calls exceed their lanes' estimates. If all operations become slow, the lanes need not find out one by one. */
+  #error = new Average();
+  /** The calls in flight: how many there are, how many of them are of measured lanes, and the estimates of those lanes. */
+  #inFlight = 0;
+  #measuredInFlight = 0;
+  #measuredLoad = 0;
+
+  /** The cost of all calls in flight. */
+  get load(): number {
+    const unmeasured = this.#inFlight - this.#measuredInFlight;
+    return this.#measuredLoad + this.#measuredInFlight * this.#error.value + unmeasured * this.#mean.value;
+  }
+
+  /** The cost of one call of a lane. */
+  of(laneId: string): number {
+    if (this.#mean.weight === 0) return 0;
+    const lane = this.#lanes.get(laneId);
+    return lane === undefined || lane.weight === 0 ? this.#mean.value : lane.value + this.#error.value;
+  }
+
+  /** So many calls are in flight from now on. Returns the lane for the methods below. */
+  entered(laneId: string, weight: number): LaneCost {
+    let lane = this.#lanes.get(laneId);
+    if (lane === undefined) {
+      if (this.#lanes.size >= this.#lanesMax) this.#forgetIdleLanes();
+      this.#lanes.set(laneId, (lane = new LaneCost()));
+    }
+    this.#count(lane, weight);
+    return lane;
+  }
+
+  left(lane: LaneCost, weight: number): void {
+    this.#count(lane, -weight);
+  }
+
+  /** So many calls (`weight`) have had this cost together. The averages span the last window, or `spanMin` cheap calls. */
+  measured(lane: LaneCost, cost: number, weight: number, spanMin: number): void {
+    const kept = Math.max(0, 1 - Math.max(cost, weight / Math.max(spanMin, this.#inFlight)));
+    const { inFlight } = lane;
+    if (lane.weight > 0) this.#error.add(cost - weight * lane.value, weight, kept);
+    this.#mean.add(cost, weight, kept);
+    this.#count(lane, -inFlight);
+    lane.add(cost, weight, kept);
+    this.#count(lane, inFlight);
+  }
+
+  /** The executor had to wait for a call of this lane. If calls were held back meanwhile, the estimates were too high. */
+  lower(lane: LaneCost): void {
+    if (this.#mean.weight === 0) return;
+    this.#measuredLoad -= lane.inFlight * lane.value;
+    for (const average of [lane, this.#mean, this.#error]) average.cost /= 2;
+    this.#measuredLoad += lane.inFlight * lane.value;
+  }
+
+  /** Forgets all estimates. No call may be in flight. */
+  clear(): void {
+    this.#inFlight = this.#measuredInFlight = this.#measuredLoad = 0;
+    // A lone caller keeps its empty entry, which spares each of its calls an allocation.
+    if (this.#mean.weight === 0 && this.#lanes.size <= 1) return;
+    this.#lanes.clear();
+    this.#mean = new Average();
+    this.#error = new Average();
+  }
+
+  #count(lane: LaneCost, weight: number): void {
+    lane.inFlight += weight;
+    this.#inFlight += weight;
+    if (lane.weight === 0) return;
+    this.#measuredInFlight += weight;
+    this.#measuredLoad += weight * lane.value;
+  }
+
+  #forgetIdleLanes(): void {
+    for (const [id, lane] of this.#lanes) if (lane.inFlight === 0) this.#lanes.delete(id);
+    this.#lanesMax = Math.max(LANES_MAX, 2 * this.#lanes.size);
+  }
+}

@@ -1,0 +1,234 @@
+/**
+ * The in-flight window of one group: this node's proposals that are in the log, or on their way to it, and are not executed
+ * yet. They must be executed even if their callers have left, so the window holds only a fraction of a second of work
+ * (docs/internals/subsystems.md, "Overload").
+ *
+ * Work is measured in *steps*. A step is one call of a machine, with one operation or a batch, and lasts from the end of the
+ * step before it. The invariants:
+ *
+ * 1. Holding back must help. A proposal costs only its part of its own step. The round trip, the operations of other nodes,
+ *    queries and the time in which the executor is idle cost nothing, since a smaller window would not shorten them.
+ * 2. Holding back must not lower the rate. The window covers two round trips and three steps, however long a step takes. So
+ *    the executor never runs dry, and batches that take the same time at any size keep growing.
+ * 3. Whatever uses a limit also teaches it. Urgent calls and Gaios's own work are measured like all others.
+ */
+
+import { InvariantViolation } from '@gaios/sm-base';
+import {
+  FEW_CALLS,
+  GROWTH_MAX,
+  INITIAL_WINDOW,
+  KEPT_DELAYS,
+  LoadShedder,
+  type Waiter,
+} from '@gaios/sm-base/internal';
+import type { Tuning } from '../api/tuning.ts';
+import { Queue } from '../util/queue.ts';
+import { CallCosts, type LaneCost } from './call-costs.ts';
+import type { InLine, Lane } from './line.ts';
+
+/** One step is being executed, and the next is ready. The third leaves room for batches to grow. */
+const STEPS_MIN = 3;
+/** A proposal with at most this many bytes ahead of it hardly queues on a link or a disk. */
+const UNQUEUED_BYTES_MAX = 256 * 1024;
+
+export type WindowLimits = Pick<Tuning, 'overloadIntervalMs' | 'windowInstances' | 'batchCount'>;
+
+export type WindowCall = Waiter & Pick<InLine, 'lane' | 'weight'>;
+
+/** Nobody knows the cost of a call in advance. So the number of proposals in flight may grow only so fast, as in TCP. */
+class SlowStart {
+  entered = 0;
+  executed = 0;
+  limit = 0;
+  /** From this time on, the limit is forgotten. */
+  untilMs = -Infinity;
+}
+
+/** The proposals of one call. */
+interface InFlight extends Waiter {
+  readonly laneCost: LaneCost;
+  readonly lastSeq: number;
+  /** The number of users' calls in each proposal. */
+  readonly weight: number;
+  readonly enteredMs: number;
+  /** Whether too little was ahead of the call to delay its being chosen. */
+  readonly isUnqueued: boolean;
+  readonly slowStart: SlowStart;
+  /** The values of `slowStart.executed` and `#choosingMs` when the call entered. */
+  readonly executedBefore: number;
+  readonly choosingMs: number;
+}
+
+export class ProposalWindow {
+  readonly shedder: LoadShedder;
+  readonly #limits: WindowLimits;
+  /** For a proposal that is being executed: when it was chosen. */
+  readonly #chosenMs: (enteredMs: number) => number | undefined;
+  readonly #costs = new CallCosts();
+  readonly #calls = new Queue<InFlight>();
+  #lastSeq = 0;
+  #executedSeq = 0;
+  #givenUpSeq = 0;
+  /** Whether a proposal was executed since the window was last empty. */
+  #isFlowing = false;
+  /** How long a proposal took to be chosen, without queueing, and when that proposal had entered. */
+  #choosingMs = 0;
+  #sampledMs = -Infinity;
+  /** The lesser of two such times that did not overlap. A single long time may be due to an election. */
+  #roundTripMs = 0;
+  /** The last step, and how many operations it had. */
+  #stepBeganMs = -Infinity;
+  #stepEndedMs = -Infinity;
+  #stepCount = 1;
+  /** Urgent calls are usually cheap, and say nothing about the first burst of ordinary calls. */
+  readonly #urgent = new SlowStart();
+  readonly #ordinary = new SlowStart();
+
+  constructor(limits: WindowLimits, chosenMs: (enteredMs: number) => number | undefined) {
+    this.shedder = new LoadShedder(limits.overloadIntervalMs);
+    this.#limits = limits;
+    this.#chosenMs = chosenMs;
+  }
+
+  /** A proposal that was given up counts until a later one is executed, since nobody knows whether it is in the log. */
+  get size(): number {
+    return this.#lastSeq - this.#executedSeq;
+  }
+
+  /** A proposal was given up. The replica sends none behind it until all before it are executed. */
+  get hasGap(): boolean {
+    return this.size > 0 && this.#givenUpSeq > this.#executedSeq;
+  }
+
+  /** How long the last proposal has taken, if the window has been in use ever since. Otherwise 0. */
+  get delayMs(): number {
+    return this.#isFlowing ? this.shedder.delayMs : 0;
+  }
+
+  /** The share of the window that one call of this lane is expected to take. */
+  costOf(laneId: string): number {
+    return this.#costs.of(laneId);
+  }
+
+  /** Whether there is room for `count` more proposals, which have this `weight` together, and `leftMs` until their timeout. */
+  takes(lane: Lane, count: number, weight: number, leftMs: number, nowMs: number): boolean {
+    if (this.size + count <= STEPS_MIN) return true;
+    if (this.#costs.load + weight * this.costOf(lane.id) > 1) return false;
+    // Slow start is only a precaution, so it must not cost a call its last round trips.
+    if (leftMs < 3 * this.#roundTripMs) return true;
+    const slowStart = this.#slowStartOf(lane);
+    return slowStart.entered - slowStart.executed + count <= this.#limitOf(slowStart, nowMs);
+  }
+
+  /** `bytesAhead`: the bytes of the other proposals under way. */
+  add(call: WindowCall, firstSeq: number, count: number, bytesAhead: number, nowMs: number): void {
+    if (this.size === 0) this.#executedSeq = this.#lastSeq = firstSeq - 1;
+    if (firstSeq !== this.#lastSeq + 1)
+      throw new InvariantViolation('every proposal of a node passes its window');
+    const { size } = this;
+    const { windowInstances, batchCount } = this.#limits;
+    const isAheadSmall = bytesAhead <= UNQUEUED_BYTES_MAX && size < windowInstances * batchCount;
+    const slowStart = this.#slowStartOf(call.lane);
+    slowStart.entered += count;
+    this.#lastSeq += count;
+    this.#calls.push({
+      startMs: call.startMs,
+      timeoutMs: call.timeoutMs,
+      laneCost: this.#costs.entered(call.lane.id, call.weight),
+      lastSeq: this.#lastSeq,
+      weight: call.weight / count,
+      enteredMs: nowMs,
+      isUnqueued: !this.hasGap && (isAheadSmall || size < FEW_CALLS),
+      slowStart,
+      executedBefore: slowStart.executed,
+      choosingMs: this.#choosingMs,
+    });
+  }
+
+  givenUp(seq: number): void {
+    this.#givenUpSeq = Math.max(this.#givenUpSeq, seq);
+  }
+
+  /** The executor has ended a step with so many operations, of any node. `executed` follows for those of this node. */
+  stepEnded(count: number, nowMs: number): void {
+    this.#stepBeganMs = this.#stepEndedMs;
+    this.#stepEndedMs = nowMs;
+    this.#stepCount = Math.max(1, count);
+  }
+
+  executed(seq: number, nowMs: number): void {
+    if (seq <= this.#executedSeq) return;
+    const call = this.#removeUpTo(seq);
+    if (call === undefined) return;
+    this.shedder.finished(call, call.enteredMs, nowMs);
+    if (call.enteredMs !== this.#sampledMs) this.#measureRoundTrip(call, nowMs);
+    this.#measureCost(call);
+    this.#grow(call, nowMs);
+  }
+
+  /** Forgets the proposals in flight. */
+  clear(): void {
+    this.#removeUpTo(this.#lastSeq);
+  }
+
+  /** No call waits for the window. If it is empty, too, the next calls may be of quite another kind. */
+  relax(): void {
+    if (this.size === 0) this.#costs.clear();
+  }
+
+  /** The limit outlives the estimates, so it never exceeds what the estimates allow. */
+  #grow(call: InFlight, nowMs: number): void {
+    const { slowStart, executedBefore, laneCost, weight } = call;
+    const limit = Math.min(GROWTH_MAX * (slowStart.executed - executedBefore), 1 / (weight * laneCost.value));
+    if (limit < this.#limitOf(slowStart, nowMs)) return;
+    slowStart.limit = limit;
+    slowStart.untilMs =
+      nowMs + KEPT_DELAYS * Math.max(this.shedder.queueTargetMs(call), this.shedder.delayMs);
+  }
+
+  #slowStartOf({ isUrgent }: Lane): SlowStart {
+    return isUrgent === true ? this.#urgent : this.#ordinary;
+  }
+
+  /** On a long route, a second round trip costs more, and the window holds more anyway. So it begins larger. */
+  #limitOf({ limit, untilMs }: SlowStart, nowMs: number): number {
+    const initial = INITIAL_WINDOW * Math.max(1, (4 * this.#roundTripMs) / this.#limits.overloadIntervalMs);
+    return nowMs < untilMs ? Math.max(initial, limit) : initial;
+  }
+
+  /** Returns the call of the last proposal that it has removed. */
+  #removeUpTo(seq: number): InFlight | undefined {
+    let call: InFlight | undefined;
+    while (this.#executedSeq < seq && this.size > 0) {
+      call = this.#calls.first as InFlight;
+      const count = Math.min(seq, call.lastSeq) - this.#executedSeq;
+      this.#executedSeq += count;
+      call.slowStart.executed += count;
+      this.#costs.left(call.laneCost, count * call.weight);
+      if (this.#executedSeq === call.lastSeq) this.#calls.shift();
+    }
+    this.#isFlowing = this.size > 0;
+    return call;
+  }
+
+  /** Called for the first proposal of each turn. */
+  #measureRoundTrip({ enteredMs, isUnqueued, choosingMs }: InFlight, nowMs: number): void {
+    const tookMs = (this.#chosenMs(enteredMs) ?? nowMs) - enteredMs;
+    this.#sampledMs = enteredMs;
+    this.#choosingMs = isUnqueued ? tookMs : Math.min(tookMs, this.#choosingMs);
+    this.#roundTripMs = Math.min(this.#choosingMs, choosingMs);
+  }
+
+  #measureCost(call: InFlight): void {
+    const { laneCost, enteredMs, weight } = call;
+    const [beganMs, endedMs, roundTripMs] = [this.#stepBeganMs, this.#stepEndedMs, this.#roundTripMs];
+    if (beganMs - enteredMs < this.#choosingMs) return this.#costs.lower(laneCost);
+    const stepMs = endedMs - beganMs;
+    // A step may include the wait for a full link. That part does shrink with the window, so it needs no `STEPS_MIN`.
+    const linkMs = stepMs > roundTripMs ? (this.#chosenMs(enteredMs) ?? 0) - beganMs - roundTripMs : 0;
+    const stepsMs = STEPS_MIN * (stepMs - Math.max(0, Math.min(linkMs, stepMs)));
+    const windowMs = roundTripMs + Math.max(roundTripMs + stepsMs, this.shedder.queueTargetMs(call));
+    this.#costs.measured(laneCost, stepMs / this.#stepCount / windowMs, weight, INITIAL_WINDOW);
+  }
+}

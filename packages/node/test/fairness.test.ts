@@ -1,0 +1,100 @@
+/** Work that a group has room for is served, whatever else delays it. In virtual time. */
+
+import { afterEach, expect, test } from '@jest/globals';
+import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
+import { StateMachine } from '../src/index.ts';
+
+const [CHEAP, SLOW] = [Uint8Array.of(0), Uint8Array.of(200)];
+
+let cluster: TestCluster;
+afterEach(() => cluster.close());
+
+const sleep = (ms: number) => new Promise<void>((resolve) => cluster.clock.setTimer(ms, resolve));
+
+/** The first byte of a value is its cost in ms. */
+class Store extends StateMachine {
+  smId = 1;
+  execute([ms]: Uint8Array) {
+    return ms === 0 ? undefined : sleep(ms);
+  }
+  query(): unknown {
+    return 0;
+  }
+}
+
+const start = async (Machine = Store, options: TestClusterOptions = {}) => {
+  cluster = await TestCluster.start({
+    clients: { expose: [1] },
+    stateMachines: () => [new Machine()],
+    ...options,
+  });
+  await cluster.complete(cluster.leaderOf(0)!.propose(0, CHEAP, 1));
+  return cluster.leaderOf(0)!;
+};
+
+/** Makes `count` calls every 100 ms. Rejects if one fails, and returns the longest wait otherwise. */
+const longestWait = async (forMs: number, count: number, call: () => Promise<unknown>) => {
+  const waits: Promise<number>[] = [];
+  for (let ms = 0; ms < forMs; ms += 100) {
+    const fromMs = cluster.clock.monotonicMs();
+    waits.push(
+      Promise.all(Array.from({ length: count }, call)).then(() => cluster.clock.monotonicMs() - fromMs),
+    );
+    await cluster.advance(100);
+  }
+  return Math.max(...(await cluster.complete(Promise.all(waits))));
+};
+
+/** Keeps `count` slow operations under way at a node, until the cluster closes. */
+const load = (node, count: number) => {
+  const again = () => void node.propose(0, SLOW, 1).then(again, () => {});
+  for (let at = 0; at < count; at++) again();
+};
+
+test('a store whose batch takes 300 ms at any size gets large batches', async () => {
+  class Batched extends Store {
+    executeBatch(values: readonly Uint8Array[]) {
+      return sleep(300).then(() => values.map(() => 0));
+    }
+  }
+  const leader = await start(Batched);
+  expect(await longestWait(5000, 10, () => leader.propose(0, CHEAP, 1))).toBeLessThan(1700);
+});
+
+test.each([
+  ['the same node', 0],
+  ['another node', 1],
+])('cheap calls pass beside the slow operations of a loader on %s', async (_, offset) => {
+  const { nodeId } = await start();
+  const shop = (await cluster.connect({ via: [nodeId] })).stateMachine(1);
+  await cluster.complete(shop.propose(CHEAP));
+  load(cluster.node(((nodeId - 1 + offset) % 3) + 1), 4);
+  expect(await longestWait(4000, 10, () => shop.propose(CHEAP))).toBeLessThan(1700);
+});
+
+test('on a long route, urgent calls do not hold up the others', async () => {
+  const leader = await start();
+  const handles = [];
+  for (const urgent of [true, true, true, false])
+    handles.push((await cluster.connect({ via: [leader.nodeId] })).stateMachine(1, { urgent }));
+  await cluster.complete(Promise.all(handles.map((handle) => handle.propose(CHEAP))));
+  cluster.network.setBehaviour({ delayMs: [75, 75] });
+  const calls = () => Promise.all(handles.map((handle) => handle.propose(CHEAP)));
+  expect(await longestWait(1500, 25, calls)).toBeLessThan(500);
+});
+
+test('a burst succeeds on a route that leaves it only one round trip', async () => {
+  const leader = await start();
+  cluster.network.setBehaviour({ delayMs: [125, 125] });
+  for (let count = 0; count < 2; count++) await cluster.complete(leader.propose(0, CHEAP, 1));
+  expect(await longestWait(100, 1500, () => leader.propose(0, CHEAP, 1, { timeoutMs: 400 }))).toBeLessThan(
+    300,
+  );
+});
+
+test('a burst of quick queries is answered between two slow operations', async () => {
+  const leader = await start();
+  load(leader, 2);
+  await cluster.advance(100);
+  expect(await longestWait(100, 1500, () => leader.read(0, 1, undefined))).toBeLessThan(600);
+});
