@@ -26,12 +26,17 @@ const LINGER_MS = 1_000;
 /** How long a server that has stopped waits for the reader of its output. */
 const OUTPUT_MS = 3_000;
 
+const isActive = (request: string): boolean => process.getActiveResourcesInfo().includes(request);
+
+/** Whether libuv's pool may be writing a line of the server's log. */
+const isLogging = (): boolean => io.isServer() && isActive('FSReqCallback');
+
 /**
- * `process.exit` waits for a DNS lookup, which cannot be cancelled and may take half a minute. Only a signal ends the
- * process meanwhile. So a process that has stopped for a signal raises that signal again.
+ * `process.exit` waits for libuv's pool: for a DNS lookup, which may take half a minute, and for a write that nobody reads.
+ * Only a signal ends the process meanwhile. So a process that has stopped for a signal raises that signal again.
  */
 const exit = (): void => {
-  if (io.signal.aborted && process.getActiveResourcesInfo().includes('GetAddrInfoReqWrap')) {
+  if (io.signal.aborted && (isActive('GetAddrInfoReqWrap') || isLogging())) {
     const name = io.signal.reason as NodeJS.Signals;
     process.removeAllListeners(name).kill(process.pid, name);
   }
@@ -39,6 +44,8 @@ const exit = (): void => {
 };
 
 // A user's module may have left a timer or a socket behind. What was written must still reach a slow reader.
-setTimeout(() => process.stdout.write('', () => process.stderr.write('', exit)), LINGER_MS).unref();
+setTimeout(() => {
+  if (!isLogging()) process.stdout.write('', () => process.stderr.write('', exit));
+}, LINGER_MS).unref();
 // A supervisor must see a server end, even if nobody reads its output.
 if (io.isServer()) setTimeout(exit, OUTPUT_MS).unref();

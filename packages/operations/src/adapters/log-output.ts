@@ -1,9 +1,12 @@
 /**
- * Writes log lines to standard output, and never waits or throws. While the output takes nothing, because its reader has
+ * Writes log lines to standard output, and never throws or waits for a reader. While the output takes nothing, because its reader has
  * stopped or its volume is full, lines wait in memory. Beyond a bound they are dropped, and a later line says how many.
+ *
+ * A line is written at once where that cannot block, because the last lines before a hang or a kill are those that explain it.
+ * The flags of the descriptor stay as they are: child processes share them, and most programs fail if their output does not block.
  */
 
-import { fstatSync, write, writeSync } from 'node:fs';
+import { closeSync, constants, fstatSync, openSync, readFileSync, write, writeSync } from 'node:fs';
 
 /** The most bytes that wait. */
 const QUEUE_BYTES = 1024 * 1024;
@@ -87,55 +90,69 @@ export class LogOutput {
 }
 
 /** Returns 0 if the write fails. */
-const writeNow = (bytes: Buffer): number => {
+const writeNow = (fd: number, bytes: Buffer): number => {
   try {
-    return writeSync(1, bytes);
+    return writeSync(fd, bytes);
   } catch {
     return 0;
   }
 };
 
+const toFile: WriteSome = (lines, done) => done(writeNow(1, Buffer.concat(lines)));
+
+/** Linux can open a pipe or a terminal again, with flags of its own. It cannot do that for a socket. */
+const reopen = (): number | undefined => {
+  try {
+    return openSync('/proc/self/fd/1', constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
+  } catch {
+    return undefined;
+  }
+};
+
+/** Whether a write is known to block if the output is full. A child process that inherits the output makes it so. */
+const isBlocking = (): boolean => {
+  try {
+    const flags = /^flags:\s*(\d+)/m.exec(readFileSync('/proc/self/fdinfo/1', 'latin1'))?.[1];
+    return flags !== undefined && (Number.parseInt(flags, 8) & constants.O_NONBLOCK) === 0;
+  } catch {
+    return false;
+  }
+};
+
 /**
- * A file cannot be told not to block, so libuv's pool writes it. A process that exits writes the lines that have come since
- * that write began.
+ * Lines are written one by one, because a pipe does not mix a short write with that of another process. A write that might
+ * block is left to libuv's pool.
  */
-const toFile = (): WriteSome => {
-  let later = (): readonly Buffer[] => [];
-  process.on('exit', () => writeNow(Buffer.concat(later())));
+const toStream = (): WriteSome => {
+  let queued: readonly Buffer[] = [];
+  const writeRest = (): void => {
+    // The line in the pool goes first, and an exiting process gets no callback.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_MS);
+    for (const line of queued.slice(1)) writeNow(1, line);
+  };
   return (lines, done) => {
-    const count = lines.length;
-    later = () => lines.slice(count);
-    write(1, Buffer.concat(lines), (error, bytes) => {
-      later = () => lines;
+    const [line, own] = [lines[0] as Buffer, reopen()];
+    if (own !== undefined || !isBlocking()) {
+      const bytes = writeNow(own ?? 1, line);
+      if (own !== undefined) closeSync(own);
+      return done(bytes);
+    }
+    queued = lines;
+    process.on('exit', writeRest);
+    write(1, line, (error, bytes) => {
+      process.off('exit', writeRest);
       done(error === null ? bytes : 0);
     });
   };
 };
 
-/** Node.js has no public way to do this. A stream without a handle, such as that of /dev/null, does not block. */
-const setBlocking = (stream: object, blocks: boolean): void =>
-  (Reflect.get(stream, '_handle') as { setBlocking?(blocks: boolean): void } | undefined)?.setBlocking?.(
-    blocks,
-  );
-
-/**
- * A child process that inherits a pipe makes it block, for this process as well. So each write first undoes that. Lines are
- * written one by one, because a pipe does not mix a short write with that of another process.
- */
-const toStream: WriteSome = ([line], done) => {
-  const { stdout, stderr } = process;
-  setBlocking(stdout, false);
-  // The watchdog writes there before it ends the process.
-  if (!stderr.isTTY) setBlocking(stderr, false);
-  const bytes = writeNow(line as Buffer);
-  // Node.js expects a terminal to block.
-  if (stdout.isTTY) setBlocking(stdout, true);
-  done(bytes);
+export const standardOutput = (): WriteSome => {
+  // `bigint` avoids a bug of Node.js 20: after a plain `fstat` of a pipe, imports stop resolving symbolic links. A package that
+  // pnpm has installed is then loaded twice.
+  if (fstatSync(1, { bigint: true }).isFile()) return toFile;
+  const own = reopen();
+  // Node.js makes the output non-blocking when it opens this stream. That must happen now, before a child shares the output.
+  if (own === undefined) void process.stdout;
+  else closeSync(own);
+  return toStream();
 };
-
-/**
- * `bigint` avoids a bug of Node.js 20: after a plain `fstat` of a pipe, imports stop resolving symbolic links. A package that
- * pnpm has installed is then loaded twice.
- */
-export const standardOutput = (): WriteSome =>
-  fstatSync(1, { bigint: true }).isFile() ? toFile() : toStream;

@@ -30,7 +30,7 @@ export interface OptionSources {
   readonly defaults?: Readonly<Record<string, string | number | boolean>> | undefined;
   /** For `nodeId: hostname`. Default: the name of this machine. */
   readonly hostname?: string | undefined;
-  /** With the setting `logLevel`, this gets each line of JSON. Default: it goes to the standard output, for which the node never waits. */
+  /** With the setting `logLevel`, this gets each line of JSON. Default: it goes to the standard output, and the node never waits for its reader. */
   readonly writeLog?: ((line: string) => void) | undefined;
   /** Added to `clients`, if a setting opens that port. With `authenticate`, it needs no token. */
   readonly clients?: Pick<ClientsOptions, 'authenticate' | 'authorize' | 'expose'> | undefined;
@@ -43,11 +43,10 @@ const SHOWN_MAX = 20;
 
 const DROPPED = 'log lines were dropped, because the output did not take them';
 
-/** The output is opened with the first line, since many options are only checked. */
 const toStandardOutput = (nodeId: number): ((line: string) => void) => {
-  let output: LogOutput | undefined;
   const dropped = (count: number): void => jsonLogger('warn', nodeId, write).log('warn', DROPPED, { count });
-  const write = (line: string): void => (output ??= new LogOutput(standardOutput(), dropped)).write(line);
+  const output = new LogOutput(standardOutput(), dropped);
+  const write = (line: string): void => output.write(line);
   return write;
 };
 
@@ -117,9 +116,11 @@ class Reading {
         s3: withVariables(s3 as Partial<S3Settings>, this.#env),
       };
     const nodeId = this.#nodeId();
-    const { writeLog = toStandardOutput(nodeId) } = this.#sources;
+    const { writeLog } = this.#sources;
     const logger =
-      logLevel === undefined ? {} : { logger: jsonLogger(logLevel as LogLevel, nodeId, writeLog) };
+      logLevel === undefined
+        ? {}
+        : { logger: jsonLogger(logLevel as LogLevel, nodeId, writeLog ?? toStandardOutput(nodeId)) };
     this.#require('dataDir');
     // The files of a certificate come together. Only the client port can do without an authority.
     for (const { key } of settingRows) {

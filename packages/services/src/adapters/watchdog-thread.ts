@@ -70,6 +70,7 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
   const PROGRESS_POLLS = 200;
   const DEBUGGER_WAIT_MS = 1000;
   const STACK_WAIT_MS = 3000;
+  const LOG_WAIT_MS = 1000;
   /** Code that the node has not announced may be a long step of Gaios itself, so it gets this many times a handler's limit. */
   const BLOCKED_LIMITS = 30;
 
@@ -78,6 +79,7 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
   const { workerData } = process.getBuiltinModule('node:worker_threads');
   const { words, numbers, nonce, name, fd, origin, limits, whoseKey } = workerData as ThreadData;
   let blocked = { at: '', by: '', polls: 0, stacks: 0 };
+  let logged = Promise.resolve();
 
   const thread = {
     running() {
@@ -95,39 +97,34 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
       try {
         body();
       } catch {
-        // Neither a full disk nor a closed pipe may end the thread.
+        // A full disk must not end the thread.
       }
     },
 
-    /** A write may take only a part. Without a position, it appends. */
-    writeAll(to: number, text: string, position?: number): void {
+    /** A write may take only a part. */
+    writeAll(text: string): void {
       const bytes = Buffer.from(text);
       for (let done = 0, count = 1; done < bytes.length && count > 0; done += count)
-        count = fs.writeSync(
-          to,
-          bytes,
-          done,
-          bytes.length - done,
-          position === undefined ? null : position + done,
-        );
+        count = fs.writeSync(fd, bytes, done, bytes.length - done, done);
     },
 
     note(facts: object): void {
       const note = { ...facts, ...origin };
       const checked = JSON.stringify({ ...note, crc32: crc32(JSON.stringify(note)) });
-      thread.tried(() => thread.writeAll(fd, checked.padEnd(2048), 0));
+      thread.tried(() => thread.writeAll(checked.padEnd(2048)));
     },
 
-    log(level: 'info' | 'error', msg: string, facts: object): void {
-      thread.tried(() =>
-        thread.writeAll(2, `${JSON.stringify({ time: new Date(), level, msg, ...facts })}\n`),
-      );
+    /** The write blocks if nobody reads the output, so libuv's pool does it, for one line at a time. */
+    async log(level: 'info' | 'error', msg: string, facts: object): Promise<void> {
+      const line = `${JSON.stringify({ time: new Date(), level, msg, ...facts })}\n`;
+      logged = logged.then(() => new Promise((resolve) => fs.write(2, line, () => resolve())));
+      await Promise.race([logged, new Promise((resolve) => void setTimeout(resolve, LOG_WAIT_MS))]);
     },
 
     /** Process 1 of a container ignores its own SIGKILL, and a thread may not abort, so there a check of V8 fails. */
-    end(why: string, facts: object): void {
+    async end(why: string, facts: object): Promise<void> {
       thread.tried(() => fs.fsyncSync(fd));
-      thread.log('error', `${why}, so the process ends`, facts);
+      await thread.log('error', `${why}, so the process ends`, facts);
       process.kill(process.pid, 'SIGKILL');
       process.getBuiltinModule('node:v8').setFlagsFromString('--expose-trigger-failure');
       process.getBuiltinModule('node:vm').runInNewContext('triggerCheckFalse()');
@@ -155,7 +152,7 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
       const isLong = polls === LONG_POLLS;
       const isOver = polls * POLL_MS >= limitMs;
       if (isMigration && polls % PROGRESS_POLLS === 0 && limits.trialMs < Infinity)
-        thread.log('info', 'a migration is still running', { ...running, durationMs: polls * POLL_MS });
+        await thread.log('info', 'a migration is still running', { ...running, durationMs: polls * POLL_MS });
       const isSpared = isOver && (await thread.isDebugged().catch(() => false));
       if (
         (polls > 1 && !isLong && !isOver) ||
@@ -170,7 +167,7 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
           ...(isLong && { isLong }),
           ...(isOver && { limitMs }),
         });
-        if (isOver) thread.end('a handler has not finished within its limit', { ...running, limitMs });
+        if (isOver) await thread.end('a handler has not finished within its limit', { ...running, limitMs });
       } finally {
         Atomics.store(words, STATE, run | (isSpared ? IDLE : NOTED));
         Atomics.notify(words, STATE);
@@ -219,14 +216,14 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
       if (found === undefined || blocked.at !== thread.progress()) return;
       const { stack, hang } = found;
       const facts = { ...hang, input: undefined, durationMs: blocked.polls * POLL_MS, stack };
-      if (++blocked.stacks === 1) thread.log('error', 'the event loop is blocked', facts);
+      if (++blocked.stacks === 1) await thread.log('error', 'the event loop is blocked', facts);
       // Many short callbacks can block the loop together, so a run must be found twice.
       const isSame = hang !== undefined && JSON.stringify(hang) === blocked.by;
       if (hang !== undefined) blocked.by = JSON.stringify(hang);
       if (!isSame && blocked.stacks < BLOCKED_LIMITS) return;
       const unknown = { groupIdx: 0, smId: 0, kind: 'callback', name: stack[0] };
       thread.note({ ...(isSame ? hang : unknown), limitMs: facts.durationMs });
-      thread.end('the event loop is still blocked', facts);
+      await thread.end('the event loop is still blocked', facts);
     },
   };
 
