@@ -133,12 +133,13 @@ export type DefineView<Context, KeyContext = unknown> = DefineCallable<
 >;
 
 /** `this.view` of a machine on SQLite. With `{ reader: true }`, the view runs in a process beside the node. */
-export type DefineSqliteView<Context, KeyContext = unknown> = DefineCallable<
+// An interface, because TypeScript 5 would compare an alias with `DefineView` by its type arguments, and find a conflict.
+export interface DefineSqliteView<Context, KeyContext = unknown> extends DefineCallable<
   Context,
   { readonly '~view'?: true },
   KeyContext,
   { readonly reader?: boolean }
->;
+> {}
 
 /** A payload may be left out if it may be undefined. */
 type Optional<Payload> = undefined extends Payload ? [payload?: Payload] : [payload: Payload];
