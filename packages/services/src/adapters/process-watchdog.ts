@@ -3,7 +3,7 @@
  * memory. Only one that runs for more than about 100 ms is noted in the data folder.
  */
 
-import { closeSync, constants, fsyncSync, ftruncateSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, constants, fstatSync, fsyncSync, ftruncateSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isMainThread, Worker } from 'node:worker_threads';
 import { crc32 } from 'node:zlib';
@@ -215,8 +215,10 @@ export class ProcessWatchdog implements Watchdog {
     const failed = (error: unknown): void => logger.log('error', 'the watchdog has failed', { error });
     let fd: number | undefined;
     try {
+      fd = openSync(join(dataDir, FILE), constants.O_WRONLY | constants.O_CREAT, 0o600);
+      // Truncating counts as a change even of an empty file, and nodemon would restart the program for it.
+      if (fstatSync(fd).size > 0) ftruncateSync(fd);
       // The node has recorded the last process's note by now. A synced one must not come back.
-      fd = openSync(join(dataDir, FILE), constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC, 0o600);
       if (this.unfinished !== undefined || this.hangs.length > 0) fsyncSync(fd);
       const origin = { storageId, boot, kernelBoot: kernelBootId(), earlier: this.hangs };
       const workerData: ThreadData = { ...this.#shared, fd, origin, limits, whoseKey: this.#whoseKey };
