@@ -2,7 +2,7 @@
 
 import { afterEach, expect, test } from '@jest/globals';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { StateMachine } from '../src/index.ts';
+import { StateMachine, StrictMachine } from '../src/index.ts';
 
 const [CHEAP, SLOW] = [Uint8Array.of(0), Uint8Array.of(200)];
 
@@ -97,4 +97,23 @@ test('a burst of quick queries is answered between two slow operations', async (
   load(leader, 2);
   await cluster.advance(100);
   expect(await longestWait(100, 1500, () => leader.read(0, 1, undefined))).toBeLessThan(600);
+});
+
+test('a live view follows while an asynchronous machine of its group is always at work', async () => {
+  class Seats extends StrictMachine {
+    static smId = 2;
+    state = { sold: 0 };
+    sell = this.command(() => ++this.state.sold);
+    sold = this.view(() => this.state.sold);
+  }
+  const leader = await start(Store, { stateMachines: () => [new Store(), new Seats()] });
+  const seats = leader.machine(Seats);
+  await cluster.complete(seats.sell());
+  load(leader, 2);
+  const live = seats.live('sold')[Symbol.asyncIterator]();
+  for (const sold of [1, 2, 3]) {
+    expect((await cluster.complete(live.next(), 2000)).value).toBe(sold);
+    await cluster.complete(seats.sell());
+  }
+  await cluster.complete(live.return());
 });

@@ -254,6 +254,14 @@ export class Executor {
     );
   }
 
+  /**
+   * Whether this machine's state may be read now. Another machine's operation does not change it. Two callers can keep an
+   * asynchronous machine at work all the time, so a reader that waited for `idle` might wait for ever.
+   */
+  isAtRest(smId: number): boolean {
+    return !this.#isBlocked && !this.#restores.isUnderWay && this.#awaited?.smId !== smId;
+  }
+
   /** Resolves when the executor is `idle`. The caller makes sure that nothing new begins. */
   whenIdle(): Promise<void> {
     if (this.idle) return Promise.resolve();

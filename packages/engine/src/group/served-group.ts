@@ -12,7 +12,8 @@ import type { WhyNoLeader } from '../requests/no-leader.ts';
 import type { Proposals } from '../requests/proposals.ts';
 import type { GroupLeadership } from './leadership.ts';
 
-type Progress = 'executedUpTo' | 'reachedBy' | 'lastOperationOf' | 'declarationOf' | 'idle' | 'isRestoring';
+type Progress =
+  'executedUpTo' | 'reachedBy' | 'lastOperationOf' | 'declarationOf' | 'isAtRest' | 'isRestoring';
 type Stalls = 'isStalled' | 'stall' | 'retry' | 'lacksMachine';
 
 /** A group as each of its machines sees it. */

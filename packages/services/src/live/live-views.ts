@@ -202,7 +202,7 @@ export class LiveViews implements Due {
   /** The poll has passed its barrier, so the view runs at once, and the queue can measure it. */
   #runOnNode(poll: Poll, call: ViewCall): number | Promise<number> {
     const { group, replica, shared, views } = this.#machine;
-    if (group.executor.idle && !group.executor.isRestoring) {
+    if (group.executor.isAtRest(replica.smId)) {
       const hashes: number[] = [];
       this.viewHint = (value) => collect(hashes, value);
       try {
