@@ -274,6 +274,20 @@ describe('the suite finds', () => {
         })(),
     ],
     [
+      'a load that keeps what only an earlier state had',
+      'makes a checkpoint from which another machine can continue',
+      () =>
+        new (class extends Ledger {
+          override async loadCheckpointState(
+            ...what: Parameters<Ledger['loadCheckpointState']>
+          ): Promise<void> {
+            const before = this.lines;
+            await super.loadCheckpointState(...what);
+            this.lines.push(...before);
+          }
+        })(),
+    ],
+    [
       'a checkpoint id that counts an instance after its first operation',
       'continues after an instance that was executed only in part',
       () =>
@@ -341,6 +355,21 @@ describe('the suite finds', () => {
             const before = this.counts;
             super.load(text);
             this.counts = new Map([...before, ...this.counts]);
+          }
+        })(),
+    ],
+    [
+      'keeps a key that only earlier states have',
+      () =>
+        new (class extends Tally {
+          executed = 0;
+          override execute(value: Uint8Array, context: ExecuteContext): unknown {
+            this.executed = context.instanceId;
+            return super.execute(value, context);
+          }
+          override load(text: string): void {
+            super.load(text);
+            if (this.executed > 0 && this.executed < operations.length) this.counts.set('deleted', 1);
           }
         })(),
     ],

@@ -309,6 +309,7 @@ async function checkpointIsComplete(suite: Suite): Promise<void> {
   const expected = await suite.execute(plain, instanceId);
   assert.deepEqual(await suite.execute(heir, instanceId), expected, 'results after the checkpoint differ');
   await assertAlike(heir, plain, suite);
+  await loadReplaces(suite);
 }
 
 /** The counterpart of `checkpointIsComplete` for a `SnapshotStateMachine`, which has no files. */
@@ -323,11 +324,10 @@ async function snapshotIsComplete(suite: Suite): Promise<void> {
     const snapshot = donor.beginSnapshot(GROUP, undefined, at);
     // Operations go on before the snapshot is read.
     await suite.execute(donor, taken);
-    const pieces: Uint8Array[] = [];
-    for await (const piece of snapshot.bytes) pieces.push(Uint8Array.from(piece));
+    const bytes = await bytesOf(snapshot);
     // A node that has fallen behind, or whose state differs, loads a snapshot over the state that it has.
     await suite.execute(heir);
-    await heir.loadCheckpoint(GROUP, inSmallPieces(Buffer.concat(pieces)), taken, undefined, at);
+    await heir.loadCheckpoint(GROUP, inSmallPieces(bytes), taken, undefined, at);
     const when = `after ${taken} of ${length} operations`;
     await suite.execute(plain, 0, taken);
     assert.deepEqual(
@@ -342,7 +342,65 @@ async function snapshotIsComplete(suite: Suite): Promise<void> {
     );
     await assertAlike(heir, plain, suite);
   }
+  await loadReplaces(suite);
 }
+
+/** The most earlier states over which `loadReplaces` loads. Each costs a machine, and a replay. */
+const EARLIER_STATES = 4;
+
+/** A node that has fallen behind loads a checkpoint over the state that it has. That may hold keys which were deleted since. */
+async function loadReplaces(suite: Suite): Promise<void> {
+  const [donor, fresh] = [await suite.make(), await suite.make()];
+  await suite.execute(donor);
+  const checkpoint = await loadable(donor, suite);
+  if (checkpoint === undefined) return;
+  const { instanceId, loadInto } = checkpoint;
+  await loadInto(fresh);
+  for (let behind = instanceId - 1; behind > 0; behind -= Math.ceil(instanceId / EARLIER_STATES)) {
+    const heir = await suite.make();
+    await suite.execute(heir, 0, behind);
+    await loadInto(heir);
+    assert.deepEqual(
+      await lookAt(heir, suite.fixture),
+      await lookAt(fresh, suite.fixture),
+      `a checkpoint that is loaded after ${behind} operations leaves some of the earlier state: empty the state before you fill it`,
+    );
+  }
+}
+
+interface Loadable {
+  readonly instanceId: number;
+  readonly loadInto: (heir: StateMachine) => Promise<void>;
+}
+
+/** The snapshot or the files of a machine that has executed all operations. Undefined if it makes neither. */
+const loadable = async (donor: StateMachine, suite: Suite): Promise<Loadable | undefined> => {
+  const { length } = suite.fixture.operations;
+  if (isSnapshotMachine(donor)) {
+    const at = { version: versionOf(donor) };
+    const bytes = await bytesOf(donor.beginSnapshot(GROUP, undefined, at));
+    const loadInto = async (heir: StateMachine): Promise<void> => {
+      await (heir as typeof donor).loadCheckpoint(GROUP, inSmallPieces(bytes), length, undefined, at);
+    };
+    return { instanceId: length, loadInto };
+  }
+  const original = await suite.folder();
+  const state = await shipped(donor, length, original);
+  if (state === undefined || state.instanceId === 0) return undefined;
+  const { instanceId, files } = state;
+  const loadInto = async (heir: StateMachine): Promise<void> => {
+    const folder = await suite.folder();
+    await copyFiles(original, files, folder);
+    await heir.loadCheckpointState?.(GROUP, folder, files, instanceId);
+  };
+  return { instanceId, loadInto };
+};
+
+const bytesOf = async (snapshot: { readonly bytes: AsyncIterable<Uint8Array> }): Promise<Uint8Array> => {
+  const pieces: Uint8Array[] = [];
+  for await (const piece of snapshot.bytes) pieces.push(Uint8Array.from(piece));
+  return Buffer.concat(pieces);
+};
 
 const PIECE_BYTES = 7;
 
