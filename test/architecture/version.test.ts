@@ -2,6 +2,7 @@
 
 import { expect, test } from '@jest/globals';
 import { readdirSync, readFileSync } from 'node:fs';
+import { LAST_RELEASE } from '../../packages/cli/src/admin/versions.ts';
 import { version } from '../../packages/node/src/version.ts';
 import { packageFolders, root } from './workspace.ts';
 
@@ -21,6 +22,10 @@ test('the chart has it, and deploys it', () => {
 
 test('the changelog begins with it', () => {
   expect(found('CHANGELOG.md', /^## (.*)$/gm)[0]).toBe(version);
+});
+
+test('`gaios status` knows the release before it', () => {
+  expect(found('CHANGELOG.md', /^## (.*)$/gm)[1]).toBe(LAST_RELEASE);
 });
 
 test('the images and archives that the manual names have it', () => {

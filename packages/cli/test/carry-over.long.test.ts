@@ -1,9 +1,11 @@
 /** What `gaios dev` makes of the data under each kind of edit. No process is started. */
 
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { SqliteMachine, StrictSqliteMachine } from '@gaios/sm-sqlite';
-import { Machine, StrictMachine, unchecked, type StateMachine } from 'gaios';
+import { Machine, SnapshotStateMachine, StrictMachine, unchecked, type StateMachine } from 'gaios';
 import { carryOver } from '../src/dev/carry-over.ts';
 import { withFolderOrBackup } from '../src/log/folder.ts';
 import { stateOf } from '../src/log/inspect.ts';
@@ -266,3 +268,19 @@ describe('a database with virtual tables', () => {
     });
   });
 });
+
+test('a machine on bytes keeps its state when its version is taken back', async () => {
+  const ofVersion = (version: number): Class =>
+    class Edited extends SnapshotStateMachine {
+      static version = version;
+      smId = 1;
+      state = 0;
+      execute = () => ++this.state;
+      beginSnapshot = () => ({ bytes: Readable.from([Uint8Array.of(this.state)]), abort() {} });
+      loadSnapshot = async (_, bytes) => void ([this.state] = await buffer(bytes));
+    };
+  const [folder, Second] = [newFolder(), ofVersion(2)];
+  const write = async (node) => void (await node.propose(0, Uint8Array.of(), 1, { ...CALL, minVersion: 2 }));
+  await withNode(folder, write, { stateMachines: () => [new Second({ directory: folder })] });
+  expect(await carried(folder, ofVersion(1))).toEqual({ state: 1, said: [] });
+}, 60_000);

@@ -30,6 +30,8 @@ export interface ChangerOptions {
   readonly checkMembers?: (members: Target) => void;
   /** What is wrong with a node that does not answer, and what to do. Undefined if nothing more is known. */
   readonly whyUnreached?: (nodeId: number) => string | undefined;
+  /** Why a node that answers cannot catch up, and what to do. Undefined if nothing more is known. */
+  readonly whyStalled?: (nodeId: number) => string | undefined;
   /** Monotonic ms. */
   readonly startMs: number;
   /** The time for the whole change. Steps that are done by then stay done. */

@@ -4,18 +4,18 @@ import type { ChangerOptions, ProgressEvent } from './changer-api.ts';
 import type { Missing } from './facts.ts';
 import { find, type Target } from './members.ts';
 
-type Context = Pick<ChangerOptions, 'groupIdx' | 'whyUnreached'>;
+type Context = Pick<ChangerOptions, 'groupIdx' | 'whyUnreached' | 'whyStalled'>;
 
 const lacksOf = (
   nodeId: number,
   members: Target,
-  { groupIdx, whyUnreached }: Context,
+  { groupIdx, whyUnreached, whyStalled }: Context,
 ): Readonly<Record<Missing, string>> => ({
   answer:
     whyUnreached?.(nodeId) ??
     `does not answer at ${find(members, nodeId)?.address ?? 'its address'}; check that it is running, and that this address is right`,
-  disk: 'has not caught up yet',
-  log: 'has not caught up yet',
+  disk: whyStalled?.(nodeId) ?? 'has not caught up yet',
+  log: whyStalled?.(nodeId) ?? 'has not caught up yet',
   newDisk:
     (groupIdx === 0
       ? 'was a member before, and cannot vote again with its old data folder. Stop it'

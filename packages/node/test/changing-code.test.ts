@@ -282,6 +282,34 @@ describe('a version', () => {
     expect(await forksAfterCheckpoint()).toMatchObject([{ nodeId: 1, cause: 'minority' }]);
   });
 
+  test('that a new node lacks is named by addMember', async () => {
+    await start(only(2));
+    await endOf(propose(1, 'a'));
+    code.set(4, only(1));
+    await cluster.addNode(4);
+    const add = () => endOf(cluster.node(1).addMember(0, 4, cluster.addressOf(4)));
+    expect(await add()).toMatchObject({
+      code: 'TIMEOUT',
+      message: expect.stringContaining(
+        'node 4 has stalled, probably because its code is too old for state machine 1',
+      ),
+    });
+    await deploy([4], only(2));
+    await add();
+    expect(groupOf(1).members.at(-1)).toMatchObject({ nodeId: 4, role: 'voter' });
+  });
+
+  test.each([
+    ['a machine', async () => deploy([1, 2, 3], only(2))],
+    ['the sessions', async () => endOf(cluster.node(1).stateMachine(1).propose(text('a')))],
+  ])('of %s closes the way back, and the status says so', async (_, close) => {
+    await start(only(1));
+    await endOf(propose(1, 'a'));
+    expect(groupOf(1).minGaiosVersion).toBeUndefined();
+    await close();
+    expect(groupOf(1).minGaiosVersion).toBe('0.8.0');
+  });
+
   test('that is no integer from 1, or is named for no machine, is an invalid argument', async () => {
     await start(only(1));
     const handle = cluster.node(1).stateMachine(1);

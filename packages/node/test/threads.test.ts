@@ -6,6 +6,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
+import { traitsOf } from '../../engine/src/api/machine-results.ts';
+import { HashedMachine } from '../../engine/src/audits/hashed-machine.ts';
+import { ThreadMachine } from '../../engine/src/threads/thread-machine.ts';
+import { SqliteStateMachine } from '../../sm-sqlite/src/index.ts';
 import { freePort } from '../../../test/support/ports.ts';
 import { Node, SMCtx, type NodeOptions } from '../src/engine.ts';
 
@@ -171,6 +175,32 @@ test('TestCluster runs the same module without threads', async () => {
   await cluster.complete(node.propose(0, Uint8Array.of(1), MEMORY));
   expect((await cluster.complete(node.read(0, MEMORY, 'given'))).result).toEqual(['', undefined, true]);
   await cluster.close();
+});
+
+test('the snapshot methods of a machine on a thread are told the version', async () => {
+  const node = await run({ module: new URL('told-machine.ts', import.meta.url), count: 1 }, 'told');
+  await node.propose(0, Uint8Array.of(), 1);
+  await node.checkpoint(0);
+  await node.close();
+  const again = await run({ module: new URL('told-machine.ts', import.meta.url), count: 1 }, 'told');
+  const { result } = await again.read(0, 1);
+  await again.close();
+  expect(result).toEqual([3, 3]);
+}, 120_000);
+
+test('databases on threads are compared only if they have had equally many migrations', () => {
+  const schemeOf = (...migrations: string[]) => {
+    const machine = new (class extends SqliteStateMachine {
+      smId = 1;
+      migrations = migrations;
+      apply() {}
+    })({ directory: join(root, 'never opened') });
+    const shape = { smId: 1, methods: [], version: 1, traits: traitsOf(machine) };
+    const parts = { typedMachines: { replicaOf: () => undefined } };
+    return new HashedMachine(new ThreadMachine({ shape } as never), parts as never).scheme;
+  };
+  expect(schemeOf('a table')).toBe(schemeOf('a table'));
+  expect(schemeOf('a table')).not.toBe(schemeOf('a table', 'an index'));
 });
 
 test('a machine on a thread refuses values, and is told the versions also when it is rebuilt', async () => {

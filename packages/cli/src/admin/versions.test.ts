@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { versionsOf, versionsText } from './versions.ts';
+import { machineVersionsText } from '../machine/versions.ts';
+import { LAST_RELEASE, versionsOf, versionsText, wayBackText } from './versions.ts';
 
 /** Nodes 1 to 3 share a group. */
 const answers = (...nodes) =>
@@ -40,3 +41,45 @@ test('the versions of SQLite are shown only if they differ', () => {
   expect(textFor('3.53.2', '3.53.2', undefined)).toBe('All nodes run Gaios 0.6.0.\n');
   expect(textFor('3.53.2', '3.53.2', '3.54.1')).toContain('SQLite 3.53.2 on nodes 1-2; 3.54.1 on node 3.');
 });
+
+test('the way back is closed once a group needs more than the last release', () => {
+  const textFor = (version, ...needed) =>
+    wayBackText([
+      { version, groups: needed.map((minGaiosVersion, groupIdx) => ({ groupIdx, minGaiosVersion })) },
+    ] as never);
+  const wayBack = `The way back to Gaios ${LAST_RELEASE} is`;
+  expect(textFor(LAST_RELEASE, undefined)).toBe('');
+  expect(textFor('0.100.0', undefined)).toBe(`${wayBack} open.\n`);
+  expect(textFor('0.100.0', undefined, '0.8.0')).toBe(
+    `${wayBack} open. No version before 0.8.0 can run group 1.\n`,
+  );
+  expect(textFor('0.100.0', '0.100.0', '0.8.0')).toBe(
+    `${wayBack} closed. No version before 0.100.0 can run group 0.\n`,
+  );
+});
+
+test.each([
+  [1, [1, 1, 1], ''],
+  [2, [2, 2, 2], 'State machine 7 has version 2 in groups 0-1.\n'],
+  [1, [2, 1, 2], 'State machine 7 has version 1 in groups 0-1. Version 2 waits until it runs on node 2.\n'],
+  [
+    2,
+    [3, 3],
+    'State machine 7 has version 2 in groups 0-1. Version 3 is not in force yet. It may wait for node 3 (not asked, or no answer).\n',
+  ],
+])(
+  'the version of a machine on bytes is shown with those who hold up the next (%#)',
+  (inForce, owns, text) => {
+    const members = [1, 2, 3].map((nodeId) => ({ nodeId }));
+    const heard = owns.map((own, at) => ({
+      nodeId: at + 1,
+      peers: [],
+      groups: [0, 1].map((groupIdx) => ({
+        groupIdx,
+        members,
+        ...(own > 1 && { versions: [{ smId: 7, inForce, own }] }),
+      })),
+    }));
+    expect(machineVersionsText(heard as never)).toBe(text);
+  },
+);

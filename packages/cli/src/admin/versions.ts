@@ -3,7 +3,10 @@
 import { printable } from '@gaios/sm-base';
 import type { NodeStatus } from 'gaios';
 import { distinct } from '@gaios/operations/client/internal';
-import { nodesText } from '../table.ts';
+import { groupsText, nodesText } from '../table.ts';
+
+/** The release before this one. `test/architecture/version.test.ts` keeps it equal to that of the changelog. */
+export const LAST_RELEASE = '0.8.0';
 
 type Known = readonly { readonly version: string; readonly nodes: readonly number[] }[];
 
@@ -37,6 +40,24 @@ export const versionsOf = (answers: readonly NodeStatus[]): Versions => {
 };
 
 export const versionsText = (versions: Versions): string => gaiosText(versions) + sqliteText(versions);
+
+const compareVersions = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true });
+
+/** Whether the cluster can go back to the last release. It is empty until some node runs a later one. */
+export const wayBackText = (answers: readonly NodeStatus[]): string => {
+  if (!answers.some(({ version }) => compareVersions(version, LAST_RELEASE) > 0)) return '';
+  const groups = answers.flatMap((each) => each.groups);
+  const needed = groups
+    .flatMap(({ minGaiosVersion }) => minGaiosVersion ?? [])
+    .toSorted(compareVersions)
+    .at(-1);
+  const state = compareVersions(needed ?? LAST_RELEASE, LAST_RELEASE) > 0 ? 'closed' : 'open';
+  const wayBack = `The way back to Gaios ${LAST_RELEASE} is ${state}.`;
+  if (needed === undefined) return `${wayBack}\n`;
+  const needing = groups.filter(({ minGaiosVersion }) => minGaiosVersion === needed);
+  const which = groupsText(distinct(needing.map(({ groupIdx }) => groupIdx)));
+  return `${wayBack} No version before ${printable(needed)} can run ${which}.\n`;
+};
 
 const sqliteText = ({ sqlite }: Versions): string => {
   if (sqlite.length < 2) return '';

@@ -17,11 +17,12 @@ import type { AdminClient } from '../admin/client.ts';
 import { holdLines } from '../admin/holds.ts';
 import { clustersProblem, NAME_ONE_CLUSTER } from '../admin/one-cluster.ts';
 import { finishAdmin, namedClients, type AdminFlags } from '../admin/options.ts';
-import { versionsOf, versionsText } from '../admin/versions.ts';
+import { versionsOf, versionsText, wayBackText } from '../admin/versions.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { releasesText } from '../machine/releases.ts';
 import { machineLines, machinesOf } from '../machine/report.ts';
+import { machineVersionsText } from '../machine/versions.ts';
 import { skipRemarks } from './machine/skip.ts';
 import { groupRanges, ranges, table, type Cell } from '../table.ts';
 
@@ -102,7 +103,7 @@ const toText = async (heard: readonly HeardStatus[]): Promise<string> => {
     const why = `\nNo groups are shown, because ${clusters}. ${NAME_ONE_CLUSTER}.\n`;
     return [nodes, ...failures, why, ...notices].join('');
   }
-  const versions = versionsText(versionsOf(answers));
+  const versions = versionsText(versionsOf(answers)) + wayBackText(answers) + machineVersionsText(answers);
   const summary = summarizeBackups(answers.map((each) => each.backups));
   const backups = [summary, summary?.log]
     .map((each) => (each === undefined ? '' : `${each.text}\n`))

@@ -37,7 +37,7 @@ export const RECIPE_IDS: Readonly<Record<string, number>> = {
 };
 
 /** The old classes of the recipes are part of Gaios, so a user can neither delete nor keep them. */
-const isRecipe = ({ smId, name }: MachineSummary): boolean => RECIPE_IDS[name] === smId;
+export const isRecipe = ({ smId, name }: MachineSummary): boolean => RECIPE_IDS[name] === smId;
 
 /** A command of `gaios machine` for this machine, as one can paste it into a shell. */
 export const commandFor = (verb: string, { name, smId }: Pick<MachineSummary, 'name' | 'smId'>): string =>

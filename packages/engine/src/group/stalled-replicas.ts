@@ -5,8 +5,9 @@
 
 import { quorumSystem, votersOf } from '@gaios/core';
 import type { StallReport } from '@gaios/proto';
-import { GaiosError, type Identity } from '@gaios/sm-base';
+import { AUDIT_SM_ID, GaiosError, type Identity } from '@gaios/sm-base';
 import { chainChecksum } from '../adapters/checksum.ts';
+import { machineInWords } from '../api/own-machines.ts';
 import type { StallFacts } from '../api/readiness.ts';
 import type { StallStatus } from '../api/stall-types.ts';
 import type { Due } from '../util/deadlines.ts';
@@ -78,6 +79,16 @@ export class StalledReplicas implements Due {
     const advice =
       group.condition.advice ?? (error instanceof GaiosError ? error.facts['advice'] : undefined);
     return { nodeIds, extent, advice: typeof advice === 'string' ? advice : ADVICE[extent] };
+  }
+
+  /** For a change of members that waits for this peer. Undefined if its replica is not known to be stalled. */
+  whyStalled(nodeId: number, groupIdx: number): string | undefined {
+    const report = this.#peerReport(nodeId, groupIdx);
+    if (report === undefined) return undefined;
+    const { smId, instanceId, cause } = report;
+    return instanceId === 0 && cause !== DIFFERS && smId !== AUDIT_SM_ID
+      ? `has stalled, probably because its code is too old for ${machineInWords(smId)}; give it the code of the other members`
+      : 'has stalled, and its own status says why';
   }
 
   /** An attempt of the group has failed, or it executes again. */

@@ -94,6 +94,7 @@ export interface GroupShared extends NodeContext {
   /** Whether the node has learned that its cluster exists, and is not a part of it yet. */
   readonly mayNotFound: () => boolean;
   readonly whyUnreached: (nodeId: number) => string | undefined;
+  readonly whyStalled: (nodeId: number, groupIdx: number) => string | undefined;
   /** The clock for lease checks that wait until the end of the turn. */
   readonly leaseClock: LeaseClock;
   readonly clockWarnings: ClockWarnings;

@@ -75,6 +75,7 @@ interface MembershipShared extends NodeContext {
   readonly listener: { membershipChanged(change: EngineEvents['membershipChange'][0]): void };
   readonly checkMembers: (groupIdx: number, members: readonly TargetMember[]) => void;
   readonly whyUnreached: (nodeId: number) => string | undefined;
+  readonly whyStalled: (nodeId: number, groupIdx: number) => string | undefined;
 }
 
 /** What the engine adds to the options of a change. */
@@ -189,6 +190,7 @@ export class GroupMembership implements Due, MemberProbeHost {
       checkPeers: (peers) => this.#shared.transport.checkPeers?.(peers),
       checkMembers: (members) => this.#shared.checkMembers(groupIdx, members),
       whyUnreached: this.#shared.whyUnreached,
+      whyStalled: (nodeId) => this.#shared.whyStalled(nodeId, groupIdx),
     });
     const abort = (): void => this.#cancel(changer, this.#error('ABORTED', signal?.reason));
     signal?.addEventListener('abort', abort, { once: true });

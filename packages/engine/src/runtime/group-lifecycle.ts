@@ -94,6 +94,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
       checkMembers: (groupIdx, members) => components.directory.checkMembers(groupIdx, members),
       mayNotFound: () => peers.cluster.mayNotFound,
       whyUnreached: (nodeId) => peers.whyUnreached(nodeId),
+      whyStalled: (nodeId, groupIdx) => components.stalls.whyStalled(nodeId, groupIdx),
       builtIn: (groupIdx) => [
         ...components.directory.builtIn(groupIdx),
         ...components.services.builtIn(groupIdx),

@@ -38,6 +38,8 @@ export interface MachinesStatus {
    * node. Absent if there are none.
    */
   readonly versions?: readonly { readonly smId: number; readonly inForce: number; readonly own: number }[];
+  /** The oldest version of Gaios that can still run the group. Absent unless the group has used a format of 0.8.0 or later. */
+  readonly minGaiosVersion?: string;
 }
 
 export interface GroupStatus extends EngineGroupStatus, MachinesStatus {}

@@ -7,7 +7,7 @@ import { replicaOf } from '@gaios/machine';
 import type { AttemptOptions } from '@gaios/machine/caller';
 import { invalid } from '@gaios/machine/internal';
 import { CHECK_VALUE, GaiosError, RESERVED_SM_ID, type StateMachine } from '@gaios/sm-base';
-import { versionOf } from '@gaios/sm-base/internal';
+import { SESSIONS_SM_ID, versionOf } from '@gaios/sm-base/internal';
 import { checkValue, HeldCalls, limited, timeLeft, traitsOf, versionEntry } from '@gaios/engine/internal';
 import type { ControlledGroup, Due } from '@gaios/engine/internal';
 import type { MachinesStatus } from '../api/service-types.ts';
@@ -21,6 +21,9 @@ export const VERSION_TOPIC = 'machineVersion';
 
 /** How long a member that is up may take for its answer, ms. A first value or a new session can do without it, but a new version or a purge cannot. */
 const ANSWER_MS = { optional: 500, needed: 5_000 };
+
+/** The first version of Gaios that can run a group in which a version is in force. */
+const VERSIONS_SINCE = '0.8.0';
 
 export type DeployedGroup = Pick<
   ControlledGroup,
@@ -113,16 +116,20 @@ export class Deployments implements PeerHandler {
     throw notDeployed(group, smId, version, lacking, survey);
   }
 
-  status(groupIdx: number): Pick<MachinesStatus, 'versions'> {
+  status(groupIdx: number): Pick<MachinesStatus, 'versions' | 'minGaiosVersion'> {
     const group = this.#context.groups.at(groupIdx);
-    const versions = (group === undefined ? [] : machinesOnBytes(group))
+    if (group === undefined) return {};
+    const versions = machinesOnBytes(group)
       .map((each) => ({
         smId: each.smId,
-        inForce: group!.executor.declarationOf(each.smId).version,
+        inForce: group.executor.declarationOf(each.smId).version,
         own: versionOf(each),
       }))
       .filter(({ inForce, own }) => inForce > 1 || own > 1);
-    return versions.length === 0 ? {} : { versions };
+    return {
+      ...(versions.length > 0 && { versions }),
+      ...(hasVersionInForce(group) && { minGaiosVersion: VERSIONS_SINCE }),
+    };
   }
 
   // What peers ask
@@ -262,6 +269,7 @@ export class Deployments implements PeerHandler {
     surveys.set(smId, survey);
     const version = Math.min(ownVersion(group, smId), ...Array.from(survey.values(), (has) => has ?? 0));
     if (version <= executor.declarationOf(smId).version || group.refusal(true) !== undefined) return survey;
+    const closesWayBack = !hasVersionInForce(group);
     try {
       const { instanceId } = await group.proposals.propose(
         versionEntry(smId, version),
@@ -270,8 +278,13 @@ export class Deployments implements PeerHandler {
       );
       // The entry takes effect at the end of its instance.
       await executor.between(() => {}, instanceId);
+      const { telemetry } = this.#context;
+      if (closesWayBack)
+        telemetry.log('info', `versions of Gaios older than ${VERSIONS_SINCE} can no longer run this group`, {
+          groupIdx,
+        });
       if (smId < RESERVED_SM_ID)
-        this.#context.telemetry.log('info', 'a new version of a state machine is in force', {
+        telemetry.log('info', 'a new version of a state machine is in force', {
           groupIdx,
           smId,
           version,
@@ -330,6 +343,12 @@ const optionalAnswerMs = (leftMs: number): number => {
 /** The version in force, unless this node's code is older. */
 const usableVersion = (group: DeployedGroup, smId: number): number =>
   Math.min(group.executor.declarationOf(smId).version, ownVersion(group, smId));
+
+/** The table of sessions has a version, too. */
+const hasVersionInForce = (group: DeployedGroup): boolean =>
+  [SESSIONS_SM_ID, ...machinesOnBytes(group).map(({ smId }) => smId)].some(
+    (smId) => group.executor.declarationOf(smId).version > 1,
+  );
 
 const hasNewerVersion = (group: DeployedGroup, smId: number): boolean =>
   ownVersion(group, smId) > group.executor.declarationOf(smId).version;
