@@ -42,6 +42,18 @@ test.each([
   });
 });
 
+test('a text that has lost its last letter is named, but is no damage', async () => {
+  const text = 'завтра '.repeat(20);
+  const examineMap = (value) =>
+    examine(MAP_SM_ID, {
+      leases: new Map(),
+      entries: one({ value: Buffer.from(encodeValue(value)).toString('latin1') }),
+    });
+  for (const value of [`${text}\0\0`, { list: [new Map([[1, `${text}\0\0`]])] }])
+    expect(await examineMap(value)).toEqual({ changedTexts: ['the value of the key "a"'] });
+  for (const value of [text, `a\0${text}`, new Uint8Array(100)]) expect(await examineMap(value)).toEqual({});
+});
+
 test("a user's state, and that of version 1 of a recipe, may hold any text", async () => {
   expect(await examine(1, { leases: new Map(), entries: one({ value: 'text!' }) })).toEqual({});
   expect(await examine(MAP_SM_ID, { entries: one({ value: 'text!' }) })).toEqual({});

@@ -31,6 +31,14 @@ export const showsShortWrite = (text: string): boolean => {
   return false;
 };
 
+/** Whether a decoded value has such a text anywhere. */
+export const holdsShortWrite = (value: unknown): boolean => {
+  if (typeof value === 'string') return showsShortWrite(value);
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return false;
+  const parts = value instanceof Map || value instanceof Set ? [...value] : Object.values(value);
+  return parts.some(holdsShortWrite);
+};
+
 const isEncodedValue = (text: string): boolean => {
   if (/[\u0100-\uffff]/.test(text)) return false;
   try {

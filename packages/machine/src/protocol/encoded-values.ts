@@ -21,9 +21,13 @@ export function* encodedInRow(table: string, row: unknown): Generator<EncodedVal
 }
 
 /** Describes the value if it cannot be decoded. A reply that is only a status has no bytes. */
-export const whyUndecodable = ([what, bytes]: EncodedValue): string | undefined => {
+export const whyUndecodable = (
+  [what, bytes]: EncodedValue,
+  onDecoded?: (value: unknown) => void,
+): string | undefined => {
   try {
-    if (bytes.length > 0) decodeState(bytes);
+    const value = bytes.length > 0 ? decodeState(bytes) : undefined;
+    onDecoded?.(value);
     return undefined;
   } catch (error) {
     if (!(error instanceof GaiosError)) throw error;

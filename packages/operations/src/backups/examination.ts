@@ -19,6 +19,8 @@ export interface Examined {
   readonly damage?: DamagedFile;
   /** A value that a machine decodes only on use, and that it cannot decode. The checkpoint loads. Absent before 0.8.0. */
   readonly undecodable?: UndecodableValue;
+  /** Names the values of recipes with a text that looks as if Gaios 0.7.0 or earlier had changed it. That is no proof of damage. */
+  readonly changedTexts?: readonly string[];
   /** Why not all files could be examined. */
   readonly skipped?: string;
 }

@@ -7,7 +7,13 @@ import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join, machineFolder, SNAPSHOT_PATH } from '@gaios/checkpoint';
 import { systemClock } from '@gaios/engine/internal';
-import { processHeap, readSnapshot, whyUndecodable, type EncodedValue } from '@gaios/machine/internal';
+import {
+  holdsShortWrite,
+  processHeap,
+  readSnapshot,
+  whyUndecodable,
+  type EncodedValue,
+} from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { Examine, Examined } from './examination.ts';
 
@@ -32,12 +38,18 @@ type Contents = Awaited<ReturnType<typeof readSnapshot>>;
 
 /** Decoding this much takes a few milliseconds. */
 const PIECE_BYTES = 32 * 1024;
+/** The most values with a changed text that are named for one checkpoint. */
+const CHANGED_TEXTS_MAX = 1_000;
 
 export const examinerWith =
   ({ isDatabase, examineDatabase, findUndecodable, packedValues }: MachineKinds): Examine =>
   async (folder, manifest, signal) => {
     const { groupIdx, machines, files } = manifest;
     let result: Examined = {};
+    const changedTexts: string[] = [];
+    const noteChangedText = (what: string, value: unknown): void => {
+      if (changedTexts.length < CHANGED_TEXTS_MAX && holdsShortWrite(value)) changedTexts.push(what);
+    };
     for (const { smId, instanceId } of machines) {
       const [file, other] = files.filter((each) => each.smId === smId);
       if (file === undefined || other !== undefined) continue;
@@ -53,7 +65,7 @@ export const examinerWith =
           const found = await examineSnapshot(path, signal);
           if (typeof found === 'string') return { damage: { path: name, why: found } };
           if (found === undefined) continue;
-          note(await undecodableOf(packedValues(smId, found.state), signal), true);
+          note(await undecodableOf(packedValues(smId, found.state), signal, noteChangedText), true);
           note(await undecodableOf(found.store.encodedValues(), signal), false);
         } else if (isDatabase(file.path, head)) {
           const why = await examineDatabase(path, { expected: { groupIdx, smId, instanceId }, signal });
@@ -69,7 +81,7 @@ export const examinerWith =
         result = { ...result, skipped: why };
       }
     }
-    return result;
+    return changedTexts.length === 0 ? result : { ...result, changedTexts };
   };
 
 const headOf = async (path: string): Promise<Buffer> => {
@@ -110,11 +122,12 @@ const NAMED_MAX = 10;
 const undecodableOf = async (
   values: Iterable<EncodedValue>,
   signal: AbortSignal | undefined,
+  onDecoded?: (what: string, value: unknown) => void,
 ): Promise<string | undefined> => {
   const named: string[] = [];
   let [count, bytes] = [0, 0];
   for (const value of values) {
-    const why = whyUndecodable(value);
+    const why = whyUndecodable(value, (decoded) => onDecoded?.(value[0], decoded));
     if (why !== undefined && count++ < NAMED_MAX) named.push(count === 1 ? why : `nor can ${value[0]}`);
     if ((bytes += value[1].length) < PIECE_BYTES) continue;
     bytes = 0;
