@@ -44,7 +44,7 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
     'checkpoint/store/fork-note',
     'checkpoint/store/writer',
     'checkpoint/transfer/staging',
-    ...inFile('checkpoint/store/store', '#scan', '#adopt', '#removePartial', 'setDiffersAt'),
+    ...inFile('checkpoint/store/store', 'open', '#scan', '#adopt', '#removePartial', 'setDiffersAt'),
     ...inFile('engine/stores/store-folder', 'makeEmpty', 'removeCopy'),
     'engine/threads/switch',
     'services/skips/ledger-file',
@@ -59,7 +59,7 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
   ],
   'carries out what its caller has asked the gate for': [
     'checkpoint/adapters/node-files',
-    ...inFile('checkpoint/store/store', 'remove', 'removeGroup', '#finishMove'),
+    ...inFile('checkpoint/store/store', 'remove', 'removeGroup', '#removeOrphans', '#finishMove'),
     ...inFile('engine/checkpoints/manager', 'forget', 'removeStates'),
     ...inFile('engine/driver/guarded-replica', 'truncate', 'install'),
     ...inFile('engine/execution/installation', 'start'),

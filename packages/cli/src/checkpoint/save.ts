@@ -47,7 +47,7 @@ const ADVICE_ON_DAMAGE =
   '. A running node mends most damage by itself, so try again with a new checkpoint. If that fails too, see docs/recovery.md';
 
 export const save = async (
-  flags: SaveFlags,
+  flags: SaveFlags & { readonly refusesBelowEncrypted?: true },
   io: CliIo,
   doing: string,
   findSources: () => Promise<Sources>,
@@ -67,6 +67,8 @@ export const save = async (
       examine: examineCheckpoint,
       onUnexamined: (groupIdx, why) => unexamined.set(groupIdx, { groupIdx, why }),
       onUndecodable: (groupIdx, why) => io.err(`warning: group ${groupIdx}: ${printable(why)}\n`),
+      onWarning: (text) => io.err(`warning: ${printable(text)}\n`),
+      refusesBelowEncrypted: flags.refusesBelowEncrypted === true,
       partial: flags.partial,
       signal: io.signal,
       nowMs: Date.now(),

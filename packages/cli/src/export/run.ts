@@ -1,6 +1,6 @@
 /** Gets a backup or a log, and converts the machine's part of it. The result appears whole or not at all. */
 
-import { chmodSync, lstatSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { chmodSync, lstatSync, renameSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { nodeFiles } from '@gaios/checkpoint';
 import { GaiosError, printable } from '@gaios/sm-base';
@@ -8,6 +8,7 @@ import { askFirst } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
 import { longCall, type LongFlags } from '../admin/long-call.ts';
 import { clientsOf } from '../admin/options.ts';
+import { withScratch } from '../temporary.ts';
 import { adminSources } from '../checkpoint/admin-source.ts';
 import { loadable } from '../checkpoint/examine.ts';
 import type { FetchFlags } from '../checkpoint/fetch.ts';
@@ -52,12 +53,7 @@ export const exportMachine = async (
   if (at === undefined && flags.module !== undefined) throw usageError('--module needs --at');
   if (at === undefined && from !== undefined && !/^[1-9]\d*$/.test(machine))
     throw usageError('with --from, name the machine by its smId, which is a number');
-  let root: string | undefined;
-  try {
-    checkIsNew(to);
-    // Beside the result, since the system's temporary folder may be small.
-    const parts = join((root = mkdtempSync(`${to}.partial-`)), 'part-');
-    const scratch = (): string => mkdtempSync(parts);
+  const write = async (scratch: () => string): Promise<void> => {
     const folder = scratch();
     const job = { machine, folder, scratch };
     const written = await (at === undefined
@@ -77,13 +73,16 @@ export const exportMachine = async (
         `Exported group ${groupIdx}${at === undefined ? '' : ` at ${timeText(at)}`} to ${printable(path)}, as ${format === 'json' ? 'JSON' : 'a SQLite database'}.\n`,
     );
     io.out(flags.json ? jsonLine({ smId: written[0]?.smId, atMs: at, files }) : lines.join(''));
+  };
+  try {
+    checkIsNew(to);
+    // Beside the result, since the system's temporary folder may be small.
+    await withScratch(write, `${to}.partial-`);
   } catch (cause) {
     if (io.signal.aborted) throw new CliError('interrupted');
     const { code, message } = cause as NodeJS.ErrnoException;
     if (cause instanceof CliError || cause instanceof GaiosError || code === undefined) throw cause;
     throw new GaiosError('STORAGE_IO', `cannot write ${to}: ${message}`, { cause });
-  } finally {
-    if (root !== undefined) rmSync(root, { recursive: true, force: true });
   }
 };
 

@@ -22,6 +22,7 @@ export const planText = (plan: RepairPlan): string => {
     ...moved,
     ...fresh,
     ...parts,
+    ...(plan.hash !== '' && plan.groups.length > 1 ? [MESSAGES_TEXT] : []),
     ...(plan.isRestored ? [] : [RESTORED_HINT]),
     endText(plan),
   ].join('\n');
@@ -29,6 +30,11 @@ export const planText = (plan: RepairPlan): string => {
 
 const RESTORED_TEXT = `THESE FOLDERS ARE TAKEN FOR SNAPSHOTS OR COPIES. Every group goes on with the most that any of them has, and shuts
 out all other copies of the cluster. Name the folder of every node that has one, also of learners.
+`;
+
+const MESSAGES_TEXT = `The groups may go on from different times. If your machines send messages between groups, a receiver may then lack
+messages that its sender considers delivered, or the other way round. Such messages stop at their next delivery, and
+\`gaios status --check\` fails. Read "After a repair or restore" in docs/messages.md.
 `;
 
 const RESTORED_HINT = `If any of these folders is a snapshot or a copy that may not be the latest, do not start its node. Plan again with

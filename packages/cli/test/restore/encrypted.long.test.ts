@@ -287,6 +287,21 @@ test('a cluster without the option writes nothing into an encrypted destination,
   expect(fingerprint(copy)).toEqual(before);
 });
 
+test('below an encrypted destination, a plain export is refused, and a plain backup gets a warning', async () => {
+  const [copy, link] = [copyOf(to), join(newFolder(), 'link')];
+  fs.mkdirSync(join(copy, 'manual'));
+  fs.symlinkSync(join(copy, 'manual'), link);
+  for (const target of [join(copy, 'a/b/monday'), join(link, 'monday')]) {
+    const { code, err } = await gaios(['checkpoint', 'export', dataDir, '--to', target]);
+    expect([code, err]).toEqual([1, expect.stringContaining('nothing is written there in plain text')]);
+  }
+  const plain = await start({ to: newFolder() });
+  await archived(plain);
+  const { code, err } = await gaios(['backup', '--to', join(copy, 'manual/monday'), ...adminOf(plain)]);
+  expect([code, err]).toEqual([0, expect.stringContaining('this backup below it is plain text')]);
+  await stop(plain);
+});
+
 test('encryption is turned on and its key replaced node by node, without a gap', async () => {
   const [shared, nodes] = [newFolder(), await localAddresses([1, 2, 3])];
   const folders = nodes.map(() => newFolder());
@@ -311,8 +326,19 @@ test('encryption is turned on and its key replaced node by node, without a gap',
       const { out } = await gaios(['status', '--check', ...adminOf(...cluster)]);
       expect(out.includes('encryptTo')).toBe(at > 0);
     }
+  await until('a backup for the new key', () => {
+    const { backups, notices } = cluster[0].status();
+    const newest = backups.last && fs.readFileSync(backupIn(backups.last.to), 'latin1');
+    return newest?.includes(NEW.publicKey) && !notices.some((each) => each.includes('private key'));
+  });
+  await write(cluster[0], 'last');
   await Promise.all(cluster.map(stop));
+  expect(await restore(shared, NEW.flag)).toEqual(texts);
 
+  // One backup follows each change. Without these, a restore needs both keys.
+  const extra = fs.readdirSync(shared).filter((name) => name.endsWith('-extra'));
+  expect(extra.length).toBeLessThanOrEqual(4);
+  for (const name of extra) fs.rmSync(join(shared, name), { recursive: true });
   const encrypted = piecesIn(shared).filter((path) => fs.readFileSync(path).readUInt32BE(8) === 3);
   expect(encrypted.filter(hasMarker)).toEqual([]);
   expect(filesIn(shared).filter((path) => /zebra7marker \d/.test(fs.readFileSync(path, 'latin1')))).toEqual(

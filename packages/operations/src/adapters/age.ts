@@ -25,6 +25,19 @@ export const preloadAge = (): void => {
 
 export const isAge = (head: Buffer): boolean => head.toString('latin1', 0, 19) === 'age-encryption.org/';
 
+/** The public keys that are not named in the header of a file. A file in plain text names none. */
+export const keysMissingFrom = async (
+  file: AsyncIterable<Uint8Array>,
+  publicKeys: readonly string[],
+): Promise<string[]> => {
+  let head = Buffer.alloc(0);
+  for await (const piece of file) {
+    head = Buffer.concat([head, piece]);
+    if (head.length >= SLICE_BYTES || head.includes('\n--- ')) break;
+  }
+  return publicKeys.filter((key) => !isAge(head) || !head.includes(`\n-> ${NAME_STANZA} ${nameOf(key)}\n`));
+};
+
 /** Encrypts what `fill` writes. `take` is called at the first write, and reads the result. */
 export const encrypt = async <T>(
   publicKeys: readonly string[],

@@ -32,6 +32,14 @@ export const looksPrivate = (text: string): boolean => /AGE-SECRET-KEY-/i.test(t
 export const publicKeysIn = (given: string | readonly string[]): string[] =>
   [...new Set([given].flat().flatMap((text) => text.match(/[^\s,]+/g) ?? []))].toSorted();
 
+/** The specification of age advises against such a mix. It is only a warning, because Gaios 0.8.0 accepted it. */
+export const warningsAboutKeys = (publicKeys: readonly string[]): string[] =>
+  new Set(publicKeys.map((key) => key.startsWith('age1pq1'))).size > 1
+    ? [
+        'backups are encrypted to both post-quantum and classic keys, so a quantum computer could read them. Use keys of only one kind',
+      ]
+    : [];
+
 /** Explains why a value of `encryptTo` is wrong. Undefined if it is right. */
 export const whyNoPublicKeys = (given: unknown): string | undefined => {
   const texts: unknown[] = [given].flat();

@@ -1,11 +1,13 @@
 /** Makes a backup and puts it into a folder, an S3 object or a stream. Commands, calls and the schedule all begin here. */
 
+import { dirname } from 'node:path';
 import type { Writable } from 'node:stream';
-import { join, nodeFiles, parentOf } from '@gaios/checkpoint';
+import { join, nodeFiles } from '@gaios/checkpoint';
 import { GaiosError } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';
 import { Bucket } from '../adapters/s3.ts';
 import type { S3Ports } from '../adapters/s3-requests.ts';
+import { warningsAboutKeys } from '../api/age-keys.ts';
 import { isS3, s3Address } from '../api/backup-options.ts';
 import type { BackupResult, S3Settings } from '../api/backup-types.ts';
 import { MARK_NAME, refusalOfPlainText } from '../archive/encryption-mark.ts';
@@ -15,7 +17,7 @@ import { ENCRYPTED_NAME, summaryKeyOf, writeEncrypted } from './encrypted.ts';
 import { writeToFolder } from './folder-writer.ts';
 import type { BackupWriter } from './ports.ts';
 import { writeTar } from './tar.ts';
-import { targetPath } from './target.ts';
+import { followed, targetPath } from './target.ts';
 
 export interface Destination {
   /** A stream is neither ended nor destroyed. */
@@ -29,12 +31,22 @@ const OPTION = 'a public key (--encrypt-to, or encryptTo)';
 
 export type Sources = Pick<BackUpOptions, 'sources' | 'absent' | 'only' | 'running' | 'destroyed'>;
 
+interface DestinationOptions extends Pick<S3Ports, 'onS3Retry'> {
+  readonly onWarning?: (text: string) => void;
+  /**
+   * Plain text directly in an encrypted destination is always refused. Further below, the default is a warning, since
+   * another cluster may have its own destination there.
+   */
+  readonly refusesBelowEncrypted?: boolean;
+}
+
 /** Nothing is overwritten. `findSources` is called once the destination has proved usable. */
 export const backUpTo = async (
   { to, s3, encryptTo }: Destination,
   findSources: () => Promise<Sources>,
-  options: Omit<BackUpOptions, keyof Sources> & Pick<S3Ports, 'onS3Retry'>,
+  options: Omit<BackUpOptions, keyof Sources> & DestinationOptions,
 ): Promise<BackupResult> => {
+  for (const warning of warningsAboutKeys(encryptTo ?? [])) options.onWarning?.(warning);
   let bytesTotal = 0;
   const onBegin: BackUpOptions['onBegin'] = (bytes) => {
     bytesTotal = bytes;
@@ -56,8 +68,9 @@ export const backUpTo = async (
     return (await writeArchive((bytes) => sendTo(to, bytes, options.signal))).result;
   if (!isS3(to)) {
     const path = targetPath(to);
-    if (keys === undefined && (await nodeFiles.stat(join(parentOf(path), MARK_NAME))) !== undefined)
-      throw refusalOfPlainText(parentOf(path), OPTION);
+    const isMarked = async (folder: string): Promise<boolean> =>
+      (await nodeFiles.stat(join(folder, MARK_NAME)).catch(() => undefined)) !== undefined;
+    if (keys === undefined) await checkPlainText(await foldersAbove(path), isMarked, options);
     const fill = async (writer: BackupWriter): Promise<BackupResult> => {
       if (keys === undefined) return write(writer);
       // A folder does not need the size in advance.
@@ -77,13 +90,38 @@ export const backUpTo = async (
     );
   const bucket = new Bucket(name, s3!, { signal: options.signal, onS3Retry: options.onS3Retry });
   if (await bucket.has(key)) throw new GaiosError('CHECKPOINT_TARGET', `${to} already exists`);
-  const prefix = key.replace(/[^/]*$/, '');
-  if (keys === undefined && (await bucket.has(prefix + MARK_NAME)))
-    throw refusalOfPlainText(`s3://${name}/${prefix}`, OPTION);
+  const root = `s3://${name}/`;
+  const prefixes = ['', ...Array.from(key.matchAll(/\//g), ({ index }) => key.slice(0, index + 1))];
+  const isMarked = (folder: string): Promise<boolean> => bucket.has(folder.slice(root.length) + MARK_NAME);
+  if (keys === undefined)
+    await checkPlainText(prefixes.map((prefix) => root + prefix).toReversed(), isMarked, options);
   const { result, summary } = await bucket.upload(key, () => bytesTotal, writeArchive);
   // The backup is whole without its summary, and a summary that came first might stay behind alone.
   if (summary !== undefined) await bucket.put(summaryKeyOf(key), summary);
   return { to, ...result };
+};
+
+/** `above` are the folders above the backup, the nearest first. @throws GaiosError CHECKPOINT_TARGET */
+const checkPlainText = async (
+  above: readonly string[],
+  isMarked: (folder: string) => Promise<boolean>,
+  { onWarning, refusesBelowEncrypted = false }: DestinationOptions,
+): Promise<void> => {
+  for (const [at, folder] of above.entries()) {
+    if (!(await isMarked(folder))) continue;
+    if (at === 0 || refusesBelowEncrypted) throw refusalOfPlainText(folder, OPTION);
+    return onWarning?.(
+      `${folder} holds encrypted backups, but this backup below it is plain text: set ${OPTION}`,
+    );
+  }
+};
+
+/** The folders above a path, the nearest first, and then those above the places to which its symbolic links lead. */
+const foldersAbove = async (path: string): Promise<string[]> => {
+  const parents = (of: string): string[] =>
+    dirname(of) === of ? [] : [dirname(of), ...parents(dirname(of))];
+  const real = await Promise.all([path, ...parents(path)].map(followed));
+  return [...new Set([path, ...real].flatMap(parents))];
 };
 
 /** A reader that has stopped reading must not keep a node from closing. */

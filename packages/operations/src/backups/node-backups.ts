@@ -12,14 +12,16 @@ import {
 } from '@gaios/engine/internal';
 import { preloadAge } from '../adapters/age.ts';
 import { publicKeysIn } from '../api/age-keys.ts';
-import { backupViolations } from '../api/backup-options.ts';
+import { backupViolations, isS3 } from '../api/backup-options.ts';
 import type { ArchiverParts, LogArchiver } from '../archive/archiver.ts';
 import { EncryptionMark } from '../archive/encryption-mark.ts';
+import { KeyChange } from '../archive/key-change.ts';
 import { openArchiveStore } from '../archive/store.ts';
 import type { BackupAnswer, BackupRequest, SourceGroup } from './requests.ts';
 import type { BackupEvents, BackupOptions, BackupResult, BackupSchedule } from '../api/backup-types.ts';
 import { backUpTo, type Sources } from './destination.ts';
 import { BackupResponder, type BackupResponderParts } from './responder.ts';
+import { ENCRYPTED_NAME } from './encrypted.ts';
 import { nodeSource, type NodeSourceParts } from './node-source.ts';
 import type { BackupSource, Directory } from './ports.ts';
 import { Schedule, type ScheduleParts } from './schedule.ts';
@@ -83,7 +85,10 @@ export class NodeBackups {
 
   constructor(parts: NodeBackupsParts, options: BackupSchedule | undefined) {
     this.#parts = parts;
-    this.responder = new BackupResponder(parts, () => this.schedule?.isBackingUp === true);
+    this.responder = new BackupResponder(parts, () => ({
+      isBackingUp: this.schedule?.isBackingUp === true,
+      ...(this.#encryptTo && { encryptTo: this.#encryptTo }),
+    }));
     if (options === undefined) return;
     const { s3, checkpointTimeoutMs, logEveryMs } = options;
     const { signal } = this.#closing;
@@ -118,15 +123,21 @@ export class NodeBackups {
         mayWrite: () => cluster() !== undefined,
         onNoBackup: () => this.schedule?.hurry(),
       });
+    const store = given?.store ?? openArchiveStore(options.to, s3, { signal, onS3Retry: this.#onS3Retry });
+    const read = (name: string): AsyncIterable<Uint8Array> =>
+      store.read(isS3(options.to) ? `${name}.tar` : `${name}/${ENCRYPTED_NAME}`);
+    const keysOfPeers = async (): Promise<(readonly string[])[]> =>
+      (await this.#schedulesOfPeers()).flatMap((each) => (each.encryptTo ? [each.encryptTo] : []));
     this.schedule = new Schedule({
       ...parts,
       telemetry: parts.telemetry.emitterOf(eventRows),
       options,
       signal,
       series: given?.series ?? openSeries(options.to, s3, { signal, onS3Retry: this.#onS3Retry }),
-      store: given?.store ?? openArchiveStore(options.to, s3, { signal, onS3Retry: this.#onS3Retry }),
+      store,
       mark,
-      isPeerBackingUp: () => this.#isPeerBackingUp(),
+      keyChange: encryptTo && new KeyChange({ encryptTo, read, keysOfPeers }),
+      isPeerBackingUp: async () => (await this.#schedulesOfPeers()).some((each) => each.isBackingUp === true),
       cluster,
       archiver: this.archiver,
       backUp: (location, partial) => {
@@ -207,6 +218,7 @@ export class NodeBackups {
             groupIdx,
             reason,
           }),
+        onWarning: (text) => this.#parts.telemetry.log('warn', text, {}),
         clock: this.#parts.clock,
         onS3Retry: this.#onS3Retry,
       });
@@ -230,9 +242,9 @@ export class NodeBackups {
     await Promise.allSettled([this.responder.answer(request, PEER_MS), this.#askPeers(request, () => true)]);
   }
 
-  async #isPeerBackingUp(): Promise<boolean> {
+  async #schedulesOfPeers(): Promise<BackupAnswer[]> {
     const answers = await this.#askPeers({ step: 'groups', groupIdx: 0 }, (groupIdx) => groupIdx === 0);
-    return answers.some((each) => each.status === 'fulfilled' && each.value.isBackingUp === true);
+    return answers.flatMap((each) => (each.status === 'fulfilled' ? each.value : []));
   }
 
   /** Asks the other members of these groups, as far as they are up. */

@@ -47,6 +47,8 @@ export interface BackupAnswer {
   readonly groups?: readonly SourceGroup[];
   /** Whether the node is making a scheduled backup, or is about to. Part of the answer to `groups` since 0.4.0. */
   readonly isBackingUp?: boolean;
+  /** The public keys of the node's schedule, sorted. Part of the answer to `groups` since 0.9.0. */
+  readonly encryptTo?: readonly string[] | undefined;
   /** The groups with a `make` that is still within its limit. Part of the answer to `groups` since 0.5.0. */
   readonly making?: readonly number[];
   readonly made?: CheckpointInfo;

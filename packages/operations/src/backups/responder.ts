@@ -23,16 +23,18 @@ export interface BackupResponderParts extends BackupHoldsParts {
   };
 }
 
+type OfSchedule = Pick<BackupAnswer, 'isBackingUp' | 'encryptTo'>;
+
 export class BackupResponder {
   readonly holds: BackupHolds;
   readonly #parts: BackupResponderParts;
-  readonly #isBackingUp: () => boolean;
+  readonly #ofSchedule: () => OfSchedule;
   readonly #making = new Set<BackupRequest>();
 
-  constructor(parts: BackupResponderParts, isBackingUp: () => boolean) {
+  constructor(parts: BackupResponderParts, ofSchedule: () => OfSchedule) {
     this.holds = new BackupHolds(parts);
     this.#parts = parts;
-    this.#isBackingUp = isBackingUp;
+    this.#ofSchedule = ofSchedule;
   }
 
   async answer(request: BackupRequest, timeoutMs: number, signal?: AbortSignal): Promise<BackupAnswer> {
@@ -43,7 +45,7 @@ export class BackupResponder {
       const making = Array.from(this.#making, (each) => each.groupIdx).filter(
         (each) => !checkpoints.isDamaged(each),
       );
-      return { groups: sourceGroups(status()), isBackingUp: this.#isBackingUp(), making };
+      return { groups: sourceGroups(status()), making, ...this.#ofSchedule() };
     }
     if ((step === 'make' || (step === 'pause' && forMs > 0)) && checkpoints.isDamaged(groupIdx)) {
       const detail = `its replica on node ${this.#parts.nodeId} is damaged or lacks its state: see \`gaios status\``;

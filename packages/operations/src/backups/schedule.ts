@@ -12,11 +12,12 @@
 import { GaiosError, type Clock, type Timer } from '@gaios/sm-base';
 import { type Emitter, reasonOf } from '@gaios/engine/internal';
 import type { MetricName } from '../api/metric-rows.ts';
-import { publicKeysIn } from '../api/age-keys.ts';
+import { publicKeysIn, warningsAboutKeys } from '../api/age-keys.ts';
 import { BACKUP_DEFAULTS } from '../api/backup-options.ts';
 import type { BackupResult, BackupSchedule, BackupStatus, BackupEvents } from '../api/backup-types.ts';
 import type { LogArchiver } from '../archive/archiver.ts';
 import type { EncryptionMark } from '../archive/encryption-mark.ts';
+import type { KeyChange } from '../archive/key-change.ts';
 import type { ArchiveStore } from '../archive/store.ts';
 import { surplus } from './retention.ts';
 import { backupNameOf, isWhole, type Series, type SeriesEntry } from './series.ts';
@@ -30,6 +31,8 @@ export interface ScheduleParts {
   /** The same destination, in which the mark is looked for. */
   readonly store: ArchiveStore;
   readonly mark: Pick<EncryptionMark, 'check' | 'isRefusing'>;
+  /** Absent without the option `encryptTo`. */
+  readonly keyChange?: KeyChange | undefined;
   /** Aborted when the node closes. */
   readonly signal: AbortSignal;
   /** The gid and the members of group 0. Undefined while this node is no working member, or is still starting. */
@@ -51,6 +54,9 @@ const LOOKS_PER_INTERVAL = 10;
 const JOINING_MS = 250;
 /** A backup that claims to be from later than this was named by a wrong clock. It neither counts nor is deleted. */
 const FUTURE_MS = 60_000;
+
+const OLD_KEY_NOTICE =
+  'the keys have changed since the newest backup, so a restore may still need an old private key. A new backup follows as soon as all nodes have the same keys';
 
 export class Schedule {
   readonly #parts: ScheduleParts;
@@ -115,10 +121,12 @@ export class Schedule {
     return this.#isBackingUp;
   }
 
-  /** The current failures of backups and of the log archive, as sentences for the node's status. */
+  /** What is wrong with the backups and the log archive, as sentences for the node's status. */
   get notices(): readonly string[] {
-    const { failure, log } = this.status;
+    const { failure, log, encryptTo = [] } = this.status;
     return [
+      ...warningsAboutKeys(encryptTo),
+      ...(this.#parts.keyChange?.isPending(this.#newestName) === true ? [OLD_KEY_NOTICE] : []),
       ...(failure === undefined ? [] : [`the scheduled backup failed: ${failure}`]),
       ...(log?.failure === undefined ? [] : [`the log cannot be archived: ${log.failure}`]),
     ];
@@ -166,7 +174,7 @@ export class Schedule {
 
   /** Makes a backup if it is this node's turn. Resolves with the time until the next check. Never rejects. */
   async #backUpIfDue(): Promise<number> {
-    const { clock, cluster, nodeId, signal, archiver, mark, store } = this.#parts;
+    const { clock, cluster, nodeId, signal, mark, store } = this.#parts;
     const lookMs = Math.min(LOOK_MAX_MS, this.#everyMs / LOOKS_PER_INTERVAL);
     const known = cluster();
     if (known === undefined) return Math.min(JOINING_MS, lookMs);
@@ -180,14 +188,14 @@ export class Schedule {
     try {
       let present = await this.#listCurrent(gid);
       await mark.check(store);
-      if ((!present.some(isWhole) && untilTurnMs() <= 0) || archiver?.needsBackup === true) {
+      if ((!present.some(isWhole) && untilTurnMs() <= 0) || (await this.#needsExtra())) {
         this.#isBackingUp = true;
         // Two nodes that have seen each other both wait, so each waits for another time.
         if (await this.#waitsForPeer()) return Math.ceil((lookMs * (rank + 1)) / (nodeIds.length + 1));
         // A peer may have finished since the first listing.
         present = await this.#listCurrent(gid);
         if (!present.some(isWhole)) await this.#backUp(gid, { hasPartial: present.length > 0 });
-        else if (archiver?.needsBackup === true) await this.#backUp(gid, { hasPartial: true, isExtra: true });
+        else if (await this.#needsExtra()) await this.#backUp(gid, { hasPartial: true, isExtra: true });
       }
       if (present.some(isWhole)) {
         await this.#prune(gid);
@@ -204,6 +212,16 @@ export class Schedule {
     return Math.ceil(Math.min(lookMs, nextMs));
   }
 
+  /** Whether a backup is due out of turn: after a gap in the log archive, or after a change of keys. */
+  async #needsExtra(): Promise<boolean> {
+    const { archiver, keyChange } = this.#parts;
+    return archiver?.needsBackup === true || (await keyChange?.needsBackup(this.#newestName)) === true;
+  }
+
+  get #newestName(): string | undefined {
+    return this.#newest && backupNameOf(this.#newest);
+  }
+
   /**
    * Whether to wait because a peer is making a backup. The wait lasts at most half an interval: the peer may hang, or
    * write to a folder of its own.
@@ -218,7 +236,7 @@ export class Schedule {
     gid: number,
     { hasPartial, ...kind }: { hasPartial: boolean; isExtra?: true },
   ): Promise<void> {
-    const { clock, series, nodeId, options, backUp, telemetry, archiver } = this.#parts;
+    const { clock, series, nodeId, options, backUp, telemetry, archiver, keyChange } = this.#parts;
     // On a full volume, the surplus has to go first. If it cannot be deleted, the call after the backup reports that.
     if (this.#failure !== undefined || this.#whole.length > this.#keep)
       await this.#prune(gid).catch(() => {});
@@ -227,6 +245,7 @@ export class Schedule {
     await series.sweep((each) => each.gid === gid && each.nodeId === nodeId);
     try {
       const to = series.locationOf(entry);
+      await keyChange?.backupBegins(backupNameOf(entry));
       await archiver?.backupBegins(backupNameOf(entry));
       const { checkpoints } = await backUp(to, false);
       const bytes = checkpoints.reduce((sum, each) => sum + each.bytes, 0);

@@ -97,3 +97,11 @@ test('problems: a group whose leader has a quorum has not lost it, whatever a no
   expect(clusterHealth([one, two, paused]).problems).toEqual(['node 3 has no link to node 1']);
   expect(clusterHealth([paused]).problems).toContain('groups 4-5 have no quorum without nodes 1-2');
 });
+
+test('messages that have stopped are a problem, which is told once', () => {
+  const machines = [{ stoppedChannels: [{ groupIdx: 1, smId: 1, inDoubt: 3 }] }];
+  const statuses = onAll((_, groupIdx) => ({ leader: 1, ...(groupIdx === 5 && { machines }) }));
+  expect(clusterHealth(statuses).problems).toEqual([
+    'messages from group 5 have stopped after a repair or restore',
+  ]);
+});

@@ -38,6 +38,7 @@ export const clusterHealth = (nodes: readonly (NodeStatus | Error)[]): ClusterHe
   return {
     problems: [
       ...faults.map(({ problem }) => problem),
+      ...stoppedMessages(answers),
       ...nodes.flatMap((each) => (each instanceof Error ? each.message : problemsOfNode(each))),
     ],
     remarks: [...answers.flatMap(remarksOfNode), ...faults.map(({ text }) => text), ...reloads(answers)],
@@ -96,6 +97,14 @@ const lostQuorums = (answers: readonly NodeStatus[]): Fault[] => {
       'Start those nodes, or repair the links to them. If their disks are gone, read "A quorum is lost for good" in docs/recovery.md';
     return { problem, text: `${problem}. ${advice}` };
   });
+};
+
+/** These messages wait until an operator decides about them. */
+const stoppedMessages = (answers: readonly NodeStatus[]): string[] => {
+  const some = answers.flatMap(({ groups }) =>
+    groups.filter(({ machines = [] }) => machines.some((each) => each.stoppedChannels !== undefined)),
+  );
+  return some.length === 0 ? [] : [`messages from ${groupsOf(some)} have stopped after a repair or restore`];
 };
 
 const forks = (answers: readonly NodeStatus[]): Fault[] => {

@@ -5,13 +5,15 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { afterAll, expect, test } from '@jest/globals';
 import { generateHybridIdentity, generateIdentity, identityToRecipient } from 'age-encryption';
 import { needs } from '../../../../test/support/needs.ts';
-import { encrypt, PrivateKeys } from '../../src/adapters/age.ts';
-import { publicKeysIn, whyNoPublicKeys } from '../../src/api/age-keys.ts';
+import { encrypt, keysMissingFrom, PrivateKeys } from '../../src/adapters/age.ts';
+import { publicKeysIn, warningsAboutKeys, whyNoPublicKeys } from '../../src/api/age-keys.ts';
 import { readPrivateKeys } from '../../src/config/key-file.ts';
 import { readOptions } from '../../src/config/read-options.ts';
+import { KeyChange } from '../../src/archive/key-change.ts';
 import { encryptionProblems } from '../../src/console/backups.ts';
 import { joined } from '../../src/util/joined.ts';
 
@@ -78,6 +80,37 @@ test('public keys are taken as a list or as text, and anything else is refused w
   for (const given of [mistyped(TO), TO.slice(0, -1)]) expect(whyNoPublicKeys(given)).toContain('mistyped');
   for (const given of [KEY, KEY_FILE, [TO, HYBRID]])
     expect(whyNoPublicKeys(given)).toContain('a private key');
+});
+
+test('a post-quantum key beside a classic one gets a warning', () => {
+  expect(warningsAboutKeys([TO, TO_HYBRID])).toEqual([
+    expect.stringContaining('a quantum computer could read'),
+  ]);
+  for (const keys of [[], [TO_HYBRID], [TO, TO_OTHER]]) expect(warningsAboutKeys(keys)).toEqual([]);
+});
+
+test('the header of a file tells which keys it lacks', async () => {
+  const bytes = await encrypted([TO, TO_HYBRID], randomBytes(9));
+  const file = Readable.from([bytes.subarray(0, 99), bytes.subarray(99)]);
+  expect(await keysMissingFrom(file, [TO, TO_OTHER, TO_HYBRID])).toEqual([TO_OTHER]);
+});
+
+test('a change of keys calls for a backup that begins after all nodes have the new keys', async () => {
+  const files = { old: await encrypted([TO_OTHER], Buffer.of(1)), plain: Buffer.of(1) };
+  files.early = files.late = await encrypted([TO], Buffer.of(1));
+  let peers = [[TO_OTHER]];
+  const read = (name) => Readable.from([files[name]]);
+  const change = new KeyChange({
+    encryptTo: [TO],
+    read,
+    keysOfPeers: () => Promise.resolve(peers),
+  });
+  expect([await change.needsBackup('old'), change.isPending('old')]).toEqual([false, true]);
+  await change.backupBegins('early');
+  peers = [[TO]];
+  await change.backupBegins('late');
+  for (const name of ['old', 'plain', 'early']) expect(await change.needsBackup(name)).toBe(true);
+  for (const name of ['late', undefined]) expect(await change.needsBackup(name)).toBe(false);
 });
 
 test("the server's setting takes several keys, and never shows a private one", () => {

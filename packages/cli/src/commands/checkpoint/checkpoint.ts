@@ -294,7 +294,13 @@ const runExport = async (folder: string, flags: ExportFlags, io: CliIo): Promise
       const plain = await decrypted(await openFolder(resolve(folder), flags, io), flags, scratch);
       return (source = await folderSource(plain, selectionOf(flags), { scratch, signal: io.signal }));
     };
-    return save({ ...flags, encryptTo: encryptToOf(flags, io) }, io, 'copying', find);
+    // No node tells this command the keys, so they are easily forgotten.
+    return save(
+      { ...flags, encryptTo: encryptToOf(flags, io), refusesBelowEncrypted: true },
+      io,
+      'copying',
+      find,
+    );
   });
   const exported = saved.checkpoints.map((each) => source!.given.get(each.groupIdx)!);
   if (flags.json) return io.out(jsonLine({ ...saved, checkpoints: exported.map(rowOf) }));
