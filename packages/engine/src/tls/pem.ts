@@ -1,6 +1,6 @@
 /** Reads certificates from PEM texts, and checks that authority, certificate and key can be used together. */
 
-import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { invalidOptions } from '../api/options.ts';
 import type { TlsOptions } from '../api/types.ts';
@@ -18,20 +18,42 @@ export const certificatesOf = (
     if (text.split('-----BEGIN').length > text.split(/-----END [A-Z0-9 ]+-----/).length)
       throw new Error('it is cut off');
     if (first === undefined) throw new Error('it has no line -----BEGIN CERTIFICATE-----');
-    return [new X509Certificate(first), ...others.map((pem) => new X509Certificate(pem))];
+    const read = (pem: string): X509Certificate => parse(pem, () => new X509Certificate(pem));
+    return [read(first), ...others.map(read)];
   });
 
 /** @throws GaiosError INVALID_OPTIONS */
 export const checkUsable = (tls: TlsOptions): void => {
   certificatesOf(tls, 'ca');
-  const [own] = certificatesOf(tls, 'cert');
+  const [own, ...others] = certificatesOf(tls, 'cert');
   attempt('key', 'cannot be used', () => {
     if (tls.key.includes('ENCRYPTED')) throw new Error('it has a passphrase');
+    const key = privateKeyIn(tls.key.toString());
     // OpenSSL itself compares them only if they are of the same type.
-    if (!own.checkPrivateKey(createPrivateKey(tls.key)))
-      throw new Error('it is not the key of the certificate');
+    if (own.checkPrivateKey(key)) return;
+    if (others.some((each) => each.checkPrivateKey(key)))
+      throw new Error('its certificate must come first in the chain, before those of the authorities');
+    throw new Error('it is not the key of the certificate');
   });
   attempt('cert', 'cannot be used', () => createSecureContext(tls));
+};
+
+const privateKeyIn = (text: string): KeyObject => {
+  if (text.includes('PRIVATE KEY-----')) return parse(text, () => createPrivateKey(text));
+  if (text.includes('CERTIFICATE-----')) throw new Error('it is a certificate, and has no private key');
+  throw new Error(
+    'it has no line -----BEGIN PRIVATE KEY-----. If it is in DER, PKCS #12 or base64, convert it to PEM',
+  );
+};
+
+/** A variable often loses the line breaks of a PEM text, and OpenSSL then only calls the text unsupported. */
+const parse = <T>(pem: string, call: () => T): T => {
+  try {
+    return call();
+  } catch (error) {
+    if (/-----BEGIN [A-Z0-9 ]+-----\r?\n/.test(pem)) throw error;
+    throw new Error('it needs real line breaks, not spaces or \\n', { cause: error });
+  }
 };
 
 const attempt = <T>(field: keyof TlsOptions, what: string, call: () => T): T => {

@@ -37,6 +37,13 @@ const pastingMistake = (line: string): string | undefined => {
   return line.includes('\u00a0') ? 'has a no-break space: replace it with a plain space' : undefined;
 };
 
+/** YAML takes a bracket or a brace for the beginning of a list or a map, and then complains about what follows it. */
+const missingQuotes = (line: string): string | undefined => {
+  if (/(?:: +|[=[,] *|- +)\[[\da-f]*:[\w:.%]*\]:\d/i.test(line))
+    return 'an IPv6 address needs quotes, as in "[::1]:7100" or ["1=[::1]:7100"]';
+  return /(?::|^ *-) +\{\w+\}\S/.test(line) ? 'a value that begins with { needs quotes' : undefined;
+};
+
 export const fileEntries = (path: string, complain: Complain): Entry[] =>
   attempt(complain, path, () => new SettingsFile(path, complain).entries()) ?? [];
 
@@ -79,6 +86,7 @@ class SettingsFile {
       const cause =
         pastingMistake(line) ??
         CAUSES[error.code] ??
+        missingQuotes(line) ??
         `is not valid YAML or JSON: ${error.message.replace(/: .*/s, '')}`;
       this.#complain(this.#at(error.pos[0]), cause);
       return [];

@@ -5,7 +5,7 @@ import type { LeasingMachine } from '../../machines/leasing-machine.ts';
 import type { LockMachine } from '../../machines/lock-machine.ts';
 import type { Caller } from './caller.ts';
 import { Cleanup } from './cleanup.ts';
-import { failure, Interrupted, isMissing, needsVersion1 } from './errors.ts';
+import { failure, hasCode, Interrupted, isMissing, needsVersion1 } from './errors.ts';
 import { HandOvers } from './hand-overs.ts';
 import { Lease } from './lease.ts';
 import { Ticket } from './ticket.ts';
@@ -75,10 +75,7 @@ export class Link<M extends LeasingMachine> {
   async wait<T>({ timeoutMs, signal }: WaitOptions, body: (wait: Wait) => Promise<T>): Promise<T> {
     this.#begin();
     const wait = new Wait(this.timing.clock);
-    const timer =
-      timeoutMs === undefined
-        ? undefined
-        : this.timing.clock.setTimer(timeoutMs, () => wait.end(failure('TIMEOUT')));
+    const cancelLimit = timeoutMs === undefined ? undefined : this.#limit(wait, timeoutMs);
     const abort = (): void => wait.end(failure('ABORTED', undefined, { cause: signal?.reason }));
     const unfollow = signal && signals.follow(signal, { abort });
     if (this.#closed !== undefined) wait.end(this.#closed);
@@ -88,9 +85,26 @@ export class Link<M extends LeasingMachine> {
       return await body(wait);
     } finally {
       if (this.#waits.delete(wait) && this.#waits.size === 0) this.#onLastWait?.();
-      timer?.cancel();
+      cancelLimit?.();
       unfollow?.();
     }
+  }
+
+  /**
+   * Ends a wait after this time, and returns the function that cancels this. The steps of a wait have longer limits of their
+   * own, so they would tell too late why the cluster does not answer. If one is pending at half time, a brief view finds out.
+   */
+  #limit(wait: Wait, timeoutMs: number): () => void {
+    const { clock } = this.timing;
+    const endMs = clock.monotonicMs() + timeoutMs;
+    let timer = clock.setTimer(timeoutMs / 2, () => {
+      timer = clock.setTimer(Math.max(0, endMs - clock.monotonicMs()), () => wait.timeOut());
+      if (!wait.isAsking || wait.outage !== undefined) return;
+      this.#common.usage({ timeoutMs: Math.ceil(timeoutMs / 4) }).catch((error: unknown) => {
+        if (hasCode(error, 'NO_QUORUM', 'UNAVAILABLE')) wait.outage ??= error;
+      });
+    });
+    return () => timer.cancel();
   }
 
   /** A new ticket, in the lease with this time to live. @throws CallError CLOSED */

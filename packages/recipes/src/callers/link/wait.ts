@@ -1,7 +1,7 @@
 /** A wait for a lock or a job, which a timeout, a signal or the closing of the client can end at any step. */
 
 import type { CallError, Timing } from '@gaios/machine/caller';
-import { isOutage } from './errors.ts';
+import { failure, isOutage } from './errors.ts';
 
 export interface WaitOptions {
   /** How long to wait, ms; then the call fails with TIMEOUT. Default: for ever, also through outages. */
@@ -17,6 +17,10 @@ const RETRY_MS = [100, 1_000] as const;
 export class Wait {
   /** Why it is over. */
   error: CallError | undefined;
+  /** Whether a step waits for an answer of the cluster, as opposed to waiting for its turn. */
+  isAsking = false;
+  /** The last failure that tells why that answer has not come. */
+  outage: CallError | undefined;
   readonly #clock: Timing['clock'];
   #interrupt: ((error: CallError) => void) | undefined;
 
@@ -27,6 +31,15 @@ export class Wait {
   end(error: CallError): void {
     this.error ??= error;
     this.#interrupt?.(this.error);
+  }
+
+  /** Ends the wait with TIMEOUT. The error tells an outage from a lock that somebody else holds. */
+  timeOut(): void {
+    const cause = this.outage;
+    const detail = `the call timed out while waiting for an answer of the cluster${cause ? `: ${cause.message}` : ''}`;
+    this.end(
+      this.isAsking ? failure('TIMEOUT', detail, { cause, facts: cause?.facts ?? {} }) : failure('TIMEOUT'),
+    );
   }
 
   check(): void {
@@ -56,10 +69,16 @@ export class Wait {
   async retry<T>(step: () => Promise<T>): Promise<T> {
     for (let failures = 0; ; failures++) {
       this.check();
+      this.isAsking = true;
       try {
-        return await this.race(step());
+        const result = await this.race(step());
+        this.isAsking = false;
+        this.outage = undefined;
+        return result;
       } catch (error) {
-        if (!isOutage(error)) throw error;
+        this.isAsking = isOutage(error);
+        if (!this.isAsking) throw error;
+        this.outage = error as CallError;
       }
       await this.sleep(Math.min(RETRY_MS[1], RETRY_MS[0] * 2 ** failures));
     }
