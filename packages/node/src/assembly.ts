@@ -58,6 +58,7 @@ import { checkStart } from './check-start.ts';
 import { examineCheckpoint } from './examine-checkpoint.ts';
 import type { GuardedEmitter } from './guarded-emitter.ts';
 import { closePorts, openPorts } from './open-ports.ts';
+import { warnOfNotices, warnProcess } from './process-warnings.ts';
 import { findReader } from './readers.ts';
 import { releasedMachines, type OpenedRelease } from './releases.ts';
 import { openWatchdog } from './open-watchdog.ts';
@@ -67,6 +68,9 @@ import { version as gaiosVersion } from './version.ts';
 const EFFECTS_OFF =
   'effects are off: no performer or whileMaster task runs, and queues hand out no jobs. To change that, start with ' +
   '--perform-effects. Your other code still runs, also if it wins a lock or an election, or watches events';
+
+const TWO_VOTERS =
+  'this cluster has two voters, so it stops if either of them fails. Add a third (docs/membership.md, "Add a node")';
 
 /** The public object, which emits the events, and which the admin port and the backups call. */
 type AssembledNode = GuardedEmitter & AdminSource;
@@ -86,6 +90,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
   #watchdog: ProcessWatchdog | undefined;
   #headroom: Headroom | undefined;
   #threads: ThreadPool | undefined;
+  #stopWarnings: (() => void) | undefined;
   #closing: Promise<void> | undefined;
 
   private constructor(
@@ -333,8 +338,26 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     this.#certificate?.watch((level, message) => this.telemetry.log(level, message, {}));
     this.backups.start();
     this.purges.start();
+    if (isRealTime) this.#startWarnings();
     this.#callbacks = callbacks;
     callbacks.nodeRuns(ports.clock);
+  }
+
+  /** A node without a logger tells the process what needs a person. */
+  #startWarnings(): void {
+    const { logs } = this.telemetry;
+    const voters = this.runtime.group0?.members.filter(({ role }) => role === 'voter');
+    if (voters?.length === 2) {
+      if (logs) this.telemetry.log('warn', TWO_VOTERS, {});
+      else warnProcess(TWO_VOTERS);
+    }
+    if (logs) return;
+    this.#stopWarnings = warnOfNotices(systemClock, () => [
+      ...this.#own.notices.filter((notice) => notice !== EFFECTS_OFF),
+      ...this.runtime.groups.all.flatMap(({ groupIdx, state: { state, reason } }) =>
+        state === 'stalled' || state === 'stopped' ? `group ${groupIdx} is ${state}: ${reason}` : [],
+      ),
+    ]);
   }
 
   async #close(): Promise<void> {
@@ -343,6 +366,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     this.#certificate?.stop();
     this.#metrics.stop();
     this.#headroom?.close();
+    this.#stopWarnings?.();
     this.clients?.drain();
     const { archiver } = this.backups;
     try {
