@@ -8,6 +8,7 @@ import { Node, SMCtx, StateMachine, type NodeOptions, type RequestId } from 'gai
 import { ByteCounter } from '../../../test/support/counters.ts';
 import { freePort } from '../../../test/support/ports.ts';
 import { closeAll, closesLater, runAlone } from './alone.ts';
+import { until } from './sockets.ts';
 
 afterEach(closeAll);
 
@@ -62,6 +63,21 @@ test('if one of three voters is missing, only that one is named, and not the one
     code: 'NO_QUORUM',
     message: expect.stringMatching(/\(not up: 3\)$/),
     facts: { isFounded: false, down: [3], silent: [] },
+  });
+});
+
+test('a node that is added by a longer list is told that the others refuse it', async () => {
+  const [first, second] = [await options({}), await options({})];
+  const nodes = [first, second].map((each, i) => ({ ...each.nodes[0], nodeId: i + 1 }));
+  const old = await Node.run(first);
+  closesLater(() => old.close());
+  await old.readBarrier(0);
+  const added = await Node.run({ ...second, nodeId: 2, nodes });
+  closesLater(() => added.close());
+  await until('the refusal', () => added.status().notices.some((each) => each.includes('refuses this node')));
+  await expect(added.readBarrier(0, { timeoutMs: 50 })).rejects.toMatchObject({
+    code: 'NO_QUORUM',
+    message: expect.stringMatching(/\(node 1 refuses this node: node 2 /),
   });
 });
 

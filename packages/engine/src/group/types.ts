@@ -76,6 +76,7 @@ export interface GroupShared extends NodeContext {
     | 'speaker'
     | 'leaseReading'
     | 'hasSlept'
+    | 'refusalBy'
     | 'support'
     | 'clocks'
     | 'clusterClock'

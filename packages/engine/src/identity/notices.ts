@@ -58,6 +58,11 @@ export class Refusals {
     for (const nodeId of this.#reasons.keys()) if (!nodeIds.includes(nodeId)) this.#reasons.delete(nodeId);
   }
 
+  /** Why that peer refuses this node, if it does. */
+  reasonOf(nodeId: number): string | undefined {
+    return this.#reasons.get(nodeId);
+  }
+
   /** A line for people about each peer that refuses this node. */
   get lines(): readonly string[] {
     return [...this.#reasons].map(([nodeId, reason]) => `node ${nodeId} refuses this node: ${reason}`);

@@ -52,6 +52,7 @@ export interface PeerLivenessParts extends Pick<SlowDisksParts, 'writes' | 'conf
    */
   readonly commits: () => number;
   readonly heartbeat: (peer: Identity, message: PairMessageOf<'Heartbeat'>) => void;
+  readonly refusalBy: (nodeId: number) => string | undefined;
   /** The voters of all groups of this node, each once. */
   readonly voters: () => Side;
   /** Whether large values are on their way to that peer, or from it. */
@@ -180,6 +181,11 @@ export class PeerLiveness implements Due {
 
   isUp(nodeId: number): boolean {
     return this.#peers.get(nodeId)?.up ?? false;
+  }
+
+  /** Why a peer refuses the connection, if it does. Such a peer runs, but does not count as up. */
+  refusalBy(nodeId: number): string | undefined {
+    return this.#parts.refusalBy(nodeId);
   }
 
   /**

@@ -77,6 +77,7 @@ export class Peers {
     this.#ownDisk = new OwnDisk(node, this.record, host);
     this.liveness = new PeerLiveness({
       self,
+      refusalBy: (nodeId) => this.#refusals.reasonOf(nodeId),
       clock,
       deadlines,
       transport,

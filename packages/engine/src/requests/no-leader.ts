@@ -15,6 +15,8 @@ export interface LeaderlessFacts {
   readonly isFounded: boolean;
   /** Other voters that are not up. */
   readonly down: readonly number[];
+  /** Those of them that run, but refuse this node, and the reason of the first. Absent if there are none. */
+  readonly refusal?: { readonly nodeIds: readonly number[]; readonly reason: string };
   /** Other voters that are up but do not vote, since they run on another disk than the one bound to them. */
   readonly unbound: readonly number[];
   /** The voters that are up but have sent nothing about the group. It matters only while the group is not founded. */
@@ -42,9 +44,12 @@ export const whyNoLeader = (
   { slowDisks, own }: Obstacles,
 ): WhyNoLeader => {
   if (own !== undefined) return { code: 'TIMEOUT', detail: `${errorCodes.TIMEOUT}: ${own}`, facts };
-  const { isFounded, down, unbound, silent } = facts;
+  const { isFounded, down, unbound, silent, refusal } = facts;
+  const absent = down.filter((nodeId) => refusal?.nodeIds.includes(nodeId) !== true);
   const who = [
-    down.length === 0 ? 'all voters are up' : `not up: ${down.join(', ')}`,
+    ...(down.length === 0 ? ['all voters are up'] : []),
+    ...(absent.length === 0 ? [] : [`not up: ${absent.join(', ')}`]),
+    ...(refusal === undefined ? [] : [`${refusalLine(refusal.nodeIds)}: ${refusal.reason}`]),
     ...(unbound.length === 0 ? [] : [`not voting, because the disk has changed: ${unbound.join(', ')}`]),
     ...(slowDisks.length === 0 ? [] : [`slow disks: ${slowDisks.join(', ')}`]),
   ].join('; ');
@@ -67,6 +72,11 @@ export const LEARNS_ONLY =
 export const outsideLine = (nodeId: number): string =>
   `node ${nodeId} is not a member of the group, and fetches it only once it has been added`;
 
+const refusalLine = (nodeIds: readonly number[]): string =>
+  nodeIds.length === 1
+    ? `node ${nodeIds[0]} refuses this node`
+    : `nodes ${nodeIds.join(', ')} refuse this node`;
+
 export const silentLine = (silent: readonly number[]): string =>
   `nothing was heard about this group from node ${silent.join(', ')}`;
 
@@ -74,14 +84,14 @@ export const silentLine = (silent: readonly number[]): string =>
 export class OtherVoters {
   readonly #self: Identity;
   readonly #replica: { readonly view: ReplicaView };
-  readonly #liveness: Pick<PeerLiveness, 'isUp' | 'speaker'>;
+  readonly #liveness: Pick<PeerLiveness, 'isUp' | 'speaker' | 'refusalBy'>;
   /** Nodes that have sent anything about this group. Needed only until the group is founded. */
   #heard: Set<number> | undefined = new Set();
 
   constructor(
     self: Identity,
     replica: { readonly view: ReplicaView },
-    liveness: Pick<PeerLiveness, 'isUp' | 'speaker'>,
+    liveness: Pick<PeerLiveness, 'isUp' | 'speaker' | 'refusalBy'>,
   ) {
     this.#self = self;
     this.#replica = replica;
@@ -114,7 +124,16 @@ export class OtherVoters {
 
   get facts(): LeaderlessFacts {
     const { down, unbound, silent } = this;
-    return { isFounded: this.#replica.view.configuration.version > 0, down, unbound, silent };
+    const nodeIds = down.filter((nodeId) => this.#liveness.refusalBy(nodeId) !== undefined);
+    const reason = nodeIds[0] === undefined ? undefined : this.#liveness.refusalBy(nodeIds[0]);
+    const isFounded = this.#replica.view.configuration.version > 0;
+    return {
+      isFounded,
+      down,
+      unbound,
+      silent,
+      ...(reason !== undefined && { refusal: { nodeIds, reason } }),
+    };
   }
 
   hear(nodeId: number): void {
