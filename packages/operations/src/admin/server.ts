@@ -107,7 +107,8 @@ export class AdminServer {
     await new Promise<void>((resolve, reject) => {
       const failed = (cause: Error): void => reject(fail(cause));
       admin.#server.once('error', failed);
-      admin.#server.listen(port, host, () => {
+      // Workers of `node:cluster` would share the port, and take turns in answering for different nodes.
+      admin.#server.listen({ port, host, exclusive: true }, () => {
         admin.#server.off('error', failed);
         // From now on, errors concern single connections (for example, if there are no file descriptors left), and must
         // not end the process.
