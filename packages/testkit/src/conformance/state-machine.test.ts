@@ -369,7 +369,7 @@ describe('the suite finds', () => {
           }
           override load(text: string): void {
             super.load(text);
-            if (this.executed > 0 && this.executed < operations.length) this.counts.set('deleted', 1);
+            if (this.executed > 0 && this.executed < 5) this.counts.set('deleted', 1);
           }
         })(),
     ],
