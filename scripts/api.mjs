@@ -1,11 +1,12 @@
 /**
  * Rewrites `api/`, the report of everything that the published packages export: one file for each entry. With `--check`
- * it writes nothing, and fails if a file is out of date. Needs a build.
+ * it writes nothing, and fails if a file is out of date. It always fails if a user could not name a type. Needs a build.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { apiReports } from './api-report.mjs';
+import { unnameableTypes } from './unnameable.mjs';
 import { declarationFiles, root } from './workspace.mjs';
 
 const { values } = parseArgs({ options: { check: { type: 'boolean' } } });
@@ -33,5 +34,19 @@ if (!values.check) {
 } else if (outdated.length > 0) {
   for (const file of outdated) console.error(`api/${file} is out of date`);
   console.error('Run `pnpm api` and review the diff: a program written against a release must keep working.');
+  process.exitCode = 1;
+}
+
+// The testkit and the recipes' machines also show their insides, which no program passes on.
+const OF_PROGRAMS = [
+  'gaios',
+  '@gaios/client',
+  '@gaios/client/react',
+  '@gaios/recipes/client',
+  '@gaios/sm-sqlite',
+  '@gaios/sm-sqlite/drizzle',
+];
+for (const path of unnameableTypes(OF_PROGRAMS.map((entry) => files.get(entry)))) {
+  console.error(`${path}: a public signature names this type, so export it`);
   process.exitCode = 1;
 }

@@ -269,9 +269,9 @@ export const LEFT_OUT = {
     NodeHandleOptions PerformerExport Schema
     BackupResult DeadLettersResult ForkStatus MachineStatus MessageInDoubt Readiness ReadinessOptions Reason
     ReleasesStatus ReleaseTarget ReleaseWait StallStatus
-    Timing Violation
+    Timing Violation HandlerFailures PendingUpgrade StoppedChannel StuckChannel StrictClass FrameHandlers FrameSocket
     AdminRequest ClientListener ClientsTls OptionSources PROOF_SCHEME proveRequest SettingRow settingRows`),
-  'gaios/client': words('CleanUp ClientPorts FeedOptions Timing'),
+  'gaios/client': words('CleanUp ClientPorts FeedOptions FrameHandlers FrameSocket StrictClass Timing'),
   'gaios/sqlite': words(
     'MachineDatabase ReadDatabase Row SettingName settingRows SqliteMachine SqliteStateMachine',
   ),

@@ -15,15 +15,18 @@ export type {
   KeylessMachine,
   LiveOptions,
   MachineCallOptions,
+  OpenTelemetryApi,
   Rejection,
   RejectionErrorOf,
   StateMachineHandle,
+  StrictClass,
   ThrowingHandle,
   Timing,
   ViewOptions,
   WatchedEvent,
   WatchOptions,
 } from '@gaios/machine/caller';
+export type { FrameHandlers, FrameSocket } from '@gaios/proto/client';
 export { GaiosError, type SmId } from '@gaios/sm-base';
 export { bounded, type Consistency } from '@gaios/sm-base/internal';
 export type { Addresses, Client } from './client.ts';

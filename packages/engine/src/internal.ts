@@ -10,6 +10,7 @@ export type {
   CheckpointProgress,
   CheckpointsApi,
   CheckpointStatus,
+  HoldStatus,
 } from './api/checkpoint-types.ts';
 export { bounded, session } from './api/consistency.ts';
 export { type EngineOptions, engineRows } from './api/engine-options.ts';

@@ -81,6 +81,7 @@ export {
   type SmId,
   type Snapshot,
   type SnapshotDigest,
+  type StorageUsage,
   type StoredGroup,
   type Timer,
   type Transport,
@@ -110,6 +111,7 @@ export {
   type GroupInfo,
   type GroupsApi,
   type GroupState,
+  type HoldStatus,
   type KnownMaster,
   type LoggedInstance,
   type LoggedProposal,
@@ -140,6 +142,8 @@ export {
   type TlsOptions,
   type WaitTarget,
 } from '@gaios/engine/internal';
+export type { Member } from '@gaios/core';
+export type { NodeReport, SideQuorum, Stage, Step, Unmet } from '@gaios/config-sm';
 export type { GroupStatus } from '@gaios/services/internal';
 export {
   type MetricName,
@@ -154,7 +158,7 @@ export {
   type PromClientLike,
   promMetrics,
 } from '@gaios/operations/internal';
-export { CallError, type StateMachineHandle } from '@gaios/machine/caller';
+export { CallError, type OpenTelemetryApi, type StateMachineHandle } from '@gaios/machine/caller';
 export { decodeValue, encodeValue } from '@gaios/codec';
 export { Node } from './node.ts';
 export { version } from './version.ts';

@@ -69,3 +69,4 @@ export { typedMachines } from './typed-machines.ts';
 export { tagOf } from './util/tagged-json.ts';
 export { ProcessWatchdog } from './adapters/process-watchdog.ts';
 export { isDebugged } from './adapters/debugger.ts';
+export type { FrameHandlers, FrameSocket } from '@gaios/proto/client';

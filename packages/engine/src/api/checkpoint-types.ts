@@ -29,7 +29,7 @@ export interface CheckpointProgress {
 }
 
 /** Something that keeps a part of a group's log, or a checkpoint, from being deleted (docs/checkpoints.md, "Holds"). */
-interface HoldStatus {
+export interface HoldStatus {
   /** Such as `peer`, `backup` or `reserve`. Later releases may add others. */
   readonly holder: string;
   /** The node for which it is held. */
