@@ -92,6 +92,14 @@ test('a burst succeeds on a route that leaves it only one round trip', async () 
   );
 });
 
+test("a burst of cheap calls succeeds beside another node's loader, although it has time for only a few rounds", async () => {
+  const leader = await start();
+  load(cluster.node((leader.nodeId % 3) + 1), 4);
+  await cluster.advance(1000);
+  const call = () => leader.propose(0, CHEAP, 1, { timeoutMs: 2000 });
+  expect(await longestWait(100, 1500, call)).toBeLessThan(1700);
+});
+
 test('a burst of quick queries is answered between two slow operations', async () => {
   const leader = await start();
   load(leader, 2);

@@ -3,6 +3,8 @@
  * client's calls may take 200 ms each, and another's no time at all.
  */
 
+import { INITIAL_WINDOW } from '@gaios/sm-base/internal';
+
 /** Beyond this many lanes, those without calls in flight are forgotten. */
 const LANES_MAX = 4096;
 
@@ -32,7 +34,7 @@ export class CallCosts {
   #lanesMax = LANES_MAX;
   /** The cost of all recent calls. It stands in for lanes that are not measured yet. */
   #mean = new Average();
-  /** By how much calls exceed their lanes' estimates. If all operations become slow, the lanes need not find out one by one. */
+  /** By how much cheap lanes exceed their estimates. If all operations become slow, the lanes need not find out one by one. */
   #error = new Average();
   /** The calls in flight: how many there are, how many of them are of measured lanes, and the estimates of those lanes. */
   #inFlight = 0;
@@ -43,6 +45,10 @@ export class CallCosts {
   get load(): number {
     const unmeasured = this.#inFlight - this.#measuredInFlight;
     return this.#measuredLoad + this.#measuredInFlight * this.#error.value + unmeasured * this.#mean.value;
+  }
+
+  isMeasured(laneId: string): boolean {
+    return this.#mean.weight > 0 && (this.#lanes.get(laneId)?.weight ?? 0) > 0;
   }
 
   /** The cost of one call of a lane. */
@@ -67,11 +73,12 @@ export class CallCosts {
     this.#count(lane, -weight);
   }
 
-  /** So many calls (`weight`) have had this cost together. The averages span the last window, or `spanMin` cheap calls. */
-  measured(lane: LaneCost, cost: number, weight: number, spanMin: number): void {
-    const kept = Math.max(0, 1 - Math.max(cost, weight / Math.max(spanMin, this.#inFlight)));
+  /** So many calls (`weight`) have had this cost together. The averages span about one window. */
+  measured(lane: LaneCost, cost: number, weight: number): void {
+    const kept = Math.max(0, 1 - Math.max(cost, weight / Math.max(INITIAL_WINDOW, this.#inFlight)));
     const { inFlight } = lane;
-    if (lane.weight > 0) this.#error.add(cost - weight * lane.value, weight, kept);
+    const seemsCheap = lane.weight > 0 && lane.value < 1 / INITIAL_WINDOW;
+    this.#error.add(seemsCheap ? cost - weight * lane.value : 0, weight, kept);
     this.#mean.add(cost, weight, kept);
     this.#count(lane, -inFlight);
     lane.add(cost, weight, kept);

@@ -115,8 +115,9 @@ export class ProposalWindow {
   takes(lane: Lane, count: number, weight: number, leftMs: number, nowMs: number): boolean {
     if (this.size + count <= STEPS_MIN) return true;
     if (this.#costs.load + weight * this.costOf(lane.id) > 1) return false;
-    // Slow start is only a precaution, so it must not cost a call its last round trips.
-    if (leftMs < 3 * this.#roundTripMs) return true;
+    // Slow start is only a precaution, so a call that has no time for further rounds is exempt.
+    const roundMs = Math.max(this.#roundTripMs, this.#costs.isMeasured(lane.id) ? this.delayMs : 0);
+    if (leftMs < 3 * roundMs) return true;
     const slowStart = this.#slowStartOf(lane);
     return slowStart.entered - slowStart.executed + count <= this.#limitOf(slowStart, nowMs);
   }
@@ -229,6 +230,6 @@ export class ProposalWindow {
     const linkMs = stepMs > roundTripMs ? (this.#chosenMs(enteredMs) ?? 0) - beganMs - roundTripMs : 0;
     const stepsMs = STEPS_MIN * (stepMs - Math.max(0, Math.min(linkMs, stepMs)));
     const windowMs = roundTripMs + Math.max(roundTripMs + stepsMs, this.shedder.queueTargetMs(call));
-    this.#costs.measured(laneCost, stepMs / this.#stepCount / windowMs, weight, INITIAL_WINDOW);
+    this.#costs.measured(laneCost, stepMs / this.#stepCount / windowMs, weight);
   }
 }
