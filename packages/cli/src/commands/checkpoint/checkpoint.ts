@@ -182,7 +182,11 @@ const problemText = ({ path, why }: Problem): string => `${path}: ${why}`;
 
 /** Finds what would keep a checkpoint from loading, although its files match their hashes. */
 const loadProblems = async (checkpoint: FoundCheckpoint, place: Workplace, io: CliIo): Promise<Problem[]> => {
-  const { damage, undecodable, skipped } = await examine(checkpoint, place);
+  const { damage, undecodable, changedTexts = [], skipped } = await examine(checkpoint, place);
+  for (const what of changedTexts)
+    io.err(
+      `warning: in ${checkpoint.groupIdx}/${checkpoint.id}, ${what} has a text with U+0000 where a letter may be lost (docs/older-versions.md, "Changed texts")\n`,
+    );
   if (skipped !== undefined) io.err(`warning: group ${checkpoint.groupIdx} was not examined: ${skipped}\n`);
   if (damage !== undefined) return [{ code: 'CHECKPOINT_DAMAGED', ...damage }];
   if (undecodable !== undefined)
