@@ -14,6 +14,7 @@ import type {
   WaitTarget,
 } from '../api/types.ts';
 import type { Group } from '../group/group.ts';
+import { withFirstResult } from '../requests/first-result.ts';
 import { HeldCalls } from '../requests/held-calls.ts';
 import { readInstances } from '../requests/log-reader.ts';
 import type { ProposeCall } from '../requests/proposals.ts';
@@ -27,7 +28,6 @@ import {
 } from '../requests/validate-proposal.ts';
 import { notExecuted } from '../util/errors.ts';
 import type { Components } from './components.ts';
-import { withFirstResult } from './first-result.ts';
 import { BY_PROGRESS } from '../util/with-timeout.ts';
 
 const NO_CONTEXTS: readonly undefined[] = [];

@@ -38,7 +38,7 @@ export const spaceBugs = {
   'full-disk-refuses-a-repeat': by(
     { filler: 'program on all disks' },
     'a node says of an executed request that it was not executed',
-    'runtime/first-result',
+    'requests/first-result',
     'if (known?.smId !== smId) throw refusal;',
     'if (known?.smId !== smId || refusal.code === "NO_SPACE") throw refusal;',
   ),

@@ -4,11 +4,18 @@
  */
 
 import { GaiosError, type Clock, type RequestId, type SMCtx } from '@gaios/sm-base';
-import type { ProposeOptions, ProposeResult } from '../api/types.ts';
+import type { ProposeOptions, ProposeResult, ReadOptions } from '../api/types.ts';
+import type { Executor } from '../execution/executor.ts';
 import { decodeResult } from '../execution/result-bytes.ts';
-import type { Group } from '../group/group.ts';
 import { notExecuted } from '../util/errors.ts';
 import { timeLeft } from '../util/with-timeout.ts';
+
+interface Group {
+  readonly groupIdx: number;
+  readonly executor: Pick<Executor, 'findRequest'>;
+  readonly stall: GaiosError | undefined;
+  read(options: ReadOptions): Promise<unknown>;
+}
 
 interface Request {
   readonly requestId: RequestId;
