@@ -35,7 +35,7 @@ import { chainChecksum } from '../adapters/checksum.ts';
 import { ofCopy } from '../adapters/memory.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import { declarationOf, declarationsAfter, VERSIONS_SM_ID, type Declarations } from './declarations.ts';
-import { encodeExactly, encodeResult } from './result-bytes.ts';
+import { encodeExactly, encodeToRemember } from './result-bytes.ts';
 import { SessionTable, type SessionRequest, type SessionRow } from './session-table.ts';
 import { SkippedValues } from './skipped-values.ts';
 
@@ -172,7 +172,7 @@ export class ReplayState {
     if (requestId === undefined) return;
     const isOfSession = this.sessions.covers(requestId);
     const bytes =
-      result === EXECUTED_BEFORE ? undefined : (isOfSession ? encodeExactly : encodeResult)(result);
+      result === EXECUTED_BEFORE ? undefined : (isOfSession ? encodeExactly : encodeToRemember)(result);
     const kept = { number: requestId.number, smId, instanceId, batchIndex, result: bytes };
     if (isOfSession) this.sessions.record(requestId, kept, nowMs);
     else this.clients.record(requestId.clientId, kept);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { decodeResult, encodeResult, RESULT_BYTES_MAX } from './result-bytes.ts';
+import { decodeResult, encodeResult, encodeToRemember, RESULT_BYTES_MAX } from './result-bytes.ts';
 
 const roundTrip = (result: unknown): unknown => {
   const bytes = encodeResult(result);
@@ -37,6 +37,13 @@ describe('an encoded result', () => {
     expect(encodeResult({ a: 'x', b: [1, 2] })).toEqual(bytes);
     result.b.push(3);
     expect(decodeResult(bytes as Uint8Array)).toEqual({ a: 'x', b: [1, 2] });
+  });
+
+  test('is not remembered if UTF-8 would change one of its texts', () => {
+    const half = 'Привет😀'.slice(0, 7);
+    for (const result of [half, [{ preview: half }], { [half]: 1 }, new Map([[half, 1]])])
+      expect(encodeToRemember(result)).toBeUndefined();
+    expect(decodeResult(encodeToRemember({ '😀': 'Привет😀' }) as Uint8Array)).toEqual({ '😀': 'Привет😀' });
   });
 
   test('is the same for every NaN', () => {

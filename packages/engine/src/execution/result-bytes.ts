@@ -4,9 +4,8 @@
  * so equal results have equal bytes on every replica.
  *
  * Plain data decodes to an equal value, except that the order of an object's keys may change. Except in `encodeExactly`,
- * a Buffer also becomes a Uint8Array, and a lone surrogate becomes U+FFFD. Everything else is not encoded: functions,
- * instances of classes such as Date, and values that are too large or too deep. A repeat of such a request is told that
- * it was executed and that its result is lost.
+ * a Buffer also becomes a Uint8Array. Everything else is not encoded: functions, instances of classes such as Date, and
+ * values that are too large or too deep. A repeat of such a request is told that it was executed and that its result is lost.
  */
 
 import { GaiosError } from '@gaios/sm-base';
@@ -42,9 +41,16 @@ const tags = {
   entries: 14,
 } as const;
 
-/** Returns undefined if the result cannot be remembered. */
+/** Returns undefined if the result is not plain data, or is too large or too deep. A lone surrogate becomes U+FFFD. */
 export const encodeResult = (result: unknown): Uint8Array | undefined =>
   encoded(result, new Writer(RESULT_BYTES_MAX, DEPTH_MAX));
+
+/** As `encodeResult`, but a text with a lone surrogate is not encoded either, since a repeat would get another text. */
+export const encodeToRemember = (result: unknown): Uint8Array | undefined => {
+  const writer = new Writer(RESULT_BYTES_MAX, DEPTH_MAX);
+  const bytes = encoded(result, writer);
+  return writer.hasChangedText ? undefined : bytes;
+};
 
 /** As `encodeResult`, but it keeps Buffers and lone surrogates. Gaios 0.7.0 cannot read those, so it is only for sessions. */
 export const encodeExactly = (result: unknown): Uint8Array | undefined =>
@@ -86,6 +92,8 @@ const isPlain = (value: object): boolean => {
 };
 
 class Writer {
+  /** A text had a lone surrogate, which UTF-8 cannot hold. */
+  hasChangedText = false;
   readonly #bytesMax: number;
   readonly #depthMax: number;
   readonly #isExact: boolean;
@@ -159,6 +167,7 @@ class Writer {
   }
 
   #text(text: string): boolean {
+    this.hasChangedText ||= LONE_SURROGATE.test(text);
     return this.#part(Buffer.from(text));
   }
 
