@@ -41,6 +41,9 @@ export namespace gaios {
                 /** ClientFrame refusedCalls. */
                 refusedCalls: number;
 
+                /** ClientFrame cancelled. */
+                cancelled: number[];
+
                 /**
                  * Encodes the specified ClientFrame message. Does not implicitly {@link gaios.client.v1.ClientFrame.verify|verify} messages.
                  * @param message ClientFrame message or plain object to encode
@@ -76,6 +79,9 @@ export namespace gaios {
 
                     /** ClientFrame refusedCalls */
                     refusedCalls?: number;
+
+                    /** ClientFrame cancelled */
+                    cancelled?: number[];
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -671,6 +677,12 @@ export namespace gaios {
                 /** Request staleMs. */
                 staleMs: number;
 
+                /** Request mayCancel. */
+                mayCancel: boolean;
+
+                /** Request mayLeave. */
+                mayLeave: boolean;
+
                 /**
                  * Encodes the specified Request message. Does not implicitly {@link gaios.client.v1.Request.verify|verify} messages.
                  * @param message Request message or plain object to encode
@@ -763,6 +775,12 @@ export namespace gaios {
 
                     /** Request staleMs */
                     staleMs?: number;
+
+                    /** Request mayCancel */
+                    mayCancel?: boolean;
+
+                    /** Request mayLeave */
+                    mayLeave?: boolean;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

@@ -44,6 +44,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {Array.<gaios.client.v1.Request.$Properties>} [requests] ClientFrame requests
                  * @property {boolean} [ping] ClientFrame ping
                  * @property {number} [refusedCalls] ClientFrame refusedCalls
+                 * @property {Array.<number>} [cancelled] ClientFrame cancelled
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -70,6 +71,7 @@ export const gaios = $root.gaios = (() => {
                  */
                 const ClientFrame = function (properties) {
                     this.requests = [];
+                    this.cancelled = [];
                     if (properties)
                         for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -109,6 +111,14 @@ export const gaios = $root.gaios = (() => {
                 ClientFrame.prototype.refusedCalls = 0;
 
                 /**
+                 * ClientFrame cancelled.
+                 * @member {Array.<number>} cancelled
+                 * @memberof gaios.client.v1.ClientFrame
+                 * @instance
+                 */
+                ClientFrame.prototype.cancelled = $util.emptyArray;
+
+                /**
                  * Encodes the specified ClientFrame message. Does not implicitly {@link gaios.client.v1.ClientFrame.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.ClientFrame
@@ -133,6 +143,8 @@ export const gaios = $root.gaios = (() => {
                         writer.uint32(/* id 3, wireType 0 =*/24).bool(message.ping);
                     if (message.refusedCalls != null && $Object.hasOwnProperty.call(message, "refusedCalls") && message.refusedCalls !== 0)
                         writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.refusedCalls);
+                    if (message.cancelled != null && message.cancelled.length)
+                        writer.uint32(/* id 5, wireType 2 =*/42).uint32s(message.cancelled);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -207,6 +219,20 @@ export const gaios = $root.gaios = (() => {
                                     message.refusedCalls = value;
                                 else
                                     delete message.refusedCalls;
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType === 2) {
+                                    if (!(message.cancelled && message.cancelled.length))
+                                        message.cancelled = [];
+                                    reader.uint32s(message.cancelled);
+                                    continue;
+                                }
+                                if (wireType !== 0)
+                                    break;
+                                if (!(message.cancelled && message.cancelled.length))
+                                    message.cancelled = [];
+                                message.cancelled.push(reader.uint32());
                                 continue;
                             }
                         }
@@ -1603,6 +1629,8 @@ export const gaios = $root.gaios = (() => {
                  * @property {boolean} [isNearby] Request isNearby
                  * @property {number} [instanceId] Request instanceId
                  * @property {number} [staleMs] Request staleMs
+                 * @property {boolean} [mayCancel] Request mayCancel
+                 * @property {boolean} [mayLeave] Request mayLeave
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -1819,6 +1847,22 @@ export const gaios = $root.gaios = (() => {
                 Request.prototype.staleMs = 0;
 
                 /**
+                 * Request mayCancel.
+                 * @member {boolean} mayCancel
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.mayCancel = false;
+
+                /**
+                 * Request mayLeave.
+                 * @member {boolean} mayLeave
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.mayLeave = false;
+
+                /**
                  * Encodes the specified Request message. Does not implicitly {@link gaios.client.v1.Request.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.Request
@@ -1880,6 +1924,10 @@ export const gaios = $root.gaios = (() => {
                         writer.uint32(/* id 22, wireType 1 =*/177).double(message.instanceId);
                     if (message.staleMs != null && $Object.hasOwnProperty.call(message, "staleMs") && !$Object.is(message.staleMs, 0))
                         writer.uint32(/* id 23, wireType 1 =*/185).double(message.staleMs);
+                    if (message.mayCancel != null && $Object.hasOwnProperty.call(message, "mayCancel") && message.mayCancel !== false)
+                        writer.uint32(/* id 24, wireType 0 =*/192).bool(message.mayCancel);
+                    if (message.mayLeave != null && $Object.hasOwnProperty.call(message, "mayLeave") && message.mayLeave !== false)
+                        writer.uint32(/* id 25, wireType 0 =*/200).bool(message.mayLeave);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -2129,6 +2177,24 @@ export const gaios = $root.gaios = (() => {
                                     message.staleMs = value;
                                 else
                                     delete message.staleMs;
+                                continue;
+                            }
+                        case 24: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.mayCancel = value;
+                                else
+                                    delete message.mayCancel;
+                                continue;
+                            }
+                        case 25: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.mayLeave = value;
+                                else
+                                    delete message.mayLeave;
                                 continue;
                             }
                         }

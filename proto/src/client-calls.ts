@@ -93,6 +93,7 @@ const fieldsOf = (id: number, request: MachineRequest, timeoutMs: number): Reque
       key,
       traceparent,
       isUrgent: request.isUrgent === true,
+      mayLeave: request.mayLeave === true,
     };
   }
   if (request.kind === 'view') {
@@ -169,6 +170,7 @@ export const requestFromWire = (wire: WireRequest): MachineRequest => {
       sequence,
       idempotencyKey,
       isUrgent,
+      mayLeave: wire.mayLeave || undefined,
       key,
       traceparent,
     };

@@ -3,7 +3,7 @@
  * imports only folders above it. ARCHITECTURE.md names their jobs.
  */
 export const folders: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
-  'packages/sm-base/src': { queues: [], reads: [], '.': ['queues', 'reads'] },
+  'packages/sm-base/src': { queues: ['.'], reads: [], '.': ['queues', 'reads'] },
   'packages/engine/src': {
     util: [],
     api: ['util'],
@@ -200,7 +200,8 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     strict: ['protocol', 'determinism', 'transaction', 'replica', 'previous', 'legacy'],
     memory: ['protocol', 'determinism', 'transaction', 'replica', 'strict', 'legacy'],
     legacy: ['protocol', 'transaction', 'replica', 'strict', 'memory'],
-    handle: ['protocol'],
+    handle: ['protocol', 'handle/sessions'],
+    'handle/sessions': ['protocol', 'handle'],
     '.': ['protocol', 'determinism', 'hashes', 'replica', 'strict', 'memory', 'legacy', 'handle'],
   },
   'packages/recipes/src': {
@@ -295,6 +296,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     archive: ['harness'],
     identity: ['harness', 'leftovers'],
     trouble: ['harness'],
+    order: ['harness', 'trouble'],
     hours: ['harness', 'archive'],
     leftovers: ['harness'],
     callers: ['harness', 'purges'],
@@ -317,6 +319,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'archive',
       'identity',
       'trouble',
+      'order',
       'hours',
       'leftovers',
     ],
@@ -324,11 +327,22 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     model: ['.'],
     leases: [],
     mutation: ['model'],
-    planted: ['.', 'mutation', 'model', 'leases', 'releases', 'identity', 'trouble', 'planted/engine'],
-    'planted/engine': ['planted', 'identity', 'trouble'],
+    planted: [
+      '.',
+      'mutation',
+      'model',
+      'leases',
+      'releases',
+      'identity',
+      'trouble',
+      'order',
+      'planted/engine',
+    ],
+    'planted/engine': ['planted', 'identity', 'trouble', 'order'],
     hunt: [
       'identity',
       'trouble',
+      'order',
       '.',
       'model',
       'leases',

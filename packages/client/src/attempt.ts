@@ -3,6 +3,7 @@
 import { SILENCE, waitMsOf, type AttemptOptions, type MachineRequest } from '@gaios/machine/caller';
 import { isPoll } from '@gaios/proto/client';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
+import { Withdrawn } from '@gaios/sm-base/internal';
 import type { KnownCluster } from './known-cluster.ts';
 
 export class Attempt {
@@ -12,6 +13,8 @@ export class Attempt {
   sentMs = 0;
   /** How many pings its connection had sent before it. */
   pingsBefore = Infinity;
+  /** Set once a command that may be cancelled is sent. It tells the node. */
+  cancel: (() => void) | undefined;
   readonly request: MachineRequest;
   /** When the node must have answered. For events, their wait is not counted. */
   readonly endMs: number;
@@ -23,6 +26,8 @@ export class Attempt {
   readonly #cluster: KnownCluster;
   #resolve!: (answer: unknown) => void;
   #reject!: (error: GaiosError) => void;
+  /** It was cancelled, and the two functions above now settle the `answer` of its error. */
+  #isWithdrawn = false;
 
   /** It is in `open` until it is over. */
   constructor(
@@ -47,18 +52,22 @@ export class Attempt {
     else this.#signal?.addEventListener('abort', this);
   }
 
+  get mayBeCancelled(): boolean {
+    return this.#signal !== undefined && this.request.kind === 'command';
+  }
+
   answer(answer: unknown): void {
-    if (this.#end()) this.#resolve(answer);
+    if (this.#end() || this.#isWithdrawn) this.#resolve(answer);
   }
 
   /** With an error of the node, which knows the outcome. */
   fail(error: GaiosError): void {
-    if (this.#end()) this.#reject(this.#cluster.explain(error));
+    if (this.#end() || this.#isWithdrawn) this.#reject(this.#cluster.explain(error));
   }
 
   /** Ends it without a word from the node. */
   giveUp(code: ErrorCode, detail?: string, cause?: unknown): void {
-    if (this.isOver) return;
+    if (this.isOver && !this.#isWithdrawn) return;
     const outcome = this.isSent && this.request.kind === 'command' ? 'unknown' : 'not-executed';
     const { groupIdx, smId } = this.request;
     this.fail(new GaiosError(code, detail, { outcome, cause, facts: { groupIdx, smId } }));
@@ -74,7 +83,17 @@ export class Attempt {
 
   /** For AbortSignal. */
   handleEvent(): void {
-    this.giveUp('ABORTED', undefined, this.#signal?.reason);
+    const cause: unknown = this.#signal?.reason;
+    if (this.cancel === undefined) return this.giveUp('ABORTED', undefined, cause);
+    const { groupIdx, smId } = this.request;
+    const reject = this.#reject;
+    const answer = new Promise(
+      (resolve, rejectLate) => ([this.#resolve, this.#reject] = [resolve, rejectLate]),
+    );
+    this.#isWithdrawn = true;
+    this.#end();
+    this.cancel();
+    reject(new Withdrawn(answer, { facts: { groupIdx, smId }, cause }));
   }
 
   #end(): boolean {

@@ -135,7 +135,7 @@ export const connectOn = async (
     timing: { clock, random, maxClockSkewMs, maxClockDriftPpm },
     machine: (machine: number | MachineClass, where?: object) => handles.handle(machine, where) as never,
     allGroups: (machine: number | MachineClass, given?: object) => handles.allGroups(machine, given) as never,
-    stateMachine: (smId: number, where?: object) => handles.handle(smId, where) as never,
+    stateMachine: (smId: number, where?: object) => handles.handle(smId, where, 'bytes') as never,
     onClose: (cleanUp) => handles.onClose(cleanUp),
     close,
     [dispose]: close,

@@ -28,6 +28,8 @@ export interface ConnectionListener {
 const REDIAL_MS = [50, 1_000] as const;
 /** More than a request takes besides its texts and its argument. */
 const REQUEST_BYTES = 128;
+/** A node takes 16 fields for each of `CLIENT_CALLS_MAX` requests in a frame, and a command may have more fields. */
+const FRAME_REQUESTS_MAX = CLIENT_CALLS_MAX / 2;
 /** The node ends an attempt a little sooner than the client, since only the node can say that it was not executed. */
 const ANSWER_SHARE = 0.1;
 const ANSWER_MS = 100;
@@ -57,6 +59,8 @@ export class Connection {
   #socket: FrameSocket | undefined;
   #fragments: Uint8Array[] = [];
   #unsent: Attempt[] = [];
+  /** The ids of the commands whose cancellation the node has yet to be told. */
+  #cancelled: number[] = [];
   /** Includes those that were given up, which still count against the node's limit. */
   readonly #sent = new Map<number, Attempt>();
   #nextId = 0;
@@ -195,6 +199,7 @@ export class Connection {
       else attempt.giveUp('UNAVAILABLE', detail);
     this.#sent.clear();
     this.#unsent = [];
+    this.#cancelled = [];
     this.#listener.closed(this, wasOpen);
   }
 
@@ -216,6 +221,8 @@ export class Connection {
 
   readonly #flush = (): void => {
     this.#isFlushDue = false;
+    if (this.#cancelled.length > 0)
+      this.#socket?.send(encodeClientFrame({ cancelled: this.#cancelled.splice(0) }));
     const nowMs = this.#ports.clock.monotonicMs();
     let requests: RequestFields[] = [];
     let bytes = 0;
@@ -225,7 +232,10 @@ export class Connection {
       if (attempt.isOver) continue;
       const request = this.#number(attempt, nowMs);
       const size = sizeOf(request);
-      if (bytes + size > CLIENT_FRAME_BYTES_MAX && requests.length > 0) {
+      if (
+        requests.length >= FRAME_REQUESTS_MAX ||
+        (bytes + size > CLIENT_FRAME_BYTES_MAX && requests.length > 0)
+      ) {
         this.#socket?.send(encodeClientFrame({ requests }));
         [requests, bytes] = [[], 0];
       }
@@ -245,7 +255,14 @@ export class Connection {
     attempt.pingsBefore = this.#pings;
     this.#sent.set(id, attempt);
     const timeoutMs = Math.max(1, Math.floor(leftMs - Math.min(ANSWER_MS, leftMs * ANSWER_SHARE)));
-    return requestToWire(id, attempt.request, timeoutMs);
+    const fields = requestToWire(id, attempt.request, timeoutMs);
+    if (!attempt.mayBeCancelled) return fields;
+    attempt.cancel = (): void => {
+      this.#cancelled.push(id);
+      this.#flushSoon();
+    };
+    fields.mayCancel = true;
+    return fields;
   }
 
   #receive(bytes: Uint8Array): void {

@@ -2,7 +2,7 @@
  * Sends the requests of handles to the cluster. Each group has one connection at a time, to its leader if that can be
  * reached. Only reads from nearby go to the nearest replica instead. An attempt is sent once: when it fails the
  * handle repeats it, and by then the group has another connection.
- * Commands that overtake each other at such a change are put in order by their session.
+ * Commands that overtake each other after a failure are put in order by their session.
  */
 
 import type { AttemptOptions, MachineAnswer, MachineRequest } from '@gaios/machine/caller';
@@ -44,6 +44,8 @@ interface GroupRoute {
   readonly failedMs: WeakMap<Connection, number>;
   /** The nodes that run the group, as a node that does not has last told. Empty: any node may. */
   members: readonly number[];
+  /** Set while commands are under way on the group's last connection. Later ones wait here, so that they overtake none. */
+  parked: Attempt[] | undefined;
 }
 
 interface Waiter {
@@ -166,8 +168,8 @@ export class RemoteService implements MachineService, ConnectionListener {
 
   opened(connection: Connection): void {
     this.#stalls.connected(connection.nodeId);
-    for (const route of this.#routes.values())
-      if (route.preferred.includes(connection.nodeId)) this.#follow(route);
+    for (const [groupIdx, route] of this.#routes)
+      if (route.preferred.includes(connection.nodeId)) this.#follow(groupIdx, route);
     for (const attempt of this.#waiting.splice(0)) if (!attempt.isOver) this.#dispatch(attempt);
     this.#connecting?.resolve(this.#welcome as Welcome);
     this.#connecting = undefined;
@@ -210,7 +212,7 @@ export class RemoteService implements MachineService, ConnectionListener {
       connection.abandon(`${connection.url}: ${printable(obstacle)}`, groupIdx);
     } else if (route.connection === connection) {
       route.preferred = leader === 0 ? members : [leader];
-      this.#follow(route);
+      this.#follow(groupIdx, route);
     }
   }
 
@@ -242,6 +244,7 @@ export class RemoteService implements MachineService, ConnectionListener {
 
   #dispatch(attempt: Attempt): void {
     const route = this.#routeOf(attempt.request.groupIdx);
+    if (route.parked !== undefined && isOrdinaryCommand(attempt)) return void route.parked.push(attempt);
     const isNearby = attempt.request.kind === 'view' && attempt.request.nearby !== undefined;
     const connection =
       (isNearby ? this.#nearest(route) : undefined) ?? (route.connection ??= this.#choose(route));
@@ -252,7 +255,13 @@ export class RemoteService implements MachineService, ConnectionListener {
   #routeOf(groupIdx: number): GroupRoute {
     let route = this.#routes.get(groupIdx);
     if (route === undefined) {
-      route = { connection: undefined, preferred: [], failedMs: new WeakMap(), members: [] };
+      route = {
+        connection: undefined,
+        preferred: [],
+        failedMs: new WeakMap(),
+        members: [],
+        parked: undefined,
+      };
       this.#routes.set(groupIdx, route);
     }
     return route;
@@ -277,15 +286,28 @@ export class RemoteService implements MachineService, ConnectionListener {
     )[0];
   }
 
-  #follow(route: GroupRoute): void {
+  #follow(groupIdx: number, route: GroupRoute): void {
     if (route.connection !== undefined && route.preferred.includes(route.connection.nodeId)) return;
     const cooldownStartMs = this.#clock.monotonicMs() - COOLDOWN_MS;
     for (const nodeId of route.preferred) {
       const better = this.#pool.reach(nodeId);
       if (better === undefined || better.silentTicks >= SUSPECT_TICKS) continue;
-      if ((route.failedMs.get(better) ?? -Infinity) <= cooldownStartMs)
-        return void (route.connection = better);
+      if ((route.failedMs.get(better) ?? -Infinity) > cooldownStartMs) continue;
+      if (route.connection !== undefined && route.parked === undefined) void this.#park(groupIdx, route);
+      return void (route.connection = better);
     }
+  }
+
+  /** Holds the group's commands back until those that are under way have ended. */
+  async #park(groupIdx: number, route: GroupRoute): Promise<void> {
+    const earlier = [...this.#attempts].filter(
+      (each) => each.request.groupIdx === groupIdx && isOrdinaryCommand(each),
+    );
+    if (earlier.length === 0) return;
+    const parked: Attempt[] = (route.parked = []);
+    await Promise.allSettled(earlier.map(({ promise }) => promise));
+    route.parked = undefined;
+    for (const attempt of parked) if (!attempt.isOver) this.#dispatch(attempt);
   }
 
   #failed(route: GroupRoute, connection: Connection): void {
@@ -389,6 +411,9 @@ export class RemoteService implements MachineService, ConnectionListener {
     if (pool.open.every(isSilent) && pool.all.some(isSilent)) pool.dialSpare();
   }
 }
+
+const isOrdinaryCommand = ({ request }: Attempt): boolean =>
+  request.kind === 'command' && request.isUrgent !== true;
 
 /** Opening a connection takes several round trips, so it gets more time. */
 const isSilent = ({ state, silentTicks }: Connection): boolean =>

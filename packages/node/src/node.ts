@@ -255,7 +255,9 @@ export class Node extends GuardedEmitter implements NodeApi {
     smId: TypedSmId<R, never, Q, A>,
     options?: HandleOptions,
   ): StateMachineHandle<R, Q, A> {
-    return this.#runtime.services.handles(() => this.#calls.timeoutMs).handle(smId, options) as never;
+    return this.#runtime.services
+      .handles(() => this.#calls.timeoutMs)
+      .handle(smId, options, 'bytes') as never;
   }
 
   /**

@@ -39,6 +39,7 @@ export {
   Throttle,
   type Passage,
 } from './queues/throttle.ts';
+export { Withdrawn } from './queues/withdrawn.ts';
 export { unquotedVariables } from './text.ts';
 export { formatDate, parseDate } from './dates.ts';
 

@@ -41,6 +41,7 @@ import type {
   ByMasters,
   ByModel,
   BySkipModel,
+  ByOrder,
   ByProbe,
   ByPurges,
   ByRecipes,
@@ -58,6 +59,7 @@ import { probes } from '../probes.ts';
 import { drawReleasesScenario, runReleases } from '../releases/workload.ts';
 import { runChecked, workloads } from '../search/workloads.ts';
 import { drawStrictScenario, runStrict } from '../strict/workload.ts';
+import { runOrder } from '../order/workload.ts';
 import { runTrouble } from '../trouble/workload.ts';
 
 export interface Find {
@@ -200,6 +202,9 @@ const hunters = {
     ),
   trouble: (only: ByTrouble, limits: HuntLimits) =>
     bySeeds(SEEDS, limits, async (seed) => (await runTrouble({ seed }, { only })).failure?.message),
+
+  order: ({ given }: ByOrder, limits: HuntLimits) =>
+    bySeeds(SEEDS, limits, async (seed) => (await runOrder({ seed }, { given })).failure?.message),
 
   probe: ({ name }: ByProbe, limits: HuntLimits) => bySeeds(1, limits, () => rejectionOf(probes[name])),
 

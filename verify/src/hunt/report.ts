@@ -40,6 +40,7 @@ const effort = ({ detector, after }: Found): string => {
     skips: 'seed',
     identity: 'seed',
     trouble: 'seed',
+    order: 'seed',
     leftovers: 'seed',
     probe: 'run',
   };

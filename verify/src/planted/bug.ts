@@ -10,6 +10,7 @@ import type { ChangeName, PlainOptions } from '../model/scenarios.ts';
 import type { SkipScenarioName } from '../model/skips.ts';
 import type { Mutation } from '../mutation/loader.ts';
 import type { MasterCheck } from '../leases/masters.ts';
+import type { OrderPlan } from '../order/workload.ts';
 import type { ProbeName } from '../probes.ts';
 import type { Change, ReleasesName } from '../releases/editions.ts';
 import type { Trouble } from '../trouble/workload.ts';
@@ -161,6 +162,12 @@ export interface ByIdentity {
 /** Simulation of one cause of trouble: `pnpm sim --workload trouble`. */
 export type ByTrouble = Trouble & { readonly by: 'trouble' };
 
+/** Simulation of callers that cancel, read and repeat: `pnpm sim --workload order`. */
+export interface ByOrder {
+  readonly by: 'order';
+  readonly given: Partial<OrderPlan>;
+}
+
 /** Simulation with the whole check for leftovers at its end. */
 export interface ByLeftovers extends Omit<ByJournal, 'by'> {
   readonly by: 'leftovers';
@@ -189,6 +196,7 @@ export type Detector =
   | BySkips
   | ByIdentity
   | ByTrouble
+  | ByOrder
   | ByLeftovers
   | ByProbe
   | BySimulator

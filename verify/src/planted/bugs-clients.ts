@@ -47,7 +47,7 @@ export const clientBugs = {
     },
   ),
   'repeat-renumbered': bug('clients', 'a command is repeated under a new number', probe('lostReply'), {
-    file: machine('handle/session'),
+    file: machine('handle/sessions/session'),
     find: '    if (this.#ended !== undefined) this.#leave(this.#ended);\n',
     replace:
       '    if (this.#ended !== undefined) this.#leave(this.#ended);\n    this.#slots = this.#slots.map((slot) => ({ ...slot, number: this.#nextNumber++ }));\n',

@@ -478,7 +478,7 @@ export const machineBugs = {
     does: 'a command that may have run is reported as not executed',
     change: [
       {
-        file: machine('handle/session'),
+        file: machine('handle/sessions/session'),
         find: "if (known?.outcome !== 'not-executed') call.isUnaccounted = true;",
         replace: '',
       },

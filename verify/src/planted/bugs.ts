@@ -15,6 +15,7 @@ import { linkBugs } from './engine/bugs-links.ts';
 import { versionBugs } from './engine/bugs-versions.ts';
 import { machineBugs } from './bugs-machines.ts';
 import { membershipBugs } from './bugs-membership.ts';
+import { orderBugs } from './engine/bugs-order.ts';
 import { overloadBugs } from './engine/bugs-overload.ts';
 import { quorumBugs } from './bugs-quorum.ts';
 import { readBugs } from './bugs-reads.ts';
@@ -61,6 +62,7 @@ export const plantedBugs = {
   ...slowBugs,
   ...versionBugs,
   ...overloadBugs,
+  ...orderBugs,
 } as const;
 
 export type BugName = keyof typeof plantedBugs;

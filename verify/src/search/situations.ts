@@ -2,6 +2,7 @@
 
 import type { SimulationReport } from '@gaios/testkit/sim';
 import { mistakeNames } from '../identity/workload.ts';
+import { callerKinds, orderFaults } from '../order/workload.ts';
 import { hardships } from '../trouble/burst.ts';
 import { slowDiskKinds } from '../trouble/slow-disks.ts';
 import { fillers } from '../trouble/filling.ts';
@@ -53,6 +54,7 @@ const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = 
   'archive-fork': ['resolved'],
   hours: ['expired session', 'expired key', 'erased answer', 'backups on schedule', 'purges on schedule'],
   identity: mistakeNames,
+  order: [...callerKinds, ...orderFaults, 'seen after unknown', 'repeated after unknown'],
   trouble: [...causeNames, ...hardships, ...slowDiskKinds, ...fillers],
   'archive-skip': ['archived skip'],
   releases: [

@@ -14,6 +14,7 @@ import { withLeftoverCheck } from '../leftovers/phase.ts';
 import { drawIdentityScenario, runIdentity } from '../identity/workload.ts';
 import { drawJournalScenario, runJournal } from '../machines/workload.ts';
 import { drawBankScenario, runBank } from '../messages/workload.ts';
+import { runOrder } from '../order/workload.ts';
 import { withPurges } from '../purges/operator.ts';
 import { drawSkipScenario, runSkip } from '../skips/workload.ts';
 import { checkRestore } from '../releases/restore.ts';
@@ -96,6 +97,7 @@ export const workloads = {
   identity: { draw: drawIdentityScenario, run: runIdentity } as Workload,
   bytes: { draw: drawBytesScenario, run: runBytes } as Workload,
   trouble: { draw: drawTroubleScenario, run: runTrouble } as Workload,
+  order: { draw: drawTroubleScenario, run: runOrder } as Workload,
   versions: { draw: drawVersionsScenario, run: runVersions } as Workload,
   hours: { draw: drawHoursScenario, run: runHours } as Workload,
 } satisfies Record<string, Workload>;

@@ -5,7 +5,7 @@ import { StateMachine } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { violated } from '@gaios/testkit/internal';
-import { Tally } from '../harness/run.ts';
+import { NOTHING_ELSE, Tally, type WorkloadReport } from '../harness/run.ts';
 import { TroubleChecker } from './checker.ts';
 import { Wires } from './wires.ts';
 
@@ -21,6 +21,8 @@ export class TroubleRun {
   readonly random: SeededRandom;
   readonly tally = new Tally();
   traceHash = 0;
+  /** How many calls were made, in a run without a checker of trouble. */
+  calls = 0;
   /** `start` makes the first two, and `watch` the checker. */
   cluster!: TestCluster;
   wires!: Wires;
@@ -74,5 +76,31 @@ export class TroubleRun {
   /** Begins the checks. Call it just before the trouble begins. */
   watch(): TroubleChecker {
     return (this.checker = new TroubleChecker(this.cluster, this.wires, this.tell));
+  }
+
+  /** Plays the run, ends its cluster, and says what has happened. */
+  async report(play: () => Promise<void>): Promise<WorkloadReport> {
+    let failure: WorkloadReport['failure'];
+    try {
+      await play();
+    } catch (error) {
+      const { check, message, stack = message } = error as Error & { readonly check?: string };
+      failure = { check: check ?? 'error', message: check === undefined ? stack : message, atMs: this.nowMs };
+    }
+    const { traceHash, nowMs, tally } = this;
+    const cluster = this.cluster as TestCluster | undefined;
+    for (const nodeId of cluster?.nodeIds ?? []) cluster?.crash(nodeId);
+    await cluster?.close();
+    const calls = (this.checker as TroubleChecker | undefined)?.calls ?? this.calls;
+    return {
+      ...NOTHING_ELSE,
+      seed: this.#seed,
+      failure,
+      traceHash,
+      simulatedMs: nowMs,
+      executed: calls,
+      clients: { ...NOTHING_ELSE.clients, proposals: calls, acknowledged: failure === undefined ? calls : 0 },
+      happened: tally.happened,
+    };
   }
 }

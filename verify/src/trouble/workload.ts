@@ -4,7 +4,7 @@
  */
 
 import { drawScenario, type RunOptions, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
-import { NOTHING_ELSE, type WorkloadReport } from '../harness/run.ts';
+import type { WorkloadReport } from '../harness/run.ts';
 import { burst } from './burst.ts';
 import { costlyOperations } from './costly-operations.ts';
 import { filling } from './filling.ts';
@@ -33,34 +33,15 @@ export const drawTroubleScenario = (options: ScenarioOptions): Scenario => ({
   operations: [],
 });
 
-export const runTrouble = async (
+export const runTrouble = (
   { seed }: Pick<Scenario, 'seed'>,
   { print, only }: Pick<RunOptions, 'print'> & { readonly only?: Trouble } = {},
 ): Promise<WorkloadReport> => {
   const run = new TroubleRun(seed, print);
   const drawn = run.random.pick(causeNames);
   const { cause, given } = only ?? { cause: drawn };
-  let failure: WorkloadReport['failure'];
-  try {
+  return run.report(async () => {
     await causes[cause](run, given);
     run.tally.count(cause);
-  } catch (error) {
-    const { check, message, stack = message } = error as Error & { readonly check?: string };
-    failure = { check: check ?? 'error', message: check === undefined ? stack : message, atMs: run.nowMs };
-  }
-  const { cluster, checker, traceHash, nowMs, tally } = run as Partial<TroubleRun> &
-    Omit<TroubleRun, 'cluster' | 'checker'>;
-  for (const nodeId of cluster?.nodeIds ?? []) cluster?.crash(nodeId);
-  await cluster?.close();
-  const calls = checker?.calls ?? 0;
-  return {
-    ...NOTHING_ELSE,
-    seed,
-    failure,
-    traceHash,
-    simulatedMs: nowMs,
-    executed: calls,
-    clients: { ...NOTHING_ELSE.clients, proposals: calls, acknowledged: failure === undefined ? calls : 0 },
-    happened: tally.happened,
-  };
+  });
 };

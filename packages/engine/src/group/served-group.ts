@@ -49,7 +49,10 @@ export interface ServedGroup {
   refusal(forProposal: boolean): GaiosError | undefined;
   /** The error for a user's command while the disks are nearly full, if any. */
   spaceRefusal(smId: number, name?: string): GaiosError | undefined;
-  readonly proposals: Pick<Proposals, 'propose' | 'proposeInLine' | 'start' | 'takesAtOnce' | 'onExecuted'>;
+  readonly proposals: Pick<
+    Proposals,
+    'propose' | 'proposeInLine' | 'start' | 'takesAtOnce' | 'hasLine' | 'onExecuted'
+  >;
   /** Queries a machine. Without `smId` and `query`, it is a read barrier. */
   read(options: ReadOptions, smId?: number, query?: unknown): Promise<ReadResult>;
   /** Call when a view runs. It may change the state by mistake, so the state will be checked. */

@@ -21,11 +21,16 @@ export interface Lane {
   /**
    * - `none`: the calls may be served in any order.
    * - `kept`: they are served in the order in which they came.
-   * - `chained`: moreover, a call is of no use if the one before it was dropped.
+   * - `chained`: moreover, a call is dropped with an earlier one of this kind, since it could run only out of order.
    */
   readonly order: 'none' | 'kept' | 'chained';
   /** Its calls keep something alive, such as a lock. */
   readonly isUrgent?: boolean | undefined;
+  /**
+   * Its caller is in another process, and ends a cancelled call by itself. A signal then only drops a call that has not entered
+   * the log. To give one up in the log would leave a gap, which holds up the calls of all callers.
+   */
+  readonly isRemote?: boolean;
 }
 
 export interface InLine {

@@ -36,7 +36,7 @@ import type { Telemetry } from '../api/telemetry.ts';
 const NODE_LANE: Lane = { id: 'node', order: 'kept' };
 const OWN_LANE: Lane = { id: 'own', order: 'kept', isUrgent: true };
 
-const BEHIND_GAP = 'an earlier command of the session was not executed';
+const BEHIND_GAP = 'an earlier command of the caller was not executed';
 
 export interface ProposalLimits extends WindowLimits {
   timeoutMs: number;
@@ -219,6 +219,10 @@ export class Proposals implements Due, WaitingProposals {
     return this.#count + this.#outside.size - this.#background;
   }
 
+  get hasLine(): boolean {
+    return this.#line.size > 0;
+  }
+
   /** Whether so many further proposals, with this `weight` together, would enter the log without waiting in the line. */
   takesAtOnce(count: number, weight: number, lane = NODE_LANE): boolean {
     return (
@@ -338,7 +342,7 @@ export class Proposals implements Due, WaitingProposals {
     this.#window.executed(seq, this.#turnMs());
     const pending = this.#find(seq);
     if (pending === undefined) return this.#admitWaiting();
-    this.#window.shedder.served();
+    if (pending.signal?.aborted !== true) this.#window.shedder.served();
     const index = seq - pending.firstSeq;
     const context = pending.contexts[index];
     if (context !== undefined) handBack(context, result);
@@ -387,6 +391,7 @@ export class Proposals implements Due, WaitingProposals {
     const nowMs = this.#turnMs();
     if (pending.isInLine) this.#line.left(pending, nowMs);
     else if (pending.firstSeq > 0) this.#window.shedder.left(pending, nowMs);
+    if (pending.lane.isRemote === true && pending.firstSeq > 0) return;
     this.#giveUp(pending, 'ABORTED', {}, pending.signal?.reason);
   }
 
@@ -621,7 +626,8 @@ export class Proposals implements Due, WaitingProposals {
 
   #reject(pending: PendingProposal, error: GaiosError): void {
     // The machine would not execute the commands behind a gap. Their handle sends them again.
-    const behind = pending.isInLine && pending.lane.order === 'chained' ? this.#line.behind(pending) : NONE;
+    const behind =
+      pending.isInLine && isChained(pending) ? this.#line.behind(pending).filter(isChained) : NONE;
     this.#settle(pending, error);
     if (behind.length > 0) {
       const gap = this.#error('NOT_EXECUTED', 'not-executed', { detail: BEHIND_GAP });
@@ -719,6 +725,8 @@ const handBack = (context: SMCtx, result: unknown): void => {
 };
 
 const isLive = ({ left }: PendingProposal): boolean => left > 0;
+
+const isChained = ({ lane }: PendingProposal): boolean => lane.order === 'chained';
 
 const isGated = (pending: PendingProposal): boolean => isLive(pending) && pending.firstSeq === 0;
 

@@ -44,13 +44,14 @@ export class CallLine<C extends Call = Call> extends CallQueue<C> {
   }
 
   /** Takes out the next call, if one may be sent. Refuses those whose turn has come too late. */
-  next(): C | undefined {
+  next(admits?: (call: C) => boolean): C | undefined {
     const throttle = this.#throttle;
     for (let call = this.first; call !== undefined; call = this.first) {
       if (throttle.stands && this.underWay >= throttle.limit(this.#nowMs)) break;
+      if (admits?.(call) === false && !call.isOver) break;
       this.shift();
       call.line = undefined;
-      if (!this.refusesLate(call)) return call;
+      if (!call.isOver && !this.refusesLate(call)) return call;
     }
     return undefined;
   }

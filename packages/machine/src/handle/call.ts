@@ -46,8 +46,15 @@ export class Call {
   watching: WatchingCallers | undefined;
   /** Its caller has named no timeout, so only its signal may tell how long it waits. */
   mayLeave = false;
-  /** Its place among the commands of its session, from 1. */
+  /** Its place among its caller's calls to its group, from 1. */
   position = 0;
+  /** The `CallerOrder` that has given it its position. */
+  order: { readonly failure: unknown; changed(): void } | undefined;
+  /** Only of a view that `order` holds back: sends the view. */
+  release: (() => void) | undefined;
+  /** Only of a command: its number in its session, and whom to tell if it ends with the outcome `unknown`. */
+  number = 0;
+  onUnknown: ((call: Call) => void) | undefined;
   /** Set while it waits for its turn. */
   line: { timedOut(call: Call): void } | undefined;
   /** When its last attempt began, and how many its line had under way then. */
@@ -154,7 +161,9 @@ export class Call {
   }
 
   fail(error: unknown): void {
-    if (!this.isOver) this.refuse(new CallError(error, this.isUnaccounted ? 'unknown' : 'not-executed'));
+    if (this.isOver) return;
+    this.refuse(new CallError(error, this.isUnaccounted ? 'unknown' : 'not-executed'));
+    if (this.isUnaccounted) this.onUnknown?.(this);
   }
 
   /** Fails the call with an error that others may share. */
@@ -170,7 +179,7 @@ export class Call {
 
   #timeout(): GaiosError {
     const { timeoutMs } = this;
-    const cause = this.#failure;
+    const cause = this.#failure ?? this.order?.failure;
     if (!(cause instanceof GaiosError)) return new GaiosError('TIMEOUT', undefined, { facts: { timeoutMs } });
     if (cause.code === 'NO_QUORUM' || cause.code === 'UNAVAILABLE') return cause;
     const detail = cause.code === 'TIMEOUT' ? cause.message : `${errorCodes.TIMEOUT}: ${cause.message}`;
@@ -182,6 +191,7 @@ export class Call {
     this.isOver = true;
     this.stopWaiting();
     this.#unfollow?.();
+    this.order?.changed();
     this.#ended();
     return true;
   }

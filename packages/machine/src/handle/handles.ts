@@ -6,6 +6,7 @@ import type { AnyMachine, MachineClass } from '../protocol/members.ts';
 import { isProbe } from '../protocol/probes.ts';
 import type { MachineService } from '../protocol/service.ts';
 import type { CallerClock } from './call.ts';
+import { CallerOrder } from './sessions/caller-order.ts';
 import type { CallError } from './errors.ts';
 import { GroupCounts } from './group-counts.ts';
 import { callOrWatcher, LIVE, splitLiveParameters, type LiveViewOf } from './live.ts';
@@ -55,7 +56,11 @@ export class Handles {
   readonly #stubs = new Map<string, Stub>();
   /** By group. All its machines share it. */
   readonly #seen = new Map<number | undefined, Seen>();
+  /** By group. Each urgent stub has an order of its own instead, so that no other call holds it up. */
+  readonly #orders = new Map<number | undefined, CallerOrder>();
   readonly #groupCounts: GroupCounts;
+  /** The smIds of the state machines on bytes. */
+  readonly #onBytes = new Set<number>();
   readonly #signals = new Signals();
   readonly #cleanUps = new Set<CleanUp>();
   #calls = 0;
@@ -69,9 +74,14 @@ export class Handles {
     this.#groupCounts = new GroupCounts(parts.service);
   }
 
-  /** @throws GaiosError INVALID_ARGUMENT */
-  handle<M extends AnyMachine>(machine: number | MachineClass, options: NodeHandleOptions = {}): Handle<M> {
+  /** `kind`: 'bytes' for a state machine on bytes. @throws GaiosError INVALID_ARGUMENT */
+  handle<M extends AnyMachine>(
+    machine: number | MachineClass,
+    options: NodeHandleOptions = {},
+    kind?: 'bytes',
+  ): Handle<M> {
     const known = this.#known(machine);
+    if (kind === 'bytes') this.#onBytes.add(known.smId);
     const binding = bindingOf(known, options, this.#parts.isOfNode);
     const { smId } = known;
     const { groupIdx, groups, confirmedBy, caller, key, isKeyless } = binding;
@@ -181,12 +191,16 @@ export class Handles {
     if (stub === undefined) {
       const seen = this.#seen.get(groupIdx) ?? new Seen();
       this.#seen.set(groupIdx, seen);
+      const order = (isUrgent ? undefined : this.#orders.get(groupIdx)) ?? new CallerOrder(this.#parts.clock);
+      if (!isUrgent) this.#orders.set(groupIdx, order);
       stub = new Stub({
         ...this.#parts,
         service: (isUrgent ? this.#parts.urgentService?.() : undefined) ?? this.#parts.service,
         target: { groupIdx: groupIdx ?? 0, smId },
         stubIn: groupIdx === undefined ? (found) => this.#stubOf(smId, found, isUrgent) : undefined,
         isUrgent,
+        order,
+        isOrdered: !this.#onBytes.has(smId),
         signals: this.#signals,
         seen,
         groupCounts: this.#groupCounts,

@@ -12,6 +12,7 @@ import { isSilence, needsBound, notRepeated } from '../protocol/silences.ts';
 import { CallLine } from './call-line.ts';
 import { CallQueue } from './call-queue.ts';
 import { backoffMs, Call, type CallerClock } from './call.ts';
+import type { CallerOrder } from './sessions/caller-order.ts';
 import { CallError, isTransient } from './errors.ts';
 import type { GroupCounts } from './group-counts.ts';
 import { LiveWatcher, type LiveSource } from './live-watcher.ts';
@@ -20,7 +21,7 @@ import { checkWatchOptions, whyNoCallOptions, type Binding } from './options.ts'
 import { WatchingCallers } from './own-commands.ts';
 import { routeRequest, Routing } from './routing.ts';
 import type { Seen } from './seen.ts';
-import { Session } from './session.ts';
+import { Session } from './sessions/session.ts';
 import { SharedPolls } from './shared-polls.ts';
 import type { Signals } from './signals.ts';
 import type { MachineCallOptions, ViewOptions, WatchOptions } from './types.ts';
@@ -37,6 +38,9 @@ export interface StubParts {
   readonly timeoutMs: () => number;
   readonly isOfNode: boolean;
   readonly isUrgent: boolean;
+  readonly order: CallerOrder;
+  /** False for a machine on bytes, whose values may run in any order. */
+  readonly isOrdered: boolean;
   readonly isPerforming?: () => boolean;
   readonly refused?: () => void;
   readonly groupCounts: GroupCounts;
@@ -109,8 +113,8 @@ export class Stub {
 
   constructor(parts: StubParts) {
     this.#parts = parts;
-    this.#session = new Session(parts);
     this.#queue = new CallQueue(parts.clock);
+    this.#session = new Session(parts, this.#queue);
     this.#watching = new WatchingCallers(parts.clock);
     const { service, clock, target, stubIn, refused } = parts;
     this.#routing =
@@ -138,6 +142,7 @@ export class Stub {
     }
     const call = new NamedCall(name, clock, timeoutMs(), ended);
     const member = this.#members?.get(name);
+    this.#parts.order.place(call);
     call.parameters = parameters;
     call.binding = binding;
     call.caller = binding.caller;
@@ -226,7 +231,9 @@ export class Stub {
     this.#queue.failAll(error);
     for (const line of this.#views.values()) line.failAll(error);
     this.#routing?.close(error);
-    return this.#session.close(error, timeoutMs);
+    const closed = this.#session.close(error, timeoutMs);
+    this.#parts.order.close(error);
+    return closed;
   }
 
   /** Later calls wait until the function that this returns is called. */
@@ -299,6 +306,7 @@ export class Stub {
 
   /** Takes a call from the stub of the handles without a key. */
   #take(call: NamedCall, kind: 'command' | 'view'): void {
+    this.#parts.order.place(call);
     if (this.#startingWatchers.size === 0 && this.#queue.first === undefined) return this.#send(call, kind);
     call.routedAs = kind;
     call.watchersBefore = this.#watchersMade;
@@ -307,7 +315,8 @@ export class Stub {
   }
 
   readonly #advance = (): void => {
-    const { target, groupCounts } = this.#parts;
+    const { target, groupCounts, order } = this.#parts;
+    order.changed();
     for (let call = this.#queue.first; call !== undefined; call = this.#queue.first) {
       const [oldestStarting = Infinity] = this.#startingWatchers;
       if (oldestStarting < call.watchersBefore) return;
@@ -388,14 +397,20 @@ export class Stub {
   }
 
   #send(call: NamedCall, kind: 'command' | 'view'): void {
-    call.seen = this.#parts.seen;
-    if (kind === 'view') {
-      let line = this.#views.get(call.name);
-      if (line === undefined) this.#views.set(call.name, (line = new CallLine(this.#parts)));
-      return line.isOpen() ? this.#view(line, call) : line.push(call);
-    }
-    call.watching = this.#watching;
-    this.#session.add(call);
+    const { seen, order } = this.#parts;
+    call.seen = seen;
+    if (kind === 'command') {
+      call.watching = this.#watching;
+      this.#session.add(call);
+    } else if (order.hasDoubts && isLinearizable(call)) order.holdView(call, () => this.#sendView(call));
+    else this.#sendView(call);
+  }
+
+  #sendView(call: Call): void {
+    let line = this.#views.get(call.name);
+    if (line === undefined) this.#views.set(call.name, (line = new CallLine(this.#parts)));
+    if (line.isOpen()) this.#view(line, call);
+    else line.push(call);
   }
 
   /** `{ timeoutMs: 5 }` alone may be an argument. Until the member is known, it can only lengthen the time of its call. */
@@ -466,6 +481,9 @@ export class Stub {
     for (let call = line.next(); call !== undefined; call = line.next()) this.#view(line, call);
   }
 }
+
+const isLinearizable = ({ consistency }: Call): boolean =>
+  consistency === undefined || consistency === 'linearizable' || consistency === 'lease';
 
 /** A release may have renamed or removed a command whose idempotency key still has an answer. Only a node can tell. */
 const formerCommand = ({ name, parameters }: NamedCall): MemberDescription | undefined => {

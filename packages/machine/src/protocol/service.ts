@@ -159,6 +159,11 @@ export interface Origin {
   readonly owner?: string | undefined;
   /** The request may reach a state machine on bytes: it is a node's own, or `clients.expose` has the machine. */
   readonly reachesBytes?: true;
+  /**
+   * Names the client or the other node that has sent the request, so that callers take turns and each keeps its order.
+   * Absent for the node's own handles, and over HTTP.
+   */
+  readonly lane?: string | undefined;
 }
 
 /** What a command or view tells the node that serves it, only to be observed. It never enters the log. */
@@ -189,6 +194,8 @@ interface Exchanges {
       readonly isOfPerformer?: boolean;
       /** It comes from an urgent handle, and goes first under overload. Nodes before Gaios 0.8.0 ignore this. */
       readonly isUrgent?: true | undefined;
+      /** Its caller has a signal and has named no timeout, so it may wait for much less than the attempt's time. */
+      readonly mayLeave?: true | undefined;
     },
     answer: Reply,
   ];
@@ -272,7 +279,8 @@ export interface MachineService {
    * Makes one attempt, and settles when `signal` aborts or `timeoutMs` have passed, at the latest. For `events`, `feed`
    * and `live`, `waitMsOf` comes on top. Requests that are made one after the other should reach the log in that order.
    *
-   * Never throws. Rejects with a `GaiosError` whose `outcome` is `not-executed` only if this copy never will be.
+   * Never throws. Rejects with a `GaiosError` whose `outcome` is `not-executed` only if this copy never will be. A
+   * command whose signal aborts is dropped, unless it has entered the log.
    */
   request<K extends RequestKind>(
     request: MachineRequest<K> & { readonly kind: K },

@@ -147,6 +147,7 @@ export class ByteMachine {
       single: true,
       options: left(),
       lane: laneOf(request, 'kept'),
+      mayLeave: request.mayLeave === true,
     });
     return (proposed as Promise<ProposeResult>).then(
       ({ result }) => commandReply(result, true),

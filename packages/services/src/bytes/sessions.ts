@@ -75,8 +75,11 @@ export class ByteSessions {
     return { gid: group.gid, id };
   }
 
+  /** A handle takes the answer as proof that no value of the session runs any more, so a lagging replica must not skip the entry. */
   async close({ id }: SessionId, owner: string | undefined, options: AttemptOptions): Promise<void> {
-    if (this.#isInForce) await this.#propose({ kind: 'close', clientId: clientIdOf(id, owner) }, options);
+    const left = timeLeft(this.#context.clock, options);
+    if (!this.#isInForce) await this.#barrier(left());
+    if (this.#isInForce) await this.#propose({ kind: 'close', clientId: clientIdOf(id, owner) }, left());
   }
 
   requestIdOf(
@@ -102,6 +105,12 @@ export class ByteSessions {
     throw tooOld.length > 0
       ? new GaiosError('NOT_DEPLOYED', `${kept}: upgrade ${nodesInWords(tooOld)} to Gaios 0.8.0 or later`)
       : new GaiosError('UNAVAILABLE', `${kept} until every member of the group has answered`);
+  }
+
+  async #barrier(options: AttemptOptions): Promise<void> {
+    const refusal = this.#group.refusal(false);
+    if (refusal !== undefined) throw refusal;
+    await this.#group.read(options);
   }
 
   get #isDeclared(): boolean {

@@ -69,6 +69,7 @@ export class Backend {
   /** The option `clients.expose`. */
   readonly #exposed: ReadonlySet<number>;
   readonly #callBytes = new Shares(ALL_CALL_BYTES_MAX);
+  #lanes = 0;
 
   constructor(
     runtime: ServedRuntime<MachineServices>,
@@ -117,6 +118,11 @@ export class Backend {
 
   get urls(): readonly NodeUrl[] {
     return this.#runtime.peers.clientUrls.all;
+  }
+
+  /** A name for the `lane` of a new connection. */
+  newLane(): string {
+    return `client ${++this.#lanes}`;
   }
 
   /** Counts a call until `release`, unless the node or the client's subject has too many. */

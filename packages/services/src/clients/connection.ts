@@ -41,6 +41,7 @@ interface Call {
   readonly request: MachineRequest;
   readonly timeoutMs: number;
   readonly bytes: number;
+  readonly mayCancel: boolean;
 }
 
 interface GroupUse {
@@ -75,6 +76,10 @@ export class ClientConnection implements FrameHandlers {
   #watchers = 0;
   #callBytes = 0;
   readonly #groups = new Map<number, GroupUse>();
+  /** What this connection adds to each request. */
+  readonly #origin: { readonly lane: string };
+  /** By id, the commands that the client may still cancel. */
+  readonly #cancellable = new Map<number, AbortController>();
   #toldUrls: readonly NodeUrl[] | undefined;
   #answers: AnswerFields[] = [];
   #answerBytes = 0;
@@ -86,6 +91,7 @@ export class ClientConnection implements FrameHandlers {
     this.#socket = socket;
     this.#peer = peer;
     this.#parts = parts;
+    this.#origin = { lane: parts.backend.newLane() };
     this.#timer = parts.clock.setTimer(HELLO_MS, () =>
       this.#refuse(new GaiosError('UNAVAILABLE', `the client sent no hello within ${HELLO_MS} ms`)),
     );
@@ -111,6 +117,8 @@ export class ClientConnection implements FrameHandlers {
     if (client === undefined)
       return this.#refuse(new GaiosError('CONNECTION_REFUSED', 'a client must wait for its welcome'));
     if (this.#parts.hooks.hasExpired(client)) return this.#expire();
+    // The last first: the end of a command makes room for later ones, which must not enter the log any more.
+    for (const id of frame.cancelled.toSorted((a, b) => b - a)) this.#cancellable.get(id)?.abort();
     for (const request of frame.requests) if (!this.#isClosed) this.#take(request, client);
     if (frame.refusedCalls > 0) this.#parts.backend.countRefusals('handles', frame.refusedCalls);
     if (frame.ping) this.#pong();
@@ -230,14 +238,14 @@ export class ClientConnection implements FrameHandlers {
   // Calls
 
   #take(wire: WireRequest, client: Admitted): void {
-    const { id, timeoutMs } = wire;
+    const { id, timeoutMs, mayCancel } = wire;
     let request: MachineRequest;
     try {
-      request = requestFromWire(wire);
+      request = Object.assign(requestFromWire(wire), this.#origin);
     } catch (error) {
       return this.#fail(id, error as GaiosError);
     }
-    const call = { id, request, timeoutMs, bytes: bytesOf(request) };
+    const call = { id, request, timeoutMs, bytes: bytesOf(request), mayCancel };
     const full = this.#whyFull(call);
     if (full !== undefined) this.#parts.backend.countRefusals('client_port');
     const refusal = full ?? this.#parts.backend.admit(client, call.bytes);
@@ -254,8 +262,10 @@ export class ClientConnection implements FrameHandlers {
     return this.#socket.bufferedBytes > UNREAD_BYTES_MAX ? overloaded(UNREAD) : undefined;
   }
 
-  #count({ request, bytes }: Call, by: 1 | -1): void {
+  #count({ id, request, bytes, mayCancel }: Call, by: 1 | -1): void {
     const { groupIdx } = request;
+    if (mayCancel && by > 0) this.#cancellable.set(id, new AbortController());
+    else if (mayCancel) this.#cancellable.delete(id);
     this.#calls += by;
     this.#callBytes += by * bytes;
     if (isPoll(request)) this.#watchers += by;
@@ -284,7 +294,8 @@ export class ClientConnection implements FrameHandlers {
       this.#count(call, -1);
       return this.#fail(id, refusal);
     }
-    backend.request(request, { timeoutMs }, client).then(
+    const signal = call.mayCancel ? this.#cancellable.get(id)?.signal : undefined;
+    backend.request(request, { timeoutMs, signal }, client).then(
       (answer) => {
         this.#count(call, -1);
         // The timer of the expiry is late if the node was busy, or its clock has jumped.

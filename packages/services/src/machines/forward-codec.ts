@@ -21,12 +21,22 @@ const ALIASES: ReadonlyMap<unknown, NodeKind> = new Map([
   [BOUNDED_VIEW, 'view'],
 ]);
 
+/** Tells a peer that the caller of the command with this id has left. Nodes before Gaios 0.9.0 answer with an error that nobody awaits. */
+export interface Cancellation {
+  readonly kind: 'cancel';
+  readonly id: number;
+}
+
+/** A request between nodes. With `mayCancel`, a `Cancellation` may follow. */
+export type Forwarded = (NodeRequest & { readonly mayCancel?: boolean }) | PeerRequest | Cancellation;
+
 /** @throws GaiosError VALUE_TOO_LARGE */
-export const encodeRequest = (request: NodeRequest | PeerRequest): Uint8Array =>
+export const encodeRequest = (request: Forwarded): Uint8Array =>
   encodeValue(asSent(request), { name: 'request', bytesMax: FORWARDED_REQUEST_BYTES_MAX });
 
 /** On the wire, a topic takes the place of the kind, and every request has an `smId`. */
-const asSent = (request: NodeRequest | PeerRequest): object => {
+const asSent = (request: Forwarded): object => {
+  if (request.kind === 'cancel') return request;
   if (request.kind === 'peer') return { kind: request.topic, smId: 0, ...request.body };
   if (needsBound(request)) return { ...request, kind: BOUNDED_VIEW };
   if (request.kind === 'command' && (request.minVersion ?? 1) > 1)
@@ -42,11 +52,9 @@ export const encodeAnswer = (answer: unknown): Uint8Array =>
 export const NOT_UNDERSTOOD = 'the node that runs the group does not understand the request';
 
 /** @throws GaiosError NOT_DECODABLE, INVALID_ARGUMENT */
-export const decodeRequest = (
-  bytes: Uint8Array,
-  handlers?: ReadonlyMap<string, PeerHandler>,
-): NodeRequest | PeerRequest => {
+export const decodeRequest = (bytes: Uint8Array, handlers?: ReadonlyMap<string, PeerHandler>): Forwarded => {
   const sent = fieldsOf(decodeValue(bytes));
+  if (sent['kind'] === 'cancel' && typeof sent['id'] === 'number') return { kind: 'cancel', id: sent['id'] };
   const fields = ALIASES.has(sent['kind']) ? { ...sent, kind: ALIASES.get(sent['kind']) } : sent;
   const { kind, groupIdx, smId } = fields;
   if (typeof kind === 'string' && Number.isInteger(groupIdx) && Number.isInteger(smId)) {

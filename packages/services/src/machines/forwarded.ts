@@ -6,7 +6,7 @@ import { notExecuted } from '@gaios/engine/internal';
 import { decodeRequest, encodeAnswer, encodeError } from './forward-codec.ts';
 import { FORWARDED_BYTES_MAX, FORWARDED_CALLS_MAX } from './router.ts';
 import type { Locator } from './locator.ts';
-import type { NodeService, PeerHandler } from './requests.ts';
+import type { NodeRequest, NodeService, PeerHandler } from './requests.ts';
 import type { MachinesContext } from './context.ts';
 
 export class ForwardedRequests {
@@ -15,6 +15,8 @@ export class ForwardedRequests {
   readonly #context: MachinesContext;
   readonly #local: NodeService;
   readonly #locator: Locator;
+  /** The commands that their senders may still cancel, by `from/id`. */
+  readonly #cancellable = new Map<string, AbortController>();
   #calls = 0;
   #bytes = 0;
 
@@ -37,9 +39,11 @@ export class ForwardedRequests {
     this.#calls++;
     this.#bytes += body.length;
     try {
-      const { groupIdx, answer } = this.#start(body, timeoutMs);
-      const encoded = encodeAnswer(await answer);
-      send(this.#locator.leaderOf(groupIdx), false, encoded);
+      const started = this.#start(from, id, body, timeoutMs);
+      if (started !== undefined) {
+        const encoded = encodeAnswer(await started.answer);
+        send(this.#locator.leaderOf(started.groupIdx), false, encoded);
+      }
     } catch (error) {
       send(0, true, encodeError(error));
     }
@@ -47,26 +51,45 @@ export class ForwardedRequests {
     this.#bytes -= body.length;
   }
 
+  /** Returns undefined for a cancellation, which has no answer of its own. */
   #start(
+    from: number,
+    id: number,
     body: Uint8Array,
     timeoutMs: number,
-  ): { readonly groupIdx: number; readonly answer: Promise<unknown> } {
+  ): { readonly groupIdx: number; readonly answer: Promise<unknown> } | undefined {
     try {
+      const request = decodeRequest(body, this.handlers);
+      if (request.kind === 'cancel') {
+        this.#cancellable.get(`${from}/${request.id}`)?.abort();
+        return undefined;
+      }
       if (this.#calls > FORWARDED_CALLS_MAX || this.#bytes > FORWARDED_BYTES_MAX)
         throw new GaiosError(
           'OVERLOADED',
           'too many forwarded calls are waiting at the node that runs the group',
         );
-      const request = decodeRequest(body, this.handlers);
       const { groupIdx } = request;
       if (request.kind === 'peer')
         return { groupIdx, answer: this.handlers.get(request.topic)!.answer(request.body, timeoutMs) };
       // A member that is still learning the log has its code all the same.
       if (!this.#locator.serves(groupIdx) && request.kind !== 'code')
         throw new GaiosError('NOT_A_MEMBER', undefined, { facts: { groupIdx } });
-      return { groupIdx, answer: this.#local.request(request, { timeoutMs }) };
+      Object.assign(request, { lane: laneAt(from, request) });
+      if (request.mayCancel !== true)
+        return { groupIdx, answer: this.#local.request(request, { timeoutMs }) };
+      const [key, controller] = [`${from}/${id}`, new AbortController()];
+      this.#cancellable.set(key, controller);
+      const answer = this.#local.request(request, { timeoutMs, signal: controller.signal });
+      return { groupIdx, answer: answer.finally(() => this.#cancellable.delete(key)) };
     } catch (error) {
       throw notExecuted(error);
     }
   }
 }
+
+/** The lane of a forwarded request on this node. A node of Gaios 0.8.0 names no caller, so each of its sessions counts as one. */
+const laneAt = (from: number, request: NodeRequest): string => {
+  const lane = 'lane' in request ? request.lane : undefined;
+  return `${from}/${lane ?? (request.kind === 'command' ? request.sequence?.session.id : undefined) ?? ''}`;
+};

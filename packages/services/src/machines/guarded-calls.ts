@@ -27,7 +27,7 @@ export class GuardedCalls {
     const left = timeLeft(this.#clock, options);
     const { groupIdx, smId } = request;
     const sequence = request.kind === 'command' ? request.sequence : undefined;
-    const turn = sequence && this.#order.join(sequence);
+    const turn = request.kind === 'command' ? this.#order.join(request) : undefined;
     let pending: Promise<EventPage | LiveAnswer | Reply>;
     try {
       const both = Promise.all([allowed(peer, request, guard, left), turn?.ready]);

@@ -15,6 +15,7 @@ import {
   requestOf,
 } from '@gaios/engine/internal';
 import type { Linger } from './commands/linger.ts';
+import type { OpenBatches } from './commands/open-batches.ts';
 import type { MachinesContext } from './context.ts';
 import type { Observation } from './load/observation.ts';
 import type { LiveQueues } from './views/fair-queue.ts';
@@ -26,6 +27,9 @@ import type { UpgradeTrials } from './trials/upgrade-trials.ts';
 import type { Input } from './hangs/async-runs.ts';
 import { Stopped, type UserCode } from './hangs/user-code.ts';
 
+/** `mayLeave` is that of the command's request. */
+export type CommandOptions = AttemptOptions & { readonly mayLeave?: boolean };
+
 /** What all machines of a node share. */
 export interface SharedServices extends MachinesContext {
   /** Serves all groups of the cluster, wherever they run. */
@@ -33,6 +37,7 @@ export interface SharedServices extends MachinesContext {
   readonly observation: Observation;
   readonly userCode: UserCode;
   readonly linger: Linger;
+  readonly openBatches: WeakMap<ServedGroup, OpenBatches>;
   readonly peerCode: PeerCode;
   readonly liveQueues: LiveQueues;
   readonly trialMarkers: TrialMarkers;
@@ -204,11 +209,18 @@ export class LocalMachine {
   /** Like `propose`, for the commands of callers. They wait in the group's line, and may be refused there. */
   proposeCommands(
     entry: Entry,
-    options: AttemptOptions,
+    options: CommandOptions,
     turn: Pick<ProposeCall, 'lane' | 'weight' | 'skipsLine'>,
   ): Promise<Reply> {
     const requests = [this.#requestOf(this.encode(entry), options)];
-    const call = { requests, contexts: NO_CONTEXTS, single: true, options, ...turn };
+    const call = {
+      requests,
+      contexts: NO_CONTEXTS,
+      single: true,
+      options,
+      mayLeave: options.mayLeave === true,
+      ...turn,
+    };
     const result = this.group.proposals.start(call);
     return (result as Promise<ProposeResult<Reply>>).then(replyOf);
   }

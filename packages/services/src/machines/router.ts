@@ -8,9 +8,10 @@ import { SILENCE, waitMsOf } from '@gaios/machine/caller';
 import type { AttemptOptions } from '@gaios/machine/caller';
 import type { ForwardMessageOf } from '@gaios/proto';
 import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
-import { lacksByteHandles } from '@gaios/sm-base/internal';
+import { lacksByteHandles, Withdrawn } from '@gaios/sm-base/internal';
 import { type Due, notExecuted, timeLeft, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
-import { decodeError, encodeRequest, NOT_UNDERSTOOD } from './forward-codec.ts';
+import { OWN_HANDLES } from './commands/lanes.ts';
+import { decodeError, encodeRequest, NOT_UNDERSTOOD, type Forwarded } from './forward-codec.ts';
 import { GuardedCalls } from './guarded-calls.ts';
 import type { Locator } from './locator.ts';
 import {
@@ -190,7 +191,7 @@ export class Router implements NodeService {
       throw new GaiosError('UNAVAILABLE', `no node that runs group ${groupIdx} is up`, {
         facts: { groupIdx },
       });
-    const body = encodeRequest(request);
+    const body = encodeRequest(asForwarded(request, signal));
     if (this.#waiting.size >= FORWARDED_CALLS_MAX || this.#bytes + body.length > FORWARDED_BYTES_MAX)
       throw new GaiosError('OVERLOADED', 'too many calls are waiting for other nodes', {
         facts: { groupIdx },
@@ -198,9 +199,11 @@ export class Router implements NodeService {
     const id = this.#nextId();
     const attemptMs = attemptMsOf(request, timeoutMs);
     const outcome = outcomeOf(kind);
-    return new Promise((resolve, reject) => {
+    const answered = new Promise((resolve, reject) => {
       const abort = (): void =>
-        call.reject(new GaiosError('ABORTED', undefined, { outcome, cause: signal?.reason }));
+        kind === 'command'
+          ? this.#cancel(to, id)
+          : call.reject(new GaiosError('ABORTED', undefined, { outcome, cause: signal?.reason }));
       const end = (): void => {
         this.#waiting.delete(id);
         this.#bytes -= body.length;
@@ -235,6 +238,20 @@ export class Router implements NodeService {
         body,
       });
     });
+    // A client has ended its cancelled command by itself, and waits for the peer's answer.
+    const endsAtSignal = signal !== undefined && request.kind === 'command' && request.lane === undefined;
+    return endsAtSignal ? untilWithdrawn(answered, signal) : answered;
+  }
+
+  /** The peer drops the command unless it has entered the log, and answers it either way. */
+  #cancel(to: number, id: number): void {
+    const body = encodeRequest({ kind: 'cancel', id });
+    this.#context.peers.sender.forward(to, {
+      kind: 'ForwardedRequest',
+      id: this.#nextId(),
+      timeoutMs: 1,
+      body,
+    });
   }
 
   /** The peer has fallen silent. A view that it had may be the cause. */
@@ -265,6 +282,19 @@ export class Router implements NodeService {
     return this.#lastId;
   }
 }
+
+/** A command tells the peer who its caller is, and whether that caller may cancel it. */
+const asForwarded = (request: NodeRequest | PeerRequest, signal: AbortSignal | undefined): Forwarded =>
+  request.kind !== 'command' || (request.lane !== undefined && signal === undefined)
+    ? request
+    : { lane: OWN_HANDLES, mayCancel: signal !== undefined, ...request };
+
+const untilWithdrawn = (answer: Promise<unknown>, signal: AbortSignal): Promise<unknown> =>
+  new Promise((resolve, reject) => {
+    const abort = (): void => reject(new Withdrawn(answer, { cause: signal.reason }));
+    signal.addEventListener('abort', abort);
+    void answer.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+  });
 
 /** The outcome of a request whose answer is missing. */
 const outcomeOf = (kind: NodeKind | 'peer'): Outcome =>

@@ -74,7 +74,8 @@ const start = (
     admitCommand(machine, request, checked, idempotency),
   );
   const isNext =
-    sequence === undefined || (sequence.session.gid === machine.group.gid && !order.mustWait(sequence));
+    sequence === undefined ||
+    (sequence.session.gid === machine.group.gid && !order.mustWait(request, sequence));
   const reply =
     !isThenable(admitted) && isNext
       ? propose(machine, request, admitted, options)
@@ -241,7 +242,7 @@ const propose = (
   machine: MachineEndpoint,
   request: CallRequest<'command'>,
   { definition, argument, ignoresBacklog, idempotency }: Admitted,
-  options: AttemptOptions,
+  attempt: AttemptOptions,
 ): Promise<Reply> => {
   const { name, sequence, owner, caller, isOfPerformer, isUrgent } = request;
   const noSpace =
@@ -250,6 +251,8 @@ const propose = (
       : machine.group.spaceRefusal(machine.replica.smId, name);
   if (noSpace !== undefined) throw noSpace;
   const lane = laneOf(request, 'chained');
+  const options = request.mayLeave === true ? { mayLeave: true, ...attempt } : attempt;
+  machine.batches.flushOthers(lane);
   const { session, number = 0, floor = 0 } = sequence ?? {};
   const one: CommandEntry = {
     kind: 'command',
@@ -284,7 +287,7 @@ const proposeInTurn = async (
   order: CommandOrder,
 ): Promise<Reply> => {
   const { sequence } = request;
-  const turn = sequence && order.join(sequence);
+  const turn = order.join(request);
   let reply: Promise<Reply>;
   try {
     const [admitted] = await awaitChecks(machine, Promise.all([pending, turn?.ready]), left);

@@ -168,6 +168,7 @@ export class MachineServices implements Services {
       observation,
       userCode: this.userCode,
       linger: new Linger(context.clock),
+      openBatches: new WeakMap(),
       peerCode: new PeerCode(context, this.#router),
       performerCalls: new PerformerCalls(),
       liveQueues: liveQueuesOf(context),

@@ -3,14 +3,17 @@
  * executor. They wait until the running code and the promises that it has settled are done. While several sessions call
  * at once, their commands linger, since other connections may have more.
  *
- * An entry that has to wait in the group's line holds the commands of only one caller, so that callers take turns.
+ * An entry that has to wait in the group's line holds the commands of only one caller, so that callers take turns. If
+ * one of them is cancelled, the entry is dropped, and the handle sends the others again.
  */
 
 import type { CommandEntry, CommandsEntry, Entry } from '@gaios/machine';
-import type { AttemptOptions, Reply } from '@gaios/machine/caller';
+import type { Reply } from '@gaios/machine/caller';
 import { featuresOf, revisionOf } from '@gaios/machine/internal';
+import { GaiosError } from '@gaios/sm-base';
 import { notExecuted, type Lane } from '@gaios/engine/internal';
-import type { LocalMachine } from '../local-machine.ts';
+import type { CommandOptions, LocalMachine } from '../local-machine.ts';
+import { OpenBatches, type BatchHolder } from './open-batches.ts';
 
 const COMMANDS_MAX = 16;
 const BYTES_MAX = 64 * 1024;
@@ -30,6 +33,11 @@ interface Batch {
   readonly parts: Part[];
   /** That of its first command. */
   readonly lane: Lane;
+  /** The ids of the lanes of all its commands. */
+  readonly laneIds: string[];
+  /** Those of its commands, unless it skips the line. */
+  signals: AbortSignal[] | undefined;
+  readonly mayLeave: boolean;
   /** The log had room for it when it was opened. */
   readonly skipsLine: boolean;
   readonly openedMs: number;
@@ -43,7 +51,7 @@ interface Batch {
   readonly resolve: (reply: Promise<Reply>) => void;
 }
 
-export class CommandBatches {
+export class CommandBatches implements BatchHolder {
   readonly #machine: LocalMachine;
   readonly #explained: (reply: Reply) => Reply;
   /** The names of the commands whose last run was quick. */
@@ -51,6 +59,7 @@ export class CommandBatches {
   /** The batches that are not proposed yet. Only the last one takes further commands. */
   readonly #open: Batch[] = [];
   #openCommands = 0;
+  readonly #ofGroup: OpenBatches;
   /** The batches that have no reply yet. */
   #underWay = 0;
   /** The session of the previous command, and whether a batch was under way when it came. */
@@ -62,31 +71,48 @@ export class CommandBatches {
   constructor(machine: LocalMachine, explained: (reply: Reply) => Reply) {
     this.#explained = explained;
     this.#machine = machine;
+    const { openBatches } = machine.shared;
+    this.#ofGroup = openBatches.get(machine.group) ?? new OpenBatches();
+    openBatches.set(machine.group, this.#ofGroup);
+  }
+
+  /** Call it before any command of this machine is proposed. */
+  flushOthers(lane: Lane): void {
+    this.#ofGroup.flushOthers(this, lane);
+  }
+
+  holds(laneId: string): boolean {
+    return this.#open.some(({ laneIds }) => laneIds.includes(laneId));
   }
 
   /** Commands reach the log in the order of these calls. May also throw. */
-  propose(command: CommandEntry, origin: Origin, options: AttemptOptions, lane: Lane): Promise<Reply> {
+  propose(command: CommandEntry, origin: Origin, options: CommandOptions, lane: Lane): Promise<Reply> {
     const { tuning, proposals } = this.#machine.group;
     const last = this.#open.at(-1);
     const skipsLine = (): boolean =>
       last?.skipsLine !== false && proposals.takesAtOnce(this.#open.length + 1, this.#openCommands + 1);
     // Commands that each fit the limit of a value must not exceed it together.
     const hasRoom = tuning.valueBytesMax >= 4 * BYTES_MAX;
-    // Without a session, a signal only says that a connection has closed. That matters only in the line.
-    const heedsSignal = options.signal !== undefined && (command.session !== '' || !skipsLine());
-    if (!hasRoom || heedsSignal || lane.isUrgent === true || !this.#quick.has(command.name)) {
+    const { signal } = options;
+    // A caller on this node waits for the end of its call. Without a session, nobody would send the other commands again.
+    const isAlone = signal !== undefined && (command.session === '' ? !skipsLine() : lane.isRemote !== true);
+    if (!hasRoom || isAlone || lane.isUrgent === true || !this.#quick.has(command.name)) {
       this.flush();
       const entry: Entry = { kind: 'commands', commands: [command], ...origin };
       return this.#machine.proposeCommands(entry, options, { lane }).then(this.#explained);
     }
     this.#flushLater(command.session);
-    const fits =
-      last && (last.skipsLine || last.lane.id === lane.id) && this.#fits(last, command, origin, options);
+    // The caller's commands for another machine may have entered the line since the batch was opened.
+    const mayJoin = last?.skipsLine === true ? !proposals.hasLine : last?.lane.id === lane.id;
+    const fits = last && mayJoin && this.#fits(last, command, origin, options);
     const batch = last && fits ? last : this.#begin(origin, options, lane, skipsLine());
     const part = batch.parts.at(-1);
     if (part !== undefined && continues(part, command, origin)) part.commands.push(command);
-    else
+    else {
       batch.parts.push({ kind: 'commands', commands: [command], owner: origin.owner, caller: origin.caller });
+      batch.laneIds.push(lane.id);
+    }
+    if (signal !== undefined && !batch.skipsLine) (batch.signals ??= []).push(signal);
     const index = batch.commands++;
     this.#openCommands++;
     batch.bytes += bytesOf(command, origin);
@@ -99,13 +125,26 @@ export class CommandBatches {
     if (this.#open.length === 0) return;
     const nowMs = this.#machine.shared.clock.monotonicMs();
     this.#openCommands = 0;
+    this.#ofGroup.flushed(this);
     for (const batch of this.#open.splice(0)) {
-      const { version, parts, lane, skipsLine, commands: weight, openedMs, resolve } = batch;
+      const {
+        version,
+        parts,
+        lane,
+        skipsLine,
+        commands: weight,
+        openedMs,
+        signals,
+        mayLeave,
+        resolve,
+      } = batch;
       const timeoutMs = Math.max(1, Math.ceil(openedMs + batch.timeoutMs - nowMs));
       const entry: Entry =
         parts.length === 1 ? { version, ...(parts[0] as Part) } : { version, kind: 'shared', parts };
       try {
-        resolve(this.#machine.proposeCommands(entry, { timeoutMs }, { lane, weight, skipsLine }));
+        const options = { timeoutMs, signal: signals && AbortSignal.any(signals), mayLeave };
+        const reply = this.#machine.proposeCommands(entry, options, { lane, weight, skipsLine });
+        resolve(signals === undefined ? reply : reply.catch(asDropped));
       } catch (error) {
         resolve(Promise.reject(notExecuted(error)));
       }
@@ -150,8 +189,14 @@ export class CommandBatches {
 
   readonly #ended = (): void => void this.#underWay--;
 
-  #fits(batch: Batch, command: CommandEntry, origin: Origin, { timeoutMs }: AttemptOptions): boolean {
+  #fits(
+    batch: Batch,
+    command: CommandEntry,
+    origin: Origin,
+    { timeoutMs, mayLeave = false }: CommandOptions,
+  ): boolean {
     return (
+      (batch.skipsLine || mayLeave === batch.mayLeave) &&
       batch.commands < COMMANDS_MAX &&
       batch.bytes + bytesOf(command, origin) <= BYTES_MAX &&
       origin.version === batch.version &&
@@ -169,13 +214,21 @@ export class CommandBatches {
     );
   }
 
-  #begin({ version }: Origin, { timeoutMs }: AttemptOptions, lane: Lane, skipsLine: boolean): Batch {
+  #begin(
+    { version }: Origin,
+    { timeoutMs, mayLeave = false }: CommandOptions,
+    lane: Lane,
+    skipsLine: boolean,
+  ): Batch {
     let resolve!: Batch['resolve'];
     const reply = new Promise<Reply>((settle) => (resolve = settle));
     const batch: Batch = {
       version,
       parts: [],
       lane,
+      laneIds: [],
+      signals: undefined,
+      mayLeave,
       skipsLine,
       openedMs: this.#machine.shared.clock.monotonicMs(),
       firstTimeoutMs: timeoutMs,
@@ -186,12 +239,19 @@ export class CommandBatches {
       reply,
       resolve,
     };
-    this.#open.push(batch);
+    if (this.#open.push(batch) === 1) this.#ofGroup.opened(this);
     this.#underWay++;
     void reply.then(this.#ended, this.#ended);
     return batch;
   }
 }
+
+/** Only one command of the entry was cancelled, so the others get an error after which their handle sends them again. */
+const asDropped = (error: unknown): never => {
+  if (!(error instanceof GaiosError) || error.code !== 'ABORTED') throw error;
+  const detail = 'a command in the same entry was cancelled';
+  throw new GaiosError('NOT_EXECUTED', detail, { facts: error.facts, outcome: error.outcome ?? 'unknown' });
+};
 
 /** The owner is a part of the caller, so it is at most as long. */
 const bytesOf = ({ argument }: CommandEntry, { caller }: Origin): number =>

@@ -5,7 +5,15 @@ import type { CallRequest } from '../requests.ts';
 
 /** Commands without a session, such as those over HTTP. */
 const UNORDERED: Lane = { id: '', order: 'none' };
+/** The caller whose requests have no `lane`. */
+export const OWN_HANDLES = 'handles';
+
+/** All machines share a caller's lane, which keeps the order of its commands. An urgent handle is a caller of its own. */
+export const laneIdOf = ({ sequence, isUrgent, lane }: CallRequest<'command'>): string =>
+  (isUrgent === true ? sequence?.session.id : lane) ?? OWN_HANDLES;
 
 /** `order`: what the machine needs of the commands of one session. */
-export const laneOf = ({ sequence, isUrgent }: CallRequest<'command'>, order: Lane['order']): Lane =>
-  sequence === undefined ? UNORDERED : { id: sequence.session.id, order, isUrgent };
+export const laneOf = (request: CallRequest<'command'>, order: Lane['order']): Lane =>
+  request.sequence === undefined
+    ? UNORDERED
+    : { id: laneIdOf(request), order, isUrgent: request.isUrgent, isRemote: request.lane !== undefined };

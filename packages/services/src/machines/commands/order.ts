@@ -1,9 +1,12 @@
 /**
- * The commands of one session reach the log in the order in which they came, however long their schemas take. The
- * machine refuses a command that has overtaken another, and its caller would send it again, to be checked again.
+ * The commands of one caller to one group reach the log in the order in which they came, however long their schemas take.
+ * A machine refuses a command that has overtaken another of its session, and its caller would send it again, to be checked
+ * again. Between two machines, nothing would notice.
  */
 
 import type { Sequence } from '@gaios/machine/caller';
+import type { CallRequest } from '../requests.ts';
+import { laneIdOf } from './lanes.ts';
 
 /** The place of a command that cannot be proposed at once. */
 export interface Turn {
@@ -14,38 +17,44 @@ export interface Turn {
 }
 
 interface Waiting {
-  readonly number: number;
+  readonly sequence: Sequence;
   /** It has left, and so have those before it. */
   readonly passed: Promise<void>;
 }
 
+const keyOf = (request: CallRequest<'command'>): string => `${request.groupIdx}/${laneIdOf(request)}`;
+
 export class CommandOrder {
-  /** By session, in the order of arrival. A session without waiting commands has no entry. */
+  /** By group and caller, in the order of arrival. A caller without waiting commands has no entry. */
   readonly #lines = new Map<string, Waiting[]>();
 
   /** Whether a command must take a turn even if it needs no wait of its own. */
-  mustWait(sequence: Sequence): boolean {
-    return this.#lines.size > 0 && this.#predecessor(sequence) !== undefined;
+  mustWait(request: CallRequest<'command'>, sequence: Sequence): boolean {
+    return this.#lines.size > 0 && this.#predecessor(keyOf(request), sequence) !== undefined;
   }
 
-  /** Call it when the command arrives, before anything is awaited. */
-  join(sequence: Sequence): Turn {
-    const { id } = sequence.session;
-    const ready = this.#predecessor(sequence)?.passed;
+  /** Call it when the command arrives, before anything is awaited. Commands without a session have no order. */
+  join(request: CallRequest<'command'>): Turn | undefined {
+    const { sequence } = request;
+    if (sequence === undefined) return undefined;
+    const id = keyOf(request);
+    const ready = this.#predecessor(id, sequence)?.passed;
     const line = this.#lines.get(id) ?? [];
     let leave!: () => void;
     const passed = new Promise<void>((resolve) => (leave = () => resolve(ready))).then(() => {
       line.splice(line.indexOf(waiting), 1);
       return void (line.length === 0 && this.#lines.delete(id));
     });
-    const waiting: Waiting = { number: sequence.number, passed };
+    const waiting: Waiting = { sequence, passed };
     line.push(waiting);
     this.#lines.set(id, line);
     return { ready, leave };
   }
 
   /** The caller has given up those below the floor, so nobody waits for them. */
-  #predecessor({ session, number, floor }: Sequence): Waiting | undefined {
-    return this.#lines.get(session.id)?.findLast((each) => each.number >= floor && each.number < number);
+  #predecessor(id: string, { session, number, floor }: Sequence): Waiting | undefined {
+    const precedes = ({ sequence: each }: Waiting): boolean =>
+      each.session.id !== session.id || (each.number >= floor && each.number < number);
+    return this.#lines.get(id)?.findLast(precedes);
   }
 }

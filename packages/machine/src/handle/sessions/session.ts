@@ -5,32 +5,47 @@
  */
 
 import { GaiosError, InvariantViolation, type Timer } from '@gaios/sm-base';
-import { SESSION_WINDOW, WIDE_WINDOW, WIDE_WINDOW_BYTES } from '../protocol/service.ts';
-import type { MachineService, MachineTarget, Reply, SessionId } from '../protocol/service.ts';
-import { CallLine, type CallLineParts } from './call-line.ts';
-import { backoffMs, type Call, type CallerClock } from './call.ts';
-import { isTransient } from './errors.ts';
+import { Withdrawn } from '@gaios/sm-base/internal';
+import { SESSION_WINDOW, WIDE_WINDOW, WIDE_WINDOW_BYTES } from '../../protocol/service.ts';
+import type { MachineService, MachineTarget, Reply, SessionId } from '../../protocol/service.ts';
+import { CallLine, type CallLineParts } from '../call-line.ts';
+import { backoffMs, type Call, type CallerClock } from '../call.ts';
+import type { CallerOrder, Sender } from './caller-order.ts';
+import { isTransient } from '../errors.ts';
+import { CommandsInDoubt } from './in-doubt.ts';
 
 export interface SessionParts extends CallLineParts {
   readonly service: MachineService;
   readonly target: MachineTarget;
   readonly isUrgent: boolean;
+  readonly order: CallerOrder;
+  /** As in `Sender`. */
+  readonly isOrdered: boolean;
 }
 
 interface Slot {
   readonly number: number;
   readonly call: Call;
   isUnderWay: boolean;
+  /** The floor of its first attempt. Later attempts have no lower one. */
+  readonly floor: number;
 }
 
-export class Session {
+/** Whether a reply shows what has become of the command, and not only of one copy. */
+const isRecorded = ({ status }: Reply): boolean => status !== 'expired' && status !== 'early';
+
+export class Session implements Sender {
+  readonly isOrdered: boolean;
+  inDoubt: CommandsInDoubt | undefined;
+  readonly #order: CallerOrder;
+  /** The calls that have yet to reach this session. */
+  readonly #upstream: Pick<CallLine, 'first'>;
   readonly #service: MachineService;
   readonly #clock: CallerClock;
   readonly #target: MachineTarget;
   readonly #isUrgent: true | undefined;
   /** Calls without a number. */
   readonly #queue: CallLine;
-  #added = 0;
   /** Calls with a number, in its order. Some may be over. */
   #slots: Slot[] = [];
   /** The slots before it are over. */
@@ -44,24 +59,39 @@ export class Session {
   #bytesUnderWay = 0;
   /** A slot has to be sent again. Nothing is sent until no attempt is under way and the backoff is over. */
   #mustRepeat = false;
+  /** The slots that are to be sent again now, as soon as the order admits each. */
+  #due: Slot[] = [];
   #failures = 0;
   #backoff: Timer | undefined;
   /** Why the machine no longer knows this session. */
   #ended: GaiosError | undefined;
 
-  constructor(parts: SessionParts) {
+  constructor(parts: SessionParts, upstream: Pick<CallLine, 'first'>) {
+    this.isOrdered = parts.isOrdered;
+    this.#order = parts.order;
+    this.#upstream = upstream;
     this.#service = parts.service;
     this.#clock = parts.clock;
     this.#target = parts.target;
     this.#isUrgent = parts.isUrgent || undefined;
     this.#queue = new CallLine(parts);
+    parts.order.join(this);
+  }
+
+  get firstUnsent(): number {
+    return (this.#queue.first ?? this.#upstream.first)?.position ?? Infinity;
+  }
+
+  get firstToRepeat(): number {
+    if (this.#due.length > 0) return (this.#due[0] as Slot).call.position;
+    if (!this.#mustRepeat || this.#floor() === this.#nextNumber) return Infinity;
+    return (this.#slots[this.#first] as Slot).call.position;
   }
 
   add(call: Call): void {
-    call.position = ++this.#added;
-    if (this.#hasRoom() && this.#queue.isOpen()) return this.#begin(call);
+    if (this.#hasRoom() && this.#queue.isOpen() && this.#isAdmitted(call)) return this.#begin(call);
     this.#queue.push(call);
-    this.#advance();
+    this.advance();
   }
 
   /** Fails the calls that wait, and tells the machine, which otherwise keeps the session until it expires. */
@@ -88,12 +118,32 @@ export class Session {
   }
 
   #hasRoom(): boolean {
-    if (this.#id === undefined || this.#mustRepeat) return false;
+    if (this.#id === undefined || this.#mustRepeat || this.#due.length > 0) return false;
+    const { inDoubt } = this;
+    if (
+      inDoubt !== undefined &&
+      (inDoubt.isAwaited || !this.#follows(inDoubt, this.#nextNumber, this.#floor()))
+    )
+      return false;
     const window = this.#bytesUnderWay > WIDE_WINDOW_BYTES ? SESSION_WINDOW : this.#window;
     return this.#nextNumber - this.#floor() < window;
   }
 
-  readonly #advance = (): void => {
+  /** Whether a command with this number and floor can run only after those in doubt, or else makes them void. */
+  #follows({ upTo }: CommandsInDoubt, number: number, floor: number): boolean {
+    return (this.isOrdered ? number : floor) > upTo;
+  }
+
+  readonly #isAdmitted = (call: Call): boolean => this.#order.admits(call, this);
+
+  readonly advance = (): void => {
+    this.inDoubt?.advance();
+    for (; this.#due.length > 0; this.#due.shift()) {
+      const slot = this.#due[0] as Slot;
+      if (slot.call.isOver) continue;
+      if (!this.#order.admitsRepeat(slot.call, this)) return;
+      this.#send(slot);
+    }
     if (this.#mustRepeat) {
       if (this.#queue.underWay === 0)
         this.#backoff ??= this.#clock.setTimer(backoffMs(this.#failures++), this.#repeat);
@@ -101,7 +151,7 @@ export class Session {
     }
     while (this.#queue.first !== undefined) {
       if (this.#id === undefined) return void this.#open();
-      const call = this.#hasRoom() ? this.#queue.next() : undefined;
+      const call = this.#hasRoom() ? this.#queue.next(this.#isAdmitted) : undefined;
       if (call === undefined) return;
       this.#begin(call);
     }
@@ -118,7 +168,7 @@ export class Session {
     this.#isOpening = false;
     this.#nextNumber = 1;
     this.#lastNumbered = 0;
-    this.#advance();
+    this.advance();
   }
 
   #begin(call: Call): void {
@@ -127,7 +177,9 @@ export class Session {
     if (call.isUnaccounted)
       throw new InvariantViolation('H2: a command that may have run gets no new number');
     this.#lastNumbered = call.position;
-    const slot = { number: this.#nextNumber++, call, isUnderWay: false };
+    const slot = { floor: this.#floor(), number: this.#nextNumber++, call, isUnderWay: false };
+    call.number = slot.number;
+    call.onUnknown = this.#unknown;
     this.#slots.push(slot);
     this.#send(slot);
   }
@@ -144,16 +196,18 @@ export class Session {
     for (const [index, slot] of this.#slots.entries()) {
       // A command behind a number that was given up would be early, until the floor has passed that number. So
       // might those beyond the narrow window, and each copy costs room in the log.
-      if (slot.number === floor + index && index < SESSION_WINDOW) this.#send(slot);
+      if (slot.number === floor + index && index < SESSION_WINDOW) this.#due.push(slot);
       else this.#mustRepeat = true;
     }
-    this.#advance();
+    this.#order.changed();
+    this.advance();
   };
 
   /** A command that may have run in the old session must not run again in a new one. */
   #leave(why: GaiosError): void {
     const calls = this.#slots.map(({ call }) => call);
     for (const call of calls) if (call.isUnaccounted) call.fail(why);
+    this.inDoubt?.settle();
     this.#queue.unshift(calls);
     this.#slots = [];
     this.#id = undefined;
@@ -169,6 +223,7 @@ export class Session {
       throw new InvariantViolation('H4: a command is sent only within the window of its session');
     slot.isUnderWay = true;
     this.#queue.sent(call);
+    this.#order.changed();
     this.#bytesUnderWay += argument.length;
     this.#service
       .request(
@@ -184,13 +239,14 @@ export class Session {
           minVersion,
           isOfPerformer,
           isUrgent: this.#isUrgent,
+          mayLeave: call.mayLeave || undefined,
           key,
           traceparent,
         },
         call.attempt(),
       )
       .then(
-        (reply) => this.#settle(slot, () => this.#replied(call, reply)),
+        (reply) => this.#settle(slot, () => this.#replied(slot, reply)),
         (error: unknown) => this.#settle(slot, () => this.#failed(call, error)),
       );
   }
@@ -201,23 +257,27 @@ export class Session {
     conclude();
     if (!slot.call.isOver) {
       this.#mustRepeat = true;
-      slot.call.wait(this.#advance);
+      slot.call.wait(this.advance);
     }
-    this.#advance();
+    this.advance();
   }
 
-  #replied(call: Call, reply: Reply): void {
+  #replied({ call, number, floor }: Slot, reply: Reply): void {
     if (reply.status === 'expired') this.#ended = new GaiosError('SESSION_EXPIRED');
-    if (reply.status === 'expired' || reply.status === 'early') return void this.#queue.failed(call);
+    if (!isRecorded(reply)) return void this.#queue.failed(call);
+    if (this.inDoubt !== undefined && this.#follows(this.inDoubt, number, floor)) this.inDoubt.settle();
     this.#failures = 0;
+    this.#order.failure = undefined;
     this.#queue.answered(call);
     call.answer(reply);
   }
 
   #failed(call: Call, error: unknown): void {
     const known = error instanceof GaiosError ? error : undefined;
+    const isOnlyCopy = !call.isUnaccounted;
     if (known?.outcome !== 'not-executed') call.isUnaccounted = true;
     call.failure = error;
+    if (isTransient(error)) this.#order.failure = error;
     const isRefused = this.#queue.failed(call, error);
     if (known?.code === 'FOREIGN_SESSION') this.#ended = known;
     else if (!isTransient(error)) call.fail(error);
@@ -227,5 +287,42 @@ export class Session {
       // Later commands would be early until the floor has passed this number, and would only fill the log.
       this.#mustRepeat = true;
     }
+    if (error instanceof Withdrawn) void this.inDoubt?.expect(this.#isSettledBy(error, isOnlyCopy));
+  }
+
+  readonly #unknown = ({ number }: Call): void => {
+    const session = this.#id as SessionId;
+    const isCurrent = (): boolean => this.inDoubt === commands;
+    const commands: CommandsInDoubt = (this.inDoubt ??= new CommandsInDoubt({
+      clock: this.#clock,
+      order: this.#order,
+      isInUse: () => isCurrent() && this.#floor() < this.#nextNumber,
+      close: (options) => {
+        if (isCurrent()) this.#retire();
+        return this.#service.request({ kind: 'close', ...this.#target, session }, options);
+      },
+      settled: () => void (isCurrent() && (this.inDoubt = undefined)),
+    }));
+    commands.add(number);
+  };
+
+  /** The session is about to be closed. The next command opens another, and waits for those in doubt like any other call. */
+  #retire(): void {
+    this.inDoubt = undefined;
+    this.#id = undefined;
+    this.#ended = undefined;
+    this.#order.changed();
+  }
+
+  /** Whether the node's late answer shows that a cancelled command has run, or never will. */
+  async #isSettledBy({ answer }: Withdrawn, isOnlyCopy: boolean): Promise<boolean> {
+    try {
+      if (isRecorded((await answer) as Reply)) return true;
+    } catch (error) {
+      if (!(error instanceof GaiosError) || error.outcome !== 'not-executed') return false;
+    }
+    // The node has dropped the commands behind this one, too. No command of another machine may overtake their repeats.
+    this.#mustRepeat ||= this.#queue.underWay > 0;
+    return isOnlyCopy;
   }
 }

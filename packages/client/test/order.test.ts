@@ -1,0 +1,165 @@
+/** What a caller can rely on after the outcome `unknown`, and across the machines of a group. */
+
+import { afterEach, expect, test } from '@jest/globals';
+import { StrictMachine, unchecked } from '@gaios/machine';
+import { StateMachine } from '@gaios/sm-base';
+import { TestCluster } from '@gaios/testkit/cluster';
+
+let cluster;
+let seen = new Set();
+afterEach(() => cluster.close());
+
+const sleep = (ms) => new Promise((resolve) => cluster.clock.setTimer(ms, resolve));
+const signalAfter = (ms) => {
+  const own = new AbortController();
+  cluster.clock.setTimer(ms, () => own.abort());
+  return own.signal;
+};
+
+class Slow extends StateMachine {
+  smId = 1;
+  execute(value) {
+    seen.add(Buffer.from(value).toString());
+    return sleep(50);
+  }
+  query(name) {
+    return seen.has(name);
+  }
+}
+const listOf = (smId) =>
+  class List extends StrictMachine {
+    static smId = smId;
+    state = { items: [] };
+    add = this.command(unchecked(), (item) => {
+      seen.add(item);
+      this.state.items.push(item);
+    });
+    has = this.view(unchecked(), (item) => this.state.items.includes(item));
+  };
+const [Rows, Jobs] = [listOf(2), listOf(3)];
+
+const start = async (options = {}) => {
+  seen = new Set();
+  const stateMachines = () => [new Slow(), new Rows(), new Jobs()];
+  cluster = await TestCluster.start({ clients: { expose: [1] }, stateMachines, ...options });
+  const leader = cluster.leaderOf(0);
+  const client = await cluster.connect({ via: [leader.nodeId] });
+  const [slow, rows, jobs] = [client.stateMachine(1), client.machine(Rows), client.machine(Jobs)];
+  await cluster.complete(Promise.all([slow.propose(Buffer.from('')), rows.add(''), jobs.add('')]));
+  return { leader, client, slow, rows, jobs };
+};
+
+/** Makes the next calls of a client wait in the line for two seconds. Resolves with a function that waits for the end. */
+const makeBusy = async (slow, options) => {
+  const propose = (given) => Array.from({ length: 40 }, () => slow.propose(Buffer.from(''), given));
+  const first = Promise.allSettled(propose(options));
+  // The node learns what these values cost.
+  await cluster.advance(1_600);
+  const second = Promise.allSettled(propose(options));
+  return () => cluster.complete(Promise.all([first, second]));
+};
+
+const outcomeOf = (call) => cluster.complete(call.then(() => 'executed').catch(({ outcome }) => outcome));
+
+test('a cancelled command is dropped from the line, and the view after it needs no entry', async () => {
+  const { leader, slow, rows } = await start();
+  const stop = await makeBusy(slow);
+  expect(await outcomeOf(rows.add('счёт', { signal: signalAfter(20) }))).toBe('unknown');
+  expect(await cluster.complete(rows.has('счёт'))).toBe(false);
+  const { sessions } = leader.status().groups[0].machines.find(({ smId }) => smId === 2);
+  await stop();
+  await cluster.advance(11_000);
+  expect({ sessions, hasRun: seen.has('счёт') }).toEqual({ sessions: 1, hasRun: false });
+});
+
+test('a signal ends its call without any time passing', async () => {
+  const { rows } = await start();
+  cluster.clientNetwork.delayMs = [10, 10];
+  const own = new AbortController();
+  const call = rows.add('a', { signal: own.signal });
+  await cluster.advance(5);
+  own.abort();
+  await expect(call).rejects.toMatchObject({ code: 'ABORTED', outcome: 'unknown' });
+  expect(await cluster.complete(rows.has('a'))).toBe(true);
+});
+
+test.each(['rows', 'slow'])(
+  'a command of %s that its node still has is void after the next view',
+  async (name) => {
+    const { leader, slow, rows, jobs } = await start();
+    const own = new AbortController();
+    const options = { signal: own.signal, timeoutMs: 10_000 };
+    const stop = await makeBusy(slow, options);
+    const call = name === 'rows' ? rows.add('late', options) : slow.propose(Buffer.from('late'), options);
+    await cluster.advance(20);
+    cluster.clientNetwork.block(leader.nodeId, 'client');
+    own.abort();
+    expect(await outcomeOf(call)).toBe('unknown');
+    await cluster.complete(jobs.has(''));
+    const hadRun = seen.has('late');
+    await stop();
+    await cluster.advance(11_000);
+    expect([hadRun, seen.has('late')]).toEqual([false, false]);
+    expect(await outcomeOf(name === 'rows' ? rows.add('next') : slow.propose(Buffer.from('next')))).toBe(
+      'executed',
+    );
+  },
+);
+
+test('without a quorum, a view that waits says why, and a read from nearby does not wait', async () => {
+  const { leader, rows, jobs } = await start();
+  cluster.partition([[leader.nodeId]], { silent: true });
+  expect(await outcomeOf(rows.add('a', { timeoutMs: 100 }))).toBe('unknown');
+  for (const nodeId of cluster.nodeIds) if (nodeId !== leader.nodeId) cluster.crash(nodeId);
+  expect(await cluster.complete(jobs.has('', { consistency: 'local' }))).toBe(true);
+  await expect(cluster.complete(jobs.has(''))).rejects.toMatchObject({ code: 'NO_QUORUM' });
+});
+
+test('an urgent handle does not wait for a command in doubt', async () => {
+  const { client, rows, jobs } = await start();
+  const urgent = client.machine(Jobs, { urgent: true });
+  await cluster.complete(urgent.add('opening'));
+  cluster.clientNetwork.delayMs = [50, 50];
+  expect(await outcomeOf(rows.add('in doubt', { signal: signalAfter(5) }))).toBe('unknown');
+  const beganMs = cluster.clock.monotonicMs();
+  const roundTripsOf = (call) => call.then(() => Math.round((cluster.clock.monotonicMs() - beganMs) / 100));
+  const calls = [jobs.add('ordinary'), urgent.add('urgent')];
+  expect(await cluster.complete(Promise.all(calls.map(roundTripsOf)))).toEqual([2, 1]);
+});
+
+test('views get through while every command of their caller times out', async () => {
+  const { rows } = await start();
+  cluster.network.setBehaviour({ delayMs: [40, 40] });
+  const views = [];
+  for (let step = 0; step < 300; step++) {
+    rows.add(`row ${step}`, { timeoutMs: 30 }).catch(() => {});
+    if (step % 20 === 10) views.push(rows.has('', { timeoutMs: 1_000 }));
+    await cluster.advance(10);
+  }
+  expect(await cluster.complete(Promise.all(views))).toEqual(Array(15).fill(true));
+});
+
+test.each([
+  ['a busy group', 100, {}],
+  ['more rows than the window of a session', 1_500, {}],
+  ['a row that is cancelled', 100, { cancelled: 50 }],
+])('a command to another machine runs after the earlier ones: %s', async (_, count, { cancelled }) => {
+  const { slow, rows, jobs } = await start();
+  const stop = count > 100 ? () => {} : await makeBusy(slow);
+  const timeoutMs = 120_000;
+  const optionsOf = (row) => ({ timeoutMs, signal: row === cancelled ? signalAfter(20) : undefined });
+  const added = Array.from({ length: count }, (_item, row) => rows.add(row, optionsOf(row)));
+  await cluster.complete(Promise.allSettled([...added, jobs.add('finish', { timeoutMs })]), timeoutMs);
+  await stop();
+  const expected = Array.from({ length: count }, (_item, row) => row).filter((row) => row !== cancelled);
+  expect([...seen]).toEqual(['', ...expected, 'finish']);
+});
+
+test('the first call of one machine is not overtaken by a later call of another', async () => {
+  await start();
+  cluster.clientNetwork.delayMs = [10, 10];
+  const client = await cluster.connect();
+  await cluster.complete(client.machine(Jobs).add(''));
+  await cluster.complete(Promise.all([client.machine(Rows).add('cold'), client.machine(Jobs).add('warm')]));
+  expect([...seen]).toEqual(['', 'cold', 'warm']);
+});

@@ -1,0 +1,147 @@
+/**
+ * The order of one caller's calls to the machines of one group (docs/internals/machines.md, "One caller, one order"). A
+ * session orders the commands of one machine. This class adds two rules for all machines of the group:
+ *
+ * - Commands are sent in the order of their calls, and so are their repeats.
+ * - No command and no linearizable view is sent while an earlier command is in doubt, unless its session orders the two.
+ */
+
+import type { CallerClock, Call } from '../call.ts';
+import { CallQueue } from '../call-queue.ts';
+
+/** The commands of one session that are in doubt (in-doubt.ts). */
+export interface InDoubt {
+  /** A call waits for them. This may refuse the call. */
+  awaitedBy(call: Call): void;
+  settle(): void;
+}
+
+/** A session, as the order sees it. Both positions are Infinity if there is no such command. */
+export interface Sender {
+  /** False for a machine on bytes, whose values may run in any order. */
+  readonly isOrdered: boolean;
+  /** The position of its first command that may have to be sent again. */
+  readonly firstToRepeat: number;
+  /** The position of its first call that has never been sent, and is a command or may be one. */
+  readonly firstUnsent: number;
+  /** Its commands in doubt, as long as it still uses their session. */
+  readonly inDoubt: InDoubt | undefined;
+  /** Sends whatever may be sent now. */
+  readonly advance: () => void;
+}
+
+export class CallerOrder {
+  /** The commands in doubt, with one element for each session that has some. */
+  readonly #inDoubt = new Set<InDoubt>();
+  readonly #senders: Sender[] = [];
+  readonly #views: CallQueue;
+  #position = 0;
+  /** This order has held a call back since the senders last advanced. */
+  #isHolding = false;
+  #isAdvanceDue = false;
+  #failure: unknown;
+
+  constructor(clock: CallerClock) {
+    this.#views = new CallQueue(clock);
+  }
+
+  /** Why the last attempt of a command has failed. It explains the timeout of a call that was held back. */
+  get failure(): unknown {
+    return this.#isHolding ? this.#failure : undefined;
+  }
+
+  set failure(error: unknown) {
+    this.#failure = error;
+  }
+
+  join(sender: Sender): void {
+    this.#senders.push(sender);
+  }
+
+  /** Gives a call the next position. */
+  place(call: Call): void {
+    call.position = ++this.#position;
+    call.order = this;
+  }
+
+  /** Whether a command may be sent for the first time. If not, the command may have been refused. */
+  admits(call: Call, sender: Sender): boolean {
+    if (this.#inDoubt.size > 0 && this.#waitsForDoubts(call, sender.inDoubt)) return false;
+    if (!sender.isOrdered) return true;
+    for (const other of this.#senders)
+      if (other !== sender && other.isOrdered && other.firstUnsent < call.position) return this.#hold();
+    return this.admitsRepeat(call, sender);
+  }
+
+  /** A repeat waits only for other repeats, since a command that was never sent may be waiting for its outcome. */
+  admitsRepeat(call: Call, sender: Sender): boolean {
+    if (!sender.isOrdered) return true;
+    for (const other of this.#senders)
+      if (other !== sender && other.isOrdered && other.firstToRepeat < call.position) return this.#hold();
+    return true;
+  }
+
+  get hasDoubts(): boolean {
+    return this.#inDoubt.size > 0;
+  }
+
+  /** Calls `send` once no command is in doubt. */
+  holdView(call: Call, send: () => void): void {
+    call.release = send;
+    this.#views.push(call);
+    this.#releaseViews();
+  }
+
+  doubt(commands: InDoubt): void {
+    this.#inDoubt.add(commands);
+  }
+
+  settled(commands: InDoubt): void {
+    this.#inDoubt.delete(commands);
+    this.changed();
+  }
+
+  /** A call was sent or has ended, so one that is held back may be next. */
+  changed(): void {
+    if (!this.#isHolding || this.#isAdvanceDue) return;
+    this.#isAdvanceDue = true;
+    void Promise.resolve().then(this.advance);
+  }
+
+  /** The views go first, since a command that is sent now may soon be in doubt again. */
+  readonly advance = (): void => {
+    this.#isAdvanceDue = false;
+    this.#isHolding = false;
+    this.#releaseViews();
+    for (const sender of this.#senders) sender.advance();
+  };
+
+  close(reason: unknown): void {
+    this.#views.failAll(reason);
+    for (const commands of this.#inDoubt) commands.settle();
+  }
+
+  #releaseViews(): void {
+    for (let call = this.#views.first; call !== undefined; call = this.#views.first) {
+      if (this.#waitsForDoubts(call) && !call.isOver) return;
+      this.#views.shift();
+      call.release?.();
+    }
+  }
+
+  #waitsForDoubts(call: Call, own?: InDoubt): boolean {
+    let waits = false;
+    for (const commands of this.#inDoubt) {
+      if (commands === own) continue;
+      waits = true;
+      this.#hold();
+      commands.awaitedBy(call);
+    }
+    return waits;
+  }
+
+  #hold(): false {
+    this.#isHolding = true;
+    return false;
+  }
+}

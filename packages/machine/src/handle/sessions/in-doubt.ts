@@ -1,0 +1,121 @@
+/**
+ * The commands of one session that have ended with the outcome `unknown`, and may still be executed
+ * (docs/internals/machines.md, "One caller, one order"). One of three proofs settles them:
+ *
+ * - The node's late answers to cancelled commands. These cost nothing.
+ * - The reply to a later command of the session, whose floor makes them void. That costs nothing either.
+ * - The end of the session. That costs two entries of the log, so it is only done for a call that waits.
+ */
+
+import { GaiosError, type Timer } from '@gaios/sm-base';
+import type { AttemptOptions } from '../../protocol/service.ts';
+import type { CallerOrder, InDoubt } from './caller-order.ts';
+import { backoffMs, type Call, type CallerClock } from '../call.ts';
+import { isTransient } from '../errors.ts';
+
+/** How long a call waits for late answers before the session is closed, ms. Gaios 0.8.0 ignores cancellations. */
+const LATE_ANSWER_MS = 250;
+/** The least time for an attempt to close the session, ms. The view that waits may be quicker than any write. */
+const CLOSE_MIN_MS = 2_000;
+
+export interface InDoubtParts {
+  readonly clock: CallerClock;
+  readonly order: CallerOrder;
+  /** Whether the session still awaits a reply. Closing the session would lose that reply. */
+  readonly isInUse: () => boolean;
+  /** Takes the session out of use for good, and makes one attempt to close it. */
+  readonly close: (options: AttemptOptions) => Promise<unknown>;
+  readonly settled: () => void;
+}
+
+export class CommandsInDoubt implements InDoubt {
+  /** The highest number among them. */
+  upTo = 0;
+  /** A call waits for them. Their session then sends no new command, so that the wait ends even if every command times out. */
+  isAwaited = false;
+  readonly #parts: InDoubtParts;
+  #count = 0;
+  /** For how many of them a late answer may come. */
+  #lateAnswers = 0;
+  #closeMs = CLOSE_MIN_MS;
+  #isClosing = false;
+  #failures = 0;
+  /** The wait for late answers, or before the next attempt to close the session. */
+  #timer: Timer | undefined;
+  #hasWaited = false;
+  /** Set while the waiting calls are refused with this error. */
+  #refusal: unknown;
+  #isSettled = false;
+
+  constructor(parts: InDoubtParts) {
+    this.#parts = parts;
+    parts.order.doubt(this);
+  }
+
+  add(number: number): void {
+    this.#count++;
+    this.upTo = Math.max(this.upTo, number);
+  }
+
+  /** `isSettled` resolves with true if a late answer settles one of the commands. It may never resolve. */
+  async expect(isSettled: Promise<boolean>): Promise<void> {
+    this.#lateAnswers++;
+    if (await isSettled) this.#count--;
+    this.#lateAnswers--;
+    if (this.#count === 0) this.settle();
+    else this.advance();
+  }
+
+  awaitedBy(call: Call): void {
+    if (this.#refusal !== undefined) return call.fail(this.#refusal);
+    this.isAwaited = true;
+    this.#closeMs = Math.max(CLOSE_MIN_MS, call.leftMs);
+    this.advance();
+  }
+
+  /** Closes the session if a call waits, and no cheaper proof is in sight. */
+  advance(): void {
+    if (!this.isAwaited || this.#isSettled || this.#isClosing || this.#timer !== undefined) return;
+    if (this.#parts.isInUse()) return;
+    if (this.#hasWaited || this.#lateAnswers < this.#count) return void this.#close();
+    this.#pause(LATE_ANSWER_MS, () => this.advance());
+  }
+
+  settle(): void {
+    this.#isSettled = true;
+    this.#timer?.cancel();
+    this.#parts.settled();
+    this.#parts.order.settled(this);
+  }
+
+  async #close(): Promise<void> {
+    this.#isClosing = true;
+    try {
+      await this.#parts.close({ timeoutMs: this.#closeMs });
+      this.settle();
+    } catch (error) {
+      if (!this.#isSettled) this.#failed(error);
+    }
+    this.#isClosing = false;
+  }
+
+  #failed(error: unknown): void {
+    const { order } = this.#parts;
+    // A machine that is gone executes nothing, and the other machines must not wait for it for ever.
+    if (error instanceof GaiosError && error.code === 'UNKNOWN_STATE_MACHINE') return this.settle();
+    order.failure = error;
+    // Only a call that still waits causes another attempt.
+    if (isTransient(error)) return this.#pause(backoffMs(this.#failures++), order.advance);
+    this.#refusal = error;
+    order.advance();
+    this.#refusal = undefined;
+  }
+
+  #pause(waitMs: number, then: () => void): void {
+    this.#hasWaited = true;
+    this.#timer = this.#parts.clock.setTimer(waitMs, () => {
+      this.#timer = undefined;
+      then();
+    });
+  }
+}

@@ -1,0 +1,106 @@
+/** Planted bugs in the order of one caller's calls (docs/internals/invariants.md, "One caller, one order"). */
+
+import { FIRST_LEDGER, ON_BYTES, SECOND_LEDGER } from '../../order/machines.ts';
+import type { OrderPlan } from '../../order/workload.ts';
+import { bug, machine, services, type ByOrder } from '../bug.ts';
+
+const PATIENT = { timeoutMs: 60_000 };
+const LEAVING = { timeoutMs: 60_000, leavesAfterMs: 100 };
+
+/** A client in a busy group without faults. */
+const order = (given: Partial<OrderPlan>): ByOrder => ({
+  by: 'order',
+  given: {
+    callers: ['client'],
+    rivals: 30,
+    costMs: 40,
+    roundTripMs: 1,
+    faults: [],
+    authorizes: false,
+    ...given,
+  },
+});
+
+/** The node keeps the commands of a connection that it has lost, and hears of no cancellation. */
+const cutOff = order({ habits: [LEAVING], faults: ['broken connection', 'silent connection'] });
+const twoLedgers = { habits: [PATIENT], smIds: [FIRST_LEDGER, SECOND_LEDGER] };
+
+export const orderBugs = {
+  'view-passes-doubt': bug(
+    'order',
+    'a view does not wait for a command that has ended with unknown',
+    cutOff,
+    {
+      file: machine('handle/stub'),
+      find: 'order.hasDoubts && isLinearizable(call)',
+      replace: 'order.hasDoubts && !isLinearizable(call)',
+    },
+  ),
+  'command-passes-doubt': bug(
+    'order',
+    'a command does not wait for one that has ended with unknown',
+    cutOff,
+    {
+      file: machine('handle/sessions/caller-order'),
+      find: 'this.#inDoubt.size > 0 && this.#waitsForDoubts(call, sender.inDoubt)',
+      replace: 'false',
+    },
+  ),
+  'doubt-without-proof': bug('order', 'a handle gives up a session without closing it', cutOff, {
+    file: machine('handle/sessions/session'),
+    find: "return this.#service.request({ kind: 'close', ...this.#target, session }, options);",
+    replace: 'return Promise.resolve();',
+  }),
+  'cancellation-ignored': bug(
+    'order',
+    "a node keeps a client's cancelled command in the line",
+    order({ habits: [LEAVING], smIds: [ON_BYTES] }),
+    { file: services('clients/connection'), find: 'this.#cancellable.get(id)?.abort();', replace: ';' },
+  ),
+  'cancelled-batch-stays': bug(
+    'order',
+    'a cancelled command stays in the line if it may share an entry',
+    order({ habits: [LEAVING], smIds: [FIRST_LEDGER] }),
+    {
+      file: services('machines/commands/batches'),
+      find: 'signals && AbortSignal.any(signals)',
+      replace: 'undefined',
+    },
+  ),
+  'cancellation-not-forwarded': bug(
+    'order',
+    'a node does not pass a cancellation on to the node that has the command',
+    order({ callers: ['forwarded client'], habits: [LEAVING], smIds: [ON_BYTES] }),
+    {
+      file: services('machines/router'),
+      find: 'mayCancel: signal !== undefined',
+      replace: 'mayCancel: false',
+    },
+  ),
+  'lane-for-each-machine': bug(
+    'order',
+    "a caller's commands to two machines wait in two lanes",
+    order(twoLedgers),
+    {
+      file: services('machines/commands/lanes'),
+      find: 'isUrgent === true ? sequence?.session.id : lane',
+      replace: 'sequence?.session.id',
+    },
+  ),
+  'batch-overtaken': bug(
+    'order',
+    "a command overtakes its caller's commands in the open batch of another machine",
+    order({ ...twoLedgers, rivals: 0 }),
+    { file: services('serving/calls'), find: 'machine.batches.flushOthers(lane);', replace: '' },
+  ),
+  'unsent-overtaken': bug(
+    'order',
+    'a command overtakes one that waits in the handle of another machine',
+    order({ ...twoLedgers, rivals: 0, roundTripMs: 100 }),
+    {
+      file: machine('handle/sessions/caller-order'),
+      find: 'other.firstUnsent < call.position',
+      replace: 'false',
+    },
+  ),
+} as const;
