@@ -1,7 +1,7 @@
 /** The watchdog in real processes: what the next process learns, and when it may rely on that. */
 
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, constants, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -58,6 +58,18 @@ test('it ends a process whose handler exceeds the limit, and that is certain eve
     boot: 7,
     isCertain: true,
   });
+});
+
+test('it ends the process even if nobody reads its output', () => {
+  const pipe = join(dataDir, 'pipe');
+  spawnSync('mkfifo', [pipe]);
+  const unread = openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK);
+  try {
+    expect(() => writeFileSync(unread, Buffer.alloc(2 << 20))).toThrow('EAGAIN');
+    expect(run('loop', 200, ['sh', '-c', 'exec "$0" "$@" 2>pipe']).signal).toBe('SIGKILL');
+  } finally {
+    closeSync(unread);
+  }
 });
 
 test('its thread survives a bundler that rewrites functions', () => {
