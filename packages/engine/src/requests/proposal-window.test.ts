@@ -80,6 +80,10 @@ test("another node's slow operations do not hold back cheap calls", () => {
   expect(play({ stepMs: () => 0, othersMs: 800 }).rate).toBeGreaterThan(1100);
 });
 
+test("beside another node's slow operations, a node gets at least half of the time", () => {
+  expect(play({ stepMs: () => 10, othersMs: 200 }).rate).toBeGreaterThan(50);
+});
+
 test('the window follows when operations become slow, and when they become cheap', () => {
   expect(play({ stepMs: (_, nowMs) => (nowMs < 3000 ? 1 : 25) }).delayMs).toBeLessThan(250);
   expect(play({ roundTripMs: 150, stepMs: (_, nowMs) => (nowMs < 14_000 ? 200 : 0) }).rate).toBeGreaterThan(

@@ -81,6 +81,9 @@ export class ProposalWindow {
   #stepBeganMs = -Infinity;
   #stepEndedMs = -Infinity;
   #stepCount = 1;
+  #isStepOwn = true;
+  /** The longest recent step of other nodes. Their windows hold three such steps, and this node's share must be as large. */
+  readonly #othersStep = { ms: 0, endedMs: -Infinity };
   /** Urgent calls are usually cheap, and say nothing about the first burst of ordinary calls. */
   readonly #urgent = new SlowStart();
   readonly #ordinary = new SlowStart();
@@ -113,6 +116,8 @@ export class ProposalWindow {
 
   /** Whether there is room for `count` more proposals, which have this `weight` together, and `leftMs` until their timeout. */
   takes(lane: Lane, count: number, weight: number, leftMs: number, nowMs: number): boolean {
+    // Under overload, a call behind a gap would probably time out there, and leave the next gap.
+    if (this.shedder.stands && this.hasGap) return false;
     if (this.size + count <= STEPS_MIN) return true;
     if (this.#costs.load + weight * this.costOf(lane.id) > 1) return false;
     // Slow start is only a precaution, so a call that has no time for further rounds is exempt.
@@ -153,6 +158,8 @@ export class ProposalWindow {
 
   /** The executor has ended a step with so many operations, of any node. `executed` follows for those of this node. */
   stepEnded(count: number, nowMs: number): void {
+    if (!this.#isStepOwn) this.#noteOthersStep();
+    this.#isStepOwn = false;
     this.#stepBeganMs = this.#stepEndedMs;
     this.#stepEndedMs = nowMs;
     this.#stepCount = Math.max(1, count);
@@ -162,6 +169,7 @@ export class ProposalWindow {
     if (seq <= this.#executedSeq) return;
     const call = this.#removeUpTo(seq);
     if (call === undefined) return;
+    this.#isStepOwn = true;
     this.shedder.finished(call, call.enteredMs, nowMs);
     if (call.enteredMs !== this.#sampledMs) this.#measureRoundTrip(call, nowMs);
     this.#measureCost(call);
@@ -221,6 +229,15 @@ export class ProposalWindow {
     this.#roundTripMs = Math.min(this.#choosingMs, choosingMs);
   }
 
+  /** A step counts if it has delayed a call that is still in flight. */
+  #noteOthersStep(): void {
+    const sinceMs = this.#calls.first?.enteredMs ?? Infinity;
+    const ms = this.#stepEndedMs - Math.max(this.#stepBeganMs, sinceMs + this.#choosingMs);
+    const longest = this.#othersStep;
+    if (ms < longest.ms && longest.endedMs > sinceMs) return;
+    [longest.ms, longest.endedMs] = [ms, this.#stepEndedMs];
+  }
+
   #measureCost(call: InFlight): void {
     const { laneCost, enteredMs, weight } = call;
     const [beganMs, endedMs, roundTripMs] = [this.#stepBeganMs, this.#stepEndedMs, this.#roundTripMs];
@@ -228,7 +245,8 @@ export class ProposalWindow {
     const stepMs = endedMs - beganMs;
     // A step may include the wait for a full link. That part does shrink with the window, so it needs no `STEPS_MIN`.
     const linkMs = stepMs > roundTripMs ? (this.#chosenMs(enteredMs) ?? 0) - beganMs - roundTripMs : 0;
-    const stepsMs = STEPS_MIN * (stepMs - Math.max(0, Math.min(linkMs, stepMs)));
+    const othersMs = this.#othersStep.endedMs > enteredMs ? this.#othersStep.ms : 0;
+    const stepsMs = STEPS_MIN * Math.max(0, othersMs, stepMs - Math.max(0, linkMs));
     const windowMs = roundTripMs + Math.max(roundTripMs + stepsMs, this.shedder.queueTargetMs(call));
     this.#costs.measured(laneCost, stepMs / this.#stepCount / windowMs, weight);
   }
