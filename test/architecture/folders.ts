@@ -324,6 +324,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'leftovers',
     ],
     'catch-up': [],
+    worlds: [],
     model: ['.'],
     leases: [],
     mutation: ['model'],

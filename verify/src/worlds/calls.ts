@@ -1,0 +1,137 @@
+/** The calls that each action makes. */
+
+import type { Client } from '@gaios/client';
+import type { Node } from 'gaios';
+import { encode, JOBS, ROWS, STORE, type Operation, type Stage } from './machines.ts';
+import type { Action, Habit } from './world.ts';
+
+export interface Limits {
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal;
+}
+
+export interface Calls {
+  /** Makes the call with this place in its round. `began` gets the id of a write. */
+  call(limits: Limits, place: number, began?: (id: number) => void): Promise<unknown>;
+  /** Reads whether a write was executed. Absent if the manual promises nothing about that. */
+  wasExecuted?: ((id: number, limits: Limits) => Promise<unknown>) | undefined;
+}
+
+export interface Calling extends Stage {
+  readonly habit: Habit;
+  readonly caller: Node | Client;
+  /** Names the caller and the group. */
+  readonly name: string;
+  /** Aborts when the world has ended. */
+  readonly ended: AbortSignal;
+}
+
+interface Counter {
+  add(operation: Operation, limits: Limits): Promise<number>;
+  has(operation: Operation, limits: Limits): Promise<boolean>;
+  live(view: 'count', argument: undefined, limits: Limits): AsyncIterable<number>;
+}
+
+const whereOf = ({ groupIdx, isUrgent }: Habit): { groupIdx: number; urgent: boolean } => ({
+  groupIdx,
+  urgent: isUrgent === true,
+});
+
+const levelOf = ({ isLocal }: Habit): { consistency?: 'local' } => (isLocal ? { consistency: 'local' } : {});
+
+const counterOf = ({ caller, habit }: Calling, smId: number): Counter =>
+  (caller as unknown as { machine(smId: number, where: object): Counter }).machine(smId, whereOf(habit));
+
+const failure = (code: string): Error => Object.assign(new Error(code), { code });
+
+const commands = (calling: Calling, smIdAt: (place: number) => number): Calls => {
+  const { habit, journal, name } = calling;
+  const [rows, jobs] = [counterOf(calling, ROWS), counterOf(calling, JOBS)];
+  const padding = new Uint8Array(habit.bytes);
+  return {
+    call: (limits, place, began) => {
+      const smId = smIdAt(place);
+      const id = journal.begin(name, habit.isUrgent ? undefined : smId);
+      began?.(id);
+      return (smId === ROWS ? rows : jobs).add({ id, padding }, limits);
+    },
+    wasExecuted: (id, limits) => rows.has({ id }, limits),
+  };
+};
+
+const live = (calling: Calling): Calls => {
+  const { habit, clock, ended } = calling;
+  const writes = commands(calling, () => ROWS);
+  let shown = 0;
+  let waiting: { readonly count: number; readonly resolve: () => void }[] = [];
+  const follow = async (): Promise<void> => {
+    for await (shown of counterOf(calling, ROWS).live('count', undefined, { signal: ended })) {
+      for (const { count, resolve } of waiting) if (count <= shown) resolve();
+      waiting = waiting.filter(({ count }) => count > shown);
+    }
+  };
+  // The calls fail if the live view does.
+  follow().catch(() => {});
+  return {
+    call: async (limits, place) => {
+      const count = (await writes.call(limits, place)) as number;
+      if (count <= shown) return;
+      await new Promise<void>((resolve, reject) => {
+        waiting.push({ count, resolve });
+        clock().setTimer(habit.timeoutMs, () => reject(failure('the live view stood still')));
+      });
+    },
+  };
+};
+
+const lock = ({ product, caller, habit, name, clock }: Calling): Calls => {
+  const locks = new product.Locks(caller, { groupIdx: habit.groupIdx });
+  return {
+    call: async (limits, place) => {
+      // Two loops compete for each lock.
+      const held = await locks.acquire(`${name} ${Math.floor(place / 2)}`, limits);
+      await new Promise<void>((resolve) => void clock().setTimer(habit.costMs, resolve));
+      if (!held.isHeld()) throw failure('the lock was lost');
+      await held.release();
+    },
+  };
+};
+
+export const callsOf: Record<Action, (calling: Calling) => Calls> = {
+  propose: ({ caller, habit, journal, name }) => {
+    const store = caller.stateMachine(STORE, whereOf(habit));
+    return {
+      call: (limits, _place, began) => {
+        const id = journal.begin(name);
+        began?.(id);
+        return store.propose(encode(id, habit.costMs, habit.bytes), limits);
+      },
+      wasExecuted: (id, limits) => store.read({ id }, limits),
+    };
+  },
+  read: ({ caller, habit }) => {
+    const store = caller.stateMachine(STORE, whereOf(habit));
+    return { call: (limits) => store.read({ id: 0, costMs: habit.costMs }, limits) };
+  },
+  'node.propose': ({ caller, habit: { groupIdx, costMs, bytes }, journal, name }) => ({
+    call: (limits) =>
+      (caller as Node).propose(groupIdx, encode(journal.begin(name), costMs, bytes), STORE, limits),
+  }),
+  'node.read': ({ caller, habit }) => ({
+    call: (limits) =>
+      (caller as Node).read(
+        habit.groupIdx,
+        STORE,
+        { id: 0, costMs: habit.costMs },
+        { ...limits, ...levelOf(habit) },
+      ),
+  }),
+  command: (calling) => commands(calling, () => ROWS),
+  commands: (calling) => commands(calling, (place) => (place === calling.habit.count - 1 ? JOBS : ROWS)),
+  view: (calling) => {
+    const rows = counterOf(calling, ROWS);
+    return { call: (limits) => rows.has({ id: 0 }, limits) };
+  },
+  live,
+  lock,
+};

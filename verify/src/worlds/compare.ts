@@ -1,0 +1,69 @@
+/** Judges the result of a version by the result of a release in the same world. */
+
+import { CATCH_UP_MS_MAX, type Habit, type Result, type Tally, type World } from './world.ts';
+
+/**
+ * A time counts as worse if it is more than twice as long, and longer by at least this much. Two versions draw their
+ * random numbers in different orders, so short times and rare ones differ by chance.
+ */
+const MARGINS_MS = { medianMs: 50, p95Ms: 250, catchUpMs: 1_000 };
+
+export interface Verdict {
+  /** Whether the release has served the world with time to spare, at least in one period. */
+  readonly wasServed: boolean;
+  /** One sentence for each thing that has become worse. */
+  readonly findings: readonly string[];
+}
+
+const habitsOf = ({ callers }: World): Habit[] => callers.flatMap(({ habits }) => habits);
+
+const failedIn = ({ failures }: Tally): number =>
+  Object.values(failures).reduce((sum, count) => sum + count, 0);
+
+/** Whether no call has failed, or has needed more than half of the time that it was allowed. */
+const isServed = (world: World, tallies: readonly Tally[]): boolean => {
+  const waitMsMax = world.options.tuning?.proposeWaitTimeThresholdMs ?? Infinity;
+  return habitsOf(world).every(({ timeoutMs }, at) => {
+    const tally = tallies[at]!;
+    return failedIn(tally) === 0 && tally.maxMs <= Math.min(timeoutMs, waitMsMax) / 2;
+  });
+};
+
+const isSlower = (measure: keyof typeof MARGINS_MS, wasMs: number, nowMs: number): boolean =>
+  nowMs > 2 * wasMs && nowMs - wasMs >= MARGINS_MS[measure];
+
+const whatIsWorse = (was: Tally, now: Tally): string | undefined => {
+  if (failedIn(now) > 0)
+    return `${failedIn(now)} of ${now.calls} calls fail: ${JSON.stringify(now.failures)}`;
+  if (was.calls === 0) return undefined;
+  if (isSlower('medianMs', was.medianMs, now.medianMs))
+    return `the median call takes ${now.medianMs} ms instead of ${was.medianMs}`;
+  if (isSlower('p95Ms', was.p95Ms, now.p95Ms))
+    return `the 95th percentile is ${now.p95Ms} ms instead of ${was.p95Ms}`;
+  return undefined;
+};
+
+export const compare = (world: World, was: Result, now: Result): Verdict => {
+  if (was.error !== undefined) return { wasServed: false, findings: [] };
+  // With other leaders, calls take other routes, so only their order can be compared.
+  const isAlike = now.error !== undefined || was.leaders.join() === now.leaders.join();
+  const served = was.periods.map((tallies) => isAlike && isServed(world, tallies));
+  const wasServed = served.includes(true);
+  if (now.error !== undefined) return { wasServed, findings: [`the world ends early: ${now.error}`] };
+
+  const findings = was.periods.flatMap((tallies, period) =>
+    tallies.flatMap((tally, at) => {
+      const worse = served[period] ? whatIsWorse(tally, now.periods[period]![at]!) : undefined;
+      return worse === undefined
+        ? []
+        : `habit ${at + 1}${period > 0 ? ', long after the trouble began' : ''}: ${worse}`;
+    }),
+  );
+  if (served.at(-1) && isSlower('catchUpMs', was.catchUpMs, now.catchUpMs)) {
+    const took = now.catchUpMs < CATCH_UP_MS_MAX ? now.catchUpMs : `more than ${CATCH_UP_MS_MAX}`;
+    findings.push(`the last replica catches up in ${took} ms instead of ${was.catchUpMs}`);
+  }
+  for (const order of now.brokenOrders)
+    if (!was.brokenOrders.includes(order)) findings.push(`this order is broken for ${order}`);
+  return { wasServed, findings };
+};
