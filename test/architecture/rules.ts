@@ -189,14 +189,16 @@ const packageOf = (specifier: string): string =>
     .join('/');
 
 /**
- * These files load a user's module, sources from a folder that they create, or a tool that must stay out of a user's
- * bundle, so the path of the import is computed.
+ * These files load a user's module, sources from a folder that they create, a release, or a tool that must stay out of a
+ * user's bundle, so the path of the import is computed.
  */
 const COMPUTED_IMPORTS = new Set([
   'bench/src/machine/start-child.ts',
   'packages/releases/src/bundle.ts',
   'packages/cli/src/module/machines-module.ts',
   'verify/src/mutation/loader.ts',
+  'verify/src/worlds/main.ts',
+  'verify/src/worlds/product.ts',
 ]);
 
 /** Tools of the workspace, by the file that may import them. These files are not published. */

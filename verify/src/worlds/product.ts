@@ -4,24 +4,16 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type * as Recipes from '@gaios/recipes';
-import type * as RecipeCallers from '@gaios/recipes/client';
 import type * as Testkit from '@gaios/testkit';
 import type * as Cluster from '@gaios/testkit/cluster';
 import type * as Gaios from 'gaios';
 
 export type Product = Pick<typeof Gaios, 'StateMachine' | 'StrictMachine'> &
-  Pick<typeof Recipes, 'LockMachine'> &
-  Pick<typeof RecipeCallers, 'Locks'> &
+  Pick<typeof Recipes, 'LockMachine' | 'Locks'> &
   Pick<typeof Testkit, 'SeededRandom'> &
   Pick<typeof Cluster, 'TestCluster'>;
 
-const ENTRIES = [
-  'gaios',
-  '@gaios/recipes',
-  '@gaios/recipes/client',
-  '@gaios/testkit',
-  '@gaios/testkit/cluster',
-];
+const ENTRIES = ['gaios', '@gaios/recipes', '@gaios/testkit', '@gaios/testkit/cluster'];
 
 export const loadProduct = async (checkout: string): Promise<Product> => {
   const require = createRequire(join(checkout, 'verify', 'package.json'));
