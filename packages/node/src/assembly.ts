@@ -52,7 +52,7 @@ import {
   typedMachines,
   type ProcessWatchdog,
 } from '@gaios/services/internal';
-import { GaiosError, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';
+import { copyOf, GaiosError, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';
 import { sqliteVersion } from '@gaios/storage-sqlite/internal';
 import { checkStart } from './check-start.ts';
 import { examineCheckpoint } from './examine-checkpoint.ts';
@@ -71,6 +71,9 @@ const EFFECTS_OFF =
 
 const TWO_VOTERS =
   'this cluster has two voters, so it stops if either of them fails. Add a third (docs/membership.md, "Add a node")';
+
+/** The options whose objects stay the program's own, since they have methods and a state. The others are copied. */
+const SHARED_OPTIONS = ['logger', 'metrics', 'tracing', 'ports'];
 
 /** The public object, which emits the events, and which the admin port and the backups call. */
 type AssembledNode = GuardedEmitter & AdminSource;
@@ -111,7 +114,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     given: NodeOptions,
     makeNode: (assembly: Assembly) => N,
   ): Promise<N> {
-    const { options, checked, release, certificate } = await checkStart(given);
+    const { options, checked, release, certificate } = await checkStart(copyOf(given, SHARED_OPTIONS));
     const logger = options.logger && guardLogger(options.logger);
     const users = options.metrics && guardMetrics(options.metrics, logger);
     const metrics = new NodeMetrics(users, { hasAdminPort: options.adminAddress !== undefined });
@@ -185,7 +188,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     const progress = this.runtime.node.longOperations.list();
     const sqlite = sqliteVersion();
     const disk = this.runtime.space.status;
-    return {
+    return copyOf({
       nodeId,
       storageId,
       boot,
@@ -203,11 +206,11 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       ...(disk && { disk }),
       ...(progress.length > 0 && { progress }),
       notices,
-    };
+    });
   }
 
   readiness(options: ReadinessOptions): Readiness {
-    return readinessOf(this.runtime, this.#state, this.#certificate?.expiresMs, options);
+    return copyOf(readinessOf(this.runtime, this.#state, this.#certificate?.expiresMs, options));
   }
 
   async #start(

@@ -3,6 +3,8 @@
  * proposal, its outcome. A bug is reported as an `InvariantViolation`, which stops the group.
  */
 
+import { copyOf } from './copy.ts';
+
 /**
  * What became of a command or proposal whose call has failed. With `not-executed`, it has changed nothing and never
  * will. With `unknown`, it may have run, or may still run. With `executed`, it has run, but its result is lost.
@@ -882,7 +884,8 @@ export class GaiosError extends Error {
     super(detail ?? errorCodes[code], options.cause === undefined ? undefined : { cause: options.cause });
     this.name = 'GaiosError';
     this.code = code;
-    this.facts = options.facts ?? {};
+    // Facts often quote a node's own data, such as the members, and the error goes to the user's program.
+    this.facts = options.facts === undefined ? {} : copyOf(options.facts);
     if (options.outcome !== undefined) this.outcome = options.outcome;
   }
 }

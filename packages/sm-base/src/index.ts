@@ -95,3 +95,4 @@ export {
   type Batch,
   type Proposal,
 } from './value.ts';
+export { copyOf } from './copy.ts';

@@ -125,6 +125,9 @@ export abstract class StateMachine<R = unknown> {
   /**
    * Applies one operation. The proposer gets the returned value. A group executes one operation at a time, so `execute`
    * must not wait for a call to its own group: that call would wait for `execute`.
+   *
+   * For speed, neither `value` nor the result is copied. Do not modify `value`, which is a part of the log. Return no part
+   * of the state, since the proposer may edit the result.
    */
   abstract execute(
     value: Uint8Array,

@@ -3,7 +3,7 @@
  * that rejects, loses that one call. It would often do so on every node at the same event, and must not end them all.
  */
 
-import { printable, type Logger, type Metrics } from '@gaios/sm-base';
+import { copyOf, printable, type Logger, type Metrics } from '@gaios/sm-base';
 import { isThenable } from '../util/thenable.ts';
 
 /** Returns what the hook returns, or undefined if it throws. `failed` gets what it throws or rejects with. */
@@ -18,6 +18,9 @@ export const callHook = <T>(hook: () => T, failed: (error: unknown) => void): T 
   }
 };
 
+/** What a user's code has thrown is passed on as it is. */
+export const THROWN = ['error'];
+
 const ignore = (): void => {};
 
 /** For a result that is refused because it is a promise: its rejection must not end the process. */
@@ -25,7 +28,8 @@ export const abandon = (result: unknown): void => void callHook(() => result, ig
 
 /** There is no place to report a failure of the logger. A message is one line of text, whatever it quotes. */
 export const guardLogger = (logger: Logger): Logger => ({
-  log: (level, message, facts) => callHook(() => logger.log(level, printable(message), facts), ignore),
+  log: (level, message, facts) =>
+    callHook(() => logger.log(level, printable(message), copyOf(facts, THROWN)), ignore),
 });
 
 /** Logs the first failure of each metric only, since some are reported with every proposal. */
@@ -38,8 +42,8 @@ export const guardMetrics = (metrics: Metrics, logger: Logger | undefined): Metr
       logger?.log('error', 'a metric could not be reported', { metric, error });
     });
   return {
-    count: (name, by, labels) => call(name, () => metrics.count(name, by, labels)),
-    gauge: (name, value, labels) => call(name, () => metrics.gauge(name, value, labels)),
-    observe: (name, value, labels) => call(name, () => metrics.observe(name, value, labels)),
+    count: (name, by, labels) => call(name, () => metrics.count(name, by, labels && { ...labels })),
+    gauge: (name, value, labels) => call(name, () => metrics.gauge(name, value, labels && { ...labels })),
+    observe: (name, value, labels) => call(name, () => metrics.observe(name, value, labels && { ...labels })),
   };
 };

@@ -3,8 +3,9 @@
  * (hooks.ts). An event that a peer can cause as often as it likes does not fill the log.
  */
 
-import type { Clock, Logger, LogLevel, Metrics } from '@gaios/sm-base';
+import { copyOf, type Clock, type Logger, type LogLevel, type Metrics } from '@gaios/sm-base';
 import { MATCHED_LOG_LINES } from '@gaios/sm-base/internal';
+import { THROWN } from './hooks.ts';
 import type { EngineEvents } from './types.ts';
 import type { EngineMetricName } from './metrics.ts';
 
@@ -142,7 +143,7 @@ export class Telemetry {
 
   /** Reaches only the listeners: no log line and no counter. */
   emitUnlogged(name: string, event: object): void {
-    if (this.#emitter.listenerCount(name) > 0) this.#emitter.emit(name, event);
+    if (this.#emitter.listenerCount(name) > 0) this.#emitter.emit(name, copyOf(event, THROWN));
   }
 
   #emit(name: string, { level, message, counter }: EventRow, event: object): void {

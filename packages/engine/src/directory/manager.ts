@@ -4,7 +4,7 @@
  */
 
 import { Alarm } from '@gaios/checkpoint';
-import { type GaiosError, type StateMachine } from '@gaios/sm-base';
+import { copyOf, type GaiosError, type StateMachine } from '@gaios/sm-base';
 import { GroupDirectory, toTarget, type GroupEntry, type TargetMember } from '@gaios/config-sm';
 import { isUnfounded } from '@gaios/config-sm/internal';
 import { boundStorage, memberOf, type StoredReplica } from '@gaios/core';
@@ -212,7 +212,7 @@ export class DirectoryManager {
   show(): GroupInfo[] {
     const { table } = this.#context;
     const entries = this.machine.entries;
-    if (entries.length > 0) return entries.map((entry) => this.info(entry));
+    if (entries.length > 0) return entries.map((entry) => copyOf(this.info(entry)));
     return table.all.map(({ groupIdx, view, bootstrap, members, membership }) => {
       const { gid, version } = membership.without ?? view.configuration;
       const { life, kind } = bootstrap;

@@ -1,6 +1,7 @@
 /** Reads chosen values back from the log, for `readLog` and `getInstanceValue`. */
 
 import {
+  copyOf,
   decodeBatch,
   GaiosError,
   RESERVED_SM_ID,
@@ -52,6 +53,8 @@ const toInstance = (
     .proposals.map(unwrapRequest)
     .flatMap(({ smId, payload }, batchIndex) => {
       const status = executor.statusOf(instanceId, batchIndex);
-      return smId < RESERVED_SM_ID ? { smId, value: payload, ...(status !== undefined && { status }) } : [];
+      return smId < RESERVED_SM_ID
+        ? { smId, value: copyOf(payload), ...(status !== undefined && { status }) }
+        : [];
     }),
 });

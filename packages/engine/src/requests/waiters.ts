@@ -19,7 +19,7 @@ class Waiter implements Due {
 
   constructor(owner: Waiters, target: WaitTarget, signal: AbortSignal | undefined) {
     this.#owner = owner;
-    this.target = target;
+    this.target = { ...target };
     this.signal = signal;
   }
 

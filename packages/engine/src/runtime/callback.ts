@@ -3,6 +3,7 @@
  * `Node.run`. A callback that uses the node would fail then, and the change would be lost.
  */
 
+import { copyOf } from '@gaios/sm-base';
 import { callHook } from '../api/hooks.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
@@ -40,7 +41,7 @@ export class Callback<Args extends readonly unknown[]> {
     this.#early?.set(groupIdx, call);
     if (this.#early !== undefined && call.isOwed) return;
     callHook(
-      () => callback(...args),
+      () => callback(...copyOf(args)),
       (error) => {
         if (this.#early === undefined) this.#telemetry.log('error', `${this.#name} threw`, { error });
         else call.isOwed = true;

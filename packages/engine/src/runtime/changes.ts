@@ -3,7 +3,7 @@
 import { requireOperation, type MembershipOperation, type Plan } from '@gaios/config-sm';
 import { restOf } from '@gaios/config-sm/internal';
 import type { Configuration } from '@gaios/core';
-import { GaiosError } from '@gaios/sm-base';
+import { copyOf, GaiosError } from '@gaios/sm-base';
 import { NO_OPTIONS } from '../api/call-options.ts';
 import { checkRow } from '../api/options.ts';
 import type {
@@ -38,7 +38,14 @@ const lacksState = (nodeId: number, groupIdx: number): GaiosError =>
 
 const membershipOf = (groupIdx: number, configuration: Configuration): Membership => {
   const { gid, version, members, outgoing, formerDisks = [] } = configuration;
-  return { groupIdx, gid, version, members, ...(outgoing === undefined ? {} : { outgoing }), formerDisks };
+  return copyOf({
+    groupIdx,
+    gid,
+    version,
+    members,
+    ...(outgoing === undefined ? {} : { outgoing }),
+    formerDisks,
+  });
 };
 
 export class Changes {
@@ -63,10 +70,10 @@ export class Changes {
     wanted: MembershipOperation | readonly TargetMember[],
   ): Promise<Plan> {
     this.#calls.check({});
-    const operation = operationOf(wanted);
+    const operation = operationOf(copyOf(wanted));
     requireOperation(operation);
     if (groupIdx === 0) await this.#checkLeaving(operation);
-    return this.#calls.group(groupIdx).membership.plan(operation);
+    return copyOf(await this.#calls.group(groupIdx).membership.plan(operation));
   }
 
   /**
@@ -75,11 +82,12 @@ export class Changes {
    */
   async change(
     groupIdx: number,
-    operation: MembershipOperation,
+    wanted: MembershipOperation,
     options: ChangeOptions = {},
     { isPart = false, continues = false } = {},
   ): Promise<ChangedMembership> {
     const checked = this.#calls.checkLong(options);
+    const operation = copyOf(wanted);
     requireOperation(operation);
     const groups = groupIdx === 0 && checked.force !== true ? await this.#checkLeaving(operation) : undefined;
     const mayReadmit = returningDisks(this.#components, this.#calls.group(groupIdx), operation).length > 0;
@@ -91,7 +99,7 @@ export class Changes {
     if (directory.isUnfounded(groupIdx)) {
       const { members } = membership.machine.configuration;
       if (continues && restOf({ members }, operation) === undefined)
-        return { groupIdx, version: 0, members, steps: [] };
+        return { groupIdx, version: 0, members: copyOf(members), steps: [] };
       const detail = `group ${groupIdx} is not founded yet, so its members cannot change. ${destroyAdvice(groupIdx)}`;
       throw new GaiosError('CHANGE_UNDER_WAY', detail, { facts: { groupIdx, version: 0 } });
     }
@@ -102,7 +110,7 @@ export class Changes {
       readmit,
     });
     const { version, members } = configuration;
-    return { groupIdx, version, members, steps };
+    return copyOf({ groupIdx, version, members, steps });
   }
 
   /** Whether this node has ever been connected to that one, or has it in its options. */
@@ -114,7 +122,8 @@ export class Changes {
   async createGroup(group: NewGroup, options: CallOptions): Promise<GroupInfo> {
     const { timeoutMs = 0, ...checked } = this.#calls.check(options);
     const { directory } = this.#components;
-    return directory.info(await withOutcome(directory.calls.create(group, { ...checked, timeoutMs })));
+    const created = await withOutcome(directory.calls.create(copyOf(group), { ...checked, timeoutMs }));
+    return copyOf(directory.info(created));
   }
 
   async destroyGroup(groupIdx: number, options: CallOptions, onlyEmpty = false): Promise<void> {

@@ -2,7 +2,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { finished } from 'node:stream/promises';
-import { GaiosError, type Clock } from '@gaios/sm-base';
+import { copyOf, GaiosError, type Clock } from '@gaios/sm-base';
 import {
   type EventRows,
   type GroupState,
@@ -161,7 +161,7 @@ export class NodeBackups {
       const detail = violations.map(({ option, problem }) => `${option} ${problem}`).join('; ');
       throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { violations } });
     }
-    const made = this.#backUp(options, hasLog);
+    const made = this.#backUp(copyOf(options, ['to']), hasLog);
     this.#underWay.add(made);
     return made.finally(() => this.#underWay.delete(made));
   }

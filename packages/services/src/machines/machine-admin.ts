@@ -2,6 +2,7 @@
 
 import type { DeadLetter, DeadLettersResult, MessageInDoubt } from '@gaios/machine';
 import type { AttemptOptions, MachineCallOptions, MachineTarget } from '@gaios/machine/caller';
+import { copyOf } from '@gaios/sm-base';
 import type { SkipChoices, SkipResult } from '../api/skip-types.ts';
 import type { NodeService } from './requests.ts';
 
@@ -71,11 +72,14 @@ export const machineAdmin = (
   check: (options: MachineCallOptions) => AttemptOptions,
 ): MachineAdmin => ({
   upgrade: async ({ confirm = false, without = [], ...options } = {}) =>
-    service.request({ kind: 'upgrade', confirm, without, ...target }, check(options)),
+    service.request({ kind: 'upgrade', confirm, without: copyOf(without), ...target }, check(options)),
   deadLetters: async ({ countMax = LISTED, afterId = 0, ...options } = {}) =>
     service.request({ kind: 'deadLetters', countMax, afterId, ...target }, check(options)),
   retryDeadLetters: async (ids, options = {}) =>
-    service.request({ kind: 'settleDeadLetters', action: 'retry', ids, ...target }, check(options)),
+    service.request(
+      { kind: 'settleDeadLetters', action: 'retry', ids: copyOf(ids), ...target },
+      check(options),
+    ),
   skip: async ({ refuse, acceptLoss, retry, ...options } = {}) =>
     service.request({ kind: 'skip', choices: { refuse, acceptLoss, retry }, ...target }, check(options)),
   allow: async (options = {}) => service.request({ kind: 'allow', ...target }, check(options)),
@@ -84,5 +88,8 @@ export const machineAdmin = (
   resumeMessages: async ({ groupIdx, smId }, { resend: resends, ...options }) =>
     service.request({ kind: 'resumeMessages', to: { groupIdx, smId }, resends, ...target }, check(options)),
   dropDeadLetters: async (ids, options = {}) =>
-    service.request({ kind: 'settleDeadLetters', action: 'drop', ids, ...target }, check(options)),
+    service.request(
+      { kind: 'settleDeadLetters', action: 'drop', ids: copyOf(ids), ...target },
+      check(options),
+    ),
 });

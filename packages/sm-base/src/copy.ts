@@ -1,0 +1,32 @@
+/** Copies the data that passes between a node and its user's program, so that neither notices the edits of the other. */
+
+/**
+ * Copies arrays, plain objects and bytes, at any depth. Everything else stays the same object, such as a function, a signal,
+ * an error or shared memory. So do the properties of `value` that `kept` names. `structuredClone` would refuse or flatten those.
+ */
+export const copyOf = <T>(value: T, kept: readonly string[] = []): T => copy(value, new Map(), kept) as T;
+
+/** `copies` ends the walk at a cycle. */
+const copy = (value: unknown, copies: Map<object, object>, kept?: readonly string[]): unknown => {
+  if (typeof value !== 'object' || value === null) return value;
+  // The `slice` of a Buffer would make no copy.
+  if (value instanceof Uint8Array) return isShared(value) ? value : Uint8Array.prototype.slice.call(value);
+  if (!Array.isArray(value) && !isPlain(value)) return value;
+  const known = copies.get(value);
+  if (known !== undefined) return known;
+  const made = (Array.isArray(value) ? value.slice() : { ...value }) as Record<string, unknown>;
+  copies.set(value, made);
+  for (const key of Object.keys(made)) if (kept?.includes(key) !== true) made[key] = copy(made[key], copies);
+  return made;
+};
+
+const isShared = ({ buffer }: Uint8Array): boolean => buffer[Symbol.toStringTag] === 'SharedArrayBuffer';
+
+/** Does not compare with `Object.prototype`, since the object may come from another realm. */
+const isPlain = (value: object): boolean => {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return (
+    prototype === null ||
+    (Object.getPrototypeOf(prototype) === null && Object.hasOwn(prototype as object, 'hasOwnProperty'))
+  );
+};
