@@ -629,6 +629,12 @@ tests:
         values: 100x90
       - series: gaios_disk_free_bytes{instance="good",folder="data"}
         values: 310x90
+      - series: gaios_state_bytes{instance="apart"}
+        values: 100x90
+      - series: gaios_disk_free_bytes{instance="apart",folder="data"}
+        values: 50x90
+      - series: gaios_disk_free_bytes{instance="apart",folder="checkpoints"}
+        values: 310x90
     alert_rule_test:
       - { eval_time: 14m, alertname: GaiosDiskTooSmall, exp_alerts: [] }
       - eval_time: 30m

@@ -297,7 +297,11 @@ groups:
             See "The heap or the disk is getting too small" in docs/recovery.md.
 
       - alert: GaiosDiskTooSmall
-        expr: 3 * gaios_state_bytes > min without (folder) (gaios_disk_free_bytes)
+        expr: >-
+          3 * gaios_state_bytes > (
+            min without (folder) (gaios_disk_free_bytes{folder!="data"})
+            or min without (folder) (gaios_disk_free_bytes)
+          )
         for: 15m
         labels: { severity: warning }
         annotations:

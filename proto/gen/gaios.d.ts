@@ -1133,6 +1133,9 @@ export namespace gaios {
             /** DiskSpace isFull. */
             isFull: boolean;
 
+            /** DiskSpace freeBytes. */
+            freeBytes: number;
+
             /**
              * Encodes the specified DiskSpace message. Does not implicitly {@link gaios.v1.DiskSpace.verify|verify} messages.
              * @param message DiskSpace message or plain object to encode
@@ -1159,6 +1162,9 @@ export namespace gaios {
 
                 /** DiskSpace isFull */
                 isFull?: boolean;
+
+                /** DiskSpace freeBytes */
+                freeBytes?: number;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -2870,6 +2870,7 @@ export const gaios = $root.gaios = (() => {
              * Properties of a DiskSpace.
              * @typedef {Object} gaios.v1.DiskSpace.$Properties
              * @property {boolean} [isFull] DiskSpace isFull
+             * @property {number} [freeBytes] DiskSpace freeBytes
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -2910,6 +2911,14 @@ export const gaios = $root.gaios = (() => {
             DiskSpace.prototype.isFull = false;
 
             /**
+             * DiskSpace freeBytes.
+             * @member {number} freeBytes
+             * @memberof gaios.v1.DiskSpace
+             * @instance
+             */
+            DiskSpace.prototype.freeBytes = 0;
+
+            /**
              * Encodes the specified DiskSpace message. Does not implicitly {@link gaios.v1.DiskSpace.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.DiskSpace
@@ -2927,6 +2936,8 @@ export const gaios = $root.gaios = (() => {
                     throw $Error("max depth exceeded");
                 if (message.isFull != null && $Object.hasOwnProperty.call(message, "isFull") && message.isFull !== false)
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.isFull);
+                if (message.freeBytes != null && $Object.hasOwnProperty.call(message, "freeBytes") && !$Object.is(message.freeBytes, 0))
+                    writer.uint32(/* id 2, wireType 1 =*/17).double(message.freeBytes);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2978,6 +2989,15 @@ export const gaios = $root.gaios = (() => {
                                 message.isFull = value;
                             else
                                 delete message.isFull;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.freeBytes = value;
+                            else
+                                delete message.freeBytes;
                             continue;
                         }
                     }

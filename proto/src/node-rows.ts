@@ -309,7 +309,7 @@ export const nodeRows = Object.fromEntries([
   ...rowsOf('rows', rowSpecs),
   ...rowsOf('forward', forwardSpecs),
   ...rowsOf('clients', { ClientUrl: { url: formed(/^wss?:\/\/\S+$/, 2_048) } }),
-  ...rowsOf('space', { DiskSpace: { isFull: flag } }),
+  ...rowsOf('space', { DiskSpace: { isFull: flag, freeBytes: counterIfAny } }),
   ...rowsOf('stalls', stallSpecs),
   ...rowsOf('lag', lagSpecs),
   ...rowsOf('priorities', prioritySpecs),

@@ -218,8 +218,8 @@ describe('round trip', () => {
     expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
   });
 
-  test.each([true, false])('DiskSpace: %s', (isFull) => {
-    const payload = { kind: 'space', message: { kind: 'DiskSpace', isFull } } as const;
+  test.each([{ isFull: true, freeBytes: 2 ** 33 }, { isFull: false }])('DiskSpace: %j', (fields) => {
+    const payload = { kind: 'space', message: { kind: 'DiskSpace', ...fields } } as const;
     expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
   });
 

@@ -1,6 +1,7 @@
 /** What the other packages of Gaios need of this one. Any release may change it. */
 
 export { EXAMINER, examinerOf, type Examiner, type SetAside } from './examiner.ts';
+export { INODES_MIN, roomOf, STATE_FILES, stateFilesOf, type Room, type StateFiles } from './space/room.ts';
 export { PINNED_FILE, pinnedFileOf, type PinnedFile } from './pinned-file.ts';
 export {
   SESSIONS_SM_ID,

@@ -23,7 +23,8 @@ import { hashContents, hashContentsOfFile, hashRestOfFile } from './hashes/conte
 import { cloneDatabase, copyDatabase } from './checkpoints/copying.ts';
 import { digestTables } from './hashes/digest.ts';
 import { examineOpenDatabase } from './checkpoints/examine-open.ts';
-import { isSignOfDamage, toGaiosError } from './base/errors.ts';
+import { isLackOfRoom, isSignOfDamage, toGaiosError } from './base/errors.ts';
+import { roomIn } from './base/room.ts';
 import { COMMIT_DELAY_MS } from './base/settings.ts';
 import {
   CHECKPOINT_FILE,
@@ -41,22 +42,35 @@ import { DatabaseFile } from './database/database-file.ts';
 import { shareCache } from './database/page-caches.ts';
 import type { Position } from './database/position.ts';
 import type { Transactions } from './database/transactions.ts';
+import { bytesToExecute, FORGETS_STATISTICS } from './database/trial.ts';
 import { rebuild, shrinksQuickly } from './purge/shrinking.ts';
 import { Zeroing } from './purge/zeroing.ts';
 import type { StrictBatches } from './sql/strict-batches.ts';
 
 const COMMIT_RETRY_MS = 1_000;
+/** A batch that has filled the disk is tried again only with this much more room. */
+const MORE_ROOM_BYTES = 2 ** 20;
 
 export const damageText = (path: string, fault: string): string =>
   `the database ${path} is damaged: ${fault}`;
 
+/** A batch that did not fit on the disk, and how much it had written. */
+interface Unfit {
+  readonly end: Position;
+  readonly bytes: number;
+  readonly error: unknown;
+}
+
 export class GroupState {
+  /** See `StateFiles.setFull`. */
+  isDiskFull = false;
   readonly #options: ConnectionOptions;
   readonly #folder: MachineFolder;
   readonly #clock: () => CommitClock | undefined;
   readonly #onSign: () => void;
   /** Commits the batches that wait. */
   #timer: Timer | undefined;
+  #unfit: Unfit | undefined;
   #generation: number;
   #connection: Connection;
   #file: DatabaseFile;
@@ -140,19 +154,30 @@ export class GroupState {
         contains(at, context) ? EXECUTED_BEFORE : writes.step((database) => apply(database, index)),
       );
     };
+    const end = positionAfter(at, last);
+    if (this.#unfit !== undefined) this.#checkRoom(end, this.#unfit);
     try {
-      writes.cache.learnFrom(() => writes.transactions.run(positionAfter(at, last), body, this.#mayWait));
-    } catch (error) {
-      this.#noteError(error);
+      writes.cache.learnFrom(() => writes.transactions.run(end, body, this.#mayWait));
+    } catch (thrown) {
+      this.#noteError(thrown);
       // Deferred foreign keys are checked at the end of the transaction, so the operations may have caused this.
-      throw toGaiosError(error, 'MACHINE_APPLY_FAILED', {
+      const error = toGaiosError(thrown, 'MACHINE_APPLY_FAILED', {
         ...this.#options.owner,
         instanceId: last.instanceId,
       });
+      if (isLackOfRoom(error)) this.#unfit = { end, bytes: this.#file.dropUncommitted(), error };
+      throw error;
     }
     if (writes.transactions.isWaiting)
       this.#timer ??= this.#clock()?.setTimer(COMMIT_DELAY_MS, () => this.#commitLate());
     return results;
+  }
+
+  /** An attempt that cannot succeed would block the event loop, and take the room of the group's log while it runs. */
+  #checkRoom(end: Position, { end: failed, bytes, error }: Unfit): void {
+    const isSame = end.instanceId === failed.instanceId && end.batchIndex === failed.batchIndex;
+    if (isSame && (roomIn(this.#folder.path)?.freeBytes ?? Infinity) < bytes + MORE_ROOM_BYTES) throw error;
+    this.#unfit = undefined;
   }
 
   get gate(): ReaderGate | undefined {
@@ -169,13 +194,22 @@ export class GroupState {
     writes.migrating(() => {
       raw.exec('BEGIN IMMEDIATE');
       try {
-        // Only after a change of the schema does a rollback drop the statistics that ANALYZE has loaded.
-        raw.exec('CREATE TEMP TABLE gaios_trial (id); DROP TABLE temp.gaios_trial');
+        raw.exec(FORGETS_STATISTICS);
         writes.step(body);
       } finally {
         if (raw.inTransaction) raw.exec('ROLLBACK');
+        this.#file.dropUncommitted();
       }
     });
+  }
+
+  /** See `StateFiles.bytesToExecute`. */
+  bytesToExecute(operation: (database: MachineDatabase) => void): number {
+    const { raw, writes } = this.#connection;
+    this.#commit();
+    if (this.#scans.size > 0 || raw.inTransaction)
+      throw new GaiosError('UNAVAILABLE', 'the database is in use');
+    return this.#inStorage(() => bytesToExecute(this.#file, writes, operation));
   }
 
   read<T>(body: (database: ReadDatabase) => T): T {
@@ -518,7 +552,7 @@ export class GroupState {
     connection.writes.transactions.aroundCommit = (commit) => {
       this.#file.committing(this.#gate?.hasReaders === true);
       commit();
-      this.#file.committed();
+      this.#file.committed(this.isDiskFull);
       this.#gate?.committed();
     };
     return connection;
@@ -527,10 +561,11 @@ export class GroupState {
   /**
    * Whether a batch may wait for its commit. The classes that are not strict promise that a killed process executes nothing
    * again. A deferred key can fail a commit, and a virtual table can write during a query, which a redo would miss.
+   * On a full disk, each batch may fit, but not all of them in one commit.
    */
   readonly #mayWait = (): boolean => {
     const schema = this.#options.rules.ownsPrefix ? this.#connection.writes.cache.schema : undefined;
-    if (schema === undefined || this.#clock() === undefined) return false;
+    if (schema === undefined || this.#clock() === undefined || this.isDiskFull) return false;
     return schema.isStrict && !schema.mayDeferKeys && !schema.hasVirtualTables;
   };
 
@@ -572,6 +607,7 @@ export class GroupState {
       return body(writes.transactions);
     } catch (error) {
       this.#noteError(error);
+      if (isLackOfRoom(error)) this.#file.dropUncommitted();
       throw toGaiosError(error, 'STORAGE_IO', { ...this.#options.owner });
     }
   }

@@ -27,7 +27,7 @@ import type { SqliteMachineOptions } from './base/settings.ts';
 import { purgeDerivedTables } from './purge/derived-tables.ts';
 import { cacheOf } from './sql/cache.ts';
 import { UserDatabase } from './sql/user-database.ts';
-import { CONNECTION_OPTIONS, PURGE, REHEARSE, SqliteStateMachine } from './sqlite-state-machine.ts';
+import { CONNECTION_OPTIONS, PURGE, REHEARSE, SqliteStateMachine, TRY } from './sqlite-state-machine.ts';
 import { EntryStore } from './tables/entry-store.ts';
 import { SqliteStore } from './tables/sqlite-store.ts';
 import type { SharedDatabase } from './tables/shared-database.ts';
@@ -141,6 +141,11 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
       store.flush();
       return reply;
     });
+  }
+
+  /** @internal */
+  override [TRY](database: MachineDatabase, value: Uint8Array, { nowMs }: ExecuteContext): void {
+    this.#with(database, () => this.#replica.tryEntry(new EntryStore(database), value, nowMs));
   }
 
   override executeBatch(values: readonly Uint8Array[], contexts: readonly ExecuteContext[]): unknown[] {

@@ -24,13 +24,16 @@ import {
 import {
   EXAMINER,
   PINNED_FILE,
+  STATE_FILES,
   type Examiner,
   type PinnedFile,
   type SetAside,
+  type StateFiles,
 } from '@gaios/sm-base/internal';
 
 import type { ConnectionOptions } from './database/connection-options.ts';
 import { toGaiosError } from './base/errors.ts';
+import { lackIn } from './base/room.ts';
 import { examineDatabase } from './checkpoints/examine.ts';
 import { CHECKPOINT_FILE, MachineFolder, removeGroupFolder, setAsideGroupFolder } from './database/folder.ts';
 import { damageText, GroupState } from './group-state.ts';
@@ -45,6 +48,7 @@ export const MIGRATIONS_AT_OPEN: unique symbol = Symbol('migrations at open');
 export const CONNECTION_OPTIONS: unique symbol = Symbol('connection options');
 export const BATCHES: unique symbol = Symbol('batches');
 export const REHEARSE: unique symbol = Symbol('rehearse');
+export const TRY: unique symbol = Symbol('try');
 export const PURGE: unique symbol = Symbol('purge');
 
 /** A flipped bit can cause these errors at the start, too. Only the operator can rule out their usual causes. */
@@ -236,6 +240,23 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
     return { settings: this.#settings, owner, migrations: this[MIGRATIONS_AT_OPEN](), rules, isShared };
   }
 
+  private [STATE_FILES](groupIdx: number): StateFiles {
+    return {
+      directory: this.#settings.directory,
+      setFull: (isFull) => {
+        const group = this.#groups.get(groupIdx);
+        if (group !== undefined) group.isDiskFull = isFull;
+      },
+      bytesToExecute: (value, context) =>
+        this.#group(groupIdx).bytesToExecute((database) => this[TRY](database, value, context)),
+    };
+  }
+
+  /** @internal Applies an operation that is going to be rolled back. */
+  [TRY](database: MachineDatabase, value: Uint8Array, context: ExecuteContext): void {
+    this.#applyOne(database, value, context);
+  }
+
   private [ALLOW_READERS](): void {
     this.#allowsReaders = true;
   }
@@ -293,6 +314,12 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
       if (code === 'STORAGE_DAMAGED') {
         const damage = damageText(folder.state(folder.prepare()), message);
         return { damage, keptIn: this.#setAside(groupIdx) };
+      }
+      const { directory } = this.#settings;
+      const lack = code === 'STORAGE_IO' || code === 'STORAGE_FULL' ? lackIn(directory) : undefined;
+      if (lack !== undefined) {
+        const detail = `the volume of ${directory} has no ${lack} left: delete other files, or grow the volume (${message})`;
+        throw new GaiosError('STORAGE_FULL', detail, { facts, cause: error.cause });
       }
       const [{ path }, unless] = [facts, OTHER_CAUSES[code]];
       if (unless === undefined || typeof path !== 'string' || path === folder.path) throw error;

@@ -7,6 +7,7 @@ import { constants, fsync } from 'node:fs';
 import { type FileHandle, link, lstat, mkdir, open, readdir, rename, rm, statfs } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { GaiosError, type FileStat, type FileSystem, type OpenFile, type OpenMode } from '@gaios/sm-base';
+import { roomOf } from '@gaios/sm-base/internal';
 
 const { O_CREAT, O_EXCL, O_RDONLY, O_RDWR } = constants;
 /** Does not exist on Windows. Links are rare there, and callers check with `stat` first. */
@@ -147,12 +148,7 @@ const filesWith = (permissions: number): FileSystem => ({
         return a.ino !== 0n && a.ino === b.ino && a.dev === b.dev;
       }),
     ),
-  freeBytes: (path) =>
-    attempt('freeBytes', path, async () => {
-      const { blocks, bavail, bsize } = await statfs(path);
-      // Some file systems report no sizes.
-      return blocks === 0 ? Infinity : bavail * bsize;
-    }),
+  freeBytes: (path) => attempt('freeBytes', path, async () => roomOf(await statfs(path)).freeBytes),
 });
 
 export const nodeFiles: FileSystem = filesWith(0o777);

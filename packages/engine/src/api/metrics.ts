@@ -100,7 +100,7 @@ export const engineMetricRows = {
   },
   gaios_disk_low: {
     type: 'gauge',
-    help: '1 if the data disk is nearly full, although the node has freed what it could',
+    help: '1 if a volume of the node is nearly full, although the node has freed what it could',
   },
   gaios_groups_forked: {
     type: 'gauge',
@@ -152,7 +152,7 @@ export const engineMetricRows = {
   gaios_log_bytes: { type: 'gauge', help: 'Size of the log files' },
   gaios_disk_free_bytes: {
     type: 'gauge',
-    help: 'Free space on the volume of the data folder',
+    help: 'Free space on the volume of the `data` folder, and for `checkpoints` and `machines` if the node uses several volumes',
     labels: ['folder'],
   },
   gaios_checkpoint_age_seconds: {

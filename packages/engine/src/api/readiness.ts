@@ -80,6 +80,8 @@ export interface GroupFacts {
    * up.
    */
   readonly behind: readonly number[];
+  /** The voters whose disk is full. */
+  readonly full?: readonly number[];
   readonly forks?: readonly Pick<ForkStatus, 'nodeId' | 'reaction'>[];
   /** Whether a strict machine has yet to agree with the other replicas, after a start or a reload. */
   readonly isOnTrial?: boolean;
@@ -215,7 +217,7 @@ const addGroupState = (reasons: Reasons, { groupIdx, state, reason }: GroupFacts
 
 /** Adds the reasons for which the group needs this node. No group needs a learner or a former member. */
 const addMissed = (reasons: Reasons, nodeId: number, group: GroupFacts): void => {
-  const { groupIdx, configuration, down, behind, leads, hasLeader } = group;
+  const { groupIdx, configuration, down, behind, leads, hasLeader, full = [] } = group;
   const voters = votersOf(configuration);
   if (!voters.includes(nodeId)) return;
   const at = { groupIdx, groups: 1 };
@@ -228,8 +230,14 @@ const addMissed = (reasons: Reasons, nodeId: number, group: GroupFacts): void =>
   }
   for (const reason of stoppedPeers(group, voters)) reasons.add({ ...reason, ...at });
   const able = voters.filter((id) => id !== nodeId && !down.includes(id) && !behind.includes(id));
-  if (!quorumSystem(configuration).isQuorum(new Set(able))) {
+  const isQuorum = (ids: readonly number[]): boolean => quorumSystem(configuration).isQuorum(new Set(ids));
+  const withRoom = (ids: readonly number[]): number[] => ids.filter((id) => !full.includes(id));
+  if (!isQuorum(able)) {
     const text = `without this node group ${groupIdx} has no quorum of live voters that have caught up`;
+    reasons.add({ code: 'NO_QUORUM_WITHOUT', ...at, text });
+  } else if (!isQuorum(withRoom(able)) && isQuorum(withRoom([nodeId, ...able]))) {
+    // If the group refuses commands already, a restart loses nothing, and may be needed to grow the volume.
+    const text = `without this node group ${groupIdx} refuses commands, because the disk of node ${full.join(', ')} is nearly full`;
     reasons.add({ code: 'NO_QUORUM_WITHOUT', ...at, text });
   }
   if (leads && able.length === 0) {

@@ -242,7 +242,7 @@ export interface EngineGroupStatus {
   readonly quorumWaitsFor?: readonly number[];
 }
 
-/** The room on a node's data disk (docs/recovery.md, "A disk fills up"). */
+/** The room on the node's volume that has the worst level (docs/recovery.md, "A disk fills up"). */
 export interface DiskStatus {
   /** `short`: the node keeps less log. `low`: an operator has to act. `full`: groups that need the node refuse commands. */
   readonly level: 'enough' | 'short' | 'low' | 'full';

@@ -116,6 +116,8 @@ export class CheckpointManager {
   /** The folders of damaged machines that this process has set aside. The notices of the healing name them. */
   readonly damagedFolders = new Set<string>();
   readonly time: Time;
+  /** Undefined: the node has no real files. */
+  readonly dataFolder: string | undefined;
   readonly #node: NodeContext;
   /** The folder with a subfolder for the machines of each group. Undefined: the node has no real files. */
   readonly #machinesFolder: string | undefined;
@@ -155,7 +157,8 @@ export class CheckpointManager {
     this.time = { nowMs: () => node.clock.monotonicMs(), deadlines: node.deadlines };
     this.#alarm = new Alarm(this.time, () => this.#admit());
     const { dataDir } = node.options;
-    this.#machinesFolder = filesAreGiven || dataDir === undefined ? undefined : resolve(dataDir, 'machines');
+    this.dataFolder = filesAreGiven || dataDir === undefined ? undefined : resolve(dataDir);
+    this.#machinesFolder = this.dataFolder && resolve(this.dataFolder, 'machines');
     if (store === undefined) return;
     const logOf = (groupIdx: number): StoredIncarnation =>
       storedIncarnation(stored.get(groupIdx) ?? { stored: undefined, tail: [] });

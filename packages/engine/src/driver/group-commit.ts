@@ -204,6 +204,8 @@ export class GroupCommit {
 
   stop(): void {
     this.#failed = true;
+    // No commit ends any more, and none must count as a slow write.
+    this.#underWay.length = 0;
     this.#gathering = [];
     this.#drops.clear();
     for (const idle of this.#whenIdle.splice(0)) idle();

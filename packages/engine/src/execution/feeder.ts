@@ -6,6 +6,7 @@
 import type { SMCtx, StateMachine } from '@gaios/sm-base';
 import { contextOf, type LoggedOperation } from '@gaios/sm-base/internal';
 import { checkResults } from '../api/machine-results.ts';
+import { isLackOfRoom } from '../util/errors.ts';
 import type { BatchLimit, TimeSlice } from '../util/time-slice.ts';
 
 export class Feeder {
@@ -14,6 +15,8 @@ export class Feeder {
   readonly #limit: BatchLimit | undefined;
   /** How many operations the machine got in its last batch. 0: its last call was `execute`. */
   #batchCount = 0;
+  /** So many more operations go one at a time, because their batch did not fit on the disk. */
+  #singles = 0;
 
   /** Without a `slice`, the machine gets one operation at a time. */
   constructor(machine: StateMachine, groupIdx: number, slice?: TimeSlice) {
@@ -28,7 +31,7 @@ export class Feeder {
 
   /** The most operations for the next call; at least 1. */
   get countMax(): number {
-    return this.takesBatches ? (this.#limit?.count ?? 1) : 1;
+    return this.takesBatches && this.#singles === 0 ? (this.#limit?.count ?? 1) : 1;
   }
 
   /**
@@ -49,7 +52,12 @@ export class Feeder {
     const contexts = operations.map((each) => contextOf(this.#groupIdx, each, smCtxOf?.(each)));
     this.#batchCount = operations.length;
     this.#limit?.begin();
-    return machine.executeBatch(values, contexts);
+    try {
+      return machine.executeBatch(values, contexts);
+    } catch (error) {
+      if (isLackOfRoom(error)) this.#singles = Math.max(this.#singles, operations.length);
+      throw error;
+    }
   }
 
   /**
@@ -63,6 +71,7 @@ export class Feeder {
     const asked = { groupIdx: this.#groupIdx, smId: this.machine.smId };
     const results = checkResults(answer, this.#batchCount, asked);
     this.#limit?.end(results.length);
+    if (this.#singles > 0) this.#singles--;
     return results;
   }
 

@@ -299,8 +299,8 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
       : undefined;
   }
 
-  spaceRefusal(smId: number, name?: string): GaiosError | undefined {
-    return this.#shared.space.refusal(this, smId, name);
+  spaceRefusal(smId: number, value: Uint8Array | (() => Uint8Array), name?: string): GaiosError | undefined {
+    return this.#shared.space.refusal(this, smId, value, name);
   }
 
   get state(): StateAndReason {

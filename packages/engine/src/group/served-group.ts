@@ -47,8 +47,8 @@ export interface ServedGroup {
   readonly stall: GaiosError | undefined;
   /** The error with which every call would fail now, if any. Check it before you propose or read. */
   refusal(forProposal: boolean): GaiosError | undefined;
-  /** The error for a user's command while the disks are nearly full, if any. */
-  spaceRefusal(smId: number, name?: string): GaiosError | undefined;
+  /** The error for a user's command while the disks are nearly full, if any. `value` may be tried, and undone. */
+  spaceRefusal(smId: number, value: Uint8Array | (() => Uint8Array), name?: string): GaiosError | undefined;
   readonly proposals: Pick<
     Proposals,
     'propose' | 'proposeInLine' | 'start' | 'takesAtOnce' | 'hasLine' | 'onExecuted'

@@ -67,6 +67,7 @@ export interface GroupShared extends NodeContext {
     refusal(
       group: { groupIdx: number; view: ReplicaView },
       smId: number,
+      value: Uint8Array | (() => Uint8Array),
       name?: string,
     ): GaiosError | undefined;
   };

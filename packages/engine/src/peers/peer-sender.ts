@@ -34,11 +34,11 @@ export class PeerSender {
     this.#transport.send(to, 'consensus', encodePayload({ kind: 'priorities', message }));
   }
 
-  space(to: number, isFull: boolean): void {
+  space(to: number, isFull: boolean, freeBytes: number | undefined): void {
     this.#transport.send(
       to,
       'consensus',
-      encodePayload({ kind: 'space', message: { kind: 'DiskSpace', isFull } }),
+      encodePayload({ kind: 'space', message: { kind: 'DiskSpace', isFull, freeBytes } }),
     );
   }
 

@@ -229,8 +229,8 @@ export class Calls {
   }
 
   #start<T>(group: Group, call: ProposeCall): Promise<T> {
-    for (const { smId } of call.requests) {
-      const refusal = group.spaceRefusal(smId);
+    for (const { smId, payload } of call.requests) {
+      const refusal = group.spaceRefusal(smId, payload);
       if (refusal !== undefined) throw refusal;
     }
     const { confirm } = call.options;

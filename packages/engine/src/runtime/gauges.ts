@@ -21,6 +21,7 @@ export const readGauges = (source: Components, certificateExpiresMs: number | un
     ...(Object.entries(totals) as [EngineMetricName, number][]),
     ['gaios_peers_up', up.size - 1],
     ['gaios_disk_low', source.space.lines.length],
+    ...source.space.gauges,
     ...peerGauges(source, lags),
     ...checkpointGauges(source),
     ...(certificateExpiresMs === undefined ? [] : [certificateGauge(node.nodeId, certificateExpiresMs)]),

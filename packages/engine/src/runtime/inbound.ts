@@ -41,7 +41,8 @@ export class Inbound {
     if (decoded.kind === 'priorities') return this.#components.priorities.received(from, decoded.message);
     if (decoded.kind === 'links') return this.#steadyLinks(from, decoded.message.nodeIds);
     if (decoded.kind === 'disk') return liveness.disks.heard(from.nodeId, decoded.message.writeMs);
-    if (decoded.kind === 'space') return this.#components.space.heard(from.nodeId, decoded.message.isFull);
+    if (decoded.kind === 'space')
+      return this.#components.space.heard(from.nodeId, decoded.message.isFull, decoded.message.freeBytes);
     if (decoded.kind === 'checkpoint') return checkpoints.receive(from.nodeId, decoded.message);
     if (decoded.kind === 'forward') {
       const { kind, id } = decoded.message;

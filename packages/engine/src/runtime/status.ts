@@ -1,5 +1,6 @@
 /** The status of a group for `status()` and `readiness()`: plain data, made on request. */
 
+import { votersOf } from '@gaios/core';
 import type { Group } from '../group/group.ts';
 import { isOutdatedLearner } from '../group/outdated-learner.ts';
 import {
@@ -55,7 +56,7 @@ export const groupStatus = <Machines>(
 
 /** `certificateExpiresMs`: of this node; undefined without TLS. */
 export const readinessOf = (
-  { node, groups, stalls, lag, directory, driver, peers }: Components,
+  { node, groups, stalls, lag, directory, driver, peers, space }: Components,
   state: EngineStatus['state'],
   certificateExpiresMs: number | undefined,
   { forRestart, forTraffic }: ReadinessOptions,
@@ -72,6 +73,7 @@ export const readinessOf = (
       .map((group) => ({
         stall: stalls.facts(group),
         lag: lag.facts(group.leadership),
+        full: votersOf(group.view.configuration).filter((nodeId) => space.isFull(nodeId)),
         ...groupFacts(group),
       })),
     certificates: [own, ...node.transport.peers()].flatMap(({ nodeId, certificateExpiresMs: endMs }) =>

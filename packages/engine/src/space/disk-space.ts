@@ -1,16 +1,22 @@
 /**
- * Keeps the data disk from filling up (docs/recovery.md, "A disk fills up"). All replicas fill at the same rate, so all
- * would stop together. A node first frees its log, then warns, and at last refuses new commands.
+ * Keeps the volumes of a node from filling up (docs/recovery.md, "A disk fills up"). All replicas fill at the same rate, so
+ * all would stop together. A node first frees its log, then warns, and at last refuses new commands.
  */
 
 import { Alarm } from '@gaios/checkpoint';
 import { quorumSystem, votersOf, type ReplicaView } from '@gaios/core';
-import { GaiosError, type StorageUsage } from '@gaios/sm-base';
+import { GaiosError, unwrapRequest, type StorageUsage } from '@gaios/sm-base';
+import { stateFilesOf } from '@gaios/sm-base/internal';
+import type { Reading } from '../api/metrics.ts';
+import { bytesText } from '../api/progress.ts';
 import type { DiskStatus } from '../api/types.ts';
 import type { CheckpointManager } from '../checkpoints/manager.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { Peers } from '../peers/peers.ts';
+import { levelOf, levelOfInodes, LEVELS, type Level } from './levels.ts';
 import { checkpointSizes, makeRoom, type CheckpointSizes } from './making-room.ts';
+import { bytesToExecute, type CommandValue, type TrialGroup } from './trial.ts';
+import { holds, Volumes, type Folder, type Volume } from './volumes.ts';
 
 /** A node measures again before writes at this rate could have used up its room, but within these times. */
 const WRITE_BYTES_PER_MS = 250_000;
@@ -19,47 +25,38 @@ const MEASURE_MS = { min: 100, max: 5_000 };
 const ACT_MS = 1_000;
 /** A peer counts as full for this long after it has last said so. */
 const REPORT_MS = 5_000;
-/** A full disk needs this share of the reserve on top, so that writes do not resume for a moment. */
-const RESUME_SHARE = 1 / 4;
-/** The most room that is kept for a checkpoint. With more than this free, a cluster may serve for months without one. */
-const CHECKPOINT_ROOM_MAX = 2 ** 30;
 /** How long the operator's exception lasts. */
 const ALLOWED_MS = 3_600_000;
+/** The share of the free space that such a command may need. The rest is for the log, and for what other replicas do differently. */
+const COMMAND_SHARE = 1 / 2;
 
-/** A disk counts as full while the next checkpoint still fits, since backups and the freeing of the log need one. */
-const levelOf = (
-  { bytes: logBytes, freeBytes }: StorageUsage,
-  { stateBytes, nextBytes }: CheckpointSizes,
-  reserveBytes: number,
-  wasFull: boolean,
-): DiskStatus['level'] => {
-  if (reserveBytes === 0) return 'enough';
-  // A checkpoint fails unless it leaves some room for the log.
-  const checkpointBytes = Math.min(nextBytes + Math.min(nextBytes, reserveBytes), CHECKPOINT_ROOM_MAX);
-  const fullBytes = reserveBytes + checkpointBytes;
-  if (freeBytes < fullBytes + (wasFull ? RESUME_SHARE * reserveBytes : 0)) return 'full';
-  const lowBytes = fullBytes + reserveBytes + stateBytes + logBytes / 4;
-  if (freeBytes < lowBytes) return 'low';
-  return freeBytes < 2 * lowBytes + 4 * reserveBytes ? 'short' : 'enough';
-};
+interface GuardedGroup extends TrialGroup {
+  readonly view: ReplicaView;
+}
 
 interface Parts {
   readonly node: NodeContext;
   readonly peers: Peers;
+  readonly groups: { readonly all: readonly GuardedGroup[] };
   readonly checkpoints: CheckpointManager;
 }
 
+type Rated = Volume & { readonly level: Level };
+
 export class DiskSpace {
-  /** Undefined until it is measured, and if the storage cannot tell. */
+  /** That of the volume with the worst level. Undefined until it is measured, and if the storage cannot tell. */
   status: DiskStatus | undefined;
   readonly #parts: Parts;
   readonly #alarm: Alarm;
-  /** When each peer has last said that it is full. */
-  readonly #reportedMs = new Map<number, number>();
+  readonly #meter = new Volumes();
+  /** As last measured. The first one holds the log. */
+  #volumes: readonly Rated[] = [];
+  /** When each peer has last said that it is full, and how much room its machines had. */
+  readonly #reports = new Map<number, { readonly atMs: number; readonly freeBytes: number | undefined }>();
   /** The commands that the operator lets through. Without names, all commands of the machine. */
   #allowed: { smId: number; names: readonly string[]; untilMs: number } | undefined;
-  /** The last measurement while no checkpoint was under way. */
-  #calm: StorageUsage | undefined;
+  /** The free space on the volume of the checkpoints, as last rated. */
+  #withoutCheckpointBytes = Infinity;
   #actedMs = -Infinity;
   #isClosed = false;
 
@@ -75,20 +72,25 @@ export class DiskSpace {
     if (node.storage.usage === undefined) return;
     // A disk that fails is reported by the writes.
     const usage = await node.storage.usage().catch(() => undefined);
-    if (this.#isClosed || usage?.freeBytes === Infinity) return;
-    const reserveBytes = node.options.tuning.diskReserveBytes;
-    if (usage !== undefined) {
-      const sizes = checkpointSizes(checkpoints);
-      if (!sizes.isBusy || this.#calm === undefined) this.#calm = usage;
-      // A checkpoint that is under way is using the room that was kept for it. Only what the log has taken meanwhile counts.
-      const calmBytes = this.#calm.freeBytes - (usage.bytes - this.#calm.bytes);
-      const freeBytes =
-        usage.freeBytes < reserveBytes ? usage.freeBytes : Math.max(usage.freeBytes, calmBytes);
-      const level = levelOf({ ...usage, freeBytes }, sizes, reserveBytes, this.status?.level === 'full');
-      this.#found({ level, freeBytes: usage.freeBytes });
-    }
-    const leftMs = ((usage?.freeBytes ?? Infinity) - reserveBytes) / WRITE_BYTES_PER_MS;
+    const sizes = checkpointSizes(checkpoints, node.longOperations.list());
+    const folders = this.#folders(sizes);
+    const volumes =
+      checkpoints.dataFolder === undefined
+        ? [{ totalBytes: Infinity, freeBytes: Infinity, freeInodes: Infinity, folders }]
+        : await this.#meter.measure(folders);
+    if (this.#isClosed) return;
+    if (usage !== undefined) this.#found(volumes.map((volume) => this.#rated(volume, usage, sizes)));
+    const freeBytes = Math.min(...this.#volumes.map((volume) => volume.freeBytes));
+    const leftMs = (freeBytes - node.options.tuning.diskReserveBytes) / WRITE_BYTES_PER_MS;
     this.#alarm.in(Math.ceil(Math.max(MEASURE_MS.min, Math.min(leftMs, MEASURE_MS.max))));
+  }
+
+  /** The gauge of the data folder comes with that of the log's size. */
+  get gauges(): Reading[] {
+    if (this.#volumes.length <= 1) return [];
+    return (['checkpoints', 'machines'] as const)
+      .filter((folder) => this.#volumes.some((volume) => holds(volume, folder)))
+      .map((folder) => ['gaios_disk_free_bytes', this.#freeBytesFor(folder), { folder }]);
   }
 
   close(): void {
@@ -97,9 +99,9 @@ export class DiskSpace {
   }
 
   /** A peer says that its disk is full, or no longer is. */
-  heard(nodeId: number, isFull: boolean): void {
-    if (isFull) this.#reportedMs.set(nodeId, this.#nowMs);
-    else this.#reportedMs.delete(nodeId);
+  heard(nodeId: number, isFull: boolean, freeBytes: number | undefined): void {
+    if (isFull) this.#reports.set(nodeId, { atMs: this.#nowMs, freeBytes });
+    else this.#reports.delete(nodeId);
   }
 
   /** Lets these commands through for an hour, in place of those that were allowed before. */
@@ -107,27 +109,61 @@ export class DiskSpace {
     this.#allowed = { smId, names, untilMs: this.#nowMs + ALLOWED_MS };
   }
 
+  isFull(nodeId: number): boolean {
+    if (nodeId === this.#parts.node.nodeId) return this.status?.level === 'full';
+    return this.#nowMs < (this.#reports.get(nodeId)?.atMs ?? -Infinity) + REPORT_MS;
+  }
+
   /** The error for a user's command, if the group would need a full disk to store it. */
-  refusal(group: { groupIdx: number; view: ReplicaView }, smId: number, name = ''): GaiosError | undefined {
-    if (this.#reportedMs.size === 0 && this.status?.level !== 'full') return undefined;
+  refusal(group: GuardedGroup, smId: number, value: CommandValue, name = ''): GaiosError | undefined {
+    if (this.#reports.size === 0 && this.status?.level !== 'full') return undefined;
     const { groupIdx, view } = group;
     const { node, peers } = this.#parts;
     const up = votersOf(view.configuration).filter((id) => id === node.nodeId || peers.liveness.isUp(id));
-    const nodeIds = up.filter((id) => this.#isFull(id));
-    const others = new Set(up.filter((id) => !nodeIds.includes(id)));
-    if (nodeIds.length === 0 || quorumSystem(view.configuration).isQuorum(others)) return undefined;
-    if (this.#isAllowed(smId, name)) return undefined;
-    const detail = `group ${groupIdx} takes no commands, because the disk of node ${nodeIds.join(', ')} is nearly full: free some space, or grow the volume`;
-    return new GaiosError('NO_SPACE', detail, { facts: { groupIdx, nodeIds }, outcome: 'not-executed' });
+    const nodeIds = up.filter((id) => this.isFull(id));
+    const isQuorumWithout = (lacking: readonly number[]): boolean =>
+      quorumSystem(view.configuration).isQuorum(new Set(up.filter((id) => !lacking.includes(id))));
+    if (nodeIds.length === 0 || isQuorumWithout(nodeIds)) return undefined;
+    const refusal = (detail: string): GaiosError =>
+      new GaiosError('NO_SPACE', detail, { facts: { groupIdx, nodeIds }, outcome: 'not-executed' });
+    const command =
+      typeof value === 'function' ? { smId, payload: value } : unwrapRequest({ smId, payload: value });
+    if (!this.#isAllowed(command.smId, name))
+      return refusal(
+        `group ${groupIdx} takes no commands, because the disk of node ${nodeIds.join(', ')} is nearly full: free some space, or grow the volume`,
+      );
+    const bytes = bytesToExecute(group, command.smId, command.payload, node.clock.wallMs());
+    if (bytes === undefined)
+      return refusal(
+        `this node cannot tell now whether the command fits on the disks of group ${groupIdx}: try again`,
+      );
+    const ownBytes = this.#freeBytesFor('machines');
+    const lacking = nodeIds.filter(
+      (id) => bytes > COMMAND_SHARE * (this.#reports.get(id)?.freeBytes ?? ownBytes),
+    );
+    if (lacking.length === 0 || isQuorumWithout(lacking)) return undefined;
+    const needs =
+      bytes === Infinity ? 'more room than is free' : `${bytesText(bytes)}, over half of the free space`;
+    return refusal(
+      `the command needs ${needs} on node ${lacking.join(', ')}: change or delete fewer rows in each call`,
+    );
   }
 
   /** A message for people, if they have to act. */
   get lines(): string[] {
-    const { level, freeBytes = 0 } = this.status ?? {};
-    if (level !== 'low' && level !== 'full') return [];
-    const refuses = level === 'full' ? 'refuse' : 'will soon refuse';
+    const volume = this.#worst;
+    if (volume?.level !== 'low' && volume?.level !== 'full') return [];
+    const { level, freeBytes, freeInodes, folders } = volume;
+    const disk = holds(volume, 'log') ? 'the disk' : `the disk of ${folders[0]!.path}`;
+    const lacksInodes = levelOfInodes(volume) === level;
+    const room = lacksInodes ? `${freeInodes} inodes` : `${Math.floor(freeBytes / 2 ** 20)} MiB`;
+    const effect =
+      holds(volume, 'log') || holds(volume, 'machines')
+        ? `the groups that need this node ${level === 'full' ? 'refuse' : 'will soon refuse'} commands`
+        : 'checkpoints and backups may soon fail';
+    const remedy = lacksInodes ? 'delete files' : 'free space';
     return [
-      `the disk has only ${Math.floor(freeBytes / 2 ** 20)} MiB free, so the groups that need this node ${refuses} commands: grow the volume, or free space outside the data folder (docs/recovery.md, "A disk fills up")`,
+      `${disk} has only ${room} free, so ${effect}: grow the volume, or ${remedy} outside the data folder (docs/recovery.md, "A disk fills up")`,
     ];
   }
 
@@ -135,9 +171,49 @@ export class DiskSpace {
     return this.#parts.node.clock.monotonicMs();
   }
 
-  #isFull(nodeId: number): boolean {
-    if (nodeId === this.#parts.node.nodeId) return this.status?.level === 'full';
-    return this.#nowMs < (this.#reportedMs.get(nodeId) ?? -Infinity) + REPORT_MS;
+  get #worst(): Rated | undefined {
+    const known = this.#volumes.filter(({ freeBytes }) => freeBytes < Infinity);
+    return known.toSorted((a, b) => LEVELS.indexOf(b.level) - LEVELS.indexOf(a.level))[0];
+  }
+
+  /** The least free space of the volumes that hold this, or else that of the log's volume. */
+  #freeBytesFor(what: Folder['holds']): number {
+    const volumes = this.#volumes.filter((volume) => holds(volume, what));
+    if (volumes.length === 0) return this.#volumes[0]?.freeBytes ?? Infinity;
+    return Math.min(...volumes.map(({ freeBytes }) => freeBytes));
+  }
+
+  #folders({ stateBytes }: CheckpointSizes): Folder[] {
+    const { groups, checkpoints } = this.#parts;
+    const { dataFolder = '', isOn } = checkpoints;
+    const directories = new Map<string, number>();
+    for (const { groupIdx, machines } of groups.all)
+      for (const machine of machines.users()) {
+        const directory = stateFilesOf(machine, groupIdx)?.directory;
+        if (directory === undefined) continue;
+        const files = (isOn ? checkpoints.store.newest(groupIdx)?.manifest.files : undefined) ?? [];
+        const bytes = files.reduce((sum, { smId, size }) => sum + (smId === machine.smId ? size : 0), 0);
+        directories.set(directory, (directories.get(directory) ?? 0) + bytes);
+      }
+    return [
+      { holds: 'log', path: dataFolder, stateBytes: 0 },
+      ...(isOn ? [{ holds: 'checkpoints', path: `${dataFolder}/checkpoints`, stateBytes } as const] : []),
+      ...Array.from(directories, ([path, bytes]): Folder => ({ holds: 'machines', path, stateBytes: bytes })),
+    ];
+  }
+
+  #rated(measured: Volume, usage: StorageUsage, { nextBytes, writtenBytes }: CheckpointSizes): Rated {
+    const volume = holds(measured, 'log') ? { ...measured, freeBytes: usage.freeBytes } : measured;
+    const reserveBytes = this.#parts.node.options.tuning.diskReserveBytes;
+    let { freeBytes } = volume;
+    if (holds(volume, 'checkpoints')) {
+      // A checkpoint that is under way is using the room that was kept for it. But a clone takes no room, and so must not add any.
+      const withoutCheckpoint = Math.min(freeBytes + writtenBytes, this.#withoutCheckpointBytes);
+      if (freeBytes >= reserveBytes) freeBytes = Math.max(freeBytes, withoutCheckpoint);
+      this.#withoutCheckpointBytes = freeBytes;
+    }
+    const facts = { logBytes: usage.bytes, nextBytes, reserveBytes, wasFull: this.status?.level === 'full' };
+    return { ...volume, level: levelOf({ ...volume, freeBytes }, facts) };
   }
 
   #isAllowed(smId: number, name: string): boolean {
@@ -146,21 +222,36 @@ export class DiskSpace {
     return allowed.names.length === 0 || allowed.names.includes(name);
   }
 
-  #found(status: DiskStatus): void {
-    const { node, peers, checkpoints } = this.#parts;
-    const before = this.status?.level ?? 'enough';
-    const [isFull, hadWarned] = [status.level === 'full', this.lines.length > 0];
-    this.status = status;
-    const hasChanged = status.level !== before;
+  #found(volumes: readonly Rated[]): void {
+    const { node, peers, groups, checkpoints } = this.#parts;
+    const [before, hadWarned] = [this.status?.level ?? 'enough', this.lines.length > 0];
+    this.#volumes = volumes;
+    const worst = this.#worst;
+    this.status = worst && { level: worst.level, freeBytes: worst.freeBytes };
+    const isFull = worst?.level === 'full';
+    const hasChanged = (worst?.level ?? 'enough') !== before;
     if (hasChanged && (isFull || !hadWarned))
       for (const line of this.lines) node.telemetry.log('warn', line, {});
     if (hasChanged && before === 'full')
       node.telemetry.log('info', 'the disk has room for commands again', {});
     if (!hasChanged && this.#nowMs < this.#actedMs + ACT_MS) return;
     this.#actedMs = this.#nowMs;
-    makeRoom(checkpoints, status, node.options.tuning.diskReserveBytes);
+    const ofCheckpoints = volumes.find((volume) => holds(volume, 'checkpoints'));
+    makeRoom(
+      checkpoints,
+      volumes[0]!,
+      ofCheckpoints?.level ?? 'enough',
+      node.options.tuning.diskReserveBytes,
+    );
     if (!isFull && before !== 'full') return;
+    for (const { groupIdx, machines } of groups.all)
+      for (const machine of machines.users()) stateFilesOf(machine, groupIdx)?.setFull?.(isFull);
+    // On the wire, 0 stands for no answer.
+    const freeBytes = Math.max(
+      1,
+      Math.min(Math.floor(this.#freeBytesFor('machines')), Number.MAX_SAFE_INTEGER),
+    );
     for (const nodeId of peers.liveness.nodeIds)
-      if (peers.liveness.isUp(nodeId)) peers.sender.space(nodeId, isFull);
+      if (peers.liveness.isUp(nodeId)) peers.sender.space(nodeId, isFull, freeBytes);
   }
 }

@@ -1,6 +1,7 @@
 /** What the groups do while the room on the disk is short. Their log is cut by `GroupCleaning`, which reads the same level. */
 
 import { internalsOf } from '@gaios/checkpoint/internal';
+import type { Progress } from '../api/progress.ts';
 import type { DiskStatus } from '../api/types.ts';
 import type { CheckpointManager } from '../checkpoints/manager.ts';
 import type { GroupCheckpoints } from '../checkpoints/group-checkpoints.ts';
@@ -21,32 +22,45 @@ export interface CheckpointSizes {
   readonly stateBytes: number;
   /** The most room that the next checkpoint of a group may need: the size of its last one, and its growth. */
   readonly nextBytes: number;
-  /** A checkpoint is being written or received, and takes room for a moment. */
-  readonly isBusy: boolean;
+  /** The room that the checkpoints under way take for a moment. */
+  readonly writtenBytes: number;
 }
 
 const sizeOf = ({ store }: CheckpointManager, { group }: GroupCheckpoints): number =>
   store.newest(group.groupIdx)?.manifest.bytesTotal ?? 0;
 
-export const checkpointSizes = (manager: CheckpointManager): CheckpointSizes => {
-  let [stateBytes, nextBytes, isBusy] = [0, 0, false];
+export const checkpointSizes = (
+  manager: CheckpointManager,
+  underWay: readonly Progress[],
+): CheckpointSizes => {
+  let [stateBytes, nextBytes, writtenBytes] = [0, 0, 0];
+  for (const { kind, done } of underWay)
+    if (kind === 'checkpoint' || kind === 'receive') writtenBytes += done;
   for (const each of manager.all) {
     const { creation, transfer } = each;
     const bytes = sizeOf(manager, each);
     stateBytes += bytes;
-    isBusy ||= creation.isUnderWay || transfer.isBusy;
+    // The machines make a copy of what was received, before their old files go.
+    if (transfer.state === 'installing') writtenBytes += 2 * bytes;
     const grown = bytes + GROWTH * (creation.uncovered?.bytes ?? 0);
     if (grown > nextBytes && creation.without.length === 0) nextBytes = grown;
   }
-  return { stateBytes, nextBytes, isBusy };
+  return { stateBytes, nextBytes, writtenBytes };
 };
 
 /**
  * Has the groups make the checkpoints that free more than they take. On a full disk any checkpoint may help, since a few
- * entries can keep a whole segment. `smallBytes`: what all groups together need not bother with.
+ * entries can keep a whole segment. `disk` holds the log. `smallBytes`: what all groups together need not bother with.
  */
-export const makeRoom = (manager: CheckpointManager, disk: DiskStatus, smallBytes: number): void => {
+export const makeRoom = (
+  manager: CheckpointManager,
+  disk: DiskStatus,
+  levelOfCheckpoints: DiskStatus['level'],
+  smallBytes: number,
+): void => {
   manager.shortage = disk.level === 'enough' ? undefined : disk;
+  if (levelOfCheckpoints === 'low' || levelOfCheckpoints === 'full')
+    for (const each of manager.all) keepOneCheckpoint(manager, each);
   if (manager.shortage === undefined) return;
   const { all, time } = manager;
   const [isFull, isLow] = [disk.level === 'full', disk.level !== 'short'];
@@ -60,7 +74,6 @@ export const makeRoom = (manager: CheckpointManager, disk: DiskStatus, smallByte
       if (mayHelp || uncovered.bytes * (isLow ? SOONER : 1) > Math.max(bytes, shareBytes)) creation.owe(0);
     }
     cleaning.review();
-    if (isLow) keepOneCheckpoint(manager, each);
   }
 };
 

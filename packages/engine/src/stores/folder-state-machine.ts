@@ -11,7 +11,7 @@ import {
   type ExecutedBefore,
   type Slices,
 } from '@gaios/sm-base';
-import { KEEP_STORE_IN, WHILE_READABLE } from '@gaios/sm-base/internal';
+import { KEEP_STORE_IN, STATE_FILES, WHILE_READABLE, type StateFiles } from '@gaios/sm-base/internal';
 import { wrongAnswer } from '../api/machine-results.ts';
 import { whatIs } from '../api/option-rows.ts';
 import { isThenable } from '../util/thenable.ts';
@@ -264,6 +264,10 @@ export abstract class FolderStateMachine<Store, R = unknown, C = unknown> extend
    */
   private [KEEP_STORE_IN](directory: string): void {
     this.#directory = directory;
+  }
+
+  private [STATE_FILES](): StateFiles {
+    return { directory: this.#directory };
   }
 
   /**

@@ -44,3 +44,6 @@ export const isShortage = (error: unknown, codes: readonly unknown[] = SHORTAGES
   const systemCode = error instanceof GaiosError ? error.facts['systemCode'] : code;
   return codes.includes(systemCode) || (depth < CAUSES_MAX && isShortage(cause, codes, depth + 1));
 };
+
+export const isLackOfRoom = (error: unknown): boolean =>
+  error instanceof GaiosError && error.code === 'STORAGE_FULL';

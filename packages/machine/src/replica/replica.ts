@@ -222,6 +222,17 @@ export class MachineReplica {
     return this.skipping.end(store, value, reply);
   }
 
+  /** Runs the handlers of an entry on a store that is going to be rolled back. This object and its observer keep no trace. */
+  tryEntry(store: Store, value: Uint8Array, nowMs: number): void {
+    const entry = decodeEntry(value);
+    const header = { ...store.readHeader(), nowMs };
+    const rules = this.versions.inForce(store, header)?.rules;
+    if (entry === undefined || rules === undefined) return;
+    const unobserved = { observer: NO_OBSERVER, skipping: new SkipState(true) };
+    const operation = { store, header, value, instanceId: 0, effects: 0, handlers: 0, ...unobserved };
+    this.#migrating(() => rules.execute(operation, entry), 'trial');
+  }
+
   #execute(store: Store, value: Uint8Array, nowMs: number, instanceId: number): Reply {
     const entry = decodeEntry(value);
     if (entry === undefined) return statusReply('undecodable');

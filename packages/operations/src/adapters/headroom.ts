@@ -1,12 +1,14 @@
 /** Warns before the heap or the disk is too small for a checkpoint or a migration (docs/recovery.md). The alerts have the same thresholds. */
 
-import { readdir, stat } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readdir, stat, statfs } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { constants, PerformanceObserver, type NodeGCPerformanceDetail } from 'node:perf_hooks';
 import type { CheckpointStore } from '@gaios/checkpoint';
 import type { Reading } from '@gaios/engine/internal';
 import { processHeap } from '@gaios/machine/internal';
 import type { Logger, LogStorage } from '@gaios/sm-base';
+import { roomOf } from '@gaios/sm-base/internal';
 import type { MetricName } from '../api/metric-rows.ts';
 
 /** The trial of a migration that changes every object no longer fits at about a third. */
@@ -85,14 +87,25 @@ export class Headroom {
     this.#parts.logger.log('warn', notice, {});
   }
 
+  /** The checkpoints and the databases may each lie on another volume than the log. */
+  async #measureFree(): Promise<number> {
+    const { dataDir, storage } = this.#parts;
+    const folders =
+      dataDir === undefined ? [] : ['checkpoints', 'machines'].map((name) => join(dataDir, name));
+    const free: number[] = [];
+    for (const folder of folders.filter((each) => existsSync(each)))
+      free.push(roomOf(await statfs(folder)).freeBytes);
+    return free.length > 0 ? Math.min(...free) : ((await storage.usage?.())?.freeBytes ?? Infinity);
+  }
+
   async #measureDisk(): Promise<void> {
-    const { dataDir, storage, checkpoints } = this.#parts;
+    const { dataDir, checkpoints } = this.#parts;
     try {
       let saved = 0;
       for (const groupIdx of checkpoints?.groups() ?? [])
         saved += checkpoints?.newest(groupIdx)?.manifest.bytesTotal ?? 0;
       this.#stateBytes = Math.max(saved, dataDir === undefined ? 0 : await databaseBytes(dataDir));
-      this.#freeBytes = (await storage.usage?.())?.freeBytes ?? Infinity;
+      this.#freeBytes = await this.#measureFree();
     } catch {
       // A file may be deleted after it was listed. The last values stay.
     }

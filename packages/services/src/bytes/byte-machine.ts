@@ -136,7 +136,7 @@ export class ByteMachine {
   #start(request: CallRequest<'command'>, value: AddressedValue, left: TimeLeft): Promise<Reply> {
     const { sequence, owner } = request;
     const group = this.#group;
-    const noSpace = request.isUrgent ? undefined : group.spaceRefusal(value.smId);
+    const noSpace = request.isUrgent ? undefined : group.spaceRefusal(value.smId, value.payload);
     if (noSpace !== undefined) throw noSpace;
     const requestId = sequence && this.#sessions.requestIdOf(sequence, owner);
     this.#recordedGroups.record(value.smId);

@@ -11,6 +11,7 @@ import {
   type ProposeCall,
   type ProposeOptions,
   type ProposeResult,
+  type ReadOptions,
   type ReadResult,
   requestOf,
 } from '@gaios/engine/internal';
@@ -91,9 +92,22 @@ export class LocalMachine {
     return !this.group.isStopped && !this.group.executor.isStalled;
   }
 
+  /** Whether the group is stalled only because a transaction did not fit on the disk. That was rolled back, so the state is sound. */
+  get #lacksRoom(): boolean {
+    const { isStopped, executor } = this.group;
+    const error = executor.stall?.error;
+    const isFull = error instanceof GaiosError && error.code === 'STORAGE_FULL';
+    return (
+      isFull && !isStopped && !executor.isRestoring && this.group.refusal(false)?.code === 'GROUP_STALLED'
+    );
+  }
+
   /** Whether the machine has a version. Only a strict machine needs an entry for that. */
   get isBegun(): boolean {
-    return (this.#isBegun ||= this.peek((replica, at) => !isNew(replica.header(at))) === true);
+    const hasEntry = (replica: MachineReplica, at: number): boolean => !isNew(replica.header(at));
+    return (this.#isBegun ||= this.#lacksRoom
+      ? hasEntry(this.replica, this.group.groupIdx)
+      : this.peek(hasEntry) === true);
   }
 
   /**
@@ -111,7 +125,7 @@ export class LocalMachine {
 
   /** The version in force; undefined for a new strict machine. @throws GaiosError if the group refuses reads */
   inForce(): Definition | undefined {
-    this.check();
+    if (!this.#lacksRoom) this.check();
     return this.replica.inForce(this.group.groupIdx);
   }
 
@@ -226,8 +240,9 @@ export class LocalMachine {
   }
 
   /** A linearizable read; without a query, a barrier. May also throw. */
-  read(options: AttemptOptions, query?: unknown): Promise<ReadResult> {
-    this.check();
+  read(options: AttemptOptions & ReadOptions, query?: unknown): Promise<ReadResult> {
+    // Only a local read may show the last state. Another replica may have had the room, and have answered.
+    if (options.consistency !== 'local' || !this.#lacksRoom) this.check();
     if (query !== undefined) this.group.viewed();
     return this.group.read(options, query === undefined ? 0 : this.replica.smId, query);
   }

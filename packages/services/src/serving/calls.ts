@@ -245,11 +245,6 @@ const propose = (
   attempt: AttemptOptions,
 ): Promise<Reply> => {
   const { name, sequence, owner, caller, isOfPerformer, isUrgent } = request;
-  const noSpace =
-    isOfPerformer === true || isUrgent === true
-      ? undefined
-      : machine.group.spaceRefusal(machine.replica.smId, name);
-  if (noSpace !== undefined) throw noSpace;
   const lane = laneOf(request, 'chained');
   const options = request.mayLeave === true ? { mayLeave: true, ...attempt } : attempt;
   machine.batches.flushOthers(lane);
@@ -265,6 +260,18 @@ const propose = (
     idempotency,
   };
   const { version, isStrict } = definition;
+  if (isOfPerformer !== true && isUrgent !== true) {
+    // Outside its session, since the trial does not wait for the earlier commands.
+    const alone = (): Uint8Array =>
+      machine.encode({
+        kind: 'commands',
+        commands: [{ ...one, session: '', number: 0, floor: 0 }],
+        version,
+        caller,
+      });
+    const noSpace = machine.group.spaceRefusal(machine.replica.smId, alone, name);
+    if (noSpace !== undefined) throw noSpace;
+  }
   const reply = isStrict
     ? machine.batches.propose(one, { version, owner, caller }, options, lane)
     : proposeLegacy(machine, one, options, lane);

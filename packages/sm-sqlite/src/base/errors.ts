@@ -85,3 +85,6 @@ export const nothingWritten = (path: string): GaiosError =>
     `the file system accepted no bytes for ${path}: check the disk and its free space`,
     { facts: { path } },
   );
+
+export const isLackOfRoom = (error: unknown): boolean =>
+  codeOf(error) === 'STORAGE_FULL' || storageCodeOf(firstCodeOf(error)) === 'STORAGE_FULL';

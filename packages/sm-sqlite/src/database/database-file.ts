@@ -7,14 +7,14 @@
  * process holds on it, including those of SQLite.
  */
 
-import { closeSync, openSync, writeSync } from 'node:fs';
+import { closeSync, ftruncateSync, openSync, writeSync } from 'node:fs';
 import type Database from 'better-sqlite3';
 import { GaiosError } from '@gaios/sm-base';
 
 import { nothingWritten } from '../base/errors.ts';
 import { PAGE_BYTES, type Settings } from '../base/settings.ts';
 import { walBytesOf } from './reader-gate.ts';
-import { pagesInWal, readFully } from './wal.ts';
+import { FRAME_BYTES, HEADER_BYTES, pagesInWal, readFully } from './wal.ts';
 
 export interface Watcher {
   /** These pages of the file may be overwritten next, and the write-ahead log may be emptied. Must not throw. */
@@ -113,6 +113,24 @@ export class DatabaseFile {
   }
 
   /**
+   * Cuts off the frames of transactions that were rolled back, and returns their size. SQLite would keep the room until it
+   * has moved the log, for which a full disk may be too small. Nobody reads beyond the last commit. Never throws.
+   */
+  dropUncommitted(): number {
+    try {
+      if (this.raw.inTransaction) return 0;
+      const [{ log }] = this.raw.pragma('wal_checkpoint(NOOP)') as [Moved];
+      const committedBytes = HEADER_BYTES + log * FRAME_BYTES;
+      const bytes = walBytesOf(this.path) - committedBytes;
+      if (log < 0 || bytes <= 0) return 0;
+      ftruncateSync(this.walDescriptor, committedBytes);
+      return bytes;
+    } catch {
+      return 0;
+    }
+  }
+
+  /**
    * Turns SQLite's automatic checkpoints off while there are readers or watchers, and on otherwise. Call this before
    * each commit, since a watcher may leave while a digest reads, when no pragma can be set. Beside a reader, SQLite
    * would sort the whole log at each commit, only to find that it cannot move it.
@@ -123,8 +141,9 @@ export class DatabaseFile {
     this.#keepStill(hasReaders || this.watchers.size > 0);
   }
 
-  /** Call this after each commit. */
-  committed(): void {
+  /** Call this after each commit. On a full disk, a large write-ahead log must not keep its room until the next one. */
+  committed(isDiskFull: boolean): void {
+    if (isDiskFull && walBytesOf(this.path) > this.#settings.walBytesMax) return this.tryToMove();
     if (this.watchers.size === 0 || this.#hasReaders) return;
     if (walBytesOf(this.path) - this.#walBytes > this.#settings.pinnedWalBytesMax) this.tryToMove();
   }

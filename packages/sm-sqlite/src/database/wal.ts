@@ -5,9 +5,9 @@ import { GaiosError } from '@gaios/sm-base';
 
 import { PAGE_BYTES } from '../base/settings.ts';
 
-const HEADER_BYTES = 32;
+export const HEADER_BYTES = 32;
 const FRAME_HEADER_BYTES = 24;
-const FRAME_BYTES = FRAME_HEADER_BYTES + PAGE_BYTES;
+export const FRAME_BYTES: number = FRAME_HEADER_BYTES + PAGE_BYTES;
 
 /**
  * By the number of a page: where its last content is among these frames. Without `to`, the result may also have pages

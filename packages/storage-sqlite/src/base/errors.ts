@@ -1,8 +1,9 @@
 /** Translates errors of SQLite and the file system into the typed errors of the port. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, statfsSync } from 'node:fs';
 import { GaiosError } from '@gaios/sm-base';
 import type { ErrorCode, LogRecord } from '@gaios/sm-base';
+import { INODES_MIN, roomOf } from '@gaios/sm-base/internal';
 import { checkAddonVersion } from './addon-version.ts';
 import { formatVersion } from './format.ts';
 import { isShortage } from './shortage.ts';
@@ -29,7 +30,8 @@ export function toStorageError(error: unknown, facts: Readonly<Record<string, un
   }
   const detail = String(propertyOf(error, 'message') ?? error);
   const errorCode = errorCodeOf(code);
-  const told = errorCode === 'STORAGE_FULL' ? `${whereFull(facts['folder'])}: ${detail}` : detail;
+  const lack = lackIn(facts['folder'], code);
+  const told = lack === undefined ? detail : `${lack}: ${detail}`;
   const all = { ...facts, cause: code, ...(isShortage(error) && { shortage: true }) };
   return new GaiosError(errorCode, `${told} (${code})`, { facts: all, cause: error });
 }
@@ -66,10 +68,22 @@ function notCompiled(error: unknown, facts: Readonly<Record<string, unknown>>): 
   return new GaiosError('STORAGE_NOT_COMPILED', detail, { facts, cause: error });
 }
 
-/** The original message names neither the folder nor the remedy. */
-function whereFull(folder: unknown): string {
+/** What the disk lacks, if anything. The original message names neither the folder nor the remedy. */
+function lackIn(folder: unknown, code: string): string | undefined {
   const where = typeof folder === 'string' ? ` of ${folder}` : '';
+  const mayLackInodes = typeof folder === 'string' && (code === 'ENOSPC' || code === 'SQLITE_CANTOPEN');
+  if (mayLackInodes && lacksInodes(folder))
+    return `the disk${where} has no free inodes left: delete other files and start the node again`;
+  if (errorCodeOf(code) !== 'STORAGE_FULL') return undefined;
   return `the disk${where} is full: free some space and start the node again`;
+}
+
+function lacksInodes(folder: string): boolean {
+  try {
+    return roomOf(statfsSync(folder)).freeInodes < INODES_MIN;
+  } catch {
+    return false;
+  }
 }
 
 export function wrongNode(storedNodeId: number, nodeId: number): GaiosError {

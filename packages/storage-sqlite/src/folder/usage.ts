@@ -1,9 +1,10 @@
 /** Measures the space that the log takes in its folder. */
 
-import { statfsSync, type StatsFs } from 'node:fs';
+import { statfsSync } from 'node:fs';
 import { readdir, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { StorageUsage } from '@gaios/sm-base';
+import { roomOf } from '@gaios/sm-base/internal';
 
 /** The index with its write-ahead log, the journal and the segments. */
 const LOG_FILE = /^gaios\.(db(-wal)?|journal-\d|segment-.*)$/;
@@ -13,16 +14,11 @@ export async function measureUsage(folder: string): Promise<StorageUsage> {
   // One after the other, since commits use the same pool of threads.
   for (const name of await readdir(folder))
     if (LOG_FILE.test(name)) bytes += await sizeOf(join(folder, name));
-  return { bytes, freeBytes: freeOf(await statfs(folder)) };
+  return { bytes, freeBytes: roomOf(await statfs(folder)).freeBytes };
 }
 
 export function freeBytesOf(folder: string): number {
-  return freeOf(statfsSync(folder));
-}
-
-/** A file system that does not know its size reports no blocks. */
-function freeOf({ blocks, bavail, bsize }: StatsFs): number {
-  return blocks === 0 ? Infinity : bavail * bsize;
+  return roomOf(statfsSync(folder)).freeBytes;
 }
 
 /** A segment may be deleted after it was listed. */

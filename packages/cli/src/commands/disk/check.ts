@@ -7,7 +7,7 @@ import { clientsOf, finishAdmin, type AdminFlags } from '../../admin/options.ts'
 import { jsonLine, type Register } from '../../command.ts';
 import { CliError } from '../../failure.ts';
 import { nodeId as parseNodeId } from '../../parse.ts';
-import { groupsThatNeed } from '../../placement/needed.ts';
+import { groupsThatNeed, groupsThatNeedRoomOf } from '../../placement/needed.ts';
 import { ranges } from '../../table.ts';
 
 export const registerDiskCheck: Register = (parent, io) => {
@@ -23,11 +23,17 @@ export const registerDiskCheck: Register = (parent, io) => {
         return { status, memberships, live, unfounded };
       });
       const witnesses = answersOf(heard);
-      const groups = groupsThatNeed(nodeId, witnesses);
+      const withoutQuorum = groupsThatNeed(nodeId, witnesses);
+      const groups = withoutQuorum.length > 0 ? withoutQuorum : groupsThatNeedRoomOf(nodeId, witnesses);
       if (flags.json) io.out(jsonLine({ nodeId, needed: groups.length > 0, groups }));
       else if (groups.length === 0)
         io.out(`Every group has a quorum without the data folder of node ${nodeId}.\n`);
-      else {
+      else if (withoutQuorum.length === 0) {
+        const full = witnesses.flatMap(({ status }) => (status.disk?.level === 'full' ? status.nodeId : []));
+        io.out(
+          `KEEP the data folder of node ${nodeId}: group ${ranges(groups)} would refuse commands without it, because the disk of node ${ranges(full)} is nearly full.\n`,
+        );
+      } else {
         const asked = ranges(witnesses.map(({ status }) => status.nodeId));
         io.out(
           `KEEP the data folder of node ${nodeId}: group ${ranges(groups)} has no quorum of running voters without it.\n`,
