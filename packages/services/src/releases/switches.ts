@@ -85,6 +85,14 @@ export class Switches extends Rollout {
     );
   }
 
+  get awaitsOwnRelease(): boolean {
+    const { own, isTarget } = this.#targets.released;
+    const { replica, group } = this.machine;
+    const { hash = own.hash } = this.inForce?.release ?? {};
+    if (hash === own.hash || !own.classes.has(replica.smId) || group.isLeftOut) return false;
+    return !isTarget || this.#pending?.error === undefined;
+  }
+
   async upgradeNow(options: AttemptOptions, decision: Decision): Promise<number> {
     await this.machine.read(options);
     return this.upgradeAfterRead(options, decision);

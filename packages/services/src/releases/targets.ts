@@ -12,6 +12,7 @@ import { TrialRequests } from '../machines/trials/trial-requests.ts';
 import type { Decision } from '../machines/requests.ts';
 import { ASK_AGAIN_MS, hasManualUpgrade } from '../machines/rollout.ts';
 import { choose, proposeToRegistry, readRegistry, type ChoiceParts, type Outcome } from './choice.ts';
+import { OwnCalls } from './own-calls.ts';
 import { PeerReleases } from './peer-releases.ts';
 import type { ReleasedMachines } from './released-machines.ts';
 
@@ -22,6 +23,8 @@ export interface ReleasedReplica {
   readonly runsClass: boolean;
   /** Whether an adoption has to wait for this replica to switch, or to delete the log from before. */
   readonly needsClasses: boolean;
+  /** It runs another release than this node's own, and no switch to that one has failed. */
+  readonly awaitsOwnRelease: boolean;
 }
 
 export interface TargetsParts extends Pick<ChoiceParts, 'context' | 'released' | 'groups'> {
@@ -35,6 +38,7 @@ export class Targets implements Due {
   readonly released: ReleasedMachines;
   readonly peers: PeerReleases;
   readonly trials: TrialRequests;
+  readonly ownCalls: OwnCalls;
   readonly #parts: ChoiceParts;
   readonly #replicas: TargetsParts['replicas'];
   #choosing: Promise<Outcome> | undefined;
@@ -66,6 +70,10 @@ export class Targets implements Due {
     });
     this.trials = new TrialRequests(groups, context.clock);
     this.#parts = { context, released, groups, trials: this.trials, peers: this.peers };
+    this.ownCalls = new OwnCalls(this.#parts, {
+      isPending: () => replicas().some((each) => each.awaitsOwnRelease),
+      isBlocked: () => this.#waiting !== undefined,
+    });
   }
 
   /**
@@ -140,6 +148,7 @@ export class Targets implements Due {
   stop(): void {
     this.#isStopped = true;
     this.trials.stop();
+    this.ownCalls.open();
     this.reconsider();
   }
 

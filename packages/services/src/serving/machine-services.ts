@@ -236,20 +236,22 @@ export class MachineServices implements Services {
     this.#deployments.admit(group, smId, values, options);
 
   handles(timeoutMs: () => number): Handles {
+    if (this.#handles !== undefined) return this.#handles;
     const {
       clock,
       telemetry,
       performerCalls: { isPerforming },
     } = this.#shared;
-    return (this.#handles ??= new Handles({
-      // The node's own handles may call any machine on bytes. The calls of a known class are spared the copy.
-      service: {
-        request: (request, options) =>
-          this.service.request(
-            this.#ofClasses.has(request.smId) ? request : { reachesBytes: true, ...request },
-            options,
-          ),
-      },
+    // The node's own handles may call any machine on bytes. The calls of a known class are spared the copy.
+    const service: MachineService = {
+      request: (request, options) =>
+        this.service.request(
+          this.#ofClasses.has(request.smId) ? request : { reachesBytes: true, ...request },
+          options,
+        ),
+    };
+    return (this.#handles = new Handles({
+      service: this.targets?.ownCalls.before(service) ?? service,
       clock,
       timeoutMs,
       isPerforming,

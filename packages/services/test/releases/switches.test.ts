@@ -3,7 +3,7 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import { StateMachine } from '@gaios/sm-base';
 import { CheckpointManager } from '../../../engine/src/checkpoints/manager.ts';
-import { counter, DEDUPE, fleets, INDEX, release, TABLE, titles, type Fleet } from './fleet.ts';
+import { counter, DEDUPE, fleets, INDEX, release, TABLE, titles, type Calls, type Fleet } from './fleet.ts';
 
 const start = fleets();
 const ONE = release(counter(1));
@@ -29,11 +29,13 @@ describe('a migration that fails in one group', () => {
 
   /** A duplicate gets into group 1 after its trial for the target. */
   const overtaken = async (): Promise<Fleet> => {
-    const fleet = await start({ voters: 1, groupCount: 2, machines: BEFORE });
+    const fleet = await start({ voters: 1, groupCount: 2, machines: BEFORE, clients: {} });
     await fleet.call('add', 'same', { groupIdx: 1 });
     await fleet.cluster.deploy(UNIQUE);
+    // A call of the node itself would wait for the switch.
+    const handle = (await fleet.cluster.connect()).machine(1, { groupIdx: 1 }) as unknown as Calls;
     await fleet.cluster.until('the target is chosen', () => fleet.releases?.target?.number === 2);
-    await fleet.call('add', 'same', { groupIdx: 1 });
+    await fleet.cluster.complete(handle['add']('same'));
     await fleet.cluster.until(
       'group 1 objects',
       () => fleet.machine(1, 1)?.pendingSwitch?.error !== undefined,
