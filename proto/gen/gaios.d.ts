@@ -137,6 +137,15 @@ export namespace gaios {
             /** Payload diskSpace. */
             diskSpace: gaios.v1.DiskSpace;
 
+            /** Payload askForProbe. */
+            askForProbe: gaios.v1.AskForProbe;
+
+            /** Payload probeResult. */
+            probeResult: gaios.v1.ProbeResult;
+
+            /** Payload padding. */
+            padding: gaios.v1.Padding;
+
             /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @param message Payload message or plain object to encode
@@ -271,6 +280,15 @@ export namespace gaios {
 
                 /** Payload diskSpace */
                 diskSpace?: gaios.v1.DiskSpace.$Properties;
+
+                /** Payload askForProbe */
+                askForProbe?: gaios.v1.AskForProbe.$Properties;
+
+                /** Payload probeResult */
+                probeResult?: gaios.v1.ProbeResult.$Properties;
+
+                /** Payload padding */
+                padding?: gaios.v1.Padding.$Properties;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -926,6 +944,183 @@ export namespace gaios {
 
             /** Shape of a SteadyLinks. */
             type $Shape = gaios.v1.SteadyLinks.$Properties;
+        }
+
+        /**
+         * Properties of an AskForProbe.
+         * @deprecated Use gaios.v1.AskForProbe.$Properties instead.
+         */
+        interface IAskForProbe extends gaios.v1.AskForProbe.$Properties {
+        }
+
+        /** Represents an AskForProbe. */
+        class AskForProbe {
+
+            /**
+             * Constructs a new AskForProbe.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.AskForProbe.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AskForProbe bytesPerSecond. */
+            bytesPerSecond: number;
+
+            /** AskForProbe nodeIds. */
+            nodeIds: number[];
+
+            /**
+             * Encodes the specified AskForProbe message. Does not implicitly {@link gaios.v1.AskForProbe.verify|verify} messages.
+             * @param message AskForProbe message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.AskForProbe.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AskForProbe message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.AskForProbe & gaios.v1.AskForProbe.$Shape} AskForProbe
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.AskForProbe & gaios.v1.AskForProbe.$Shape;
+        }
+
+        namespace AskForProbe {
+
+            /** Properties of an AskForProbe. */
+            interface $Properties {
+
+                /** AskForProbe bytesPerSecond */
+                bytesPerSecond?: number;
+
+                /** AskForProbe nodeIds */
+                nodeIds?: number[];
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AskForProbe. */
+            type $Shape = gaios.v1.AskForProbe.$Properties;
+        }
+
+        /**
+         * Properties of a ProbeResult.
+         * @deprecated Use gaios.v1.ProbeResult.$Properties instead.
+         */
+        interface IProbeResult extends gaios.v1.ProbeResult.$Properties {
+        }
+
+        /** Represents a ProbeResult. */
+        class ProbeResult {
+
+            /**
+             * Constructs a new ProbeResult.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.ProbeResult.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ProbeResult nodeIds. */
+            nodeIds: number[];
+
+            /**
+             * Encodes the specified ProbeResult message. Does not implicitly {@link gaios.v1.ProbeResult.verify|verify} messages.
+             * @param message ProbeResult message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.ProbeResult.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ProbeResult message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.ProbeResult & gaios.v1.ProbeResult.$Shape} ProbeResult
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.ProbeResult & gaios.v1.ProbeResult.$Shape;
+        }
+
+        namespace ProbeResult {
+
+            /** Properties of a ProbeResult. */
+            interface $Properties {
+
+                /** ProbeResult nodeIds */
+                nodeIds?: number[];
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ProbeResult. */
+            type $Shape = gaios.v1.ProbeResult.$Properties;
+        }
+
+        /**
+         * Properties of a Padding.
+         * @deprecated Use gaios.v1.Padding.$Properties instead.
+         */
+        interface IPadding extends gaios.v1.Padding.$Properties {
+        }
+
+        /** Represents a Padding. */
+        class Padding {
+
+            /**
+             * Constructs a new Padding.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.Padding.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Padding data. */
+            data: Uint8Array;
+
+            /**
+             * Encodes the specified Padding message. Does not implicitly {@link gaios.v1.Padding.verify|verify} messages.
+             * @param message Padding message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.Padding.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Padding message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.Padding & gaios.v1.Padding.$Shape} Padding
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.Padding & gaios.v1.Padding.$Shape;
+        }
+
+        namespace Padding {
+
+            /** Properties of a Padding. */
+            interface $Properties {
+
+                /** Padding data */
+                data?: Uint8Array;
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Padding. */
+            type $Shape = gaios.v1.Padding.$Properties;
         }
 
         /**

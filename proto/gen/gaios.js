@@ -68,6 +68,9 @@ export const gaios = $root.gaios = (() => {
              * @property {gaios.v1.Priorities.$Properties} [priorities] Payload priorities
              * @property {gaios.v1.SlowDisk.$Properties} [slowDisk] Payload slowDisk
              * @property {gaios.v1.DiskSpace.$Properties} [diskSpace] Payload diskSpace
+             * @property {gaios.v1.AskForProbe.$Properties} [askForProbe] Payload askForProbe
+             * @property {gaios.v1.ProbeResult.$Properties} [probeResult] Payload probeResult
+             * @property {gaios.v1.Padding.$Properties} [padding] Payload padding
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -397,6 +400,30 @@ export const gaios = $root.gaios = (() => {
             Payload.prototype.diskSpace = null;
 
             /**
+             * Payload askForProbe.
+             * @member {gaios.v1.AskForProbe} askForProbe
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.askForProbe = null;
+
+            /**
+             * Payload probeResult.
+             * @member {gaios.v1.ProbeResult} probeResult
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.probeResult = null;
+
+            /**
+             * Payload padding.
+             * @member {gaios.v1.Padding} padding
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.padding = null;
+
+            /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Payload
@@ -487,6 +514,12 @@ export const gaios = $root.gaios = (() => {
                     $root.gaios.v1.SlowDisk.encode(message.slowDisk, writer.uint32(/* id 38, wireType 2 =*/306).fork(), _depth + 1).ldelim();
                 if (message.diskSpace != null && $Object.hasOwnProperty.call(message, "diskSpace"))
                     $root.gaios.v1.DiskSpace.encode(message.diskSpace, writer.uint32(/* id 40, wireType 2 =*/322).fork(), _depth + 1).ldelim();
+                if (message.askForProbe != null && $Object.hasOwnProperty.call(message, "askForProbe"))
+                    $root.gaios.v1.AskForProbe.encode(message.askForProbe, writer.uint32(/* id 41, wireType 2 =*/330).fork(), _depth + 1).ldelim();
+                if (message.probeResult != null && $Object.hasOwnProperty.call(message, "probeResult"))
+                    $root.gaios.v1.ProbeResult.encode(message.probeResult, writer.uint32(/* id 42, wireType 2 =*/338).fork(), _depth + 1).ldelim();
+                if (message.padding != null && $Object.hasOwnProperty.call(message, "padding"))
+                    $root.gaios.v1.Padding.encode(message.padding, writer.uint32(/* id 43, wireType 2 =*/346).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -753,6 +786,24 @@ export const gaios = $root.gaios = (() => {
                             if (wireType !== 2)
                                 break;
                             message.diskSpace = $root.gaios.v1.DiskSpace.decode(reader, reader.size(), $undefined, _depth + 1, message.diskSpace);
+                            continue;
+                        }
+                    case 41: {
+                            if (wireType !== 2)
+                                break;
+                            message.askForProbe = $root.gaios.v1.AskForProbe.decode(reader, reader.size(), $undefined, _depth + 1, message.askForProbe);
+                            continue;
+                        }
+                    case 42: {
+                            if (wireType !== 2)
+                                break;
+                            message.probeResult = $root.gaios.v1.ProbeResult.decode(reader, reader.size(), $undefined, _depth + 1, message.probeResult);
+                            continue;
+                        }
+                    case 43: {
+                            if (wireType !== 2)
+                                break;
+                            message.padding = $root.gaios.v1.Padding.decode(reader, reader.size(), $undefined, _depth + 1, message.padding);
                             continue;
                         }
                     }
@@ -2413,6 +2464,446 @@ export const gaios = $root.gaios = (() => {
             };
 
             return SteadyLinks;
+        })();
+
+        v1.AskForProbe = (function() {
+
+            /**
+             * Properties of an AskForProbe.
+             * @typedef {Object} gaios.v1.AskForProbe.$Properties
+             * @property {number} [bytesPerSecond] AskForProbe bytesPerSecond
+             * @property {Array.<number>} [nodeIds] AskForProbe nodeIds
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an AskForProbe.
+             * @memberof gaios.v1
+             * @interface IAskForProbe
+             * @augments gaios.v1.AskForProbe.$Properties
+             * @deprecated Use gaios.v1.AskForProbe.$Properties instead.
+             */
+
+            /**
+             * Shape of an AskForProbe.
+             * @typedef {gaios.v1.AskForProbe.$Properties} gaios.v1.AskForProbe.$Shape
+             */
+
+            /**
+             * Constructs a new AskForProbe.
+             * @memberof gaios.v1
+             * @classdesc Represents an AskForProbe.
+             * @constructor
+             * @param {gaios.v1.AskForProbe.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const AskForProbe = function (properties) {
+                this.nodeIds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * AskForProbe bytesPerSecond.
+             * @member {number} bytesPerSecond
+             * @memberof gaios.v1.AskForProbe
+             * @instance
+             */
+            AskForProbe.prototype.bytesPerSecond = 0;
+
+            /**
+             * AskForProbe nodeIds.
+             * @member {Array.<number>} nodeIds
+             * @memberof gaios.v1.AskForProbe
+             * @instance
+             */
+            AskForProbe.prototype.nodeIds = $util.emptyArray;
+
+            /**
+             * Encodes the specified AskForProbe message. Does not implicitly {@link gaios.v1.AskForProbe.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.AskForProbe
+             * @static
+             * @param {gaios.v1.AskForProbe.$Properties} message AskForProbe message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            AskForProbe.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.bytesPerSecond != null && $Object.hasOwnProperty.call(message, "bytesPerSecond") && !$Object.is(message.bytesPerSecond, 0))
+                    writer.uint32(/* id 1, wireType 1 =*/9).double(message.bytesPerSecond);
+                if (message.nodeIds != null && message.nodeIds.length)
+                    writer.uint32(/* id 2, wireType 2 =*/18).uint32s(message.nodeIds);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an AskForProbe message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.AskForProbe
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.AskForProbe & gaios.v1.AskForProbe.$Shape} AskForProbe
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            AskForProbe.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.AskForProbe();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.bytesPerSecond = value;
+                            else
+                                delete message.bytesPerSecond;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType === 2) {
+                                if (!(message.nodeIds && message.nodeIds.length))
+                                    message.nodeIds = [];
+                                reader.uint32s(message.nodeIds);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.nodeIds && message.nodeIds.length))
+                                message.nodeIds = [];
+                            message.nodeIds.push(reader.uint32());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return AskForProbe;
+        })();
+
+        v1.ProbeResult = (function() {
+
+            /**
+             * Properties of a ProbeResult.
+             * @typedef {Object} gaios.v1.ProbeResult.$Properties
+             * @property {Array.<number>} [nodeIds] ProbeResult nodeIds
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ProbeResult.
+             * @memberof gaios.v1
+             * @interface IProbeResult
+             * @augments gaios.v1.ProbeResult.$Properties
+             * @deprecated Use gaios.v1.ProbeResult.$Properties instead.
+             */
+
+            /**
+             * Shape of a ProbeResult.
+             * @typedef {gaios.v1.ProbeResult.$Properties} gaios.v1.ProbeResult.$Shape
+             */
+
+            /**
+             * Constructs a new ProbeResult.
+             * @memberof gaios.v1
+             * @classdesc Represents a ProbeResult.
+             * @constructor
+             * @param {gaios.v1.ProbeResult.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ProbeResult = function (properties) {
+                this.nodeIds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ProbeResult nodeIds.
+             * @member {Array.<number>} nodeIds
+             * @memberof gaios.v1.ProbeResult
+             * @instance
+             */
+            ProbeResult.prototype.nodeIds = $util.emptyArray;
+
+            /**
+             * Encodes the specified ProbeResult message. Does not implicitly {@link gaios.v1.ProbeResult.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.ProbeResult
+             * @static
+             * @param {gaios.v1.ProbeResult.$Properties} message ProbeResult message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ProbeResult.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.nodeIds != null && message.nodeIds.length)
+                    writer.uint32(/* id 1, wireType 2 =*/10).uint32s(message.nodeIds);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ProbeResult message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.ProbeResult
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.ProbeResult & gaios.v1.ProbeResult.$Shape} ProbeResult
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ProbeResult.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.ProbeResult();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType === 2) {
+                                if (!(message.nodeIds && message.nodeIds.length))
+                                    message.nodeIds = [];
+                                reader.uint32s(message.nodeIds);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.nodeIds && message.nodeIds.length))
+                                message.nodeIds = [];
+                            message.nodeIds.push(reader.uint32());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ProbeResult;
+        })();
+
+        v1.Padding = (function() {
+
+            /**
+             * Properties of a Padding.
+             * @typedef {Object} gaios.v1.Padding.$Properties
+             * @property {Uint8Array} [data] Padding data
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Padding.
+             * @memberof gaios.v1
+             * @interface IPadding
+             * @augments gaios.v1.Padding.$Properties
+             * @deprecated Use gaios.v1.Padding.$Properties instead.
+             */
+
+            /**
+             * Shape of a Padding.
+             * @typedef {gaios.v1.Padding.$Properties} gaios.v1.Padding.$Shape
+             */
+
+            /**
+             * Constructs a new Padding.
+             * @memberof gaios.v1
+             * @classdesc Represents a Padding.
+             * @constructor
+             * @param {gaios.v1.Padding.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Padding = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Padding data.
+             * @member {Uint8Array} data
+             * @memberof gaios.v1.Padding
+             * @instance
+             */
+            Padding.prototype.data = $util.newBuffer([]);
+
+            /**
+             * Encodes the specified Padding message. Does not implicitly {@link gaios.v1.Padding.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.Padding
+             * @static
+             * @param {gaios.v1.Padding.$Properties} message Padding message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Padding.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.data);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Padding message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.Padding
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.Padding & gaios.v1.Padding.$Shape} Padding
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Padding.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.Padding();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.data = value;
+                            else
+                                delete message.data;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Padding;
         })();
 
         v1.Priorities = (function() {

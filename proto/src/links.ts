@@ -30,3 +30,17 @@ export interface SteadyLinksMessage {
   /** The nodes that the sender reaches without loss. */
   readonly nodeIds: readonly number[];
 }
+
+/** Whether other voters have faster links than a leader, since 0.9.0 (packages/engine, peers/link-comparison.ts). */
+export interface ProbeMessageMap {
+  /** The sender's links are full at this rate, all together. It asks the receiver to probe its links to these nodes. */
+  AskForProbe: { readonly bytesPerSecond: number; readonly nodeIds: readonly number[] };
+  /** The nodes to which the sender's links are faster. */
+  ProbeResult: { readonly nodeIds: readonly number[] };
+  /** Fills a link during a probe. The receiver ignores it. */
+  Padding: { readonly data: Uint8Array };
+}
+
+export type ProbeMessage = {
+  [K in keyof ProbeMessageMap]: { readonly kind: K } & ProbeMessageMap[K];
+}[keyof ProbeMessageMap];

@@ -45,7 +45,13 @@ import {
   MANIFEST_BYTES_MAX,
 } from './limits.ts';
 import type { DiskSpaceMessage, LagMessage, LagMessageMap, SlowDiskMessage } from './lag.ts';
-import type { FlowMessage, FlowMessageMap, SteadyLinksMessage } from './links.ts';
+import type {
+  FlowMessage,
+  FlowMessageMap,
+  ProbeMessage,
+  ProbeMessageMap,
+  SteadyLinksMessage,
+} from './links.ts';
 import { instanceValue } from './rows.ts';
 import type { StallsMessage } from './stalls.ts';
 
@@ -73,6 +79,7 @@ export type NodeMessage =
   | PrioritiesMessage
   | SlowDiskMessage
   | SteadyLinksMessage
+  | ProbeMessage
   | FlowMessage;
 export type NodeMessageKind = NodeMessage['kind'];
 type Specs<M extends object> = {
@@ -270,6 +277,12 @@ const flowSpecs: Specs<FlowMessageMap> = {
   Backlog: { lanes: list(unsigned32, 0) },
 };
 
+const probeSpecs: Specs<ProbeMessageMap> = {
+  AskForProbe: { bytesPerSecond: counterOrNone, nodeIds: pairSpecs.Heartbeat.supports },
+  ProbeResult: { nodeIds: pairSpecs.Heartbeat.supports },
+  Padding: { data: bytes },
+};
+
 export interface NodeRow extends Body<NodeMessageKind> {
   /** The `kind` of the `PeerPayload`. */
   readonly kind:
@@ -287,6 +300,7 @@ export interface NodeRow extends Body<NodeMessageKind> {
     | 'priorities'
     | 'disk'
     | 'links'
+    | 'probe'
     | 'flow';
   readonly codec: Field<NodeMessage, object>;
 }
@@ -315,6 +329,7 @@ export const nodeRows = Object.fromEntries([
   ...rowsOf('priorities', prioritySpecs),
   ...rowsOf('disk', { SlowDisk: { writeMs: counter } }),
   ...rowsOf('links', { SteadyLinks: { nodeIds: pairSpecs.Heartbeat.supports } }),
+  ...rowsOf('probe', probeSpecs),
   ...rowsOf('flow', flowSpecs),
   ...Object.entries(coalescedCodecs).map(([name, codec]) => rowOf('coalesced', name, codec)),
 ]) as Readonly<Record<NodeMessageKind, NodeRow>>;

@@ -213,6 +213,17 @@ describe('round trip', () => {
     expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
   });
 
+  const probeMessages = [
+    { kind: 'AskForProbe', bytesPerSecond: 1, nodeIds: [2, 65_535] },
+    { kind: 'ProbeResult', nodeIds: [3] },
+    { kind: 'Padding', data: Uint8Array.of(0, 0) },
+  ] as const;
+
+  test.each(probeMessages)('$kind', (message) => {
+    const payload = { kind: 'probe', message } as const;
+    expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
+  });
+
   test('SlowDisk', () => {
     const payload = { kind: 'disk', message: { kind: 'SlowDisk', writeMs: 2_000 } } as const;
     expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
@@ -240,7 +251,7 @@ describe('round trip', () => {
       'SlowDisk',
       'SteadyLinks',
       'Priorities',
-      ...flowMessages.map(({ kind }) => kind),
+      ...[...flowMessages, ...probeMessages].map(({ kind }) => kind),
       ...anyCoalescedKind,
     ];
     expect(ofNodes.toSorted()).toEqual(nodeMessageKinds.toSorted());

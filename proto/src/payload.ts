@@ -23,7 +23,7 @@ import { type NodeMessageKind, nodeMessageKinds, nodeRows, type PrioritiesMessag
 import { parse } from './reader.ts';
 import { type Row, rows } from './rows.ts';
 import type { DiskSpaceMessage, LagMessage, SlowDiskMessage } from './lag.ts';
-import type { FlowMessage, SteadyLinksMessage } from './links.ts';
+import type { FlowMessage, ProbeMessage, SteadyLinksMessage } from './links.ts';
 import type { StallsMessage } from './stalls.ts';
 import { WireError } from './wire-error.ts';
 import { write } from './writer.ts';
@@ -47,6 +47,7 @@ export type PeerPayload =
   | { readonly kind: 'priorities'; readonly message: PrioritiesMessage }
   | { readonly kind: 'disk'; readonly message: SlowDiskMessage }
   | { readonly kind: 'links'; readonly message: SteadyLinksMessage }
+  | { readonly kind: 'probe'; readonly message: ProbeMessage }
   | { readonly kind: 'flow'; readonly message: FlowMessage }
   /** The steady-state step of many groups. */
   | { readonly kind: 'coalesced'; readonly message: CoalescedMessage }

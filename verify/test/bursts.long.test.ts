@@ -1,8 +1,9 @@
-/** The workload `trouble`: bursts on narrow links, with each hardship. */
+/** The workload `trouble`: bursts on narrow links, with each hardship, and leaders behind poor links. */
 
 import { expect, test } from '@jest/globals';
 import { share } from '../../test/support/share.ts';
 import { hardships, type Burst } from '../src/trouble/burst.ts';
+import { linkFaults } from '../src/trouble/poor-links.ts';
 import { runTrouble } from '../src/trouble/workload.ts';
 
 const run = (seed: number, given: Partial<Burst>) =>
@@ -16,6 +17,18 @@ test.each(hardships)(
       expect({ seed, failure }).toEqual({ seed, failure: undefined });
       expect(executed).toBeGreaterThan(2);
     }
+  },
+  600_000,
+);
+
+test.each(linkFaults)(
+  'the lead moves only if others would do better: %s',
+  async (fault) => {
+    for (let seed = 1; seed <= share(2, 30); seed++)
+      expect(await runTrouble({ seed }, { only: { cause: 'poorLinks', given: { fault } } })).toMatchObject({
+        seed,
+        failure: undefined,
+      });
   },
   600_000,
 );

@@ -1,7 +1,14 @@
-/** Who leads when links lose packets. Each rule is checked by one schedule of a cluster. */
+/** Who leads when links lose packets or messages. Each rule is checked by one schedule of a cluster. */
 
 import type { TestCluster } from '@gaios/testkit/cluster';
+import { StateMachine } from '@gaios/sm-base';
+import type { Node } from 'gaios';
 import { expectEqual, onCluster } from '../harness/probe.ts';
+
+class Sink extends StateMachine<undefined> {
+  readonly smId = 1;
+  execute(): undefined {}
+}
 
 type Impair = (network: TestCluster['network'], leader: number, others: readonly number[]) => void;
 
@@ -38,6 +45,33 @@ export const linkProbes = {
       [0, true],
       (network, leader, [other = 0]) => network.setLink(leader, other, { dropRate: 0.25 }),
     ),
+
+  /** The followers' disks recover while their messages are lost, and then the leader's disk hangs. */
+  lostDiskReport: () =>
+    onCluster({ stateMachines: () => [new Sink()] }, async (cluster) => {
+      await cluster.advance(500);
+      const leader = cluster.leaderOf(0) as Node;
+      const others = cluster.nodeIds.filter((nodeId) => nodeId !== leader.nodeId);
+      const write = (): void => void leader.propose(0, Uint8Array.of(1), 1).catch(() => {});
+      for (const nodeId of others) {
+        cluster.disk(nodeId).hang();
+        write();
+        await cluster.advance(400);
+      }
+      await cluster.advance(8_000);
+      for (const nodeId of others) {
+        cluster.disk(nodeId).resume();
+        cluster.network.block(nodeId, leader.nodeId);
+      }
+      await cluster.advance(450);
+      cluster.network.heal();
+      cluster.disk(leader.nodeId).hang();
+      write();
+      await cluster.advance(5_000);
+      const isReplaced = others.includes(cluster.leaderOf(0)?.nodeId ?? 0);
+      cluster.disk(leader.nodeId).resume();
+      expectEqual('a leader whose disk hangs is replaced', isReplaced, true);
+    }),
 
   distantLeader: () =>
     expectLeaders('a leader that is far away', [0, true], (network, leader, others) => {

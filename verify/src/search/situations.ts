@@ -4,6 +4,7 @@ import type { SimulationReport } from '@gaios/testkit/sim';
 import { mistakeNames } from '../identity/workload.ts';
 import { callerKinds, orderFaults } from '../order/workload.ts';
 import { hardships } from '../trouble/burst.ts';
+import { linkFaults } from '../trouble/poor-links.ts';
 import { slowDiskKinds } from '../trouble/slow-disks.ts';
 import { fillers } from '../trouble/filling.ts';
 import { causeNames } from '../trouble/workload.ts';
@@ -55,7 +56,7 @@ const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = 
   hours: ['expired session', 'expired key', 'erased answer', 'backups on schedule', 'purges on schedule'],
   identity: mistakeNames,
   order: [...callerKinds, ...orderFaults, 'seen after unknown', 'repeated after unknown'],
-  trouble: [...causeNames, ...hardships, ...slowDiskKinds, ...fillers],
+  trouble: [...causeNames, ...hardships, ...linkFaults, ...slowDiskKinds, ...fillers],
   'archive-skip': ['archived skip'],
   releases: [
     ['adoption', 'added machine', 'rollback', 'void switch', 'migration failed', 'confirmation'],

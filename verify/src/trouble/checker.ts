@@ -60,6 +60,19 @@ export class TroubleChecker {
     if (first !== undefined) violated('trouble', `${first} (${this.#deposed.length} times in all)`);
   }
 
+  /** Z8: this node leads no group any more. */
+  leadHasLeft(nodeId: number): void {
+    const kept = this.#cluster
+      .node(nodeId)
+      .status()
+      .groups.find(({ leader }) => leader === nodeId);
+    if (kept !== undefined)
+      violated(
+        'trouble',
+        `node ${nodeId} still leads group ${kept.groupIdx}, although others would do better`,
+      );
+  }
+
   /** Z3: no wire has carried more than `copiesMax` times these bytes. */
   crossedOnce(bytes: number, copiesMax = 1.2): void {
     const chatter = CHATTER * (this.#cluster.clock.monotonicMs() - this.#sinceMs);

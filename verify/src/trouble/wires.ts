@@ -1,7 +1,8 @@
 /**
  * Gives the links of a test cluster a rate and a queue. Each direction is a wire that two connections share, as with the
  * default transport. A connection buffers without limit, like a socket with the transport's queue before it. Heartbeats
- * use the consensus connection, and overtake nothing that is in it.
+ * use the consensus connection, and overtake nothing that is in it. A node can also have a port, which is one wire for all
+ * that it sends.
  */
 
 import type { Channel } from '@gaios/sm-base';
@@ -10,7 +11,7 @@ import type { TestCluster } from '@gaios/testkit/cluster';
 export interface Bandwidth {
   readonly bytesPerMs: number;
   /**
-   * How much the router before the wire buffers. Beyond that, the two connections take turns. With Infinity, everything waits
+   * How much the router before the wire buffers. Beyond that, the connections take turns. With Infinity, everything waits
    * in one line, as on a transport that has a single connection.
    */
   readonly queueMs: number;
@@ -23,44 +24,47 @@ interface Waiting {
 
 /** A connection passes this much to the router at a time, ms. */
 const SEGMENT_MS = 10;
+/** The largest payload that passes a link with a wrong MTU. */
+const PACKET_BYTES = 1_400;
 
 class Wire {
   /** All bytes that were given to this wire. */
   carried = 0;
-  readonly #wires: Wires;
+  readonly #bandwidth: () => Bandwidth;
   readonly #clock: TestCluster['clock'];
-  readonly #connections: Record<Channel, Waiting[]> = { consensus: [], bulk: [] };
-  #turn: Channel = 'consensus';
+  readonly #connections = new Map<string, Waiting[]>();
+  /** The connections that have something to send, in the order of their turns. */
+  readonly #turns: Waiting[][] = [];
   #busyUntilMs = 0;
   #isFull = false;
 
-  constructor(wires: Wires, clock: TestCluster['clock']) {
-    this.#wires = wires;
+  constructor(bandwidth: () => Bandwidth, clock: TestCluster['clock']) {
+    this.#bandwidth = bandwidth;
     this.#clock = clock;
   }
 
-  carry(channel: Channel, bytes: number, crossed: () => void): void {
+  carry(connection: string, bytes: number, crossed: () => void): void {
     this.carried += bytes;
-    this.#connections[channel].push({ bytes, crossed });
+    const waiting = this.#connections.get(connection) ?? [];
+    this.#connections.set(connection, waiting);
+    if (waiting.push({ bytes, crossed }) === 1) this.#turns.push(waiting);
     if (!this.#isFull) this.#fill();
   }
 
   #fill(): void {
-    const { bytesPerMs, queueMs } = this.#wires.bandwidth;
+    const { bytesPerMs, queueMs } = this.#bandwidth();
     const nowMs = this.#clock.monotonicMs();
-    const { consensus, bulk } = this.#connections;
-    while (consensus.length + bulk.length > 0 && this.#busyUntilMs - nowMs <= queueMs) {
-      this.#turn = this.#turn === 'bulk' ? 'consensus' : 'bulk';
-      const [first] = this.#connections[this.#turn];
-      if (first === undefined) continue;
+    while (this.#turns.length > 0 && this.#busyUntilMs - nowMs <= queueMs) {
+      const waiting = this.#turns.shift() as Waiting[];
+      const first = waiting[0] as Waiting;
       const bytes = Math.min(first.bytes, SEGMENT_MS * bytesPerMs);
       first.bytes -= bytes;
       this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs) + bytes / bytesPerMs;
-      if (first.bytes > 0) continue;
-      this.#connections[this.#turn].shift();
-      this.#clock.setTimer(this.#busyUntilMs - nowMs, first.crossed);
+      if (first.bytes === 0)
+        this.#clock.setTimer(this.#busyUntilMs - nowMs, (waiting.shift() as Waiting).crossed);
+      if (waiting.length > 0) this.#turns.push(waiting);
     }
-    this.#isFull = consensus.length + bulk.length > 0;
+    this.#isFull = this.#turns.length > 0;
     if (this.#isFull) this.#clock.setTimer(this.#busyUntilMs - nowMs - queueMs / 2, () => this.#fill());
   }
 }
@@ -68,7 +72,12 @@ class Wire {
 export class Wires {
   /** Of each wire. It may change at any time. */
   bandwidth: Bandwidth = { bytesPerMs: Infinity, queueMs: Infinity };
+  /** The nodes that have a port, each with its bandwidth. */
+  readonly ports = new Map<number, Bandwidth>();
+  /** The nodes behind a wrong MTU. A connection delivers nothing from their first large payload on, until `mend` is called. */
+  readonly losesLargePackets = new Set<number>();
   readonly #wires = new Map<string, Wire>();
+  readonly #stuck = new Map<string, (() => void)[]>();
 
   /** Call this before a node starts. Delay and loss remain those of the cluster's network. */
   constructor({ network, clock }: TestCluster) {
@@ -77,10 +86,16 @@ export class Wires {
       const transport = make();
       const [send, sendUrgent] = [transport.send.bind(transport), transport.sendUrgent.bind(transport)];
       const carry = (to: number, channel: Channel, bytes: number, crossed: () => void): void => {
-        if (this.bandwidth.bytesPerMs === Infinity) return crossed();
-        const name = `${transport.self?.nodeId}>${to}`;
-        if (!this.#wires.has(name)) this.#wires.set(name, new Wire(this, clock));
-        this.#wires.get(name)?.carry(channel, bytes, crossed);
+        const from = transport.self?.nodeId ?? 0;
+        const connection = `${from}>${to} ${channel}`;
+        if (bytes > PACKET_BYTES && this.losesLargePackets.has(from) && !this.#stuck.has(connection))
+          this.#stuck.set(connection, []);
+        if (this.#stuck.get(connection)?.push(crossed) !== undefined) return;
+        const bandwidth = (): Bandwidth => this.ports.get(from) ?? this.bandwidth;
+        if (bandwidth().bytesPerMs === Infinity) return crossed();
+        const name = this.ports.has(from) ? `${from}>all` : `${from}>${to}`;
+        if (!this.#wires.has(name)) this.#wires.set(name, new Wire(bandwidth, clock));
+        this.#wires.get(name)?.carry(connection, bytes, crossed);
       };
       transport.send = (to, channel, payload) =>
         carry(to, channel, payload.length, () => send(to, channel, payload));
@@ -88,6 +103,14 @@ export class Wires {
         carry(to, 'consensus', payload.length, () => sendUrgent(to, payload));
       return transport;
     };
+  }
+
+  /** Makes all ports fast, and lets the stuck connections deliver. */
+  mend(): void {
+    for (const nodeId of this.ports.keys()) this.ports.set(nodeId, { bytesPerMs: 1e6, queueMs: 1 });
+    this.losesLargePackets.clear();
+    for (const crossed of [...this.#stuck.values()].flat()) crossed();
+    this.#stuck.clear();
   }
 
   /** The bytes that each wire has carried so far, by `from>to`. */

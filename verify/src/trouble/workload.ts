@@ -9,11 +9,12 @@ import { burst } from './burst.ts';
 import { costlyOperations } from './costly-operations.ts';
 import { filling } from './filling.ts';
 import { overload } from './overload.ts';
+import { poorLinks } from './poor-links.ts';
 import { TroubleRun } from './run.ts';
 import { slowDisks } from './slow-disks.ts';
 
 /** Each cause starts the cluster of its run, makes the trouble, and asks the run's checker. It draws what is not given. */
-const causes = { burst, slowDisks, costlyOperations, filling, overload } satisfies Record<
+const causes = { burst, poorLinks, slowDisks, costlyOperations, filling, overload } satisfies Record<
   string,
   (run: TroubleRun, given?: never) => Promise<void>
 >;

@@ -11,11 +11,13 @@ import {
 import type { Balanced } from '../leadership/balancer.ts';
 import type { Candidate } from '../leadership/elections.ts';
 import type { ExecutionProgress } from '../leadership/backlog.ts';
+import type { Judged } from '../peers/link-comparison.ts';
 import type { Executing } from '../leadership/machine-lag.ts';
 import type { GroupShared } from './types.ts';
 import type { StateAndReason } from './state.ts';
 import type { GuardedReplica } from '../driver/guarded-replica.ts';
 import type { GroupMaster, MasterHost } from '../leadership/master.ts';
+import { PRIORITY_MAX } from '../api/limits.ts';
 import type { Tuning } from '../api/tuning.ts';
 import { inRank } from '../leadership/ranking.ts';
 
@@ -28,8 +30,8 @@ const NOT_STANDING = 2;
 const FLAPPING = 5;
 
 /**
- * For how many times `executeLagMs` a node that has yielded because it lagged takes no group back. Leading may be what made it
- * lag, and the lead must not go round.
+ * For how many times `executeLagMs` a node takes no group back after it has yielded because of its machines or its links. The
+ * trouble may show only while the node leads, and the lead must not go round.
  */
 const RESTING = 15;
 
@@ -68,7 +70,7 @@ interface LedGroup {
   readonly lacksState: boolean;
 }
 
-export class GroupLeadership implements Candidate, Balanced, Executing, MasterHost {
+export class GroupLeadership implements Candidate, Balanced, Executing, Judged, MasterHost {
   readonly groupIdx: number;
   /** The options of this node's lease as leader. `setLeaseMs` changes them. */
   readonly lease: LeaseOptions;
@@ -80,6 +82,9 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
   #led = false;
   #lostQuorumMs = -Infinity;
   #restsUntilMs = -Infinity;
+  /** The last reign that this node gave up because of its links. By `electedMs`, the others should have a new leader. */
+  #outreached:
+    { readonly ballot: number; readonly electedMs: number; readonly restsUntilMs: number } | undefined;
   /** The voter that keeps asking for facts, and reaches a member that this leader does not. */
   #asker: { readonly nodeId: number; readonly sinceMs: number; readonly lastMs: number } | undefined;
 
@@ -124,13 +129,18 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
     return !isStopped && !this.#isBlocked && view.role === 'follower' && !this.isKnown;
   }
 
+  get givesWay(): boolean {
+    return this.lagsAlone || this.#wasOutreached;
+  }
+
   get isOutside(): boolean {
     return this.#group.membership.without !== undefined;
   }
 
   /** Whether this node could lead the group, and would lead it well. */
   get mayLead(): boolean {
-    if (this.#shared.lag.lags(this) || this.nowMs() < this.#restsUntilMs || this.#isLossy) return false;
+    if (this.#shared.lag.lags(this) || this.nowMs() < this.#restsUntilMs) return false;
+    if (this.#wasOutreached || this.#needs(this.#shared.liveness.loss.lossy)) return false;
     const { state, view } = this.#group;
     const { votes, bound, isBehind } = view;
     return state.state === 'running' && votes && bound && !isBehind && !this.#isBlocked;
@@ -208,33 +218,59 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
     if (!this.transfer(nodeId)) this.#standAside();
   }
 
-  // ---------------------------------------------------------------- links that lose packets
+  // ---------------------------------------------------------------- poor links
 
-  /** Whether this node needs a link that loses packets to reach a quorum. */
-  get #isLossy(): boolean {
-    const { lossy } = this.#shared.liveness.loss;
-    if (lossy.length === 0) return false;
+  /** Whether this node reaches no quorum without its links to these peers. */
+  #needs(poor: readonly number[]): boolean {
+    if (poor.length === 0) return false;
     const { configuration } = this.view;
     const reached = votersOf(configuration).filter(
-      (id) => id === this.#shared.self.nodeId || (this.isUp(id) && !lossy.includes(id)),
+      (id) => id === this.#shared.self.nodeId || (this.isUp(id) && !poor.includes(id)),
     );
     return !quorumSystem(configuration).isQuorum(new Set(reached));
   }
 
-  /** The first of these nodes reaches the others without loss. A hand-over would need the bad links, so they hold an election. */
-  outreachedBy(nodeIds: readonly number[]): void {
+  rivals(poor: readonly number[]): readonly number[] {
+    if (!this.#needs(poor) || this.#wasOutreached) return [];
     const { configuration } = this.view;
+    const others = votersOf(configuration).filter((nodeId) => this.isUp(nodeId));
+    return quorumSystem(configuration).isQuorum(new Set(others)) ? others : [];
+  }
+
+  /**
+   * Invariant: a leader is judged by what it gets chosen. If it needs a link that is lossy, full or stuck, and a quorum without
+   * it has good links, it gives up. A hand-over would need the poor links, so the others hold an election.
+   */
+  outreachedBy(nodeIds: readonly number[], poor: readonly number[]): void {
+    const { configuration, ballot } = this.view;
     const [first = 0] = nodeIds;
     const isBetter =
-      votersOf(configuration).includes(first) && quorumSystem(configuration).isQuorum(new Set(nodeIds));
-    if (!isBetter || !this.#isLossy || this.peerLags(first)) return;
-    const facts = { groupIdx: this.groupIdx, peers: this.#shared.liveness.loss.lossy };
+      this.rivals(poor).includes(first) && quorumSystem(configuration).isQuorum(new Set(nodeIds));
+    if (!isBetter || this.peerLags(first)) return;
+    const facts = { groupIdx: this.groupIdx, peers: poor };
     this.#shared.telemetry.log(
       'warn',
-      'giving up the lead, because the links of this node lose packets',
+      'giving up the lead, because other voters have better links than this node',
       facts,
     );
-    this.#standAside();
+    const { electionTimeoutMs, electionPriorityMs, campaignTimeoutMs, executeLagMs } =
+      this.#shared.options.tuning;
+    const electedMs =
+      this.nowMs() + NOT_STANDING * electionTimeoutMs + PRIORITY_MAX * electionPriorityMs + campaignTimeoutMs;
+    this.#outreached = { ballot, electedMs, restsUntilMs: this.nowMs() + RESTING * executeLagMs };
+    this.#group.replica.drop(electedMs);
+  }
+
+  get #wasOutreached(): boolean {
+    return this.#outreached !== undefined && this.nowMs() < this.#outreached.restsUntilMs;
+  }
+
+  /**
+   * Whether this node ignores candidates to which its link is full. It may know more of the log than they do, and they would wait
+   * to learn that over this link. The other voters are a quorum, so they hold all that was chosen.
+   */
+  get abstains(): boolean {
+    return this.#outreached?.ballot === this.view.ballot && this.nowMs() < this.#outreached.electedMs;
   }
 
   // ---------------------------------------------------------------- members out of reach

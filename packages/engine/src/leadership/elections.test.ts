@@ -37,7 +37,7 @@ class Group implements Candidate {
     isBehind: false,
   };
   needsLeader = true;
-  lagsAlone = false;
+  givesWay = false;
   isOutside = false;
   readonly #clock: VirtualClock;
 

@@ -22,8 +22,8 @@ export interface Candidate {
   readonly groupIdx: number;
   /** No live leader is known, and this node may stand for election. */
   readonly needsLeader: boolean;
-  /** The machines of this node lag behind the log, and those of a live voter do not. */
-  readonly lagsAlone: boolean;
+  /** Another voter would lead better: only this node's machines lag, or this node has just given up because of its links. */
+  readonly givesWay: boolean;
   /** The peers say that this node is no member. The campaign of its empty replica only asks them for the members again. */
   readonly isOutside: boolean;
   readonly view: {
@@ -43,7 +43,7 @@ export interface Candidate {
 
 /**
  * How many election timeouts to give way at most: to a last leader whose node may be alive, to nodes of a better
- * rank, or to nodes whose machines are current.
+ * rank, or to nodes that would lead better.
  */
 const PATIENCE = 2;
 /**
@@ -180,7 +180,7 @@ export class Elections {
     // The replica may become a member at any moment, and must not sleep through an election then.
     if (group.isOutside && nowMs < candidacy.pollMs)
       return Math.min(candidacy.pollMs, nowMs + this.#node.options.tuning.electionTimeoutMs);
-    if (group.lagsAlone && this.#isPatient(candidacy, nowMs)) return nowMs + this.#retryMs();
+    if (group.givesWay && this.#isPatient(candidacy, nowMs)) return nowMs + this.#retryMs();
     const yieldedMs = Math.max(this.#yieldsUntil(candidacy, nowMs), this.#outrankedUntil(candidacy, nowMs));
     if (yieldedMs > nowMs) return yieldedMs;
     return this.#waitsForRival(candidacy, nowMs) ? nowMs + this.#retryMs() : nowMs;

@@ -20,6 +20,7 @@ const KINDS = [
   'checkpoint',
   'forward',
   'rows',
+  'probe',
 ] as const;
 const KINDS_MAX = 8;
 

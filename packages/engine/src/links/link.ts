@@ -15,7 +15,8 @@ import { NO_BYTES, type Channel, type Clock, type Transport } from '@gaios/sm-ba
 import type { Tuning } from '../api/tuning.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
 import { Lanes, type Transmission, type Item, type Lane, type LaneKind } from './lanes.ts';
-import { SEGMENT_BYTES_MIN, SendWindow } from './send-window.ts';
+import { BYTES_MIN, SEGMENT_BYTES_MIN, SendWindow } from './send-window.ts';
+import { StandingQueue } from './standing-queue.ts';
 import { MESSAGE_BYTES, spanOf, valueBytes, without } from './values.ts';
 import type { FlowMessage, FlowMessageOf } from './messages.ts';
 
@@ -25,8 +26,10 @@ export const QUEUE_BYTES_MAX = 128 * 1024 * 1024;
 const LANE_ITEMS_MAX = 16_384;
 /** While the leader has `Accept`s for this node in its lane, forwarded proposals are repeated after this many times `retryMaxMs`. */
 const FORWARDED_PATIENCE = 16;
-/** A link is stuck after this many election timeouts without an acknowledgement. */
-const STUCK_TIMEOUTS = 3;
+/** After this many election timeouts, a link is stuck if it has delivered nothing, and full if values have mostly waited. */
+const TROUBLE_TIMEOUTS = 3;
+/** The most padding of one probe. A rate that needs more is not probed. */
+const PROBE_BYTES_MAX = QUEUE_BYTES_MAX / 2;
 
 /**
  * Releases up to 0.7.0 know neither marks nor fragments. But they answer every forwarded request under its id, even an empty
@@ -55,6 +58,10 @@ export interface LinkParts {
   /** Whether the peer says that it has values of this group under way to this node. */
   readonly isReceiving: (nodeId: number, groupIdx: number, kind: LaneKind) => boolean;
   readonly dropped: (nodeId: number) => void;
+  /** The bytes that all peers together have acknowledged. Each link adds its own. */
+  readonly total: { deliveredBytes: number };
+  /** A link is full. Called in each heartbeat interval while that lasts. */
+  readonly onFull: () => void;
 }
 
 /** A payload that leaves in fragments. */
@@ -64,11 +71,19 @@ interface Fragmented {
   unackedBytes: number;
 }
 
+/** A probe passes if the link has delivered `upTo` bytes in all by `untilMs`. */
+interface Probe {
+  readonly upTo: number;
+  readonly untilMs: number;
+  readonly passed: () => void;
+}
+
 const nothing = (): void => {};
 
 export class Link implements Due {
   dueMs = Infinity;
   heapIndex = -1;
+  readonly queue = new StandingQueue();
   readonly #nodeId: number;
   readonly #isLegacy: boolean;
   readonly #parts: LinkParts;
@@ -83,6 +98,7 @@ export class Link implements Due {
   #batchBytes = 0;
   /** The messages that have left unfragmented since the last mark. */
   #unrequested: Transmission[] = [];
+  #probe: Probe | undefined;
 
   /** `isLegacy`: the peer runs a release up to 0.7.0. */
   constructor(nodeId: number, isLegacy: boolean, parts: LinkParts) {
@@ -96,6 +112,17 @@ export class Link implements Due {
     return this.#lanes.bytes;
   }
 
+  /** A peer of an older release acknowledges only whole payloads, so its silence does not show that its link is stuck. */
+  get isStuck(): boolean {
+    return !this.#isLegacy && this.#isStalled(this.#parts.clock.monotonicMs());
+  }
+
+  /** Whether values wait in the lanes or, if the window has let them out, in a connection that delivers nothing. */
+  get isWaiting(): boolean {
+    const { clock, tuning } = this.#parts;
+    return this.#lanes.bytes > 0 || this.#window.stalledMs(clock.monotonicMs()) > tuning.electionTimeoutMs;
+  }
+
   get isSendingBulk(): boolean {
     return this.#window.lastRequest('bulk') !== undefined;
   }
@@ -104,7 +131,7 @@ export class Link implements Due {
   isSending(groupIdx: number, kind: LaneKind): boolean {
     if (this.#lanes.at(groupIdx, kind) === undefined) return false;
     // Elections wait for a report of phase 1, so a report on a stuck link does not count.
-    return kind !== 'PrepareReply' || !this.#isStuck(this.#parts.clock.monotonicMs());
+    return kind !== 'PrepareReply' || !this.#isStalled(this.#parts.clock.monotonicMs());
   }
 
   /** Whether so many bytes of values may go on the consensus channel. If so, the caller must send them in this turn. */
@@ -148,7 +175,32 @@ export class Link implements Due {
   }
 
   acknowledged(id: number): void {
-    this.#window.acknowledged(id, this.#parts.clock.monotonicMs());
+    const [before, nowMs] = [this.#window.deliveredBytes, this.#parts.clock.monotonicMs()];
+    this.#window.acknowledged(id, nowMs);
+    this.#parts.total.deliveredBytes += this.#window.deliveredBytes - before;
+    this.#reviewProbe(nowMs);
+  }
+
+  /** Sends padding, and calls `passed` if the link keeps up this rate for an election timeout and the growth of its window. */
+  probe(bytesPerMs: number, passed: () => void): void {
+    const { clock, tuning } = this.#parts;
+    const nowMs = clock.monotonicMs();
+    const forMs = tuning.electionTimeoutMs + this.#window.rampMs;
+    const bytes = Math.max(BYTES_MIN, bytesPerMs * forMs);
+    if (this.#probe !== undefined || this.queue.rates !== undefined || bytes > PROBE_BYTES_MAX) return;
+    this.#probe = { upTo: this.#window.deliveredBytes + bytes, untilMs: nowMs + forMs, passed };
+    const data = new Uint8Array(SEGMENT_BYTES_MIN - MESSAGE_BYTES);
+    const content = encodePayload({ kind: 'probe', message: { kind: 'Padding', data } });
+    // A transmission is followed by a mark, without which the last bytes would not be acknowledged.
+    const last = { span: undefined, holdsOrder: false, arrivedMs: Infinity, isFragmented: false };
+    for (let left = bytes; left > 0; left -= content.length)
+      this.#add(0, 'probe', {
+        content,
+        bytes: content.length,
+        transmission: left > content.length ? undefined : last,
+      });
+    this.#window.expire(nowMs);
+    this.#pump();
   }
 
   /** Sends what the window has room for. Called at the end of a turn, after the consensus channel has got its messages. */
@@ -165,6 +217,8 @@ export class Link implements Due {
   /** Runs once in a heartbeat interval, while anything is under way. */
   onDue(nowMs: number): void {
     for (const channel of ['consensus', 'bulk'] as const) this.#repeatRequest(channel, nowMs);
+    this.#reviewProbe(nowMs);
+    this.#reviewQueue(nowMs);
     const busy: number[] = [];
     for (const [number, lane] of this.#lanes.all) {
       lane.transmissions = lane.transmissions.filter(
@@ -173,13 +227,30 @@ export class Link implements Due {
       if (lane.items.length + lane.transmissions.length === 0) this.#lanes.all.delete(number);
       else if (lane.isBusy) busy.push(number);
     }
-    if (busy.length > 0 && !this.#isLegacy && !this.#isStuck(nowMs))
+    if (busy.length > 0 && !this.#isLegacy && !this.isStuck)
       this.#sendFlow('consensus', { kind: 'Backlog', lanes: busy });
-    if (this.#lanes.all.size > 0 || this.#window.awaitsAck) this.#watch();
+    if (this.#lanes.all.size > 0 || this.#window.awaitsAck || this.queue.sinceMs < Infinity) this.#watch();
   }
 
-  #isStuck(nowMs: number): boolean {
-    return this.#window.stalledMs(nowMs) > STUCK_TIMEOUTS * this.#parts.tuning.electionTimeoutMs;
+  #reviewProbe(nowMs: number): void {
+    const probe = this.#probe;
+    if (probe === undefined || (nowMs <= probe.untilMs && this.#window.deliveredBytes < probe.upTo)) return;
+    this.#probe = undefined;
+    const lane = this.#lanes.at(0, 'probe');
+    if (lane !== undefined) this.#lanes.shorten(lane);
+    if (nowMs <= probe.untilMs) probe.passed();
+  }
+
+  #reviewQueue(nowMs: number): void {
+    const { tuning, total, onFull } = this.#parts;
+    const delivered = { link: this.#window.deliveredBytes, node: total.deliveredBytes };
+    const sample = { nowMs, intervalMs: tuning.heartbeatIntervalMs, isWaiting: this.isWaiting, delivered };
+    this.queue.review(sample, TROUBLE_TIMEOUTS * tuning.electionTimeoutMs + this.#window.rampMs);
+    if (this.queue.rates !== undefined) onFull();
+  }
+
+  #isStalled(nowMs: number): boolean {
+    return this.#window.stalledMs(nowMs) > TROUBLE_TIMEOUTS * this.#parts.tuning.electionTimeoutMs;
   }
 
   #watch(): void {

@@ -55,8 +55,10 @@ class Rig {
       transport,
       tuning,
       isBeating: () => true,
+      onFull: () => {},
     });
     this.links.peerUp(2, { kind: 'Heartbeat', seq: 1, echo: 0, supports: [], commits: 0, ...release });
+    this.links.at(2)?.heartbeatAnswered(1);
     this.#outbox = new Outbox(transport, this.links, tuning);
   }
 
@@ -134,8 +136,10 @@ describe('repetitions', () => {
     rig.ack(2);
     expect(rig.kinds([0, accept(500)])).toEqual([]);
     await rig.clock.advance(400);
-    expect(rig.deadlines.size).toBe(0);
     expect(rig.kinds([0, accept(500)])).toEqual(['bulk: Accept', 'bulk: Mark']);
+    rig.ack(3);
+    await rig.clock.advance(1_500);
+    expect(rig.deadlines.size).toBe(0);
   });
 
   test("of a large proposal are dropped while the leader's `Backlog` waits behind a full window", async () => {
@@ -236,6 +240,57 @@ test('a full queue drops messages, but not a small one of another group, and the
   expect([Math.round(status.queuedBytes / MiB), status.dropped]).toEqual([128, 2]);
   expect(rig.links.at(2)?.isSending(1, 'Accept')).toBe(true);
 });
+
+describe('the status', () => {
+  test('names a link that is stuck, until it delivers again', async () => {
+    const rig = new Rig();
+    const fragments = rig.fragments([0, accept(40 * KiB)]);
+    await rig.clock.advance(2_000);
+    expect(rig.links.lines).toEqual([]);
+    await rig.clock.advance(1_500);
+    expect(rig.links.lines).toEqual([expect.stringContaining('the link to node 2 is stuck')]);
+    for (; fragments.length > 0; fragments.push(...rig.fragments())) rig.ack(fragments.shift()!.id);
+    await rig.clock.advance(1_500);
+    expect(rig.links.lines).toEqual([]);
+  });
+
+  test.each([
+    [MiB, [expect.stringContaining('the link to node 2 is full: it carries 1.3 Mbit/s')]],
+    [300 * KiB, []],
+  ])('names a full link, but not a short burst (%d bytes)', async (bytes, lines) => {
+    const rig = new Rig();
+    const fragments = rig.fragments([0, accept(bytes)]);
+    for (let step = 0; step < 35; step++) {
+      await rig.clock.advance(100);
+      rig.ack(fragments.shift()?.id ?? 0);
+      fragments.push(...rig.fragments());
+    }
+    expect(rig.links.lines).toEqual(lines);
+  });
+});
+
+test.each([
+  [100, true],
+  [1_000, false],
+])(
+  'a probe for %d bytes a ms, on a link that acknowledges one mark in 100 ms, passes: %s',
+  async (bytesPerMs, passes) => {
+    const rig = new Rig();
+    let hasPassed = false;
+    rig.links.at(2)?.probe(bytesPerMs, () => (hasPassed = true));
+    const marks = new Set<number>();
+    for (let step = 1; step <= 15; step++) {
+      for (const { payload } of rig.turn())
+        if (payload.kind === 'flow' && payload.message.kind === 'Mark') marks.add(payload.message.id);
+      await rig.clock.advance(100);
+      const [id = 0] = marks;
+      marks.delete(id);
+      rig.ack(id);
+    }
+    expect(hasPassed).toBe(passes);
+    expect(rig.links.at(2)?.queuedBytes).toBeLessThanOrEqual(16 * KiB);
+  },
+);
 
 describe('an older release', () => {
   test('gets whole payloads, and acknowledges them by answering an empty request', () => {

@@ -16,6 +16,16 @@ import type { FlowMessage } from './messages.ts';
  */
 const backlogShare = (kind: LaneKind): number => (kind === 'Accept' ? 1 : 1 / 2);
 
+export interface FullLink {
+  readonly nodeId: number;
+  readonly isStuck: boolean;
+  /** Since when values have been waiting. */
+  readonly sinceMs: number;
+  readonly bytesPerMs: number;
+  /** What all links of this node have delivered together. They may share one port. */
+  readonly nodeBytesPerMs: number;
+}
+
 export interface Encoded {
   readonly messages: readonly GroupMessage[];
   readonly bytes: Uint8Array;
@@ -40,9 +50,10 @@ export class Links {
   readonly #dropped = new Map<number, number>();
   #lastId = 0;
 
-  constructor(parts: Omit<LinkParts, 'nextId' | 'encode' | 'isReceiving' | 'dropped'>) {
+  constructor(parts: Omit<LinkParts, 'nextId' | 'encode' | 'isReceiving' | 'dropped' | 'total'>) {
     this.#parts = {
       ...parts,
+      total: { deliveredBytes: 0 },
       nextId: () => ++this.#lastId,
       encode: (messages) => this.#encode(messages),
       isReceiving: (...lane) => this.isReceiving(...lane),
@@ -82,6 +93,34 @@ export class Links {
     return { ...peer, queuedBytes, dropped: peer.dropped + (this.#dropped.get(peer.nodeId) ?? 0) };
   }
 
+  /** The links that are full. A link that is stuck is full, too. */
+  get full(): FullLink[] {
+    return [...this.#links].flatMap(([nodeId, { queue, isStuck }]) => {
+      const { sinceMs, rates } = queue;
+      return rates === undefined
+        ? []
+        : { nodeId, isStuck, sinceMs, bytesPerMs: rates.link, nodeBytesPerMs: rates.node };
+    });
+  }
+
+  isFull(nodeId: number): boolean {
+    return this.at(nodeId)?.queue.rates !== undefined;
+  }
+
+  /** Messages for people. */
+  get lines(): string[] {
+    return this.full.map(({ nodeId, isStuck, bytesPerMs }) =>
+      isStuck
+        ? `the link to node ${nodeId} is stuck: heartbeats pass it, but large messages do not. Check the network between the two nodes, beginning with its MTU`
+        : `the link to node ${nodeId} is full: it carries ${(bytesPerMs / 125).toFixed(1)} Mbit/s, and more data is waiting. If this lasts, write less or give the link more bandwidth`,
+    );
+  }
+
+  /** Whether values wait for any link at this moment. */
+  get isWaiting(): boolean {
+    return [...this.#links.values()].some((link) => link.isWaiting);
+  }
+
   ship(): void {
     for (const link of this.#links.values()) link.ship();
     this.#encoded = undefined;
@@ -96,13 +135,6 @@ export class Links {
     const { lanes, atMs = -Infinity } = this.#arrivals.get(nodeId)?.arrivals.backlog ?? {};
     if (lanes?.has(laneNumber(groupIdx, kind)) !== true) return false;
     return clock.monotonicMs() - atMs < backlogShare(kind) * tuning.electionTimeoutMs;
-  }
-
-  /** Whether the bulk channel is busy, in either direction. */
-  carriesBulk(nodeId: number): boolean {
-    const { clock, tuning } = this.#parts;
-    const { atMs = -Infinity } = this.#arrivals.get(nodeId)?.arrivals.backlog ?? {};
-    return this.at(nodeId)?.isSendingBulk === true || clock.monotonicMs() - atMs < tuning.electionTimeoutMs;
   }
 
   /** Returns a payload whose last missing fragment this was. */

@@ -30,6 +30,8 @@ const GAIN = 1.5;
 const QUEUE_SHARE = 0.1;
 /** A round trip that exceeds the target by this factor shows that the link has become slower. */
 const LATE = 1.25;
+/** In this many round trips, the smallest window grows to 4 MiB or more. */
+const RAMP_ROUND_TRIPS = 12;
 /** A rate is forgotten after this many election timeouts without a measurement. */
 const RATE_LIFE = 10;
 /**
@@ -107,6 +109,16 @@ export class SendWindow {
 
   get awaitsAck(): boolean {
     return this.#channels.consensus.requests.length + this.#channels.bulk.requests.length > 0;
+  }
+
+  /** The bytes that the peer has acknowledged. */
+  get deliveredBytes(): number {
+    return this.#channels.consensus.acked + this.#channels.bulk.acked;
+  }
+
+  /** How long the window may need to grow. Until then, values may wait for the window although the link has room. */
+  get rampMs(): number {
+    return RAMP_ROUND_TRIPS * Math.min(this.#shortestMs, this.#limits.electionTimeoutMs);
   }
 
   /** For how long the bulk channel has been waiting for any acknowledgement; 0: it waits for none. */

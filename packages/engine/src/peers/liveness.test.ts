@@ -73,7 +73,7 @@ const setUp = (record: NodeRecord = { longestMs: 1000, cleanBoot: 2 }, pauseMs =
     },
     commits: () => 0,
     heartbeat: () => {},
-    carriesBulk: () => false,
+    isSendingBulk: () => false,
     voters: () => [1, 2].map((nodeId) => ({ nodeId, role: 'voter' })),
     writes: {
       lastMs: 0,

@@ -55,8 +55,8 @@ export interface PeerLivenessParts extends Pick<SlowDisksParts, 'writes' | 'conf
   readonly refusalBy: (nodeId: number) => string | undefined;
   /** The voters of all groups of this node, each once. */
   readonly voters: () => Side;
-  /** Whether large values are on their way to that peer, or from it. */
-  readonly carriesBulk: (nodeId: number) => boolean;
+  /** Whether large values are on their way to that peer. */
+  readonly isSendingBulk: (nodeId: number) => boolean;
   readonly up: (peer: Identity, heartbeat: PairMessageOf<'Heartbeat'>) => void;
   readonly down: (nodeId: number) => void;
   /** A peer's support for this node has begun or lapsed. */
@@ -371,8 +371,8 @@ export class PeerLiveness implements Due {
     );
     this.roundTripMs = Math.min(Math.max(0, ...roundTrips), limits.electionTimeoutMs);
     const isWatching = isPunctual && this.isBeating;
-    // On a narrow link, answers wait behind large values. Such a link is judged by its rate instead.
-    this.loss.endInterval((nodeId) => isWatching && !this.#parts.carriesBulk(nodeId));
+    // On a narrow link, heartbeats wait behind this node's large values. Such a link is judged by its rate instead.
+    this.loss.endInterval((nodeId) => isWatching && !this.#parts.isSendingBulk(nodeId));
     for (const to of this.loss.lossy) {
       const nodeIds = this.loss.steady;
       if (nodeIds.length > 0 && this.isUp(to))

@@ -91,7 +91,7 @@ export class Peers {
         this.rollbackDetector.heard(peer, message, this.#handshakes.startOf(peer.nodeId));
       },
       voters: () => (this.#voters ??= votersOfAll(host.configurations)),
-      carriesBulk: (nodeId) => host.links.carriesBulk(nodeId),
+      isSendingBulk: (nodeId) => host.links.at(nodeId)?.isSendingBulk === true,
       writes: disk.commits,
       configurations: () => host.configurations,
       up: (peer, heartbeat) => {

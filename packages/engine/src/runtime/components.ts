@@ -10,6 +10,7 @@ import type { GroupTable } from '../group/table.ts';
 import type { HealingManager } from '../healing/manager.ts';
 import type { Balancer } from '../leadership/balancer.ts';
 import type { Elections } from '../leadership/elections.ts';
+import type { LinkComparison } from '../peers/link-comparison.ts';
 import type { MachineLag } from '../leadership/machine-lag.ts';
 import type { Priorities } from '../leadership/priorities.ts';
 import type { Links } from '../links/links.ts';
@@ -33,6 +34,7 @@ export interface Components {
   readonly elections: Elections;
   readonly balancer: Balancer;
   readonly lag: MachineLag;
+  readonly linkComparison: LinkComparison;
   readonly priorities: Priorities;
   readonly stalls: StalledReplicas;
   readonly directory: DirectoryManager;

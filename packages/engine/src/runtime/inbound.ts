@@ -40,6 +40,8 @@ export class Inbound {
     if (decoded.kind === 'lag') return this.#components.lag.received(from.nodeId, decoded.message);
     if (decoded.kind === 'priorities') return this.#components.priorities.received(from, decoded.message);
     if (decoded.kind === 'links') return this.#steadyLinks(from, decoded.message.nodeIds);
+    if (decoded.kind === 'probe')
+      return this.#components.linkComparison.received(from.nodeId, decoded.message);
     if (decoded.kind === 'disk') return liveness.disks.heard(from.nodeId, decoded.message.writeMs);
     if (decoded.kind === 'space')
       return this.#components.space.heard(from.nodeId, decoded.message.isFull, decoded.message.freeBytes);
@@ -47,6 +49,7 @@ export class Inbound {
     if (decoded.kind === 'forward') {
       const { kind, id } = decoded.message;
       if (kind === 'ForwardedAnswer') this.#components.links.answered(from.nodeId, id);
+      else this.#components.linkComparison.forwarded();
       return this.#components.services.received(from.nodeId, decoded.message);
     }
     if (decoded.kind === 'clients')
@@ -83,7 +86,11 @@ export class Inbound {
   single(from: Identity, groupMessage: GroupMessage): void {
     const { groupIdx, life = 0, gid, message } = groupMessage;
     if (message.kind === 'SendNewValueReply') this.#components.links.at(from.nodeId)?.refused(groupIdx);
+    if (message.kind === 'SendNewValue') this.#components.linkComparison.forwarded();
     const group = this.#components.groups.at(groupIdx);
+    const asksForPromise = message.kind === 'PrepareDryRun' || message.kind === 'Prepare';
+    if (asksForPromise && group?.leadership.abstains === true && this.#components.links.isFull(from.nodeId))
+      return;
     if (group?.bootstrap.life !== life) this.#answerLeft(from, groupMessage);
     if (group === undefined) {
       if (life === 0) this.#initialMet(groupIdx, gid !== 0);
@@ -97,7 +104,8 @@ export class Inbound {
     const { peers, groups } = this.#components;
     const { lossy } = peers.liveness.loss;
     if (!lossy.includes(nodeId)) return;
-    for (const group of groups.all) if (group.leads) group.leadership.outreachedBy([nodeId, ...nodeIds]);
+    for (const group of groups.all)
+      if (group.leads) group.leadership.outreachedBy([nodeId, ...nodeIds], lossy);
   }
 
   /** A peer sent a message of an initial group that does not run here. */

@@ -15,6 +15,7 @@ import { StalledReplicas } from '../group/stalled-replicas.ts';
 import { GroupTable } from '../group/table.ts';
 import { Balancer } from '../leadership/balancer.ts';
 import { Elections } from '../leadership/elections.ts';
+import { LinkComparison } from '../peers/link-comparison.ts';
 import { MachineLag } from '../leadership/machine-lag.ts';
 import { Priorities } from '../leadership/priorities.ts';
 import { Links } from '../links/links.ts';
@@ -90,6 +91,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   readonly elections: Elections;
   readonly balancer: Balancer;
   readonly lag: MachineLag;
+  readonly linkComparison: LinkComparison;
   readonly priorities: Priorities;
   readonly stalls: StalledReplicas;
   readonly directory: DirectoryManager;
@@ -145,6 +147,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       transport,
       tuning,
       isBeating: () => this.peers.liveness.isBeating,
+      onFull: () => this.linkComparison.watch(),
     });
     const outbox = new Outbox(transport, this.links, tuning);
     const turnEnded = (nowMs: number): void => this.#turnEnded(nowMs);
@@ -156,6 +159,9 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     this.elections = new Elections(node, peers.liveness, this.priorities);
     this.balancer = new Balancer(node, peers.sender, (groupIdx) => groups.at(groupIdx)?.leadership);
     this.lag = new MachineLag(node, peers, (groupIdx) => groups.at(groupIdx)?.leadership);
+    this.linkComparison = new LinkComparison(node, this.links, peers.clientUrls, () =>
+      groups.all.flatMap((group) => (group.leads ? group.leadership : [])),
+    );
     this.stalls = new StalledReplicas(node, peers, groups);
 
     this.space = new DiskSpace(this);
@@ -209,6 +215,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       ...this.space.lines,
       ...this.peers.lines,
       ...this.peers.liveness.disks.lines,
+      ...this.links.lines,
       ...lostQuorumLines(this),
       ...this.#clockLines,
       ...(self === undefined ? [] : movedLines(self, this.configurations)),

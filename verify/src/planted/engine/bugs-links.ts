@@ -1,6 +1,7 @@
 /** Bugs by which a narrow link turns one burst into lasting trouble. */
 
 import type { Burst } from '../../trouble/burst.ts';
+import type { PoorLinks } from '../../trouble/poor-links.ts';
 import { bug, core, engine, type PlantedBug } from '../bug.ts';
 
 /** What the bug does not need is as plain as possible, and short. */
@@ -22,10 +23,19 @@ const by = (given: Partial<Burst>, does: string, file: string, find: string, rep
     { file, find, replace },
   );
 
+const byPoorLinks = (
+  given: Partial<PoorLinks>,
+  does: string,
+  file: string,
+  find: string,
+  replace: string,
+): PlantedBug => bug('trouble', does, { by: 'trouble', cause: 'poorLinks', given }, { file, find, replace });
+
 const KiB = 1024;
 /** So long a queue that everything waits in one line. A detector travels as JSON, which has no Infinity. */
 const ONE_LINE_MS = 60_000;
 const link = engine('links/link');
+const comparison = engine('peers/link-comparison');
 const sendWindow = engine('links/send-window');
 
 export const linkBugs = {
@@ -54,7 +64,7 @@ export const linkBugs = {
     { electionTimeoutMs: 250, mbit: 2, valueBytes: 200 * KiB, queueMs: ONE_LINE_MS },
     'a leader gives up because its own values delay the answers to its heartbeats',
     engine('peers/liveness'),
-    ' && !this.#parts.carriesBulk(nodeId)',
+    ' && !this.#parts.isSendingBulk(nodeId)',
     ' && nodeId > 0',
   ),
   'busy-peer-counts-as-down': by(
@@ -119,5 +129,33 @@ export const linkBugs = {
     core('proposer/proposer'),
     "this.#links.isReceiving(peer, 'PrepareReply')",
     'peer < 0',
+  ),
+  'leader-behind-full-links-stays': byPoorLinks(
+    { fault: 'throttled port' },
+    'a leader that cannot send its values keeps the lead, although the other voters could send them',
+    comparison,
+    'this.#forwardedMs > sinceMs - electionTimeoutMs',
+    'this.#forwardedMs < sinceMs - electionTimeoutMs - Infinity',
+  ),
+  'equal-ports-move-the-lead': byPoorLinks(
+    { fault: 'all ports throttled' },
+    'a leader gives up in favour of voters whose links are no faster',
+    comparison,
+    'const FASTER = 1.5;',
+    'const FASTER = 0.5;',
+  ),
+  'own-values-move-the-lead': byPoorLinks(
+    { fault: 'own values' },
+    'a leader gives up, although its values would have to cross the same links to the next leader',
+    comparison,
+    'isStuck || this.#clientUrls',
+    '!isStuck || this.#clientUrls',
+  ),
+  'successor-waits-for-a-stuck-link': byPoorLinks(
+    { fault: 'wrong MTU', roundTripMs: 30 },
+    "the candidates wait to learn the log over the old leader's stuck links",
+    engine('group/leadership'),
+    'return this.#outreached?.ballot === this.view.ballot && ',
+    'return this.#outreached?.ballot === -1 && ',
   ),
 } satisfies Record<string, PlantedBug>;

@@ -30,6 +30,12 @@ export const slowBugs = {
       replace: 'peer === undefined ? isReachedByPeer(nodeId) || nodeId > 0 :',
     },
   ),
+  'recovered-disk-unreported': bug(
+    'trouble',
+    "a leader whose disk hangs keeps the lead, since it has not heard that its peers' disks have recovered",
+    probe('lostDiskReport'),
+    { file: DISKS, find: 'return isAwaited ? ', replace: 'return isAwaited && lastMs < 0 ? ' },
+  ),
   'election-outruns-its-disks': bug(
     'trouble',
     'a candidate begins again before the promises are on disk',

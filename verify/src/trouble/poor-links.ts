@@ -1,0 +1,98 @@
+/** A cause of trouble: links that pass the leader's heartbeats, but not its values. */
+
+import { violated } from '@gaios/testkit/internal';
+import type { TroubleRun } from './run.ts';
+
+const KiB = 1024;
+
+/** With the first two faults, the other voters would do better than node 1. With the last two, nobody would. */
+export const linkFaults = ['throttled port', 'wrong MTU', 'all ports throttled', 'own values'] as const;
+
+export interface PoorLinks {
+  readonly fault: (typeof linkFaults)[number];
+  readonly voters: number;
+  readonly groups: number;
+  readonly electionTimeoutMs: number;
+  /** Between the followers. The leader is nearer to each of them, so its answers come first in an election. */
+  readonly roundTripMs: number;
+  /** The rate of a throttled port. */
+  readonly mbit: number;
+  readonly valueBytes: number;
+}
+
+const PATIENT = { timeoutMs: 600_000 };
+/** More than the consensus channel ever takes. */
+const BULK_BYTES = 300 * KiB;
+/** The offered load, as a multiple of the rate of a throttled port. */
+const LOAD = 1.2;
+/** The leader watches its links, a voter probes, and the others elect. */
+const FAIL_OVER = { timeouts: 8, roundTrips: 40, slackMs: 3_000 };
+
+const drawPoorLinks = ({ random }: TroubleRun): PoorLinks => ({
+  fault: random.pick(linkFaults),
+  voters: random.pick([3, 3, 5]),
+  groups: random.pick([1, 1, 4]),
+  electionTimeoutMs: random.pick([250, 500, 1_000, 1_000]),
+  roundTripMs: random.pick([2, 30, 100]),
+  mbit: random.pick([5, 10, 20]),
+  valueBytes: random.pick([30 * KiB, 100 * KiB, BULK_BYTES]),
+});
+
+export const poorLinks = async (run: TroubleRun, given: Partial<PoorLinks> = {}): Promise<void> => {
+  const plan = { ...drawPoorLinks(run), ...given };
+  const { fault, voters, groups, electionTimeoutMs, roundTripMs } = plan;
+  run.tell(JSON.stringify(plan));
+  run.tally.count(fault);
+  const tuning = { electionTimeoutMs, heartbeatIntervalMs: electionTimeoutMs / 10 };
+  await run.start({ voters, groupCount: groups, node: { tuning } });
+  const { cluster, wires } = run;
+  const [leader, others] = [cluster.node(1), cluster.nodeIds.slice(1)];
+  cluster.network.setBehaviour({ delayMs: [roundTripMs / 2, roundTripMs / 2] });
+  for (const other of others)
+    cluster.network.setLink(1, other, { delayMs: [roundTripMs / 4, roundTripMs / 4] });
+  const port = { bytesPerMs: plan.mbit * 125, queueMs: 20 };
+  if (fault !== 'wrong MTU')
+    for (const nodeId of fault === 'all ports throttled' ? cluster.nodeIds : [1])
+      wires.ports.set(nodeId, port);
+  await cluster.advance(10 * electionTimeoutMs);
+
+  const checker = run.watch();
+  const writer = cluster.node(fault === 'own values' ? 1 : 2);
+  const calls: Promise<unknown>[] = [];
+  const write = (bytes: number): Promise<unknown> => {
+    const call = writer.propose(calls.length % groups, Buffer.alloc(bytes, `${calls.length}`), 1, PATIENT);
+    call.catch(() => {});
+    calls.push(call);
+    return call;
+  };
+  if (fault === 'wrong MTU') {
+    // The link breaks while the followers have yet to hear that the last large values are chosen.
+    const first = write(BULK_BYTES);
+    for (let count = 1; count < 4 * groups; count++) void write(BULK_BYTES);
+    await cluster.complete(first);
+    wires.losesLargePackets.add(1);
+    for (let count = 0; count < groups; count++) void write(BULK_BYTES);
+  }
+  const { timeouts, roundTrips, slackMs } = FAIL_OVER;
+  const endMs = run.nowMs + timeouts * electionTimeoutMs + roundTrips * roundTripMs + slackMs;
+  const named = new RegExp(`^the link to node \\d+ is ${fault === 'wrong MTU' ? 'stuck' : 'full'}`);
+  const everyMs = plan.valueBytes / (LOAD * port.bytesPerMs);
+  let isNamed = false;
+  while (run.nowMs < endMs) {
+    void write(fault === 'wrong MTU' ? 100 : plan.valueBytes);
+    await cluster.advance(everyMs);
+    isNamed ||= [leader, writer].some((node) => node.status().notices.some((line) => named.test(line)));
+  }
+
+  if (fault === 'throttled port' || fault === 'wrong MTU') {
+    checker.leadHasLeft(1);
+    await checker.succeed('the writes under the new leaders', calls, 10 * roundTripMs + 1_000);
+  } else checker.leadersStay();
+  // A leader may have given up a full link between two looks at its status.
+  if (!isNamed && fault !== 'throttled port') violated('trouble', 'the status does not name the poor links');
+
+  wires.mend();
+  await checker.succeed('all writes after the links are mended', calls, 40 * roundTripMs + 5_000);
+  await run.until('all nodes have executed the same', () => cluster.hasConverged());
+  await run.until('the status names no link', () => leader.status().notices.length === 0);
+};
