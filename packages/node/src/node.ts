@@ -65,7 +65,7 @@ import {
   type Performer,
   type PerformOptions,
 } from '@gaios/services/internal';
-import type { RequestId, SMCtx, StateMachine } from '@gaios/sm-base';
+import { copyOf, type RequestId, type SMCtx, type StateMachine } from '@gaios/sm-base';
 import type { TypedSmId } from '@gaios/sm-base/internal';
 import { Assembly } from './assembly.ts';
 import { GuardedEmitter } from './guarded-emitter.ts';
@@ -356,7 +356,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     requestId: RequestId,
     options: CallOptions = {},
   ): Promise<RequestOutcome<R>> {
-    return this.#calls.outcome(groupIdx, requestId, options);
+    return this.#calls.outcome(groupIdx, copyOf(requestId), options);
   }
 
   /**
@@ -521,6 +521,8 @@ export class Node extends GuardedEmitter implements NodeApi {
     options: ChangeOptions = {},
   ): Promise<readonly GroupChange[]> {
     requireOperation(operation);
+    // Later groups get their turn after the call has returned.
+    [operation, options] = copyOf([operation, options]);
     const groupIdxs = this.#runtime.groups.all.map(({ groupIdx }) => groupIdx);
     const memberships = groupIdxs.map((groupIdx) => this.showMembership(groupIdx));
     const continues = !isForStranger(memberships, operation);

@@ -32,11 +32,13 @@ export const withFirstResult = (
   propose: () => Promise<ProposeResult>,
 ): Promise<ProposeResult> => {
   const left = timeLeft(clock, request.options);
+  // The caller may use the same objects for its next request.
+  const kept = { ...request, requestId: { ...request.requestId }, options: { ...request.options } };
   const refused = async (refusal: unknown): Promise<ProposeResult> => {
     if (!(refusal instanceof GaiosError) || refusal.outcome !== 'not-executed') throw refusal;
     // After the other refusals, a barrier would add to the load, or wait for a quorum that is gone.
     if (refusal.code === 'NO_SPACE') await group.read(left()).catch(() => {});
-    return firstResult(group, request, refusal);
+    return firstResult(group, kept, refusal);
   };
   try {
     return propose().catch(refused);

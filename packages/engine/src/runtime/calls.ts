@@ -221,10 +221,12 @@ export class Calls {
       values: call.requests.map(({ payload }) => payload),
       waitForRoom: call.options.waitForRoom,
     };
-    return this.#held.add(group, load, admitted, call.options as WithTimeout, (left) => {
+    // The caller may edit its options while the call is held.
+    const options = { ...call.options } as WithTimeout;
+    return this.#held.add(group, load, admitted, options, (left) => {
       const refusal = this.isClosed ? new GaiosError('CLOSED') : group.refusal(true);
       if (refusal !== undefined) throw refusal;
-      return this.#start(group, { ...call, options: { ...call.options, ...left } });
+      return this.#start(group, { ...call, options: { ...options, ...left } });
     });
   }
 

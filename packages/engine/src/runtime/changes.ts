@@ -86,7 +86,7 @@ export class Changes {
     options: ChangeOptions = {},
     { isPart = false, continues = false } = {},
   ): Promise<ChangedMembership> {
-    const checked = this.#calls.checkLong(options);
+    const checked = this.#calls.checkLong(copyOf(options));
     const operation = copyOf(wanted);
     requireOperation(operation);
     const groups = groupIdx === 0 && checked.force !== true ? await this.#checkLeaving(operation) : undefined;
@@ -161,7 +161,7 @@ export class Changes {
   }
 
   async keepState(groupIdx: number, options: CallOptions): Promise<void> {
-    const checked = this.#calls.checkLong(options);
+    const checked = this.#calls.checkLong(copyOf(options));
     const group = this.#calls.group(groupIdx);
     const { checkpoints } = this.#components;
     if (group.condition.now.disk === 'lost' || checkpoints.at(groupIdx)?.hasState === false)
