@@ -2,6 +2,7 @@
 
 export { decodeSkips, SKIPS_FILE } from '@gaios/services/internal';
 export { MemoryClientNetwork } from './ports/memory-clients.ts';
+export { bothSides } from './sim/checkers/memberships.ts';
 export { checkOverlaps } from './sim/checkers/overlaps.ts';
 export { violated } from './sim/checkers/violation.ts';
 export { clusterView } from './sim/cluster-view.ts';

@@ -29,6 +29,7 @@ import type {
   ByBank,
   ByBytes,
   ByVersions,
+  ByCallbacks,
   ByCallers,
   ByDamage,
   ByForks,
@@ -199,6 +200,12 @@ const hunters = {
       IDENTITY_SEEDS,
       limits,
       async (seed) => (await runIdentity({ seed }, { only: mistake })).failure?.message,
+    ),
+  callbacks: (_by: ByCallbacks, limits: HuntLimits) =>
+    bySeeds(
+      SEEDS,
+      limits,
+      async (seed) => (await workloads.callbacks.run(workloads.callbacks.draw({ seed }))).failure?.message,
     ),
   trouble: (only: ByTrouble, limits: HuntLimits) =>
     bySeeds(SEEDS, limits, async (seed) => (await runTrouble({ seed }, { only })).failure?.message),

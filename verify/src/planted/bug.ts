@@ -159,6 +159,11 @@ export interface ByIdentity {
   readonly mistake: Mistake;
 }
 
+/** Simulation of what programs are told: `pnpm sim --workload callbacks`. */
+export interface ByCallbacks {
+  readonly by: 'callbacks';
+}
+
 /** Simulation of one cause of trouble: `pnpm sim --workload trouble`. */
 export type ByTrouble = Trouble & { readonly by: 'trouble' };
 
@@ -195,6 +200,7 @@ export type Detector =
   | ByDamage
   | BySkips
   | ByIdentity
+  | ByCallbacks
   | ByTrouble
   | ByOrder
   | ByLeftovers
@@ -253,6 +259,7 @@ export type Rule =
   | 'purges'
   | 'archive'
   | 'identity'
+  | 'callbacks'
   | 'trouble'
   | 'leftovers'
   | 'schedules'

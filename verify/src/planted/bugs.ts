@@ -8,6 +8,7 @@ import { damageBugs } from './bugs-damage.ts';
 import { durabilityBugs } from './bugs-durability.ts';
 import { executionBugs } from './bugs-execution.ts';
 import { forkBugs } from './bugs-forks.ts';
+import { callbackBugs } from './engine/bugs-callbacks.ts';
 import { identityBugs } from './engine/bugs-identity.ts';
 import { leaseBugs, masterBugs } from './bugs-leases.ts';
 import { leftoverBugs } from './engine/bugs-leftovers.ts';
@@ -57,6 +58,7 @@ export const plantedBugs = {
   ...purgeBugs,
   ...archiveBugs,
   ...identityBugs,
+  ...callbackBugs,
   ...leftoverBugs,
   ...linkBugs,
   ...slowBugs,

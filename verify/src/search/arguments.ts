@@ -31,6 +31,7 @@ pnpm sim --runs R        runs so many seeds
   --workload skip        handlers cannot finish, and an operator skips them; also sqlite-skip
   --workload recipes     clients outside the cluster use locks, queues and maps; --no-faults leaves them their own
   --workload callers     clients of several subjects use sessions, feeds and idempotency keys; also sqlite-callers
+  --workload callbacks   programs check their callbacks and tasks, while groups move and are made anew
   --workload bytes       clients and nodes call a machine on bytes through handles
   --workload purge-callers, --workload purge-messages
                          the same with purges at random moments; also sqlite-purge-callers, sqlite-purge-messages

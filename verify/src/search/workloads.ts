@@ -5,6 +5,7 @@ import type { RunOptions, Scenario, ScenarioOptions, SimulationReport } from '@g
 import { archiving, drawArchiveScenario, type Resolution } from '../archive/workload.ts';
 import { drawBytesScenario, runBytes } from '../bytes/workload.ts';
 import { drawCallersScenario, runCallers } from '../callers/workload.ts';
+import { runCallbacks } from '../callbacks/workload.ts';
 import { drawRecipesScenario, runRecipes } from '../clients/workload.ts';
 import { drawDamageScenario, runDamage } from '../damage/workload.ts';
 import { drawForkScenario, runFork } from '../forks/workload.ts';
@@ -99,6 +100,7 @@ export const workloads = {
   trouble: { draw: drawTroubleScenario, run: runTrouble } as Workload,
   order: { draw: drawTroubleScenario, run: runOrder } as Workload,
   versions: { draw: drawVersionsScenario, run: runVersions } as Workload,
+  callbacks: { draw: drawTroubleScenario, run: runCallbacks } as Workload,
   hours: { draw: drawHoursScenario, run: runHours } as Workload,
 } satisfies Record<string, Workload>;
 

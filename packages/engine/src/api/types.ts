@@ -403,7 +403,7 @@ export interface Membership {
   readonly members: readonly Member[];
   /** During a joint change: the members of the old configuration. */
   readonly outgoing?: readonly Member[];
-  /** Disks that have lost their binding. Only `gaios rebalance` and `gaios drain` bind one again. */
+  /** Disks that have lost their binding. Outside group 0, one is bound again if its node becomes a voter again. */
   readonly formerDisks: readonly string[];
 }
 
@@ -570,6 +570,6 @@ export interface EngineApi extends MembershipApi, GroupsApi, CheckpointsApi {
  * - `rebuilding`: another disk is bound to this node, or none. This disk learns the log and does not vote.
  * - `caughtUp`: it waits for the leader to bind it.
  * - `bound`: it votes.
- * - `former`: it has lost its binding and never gets it back.
+ * - `former`: it has lost its binding. In group 0, it never gets it back.
  */
 export type DiskStep = 'rebuilding' | 'caughtUp' | 'bound' | 'former';
