@@ -1,6 +1,7 @@
 /** The rare situations that runs should reach. A search that has never reached one proves nothing about it. */
 
 import type { SimulationReport } from '@gaios/testkit/sim';
+import { callbackSituations } from '../callbacks/workload.ts';
 import { mistakeNames } from '../identity/workload.ts';
 import { callerKinds, orderFaults } from '../order/workload.ts';
 import { hardships } from '../trouble/burst.ts';
@@ -55,6 +56,7 @@ const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = 
   'archive-fork': ['resolved'],
   hours: ['expired session', 'expired key', 'erased answer', 'backups on schedule', 'purges on schedule'],
   identity: mistakeNames,
+  callbacks: callbackSituations,
   order: [...callerKinds, ...orderFaults, 'seen after unknown', 'repeated after unknown'],
   trouble: [...causeNames, ...hardships, ...linkFaults, ...slowDiskKinds, ...fillers],
   'archive-skip': ['archived skip'],
