@@ -127,6 +127,14 @@ test('an urgent handle does not wait for a command in doubt', async () => {
   expect(await cluster.complete(Promise.all(calls.map(roundTripsOf)))).toEqual([2, 1]);
 });
 
+test('commands go on although the view that had them wait has left', async () => {
+  const { rows } = await start();
+  cluster.clientNetwork.delayMs = [50, 50];
+  expect(await outcomeOf(rows.add('in doubt', { signal: signalAfter(5) }))).toBe('unknown');
+  const [view, next] = [rows.has('in doubt', { timeoutMs: 10 }), rows.add('next', { timeoutMs: 1_000 })];
+  expect(await outcomeOf(view.catch(() => next))).toBe('executed');
+});
+
 test('views get through while every command of their caller times out', async () => {
   const { rows } = await start();
   cluster.network.setBehaviour({ delayMs: [40, 40] });

@@ -49,7 +49,7 @@ export class Call {
   /** Its place among its caller's calls to its group, from 1. */
   position = 0;
   /** The `CallerOrder` that has given it its position. */
-  order: { readonly failure: unknown; changed(): void } | undefined;
+  order: { readonly failure: unknown; leaving: number; changed(): void } | undefined;
   /** Only of a view that `order` holds back: sends the view. */
   release: (() => void) | undefined;
   /** Only of a command: its number in its session, and whom to tell if it ends with the outcome `unknown`. */
@@ -72,6 +72,8 @@ export class Call {
   #timer: Timer | undefined;
   #onGivenUp: (() => void) | undefined;
   #unfollow: (() => void) | undefined;
+  /** It counts in `leaving` of its order. */
+  #isLeaving = false;
 
   constructor(name: string, clock: CallerClock, timeoutMs: number, ended: () => void) {
     this.name = name;
@@ -104,7 +106,13 @@ export class Call {
     if (signal === undefined) return;
     const controller = new AbortController();
     this.signal = controller.signal;
-    this.#unfollow = signals.follow(signal, controller);
+    const abort = (reason: unknown): void => {
+      controller.abort(reason);
+      if (this.isOver || this.number === 0 || this.order === undefined) return;
+      this.#isLeaving = true;
+      this.order.leaving++;
+    };
+    this.#unfollow = signals.follow(signal, { abort });
   }
 
   /**
@@ -191,6 +199,7 @@ export class Call {
     this.isOver = true;
     this.stopWaiting();
     this.#unfollow?.();
+    if (this.#isLeaving && this.order !== undefined) this.order.leaving--;
     this.order?.changed();
     this.#ended();
     return true;

@@ -31,6 +31,8 @@ export interface Sender {
 }
 
 export class CallerOrder {
+  /** The commands whose signal has aborted, and whose outcome is about to be known. Their caller may not await that. */
+  leaving = 0;
   /** The commands in doubt, with one element for each session that has some. */
   readonly #inDoubt = new Set<InDoubt>();
   readonly #senders: Sender[] = [];
@@ -66,7 +68,7 @@ export class CallerOrder {
 
   /** Whether a command may be sent for the first time. If not, the command may have been refused. */
   admits(call: Call, sender: Sender): boolean {
-    if (this.#inDoubt.size > 0 && this.#waitsForDoubts(call, sender.inDoubt)) return false;
+    if (this.hasDoubts && this.#waitsForDoubts(call, sender.inDoubt)) return false;
     if (!sender.isOrdered) return true;
     for (const other of this.#senders)
       if (other !== sender && other.isOrdered && other.firstUnsent < call.position) return this.#hold();
@@ -82,7 +84,7 @@ export class CallerOrder {
   }
 
   get hasDoubts(): boolean {
-    return this.#inDoubt.size > 0;
+    return this.#inDoubt.size > 0 || this.leaving > 0;
   }
 
   /** Calls `send` once no command is in doubt. */
@@ -98,6 +100,8 @@ export class CallerOrder {
 
   settled(commands: InDoubt): void {
     this.#inDoubt.delete(commands);
+    // Their own session may have held commands back, even if no other call waits any more.
+    this.#isHolding = true;
     this.changed();
   }
 
@@ -130,14 +134,11 @@ export class CallerOrder {
   }
 
   #waitsForDoubts(call: Call, own?: InDoubt): boolean {
-    let waits = false;
-    for (const commands of this.#inDoubt) {
-      if (commands === own) continue;
-      waits = true;
-      this.#hold();
-      commands.awaitedBy(call);
-    }
-    return waits;
+    const others = [...this.#inDoubt].filter((commands) => commands !== own);
+    if (others.length === 0 && this.leaving === 0) return false;
+    this.#isHolding = true;
+    for (const commands of others) commands.awaitedBy(call);
+    return true;
   }
 
   #hold(): false {
