@@ -10,6 +10,7 @@ import { forkProbes } from './forks/probes.ts';
 import { linkProbes } from './machines/link-probes.ts';
 import { nodeProbes } from './machines/node-probes.ts';
 import { replicaProbes } from './machines/replica-probes.ts';
+import { orderProbes } from './order/probes.ts';
 import { skipProbes } from './skips/probes.ts';
 import { releaseProbes } from './releases/probes.ts';
 import { strictNodeProbes } from './strict/node-probes.ts';
@@ -33,6 +34,7 @@ export const probes = {
   ...twinProbes,
   ...keyProbes,
   ...byteProbes,
+  ...orderProbes,
   ...threadProbes,
 } as const;
 

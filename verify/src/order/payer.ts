@@ -19,7 +19,7 @@ export interface Habit {
   readonly leavesAfterMs?: number;
 }
 
-interface Ledger {
+export interface Ledger {
   pay(id: string, options: Patience): Promise<unknown>;
   times(payment: string, options: Patience): Promise<unknown>;
 }
@@ -31,6 +31,8 @@ export interface PayerParts {
   readonly random: SeededRandom;
   readonly checker: OrderChecker;
   readonly habits: readonly Habit[];
+  /** How long it waits before it reads, ms. */
+  readonly thinkMs: number;
   readonly count: (what: string) => void;
   readonly tell: (text: string) => void;
   /** In a run without faults: how long a cancellation may take to reach the line, ms. */
@@ -51,7 +53,7 @@ export class Payer {
 
   /** Makes one payment, exactly once. */
   async pay(smId: number): Promise<void> {
-    const { random, habits, checker, count } = this.#parts;
+    const { random, habits, checker, count, clock, thinkMs } = this.#parts;
     const payment = `${this.name}-${this.payments.size + 1}`;
     this.payments.set(payment, smId);
     for (let attempt = 1; ; attempt++) {
@@ -62,6 +64,7 @@ export class Payer {
       // For example, it releases a lock, or looks at something else first.
       const next = random.pick(['command', 'view', 'nothing']);
       if (next === 'command') await this.#command(random.pick(SM_IDS), `other ${id}`, PATIENT);
+      if (thinkMs > 0) await new Promise<void>((resolve) => void clock.setTimer(thinkMs, resolve));
       if (next === 'view') await this.times(random.pick(SM_IDS), payment);
       if ((await this.times(smId, payment)) > 0) return count('seen after unknown');
       checker.missed(id);

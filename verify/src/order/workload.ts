@@ -35,6 +35,8 @@ export interface OrderPlan {
   readonly costMs: number;
   readonly roundTripMs: number;
   readonly habits: readonly Habit[];
+  /** How long a caller waits before it reads, after the outcome `unknown`. */
+  readonly thinkMs: number;
   /** The machines that the callers pay. */
   readonly smIds: readonly number[];
   readonly faults: readonly (typeof orderFaults)[number][];
@@ -60,6 +62,7 @@ const drawPlan = ({ random }: TroubleRun): OrderPlan => ({
   smIds: random.pick([SM_IDS, SM_IDS, [ON_BYTES], [FIRST_LEDGER, SECOND_LEDGER]]),
   faults: random.chance(0.4) ? [] : orderFaults.filter(() => random.chance(0.6)),
   authorizes: random.chance(0.3),
+  thinkMs: random.pick([0, 0, 2_000]),
 });
 
 export const runOrder = (
@@ -138,7 +141,7 @@ class OrderRun {
   }
 
   async #payer(kind: OrderPlan['callers'][number], index: number): Promise<Payer> {
-    const [run, { habits, faults, roundTripMs }] = [this.#run, this.#plan];
+    const [run, { habits, thinkMs, faults, roundTripMs }] = [this.#run, this.#plan];
     const { cluster, random, tally, tell } = run;
     const name = `${kind.replace(' ', '-')}-${index}`;
     let caller: PayerParts['caller'];
@@ -151,7 +154,7 @@ class OrderRun {
     }
     const cancelMs = faults.length === 0 ? 100 + 3 * roundTripMs : undefined;
     const parts = { clock: cluster.clock, random: random.fork(), checker: this.#checker, count: tally.count };
-    return new Payer({ name, caller, habits, tell, cancelMs, ...parts });
+    return new Payer({ name, caller, habits, thinkMs, tell, cancelMs, ...parts });
   }
 
   /** Makes payments alone and in bursts, without awaiting them. */

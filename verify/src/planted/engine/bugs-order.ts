@@ -2,7 +2,7 @@
 
 import { FIRST_LEDGER, ON_BYTES, SECOND_LEDGER } from '../../order/machines.ts';
 import type { OrderPlan } from '../../order/workload.ts';
-import { bug, machine, services, type ByOrder } from '../bug.ts';
+import { bug, machine, probe, services, type ByOrder } from '../bug.ts';
 
 const PATIENT = { timeoutMs: 60_000 };
 const LEAVING = { timeoutMs: 60_000, leavesAfterMs: 100 };
@@ -12,8 +12,8 @@ const order = (given: Partial<OrderPlan>): ByOrder => ({
   by: 'order',
   given: {
     callers: ['client'],
-    rivals: 30,
-    costMs: 40,
+    rivals: 8,
+    costMs: 100,
     roundTripMs: 1,
     faults: [],
     authorizes: false,
@@ -22,7 +22,12 @@ const order = (given: Partial<OrderPlan>): ByOrder => ({
 });
 
 /** The node keeps the commands of a connection that it has lost, and hears of no cancellation. */
-const cutOff = order({ habits: [LEAVING], faults: ['broken connection', 'silent connection'] });
+const cutOff = order({
+  habits: [{ ...LEAVING, leavesAfterMs: 400 }],
+  faults: ['broken connection'],
+  thinkMs: 0,
+  smIds: [ON_BYTES],
+});
 const twoLedgers = { habits: [PATIENT], smIds: [FIRST_LEDGER, SECOND_LEDGER] };
 
 export const orderBugs = {
@@ -39,18 +44,29 @@ export const orderBugs = {
   'command-passes-doubt': bug(
     'order',
     'a command does not wait for one that has ended with unknown',
-    cutOff,
+    probe('commandAfterLostCancellation'),
     {
       file: machine('handle/sessions/caller-order'),
-      find: 'this.#inDoubt.size > 0 && this.#waitsForDoubts(call, sender.inDoubt)',
+      find: 'this.hasDoubts && this.#waitsForDoubts(call, sender.inDoubt)',
       replace: 'false',
     },
   ),
-  'doubt-without-proof': bug('order', 'a handle gives up a session without closing it', cutOff, {
-    file: machine('handle/sessions/session'),
-    find: "return this.#service.request({ kind: 'close', ...this.#target, session }, options);",
-    replace: 'return Promise.resolve();',
-  }),
+  'command-passes-cancellation': bug(
+    'order',
+    'a command that is called right after `abort()` does not wait for the cancelled ones',
+    probe('commandAfterLostCancellation'),
+    { file: machine('handle/call'), find: 'this.isOver || this.number === 0', replace: 'this.number >= 0' },
+  ),
+  'doubt-without-proof': bug(
+    'order',
+    'a handle gives up a session without closing it',
+    probe('commandAfterLostCancellation'),
+    {
+      file: machine('handle/sessions/session'),
+      find: "return this.#service.request({ kind: 'close', ...this.#target, session }, options);",
+      replace: 'return Promise.resolve();',
+    },
+  ),
   'cancellation-ignored': bug(
     'order',
     "a node keeps a client's cancelled command in the line",

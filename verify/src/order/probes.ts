@@ -1,0 +1,53 @@
+/** What the workload `order` reaches only by luck: a node keeps many values of a caller that can no longer reach it. */
+
+import type { TestCluster } from '@gaios/testkit/cluster';
+import { expectEqual, onCluster } from '../harness/probe.ts';
+import { FIRST_LEDGER, machinesOf, ON_BYTES } from './machines.ts';
+import type { Ledger } from './payer.ts';
+
+const VALUES = 40;
+const COST_MS = 100;
+
+export const orderProbes = {
+  /** The caller cancels its values, and then calls another machine through another node, as if it released a lock. */
+  commandAfterLostCancellation: (): Promise<void> => {
+    const executed = new Set<string>();
+    let running!: TestCluster;
+    const witness = {
+      executed: (id: string) => void executed.add(id),
+      clock: () => running.clock,
+      costMs: COST_MS,
+    };
+    return onCluster(
+      { clients: { expose: [ON_BYTES] }, stateMachines: () => machinesOf(witness) },
+      async (cluster) => {
+        running = cluster;
+        const leader = cluster.leaderOf(0)?.nodeId ?? 1;
+        const client = await cluster.connect({ via: [leader] });
+        const [payments, ledger] = [
+          client.stateMachine(ON_BYTES),
+          client.machine(FIRST_LEDGER) as unknown as Ledger,
+        ];
+        await cluster.complete(ledger.pay('first', {}));
+        const leaving = new AbortController();
+        const propose = (name: string): void => {
+          for (let count = 0; count < VALUES; count++)
+            payments
+              .propose(Buffer.from(`${name} ${count}`), { timeoutMs: 60_000, signal: leaving.signal })
+              .catch(() => {});
+        };
+        propose('early');
+        // Once the node knows what the values cost, it keeps the next ones in the line.
+        await cluster.advance(0.8 * VALUES * COST_MS);
+        propose('late');
+        await cluster.advance(COST_MS);
+        cluster.clientNetwork.block(leader);
+        leaving.abort();
+        await cluster.complete(ledger.pay('release', {}));
+        await cluster.advance(2 * VALUES * COST_MS);
+        expectEqual('the last command', [...executed].at(-1), 'release');
+        expectEqual('whether the last value was dropped', executed.has(`late ${VALUES - 1}`), false);
+      },
+    );
+  },
+};
