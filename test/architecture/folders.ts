@@ -3,7 +3,7 @@
  * imports only folders above it. ARCHITECTURE.md names their jobs.
  */
 export const folders: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
-  'packages/sm-base/src': { queues: ['.'], reads: [], space: ['.'], '.': ['queues', 'reads', 'space'] },
+  'packages/sm-base/src': { queues: [], reads: [], space: ['.'], '.': ['queues', 'reads', 'space'] },
   'packages/engine/src': {
     util: [],
     api: ['util'],
@@ -283,6 +283,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'callers',
       'bytes',
       'trouble',
+      'order',
     ],
     harness: [],
     machines: ['harness'],

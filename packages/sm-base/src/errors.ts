@@ -905,6 +905,21 @@ export const isTooLate = ({ code, facts }: GaiosError): boolean =>
 export const lacksByteHandles = ({ code, message }: GaiosError): boolean =>
   code === 'UNKNOWN_STATE_MACHINE' && message.endsWith('is not a Machine: call it with propose and read');
 
+/**
+ * Ends the attempt of a command whose signal has aborted while a node had the command. That node is told, and its answer
+ * says what has become of the command. The answer never comes if the node has fallen silent.
+ */
+export class Withdrawn extends GaiosError {
+  readonly answer: Promise<unknown>;
+
+  constructor(answer: Promise<unknown>, options: Omit<GaiosErrorOptions, 'outcome'>) {
+    super('ABORTED', undefined, { outcome: 'unknown', ...options });
+    this.answer = answer;
+    // Only a handle awaits the answer.
+    answer.catch(() => {});
+  }
+}
+
 /** An invariant does not hold: a bug in Gaios or in something that it relies on. The group stops. */
 export class InvariantViolation extends Error {
   readonly invariant: string;

@@ -30,7 +30,7 @@ export const MATCHED_LOG_LINES = {
   nodeFailed: 'the node has failed',
 } as const;
 
-export { isTooLate, lacksByteHandles, tooLate } from './errors.ts';
+export { isTooLate, lacksByteHandles, tooLate, Withdrawn } from './errors.ts';
 export { LoadShedder, type Waiter } from './queues/load-shedder.ts';
 export {
   FEW_CALLS,
@@ -40,7 +40,6 @@ export {
   Throttle,
   type Passage,
 } from './queues/throttle.ts';
-export { Withdrawn } from './queues/withdrawn.ts';
 export { unquotedVariables } from './text.ts';
 export { formatDate, parseDate } from './dates.ts';
 
