@@ -108,6 +108,7 @@ const fieldsOf = (id: number, request: MachineRequest, timeoutMs: number): Reque
       name,
       argument,
       viewRound: silences + 1,
+      isUrgent: request.isUrgent === true,
       key,
       traceparent,
       ...(nearby !== undefined && { isNearby: true, ...nearby }),
@@ -152,15 +153,15 @@ export const requestFromWire = (wire: WireRequest): MachineRequest => {
   const argument = bytesOf(wire.argument);
   const key = observed(wire.key);
   const traceparent = observed(wire.traceparent);
+  const isUrgent = wire.isUrgent || undefined;
   if (kind === 'view') {
     const silences = wire.viewRound === 0 ? undefined : wire.viewRound - 1;
     const nearby = wire.isNearby ? { gid, instanceId: wire.instanceId, staleMs: wire.staleMs } : undefined;
-    return { kind, groupIdx, smId, name, argument, silences, nearby, key, traceparent };
+    return { kind, groupIdx, smId, name, argument, silences, nearby, isUrgent, key, traceparent };
   }
   if (kind === 'command') {
     const sequence = id === '' ? undefined : { session: { gid, id }, number: wire.number, floor: wire.floor };
     const idempotencyKey = (wire.kind as number) === KEYED_COMMAND ? wire.idempotencyKey : undefined;
-    const isUrgent = wire.isUrgent || undefined;
     const command = {
       kind,
       groupIdx,

@@ -125,3 +125,21 @@ test('a live view follows while an asynchronous machine of its group is always a
   }
   await cluster.complete(live.return());
 });
+
+test("a forwarded call does not wait for another group's burst", async () => {
+  await start(Store, { voters: 4 });
+  for (const groupIdx of [1, 2])
+    await cluster.complete(cluster.node(1).createGroup({ groupIdx, kind: '', members: [1] }));
+  const [large, small] = [1, 2].map((groupIdx) => cluster.node(4).stateMachine(1, { groupIdx }));
+  await cluster.complete(Promise.all([large.propose(CHEAP), small.propose(CHEAP)]));
+  cluster.network.setLink(4, 1, { delayMs: [50, 50] });
+  const burst = Array.from({ length: 32 }, () =>
+    large.propose(new Uint8Array(500_000), { timeoutMs: 60_000 }),
+  );
+  let done = 0;
+  for (const call of burst) void call.then(() => done++);
+  await cluster.advance(10);
+  await cluster.complete(small.propose(CHEAP));
+  expect(done).toBeLessThan(8);
+  await cluster.complete(Promise.all(burst), 60_000);
+});

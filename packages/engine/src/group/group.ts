@@ -44,6 +44,7 @@ import { GroupMembership } from '../membership/membership.ts';
 import type { Tuning } from '../api/tuning.ts';
 import type { ReadOptions, ReadResult } from '../api/types.ts';
 import type { GroupView } from '../requests/group-view.ts';
+import type { Lane } from '../requests/line.ts';
 import { Proposals } from '../requests/proposals.ts';
 import type { Query } from '../execution/queries.ts';
 import { Reads } from '../requests/reads.ts';
@@ -362,8 +363,8 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
       : executor.stalledError().message;
   }
 
-  read(options: ReadOptions, smId = 0, query?: unknown): Promise<ReadResult> {
-    return this.reads.start({ smId, query, options });
+  read(options: ReadOptions, smId = 0, query?: unknown, lane?: Lane): Promise<ReadResult> {
+    return this.reads.start({ smId, query, options, lane });
   }
 
   viewed(): void {

@@ -8,6 +8,7 @@ import type { Executor } from '../execution/executor.ts';
 import type { GroupMaster } from '../leadership/master.ts';
 import type { Timestamps } from '../peers/timestamps.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
+import type { Lane } from '../requests/line.ts';
 import type { WhyNoLeader } from '../requests/no-leader.ts';
 import type { Proposals } from '../requests/proposals.ts';
 import type { GroupLeadership } from './leadership.ts';
@@ -54,7 +55,7 @@ export interface ServedGroup {
     'propose' | 'proposeInLine' | 'start' | 'takesAtOnce' | 'hasLine' | 'onExecuted'
   >;
   /** Queries a machine. Without `smId` and `query`, it is a read barrier. */
-  read(options: ReadOptions, smId?: number, query?: unknown): Promise<ReadResult>;
+  read(options: ReadOptions, smId?: number, query?: unknown, lane?: Lane): Promise<ReadResult>;
   /** Call when a view runs. It may change the state by mistake, so the state will be checked. */
   viewed(): void;
 

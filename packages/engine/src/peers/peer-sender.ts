@@ -53,11 +53,11 @@ export class PeerSender {
   }
 
   /**
-   * Sends a forwarded call, or its answer, on the bulk channel. One lane for all sizes and groups keeps the order of calls, and
-   * there they cannot crowd out votes.
+   * Sends a forwarded call, or its answer, on the bulk channel. There it cannot crowd out votes. Each group has one
+   * lane for all sizes, so its calls keep their order, and do not wait for the bursts of other groups.
    */
-  forward(to: number, message: ForwardMessage): void {
-    this.#links.send(to, 0, 'forward', encodePayload({ kind: 'forward', message }));
+  forward(to: number, groupIdx: number, message: ForwardMessage): void {
+    this.#links.send(to, groupIdx, 'forward', encodePayload({ kind: 'forward', message }));
   }
 
   clientUrl(to: number, url: string): void {

@@ -398,7 +398,8 @@ export class Reads implements Due {
   /** @internal */
   abort(read: PendingRead): void {
     const nowMs = this.#parts.clock.monotonicMs();
-    if (read.isInLine) this.#line?.left(read, nowMs);
+    // Without overload, the queries of a caller keep their order.
+    if (read.isInLine && this.#throttle.stands) this.#line?.left(read, nowMs);
     else if (read.count > 0) this.#throttle.left(read, nowMs);
     this.fail(read, this.#error('ABORTED', {}, read.signal?.reason));
   }

@@ -452,6 +452,7 @@ export class Stub {
       caller,
       silences: unansweredAttempts,
       nearby,
+      isUrgent: this.#parts.isUrgent || undefined,
       key,
       traceparent,
     } as const;

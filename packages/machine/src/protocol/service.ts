@@ -207,6 +207,8 @@ interface Exchanges {
       readonly silences?: number | undefined;
       /** Without it, and at a node of Gaios 0.7.0 or earlier, the view is linearizable. */
       readonly nearby?: Nearby | undefined;
+      /** It comes from an urgent handle, and goes first under overload. Nodes before Gaios 0.9.0 ignore this. */
+      readonly isUrgent?: true | undefined;
     },
     answer: Reply,
   ];

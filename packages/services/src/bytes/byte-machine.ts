@@ -18,7 +18,7 @@ import {
 } from '@gaios/sm-base';
 import { keyGroupsOf, notExecuted, reasonOf, requestOf, timeLeft } from '@gaios/engine/internal';
 import type { ProposeResult, ServedGroup, TimeLeft } from '@gaios/engine/internal';
-import { laneOf } from '../machines/commands/lanes.ts';
+import { laneOf, viewLaneOf } from '../machines/commands/lanes.ts';
 import type { MachinesContext } from '../machines/context.ts';
 import { readNearby, withPosition } from '../machines/nearby.ts';
 import type { CallRequest, NodeRequest, RequestOptions } from '../machines/requests.ts';
@@ -189,7 +189,9 @@ export class ByteMachine {
     const reading = request.nearby === undefined ? left : await readNearby(this.#group, request.nearby, left);
     this.#checkGroup();
     const query = decodeValue(request.argument);
-    const { result } = await this.#group.read(reading(), this.#machine.smId, query).catch(this.#queryFailed);
+    const { result } = await this.#group
+      .read(reading(), this.#machine.smId, query, viewLaneOf(request))
+      .catch(this.#queryFailed);
     return { status: 'result', value: encodePooled(result, { name: 'result', exact: true }) };
   }
 

@@ -28,8 +28,9 @@ export class ForwardedRequests {
 
   /** Never rejects. Nothing is awaited before the service has the request, which keeps the order of commands. */
   async received(from: number, { id, timeoutMs, body }: ForwardMessageOf<'ForwardedRequest'>): Promise<void> {
+    let groupIdx = 0;
     const send = (leader: number, isError: boolean, encoded: Uint8Array): void =>
-      this.#context.peers.sender.forward(from, {
+      this.#context.peers.sender.forward(from, groupIdx, {
         kind: 'ForwardedAnswer',
         id,
         leader,
@@ -41,8 +42,9 @@ export class ForwardedRequests {
     try {
       const started = this.#start(from, id, body, timeoutMs);
       if (started !== undefined) {
+        ({ groupIdx } = started);
         const encoded = encodeAnswer(await started.answer);
-        send(this.#locator.leaderOf(started.groupIdx), false, encoded);
+        send(this.#locator.leaderOf(groupIdx), false, encoded);
       }
     } catch (error) {
       send(0, true, encodeError(error));

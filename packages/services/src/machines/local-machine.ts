@@ -240,11 +240,15 @@ export class LocalMachine {
   }
 
   /** A linearizable read; without a query, a barrier. May also throw. */
-  read(options: AttemptOptions & ReadOptions, query?: unknown): Promise<ReadResult> {
+  read(
+    options: AttemptOptions & ReadOptions,
+    query?: unknown,
+    lane?: ProposeCall['lane'],
+  ): Promise<ReadResult> {
     // Only a local read may show the last state. Another replica may have had the room, and have answered.
     if (options.consistency !== 'local' || !this.#lacksRoom) this.check();
     if (query !== undefined) this.group.viewed();
-    return this.group.read(options, query === undefined ? 0 : this.replica.smId, query);
+    return this.group.read(options, query === undefined ? 0 : this.replica.smId, query, lane);
   }
 
   /** @throws GaiosError if the group refuses reads */

@@ -202,7 +202,7 @@ export class Router implements NodeService {
     const answered = new Promise((resolve, reject) => {
       const abort = (): void =>
         kind === 'command'
-          ? this.#cancel(to, id)
+          ? this.#cancel(to, groupIdx, id)
           : call.reject(new GaiosError('ABORTED', undefined, { outcome, cause: signal?.reason }));
       const end = (): void => {
         this.#waiting.delete(id);
@@ -231,7 +231,7 @@ export class Router implements NodeService {
       this.#bytes += body.length;
       deadlines.set(call, clock.monotonicMs() + attemptMs + ('after' in request ? waitMsOf(request) : 0));
       signal?.addEventListener('abort', abort);
-      this.#context.peers.sender.forward(to, {
+      this.#context.peers.sender.forward(to, groupIdx, {
         kind: 'ForwardedRequest',
         id,
         timeoutMs: attemptMs * PEER_SHARE,
@@ -243,10 +243,10 @@ export class Router implements NodeService {
     return endsAtSignal ? untilWithdrawn(answered, signal) : answered;
   }
 
-  /** The peer drops the command unless it has entered the log, and answers it either way. */
-  #cancel(to: number, id: number): void {
+  /** The peer drops the command unless it has entered the log, and answers it either way. The cancellation follows it in its group's lane. */
+  #cancel(to: number, groupIdx: number, id: number): void {
     const body = encodeRequest({ kind: 'cancel', id });
-    this.#context.peers.sender.forward(to, {
+    this.#context.peers.sender.forward(to, groupIdx, {
       kind: 'ForwardedRequest',
       id: this.#nextId(),
       timeoutMs: 1,

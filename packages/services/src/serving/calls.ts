@@ -11,7 +11,7 @@ import type { AttemptOptions, Reply, SessionId } from '@gaios/machine/caller';
 import { GaiosError, NO_BYTES, printable } from '@gaios/sm-base';
 import { andThen, isThenable, limited, notExecuted, timeLeft, type TimeLeft } from '@gaios/engine/internal';
 import type { ServiceMetricName } from '../api/service-metrics.ts';
-import { laneOf } from '../machines/commands/lanes.ts';
+import { laneOf, viewLaneOf } from '../machines/commands/lanes.ts';
 import type { CommandOrder } from '../machines/commands/order.ts';
 import { checkGroup } from './derived-keys.ts';
 import { idempotencyOf, withFirstAnswer } from '../machines/idempotency.ts';
@@ -103,7 +103,14 @@ export const view = async (
       const checked = isThenable(pending) ? await pending : pending;
       const query = queryOf(machine, request, checked);
       const { definition } = checked;
-      const call = { machine, definition, query, unansweredAttempts: request.silences, left: reading };
+      const call = {
+        machine,
+        definition,
+        query,
+        unansweredAttempts: request.silences,
+        left: reading,
+        lane: viewLaneOf(request),
+      };
       const reply = (await machine.views.read(call)).result as Reply;
       machine.checkBound();
       if (reply.status !== 'early' || request.checkedBy !== undefined) return reply;

@@ -1,4 +1,4 @@
-/** The lane in which a command waits while the log of its group is full (docs/overload.md). */
+/** The lane in which a command or view waits while its group has enough work (docs/overload.md). */
 
 import type { Lane } from '@gaios/engine/internal';
 import type { CallRequest } from '../requests.ts';
@@ -17,3 +17,10 @@ export const laneOf = (request: CallRequest<'command'>, order: Lane['order']): L
   request.sequence === undefined
     ? UNORDERED
     : { id: laneIdOf(request), order, isUrgent: request.isUrgent, isRemote: request.lane !== undefined };
+
+/** Views have a line of their own, which promises no order. */
+export const viewLaneOf = ({ lane = OWN_HANDLES, isUrgent }: CallRequest<'view'>): Lane => ({
+  id: lane,
+  order: 'none',
+  isUrgent,
+});

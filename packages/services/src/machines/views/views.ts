@@ -6,7 +6,7 @@
 import type { Definition, ViewQuery } from '@gaios/machine';
 import { sharedFileOf, type SharedFile } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
-import type { TimeLeft } from '@gaios/engine/internal';
+import type { Lane, TimeLeft } from '@gaios/engine/internal';
 import type { MachinesContext } from '../context.ts';
 import type { HandlerTimes } from '../load/handler-times.ts';
 import type { LocalMachine } from '../local-machine.ts';
@@ -25,6 +25,8 @@ export interface ViewCall {
   /** The field `silences` of the request. */
   readonly unansweredAttempts: number | undefined;
   readonly left: TimeLeft;
+  /** Where the view waits for its turn. */
+  readonly lane?: Lane;
   /** The time that it may still run in readers; each run is deducted. With it, `left` limits only the waits. */
   readonly budget?: { leftMs: number };
   /** Runs a query on the present state, for a caller that has passed a read barrier itself. A reader does not use it. */
@@ -175,12 +177,12 @@ export class Views {
 
   /** The reader takes its snapshot after the barrier, so the snapshot has all that the read index covers. */
   async #inReader(call: ViewCall, pool: ReaderPool): Promise<Answered> {
-    const { machine, query, left } = call;
+    const { machine, query, left, lane } = call;
     for (let deaths = 0; ;) {
       machine.check();
       // Before the barrier, since a file that is loaded later may have an earlier state.
       const file = sharedFileOf(machine.replica.definition.machine, machine.group.groupIdx);
-      if (file === undefined) return machine.read(left(), query);
+      if (file === undefined) return machine.read(left(), query, lane);
       await machine.read(left());
       machine.group.viewed();
       const end = await this.#job(call, pool, file);
@@ -233,8 +235,8 @@ const classOf = ({ machine }: Definition): object => machine.constructor;
 
 const nameOf = ({ definition, query }: ViewCall): string => `the view ${definition.name}.${query.name}`;
 
-const onNode = ({ machine, left, now }: ViewCall, query: ViewQuery): Promise<Answered> =>
-  now === undefined ? machine.read(left(), query) : Promise.resolve({ result: now(query) });
+const onNode = ({ machine, left, now, lane }: ViewCall, query: ViewQuery): Promise<Answered> =>
+  now === undefined ? machine.read(left(), query, lane) : Promise.resolve({ result: now(query) });
 
 /**
  * Runs a view on the node, inside `around`. It derives from the query and does not copy it, because the query's `gid`
