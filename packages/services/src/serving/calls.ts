@@ -342,13 +342,22 @@ const queryOf = (
 });
 
 const CHECKS_TIMED_OUT =
-  'the call timed out while waiting for clients.authorize, for its schema, or for the schema of an earlier command';
+  'the call timed out while waiting for its schema, for the schema of an earlier command, or for clients.authorize if that is set';
 
 /** Limits the wait, since a user's schema may never answer. */
-const awaitChecks = <T>({ shared }: MachineEndpoint, checks: Promise<T>, left: TimeLeft): Promise<T> => {
+const awaitChecks = <T>(
+  { shared, group }: MachineEndpoint,
+  checks: Promise<T>,
+  left: TimeLeft,
+): Promise<T> => {
   const { timeoutMs, signal } = left();
-  const timeoutError = (): GaiosError =>
-    new GaiosError('TIMEOUT', CHECKS_TIMED_OUT, { facts: { timeoutMs } });
+  const timeoutError = (): GaiosError => {
+    if (group.leadership.isKnown)
+      return new GaiosError('TIMEOUT', CHECKS_TIMED_OUT, { facts: { timeoutMs } });
+    // The checks may wait for a read, and on a busy event loop its timer can fire after this one.
+    const { code, detail, facts } = group.whyNoLeader;
+    return new GaiosError(code, detail, { facts: { groupIdx: group.groupIdx, timeoutMs, ...facts } });
+  };
   // Add 1 ms so that a pending read times out first; its error is more specific.
   return limited(shared.clock, checks, { timeoutMs: timeoutMs + 1, signal, facts: {}, timeoutError });
 };
