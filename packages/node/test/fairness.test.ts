@@ -126,6 +126,27 @@ test('a live view follows while an asynchronous machine of its group is always a
   await cluster.complete(live.return());
 });
 
+test("one client's flood of reads holds up neither another client's reads nor urgent ones", async () => {
+  class Serial extends Store {
+    last = Promise.resolve();
+    override query() {
+      return (this.last = this.last.then(() => sleep(10)));
+    }
+  }
+  const leader = await start(Serial, { voters: 1 });
+  const [reporter, other] = [
+    (await cluster.connect()).stateMachine(1),
+    (await cluster.connect()).stateMachine(1),
+  ];
+  // The urgent handle belongs to a caller that floods, too.
+  const [own, urgent] = [leader.stateMachine(1), leader.stateMachine(1, { urgent: true })];
+  for (let count = 0; count < 600; count++)
+    for (const handle of [reporter, own]) handle.read(0, { timeoutMs: 60_000 }).catch(() => {});
+  await cluster.advance(100);
+  const calls = () => Promise.all([other.read(0), urgent.read(0), leader.propose(0, CHEAP, 1)]);
+  expect(await longestWait(1000, 1, calls)).toBeLessThan(2500);
+});
+
 test("a forwarded call does not wait for another group's burst", async () => {
   await start(Store, { voters: 4 });
   for (const groupIdx of [1, 2])

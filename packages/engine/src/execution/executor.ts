@@ -72,6 +72,13 @@ export class Executor {
    * too. Otherwise slow queries would keep operations waiting for ever.
    */
   #queriesWaitFor = 0;
+  /** Since when execution waits for asynchronous queries. */
+  #waitingSinceMs: number | undefined;
+  /**
+   * After that wait, the instances that have gathered get as much time as the queries had. With one instance for each round
+   * of queries, a flood of reads would starve the operations.
+   */
+  #operationsTurn: { readonly upTo: number; readonly untilMs: number } | undefined;
   /** The operation that an asynchronous machine is executing; the first one of a batch. */
   #awaited: Operation | undefined;
   /** The checkpoints, hashes and loads that have not ended. */
@@ -419,6 +426,7 @@ export class Executor {
     if (this.#stalls.isBlocked) return false;
     if (this.#queries.awaited !== undefined) {
       this.#waitedAt = this.#executedUpTo;
+      this.#waitingSinceMs ??= this.#parts.slice.read();
       this.#stalls.watch();
       return false;
     }
@@ -434,7 +442,11 @@ export class Executor {
   #beginQueries(): void {
     const { slice, host } = this.#parts;
     if (slice.isOver) return host.wake();
-    const hasWaited = this.#waitedAt === this.#executedUpTo || this.#executedUpTo < this.#queriesWaitFor;
+    const turn = this.#operationsTurn;
+    const hasWaited =
+      this.#waitedAt === this.#executedUpTo ||
+      this.#executedUpTo < this.#queriesWaitFor ||
+      (turn !== undefined && this.#executedUpTo < turn.upTo && slice.read() < turn.untilMs);
     const couldGoOn = !this.#stalls.isBlocked && !this.#stalls.isSilent;
     if (hasWaited && couldGoOn && (this.#open[0] ?? this.#openNext()) !== undefined) return;
     this.#queries.run(slice, (smId) => this.#stateAt(smId));
@@ -711,6 +723,11 @@ export class Executor {
     if (this.#stopped) return;
     this.#stalls.heard();
     this.#parts.proposals.stepEnded?.(0);
+    if (this.#waitingSinceMs !== undefined && this.#queries.awaited === undefined) {
+      const untilMs = 2 * this.#parts.slice.read() - this.#waitingSinceMs;
+      this.#operationsTurn = { upTo: this.#feed.availableUpTo, untilMs };
+      this.#waitingSinceMs = undefined;
+    }
     this.#continue();
   }
 
