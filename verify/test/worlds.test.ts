@@ -70,6 +70,20 @@ describe('judging', () => {
     expect(compare(world, result(was), result(failing))).toEqual({ wasServed: false, findings: [] });
   });
 
+  test('one habit without time to spare hides no other, but one that fails does', () => {
+    const two = { options: {}, callers: [world.callers[0], world.callers[0]] };
+    const resultOf = (...tallies) => result({}, { periods: [tallies.map(tally)] });
+    const now = resultOf(failing, failing);
+    expect(compare(two, resultOf({ maxMs: 900 }, {}), now).findings).toEqual([
+      expect.stringMatching(/^habit 2/),
+    ]);
+    expect(compare(two, resultOf(failing, {}), now).findings).toEqual([]);
+  });
+
+  test('a replica may lag further behind a version that has served more calls', () => {
+    expect(compare(world, result(), result({ calls: 15 }, { catchUpMs: 2_000 })).findings).toEqual([]);
+  });
+
   test('times are not compared if the versions begin with different leaders', () => {
     expect(compare(world, result(), result({ medianMs: 900 }, { leaders: [2] })).findings).toEqual([]);
   });

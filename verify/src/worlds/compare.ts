@@ -9,7 +9,7 @@ import { CATCH_UP_MS_MAX, type Habit, type Result, type Tally, type World } from
 const MARGINS_MS = { medianMs: 50, p95Ms: 250, catchUpMs: 1_000 };
 
 export interface Verdict {
-  /** Whether the release has served the world with time to spare, at least in one period. */
+  /** Whether the release has served some habit with time to spare, at least in one period. */
   readonly wasServed: boolean;
   /** One sentence for each thing that has become worse. */
   readonly findings: readonly string[];
@@ -20,13 +20,15 @@ const habitsOf = ({ callers }: World): Habit[] => callers.flatMap(({ habits }) =
 const failedIn = ({ failures }: Tally): number =>
   Object.values(failures).reduce((sum, count) => sum + count, 0);
 
-/** Whether no call has failed, or has needed more than half of the time that it was allowed. */
-const isServed = (world: World, tallies: readonly Tally[]): boolean => {
+const callsOf = ({ periods }: Result): number => periods.flat().reduce((sum, { calls }) => sum + calls, 0);
+
+/** For each habit, whether it was served: no call of the world has failed, and none of its own has needed half of its time. */
+const servedOf = (world: World, tallies: readonly Tally[]): boolean[] => {
   const waitMsMax = world.options.tuning?.proposeWaitTimeThresholdMs ?? Infinity;
-  return habitsOf(world).every(({ timeoutMs }, at) => {
-    const tally = tallies[at]!;
-    return failedIn(tally) === 0 && tally.maxMs <= Math.min(timeoutMs, waitMsMax) / 2;
-  });
+  const hasNoFailure = tallies.every((tally) => failedIn(tally) === 0);
+  return habitsOf(world).map(
+    ({ timeoutMs }, at) => hasNoFailure && tallies[at]!.maxMs <= Math.min(timeoutMs, waitMsMax) / 2,
+  );
 };
 
 const isSlower = (measure: keyof typeof MARGINS_MS, wasMs: number, nowMs: number): boolean =>
@@ -47,19 +49,21 @@ export const compare = (world: World, was: Result, now: Result): Verdict => {
   if (was.error !== undefined) return { wasServed: false, findings: [] };
   // With other leaders, calls take other routes, so only their order can be compared.
   const isAlike = now.error !== undefined || was.leaders.join() === now.leaders.join();
-  const served = was.periods.map((tallies) => isAlike && isServed(world, tallies));
-  const wasServed = served.includes(true);
+  const served = was.periods.map((tallies) => (isAlike ? servedOf(world, tallies) : []));
+  const wasServed = served.flat().includes(true);
   if (now.error !== undefined) return { wasServed, findings: [`the world ends early: ${now.error}`] };
 
   const findings = was.periods.flatMap((tallies, period) =>
     tallies.flatMap((tally, at) => {
-      const worse = served[period] ? whatIsWorse(tally, now.periods[period]![at]!) : undefined;
+      const worse = served[period]![at] ? whatIsWorse(tally, now.periods[period]![at]!) : undefined;
       return worse === undefined
         ? []
         : `habit ${at + 1}${period > 0 ? ', long after the trouble began' : ''}: ${worse}`;
     }),
   );
-  if (served.at(-1) && isSlower('catchUpMs', was.catchUpMs, now.catchUpMs)) {
+  // Loops make more calls on a version that is faster, and a slow replica then has more to catch up on.
+  const hasDoneMore = callsOf(now) > 1.1 * callsOf(was);
+  if (served.at(-1)?.includes(true) && !hasDoneMore && isSlower('catchUpMs', was.catchUpMs, now.catchUpMs)) {
     const took = now.catchUpMs < CATCH_UP_MS_MAX ? now.catchUpMs : `more than ${CATCH_UP_MS_MAX}`;
     findings.push(`the last replica catches up in ${took} ms instead of ${was.catchUpMs}`);
   }
