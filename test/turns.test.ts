@@ -59,6 +59,7 @@ test('every landing tests consensus, storage, stored data, the last release, kil
       ...rows.map(({ file }) => file).filter((file) => basics.test(file)),
       'test/compatibility/stored-data.long.test.ts',
       `test/compatibility/from-${Object.keys(COMMITS).at(-1)}.long.test.ts`,
+      'verify/test/worlds.long.test.ts',
       'examples/kv/test/abuse-kill.long.test.ts',
       'test/install/archive.long.test.ts',
     ]),

@@ -1,0 +1,44 @@
+/**
+ * Worlds in which 0.8.0 is worse than 0.7.0. They show that `pnpm worlds` finds such faults, and that these stay mended. A
+ * change of `draw.ts` gives each seed another world: find new seeds with `pnpm worlds --version 0.8.0 --against 0.7.0 --runs 500`.
+ */
+
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { buildRelease, COMMITS } from '../../test/compatibility/release.ts';
+import { playWorld } from '../src/worlds/search.ts';
+import { thisCheckout, Version } from '../src/worlds/version.ts';
+
+const current = new Version({ name: 'this checkout', checkout: thisCheckout });
+let good;
+let faulty;
+
+beforeAll(async () => {
+  const releaseOf = async (name, commit) =>
+    new Version({ name, commit, checkout: await buildRelease(commit) });
+  good = await releaseOf('0.7.0', COMMITS['0.7.0']);
+  faulty = await releaseOf('0.8.0', COMMITS['0.8.0']);
+}, 900_000);
+
+afterAll(() => {
+  for (const version of [current, good, faulty]) version?.close();
+});
+
+const reportOf = async (version, seed) =>
+  (await playWorld({ version, releases: [good], flags: '--against 0.7.0' }, seed)).report;
+
+describe.each([
+  ['a store with slow batches', 1040, /calls fail: {"OVERLOADED"/],
+  ['commands to two machines beside a slow loader', 1061, /commands to two machines keep their order/],
+  ['urgent calls on a long route', 1426, /the median call takes/],
+  ['large values on a long route', 1104, /the 95th percentile is/],
+])('%s', (_, seed, finding) => {
+  test('0.8.0 is reported, with the command that replays the world', async () => {
+    const report = await reportOf(faulty, seed);
+    expect(report).toMatch(finding);
+    expect(report).toContain(`replay: pnpm worlds --against 0.7.0 --seed ${seed}`);
+  }, 300_000);
+
+  test('this checkout is not reported', async () => {
+    expect(await reportOf(current, seed)).toBeUndefined();
+  }, 300_000);
+});
