@@ -1,19 +1,17 @@
 /**
- * The `prepare` script. npm runs it for `npm install` in a clone, for `npm pack`, and in a temporary clone when a
- * project depends on this repository's git URL. It installs, builds, and assembles the package `gaios` in dist/.
+ * Installs, builds, and assembles the package `gaios` in dist/. As `prepack`, it runs for `npm pack`. As `preprepare`, it
+ * runs for `npm install` in a clone, also in the temporary clone of a project that depends on this repository's git URL.
+ * It is not the script `prepare`, because npm would warn of that one to everybody who installs the archive.
  */
-import { existsSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { build, compileSqlite, install, needsCompiler, root } from './workspace.mjs';
 
-const { npm_command, npm_config_user_agent, npm_config_local_prefix, _PACOTE_NO_PREPARE_ } = process.env;
+const { npm_command, npm_config_user_agent, _PACOTE_NO_PREPARE_ } = process.env;
 const isPacking = npm_command === 'pack' || npm_command === 'publish';
 const isPnpm = npm_config_user_agent?.startsWith('pnpm/') ?? false;
-/** npm prepares a git dependency twice: in an `npm install` that has the variable, and from the dependent project. */
-const isGitDependency =
-  _PACOTE_NO_PREPARE_ !== undefined || resolve(npm_config_local_prefix ?? root) !== resolve(root);
-/** Marks npm's temporary clone, so that the second run has nothing to do. */
-const PREPARED = join(root, 'node_modules', '.gaios-prepared');
+/** npm sets the variable for the `npm install` in its temporary clone. */
+const isGitDependency = _PACOTE_NO_PREPARE_ !== undefined;
 
 /** npm hides the output of a dependency's scripts, so this writes to the terminal itself. */
 const announce = (text) => {
@@ -26,8 +24,6 @@ const announce = (text) => {
 };
 
 const prepare = async () => {
-  const isFirst = _PACOTE_NO_PREPARE_ !== undefined;
-  if (!isFirst && existsSync(PREPARED)) return 0;
   // The standard output of `npm pack` is the name of the archive.
   const options = { stdout: process.stderr };
   announce('fetching the tools that build the package');
@@ -39,7 +35,6 @@ const prepare = async () => {
   // It imports what has only just been installed.
   const { assemble } = await import('./assemble.mjs');
   await assemble(join(root, 'dist'));
-  if (isFirst) writeFileSync(PREPARED, '');
   if (needsCompiler)
     announce('npm now compiles SQLite, which takes about a minute. Node.js 22 and later skip that');
   return 0;

@@ -80,13 +80,13 @@ export const install = async (name: string, installing: string): Promise<Project
  */
 export const pack = async (onNode = env): Promise<string> => {
   const project = new Project(join(scratch, 'packed'), onNode);
-  const { scripts: _scripts, ...manifest } = manifestOf(root);
+  const manifest = manifestOf(root);
   project.write('package.json', JSON.stringify(manifest));
   for (const name of ['README.md', 'LICENSE', ...manifest.files])
     if (name !== 'dist') cpSync(join(root, name), join(project.folder, name), { recursive: true });
   const name = await project.run(
     `node -e "import('${root}scripts/assemble.mjs').then((it) => it.assemble('${project.folder}/dist'))"
-    npm pack --silent`,
+    npm pack --silent --ignore-scripts`,
   );
   return join(project.folder, name.trim());
 };

@@ -43,6 +43,11 @@ test('its only development dependency is the SQLite that comes compiled', () => 
   });
 });
 
+// npm never runs it for an archive, but warns of it to everybody who installs one.
+test('it has no script named prepare', () => {
+  expect(manifest.scripts).not.toHaveProperty('prepare');
+});
+
 test('it has no range that only pnpm understands', () => {
   expect(JSON.stringify(manifest)).not.toMatch(/"(catalog|workspace):/);
 });
@@ -59,7 +64,7 @@ test('the table of imports lists every subpath, with its separate package', () =
   expect(Object.fromEntries(listed)).toEqual(Object.fromEntries(subpathEntries()));
 });
 
-test.each(['start', 'test', 'test:long', 'test:full', 'prepare'])(
+test.each(['start', 'test', 'test:long', 'test:full', 'prepack', 'preprepare'])(
   'on Windows, its script %s refuses in one line',
   (name) => {
     // cmd.exe runs what stands before `&&`, and nothing more if that fails.
