@@ -101,3 +101,58 @@ export const node: Node = cluster.node(1);
 // @ts-expect-error the types are not any
 await Node.run({ nodeId: 'one' });
 `;
+
+/** The files of a CommonJS application, in which a node and a handle are providers. It has no `skipLibCheck`. */
+export const nestApplication = {
+  'tsconfig.json': JSON.stringify({
+    compilerOptions: {
+      module: 'commonjs',
+      target: 'es2022',
+      strict: true,
+      declaration: true,
+      experimentalDecorators: true,
+      outDir: 'dist',
+    },
+  }),
+  'app.ts': `
+import { mkdtempSync } from 'node:fs';
+import { Inject, Module } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { Node, StrictMachine, type Handle } from 'gaios';
+export type { StrictSqliteMachine } from 'gaios/sqlite';
+
+export class Seats extends StrictMachine {
+  static smId = 1;
+  state = { free: 100 };
+  book = this.command(() => --this.state.free);
+}
+
+const nodes = [{ nodeId: 1, address: '127.0.0.1:7101' }];
+const run = () => Node.run({ nodeId: 1, nodes, dataDir: mkdtempSync('data-'), stateMachines: () => [new Seats()] });
+
+@Module({
+  providers: [
+    { provide: 'node', useFactory: run },
+    { provide: 'seats', inject: ['node'], useFactory: (node: Node) => node.machine(Seats) },
+  ],
+})
+class App {
+  constructor(@Inject('node') readonly node: Node) {}
+  onApplicationShutdown() {
+    return this.node.close();
+  }
+}
+
+export const bookOnce = async () => {
+  const app = await NestFactory.createApplicationContext(App, { logger: ['error'] });
+  const free = await app.get<Handle<Seats>>('seats').book({ timeoutMs: 100_000 });
+  await app.close();
+  return free;
+};
+`,
+  'main.ts': `import { bookOnce } from './app'; void bookOnce().then(console.log);`,
+  'app.spec.ts': `
+import { bookOnce } from './app';
+test('books a seat', async () => expect(await bookOnce()).toBe(99), 200_000);
+`,
+};
