@@ -3,7 +3,13 @@
  * imports only folders above it. ARCHITECTURE.md names their jobs.
  */
 export const folders: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
-  'packages/sm-base/src': { queues: [], reads: [], space: ['.'], '.': ['queues', 'reads', 'space'] },
+  'packages/sm-base/src': {
+    util: [],
+    queues: [],
+    reads: [],
+    space: ['.'],
+    '.': ['util', 'queues', 'reads', 'space'],
+  },
   'packages/engine/src': {
     util: [],
     api: ['util'],

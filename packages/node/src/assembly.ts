@@ -52,7 +52,8 @@ import {
   typedMachines,
   type ProcessWatchdog,
 } from '@gaios/services/internal';
-import { copyOf, GaiosError, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';
+import { GaiosError, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';
+import { copyOf } from '@gaios/sm-base/internal';
 import { sqliteVersion } from '@gaios/storage-sqlite/internal';
 import { checkStart } from './check-start.ts';
 import { examineCheckpoint } from './examine-checkpoint.ts';

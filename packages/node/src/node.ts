@@ -65,8 +65,8 @@ import {
   type Performer,
   type PerformOptions,
 } from '@gaios/services/internal';
-import { copyOf, type RequestId, type SMCtx, type StateMachine } from '@gaios/sm-base';
-import type { TypedSmId } from '@gaios/sm-base/internal';
+import type { RequestId, SMCtx, StateMachine } from '@gaios/sm-base';
+import { copyOf, type TypedSmId } from '@gaios/sm-base/internal';
 import { Assembly } from './assembly.ts';
 import { GuardedEmitter } from './guarded-emitter.ts';
 import { positionOf, type ReplicaPosition } from './replica-position.ts';
@@ -237,6 +237,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   whileMaster(groupIdx: number, task: MasterTask): () => void;
   whileMaster(groupIdxOrTask: number | MasterTask, task?: MasterTask): () => void {
     this.#calls.check(NO_OPTIONS);
+    this.#assembly.releaseCallbacks();
     const { masterTasks } = this.#runtime.services;
     return typeof groupIdxOrTask === 'function' && task === undefined
       ? masterTasks.addToEveryGroup(groupIdxOrTask)

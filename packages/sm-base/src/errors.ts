@@ -3,7 +3,7 @@
  * proposal, its outcome. A bug is reported as an `InvariantViolation`, which stops the group.
  */
 
-import { copyOf } from './copy.ts';
+import { copyOf } from './util/copy.ts';
 
 /**
  * What became of a command or proposal whose call has failed. With `not-executed`, it has changed nothing and never

@@ -95,4 +95,3 @@ export {
   type Batch,
   type Proposal,
 } from './value.ts';
-export { copyOf } from './copy.ts';

@@ -41,6 +41,7 @@ export {
   type Passage,
 } from './queues/throttle.ts';
 export { unquotedVariables } from './text.ts';
+export { copyOf } from './util/copy.ts';
 export { formatDate, parseDate } from './dates.ts';
 
 /** The version of Gaios. `test/architecture/version.test.ts` keeps it equal to that of the manifests and the chart. */

@@ -3,7 +3,8 @@
  * that rejects, loses that one call. It would often do so on every node at the same event, and must not end them all.
  */
 
-import { copyOf, printable, type Logger, type Metrics } from '@gaios/sm-base';
+import { printable, type Logger, type Metrics } from '@gaios/sm-base';
+import { copyOf } from '@gaios/sm-base/internal';
 import { isThenable } from '../util/thenable.ts';
 
 /** Returns what the hook returns, or undefined if it throws. `failed` gets what it throws or rejects with. */

@@ -3,8 +3,8 @@
  * (hooks.ts). An event that a peer can cause as often as it likes does not fill the log.
  */
 
-import { copyOf, type Clock, type Logger, type LogLevel, type Metrics } from '@gaios/sm-base';
-import { MATCHED_LOG_LINES } from '@gaios/sm-base/internal';
+import type { Clock, Logger, LogLevel, Metrics } from '@gaios/sm-base';
+import { copyOf, MATCHED_LOG_LINES } from '@gaios/sm-base/internal';
 import { THROWN } from './hooks.ts';
 import type { EngineEvents } from './types.ts';
 import type { EngineMetricName } from './metrics.ts';

@@ -4,7 +4,8 @@
  */
 
 import { Alarm } from '@gaios/checkpoint';
-import { copyOf, type GaiosError, type StateMachine } from '@gaios/sm-base';
+import type { GaiosError, StateMachine } from '@gaios/sm-base';
+import { copyOf } from '@gaios/sm-base/internal';
 import { GroupDirectory, toTarget, type GroupEntry, type TargetMember } from '@gaios/config-sm';
 import { isUnfounded } from '@gaios/config-sm/internal';
 import { boundStorage, memberOf, type StoredReplica } from '@gaios/core';

@@ -1,7 +1,6 @@
 /** Reads chosen values back from the log, for `readLog` and `getInstanceValue`. */
 
 import {
-  copyOf,
   decodeBatch,
   GaiosError,
   RESERVED_SM_ID,
@@ -9,6 +8,7 @@ import {
   type LogRecord,
   type ReadRange,
 } from '@gaios/sm-base';
+import { copyOf } from '@gaios/sm-base/internal';
 import type { LoggedInstance } from '../api/types.ts';
 import type { Executor } from '../execution/executor.ts';
 

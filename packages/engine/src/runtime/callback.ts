@@ -3,7 +3,7 @@
  * `Node.run`. A callback that uses the node would fail then, and the change would be lost.
  */
 
-import { copyOf } from '@gaios/sm-base';
+import { copyOf } from '@gaios/sm-base/internal';
 import { callHook } from '../api/hooks.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 

@@ -3,7 +3,8 @@
 import { requireOperation, type MembershipOperation, type Plan } from '@gaios/config-sm';
 import { restOf } from '@gaios/config-sm/internal';
 import type { Configuration } from '@gaios/core';
-import { copyOf, GaiosError } from '@gaios/sm-base';
+import { GaiosError } from '@gaios/sm-base';
+import { copyOf } from '@gaios/sm-base/internal';
 import { NO_OPTIONS } from '../api/call-options.ts';
 import { checkRow } from '../api/options.ts';
 import type {

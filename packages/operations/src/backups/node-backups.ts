@@ -2,7 +2,8 @@
 
 import { setMaxListeners } from 'node:events';
 import { finished } from 'node:stream/promises';
-import { copyOf, GaiosError, type Clock } from '@gaios/sm-base';
+import { GaiosError, type Clock } from '@gaios/sm-base';
+import { copyOf } from '@gaios/sm-base/internal';
 import {
   type EventRows,
   type GroupState,

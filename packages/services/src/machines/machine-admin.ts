@@ -2,7 +2,7 @@
 
 import type { DeadLetter, DeadLettersResult, MessageInDoubt } from '@gaios/machine';
 import type { AttemptOptions, MachineCallOptions, MachineTarget } from '@gaios/machine/caller';
-import { copyOf } from '@gaios/sm-base';
+import { copyOf } from '@gaios/sm-base/internal';
 import type { SkipChoices, SkipResult } from '../api/skip-types.ts';
 import type { NodeService } from './requests.ts';
 
