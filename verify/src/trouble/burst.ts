@@ -116,4 +116,5 @@ export const burst = async (run: TroubleRun, given: Partial<Burst> = {}): Promis
   await run.until('all nodes have executed the same', () => cluster.hasConverged());
   if (hardship !== 'leader dies') checker.leadersStay();
   checker.crossedOnce(bytes + 64 * KiB, copies);
+  if (hardship === 'node returns' && valueBytes >= MiB) checker.receivedOnce(3, bytes + 64 * KiB);
 };

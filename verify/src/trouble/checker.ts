@@ -73,6 +73,16 @@ export class TroubleChecker {
       );
   }
 
+  /** Z3: this node has not fetched these bytes from two peers. */
+  receivedOnce(nodeId: number, bytes: number): void {
+    let received = 0;
+    for (const [name, carried] of this.#wires.carried)
+      if (name.endsWith(`>${nodeId}`)) received += carried - (this.#carriedBefore.get(name) ?? 0);
+    const copies = (received - CHATTER * (this.#cluster.clock.monotonicMs() - this.#sinceMs)) / bytes;
+    if (copies > 1.3)
+      violated('trouble', `node ${nodeId} has received each value ${copies.toFixed(2)} times`);
+  }
+
   /** Z3: no wire has carried more than `copiesMax` times these bytes. */
   crossedOnce(bytes: number, copiesMax = 1.2): void {
     const chatter = CHATTER * (this.#cluster.clock.monotonicMs() - this.#sinceMs);
