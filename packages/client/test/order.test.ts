@@ -7,6 +7,7 @@ import { TestCluster } from '@gaios/testkit/cluster';
 
 let cluster;
 let seen = new Set();
+let costMs;
 afterEach(() => cluster.close());
 
 const sleep = (ms) => new Promise((resolve) => cluster.clock.setTimer(ms, resolve));
@@ -20,17 +21,20 @@ class Slow extends StateMachine {
   smId = 1;
   execute(value) {
     seen.add(Buffer.from(value).toString());
-    return sleep(50);
+    return sleep(costMs);
   }
   query(name) {
     return seen.has(name);
   }
 }
+/** A test may replace it. */
+let validate = (value) => ({ value });
+const checked = { '~standard': { version: 1, vendor: 'test', validate: (value) => validate(value) } };
 const listOf = (smId) =>
   class List extends StrictMachine {
     static smId = smId;
     state = { items: [] };
-    add = this.command(unchecked(), (item) => {
+    add = this.command(checked, (item) => {
       seen.add(item);
       this.state.items.push(item);
     });
@@ -40,6 +44,8 @@ const [Rows, Jobs] = [listOf(2), listOf(3)];
 
 const start = async (options = {}) => {
   seen = new Set();
+  costMs = 50;
+  validate = (value) => ({ value });
   const stateMachines = () => [new Slow(), new Rows(), new Jobs()];
   cluster = await TestCluster.start({ clients: { expose: [1] }, stateMachines, ...options });
   const leader = cluster.leaderOf(0);
@@ -133,6 +139,48 @@ test('commands go on although the view that had them wait has left', async () =>
   expect(await outcomeOf(rows.add('in doubt', { signal: signalAfter(5) }))).toBe('unknown');
   const [view, next] = [rows.has('in doubt', { timeoutMs: 10 }), rows.add('next', { timeoutMs: 1_000 })];
   expect(await outcomeOf(view.catch(() => next))).toBe('executed');
+});
+
+test('the answer to an idempotency key is no proof, since it may need no entry', async () => {
+  const { leader, slow, rows } = await start();
+  await cluster.complete(rows.add('old', { idempotencyKey: 'old' }));
+  const own = new AbortController();
+  const options = { signal: own.signal, timeoutMs: 10_000 };
+  const stop = await makeBusy(slow, options);
+  const call = rows.add('late', options);
+  await cluster.advance(20);
+  costMs = 150;
+  cluster.clientNetwork.block(leader.nodeId);
+  own.abort();
+  expect(await outcomeOf(call)).toBe('unknown');
+  validate = (value) => (value === 'old' ? { issues: [{ message: 'it is too late' }] } : { value });
+  expect(await outcomeOf(rows.add('old', { idempotencyKey: 'old' }))).toBe('executed');
+  expect(await cluster.complete(rows.has('late'))).toBe(false);
+  await stop();
+  await cluster.advance(11_000);
+  expect(seen.has('late')).toBe(false);
+});
+
+test('a schema can read a view of its node while a command of its own session is in doubt', async () => {
+  const { leader } = await start();
+  const [rows, jobs] = [leader.machine(Rows), leader.machine(Jobs)];
+  await cluster.complete(rows.add(''));
+  cluster.network.setBehaviour({ delayMs: [20, 20] });
+  expect(await outcomeOf(rows.add('in doubt', { signal: signalAfter(15) }))).toBe('unknown');
+  validate = async (value) => {
+    await sleep(1);
+    return (await jobs.has('')) && { value };
+  };
+  expect(await outcomeOf(rows.add('next'))).toBe('executed');
+});
+
+test('a command does not overtake one that the node has dropped together with a cancelled one', async () => {
+  const { slow, rows, jobs } = await start();
+  const stop = await makeBusy(slow);
+  const [cancelled, earlier] = [rows.add('cancelled', { signal: signalAfter(20) }), jobs.add('earlier')];
+  await cluster.complete(Promise.all([earlier, cancelled.catch(() => rows.add('later'))]));
+  await stop();
+  expect([...seen]).toEqual(['', 'earlier', 'later']);
 });
 
 test('views get through while every command of their caller times out', async () => {

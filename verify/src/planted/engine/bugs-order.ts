@@ -47,7 +47,7 @@ export const orderBugs = {
     probe('commandAfterLostCancellation'),
     {
       file: machine('handle/sessions/caller-order'),
-      find: 'this.hasDoubts && this.#waitsForDoubts(call, sender.inDoubt)',
+      find: 'this.hasDoubts && this.#waitsForDoubts(call, this.#passableBy(sender))',
       replace: 'false',
     },
   ),

@@ -11,6 +11,8 @@ import { CallQueue } from '../call-queue.ts';
 
 /** The commands of one session that are in doubt (in-doubt.ts). */
 export interface InDoubt {
+  /** Whether a node has yet to say if it has dropped one of them. */
+  readonly expectsAnswer: boolean;
   /** A call waits for them. This may refuse the call. */
   awaitedBy(call: Call): void;
   settle(): void;
@@ -26,6 +28,8 @@ export interface Sender {
   readonly firstUnsent: number;
   /** Its commands in doubt, as long as it still uses their session. */
   readonly inDoubt: InDoubt | undefined;
+  /** Whether it has attempts under way. */
+  readonly isBusy: boolean;
   /** Sends whatever may be sent now. */
   readonly advance: () => void;
 }
@@ -68,7 +72,7 @@ export class CallerOrder {
 
   /** Whether a command may be sent for the first time. If not, the command may have been refused. */
   admits(call: Call, sender: Sender): boolean {
-    if (this.hasDoubts && this.#waitsForDoubts(call, sender.inDoubt)) return false;
+    if (this.hasDoubts && this.#waitsForDoubts(call, this.#passableBy(sender))) return false;
     if (!sender.isOrdered) return true;
     for (const other of this.#senders)
       if (other !== sender && other.isOrdered && other.firstUnsent < call.position) return this.#hold();
@@ -131,6 +135,16 @@ export class CallerOrder {
       this.#views.shift();
       call.release?.();
     }
+  }
+
+  /**
+   * A session orders its next command after its own commands in doubt. But the node may have dropped the commands of other
+   * machines together with a cancelled one, and the next command must not overtake their repeats.
+   */
+  #passableBy(sender: Sender): InDoubt | undefined {
+    const mayOvertake = (other: Sender): boolean => other !== sender && other.isOrdered && other.isBusy;
+    const isUnsure = sender.isOrdered && sender.inDoubt?.expectsAnswer === true;
+    return isUnsure && this.#senders.some(mayOvertake) ? undefined : sender.inDoubt;
   }
 
   #waitsForDoubts(call: Call, own?: InDoubt): boolean {

@@ -15,14 +15,18 @@ import { isTransient } from '../errors.ts';
 
 /** How long a call waits for late answers before the session is closed, ms. Gaios 0.8.0 ignores cancellations. */
 const LATE_ANSWER_MS = 250;
+/** The same while the session awaits other replies. Their schemas may be waiting for the very call that is held back. */
+const IN_USE_MS = 2_000;
 /** The least time for an attempt to close the session, ms. The view that waits may be quicker than any write. */
 const CLOSE_MIN_MS = 2_000;
 
 export interface InDoubtParts {
   readonly clock: CallerClock;
   readonly order: CallerOrder;
-  /** Whether the session still awaits a reply. Closing the session would lose that reply. */
+  /** Whether the session still awaits a reply. If it is closed, the commands that have not run must be sent again. */
   readonly isInUse: () => boolean;
+  /** Whether the session awaits a command that may have run. Closing the session would lose its reply. */
+  readonly isRepeating: () => boolean;
   /** Takes the session out of use for good, and makes one attempt to close it. */
   readonly close: (options: AttemptOptions) => Promise<unknown>;
   readonly settled: () => void;
@@ -31,18 +35,17 @@ export interface InDoubtParts {
 export class CommandsInDoubt implements InDoubt {
   /** The highest number among them. */
   upTo = 0;
-  /** A call waits for them. Their session then sends no new command, so that the wait ends even if every command times out. */
-  isAwaited = false;
   readonly #parts: InDoubtParts;
   #count = 0;
   /** For how many of them a late answer may come. */
   #lateAnswers = 0;
+  /** When a call first waited for them. */
+  #awaitedMs: number | undefined;
   #closeMs = CLOSE_MIN_MS;
+  /** An attempt to close the session is under way, or the pause after one. */
   #isClosing = false;
   #failures = 0;
-  /** The wait for late answers, or before the next attempt to close the session. */
   #timer: Timer | undefined;
-  #hasWaited = false;
   /** Set while the waiting calls are refused with this error. */
   #refusal: unknown;
   #isSettled = false;
@@ -50,6 +53,15 @@ export class CommandsInDoubt implements InDoubt {
   constructor(parts: InDoubtParts) {
     this.#parts = parts;
     parts.order.doubt(this);
+  }
+
+  /** Their session then sends no new command, so that the wait ends even if every command times out. */
+  get isAwaited(): boolean {
+    return this.#awaitedMs !== undefined;
+  }
+
+  get expectsAnswer(): boolean {
+    return this.#lateAnswers > 0;
   }
 
   add(number: number): void {
@@ -68,18 +80,21 @@ export class CommandsInDoubt implements InDoubt {
 
   awaitedBy(call: Call): void {
     if (this.#refusal !== undefined) return call.fail(this.#refusal);
-    this.isAwaited = true;
+    this.#awaitedMs ??= this.#parts.clock.monotonicMs();
     this.#closeMs = Math.max(CLOSE_MIN_MS, call.leftMs);
     this.advance();
   }
 
-  /** Closes the session if a call waits, and no cheaper proof is in sight. */
-  advance(): void {
-    if (!this.isAwaited || this.#isSettled || this.#isClosing || this.#timer !== undefined) return;
-    if (this.#parts.isInUse()) return;
-    if (this.#hasWaited || this.#lateAnswers < this.#count) return void this.#close();
-    this.#pause(LATE_ANSWER_MS, () => this.advance());
-  }
+  /** Closes the session if a call waits, and no cheaper proof has come in time. */
+  readonly advance = (): void => {
+    const { clock, isInUse, isRepeating } = this.#parts;
+    if (this.#awaitedMs === undefined || this.#isSettled || this.#isClosing) return;
+    const waitMs = isInUse() ? IN_USE_MS : this.#lateAnswers < this.#count ? 0 : LATE_ANSWER_MS;
+    const leftMs = this.#awaitedMs + waitMs - clock.monotonicMs();
+    this.#timer?.cancel();
+    if (leftMs > 0) this.#timer = clock.setTimer(Math.ceil(leftMs), this.advance);
+    else if (!isRepeating()) void this.#close();
+  };
 
   settle(): void {
     this.#isSettled = true;
@@ -96,26 +111,22 @@ export class CommandsInDoubt implements InDoubt {
     } catch (error) {
       if (!this.#isSettled) this.#failed(error);
     }
-    this.#isClosing = false;
   }
 
   #failed(error: unknown): void {
-    const { order } = this.#parts;
+    const { clock, order } = this.#parts;
     // A machine that is gone executes nothing, and the other machines must not wait for it for ever.
     if (error instanceof GaiosError && error.code === 'UNKNOWN_STATE_MACHINE') return this.settle();
     order.failure = error;
-    // Only a call that still waits causes another attempt.
-    if (isTransient(error)) return this.#pause(backoffMs(this.#failures++), order.advance);
-    this.#refusal = error;
-    order.advance();
-    this.#refusal = undefined;
-  }
-
-  #pause(waitMs: number, then: () => void): void {
-    this.#hasWaited = true;
-    this.#timer = this.#parts.clock.setTimer(waitMs, () => {
-      this.#timer = undefined;
-      then();
+    if (!isTransient(error)) {
+      this.#refusal = error;
+      order.advance();
+      this.#refusal = undefined;
+    }
+    this.#timer = clock.setTimer(backoffMs(this.#failures++), () => {
+      this.#isClosing = false;
+      // Only a call that still waits causes another attempt.
+      order.advance();
     });
   }
 }

@@ -65,6 +65,8 @@ export class Session implements Sender {
   #backoff: Timer | undefined;
   /** Why the machine no longer knows this session. */
   #ended: GaiosError | undefined;
+  /** The handle has given the session up. The machine may still know it. */
+  #isRetired = false;
 
   constructor(parts: SessionParts, upstream: Pick<CallLine, 'first'>) {
     this.isOrdered = parts.isOrdered;
@@ -76,6 +78,10 @@ export class Session implements Sender {
     this.#isUrgent = parts.isUrgent || undefined;
     this.#queue = new CallLine(parts);
     parts.order.join(this);
+  }
+
+  get isBusy(): boolean {
+    return this.#queue.underWay > 0;
   }
 
   get firstUnsent(): number {
@@ -207,7 +213,10 @@ export class Session implements Sender {
   #leave(why: GaiosError): void {
     const calls = this.#slots.map(({ call }) => call);
     for (const call of calls) if (call.isUnaccounted) call.fail(why);
-    this.inDoubt?.settle();
+    // The next session's commands wait for those in doubt like any other call.
+    if (this.#isRetired) this.inDoubt = undefined;
+    else this.inDoubt?.settle();
+    this.#isRetired = false;
     this.#queue.unshift(calls);
     this.#slots = [];
     this.#id = undefined;
@@ -265,7 +274,13 @@ export class Session implements Sender {
   #replied({ call, number, floor }: Slot, reply: Reply): void {
     if (reply.status === 'expired') this.#ended = new GaiosError('SESSION_EXPIRED');
     if (!isRecorded(reply)) return void this.#queue.failed(call);
-    if (this.inDoubt !== undefined && this.#follows(this.inDoubt, number, floor)) this.inDoubt.settle();
+    // A node may answer an idempotency key from its state, without an entry.
+    if (
+      this.inDoubt !== undefined &&
+      call.idempotencyKey === undefined &&
+      this.#follows(this.inDoubt, number, floor)
+    )
+      this.inDoubt.settle();
     this.#failures = 0;
     this.#order.failure = undefined;
     this.#queue.answered(call);
@@ -297,6 +312,7 @@ export class Session implements Sender {
       clock: this.#clock,
       order: this.#order,
       isInUse: () => isCurrent() && this.#floor() < this.#nextNumber,
+      isRepeating: () => isCurrent() && this.#slots.some(({ call }) => !call.isOver && call.isUnaccounted),
       close: (options) => {
         if (isCurrent()) this.#retire();
         return this.#service.request({ kind: 'close', ...this.#target, session }, options);
@@ -306,11 +322,11 @@ export class Session implements Sender {
     commands.add(number);
   };
 
-  /** The session is about to be closed. The next command opens another, and waits for those in doubt like any other call. */
+  /** The session is about to be closed, so its commands move to a new one as if it had expired. */
   #retire(): void {
-    this.inDoubt = undefined;
-    this.#id = undefined;
-    this.#ended = undefined;
+    this.#ended = new GaiosError('SESSION_EXPIRED');
+    this.#isRetired = true;
+    this.#mustRepeat = true;
     this.#order.changed();
   }
 
