@@ -142,22 +142,28 @@ test('commands go on although the view that had them wait has left', async () =>
 });
 
 test('the answer to an idempotency key is no proof, since it may need no entry', async () => {
-  const { leader, slow, rows } = await start();
+  const { leader, rows } = await start();
   await cluster.complete(rows.add('old', { idempotencyKey: 'old' }));
+  costMs = 200;
+  const rivals = [];
+  for (let count = 0; count < 40; count++)
+    rivals.push((await cluster.connect({ name: 'rival' })).stateMachine(1));
+  const keepBusy = async (rival) => {
+    for (let count = 0; count < 3; count++) await rival.propose(Buffer.from(''), { timeoutMs: 60_000 });
+  };
+  const load = Promise.all(rivals.map(keepBusy));
+  await cluster.advance(10_000);
   const own = new AbortController();
-  const options = { signal: own.signal, timeoutMs: 10_000 };
-  const stop = await makeBusy(slow, options);
-  const call = rows.add('late', options);
+  const call = rows.add('late', { signal: own.signal, timeoutMs: 30_000 });
   await cluster.advance(20);
-  costMs = 150;
-  cluster.clientNetwork.block(leader.nodeId);
+  // The cancellation is lost with the connection.
   own.abort();
+  cluster.clientNetwork.reset(leader.nodeId, 'client');
   expect(await outcomeOf(call)).toBe('unknown');
   validate = (value) => (value === 'old' ? { issues: [{ message: 'it is too late' }] } : { value });
   expect(await outcomeOf(rows.add('old', { idempotencyKey: 'old' }))).toBe('executed');
   expect(await cluster.complete(rows.has('late'))).toBe(false);
-  await stop();
-  await cluster.advance(11_000);
+  await cluster.complete(load, 60_000);
   expect(seen.has('late')).toBe(false);
 });
 
