@@ -568,7 +568,7 @@ export class Executor {
       this.#continue();
     };
     promise.then(
-      (answer) => settled(() => this.#settle(feeder.resultsOf(answer))),
+      (answer) => settled(() => this.#settle(feeder.resultsOf(answer), true)),
       (error: unknown) => settled(() => this.#fail(first, error)),
     );
     return false;
@@ -583,9 +583,9 @@ export class Executor {
   }
 
   /** Ends as many of the next operations as there are results. */
-  #settle(results: readonly unknown[]): true {
+  #settle(results: readonly unknown[], isAsync = false): true {
     this.#stalls.end();
-    this.#parts.proposals.stepEnded?.(results.length);
+    this.#parts.proposals.stepEnded?.(results.length, isAsync);
     for (const result of results) {
       let instance = this.#open[0];
       while (instance !== undefined && this.#next >= instance.operations.length) {
@@ -722,7 +722,7 @@ export class Executor {
     this.#noteIdle();
     if (this.#stopped) return;
     this.#stalls.heard();
-    this.#parts.proposals.stepEnded?.(0);
+    this.#parts.proposals.stepEnded?.(0, true);
     if (this.#waitingSinceMs !== undefined && this.#queries.awaited === undefined) {
       const untilMs = 2 * this.#parts.slice.read() - this.#waitingSinceMs;
       this.#operationsTurn = { upTo: this.#feed.availableUpTo, untilMs };

@@ -35,7 +35,7 @@ export interface WaitingProposals {
   /** The proposer's own object for `execute`. */
   contextOf(seq: number): SMCtx | undefined;
   /** A machine has returned the results of so many operations, of any node. 0: it has answered a query. */
-  stepEnded?(count: number): void;
+  stepEnded?(count: number, isAsync: boolean): void;
   executed(seq: number, instanceId: number, batchIndex: number, result: unknown): void;
   skipped(seq: number, why: Skip): void;
   waiting(): readonly (readonly [seq: number, request: ProposalRequest])[];

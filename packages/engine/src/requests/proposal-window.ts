@@ -29,6 +29,9 @@ import type { InLine, Lane } from './line.ts';
 
 /** One step is being executed, and the next is ready. The third leaves room for batches to grow. */
 const STEPS_MIN = 3;
+/** Quick steps of one lane are timed together, at most this many, since reading the clock would add to their cost. */
+const STRIDE_MAX = 16;
+const QUICK_MS = 1;
 /** A proposal with at most this many bytes ahead of it hardly queues on a link or a disk. */
 const UNQUEUED_BYTES_MAX = 256 * 1024;
 
@@ -62,6 +65,8 @@ interface InFlight extends Waiter {
 
 export class ProposalWindow {
   readonly shedder: LoadShedder;
+  /** How many steps have ended since the last that was timed. */
+  skippedSteps = 0;
   readonly #limits: WindowLimits;
   /** For a proposal that is being executed: when it was chosen. */
   readonly #chosenMs: (enteredMs: number) => number | undefined;
@@ -82,6 +87,7 @@ export class ProposalWindow {
   #stepEndedMs = -Infinity;
   #stepCount = 1;
   #isStepOwn = true;
+  #stepLane: LaneCost | undefined;
   /** The longest recent step of other nodes. Their windows hold three such steps, and this node's share must be as large. */
   readonly #othersStep = { ms: 0, endedMs: -Infinity };
   /** Urgent calls are usually cheap, and say nothing about the first burst of ordinary calls. */
@@ -156,10 +162,21 @@ export class ProposalWindow {
     this.#givenUpSeq = Math.max(this.#givenUpSeq, seq);
   }
 
+  /** Whether a synchronous step is timed together with the next. `turnMs`: when the present turn began. */
+  skipsStep(turnMs: number): boolean {
+    const followsQuick = turnMs <= this.#stepEndedMs && this.#stepEndedMs - this.#stepBeganMs < QUICK_MS;
+    if (!followsQuick || this.#calls.first?.laneCost !== this.#stepLane) return false;
+    if (this.skippedSteps + 1 >= STRIDE_MAX) return false;
+    this.skippedSteps++;
+    return true;
+  }
+
   /** The executor has ended a step with so many operations, of any node. `executed` follows for those of this node. */
   stepEnded(count: number, nowMs: number): void {
     if (!this.#isStepOwn) this.#noteOthersStep();
     this.#isStepOwn = false;
+    this.#stepLane = this.#calls.first?.laneCost;
+    this.skippedSteps = 0;
     this.#stepBeganMs = this.#stepEndedMs;
     this.#stepEndedMs = nowMs;
     this.#stepCount = Math.max(1, count);
@@ -172,7 +189,7 @@ export class ProposalWindow {
     this.#isStepOwn = true;
     this.shedder.finished(call, call.enteredMs, nowMs);
     if (call.enteredMs !== this.#sampledMs) this.#measureRoundTrip(call, nowMs);
-    this.#measureCost(call);
+    if (this.skippedSteps === 0) this.#measureCost(call);
     this.#grow(call, nowMs);
   }
 

@@ -332,9 +332,11 @@ export class Proposals implements Due, WaitingProposals {
     );
   }
 
-  stepEnded(count: number): void {
+  stepEnded(count: number, isAsync: boolean): void {
+    const window = this.#window;
     // A lone proposal holds up no other, so its cost does not matter.
-    if (this.#window.size > 1) this.#window.stepEnded(count, this.#parts.clock.monotonicMs());
+    if (window.size <= 1 || (!isAsync && count === 1 && window.skipsStep(this.#parts.driver.nowMs))) return;
+    window.stepEnded(isAsync ? count : count + window.skippedSteps, this.#parts.clock.monotonicMs());
   }
 
   /** This process's proposal `seq` was executed. */
