@@ -5,7 +5,8 @@ import { routes } from '../../src/admin/routes.ts';
 test('the reference lists every route, with its method and the fields of its body', () => {
   const page = readFileSync(new URL('../../../../docs/reference/admin.md', import.meta.url), 'utf8');
   const listed = [...page.matchAll(/^\| `(GET|POST) .*/gm)].flatMap(([line, method]) => {
-    const body = method === 'POST' ? ` ${/`\{ (.*?) \}`/.exec(line)?.[1].split(', ').toSorted().join()}` : '';
+    const body =
+      method === 'POST' ? ` ${/`\{ ?(.*?) ?\}`/.exec(line)?.[1].split(', ').toSorted().join()}` : '';
     return [...line.matchAll(/`(?:GET |POST )?(\/[-/a-z]+)/g)].map(([, path]) => `${method} ${path}${body}`);
   });
   const served = [...routes].map(([path, row]) =>
