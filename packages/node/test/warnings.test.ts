@@ -17,7 +17,9 @@ afterEach(async () => {
 
 const warnings = () => {
   const emitted = [];
-  jest.spyOn(process, 'emitWarning').mockImplementation((text, name) => emitted.push(`${name}: ${text}`));
+  jest
+    .spyOn(process, 'emitWarning')
+    .mockImplementation((text, name) => emitted.push([name, text].join(': ')));
   return emitted;
 };
 

@@ -24,10 +24,8 @@ export const orderProbes = {
         running = cluster;
         const leader = cluster.leaderOf(0)?.nodeId ?? 1;
         const client = await cluster.connect({ via: [leader] });
-        const [payments, ledger] = [
-          client.stateMachine(ON_BYTES),
-          client.machine(FIRST_LEDGER) as unknown as Ledger,
-        ];
+        const payments = client.stateMachine(ON_BYTES);
+        const ledger = client.machine(FIRST_LEDGER) as unknown as Ledger;
         await cluster.complete(ledger.pay('first', {}));
         const leaving = new AbortController();
         const propose = (name: string): void => {
