@@ -382,7 +382,8 @@ export const errorCodes = {
   /**
    * The command was not executed, because the disks that its group would need are nearly full. Views go on.
    *
-   * What to do: Grow the volumes of `facts.nodeIds`, or free space on them. Commands are then taken again by themselves
+   * What to do: Grow the volumes of `facts.nodeIds`, or free space on them. Commands are then taken again by themselves.
+   * If a command that `gaios disk allow` lets through needs too much room, delete fewer rows at a time
    * (docs/recovery.md, "A disk fills up").
    */
   NO_SPACE: 'the disks of the group are nearly full',
