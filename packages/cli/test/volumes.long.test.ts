@@ -235,10 +235,15 @@ needs('root')(
   async () => {
     const { members, mount, boot } = await setUp([1]);
     const disk = mount('disk', 'size=1g');
+    const filling = await boot(1, disk);
+    for (let count = 0; count < 6; count++) await filling.machine(Shop).grow(10);
+    // Closing empties the write-ahead log, which would otherwise give its room back after the volume is sized.
+    await filling.close();
     const first = await boot(1, disk);
-    for (let count = 0; count < 6; count++) await first.machine(Shop).grow(10);
+    expect(await first.machine(Shop).size()).toBe(60);
     await ballastIn(disk);
-    leaveFree(disk, 20);
+    // With less, the next start would delete the ballast, and the deletion might fit.
+    leaveFree(disk, 30);
     await reaches(first, 'full');
     // The guard does not stop an urgent call.
     const removed = first.machine(Shop, { urgent: true }).remove(50, { timeoutMs: 5_000 });
