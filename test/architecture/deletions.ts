@@ -47,6 +47,7 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
     ...inFile('checkpoint/store/store', 'open', '#scan', '#adopt', '#removePartial', 'setDiffersAt'),
     ...inFile('engine/stores/store-folder', 'makeEmpty', 'removeCopy'),
     'engine/threads/switch',
+    'operations/adapters/temporary-folders',
     'services/skips/ledger-file',
     'services/machines/trials/markers',
     'sm-sqlite/base/read-only',
@@ -59,7 +60,7 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
   ],
   'carries out what its caller has asked the gate for': [
     'checkpoint/adapters/node-files',
-    ...inFile('checkpoint/store/store', 'remove', 'removeGroup', '#removeOrphans', '#finishMove'),
+    ...inFile('checkpoint/store/store', 'remove', 'removeGroup', '#removeUnwanted', '#finishMove'),
     ...inFile('engine/checkpoints/manager', 'forget', 'removeStates'),
     ...inFile('engine/driver/guarded-replica', 'truncate', 'install'),
     ...inFile('engine/execution/installation', 'start'),

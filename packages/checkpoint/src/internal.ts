@@ -7,7 +7,7 @@ export { binding, heldFrom, HOLDERS, type Cause, type Hold, type Holds } from '.
 export { backdate } from './retention/policy.ts';
 export { CheckpointRemovals } from './store/removals.ts';
 export { SetAsideCheckpoints } from './store/set-aside.ts';
-export { internalsOf, isOfDisk, pinFor, withPin } from './store/store.ts';
+export { internalsOf, isOfDisk, isTemporary, pinFor, withPin, type TemporaryFolder } from './store/store.ts';
 export type { InternalWriterOptions } from './store/writer.ts';
 export type { AdmissionPort } from './transfer/fetcher.ts';
 export { hasPlace, isLarge } from './transfer/policy.ts';

@@ -53,6 +53,50 @@ test.each([
   expect(volume.paths().filter((path) => path.includes(made.id))).toEqual([]);
 });
 
+const makeTemporary = (store, instanceId) =>
+  internalsOf(store).makeTemporary({ files: store.files, root: '/elsewhere' }, (other) =>
+    make(other, instanceId),
+  );
+
+test.each([
+  ['the end of its hold', (_store, _groupIdx, release) => release()],
+  ['a purge', async (store) => expect(await store.removeBefore(await make(store, 200))).toBe(true)],
+  ['its replica differs', (store, groupIdx) => store.setDiffersAt(groupIdx, 90)],
+])('a temporary checkpoint is in no list, and stays until %s', async (_, end) => {
+  const volume = new MemoryVolume();
+  const store = await openStore(volume);
+  const pin = await makeTemporary(store, 100);
+  const { groupIdx, id, manifest } = pin.checkpoint;
+  const release = store.reserve(groupIdx, id);
+  pin.release();
+  await new Promise(setImmediate);
+  expect(store.list(groupIdx)).toEqual([]);
+  await (await store.open(pin.checkpoint, manifest.files[0])).close();
+  await end(store, groupIdx, release);
+  await new Promise(setImmediate);
+  expect(volume.paths().filter((path) => path.includes('elsewhere'))).toEqual([]);
+  expect(() => store.pin(groupIdx, id)).toThrow(expect.objectContaining({ code: 'CHECKPOINT_NOT_FOUND' }));
+});
+
+test('a purge waits for the reader of a temporary checkpoint', async () => {
+  const store = await openStore(new MemoryVolume());
+  const pin = await makeTemporary(store, 100);
+  const made = await make(store, 200);
+  expect(await store.removeBefore(made)).toBe(false);
+  await store.verify(pin.checkpoint);
+  pin.release();
+  expect(await store.removeBefore(made)).toBe(true);
+  expect(await store.files.stat('/elsewhere')).toBeUndefined();
+});
+
+test('a temporary checkpoint does not replace a damaged one', async () => {
+  const store = await openStore(new MemoryVolume());
+  const { groupIdx, id } = await make(store, 100);
+  await store.setAside(groupIdx, id);
+  await store.removeDamaged((await makeTemporary(store, 200)).checkpoint);
+  expect(store.damaged(groupIdx)).toHaveLength(1);
+});
+
 test('a damaged checkpoint that could not be renamed goes with the next sound one', async () => {
   const store = await openStore(new MemoryVolume());
   const { groupIdx, id } = await make(store, 100);

@@ -4,10 +4,12 @@ import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Writable } from 'node:stream';
 import { afterEach, expect, jest } from '@jest/globals';
 import { connect } from '@gaios/client';
 import { needs } from '../../../test/support/needs.ts';
 import { freePort } from '../../../test/support/ports.ts';
+import { CheckpointChecks } from '../../engine/src/checkpoints/checks.ts';
 import { z } from '../../node/node_modules/zod/index.js';
 import { Node } from '../../node/src/index.ts';
 import { StrictSqliteMachine } from '../../sm-sqlite/src/index.ts';
@@ -109,6 +111,19 @@ const ballastIn = (dataDir: string) =>
     () => fs.statSync(join(dataDir, 'gaios.ballast'), { throwIfNoEntry: false })?.size === 24 * MiB,
   );
 
+/** Sets TMPDIR until the test ends. */
+const setTemporary = (path: string) => {
+  jest.replaceProperty(process, 'env', { ...process.env, TMPDIR: path });
+  ends.push(() => jest.restoreAllMocks());
+};
+
+/** Makes a folder on a disk. The usual temporary folder may be in memory. */
+const folderOnDisk = () => {
+  const path = fs.mkdtempSync('/var/tmp/gaios-volumes-');
+  ends.push(() => fs.rmSync(path, { recursive: true, force: true }));
+  return path;
+};
+
 const noSpace = (text: string) => ({
   code: 'NO_SPACE',
   outcome: 'not-executed',
@@ -209,6 +224,9 @@ needs('root')(
     expect(freeOf(disks[0])).toBeGreaterThan(15 * MiB);
     expect(await shop().size()).toBe(50);
 
+    setTemporary(folderOnDisk());
+    expect(await run(['backup', '--to', join(folder, 'before')])).toMatchObject({ code: 0 });
+
     // Together, these need more than is free.
     await Promise.all(Array.from({ length: 10 }, () => shop().remove(4)));
     for (const node of nodes.values()) expect(await node.machine(Shop).size()).toBe(10);
@@ -264,5 +282,85 @@ needs('root')(
     leaveFree(disk, 500);
     await until('the group to resume', () => node.status().groups[0].state === 'running');
     expect(await node.machine(Shop).size()).toBe(10);
+  },
+);
+
+needs('root')(
+  'a backup whose checkpoint does not fit uses a temporary folder, and can be restored',
+  async () => {
+    const { folder, members, mount, boot, run } = await setUp([1]);
+    const disk = mount('disk', 'size=1g');
+    const temporary = folderOnDisk();
+    setTemporary(temporary);
+    let node = await boot(1, disk);
+    for (let count = 0; count < 2; count++) await node.machine(Shop).grow(10);
+    const stored = await node.checkpoint(0);
+    await node.machine(Shop).grow(1);
+    await ballastIn(disk);
+    leaveFree(disk, 12);
+    await reaches(node, 'full');
+    const isClean = () => until('the removal', () => fs.readdirSync(temporary).length === 0);
+
+    // The stream sees the temporary checkpoint while the backup reads it.
+    const seen = new Map<string, number>();
+    const to = new Writable({
+      write: (_bytes, _encoding, done) => {
+        for (const name of fs.readdirSync(temporary))
+          if (!seen.has(name)) seen.set(name, fs.statSync(join(temporary, name)).mode & 0o777);
+        done();
+      },
+    });
+    const checks = jest.spyOn(CheckpointChecks.prototype, 'settled');
+    await node.backup({ to });
+    expect(checks).toHaveBeenCalledWith(
+      expect.objectContaining({ folder: expect.stringContaining(temporary) }),
+    );
+    expect([...seen.values()]).toEqual([0o700]);
+    await isClean();
+    await node.backup({ to: join(folder, 'by-call') });
+    expect(await run(['backup', '--to', join(folder, 'by-command')])).toMatchObject({ code: 0 });
+    await isClean();
+    expect(node.status().groups[0].checkpoints?.stored).toEqual([stored]);
+    await expect(node.checkpoint(0)).rejects.toMatchObject({ code: 'STORAGE_FULL' });
+
+    const encrypted = folderOnDisk();
+    fs.writeFileSync(join(encrypted, 'gaios-encrypted'), '');
+    for (const [path, why] of [
+      [mount('memory', 'size=1g'), 'kept in memory'],
+      [encrypted, 'encrypted backups'],
+      [join(folder, 'missing'), 'ENOENT'],
+    ]) {
+      setTemporary(path);
+      await expect(node.backup({ to: join(folder, 'refused') })).rejects.toMatchObject({
+        code: 'STORAGE_FULL',
+        message: expect.stringMatching(`${why}.*restart the node with TMPDIR`),
+      });
+    }
+    expect(fs.readdirSync(encrypted)).toEqual(['gaios-encrypted']);
+
+    // A crash would have left this folder.
+    setTemporary(temporary);
+    await node.close();
+    fs.mkdirSync(join(temporary, [...seen.keys()][0], '0'), { recursive: true });
+    node = await boot(1, disk);
+    await isClean();
+    await node.close();
+
+    for (const name of ['by-call', 'by-command']) {
+      const out = join(folder, `restored-${name}`);
+      const args = [
+        'checkpoint',
+        'import',
+        join(folder, name),
+        '--node',
+        `1=${members[0].address}`,
+        '--out',
+        out,
+      ];
+      expect(await gaios(args)).toMatchObject({ code: 0 });
+      node = await boot(1, join(out, 'node-1'));
+      expect(await node.machine(Shop).size()).toBe(21);
+      await node.close();
+    }
   },
 );

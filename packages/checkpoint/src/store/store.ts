@@ -88,6 +88,23 @@ interface Group {
   clearing?: Promise<void>;
 }
 
+/** A checkpoint that exists only for a backup. */
+interface Unlisted {
+  readonly holds: Holds;
+  /** Where its files are now. */
+  readonly folder: string;
+  /** The folder that is removed with it. */
+  readonly root: string;
+}
+
+/** An empty folder outside the store, for one temporary checkpoint. */
+export interface TemporaryFolder {
+  readonly files: FileSystem;
+  readonly root: string;
+}
+
+type Make = (store: CheckpointStore) => Promise<StoredCheckpoint>;
+
 const KEEP_DEFAULT = 2;
 
 /** What only Gaios itself may do with a store. */
@@ -98,6 +115,12 @@ interface StoreInternals {
   readonly taken: () => (Hold & { readonly groupIdx: number })[];
   /** Where a pinned checkpoint is now. */
   readonly folderOf: (checkpoint: StoredCheckpoint) => Promise<string>;
+  /** Has `make` write a checkpoint into this folder, and pins it. The folder is removed with the last hold, or on failure. */
+  readonly makeTemporary: (folder: TemporaryFolder, make: Make) => Promise<Pin>;
+  /** The group's checkpoints, including the temporary ones. */
+  readonly all: (groupIdx: number) => StoredCheckpoint[];
+  /** Removes the checkpoints that exist only for backups, even if they are held. */
+  readonly removeUnlisted: () => Promise<void>;
   /** Includes the groups that have only damaged checkpoints. */
   readonly groups: () => number[];
   /** Moves a sound or damaged checkpoint from this folder to `set-aside-gid-<suffix>`. */
@@ -128,10 +151,13 @@ export class CheckpointStore {
   readonly keep: number;
   readonly #groups = new Map<number, Group>();
   /**
-   * The checkpoints that have outlived their groups because a backup has yet to read them, each with the holds of its group.
-   * Without such a checkpoint, the backup would have to start over.
+   * The checkpoints that stay only until a backup has read them, each with the holds of its group. An orphan has outlived its
+   * group. A temporary checkpoint lies on another volume, because it did not fit here. Both can be pinned, but are in no
+   * list, so nothing is deleted in their favour, and no peer gets them.
    */
-  readonly #orphans = new Map<StoredCheckpoint, Holds>();
+  readonly #unlisted = new Map<StoredCheckpoint, Unlisted>();
+  /** The folders of unlisted checkpoints that have yet to be removed. */
+  readonly #unwanted = new Set<string>();
   /** Removals and changes of `differsAt` run one after another, since two of them could affect the same folder. */
   #removing: Promise<void> = Promise.resolve();
   /**
@@ -143,12 +169,15 @@ export class CheckpointStore {
 
   static {
     internalsOf = (store) => ({
-      holds: (groupIdx, id) => store.#orphan(groupIdx, id)?.[1] ?? store.#group(groupIdx).holds,
+      holds: (groupIdx, id) => store.#findUnlisted(groupIdx, id)?.[1].holds ?? store.#group(groupIdx).holds,
       taken: () => [
         ...[...store.#groups].flatMap(([groupIdx, { holds }]) => takenIn(groupIdx, holds)),
-        ...[...store.#orphans].flatMap(([{ groupIdx }, holds]) => takenIn(groupIdx, holds)),
+        ...[...store.#unlisted].flatMap(([{ groupIdx }, { holds }]) => takenIn(groupIdx, holds)),
       ],
       folderOf: (checkpoint) => store.#folderOf(checkpoint),
+      makeTemporary: (folder, make) => store.#makeTemporary(folder, make),
+      all: (groupIdx) => [...store.list(groupIdx), ...store.#temporary(groupIdx)],
+      removeUnlisted: () => store.#removeUnlisted(() => true),
       groups: () => [...store.#groups.keys()],
       moveAside: (groupIdx, folder, suffix) =>
         store.#move(groupIdx, folder, join(store.#root, FOREIGN + suffix, String(groupIdx), nameOf(folder))),
@@ -209,7 +238,7 @@ export class CheckpointStore {
 
   /** Holds a checkpoint. @throws GaiosError CHECKPOINT_NOT_FOUND */
   pin(groupIdx: number, id: string): Pin {
-    const checkpoint = this.get(groupIdx, id) ?? this.#orphan(groupIdx, id)?.[0];
+    const checkpoint = this.get(groupIdx, id) ?? this.#findUnlisted(groupIdx, id)?.[0];
     if (checkpoint === undefined) {
       throw new GaiosError('CHECKPOINT_NOT_FOUND', undefined, { facts: { groupIdx, id } });
     }
@@ -272,6 +301,7 @@ export class CheckpointStore {
   /** Removes the damaged checkpoints that this sound one makes needless. */
   async removeDamaged(sound: StoredCheckpoint): Promise<void> {
     const { groupIdx } = sound;
+    if (isTemporary(this, sound)) return;
     for (const folder of this.damaged(groupIdx)) {
       const id = nameOf(folder).slice(DAMAGED.length);
       const data = { kind: 'damaged checkpoint', id, instanceId: Number.parseInt(id) } as const;
@@ -301,7 +331,7 @@ export class CheckpointStore {
   open(checkpoint: StoredCheckpoint, file: ManifestFile): Promise<OpenFile> {
     const openIn = (folder: string): Promise<OpenFile> =>
       this.files.open(this.pathOf({ folder }, file), 'read');
-    return this.#orphans.has(checkpoint)
+    return this.#unlisted.has(checkpoint)
       ? this.#folderOf(checkpoint).then(openIn)
       : openIn(checkpoint.folder);
   }
@@ -383,8 +413,8 @@ export class CheckpointStore {
   }
 
   /**
-   * Removes the other checkpoints up to the instance of this one, the one that was being received, those of destroyed groups,
-   * and what a failed removal has left. Resolves with false if a pinned checkpoint has to stay.
+   * Removes the other checkpoints up to the instance of this one, also temporary ones, the one that was being received, those of
+   * destroyed groups, and what a failed removal has left. Resolves with false if a pinned checkpoint has to stay.
    */
   async removeBefore(checkpoint: StoredCheckpoint): Promise<boolean> {
     const { groupIdx, id, manifest } = checkpoint;
@@ -399,9 +429,15 @@ export class CheckpointStore {
     const clearing = this.#removePartial(groupIdx);
     const [, areGone] = await Promise.all([clearing, this.#replace(older, checkpoint, 'purge')]);
     await this.removeDamaged(checkpoint);
-    await this.#removeOrphans(() => true);
+    const replaced = this.#temporary(groupIdx).filter(
+      (each) => each.manifest.instanceId <= manifest.instanceId,
+    );
+    const free = this.#deletable(replaced, checkpoint, 'purge');
+    await this.#removeUnlisted(
+      (each, holds) => free.includes(each) || holds !== this.#groups.get(each.groupIdx)?.holds,
+    );
     await this.#afterRemovals(() => this.#finishMoves(groupIdx));
-    return areGone;
+    return areGone && free.length === replaced.length;
   }
 
   #removePartial(groupIdx: number): Promise<void> {
@@ -439,6 +475,7 @@ export class CheckpointStore {
     const before = this.differsAt(groupIdx);
     if (before === instanceId) return this.#removing;
     this.#group(groupIdx).differsAt = instanceId;
+    this.#dropTemporary(groupIdx);
     const folder = this.groupFolder(groupIdx);
     return this.#afterRemovals(async () => {
       if (instanceId > 0) await makeDurableFolder(this.files, join(folder, `${DIFFERS}${instanceId}`));
@@ -482,40 +519,73 @@ export class CheckpointStore {
 
   #keepOrphans(groupIdx: number): void {
     const group = this.#groups.get(groupIdx);
-    if (group === undefined || group.differsAt > 0) return;
+    if (group === undefined) return;
+    if (group.differsAt > 0) return this.#dropTemporary(groupIdx);
     for (const checkpoint of group.checkpoints) {
       const { id, folder } = checkpoint;
       if (!group.holds.taken.some((hold) => hold.holder === 'backup' && hold.checkpoint === id)) continue;
-      this.#orphans.set(checkpoint, group.holds);
+      const moved = join(this.#root, `${GONE}${groupIdx}-${id}`);
+      this.#unlisted.set(checkpoint, { holds: group.holds, folder: moved, root: moved });
       // If this fails, the checkpoint is removed with the group's folder.
-      this.#afterRemovals(() => this.files.rename(folder, this.#orphanFolder(checkpoint))).catch(() => {});
+      this.#afterRemovals(() => this.files.rename(folder, moved)).catch(() => {});
     }
   }
 
-  #orphan(groupIdx: number, id: string | undefined): [StoredCheckpoint, Holds] | undefined {
-    if (id === undefined) return undefined;
-    return [...this.#orphans].find(([each]) => each.groupIdx === groupIdx && each.id === id);
+  async #makeTemporary({ files, root }: TemporaryFolder, make: Make): Promise<Pin> {
+    try {
+      const checkpoint = await make(await CheckpointStore.open({ files, codec: this.codec }, { root }));
+      const { holds } = this.#group(checkpoint.groupIdx);
+      this.#unlisted.set(checkpoint, { holds, folder: checkpoint.folder, root });
+      return pinFor(this, checkpoint, { holder: 'reader' });
+    } catch (error) {
+      this.#unwanted.add(root);
+      await this.#removeUnwanted().catch(() => {});
+      throw error;
+    }
   }
 
-  #orphanFolder({ groupIdx, id }: StoredCheckpoint): string {
-    return join(this.#root, `${GONE}${groupIdx}-${id}`);
+  /** The temporary checkpoints of the group that has this index now. */
+  #temporary(groupIdx: number): StoredCheckpoint[] {
+    const ofGroup = this.#groups.get(groupIdx)?.holds;
+    return [...this.#unlisted].flatMap(([checkpoint, { holds }]) => (holds === ofGroup ? checkpoint : []));
+  }
+
+  /** A temporary checkpoint is never set aside, so it goes when the replica's state turns out to differ, or is replaced. */
+  #dropTemporary(groupIdx: number): void {
+    const temporary = this.#temporary(groupIdx);
+    this.#removeUnlisted((each) => temporary.includes(each)).catch(() => {});
+  }
+
+  #findUnlisted(groupIdx: number, id: string | undefined): [StoredCheckpoint, Unlisted] | undefined {
+    if (id === undefined) return undefined;
+    return [...this.#unlisted].find(([each]) => each.groupIdx === groupIdx && each.id === id);
   }
 
   async #folderOf(checkpoint: StoredCheckpoint): Promise<string> {
-    if (!this.#orphans.has(checkpoint)) return checkpoint.folder;
+    const unlisted = this.#unlisted.get(checkpoint);
+    if (unlisted === undefined) return checkpoint.folder;
     await this.#removing;
-    return this.#orphanFolder(checkpoint);
+    return unlisted.folder;
   }
 
-  /** An orphan whose removal fails stays in the table, so the next call tries again. */
-  async #removeOrphans(isDue: (id: string, holds: Holds) => boolean): Promise<void> {
-    for (const [checkpoint, holds] of this.#orphans) {
-      if (!isDue(checkpoint.id, holds)) continue;
+  /** Takes those that are due out of use at once, and then removes them. */
+  #removeUnlisted(isDue: (checkpoint: StoredCheckpoint, holds: Holds) => boolean): Promise<void> {
+    for (const [checkpoint, { holds, root }] of this.#unlisted) {
+      if (!isDue(checkpoint, holds)) continue;
+      this.#unlisted.delete(checkpoint);
+      this.#unwanted.add(root);
+    }
+    return this.#removeUnwanted();
+  }
+
+  /** A folder whose removal fails stays in the set, so the next call tries again. */
+  async #removeUnwanted(): Promise<void> {
+    for (const folder of this.#unwanted) {
       await this.#afterRemovals(async () => {
-        await this.files.remove(this.#orphanFolder(checkpoint));
-        await this.files.syncFolder(this.#root);
+        await this.files.remove(folder);
+        await this.files.syncFolder(parentOf(folder));
       });
-      this.#orphans.delete(checkpoint);
+      this.#unwanted.delete(folder);
     }
   }
 
@@ -534,7 +604,7 @@ export class CheckpointStore {
       const holds = new Holds(({ checkpoint }) => {
         if (checkpoint === undefined) return;
         this.retain(groupIdx).catch(() => {});
-        this.#removeOrphans(isUnheld).catch(() => {});
+        this.#removeUnlisted(isUnheld).catch(() => {});
       });
       group = { checkpoints: [], damaged: new Set(), differsAt: 0, holds };
       this.#groups.set(groupIdx, group);
@@ -550,14 +620,18 @@ export class CheckpointStore {
 
   /** Removes those that the gate lets go: from the list at once, and then from the disk. Resolves with false if one stays. */
   async #replace(old: readonly StoredCheckpoint[], by: StoredCheckpoint, cause: Cause): Promise<boolean> {
-    const holds = this.#group(by.groupIdx).holds.taken;
-    const free = old.filter(({ id, manifest: { instanceId } }) =>
-      mayDelete({ kind: 'checkpoint', id, instanceId }, successor(by, false), holds, cause),
-    );
+    const free = this.#deletable(old, by, cause);
     if (free.length >= this.list(by.groupIdx).length)
       throw new InvariantViolation('a group keeps one of its checkpoints', { groupIdx: by.groupIdx, cause });
     await Promise.all([this.#removing, ...free.map(({ groupIdx, id }) => this.remove(groupIdx, id))]);
     return free.length === old.length;
+  }
+
+  #deletable(old: readonly StoredCheckpoint[], by: StoredCheckpoint, cause: Cause): StoredCheckpoint[] {
+    const holds = this.#group(by.groupIdx).holds.taken;
+    return old.filter(({ id, manifest: { instanceId } }) =>
+      mayDelete({ kind: 'checkpoint', id, instanceId }, successor(by, false), holds, cause),
+    );
   }
 
   /** Takes a folder out of use at once, and then renames it. */
@@ -653,6 +727,10 @@ export class CheckpointStore {
   }
 }
 
+/** Whether the checkpoint was made outside the store, for a backup. */
+export const isTemporary = (store: CheckpointStore, { groupIdx, folder }: StoredCheckpoint): boolean =>
+  parentOf(folder) !== store.groupFolder(groupIdx);
+
 /** Holds a checkpoint for this holder. */
 export const pinFor = (store: CheckpointStore, checkpoint: StoredCheckpoint, by: Hold): Pin => ({
   checkpoint,
@@ -682,7 +760,7 @@ export const readManifest = async (
 const takenIn = (groupIdx: number, holds: Holds): ReturnType<StoreInternals['taken']> =>
   holds.taken.map((hold) => ({ groupIdx, ...hold }));
 
-const isUnheld = (id: string, holds: Holds): boolean =>
+const isUnheld = ({ id }: StoredCheckpoint, holds: Holds): boolean =>
   holds.taken.every(({ checkpoint }) => checkpoint !== id);
 
 const nameOf = (path: string): string => path.slice(parentOf(path).length + 1);

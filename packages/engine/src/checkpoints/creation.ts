@@ -9,10 +9,17 @@ import {
   CheckpointPolicy,
   Making,
   withoutCheckpoints,
+  type CheckpointStore,
   type FrozenGroup,
   type StoredCheckpoint,
 } from '@gaios/checkpoint';
-import { backdate, TIMEOUTS, type InternalWriterOptions } from '@gaios/checkpoint/internal';
+import {
+  backdate,
+  internalsOf,
+  TIMEOUTS,
+  type InternalWriterOptions,
+  type TemporaryFolder,
+} from '@gaios/checkpoint/internal';
 import { frameworkPieces, type FrameworkState } from '@gaios/proto';
 import type { MadeReport } from '../audits/checkpoint-rounds.ts';
 import { comparablePieces } from '../execution/framework-state.ts';
@@ -38,6 +45,17 @@ interface Frozen {
    * It is complete when that state is written.
    */
   readonly framework: Hash | undefined;
+  /** Set if the checkpoint is to be a temporary one. */
+  readonly temporary: TemporaryRequest | undefined;
+}
+
+/** Makes a folder on a volume that has room for a checkpoint of about this size. */
+export type NewTemporaryFolder = (bytes: number) => Promise<TemporaryFolder>;
+
+interface TemporaryRequest {
+  readonly newFolder: NewTemporaryFolder;
+  /** Resolves when each backup that has asked so far holds its checkpoint, or has given up. */
+  readonly ended: Promise<unknown>;
 }
 
 export class CheckpointCreation {
@@ -68,6 +86,7 @@ export class CheckpointCreation {
   #hasMade = false;
   #saidWithout = false;
   #stopped = false;
+  #temporary: TemporaryRequest | undefined;
   readonly #markers = new Map<number, Promise<StoredCheckpoint>>();
 
   constructor(
@@ -171,6 +190,16 @@ export class CheckpointCreation {
     keepLatest(this.#markers, instanceId, taken, MARKERS_MAX);
     const check = (): void => this.#check();
     taken.then(check, check);
+  }
+
+  /** Until `take` has settled, markers give temporary checkpoints. These are removed afterwards, unless they are held. */
+  withTemporary<T>(newFolder: NewTemporaryFolder, take: () => Promise<T>): Promise<T> {
+    const taken = Promise.resolve().then(take);
+    const ended = Promise.allSettled([this.#temporary?.ended, taken]).finally(() => {
+      if (this.#temporary?.ended === ended) this.#temporary = undefined;
+    });
+    this.#temporary = { newFolder, ended };
+    return taken;
   }
 
   /** Makes a checkpoint whatever the policy says. Rejects with UNAVAILABLE while another one is being made. */
@@ -281,6 +310,8 @@ export class CheckpointCreation {
       // A checkpoint that waits for its replay, which may be paused, does not make other groups wait.
       const takesTurn = this.#replay.replayer === undefined && frozen?.work.isBlocking !== true;
       const made = await (takesTurn ? writers.take(write) : write());
+      // A temporary checkpoint replaces no log, so what was due stays due.
+      if (frozen?.temporary !== undefined) return made;
       this.#isOwed = false;
       this.#coveredBytes = this.#bytes;
       this.#policy?.made(made.manifest.instanceId, time.nowMs());
@@ -347,7 +378,7 @@ export class CheckpointCreation {
         const making = Making.freeze(group, used, () => work.slices());
         this.#replay.limitTo(instanceId);
         this.#underWay = making;
-        return { making, work, framework };
+        return { making, work, framework, temporary: at === 0 ? undefined : this.#temporary };
       } catch (error) {
         work.end();
         throw error;
@@ -358,7 +389,7 @@ export class CheckpointCreation {
   /** `pass`: lets the next group begin. */
   async #write(frozen: Frozen, pass?: () => void): Promise<StoredCheckpoint> {
     const { making, work } = frozen;
-    const { store, writing } = this.#shared;
+    const { writing } = this.#shared;
     const before = this.#last;
     const writes = async (): Promise<StoredCheckpoint> => {
       await before;
@@ -383,7 +414,9 @@ export class CheckpointCreation {
       const lastOperationOf = (smId: number): number =>
         executor.idle ? (executor.lastOperations.get(smId) ?? 0) : executor.executedUpTo + 1;
       const options: InternalWriterOptions = { pace, ready };
-      return making.run({ store, chosenUpTo, lastOperationOf, ...(replayer && { replayer }) }, options);
+      return this.#inStore(frozen, (store) =>
+        making.run({ store, chosenUpTo, lastOperationOf, ...(replayer && { replayer }) }, options),
+      );
     };
     const written = writes();
     this.#last = written.then(nothing, nothing);
@@ -405,6 +438,25 @@ export class CheckpointCreation {
         this.#underWay = undefined;
         this.#replay.limitTo(Infinity);
       }
+    }
+  }
+
+  /** Calls `run` with the node's store, or with one in a temporary folder. */
+  async #inStore(
+    { making, temporary }: Frozen,
+    run: (store: CheckpointStore) => Promise<StoredCheckpoint>,
+  ): Promise<StoredCheckpoint> {
+    const { store } = this.#shared;
+    if (temporary === undefined) return run(store);
+    try {
+      const folder = await temporary.newFolder(store.newest(this.#group.groupIdx)?.manifest.bytesTotal ?? 0);
+      const pin = await internalsOf(store).makeTemporary(folder, run);
+      void temporary.ended.then(() => pin.release());
+      return pin.checkpoint;
+    } catch (error) {
+      // The machines are still frozen if `run` was not called.
+      making.abort();
+      throw error;
     }
   }
 

@@ -17,12 +17,15 @@ import {
   POLICY_DEFAULTS,
   sleep,
   type CheckpointMessage,
+  type StoredCheckpoint,
   type Time,
 } from '@gaios/checkpoint';
 import {
   CheckpointRemovals,
   hasPlace,
+  internalsOf,
   isOfDisk,
+  isTemporary,
   SetAsideCheckpoints,
   TIMEOUTS,
   withPin,
@@ -37,6 +40,7 @@ import { isByProgress, limited } from '../util/with-timeout.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { checkAdded, endOf, machinesAhead, setAsideAhead } from './ahead-of-log.ts';
 import type { CheckpointInfo, CheckpointStatus } from '../api/checkpoint-types.ts';
+import type { NewTemporaryFolder } from './creation.ts';
 import { GroupCheckpoints } from './group-checkpoints.ts';
 import { MachineLifecycle } from './machine-lifecycle.ts';
 import { markerOf } from './marker.ts';
@@ -381,6 +385,26 @@ export class CheckpointManager {
 
   /** Proposes a marker, and resolves with this node's checkpoint at its instance. Call `checkCanTake` first. */
   async take(group: CheckpointedGroup, options: CallOptions): Promise<CheckpointInfo> {
+    const made = await this.#take(group, options);
+    if (!isTemporary(this.store, made)) return infoOf(made);
+    const detail =
+      'a backup has just found no room for a checkpoint: free some disk space, or grow the volume';
+    throw new GaiosError('STORAGE_FULL', detail, { facts: { groupIdx: group.groupIdx } });
+  }
+
+  /** Like `take`, but this node makes a temporary checkpoint, for a backup. It stays only if `hold` takes a hold on it. */
+  takeTemporary(
+    groupIdx: number,
+    options: CallOptions,
+    newFolder: NewTemporaryFolder,
+    hold: (made: CheckpointInfo) => CheckpointInfo,
+  ): Promise<CheckpointInfo> {
+    const { group, creation } = this.of(groupIdx);
+    this.checkCanTake(group);
+    return creation.withTemporary(newFolder, async () => hold(infoOf(await this.#take(group, options))));
+  }
+
+  async #take(group: CheckpointedGroup, options: CallOptions): Promise<StoredCheckpoint> {
     const { groupIdx } = group;
     const { clock } = this.#node;
     const checkpoints = this.of(groupIdx);
@@ -393,7 +417,7 @@ export class CheckpointManager {
     const facts = { groupIdx, instanceId };
     const made = checkpoints.creation.at(instanceId);
     const moreMs = (): number => (isByProgress(options) ? timeoutMs - this.#idleMs(groupIdx) : 0);
-    return infoOf(await limited(clock, made, { timeoutMs: leftMs, signal, facts, moreMs }));
+    return limited(clock, made, { timeoutMs: leftMs, signal, facts, moreMs });
   }
 
   /**
@@ -402,7 +426,9 @@ export class CheckpointManager {
    */
   async checkSound(groupIdx: number, instanceId: number): Promise<void> {
     const { checks, group } = this.#groups.get(groupIdx) ?? {};
-    const stored = this.store.list(groupIdx).filter(({ manifest }) => manifest.instanceId === instanceId);
+    const stored = internalsOf(this.store)
+      .all(groupIdx)
+      .filter(({ manifest }) => manifest.instanceId === instanceId);
     for (const checkpoint of stored) await checks?.settled(checkpoint);
     await group?.audit.comparison.checkpointRounds.decided(instanceId);
     if (instanceId >= this.store.differsAt(groupIdx) && group?.condition.now.isOutvoted !== true) return;
@@ -474,6 +500,11 @@ export class CheckpointManager {
     for (const groupIdx of this.#begun.keys()) this.#closeMachines(groupIdx);
     this.#allowOpening();
     await Promise.all([...this.#ending.values()].map((group) => group.stop()));
+    // The next start removes what is left.
+    if (this.isOn)
+      await internalsOf(this.store)
+        .removeUnlisted()
+        .catch(() => {});
   }
 
   /** A checkpoint that has not begun waits for those of other groups. */

@@ -69,7 +69,7 @@ export interface OperatedRuntime<S extends Services> extends Pick<
     readonly all: readonly OperatedGroup[];
     at(groupIdx: number): OperatedGroup | undefined;
   };
-  readonly calls: Pick<Calls, 'isClosed' | 'readBarrier' | 'ownBarrier'> & {
+  readonly calls: Pick<Calls, 'isClosed' | 'checkLong' | 'readBarrier' | 'ownBarrier'> & {
     group(groupIdx: number): OperatedGroup;
   };
   readonly directory: Pick<DirectoryManager, 'machine' | 'show' | 'isUnfounded' | 'reconciler'>;

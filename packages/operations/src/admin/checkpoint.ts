@@ -19,8 +19,9 @@ export const checkpointRoutes = {
   /** With `hold`, the node keeps the checkpoint for a backup. */
   '/checkpoint/create': post('a checkpoint', ['group', 'hold', 'timeoutMs'], async (call) => {
     const [groupIdx, holds] = [requiredGroup(call.fields), flagIn(call.fields, 'hold')];
-    const made = await call.source.checkpoint(groupIdx, optionsOf(call));
-    if (holds) call.backups.responder.holds.take('backup', { groupIdx, id: made.id });
+    const made = await (holds
+      ? call.backups.responder.make(groupIdx, 0, optionsOf(call))
+      : call.source.checkpoint(groupIdx, optionsOf(call)));
     return { groupIdx, ...made };
   }),
 

@@ -68,9 +68,7 @@ export const backUpTo = async (
     return (await writeArchive((bytes) => sendTo(to, bytes, options.signal))).result;
   if (!isS3(to)) {
     const path = targetPath(to);
-    const isMarked = async (folder: string): Promise<boolean> =>
-      (await nodeFiles.stat(join(folder, MARK_NAME)).catch(() => undefined)) !== undefined;
-    if (keys === undefined) await checkPlainText(await foldersAbove(path), isMarked, options);
+    if (keys === undefined) await checkPlainText(await foldersAbove(path), hasMark, options);
     const fill = async (writer: BackupWriter): Promise<BackupResult> => {
       if (keys === undefined) return write(writer);
       // A folder does not need the size in advance.
@@ -100,6 +98,12 @@ export const backUpTo = async (
   if (summary !== undefined) await bucket.put(summaryKeyOf(key), summary);
   return { to, ...result };
 };
+
+const hasMark = async (folder: string): Promise<boolean> =>
+  (await nodeFiles.stat(join(folder, MARK_NAME)).catch(() => undefined)) !== undefined;
+
+export const isBelowEncrypted = async (path: string): Promise<boolean> =>
+  (await Promise.all((await foldersAbove(path)).map(hasMark))).includes(true);
 
 /** `above` are the folders above the backup, the nearest first. @throws GaiosError CHECKPOINT_TARGET */
 const checkPlainText = async (

@@ -57,6 +57,8 @@ export interface NodeBackupsParts extends BackupResponderParts {
   readonly directory: () => Directory;
   readonly askPeer: (nodeId: number, request: BackupRequest, options: AskOptions) => Promise<BackupAnswer>;
   readonly newArchiver: (parts: ArchiverParts) => LogArchiver;
+  /** Begins to remove the temporary checkpoints of an earlier process. */
+  readonly removeLeftovers: () => void;
 }
 
 /**
@@ -150,6 +152,7 @@ export class NodeBackups {
   }
 
   start(): void {
+    this.#parts.removeLeftovers();
     // Loading it later would be a pause for the callers. If it fails, so does the first backup.
     if (this.#encryptTo !== undefined) preloadAge();
     this.archiver?.start();

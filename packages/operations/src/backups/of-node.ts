@@ -2,6 +2,7 @@
 
 import { currentGroups, type OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
+import { TemporaryFolders } from '../adapters/temporary-folders.ts';
 import type { BackupSchedule } from '../api/backup-types.ts';
 import { LogArchiver } from '../archive/archiver.ts';
 import {
@@ -11,6 +12,7 @@ import {
   type ArchiveRequest,
   type NewestRequest,
 } from '../archive/responder.ts';
+import { isBelowEncrypted } from './destination.ts';
 import { NodeBackups, type NodeBackupsParts } from './node-backups.ts';
 import { BACKUP_TOPIC, isBackupRequest, type BackupAnswer, type BackupRequest } from './requests.ts';
 
@@ -23,6 +25,16 @@ export const backupsOf = (
   examine: NodeBackupsParts['examine'],
 ): NodeBackups => {
   const { node, calls, checkpoints, liveness, directory, services } = runtime;
+  const { dataFolder } = checkpoints;
+  const temporary =
+    dataFolder === undefined
+      ? undefined
+      : new TemporaryFolders({
+          nodeId: node.nodeId,
+          dataFolder,
+          telemetry: node.telemetry,
+          isBelowEncrypted,
+        });
   const parts: NodeBackupsParts = {
     nodeId: node.nodeId,
     clock: node.clock,
@@ -32,6 +44,16 @@ export const backupsOf = (
     examine,
     status: () => source.status(),
     checkpoint: (groupIdx, options) => source.checkpoint(groupIdx, options),
+    temporaryCheckpoint:
+      temporary &&
+      (async (groupIdx, options, hold) =>
+        checkpoints.takeTemporary(
+          groupIdx,
+          calls.checkLong(options),
+          (bytes) => temporary.make(bytes),
+          hold,
+        )),
+    removeLeftovers: () => void temporary?.removeLeftovers(),
     pauseMessages: (...call) => services.pauseMessages(...call),
     group0: () => {
       const { gid, state, members } = calls.group(0);

@@ -4,6 +4,7 @@ import { COPY_BYTES, readExactly, withFile, type StoredCheckpoint } from '@gaios
 import { internalsOf, withPin } from '@gaios/checkpoint/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { BY_PROGRESS, type CheckpointInfo, type CheckpointOptions } from '@gaios/engine/internal';
+import { isFull, noRoom } from '../adapters/temporary-folders.ts';
 import type { BackupAnswer, BackupRequest, PauseMessages } from './requests.ts';
 import type { NodeStatus } from '../api/node-types.ts';
 import type { Examine, Examined } from './examination.ts';
@@ -13,6 +14,14 @@ import { sourceGroups } from './ports.ts';
 export interface BackupResponderParts extends BackupHoldsParts {
   readonly status: () => NodeStatus;
   readonly checkpoint: (groupIdx: number, options: CheckpointOptions) => Promise<CheckpointInfo>;
+  /** Makes a checkpoint on another volume, and calls `hold` with it. Undefined if the checkpoints are not in real files. */
+  readonly temporaryCheckpoint:
+    | ((
+        groupIdx: number,
+        options: CheckpointOptions,
+        hold: (made: CheckpointInfo) => CheckpointInfo,
+      ) => Promise<CheckpointInfo>)
+    | undefined;
   readonly pauseMessages: PauseMessages;
   /** Examines the databases in a checkpoint. It is undefined if the checkpoints are not in real files. */
   readonly examine: Examine | undefined;
@@ -71,6 +80,24 @@ export class BackupResponder {
     });
   }
 
+  /** Makes a checkpoint, and holds it for the backup of node `by`. If it does not fit, makes a temporary one. */
+  async make(groupIdx: number, by: number, options: CheckpointOptions): Promise<CheckpointInfo> {
+    const { nodeId, checkpoint, temporaryCheckpoint } = this.#parts;
+    const hold = (made: CheckpointInfo): CheckpointInfo => {
+      this.holds.take('backup', { by, groupIdx, id: made.id });
+      return made;
+    };
+    try {
+      return hold(await checkpoint(groupIdx, options));
+    } catch (error) {
+      // Only an attempt tells whether it fits, since clones and hard links take no room.
+      if (!isFull(error) || temporaryCheckpoint === undefined) throw error;
+      return temporaryCheckpoint(groupIdx, options, hold).catch((cause: unknown) => {
+        throw isFull(cause) ? noRoom(nodeId, groupIdx, cause) : cause;
+      });
+    }
+  }
+
   /** Checks a pinned checkpoint before it goes into a backup. Rejects with REPLICA_DIFFERS. */
   async check(
     stored: StoredCheckpoint,
@@ -80,7 +107,11 @@ export class BackupResponder {
     const { checkpoints, examine } = this.#parts;
     const { groupIdx, id, manifest } = stored;
     // A checkpoint outlives its group only if the replica was sound, and the index may belong to another group by now.
-    if (checkpoints.store.get(groupIdx, id) !== undefined)
+    if (
+      internalsOf(checkpoints.store)
+        .all(groupIdx)
+        .some((each) => each.id === id)
+    )
       await checkpoints.checkSound(groupIdx, manifest.instanceId);
     if (!examines) return undefined;
     return examine?.(await internalsOf(checkpoints.store).folderOf(stored), manifest, signal);
@@ -97,16 +128,14 @@ export class BackupResponder {
     });
   }
 
-  async #make(request: BackupRequest, timeoutMs: number, signal?: AbortSignal): Promise<CheckpointInfo> {
-    const { groupIdx, idleMs } = request;
+  #make(request: BackupRequest, timeoutMs: number, signal?: AbortSignal): Promise<CheckpointInfo> {
+    const { groupIdx, idleMs, by = 0 } = request;
     const options = {
       timeoutMs: idleMs ?? Math.ceil(timeoutMs),
       signal,
       [BY_PROGRESS]: idleMs !== undefined,
     };
     this.#making.add(request);
-    const made = await this.#parts.checkpoint(groupIdx, options).finally(() => this.#making.delete(request));
-    this.holds.take('backup', { ...request, id: made.id });
-    return made;
+    return this.make(groupIdx, by, options).finally(() => this.#making.delete(request));
   }
 }
