@@ -300,6 +300,19 @@ describe('messages', () => {
     expect(await notes(1)).toEqual(['took restored', 'took paused']);
   });
 
+  test('of a new channel wait only once for a dead backup, however many groups it has paused', async () => {
+    const { cluster, leader, at, done, notes } = await startRelay(Relay, { groupCount: 3 });
+    for (const { groupIdx, gid } of leader.status().groups) {
+      await done(at(groupIdx).limit(99));
+      const entry = { kind: 'pause', version: 1, id: 'backup', forMs: 5_000, gid };
+      await done(leader.propose(groupIdx, encodeEntry(entry, cluster.random), 1));
+    }
+    await done(at(1).post({ payload: 'first', to: { groupIdx: 2 } }));
+    expect(await notes(2)).toEqual([]);
+    await cluster.advance(1_000);
+    expect(await notes(2)).toEqual(['took first']);
+  });
+
   test('that wait for long show in the status, and leave no timer behind when their node closes', async () => {
     const { cluster, at, done, create, statusOf } = await startRelay(Relay);
     await create(5, [3]);

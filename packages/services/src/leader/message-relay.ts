@@ -189,10 +189,17 @@ export class MessageRelay implements Due {
     return { step: 'delivered', outcomes: this.#fitting(outcomes, ([, outcome]) => outcome.length) };
   }
 
-  async #bind({ groupIdx, smId, sent: upTo }: Channel): Promise<ChannelStep> {
-    const receivers = this.#receivers;
+  async #bind(channel: Channel): Promise<ChannelStep> {
+    const isPaused = this.#isPaused(ATTEMPT);
+    // The request is made during a pause too, because it starts the time of the receiver's own pause.
+    const step = await this.#findReceiver(channel);
     // The receiver may be so new that the backup has not paused it. A message to it would make the backup start over.
-    if (this.#isPaused(ATTEMPT)) throw new GaiosError('UNAVAILABLE', 'a backup has paused the messages');
+    if (isPaused) throw new GaiosError('UNAVAILABLE', 'a backup has paused the messages');
+    return step;
+  }
+
+  async #findReceiver({ groupIdx, smId, sent: upTo }: Channel): Promise<ChannelStep> {
+    const receivers = this.#receivers;
     try {
       return { step: 'bind', life: await receivers.request({ kind: 'life', groupIdx, smId }, ATTEMPT) };
     } catch (error) {

@@ -23,6 +23,8 @@ export interface MessagePause {
 
 const NOT_YET: Receipt = { outcomes: [] };
 
+const keyOf = ({ id, instanceId }: Pause): string => `${instanceId}/${id}`;
+
 export class MessageInbox {
   readonly #machine: LocalMachine;
   readonly #rollout: Rollout;
@@ -34,14 +36,20 @@ export class MessageInbox {
     this.#rollout = rollout;
   }
 
-  /** The incarnation of the group. @throws GaiosError UNKNOWN_NAME if the machine takes no messages at all. */
-  get life(): number {
+  /**
+   * Returns the incarnation of the group to the sender of a new channel. The time of a pause starts to run here, so that an
+   * abandoned one ends together with those that hold the sender back.
+   * @throws GaiosError UNKNOWN_NAME if the machine takes no messages at all
+   */
+  expectDelivery(): number {
     const { replica, group, facts } = this.#machine;
     this.#machine.check();
-    if (replica.definition.isStrict) return group.bootstrap.life;
-    throw new GaiosError('UNKNOWN_NAME', `${replica.name} is not strict, so it cannot receive messages`, {
-      facts,
-    });
+    if (!replica.definition.isStrict)
+      throw new GaiosError('UNKNOWN_NAME', `${replica.name} is not strict, so it cannot receive messages`, {
+        facts,
+      });
+    this.#note(this.#pauses);
+    return group.bootstrap.life;
   }
 
   /** Proposes no delivery if the receiver would let the first message wait. One without messages only confirms outcomes. */
@@ -96,10 +104,18 @@ export class MessageInbox {
 
   /** Whether a backup has paused the deliveries. A pause that was abandoned does not count, and is ended. */
   isPaused(options: AttemptOptions): boolean {
-    const pauses = this.#machine.peek((replica, at) => replica.read(at, pausesIn)) ?? [];
+    const pauses = this.#pauses;
     const abandoned = this.#abandonedAmong(pauses);
     for (const { id } of abandoned) this.pause({ id, forMs: 0 }, options).catch(() => {});
     return abandoned.length < pauses.length;
+  }
+
+  /** A database has no table of pauses until a strict version is in force. */
+  get #pauses(): readonly Pause[] {
+    const pauses = this.#machine.peek((replica, at) =>
+      replica.inForce(at)?.isStrict === true ? replica.read(at, pausesIn) : [],
+    );
+    return pauses ?? [];
   }
 
   /** Resolves with whether no pause is left. */
@@ -112,12 +128,16 @@ export class MessageInbox {
   /** The backup may have died, or this state comes from it. */
   #abandonedAmong(pauses: readonly Pause[]): Pause[] {
     const { group, shared } = this.#machine;
+    this.#note(pauses);
     const nowMs = shared.clock.monotonicMs();
-    const keyOf = ({ id, instanceId }: Pause): string => `${instanceId}/${id}`;
-    const seenMs = new Map(pauses.map((each) => [keyOf(each), this.#seenMs.get(keyOf(each)) ?? nowMs]));
-    this.#seenMs = seenMs;
     return pauses.filter(
-      (each) => each.gid !== group.gid || nowMs - (seenMs.get(keyOf(each)) as number) >= each.forMs,
+      (each) => each.gid !== group.gid || nowMs - (this.#seenMs.get(keyOf(each)) as number) >= each.forMs,
     );
+  }
+
+  /** Starts the time of each new pause, and forgets those that have ended. */
+  #note(pauses: readonly Pause[]): void {
+    const nowMs = this.#machine.shared.clock.monotonicMs();
+    this.#seenMs = new Map(pauses.map(keyOf).map((key) => [key, this.#seenMs.get(key) ?? nowMs]));
   }
 }

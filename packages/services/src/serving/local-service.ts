@@ -146,7 +146,7 @@ const handlers: { readonly [K in Exclude<NodeKind, 'named' | 'list'>]: Handler<K
 
   inspect,
 
-  life: (machine) => Promise.resolve(machine.inbox.life),
+  life: (machine) => Promise.resolve(machine.inbox.expectDelivery()),
 
   deliver: (machine, request, options) => machine.inbox.deliver(request, options),
 

@@ -383,9 +383,11 @@ export class MachineServices implements Services {
     const effects = new EffectRunner(machine, (name) => this.#registrations.get(`${replica.smId}/${name}`));
     const others = this.#running.get(group.groupIdx) ?? [];
     const relay = new MessageRelay(machine, this.#receivers, (options) =>
-      [group.groupIdx, 0].some((each) =>
-        this.#running.get(each)?.some((one) => one.machine.inbox.isPaused(options)),
-      ),
+      // Every inbox is asked, since the time of an abandoned pause runs only from the first look at it.
+      [...new Set([group.groupIdx, 0])]
+        .flatMap((each) => this.#running.get(each) ?? [])
+        .map((each) => each.machine.inbox.isPaused(options))
+        .includes(true),
     );
     const workers = replica.definition.isStrict
       ? [new Ticker(machine), new Stopwatch(machine), effects, relay]
