@@ -885,11 +885,20 @@ export class GaiosError extends Error {
     super(detail ?? errorCodes[code], options.cause === undefined ? undefined : { cause: options.cause });
     this.name = 'GaiosError';
     this.code = code;
-    // Facts often quote a node's own data, such as the members, and the error goes to the user's program.
-    this.facts = options.facts === undefined ? {} : copyOf(options.facts);
+    this.facts = options.facts === undefined ? {} : copyOfFacts(options.facts);
     if (options.outcome !== undefined) this.outcome = options.outcome;
   }
 }
+
+/** Facts often quote a node's own data, such as the members, and the error goes to the user's program. */
+const copyOfFacts = (facts: GaiosError['facts']): GaiosError['facts'] => {
+  try {
+    return copyOf(facts);
+  } catch {
+    // Only a user's value has a getter that throws, or is nested too deeply. Making an error must not fail for that.
+    return facts;
+  }
+};
 
 /** The refusal of a call that would wait this long. */
 export const tooLate = (expectedWaitMs: number, facts?: Readonly<Record<string, unknown>>): GaiosError =>
