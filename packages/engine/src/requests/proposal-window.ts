@@ -162,8 +162,10 @@ export class ProposalWindow {
     this.#givenUpSeq = Math.max(this.#givenUpSeq, seq);
   }
 
-  /** Whether a synchronous step is timed together with the next. `turnMs`: when the present turn began. */
+  /** Whether a synchronous step is not timed, and is taken to be as quick as the last. `turnMs`: when this turn began. */
   skipsStep(turnMs: number): boolean {
+    // The untimed steps of an earlier turn are no part of the next time that is measured.
+    if (turnMs > this.#stepEndedMs) this.skippedSteps = 0;
     const followsQuick = turnMs <= this.#stepEndedMs && this.#stepEndedMs - this.#stepBeganMs < QUICK_MS;
     if (!followsQuick || this.#calls.first?.laneCost !== this.#stepLane) return false;
     if (this.skippedSteps + 1 >= STRIDE_MAX) return false;
@@ -189,7 +191,7 @@ export class ProposalWindow {
     this.#isStepOwn = true;
     this.shedder.finished(call, call.enteredMs, nowMs);
     if (call.enteredMs !== this.#sampledMs) this.#measureRoundTrip(call, nowMs);
-    if (this.skippedSteps === 0) this.#measureCost(call);
+    this.#measureCost(call);
     this.#grow(call, nowMs);
   }
 
