@@ -19,7 +19,7 @@ const warnings = () => {
   const emitted = [];
   jest
     .spyOn(process, 'emitWarning')
-    .mockImplementation((text, name) => emitted.push([name, text].join(': ')));
+    .mockImplementation((text: string, name: string) => emitted.push(`${name}: ${text}`));
   return emitted;
 };
 
