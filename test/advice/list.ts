@@ -34,6 +34,7 @@ export const ADVICE = {
   'database missing': { file: 'storage-sqlite/src/engine/recovery.ts', says: 'can do without this folder' },
 
   // Members and groups
+  'not added yet': { file: 'transport-ws/src/transport.ts', says: 'is not among the peers' },
   'added node refuses': { file: 'engine/src/peers/peers.ts', says: 'If the address is wrong' },
   'added with its old folder': {
     file: 'config-sm/src/wait-reason.ts',

@@ -366,6 +366,18 @@ test('a node was added at a wrong address', async () => {
   await expectHealthy(['first']);
 });
 
+test('a new node that the members refuse is added', async () => {
+  await begin();
+  await boot(4);
+  const refusal = () =>
+    node(4)
+      .status()
+      .peers.find(({ state }) => state === 'refused')?.reason;
+  await until(() => refusal() !== undefined);
+  await succeeds([...advised('not added yet', refusal()), 4, at(4).address], THREE);
+  await expectHealthy(['first']);
+});
+
 test('a node of another cluster was added by mistake, and is removed', async () => {
   await begin();
   await boot(4, { nodes: [at(4)] });

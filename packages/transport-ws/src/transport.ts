@@ -452,7 +452,7 @@ export class WebSocketTransport implements Transport {
   #unknown(peer: Hello): Refusal {
     const reason =
       this.#options.whyUnknown?.(peer) ??
-      `node ${peer.nodeId} is not among the peers of node ${this.#self!.nodeId}`;
+      `node ${peer.nodeId} is not among the peers of node ${this.#self!.nodeId}. If it is new, run \`gaios member add\`. Otherwise check the option \`nodes\``;
     return { code: 'unknownNode', reason };
   }
 

@@ -99,7 +99,7 @@ test('a certificate for a host counts from when the node is on record at that ho
   const two = await startNode({ identity: identity(2), tls: authority.node(2) });
   const tls = authority.node(1, ['DNS:localhost']);
   const one = await startNode({ identity: identity(1), tls, peers: [addressOf(two)] });
-  await eventually(() => viewOf(one).reason === 'node 1 is not among the peers of node 2');
+  await eventually(() => viewOf(one).reason?.startsWith('node 1 is not among the peers of node 2.') === true);
   two.transport.setPeers([addressOf(one)]);
   await eventually(() => viewOf(one).reason?.includes('nor its exact host 127.0.0.1'));
   expect(two.log.ups).toEqual([]);

@@ -62,7 +62,7 @@ test.each(['node.1', '[fe80::1%none]'])('dials a host that no URL can contain: %
     asked.shift()?.(null, loopback);
     return one.transport.peers()[0]?.state === 'refused';
   });
-  expect(one.transport.peers()[0]?.reason).toBe('node 1 is not among the peers of node 2');
+  expect(one.transport.peers()[0]?.reason).toMatch(/^node 1 is not among the peers of node 2\./);
 });
 
 test('an unknown host to listen on is reported in one line', async () => {

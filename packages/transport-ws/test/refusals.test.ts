@@ -71,7 +71,9 @@ test('refuses a node that is not among the peers', async () => {
   const one = await startNode({ identity: identity(1), secret });
   const two = await startNode({ identity: identity(2), secret, peers: [addressOf(one)] });
   await eventually(() => two.transport.peers()[0]?.state === 'refused');
-  expect(two.transport.peers().at(0)!.reason).toBe('node 2 is not among the peers of node 1');
+  expect(two.transport.peers().at(0)!.reason).toBe(
+    'node 2 is not among the peers of node 1. If it is new, run `gaios member add`. Otherwise check the option `nodes`',
+  );
   expect(one.metrics.get('refused_total by=self')).toBeGreaterThan(0);
   // A refused node keeps trying, slowly, and connects once it is allowed to.
   one.transport.setPeers([{ nodeId: 2, address: 'localhost:1' }]);

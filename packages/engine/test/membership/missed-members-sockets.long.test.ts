@@ -131,7 +131,7 @@ test(
     await former.close();
     const three = await boot(3, { nodes: [...founders(), at(4)] });
     await until('node 3 has dialled node 4', () => peerOf(three, 4)?.state === 'refused');
-    expect(peerOf(three, 4)?.reason).toBe('node 4 is not among the peers of node 3');
+    expect(peerOf(three, 4)?.reason).toMatch(/^node 4 is not among the peers of node 3\./);
   },
   LONG_MS,
 );
