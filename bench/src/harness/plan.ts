@@ -118,7 +118,7 @@ Peers run only if you name them, by a flag or by a variable such as BENCH_ETCD:
   --phxpaxos PROGRAM  cluster; a driver of your own, as described in bench/README.md
   --redisraft MODULE  kv
 pnpm bench capacity [--only memory|sqlite] [--scale 0.1,1] [--dir FOLDER]
-  The tables of docs/capacity.md. The scale 1 is 3 million objects, or 10 million rows.
+  The tables of docs/reference/capacity.md. The scale 1 is 3 million objects, or 10 million rows.
 pnpm bench overload [--quick] [--only ROW] [--work 0.5] [--burst 20] [--calm 10] [--dir FOLDER]
   Three times the capacity for --burst seconds, and then half of it. Each call takes --work ms of CPU time.
 pnpm bench failover [--timeouts 1000,250] [--rounds 5] [--etcd PROGRAM] [--dir FOLDER]
