@@ -202,7 +202,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     transaction: ['protocol'],
     hashes: [],
     replica: ['protocol', 'determinism', 'hashes', 'legacy'],
-    previous: ['protocol', 'replica'],
+    previous: ['protocol', 'determinism', 'replica'],
     strict: ['protocol', 'determinism', 'transaction', 'replica', 'previous', 'legacy'],
     memory: ['protocol', 'determinism', 'transaction', 'replica', 'strict', 'legacy'],
     legacy: ['protocol', 'transaction', 'replica', 'strict', 'memory'],

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect, isDeepStrictEqual } from 'node:util';
+import v8 from 'node:v8';
 import type { StateMachine } from '@gaios/sm-base';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { violated } from '@gaios/testkit/internal';
@@ -20,6 +21,19 @@ export const endOf = async (act: () => unknown): Promise<unknown> => {
     return await act();
   } catch (error) {
     return (error as { code?: unknown }).code ?? error;
+  }
+};
+
+/** Runs `act` as in a runtime that has no hooks for promises. */
+export const withoutPromiseHooks = <T>(act: () => T): T => {
+  const { onInit } = v8.promiseHooks;
+  v8.promiseHooks.onInit = () => {
+    throw new Error('not implemented');
+  };
+  try {
+    return act();
+  } finally {
+    v8.promiseHooks.onInit = onInit;
   }
 };
 

@@ -174,6 +174,12 @@ export const releaseBugs = {
       replace: 'if (run.isTrial && isOutOfResources',
     },
   ),
+  'runtime-failure-voids-switch': bug(
+    'releases',
+    'a switch is void on a replica whose runtime cannot run migrations',
+    probe('switchInBrokenRuntime'),
+    { file: SWITCH, find: 'throwIfRuntimeFailure(thrown);', replace: '' },
+  ),
 
   // W6
 

@@ -131,6 +131,18 @@ export const strictBugs = {
       replace: 'if (!isOutOfResources(undefined, again)) return',
     },
   ),
+  'runtime-failure-as-verdict': bug(
+    'transactions',
+    'a failure of the runtime is recorded as the result of a command',
+    probe('brokenRuntime'),
+    { file: TRANSACTIONS, find: 'throwIfRuntimeFailure(verdict.failure.cause);', replace: 'void 0;' },
+  ),
+  'frozen-global-blames-the-handler': bug(
+    'transactions',
+    'a global that cannot be replaced counts as an error of the handler',
+    probe('brokenRuntime'),
+    { file: TRANSACTIONS, find: 'hasBegun ? thrown : runtimeFailure(thrown)', replace: 'thrown' },
+  ),
   'error-text-stalls': bug(
     'transactions',
     'an error stalls the replica because it has the words of a stack overflow',

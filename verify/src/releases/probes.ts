@@ -10,7 +10,7 @@ import type { TestCluster } from '@gaios/testkit/cluster';
 import { Node, type ReleasesStatus } from 'gaios';
 import { makeReleased } from '@gaios/services/internal';
 import { nodeLoader } from 'gaios/internal';
-import { endOf, expectEqual, onCluster } from '../harness/probe.ts';
+import { endOf, expectEqual, onCluster, withoutPromiseHooks } from '../harness/probe.ts';
 
 interface Till {
   add(): Promise<number>;
@@ -124,6 +124,12 @@ export const releaseProbes = {
       await ByHand.underRelease().switchTo(bytes),
       'MACHINE_MIGRATION_FAILED',
     );
+  },
+
+  switchInBrokenRuntime: async () => {
+    const machine = ByHand.underRelease();
+    const end = await withoutPromiseHooks(() => machine.switchTo(tillWith(WITH_FEE)));
+    expectEqual('a switch without hooks for promises', end, 'UNSUPPORTED_RUNTIME');
   },
 
   /** Checks the order of migrations. Each migration throws if it runs at the wrong time. */

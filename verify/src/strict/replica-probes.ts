@@ -3,7 +3,7 @@
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { nonceOf, replicaOf, type MachineReplica } from '@gaios/machine';
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';
-import { endOf, expectEqual, onSqlite } from '../harness/probe.ts';
+import { endOf, expectEqual, onSqlite, withoutPromiseHooks } from '../harness/probe.ts';
 import { BrokenMigration, First, Second, StrictLog, WithoutEffects } from './subject.ts';
 
 const load = (from: First, into: First): Promise<void> => into.loadSnapshot(0, from.beginSnapshot().bytes);
@@ -32,6 +32,15 @@ const withBlobs = (act: (blobs: Blobs) => unknown): Promise<unknown> =>
     (blobs) => endOf(() => act(blobs)),
   );
 
+const withFrozenRandom = <T>(act: () => T): T => {
+  Object.defineProperty(Math, 'random', { writable: false });
+  try {
+    return act();
+  } finally {
+    Object.defineProperty(Math, 'random', { writable: true });
+  }
+};
+
 export const strictReplicaProbes = {
   repeatedFailure: (): void => {
     const log = new StrictLog(new First());
@@ -53,6 +62,14 @@ export const strictReplicaProbes = {
     expectEqual('an unknown name', await call('none'), 'UNKNOWN_NAME');
     const full = await withBlobs((blobs) => new StrictLog(blobs).call('fill'));
     expectEqual('a full disk that is caught', full, 'STORAGE_FULL');
+  },
+
+  brokenRuntime: async (): Promise<void> => {
+    for (const broken of [withoutPromiseHooks, withFrozenRandom]) {
+      const log = new StrictLog(new First());
+      const end = await endOf(() => broken(() => log.call('count')));
+      expectEqual(`a command ${broken.name}`, end, 'UNSUPPORTED_RUNTIME');
+    }
   },
 
   chance: (): void => {

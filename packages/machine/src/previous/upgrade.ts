@@ -1,6 +1,7 @@
 /** Puts a class that is not in a release in force, at its `upgrade` entry (docs/versions.md). */
 
 import { GaiosError } from '@gaios/sm-base';
+import { throwIfRuntimeFailure } from '../determinism/runtime-failure.ts';
 import { staticGroupsOf } from '../protocol/classes.ts';
 import type { UpgradeEntry } from '../protocol/entry-kinds.ts';
 import { invalid } from '../protocol/errors.ts';
@@ -28,12 +29,13 @@ export const recordCommands = ({ store, header }: Operation, commands: readonly 
   versionRecords(store).put(`${version}`, { ...record, commands: all }, version);
 };
 
-/** Errors of the disk keep their code. */
+/** Errors of the disk and of the runtime keep their code. */
 export const migrating = <T>({ name, smId, version }: Definition, migrate: () => T): T => {
   try {
     return migrate();
   } catch (cause) {
     if (cause instanceof GaiosError && cause.code.startsWith('STORAGE_')) throw cause;
+    throwIfRuntimeFailure(cause);
     const detail = `the migration to version ${version} of ${name} failed: ${reasonOf(cause)}. Nothing was changed; deploy a corrected migration`;
     throw new GaiosError('MACHINE_MIGRATION_FAILED', detail, { facts: { smId, version }, cause });
   }

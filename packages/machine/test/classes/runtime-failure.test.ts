@@ -1,26 +1,12 @@
 /** An error of the runtime around a handler stalls the replica. It is never the result of a command. */
 
-import v8 from 'node:v8';
-import { afterEach, describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
+import { replicaOf } from '@gaios/machine';
 import { GaiosError } from '@gaios/sm-base';
+import { breakages, unsupported } from './broken-runtime.ts';
 import { byHand } from './by-hand.ts';
 import { newFolder } from './kinds.ts';
 import { strictKinds } from './strict.ts';
-
-const setRandomWritable = (writable) => Object.defineProperty(Math, 'random', { writable });
-const breakages = {
-  'missing hooks': () =>
-    jest.spyOn(v8.promiseHooks, 'onInit').mockImplementation(() => {
-      throw new Error('not implemented');
-    }),
-  'a frozen global': () => setRandomWritable(false),
-};
-afterEach(() => {
-  jest.restoreAllMocks();
-  setRandomWritable(true);
-});
-
-const unsupported = expect.objectContaining({ code: 'UNSUPPORTED_RUNTIME' });
 
 describe.each(strictKinds)('%s', (_kind, Numbers) => {
   class Shop extends Numbers {
@@ -44,6 +30,16 @@ describe.each(strictKinds)('%s', (_kind, Numbers) => {
       breakage();
       expect(() => call('order')).toThrow(unsupported);
     }),
+  );
+
+  test.each(Object.entries(breakages))(
+    'with %s, an upgrade stalls, and its migration is not blamed',
+    (_, breakage) =>
+      withShop(({ execute, machine }) => {
+        const entry = replicaOf(machine).definition.rules.prepareUpgrade({ groupIdx: 0, nowMs: 1 }, 0, []);
+        breakage();
+        expect(() => execute(entry)).toThrow(unsupported);
+      }),
   );
 
   test('a handler that throws the same error only fails its call', () =>

@@ -6,6 +6,7 @@ import { decodeEntry, encodeEntry, replicaOf } from '@gaios/machine';
 import { describe, expect, test } from '@jest/globals';
 import { StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
+import { breakages, mendRuntime, unsupported } from './broken-runtime.ts';
 import { random } from './by-hand.ts';
 import { newFolder } from './kinds.ts';
 import { MemoryNumbers, SqliteNumbers, strictKinds } from './strict.ts';
@@ -94,6 +95,19 @@ test('the format of the entry', () => {
   expect(decodeEntry(value)).toMatchObject({ kind: 'switch', to: 2, revision: 2 });
 });
 
+test.each(Object.entries(breakages))(
+  'a switch that stalled with %s has left no trace in the database',
+  (_, breakage) => {
+    const { switchTo, view, replica } = begun(SqliteNumbers);
+    const Next = migrating(SqliteNumbers, (put) => put('migrated', 1));
+    breakage();
+    expect(() => switchTo(Next)).toThrow(unsupported);
+    mendRuntime();
+    expect([replica.version(0), replica.voidSwitch(0)]).toEqual([2, undefined]);
+    expect([switchTo(Next), view('all')]).toEqual([true, { migrated: 1 }]);
+  },
+);
+
 describe.each(strictKinds)('%s', (_, Numbers) => {
   const [Free, Fee] = [adding(Numbers, 0), adding(Numbers, 1)];
 
@@ -115,6 +129,13 @@ describe.each(strictKinds)('%s', (_, Numbers) => {
     const { switchTo, replica } = begun(Free);
     expect([switchTo(Fee, { version: 0 }), switchTo(Fee, { to: 2 })]).toEqual(['early', 'early']);
     expect(replica.version(0)).toBe(2);
+  });
+
+  test.each(Object.entries(breakages))('with %s, a switch stalls and is not void', (_name, breakage) => {
+    const { switchTo, failures } = begun(Free);
+    breakage();
+    expect(() => switchTo(migrating(Fee, (put) => put('migrated', 1)))).toThrow(unsupported);
+    expect(failures).toEqual([]);
   });
 
   test('a migration that throws voids the switch and leaves no trace; a corrected one runs', () => {
