@@ -77,9 +77,6 @@ importers:
       csv-parse:
         specifier: ^7.0.3
         version: 7.0.3
-      esbuild:
-        specifier: 0.28.2
-        version: 0.28.2
       eventemitter3:
         specifier: ^5.0.4
         version: 5.0.4
@@ -98,9 +95,6 @@ importers:
       protobufjs:
         specifier: ^8.8.1
         version: 8.8.1
-      tsx:
-        specifier: ^4.23.15
-        version: 4.23.15
       ws:
         specifier: ^8.23.0
         version: 8.23.0
@@ -150,6 +144,9 @@ importers:
       drizzle-orm:
         specifier: 0.45.4
         version: 0.45.4(@opentelemetry/api@1.9.1)(@types/better-sqlite3@9.6.0)(better-sqlite3@scripts+better-sqlite3)(kysely@0.28.21)
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
       fast-check:
         specifier: 4.10.2
         version: 4.10.2
@@ -192,6 +189,9 @@ importers:
       rolldown-plugin-dts:
         specifier: 0.23.2
         version: 0.23.2(rolldown@1.6.0)(typescript@7.0.2)
+      tsx:
+        specifier: ^4.23.15
+        version: 4.23.15
       typescript:
         specifier: 7.0.2
         version: 7.0.2
@@ -201,6 +201,85 @@ importers:
       vitest:
         specifier: ^4.1.12
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(happy-dom@21.0.4)(vite@8.4.6(@types/node@20.19.43)(esbuild@0.28.2)(tsx@4.23.15)(yaml@2.9.1))
+    optionalDependencies:
+      '@esbuild/aix-ppc64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/android-arm':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/android-arm64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/android-x64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/darwin-arm64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/darwin-x64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/freebsd-arm64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/freebsd-x64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/linux-arm':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/linux-arm64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/linux-ia32':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/linux-loong64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/linux-mips64el':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/linux-ppc64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/linux-riscv64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/linux-s390x':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/linux-x64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/netbsd-arm64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/netbsd-x64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/openbsd-arm64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/openbsd-x64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/openharmony-arm64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/sunos-x64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/win32-arm64':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/win32-ia32':
+        specifier: 0.28.2
+        version: 0.28.2
+      '@esbuild/win32-x64':
+        specifier: 0.28.2
+        version: 0.28.2
 
   bench:
     dependencies:

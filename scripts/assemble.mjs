@@ -5,6 +5,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { bundle, BUNDLED, modulesOf } from './bundle.mjs';
+import { vendor, vendoredSpecifier } from './vendor.mjs';
 import { manifestOf, publishedExports, publishedFolders } from './workspace.mjs';
 
 /** `gaios/sqlite` is `@gaios/sm-sqlite`. A package's own subpaths come along, as in `gaios/testkit/cluster`. */
@@ -33,8 +34,8 @@ export const subpathEntries = () => {
   });
 };
 
-/** A module's name in an import, an export, a dynamic import or `import.meta.resolve`. */
-const SPECIFIER = /(\bfrom |\bimport |\bimport\(|\bimport\.meta\.resolve\()(['"])([^'"\n]+)\2/g;
+/** A module's name in an import, an export, a dynamic import, `import.meta.resolve` or `createRequire`. */
+const SPECIFIER = /(\bfrom |\bimport |\bimport\(|\bimport\.meta\.(?:resolve|url\))\()(['"])([^'"\n]+)\2/g;
 
 /** Files that users do not get as they are: declarations are joined, and source maps need no sources to name a line. */
 const LEFT_OUT = /^src\/|\.d\.ts(\.map)?$|^dist\/\./;
@@ -64,6 +65,7 @@ export const assembleCode = async (destination) => {
   const entries = new Map(packages.flatMap((each) => targetsOf(each, 'exports')));
   rmSync(destination, { recursive: true, force: true });
   await Promise.all(packages.map((each) => copy(each, entries, destination)));
+  vendor(destination);
 
   for (const [name, entry] of entryFiles()) {
     const file = join(destination, `${name}.js`);
@@ -102,11 +104,12 @@ const copy = async (each, entries, destination) => {
   const { folder, manifest, copy: to } = each;
   const targets = new Map([...entries, ...targetsOf(each, 'imports')]);
   const relinked = (code, importer) =>
-    code.replace(SPECIFIER, (whole, keyword, quote, specifier) =>
-      targets.has(specifier)
-        ? keyword + quote + specifierOf(targets.get(specifier), importer, destination) + quote
-        : whole,
-    );
+    code.replace(SPECIFIER, (whole, keyword, quote, specifier) => {
+      const name = targets.has(specifier)
+        ? specifierOf(targets.get(specifier), importer, destination)
+        : vendoredSpecifier(specifier);
+      return name === undefined ? whole : keyword + quote + name + quote;
+    });
   const isPublished = selectorOf(manifest.files);
   const isBundled = existsSync(join(folder, BUNDLED));
   const patterns = manifest.files.filter((pattern) => isBundled || pattern !== 'dist');

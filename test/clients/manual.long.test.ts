@@ -21,7 +21,7 @@ beforeAll(async () => {
   mkdirSync(gaios, { recursive: true });
   const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   symlinkSync(join(root, 'packages/node/node_modules/zod'), join(folder, 'node_modules/zod'));
-  for (const name of [...Object.keys(dependencies), 'jose'])
+  for (const name of [...Object.keys(dependencies), '@esbuild', 'jose'])
     symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
   project.write(
     'assemble.mjs',

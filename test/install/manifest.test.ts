@@ -5,6 +5,7 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { subpathEntries } from '../../scripts/assemble.mjs';
+import { VENDORED } from '../../scripts/vendor.mjs';
 import { manifestOf, publishedFolders, root } from '../../scripts/workspace.mjs';
 
 const manifest = manifestOf(root);
@@ -21,8 +22,15 @@ test.each(['dependencies', 'peerDependencies'])('its %s are those of the publish
     .flatMap((folder) => Object.entries<string>(manifestOf(folder)[field] ?? {}))
     .filter(([, range]) => !range.startsWith('workspace:'))
     .map(([name, range]) => `${name}@${rangeOf(name, range)}`);
+  const copied = field === 'dependencies' ? VENDORED.map((name) => `${name}@${manifest.tools[name]}`) : [];
   const declared = Object.entries<string>(manifest[field]).map(([name, range]) => `${name}@${range}`);
-  expect(new Set(declared)).toEqual(new Set(needed));
+  expect([...declared, ...copied].toSorted()).toEqual([...new Set(needed)].toSorted());
+});
+
+test('its optional dependencies are the binaries of the esbuild that it copies, which tsx uses, too', () => {
+  const [esbuild, tsx] = VENDORED.map((name) => realpathSync(join(root, 'node_modules', name)));
+  expect(manifest.optionalDependencies).toEqual(manifestOf(esbuild).optionalDependencies);
+  expect(realpathSync(join(tsx, '../esbuild'))).toBe(esbuild);
 });
 
 test('its optional peers are those of the published packages', () => {

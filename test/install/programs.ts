@@ -156,3 +156,34 @@ import { bookOnce } from './app';
 test('books a seat', async () => expect(await bookOnce()).toBe(99), 200_000);
 `,
 };
+
+/**
+ * A server that needs both tsx and esbuild: enums, which Node.js refuses, an alias in a second tsconfig.json, a release, and a
+ * machine on a thread. It prints what they answer, and stops.
+ */
+export const typeScriptServer = {
+  'server.ts': `
+import { Size } from './parts/index.js';
+export const machines = new URL('./seats.mjs', import.meta.url);
+export const threads = { module: new URL('./lengths.ts', import.meta.url), count: 1 };
+export const start = async (node) => {
+  const { result } = await node.propose(0, new Uint8Array(Size.Small), 7, { timeoutMs: 100_000 });
+  console.log('the answer is', result);
+  process.kill(process.pid, 'SIGTERM');
+};
+`,
+  'lengths.ts': `
+import { isMainThread } from 'node:worker_threads';
+import { StateMachine } from 'gaios/engine';
+enum Place { Main, Thread }
+export class Lengths extends StateMachine {
+  smId = 7;
+  execute(value: Uint8Array) {
+    return value.length + ' on a ' + Place[isMainThread ? 0 : 1];
+  }
+}
+`,
+  'parts/tsconfig.json': '{ "compilerOptions": { "paths": { "@sizes": ["./sizes.ts"] } } }',
+  'parts/index.ts': `export { Size } from '@sizes';`,
+  'parts/sizes.ts': 'export enum Size { Small = 3 }',
+};

@@ -3,8 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { needsCompiler } from '../../scripts/workspace.mjs';
 import { archive, command, env, install, INSTALLING, lazy, LONG_MS, scratch } from './installation.ts';
-import { nestApplication, threeNodes } from './programs.ts';
+import { nestApplication, threeNodes, typeScriptServer } from './programs.ts';
 import { codeBlocks, freePorts, Project, root } from './project.ts';
 
 /** The first code in the row of a tool. */
@@ -24,7 +25,7 @@ test.each([
   ['pnpm', 'pnpm', 'node'],
   ['Yarn 4,', 'yarn', 'yarn node'],
 ])(
-  '%s installs a node that builds a release, and makes and sends checkpoints',
+  '%s installs a node that builds a release, loads TypeScript, and makes and sends checkpoints',
   async (row, manager, node) => {
     const { folder } = await managers();
     const project = new Project(join(scratch, manager), {
@@ -34,14 +35,20 @@ test.each([
       YARN_NPM_REGISTRY_SERVER: (await new Project(folder, env).run('npm config get registry')).trim(),
     });
     const moved = await freePorts();
-    project.write('package.json', '{}');
+    project.write('package.json', '{ "type": "module" }');
     project.write('seats.mjs', codeBlocks('README.md', 'js')[0]);
     project.write('main.mjs', moved(codeBlocks('docs/embedding.md', 'js')[0]));
     project.write('three.mjs', moved(threeNodes('gaios/sqlite')));
     await project.run(`${await installing(row)} zod`);
     expect(await project.run(`${node} main.mjs`)).toBe('98 98\n');
     expect(await project.run(`${node} three.mjs large`)).toBe('200 from a checkpoint\n');
-    expect(await project.run(`${manager} gaios --help`)).toContain('Usage: gaios');
+    project.within('parts');
+    for (const [name, text] of Object.entries(typeScriptServer)) project.write(name, text);
+    const flags =
+      '--data-dir served --node-id 1 --nodes 1=127.0.0.1:7101 --admin-address 127.0.0.1:0 --clients-address 127.0.0.1:0';
+    expect(await project.run(`${manager} gaios serve server.ts ${moved(flags)}`)).toContain(
+      'the answer is 3 on a Thread',
+    );
   },
   LONG_MS,
 );
@@ -58,10 +65,10 @@ const nest = lazy(async () => {
 });
 
 test(
-  'npm has nothing to say about the scripts of Gaios, and CommonJS can read its manifest',
+  'npm has no install script to warn of, and CommonJS can read its manifest',
   async () => {
     const project = await nest();
-    expect(await project.run('cat npm.log')).not.toContain('gaios@');
+    expect(await project.run('cat npm.log')).not.toMatch(needsCompiler ? /gaios@|esbuild/ : /script/);
     expect(await project.run(`node -p "require('gaios/package.json').name"`)).toBe('gaios\n');
   },
   LONG_MS,
