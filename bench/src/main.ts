@@ -27,6 +27,7 @@ import { compareCommands } from './machine/commands.ts';
 import { runLive } from './live/run.ts';
 import { runMachine } from './machine/run.ts';
 import { runMaster } from './master/run.ts';
+import { runMeter } from './meter/run.ts';
 import { runOverload } from './overload/run.ts';
 import { runParts } from './parts/run.ts';
 import { needsNamespace, runInNamespace } from './peers/namespace.ts';
@@ -167,6 +168,7 @@ const main = async (): Promise<number> => {
     process.stdout.write(`${usage}\n`);
     return 0;
   }
+  if (process.argv[2] === 'meter') return runMeter(process.argv.slice(3));
   if (process.argv[2] === 'capacity') return runCapacity(process.argv.slice(3)).then(() => 0);
   if (process.argv[2] === 'overload') return runOverload(process.argv.slice(3));
   if (process.argv[2] === 'failover') return runFailover(process.argv.slice(3)).then(() => 0);

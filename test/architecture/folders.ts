@@ -395,9 +395,11 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     parts: ['harness'],
     soak: ['harness', 'cluster'],
     overload: ['harness', 'cluster', 'http', 'threads'],
+    meter: ['harness', 'peers', 'clients', 'http', 'start', 'shop', 'bank'],
     report: ['harness'],
     '.': [
       'harness',
+      'meter',
       'shop',
       'zones',
       'overload',

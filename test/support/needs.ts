@@ -48,6 +48,7 @@ const requirements = {
   strace: program('strace', 'strace', '-o', '/dev/null', 'true'),
   'systemd-analyze': program('systemd', 'systemd-analyze', '--version'),
   tar: program('tar', 'tar', '--version'),
+  taskset: program('util-linux', 'taskset', '--version'),
   weed: program('seaweedfs of conda-forge', 'weed', 'version'),
   'other-node': {
     isMet: () => findOtherNode() !== undefined,

@@ -20,6 +20,8 @@ export interface Build {
   readonly node?: OtherNode;
   /** The folder in which its processes leave CPU profiles. */
   readonly cpuProfiles?: string | undefined;
+  /** Further flags of Node for its processes. */
+  readonly flags?: readonly string[];
   /** Its checkout. Default: this one. */
   readonly root?: string;
   /** The copy of one of the benchmark's programs that imports the libraries of this build. */
@@ -41,7 +43,7 @@ export const isCommit = (text: string): boolean => /^[0-9a-f]{7,40}$/.test(text)
 export const isBuilt = (folder: string): boolean =>
   ['dist/main.js', 'node_modules'].every((path) => existsSync(resolve(folder, 'bench', path)));
 
-const openVersion = async (source: string, parentFolder: string): Promise<Build> => {
+export const openVersion = async (source: string, parentFolder: string): Promise<Build> => {
   const root = isCommit(source) ? await buildRelease(source) : resolve(source);
   const outer = makeFolder(parentFolder);
   // The benchmarks of older versions have no zod.
@@ -77,8 +79,10 @@ export const commandOf = ({ root = fileURLToPath(new URL('../..', OWN_BUILD)) }:
   join(root, 'packages', 'cli', 'dist', 'main.js');
 
 /** Node's flags for a process of a build. Its CPU profile goes into a folder that is named after `title`. */
-export const flagsOf = ({ cpuProfiles }: Omit<Build, 'name'>, title: string): string[] =>
-  profiled(cpuProfiles && join(cpuProfiles, title.replaceAll(' ', '-')));
+export const flagsOf = ({ cpuProfiles, flags = [] }: Omit<Build, 'name'>, title: string): string[] => [
+  ...flags,
+  ...profiled(cpuProfiles && join(cpuProfiles, title.replaceAll(' ', '-'))),
+];
 
 /** Starts one of the benchmark's programs on a build. */
 export const launch = (

@@ -29,11 +29,12 @@ const LAST_WORDS_MS = 50;
 export const profiled = (folder: string | undefined): string[] =>
   folder === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${folder}`];
 
-/** A command that starts node on the first core that it may use, with all its threads. Linux only. */
-export const onOneCore = (): readonly string[] => {
-  const [, core = '0'] = /^Cpus_allowed_list:\s*(\d+)/m.exec(readFileSync('/proc/self/status', 'utf8')) ?? [];
-  return ['taskset', '--cpu-list', core];
-};
+/** The first core that this process may use. Linux only. */
+export const firstCore = (): string =>
+  /^Cpus_allowed_list:\s*(\d+)/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '0';
+
+/** A command that starts node on that core, with all its threads. */
+export const onOneCore = (): readonly string[] => ['taskset', '--cpu-list', firstCore()];
 
 const living = new Set<Child>();
 process.on('exit', () => {

@@ -117,6 +117,8 @@ Peers run only if you name them, by a flag or by a variable such as BENCH_ETCD:
   --restate-node PROGRAM  http: Node 22 or later for Restate's SDK; default: this Node
   --phxpaxos PROGRAM  cluster; a driver of your own, as described in bench/README.md
   --redisraft MODULE  kv
+pnpm bench meter [--only ROW] [--against VERSION] [--alone] [--turns 120] [--quick] [--cpu-prof FOLDER] [--dir FOLDER]
+  The CPU time and the allocated bytes of one call, beside the last release. --only and --against may be repeated.
 pnpm bench capacity [--only memory|sqlite] [--scale 0.1,1] [--dir FOLDER]
   The tables of docs/reference/capacity.md. The scale 1 is 3 million objects, or 10 million rows.
 pnpm bench overload [--quick] [--only ROW] [--work 0.5] [--burst 20] [--calm 10] [--dir FOLDER]
@@ -262,12 +264,12 @@ const canPin = (): true => {
   throw new RangeError('--pin: there is no taskset (Linux only; Debian: util-linux)');
 };
 
-const versionOf = (text: string): string => {
+export const versionOf = (text: string): string => {
   if (isCommit(text) || isBuilt(text)) return text;
   throw new RangeError(`--against ${text}: neither the hash of a commit nor a built checkout`);
 };
 
-const isMeant = (row: string, part: string): boolean =>
+export const isMeant = (row: string, part: string): boolean =>
   part.endsWith('$') ? row.endsWith(part.slice(0, -1)) : row.includes(part);
 
 export const positive = (name: string, text: string | undefined, fallback: number): number => {

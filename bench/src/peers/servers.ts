@@ -53,9 +53,13 @@ export class Servers {
     this.#options = { env: environment(), ...(owner && { ...owner, cwd: this.folder }) };
   }
 
+  get ownPids(): number[] {
+    return this.#processes.map(({ pid = -1 }) => pid);
+  }
+
   /** The servers, and the processes that they have started so far. */
   get pids(): number[] {
-    return this.#processes.flatMap(({ pid = -1 }) => [pid, ...childrenOf(pid)]);
+    return this.ownPids.flatMap((pid) => [pid, ...childrenOf(pid)]);
   }
 
   /** The end of what the servers have printed. */

@@ -4,9 +4,8 @@ import { runLoad, type LoadOptions, type LoadResult } from '../harness/load.ts';
 import { serveChild } from '../harness/serve-child.ts';
 import { usageOf } from '../harness/usage.ts';
 import { HttpConnection } from '../http/connection.ts';
-import { awaitPayment, draw, LISTED_ORDERS, placeOrder, readList } from './customers.ts';
+import { askerOf, awaitPayment, draw, LISTED_ORDERS, placeOrder, readList } from './customers.ts';
 import type { Ask, Placed } from './customers.ts';
-import { tokenOf } from './data.ts';
 
 export interface Shop {
   /** host:port of each server of the routes. */
@@ -29,12 +28,7 @@ let readers = 0;
  */
 const withCallers = async <T>(count: number, work: (asks: readonly Ask[]) => Promise<T>): Promise<T> => {
   const all = Array.from({ length: count }, () => shop.addresses.map((each) => new HttpConnection(each)));
-  const asks = all.map((connections, next): Ask => async (user, path, json) => {
-    const connection = connections[next++ % connections.length]!;
-    const { status, body } = await connection.request(path, json, `authorization: Bearer ${tokenOf(user)}`);
-    if (status >= 300) throw new Error(`the answer is ${status} ${body}`);
-    return JSON.parse(body);
-  });
+  const asks = all.map(askerOf);
   try {
     await Promise.all(all.flat().map((connection) => connection.opened()));
     return await work(asks);

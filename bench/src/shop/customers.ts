@@ -1,7 +1,8 @@
 /** What the callers of `bench shop` do. They know only the routes, which are the same on both sides. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { PRODUCTS } from './data.ts';
+import type { HttpConnection } from '../http/connection.ts';
+import { PRODUCTS, tokenOf } from './data.ts';
 
 /** Makes a request as a user, and resolves with the JSON of a successful answer. With a body, it is a POST. */
 export type Ask = (user: number, path: string, body?: string) => Promise<unknown>;
@@ -22,6 +23,16 @@ const PAYMENT_MS = 60_000;
 const POLL_MS = 2;
 
 export const draw = (count: number): number => Math.floor(Math.random() * count);
+
+/** Uses the connections in turn, and begins with that at `next`. */
+export const askerOf =
+  (connections: readonly HttpConnection[], next: number): Ask =>
+  async (user, path, json) => {
+    const connection = connections[next++ % connections.length]!;
+    const { status, body } = await connection.request(path, json, `authorization: Bearer ${tokenOf(user)}`);
+    if (status >= 300) throw new Error(`the answer is ${status} ${body}`);
+    return JSON.parse(body);
+  };
 
 export const placeOrder = async (ask: Ask, user: number): Promise<Placed> => {
   const body = JSON.stringify({ sku: PRODUCTS[draw(PRODUCTS.length)]!.sku, quantity: 1 });

@@ -45,13 +45,14 @@ export const startGaiosShop = async (
   parentFolder: string,
   users: number,
   fromAfar: FromAfar,
+  flags: Readonly<Record<string, string>> = {},
 ): Promise<{ servers: Servers; ports: number[] }> => {
   const ports = await freePorts(3);
   const { servers, address } = await startGaiosServers(
     { ...build, programOf: (module) => module },
     parentFolder,
     pathToFileURL(join(project, 'src/server.ts')),
-    {},
+    flags,
     {
       fromAfar,
       command: join(project, INSTALLED_COMMAND),

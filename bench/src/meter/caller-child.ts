@@ -1,0 +1,54 @@
+/** The callers of three nodes: clients of the bank, or users of the template's routes. Each has its own connections. */
+
+import { transfersOf } from '../bank/accounts.ts';
+import { CALLERS_MAX, type Bank } from '../bank/bank.ts';
+import { openGaios } from '../bank/gaios.ts';
+import { serveChild } from '../harness/serve-child.ts';
+import { HttpConnection } from '../http/connection.ts';
+import { askerOf, draw, LISTED_ORDERS, placeOrder, readList, type Ask } from '../shop/customers.ts';
+import { ACCOUNTS, makeCalls, type Turn } from './calls.ts';
+
+export type ClusterWork = keyof typeof calls;
+
+/** The first users only read their lists, and the others only order. */
+const READERS = 50;
+/** A server closes an idle connection after five seconds, and the other sides may take as long for their turns. */
+const IDLE_MS = 2_000;
+
+const drawTransfer = transfersOf('even', ACCOUNTS);
+let bank: Bank;
+let shop = { addresses: [] as readonly string[], users: 0 };
+let asks: Ask[] = [];
+let connections: HttpConnection[][] = [];
+let usedMs = -Infinity;
+
+const calls = {
+  transfer: (caller: number) => bank.transfer(drawTransfer(), caller, false),
+  order: (caller: number) => placeOrder(asks[caller]!, READERS + draw(shop.users - READERS)),
+  list: (caller: number) => readList(asks[caller]!, draw(READERS)),
+};
+
+const connectToShop = (callers: number): void => {
+  if (asks.length === callers && performance.now() - usedMs < IDLE_MS) return;
+  for (const connection of connections.flat()) connection.close();
+  connections = Array.from({ length: callers }, () => shop.addresses.map((each) => new HttpConnection(each)));
+  asks = connections.map(askerOf);
+};
+
+serveChild({
+  bank: async (address: string) => {
+    bank = await openGaios({ system: 'Gaios', address, store: 'memory' }, ACCOUNTS);
+  },
+  shop: async (given: typeof shop) => {
+    shop = given;
+    connectToShop(CALLERS_MAX);
+    let count = 0;
+    const turn = { callers: CALLERS_MAX, calls: READERS * LISTED_ORDERS };
+    await makeCalls((caller) => placeOrder(asks[caller]!, count++ % READERS), turn);
+  },
+  turn: async ({ work, ...turn }: Turn & { readonly work: ClusterWork }) => {
+    connectToShop(turn.callers);
+    usedMs = performance.now();
+    await makeCalls(calls[work], turn);
+  },
+});

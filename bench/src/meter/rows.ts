@@ -1,0 +1,90 @@
+/** The rows of the meter, and the processes that they run on. */
+
+import { startGaiosServers } from '../clients/gaios-servers.ts';
+import { launch, type Build } from '../harness/builds.ts';
+import type { Child } from '../harness/child.ts';
+import { freePorts, makeFolder } from '../harness/work-dir.ts';
+import { oneZone } from '../peers/relay.ts';
+import type { Servers } from '../peers/servers.ts';
+import { startGaiosShop } from '../shop/gaios.ts';
+import { makeProject } from '../start/template.ts';
+import type { ClusterWork } from './caller-child.ts';
+import type { Turn } from './calls.ts';
+import type { NodeWork, Start } from './node-child.ts';
+import type { Limit } from './verdict.ts';
+
+export interface Processes {
+  /** The process that answers the request `turn`. */
+  readonly callers: Child;
+  readonly servers?: Servers;
+}
+
+/** Starts the processes of one side. */
+export type Starter = (build: Build, parentFolder: string) => Promise<Processes>;
+
+export interface Row extends Turn {
+  readonly id: string;
+  readonly start: Starter;
+  readonly work: NodeWork | ClusterWork;
+  /** Other processes of this checkout, whose time for the same calls limits that of the row. */
+  readonly beside?: { readonly name: string; readonly start: Starter; readonly limit: Limit };
+}
+
+/** This limit only detects hangs. */
+export const ASK_MS = 300_000;
+const USERS = 500;
+const MEMORY_SERVER = new URL('../bank/memory-server.js', import.meta.url);
+const NO_SYNCS = { synchronous: 'off' };
+
+const oneNode =
+  (machines: Start['machines']): Starter =>
+  async (build, parentFolder) => {
+    const callers = launch(build, new URL('node-child.js', import.meta.url), 'node');
+    const [port] = await freePorts(1);
+    await callers.ask('start', { machines, folder: makeFolder(parentFolder), port }, ASK_MS);
+    return { callers };
+  };
+
+const withCallers = async (build: Build, servers: Servers, name: string, of: unknown): Promise<Processes> => {
+  const callers = launch(build, new URL('caller-child.js', import.meta.url), 'callers');
+  await callers.ask(name, of, ASK_MS);
+  return { callers, servers };
+};
+
+const threeNodes: Starter = async (build, parentFolder) => {
+  const { servers, address } = await startGaiosServers(build, parentFolder, MEMORY_SERVER, NO_SYNCS);
+  return withCallers(build, servers, 'bank', address);
+};
+
+const template: Starter = async (build, parentFolder) => {
+  const project = makeProject(build, parentFolder);
+  const { servers, ports } = await startGaiosShop(build, project, parentFolder, USERS, oneZone, NO_SYNCS);
+  const addresses = ports.map((port) => `127.0.0.1:${port}`);
+  return withCallers(build, servers, 'shop', { addresses, users: USERS });
+};
+
+const [bytes, memory, sqlite] = [oneNode('bytes'), oneNode('memory'), oneNode('sqlite')];
+const keyed = oneNode('keyed');
+const beside = { name: 'no key', start: memory, limit: { ratio: 3, shortfall: 'BROKEN' } } as const;
+
+/** A turn takes about 20 ms on one node, and 50 to 150 ms on three. Neighbours with one `start` share their processes. */
+export const ROWS: readonly Row[] = [
+  { id: 'propose/c50', start: bytes, work: 'propose', callers: 50, calls: 4_000 },
+  { id: 'propose/c1', start: bytes, work: 'propose', callers: 1, calls: 250 },
+  { id: 'memory/transfer/c50', start: memory, work: 'transfer', callers: 50, calls: 600 },
+  { id: 'memory/transfer/c1', start: memory, work: 'transfer', callers: 1, calls: 100 },
+  { id: 'memory/view/c50', start: memory, work: 'view', callers: 50, calls: 1_200 },
+  { id: 'sqlite/transfer/c50', start: sqlite, work: 'transfer', callers: 50, calls: 250 },
+  { id: 'sqlite/view/c50', start: sqlite, work: 'view', callers: 50, calls: 800 },
+  { id: 'key/transfer/c50', start: keyed, work: 'transfer', callers: 50, calls: 200, beside },
+  { id: 'key/transfer/c1', start: keyed, work: 'transfer', callers: 1, calls: 50, beside },
+  { id: 'key/given/c50', start: keyed, work: 'transferWithKey', callers: 50, calls: 200, beside },
+  { id: 'two/transfer/c50', start: oneNode('two'), work: 'transfer', callers: 50, calls: 600 },
+  { id: 'release/transfer/c50', start: oneNode('release'), work: 'transfer', callers: 50, calls: 600 },
+  { id: 'nodes/transfer/c50', start: threeNodes, work: 'transfer', callers: 50, calls: 250 },
+  { id: 'nodes/transfer/c1', start: threeNodes, work: 'transfer', callers: 1, calls: 30 },
+  { id: 'template/order/c50', start: template, work: 'order', callers: 50, calls: 50 },
+  { id: 'template/order/c1', start: template, work: 'order', callers: 1, calls: 6 },
+  { id: 'template/list/c50', start: template, work: 'list', callers: 50, calls: 150 },
+  { id: 'template/list/c1', start: template, work: 'list', callers: 1, calls: 30 },
+];
