@@ -146,6 +146,12 @@ export namespace gaios {
             /** Payload padding. */
             padding: gaios.v1.Padding;
 
+            /** Payload presence. */
+            presence: gaios.v1.Presence;
+
+            /** Payload orders. */
+            orders: gaios.v1.Orders;
+
             /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @param message Payload message or plain object to encode
@@ -289,6 +295,12 @@ export namespace gaios {
 
                 /** Payload padding */
                 padding?: gaios.v1.Padding.$Properties;
+
+                /** Payload presence */
+                presence?: gaios.v1.Presence.$Properties;
+
+                /** Payload orders */
+                orders?: gaios.v1.Orders.$Properties;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6663,6 +6675,503 @@ export namespace gaios {
 
             /** Shape of a MachineState. */
             type $Shape = gaios.v1.MachineState.$Properties;
+        }
+
+        /** Phase enum. */
+        enum Phase {
+
+            /** PHASE_SERVING value */
+            PHASE_SERVING = 0,
+
+            /** PHASE_NEW value */
+            PHASE_NEW = 1,
+
+            /** PHASE_STOPPING value */
+            PHASE_STOPPING = 2
+        }
+
+        /**
+         * Properties of a Presence.
+         * @deprecated Use gaios.v1.Presence.$Properties instead.
+         */
+        interface IPresence extends gaios.v1.Presence.$Properties {
+        }
+
+        /** Represents a Presence. */
+        class Presence {
+
+            /**
+             * Constructs a new Presence.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.Presence.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Presence address. */
+            address: string;
+
+            /** Presence zone. */
+            zone: string;
+
+            /** Presence phase. */
+            phase: gaios.v1.Phase;
+
+            /** Presence unfit. */
+            unfit: number[];
+
+            /** Presence groups. */
+            groups: gaios.v1.GroupReport[];
+
+            /**
+             * Encodes the specified Presence message. Does not implicitly {@link gaios.v1.Presence.verify|verify} messages.
+             * @param message Presence message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.Presence.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Presence message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.Presence & gaios.v1.Presence.$Shape} Presence
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.Presence & gaios.v1.Presence.$Shape;
+        }
+
+        namespace Presence {
+
+            /** Properties of a Presence. */
+            interface $Properties {
+
+                /** Presence address */
+                address?: string;
+
+                /** Presence zone */
+                zone?: string;
+
+                /** Presence phase */
+                phase?: gaios.v1.Phase;
+
+                /** Presence unfit */
+                unfit?: number[];
+
+                /** Presence groups */
+                groups?: gaios.v1.GroupReport.$Properties[];
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Presence. */
+            type $Shape = gaios.v1.Presence.$Properties;
+        }
+
+        /**
+         * Properties of a GroupReport.
+         * @deprecated Use gaios.v1.GroupReport.$Properties instead.
+         */
+        interface IGroupReport extends gaios.v1.GroupReport.$Properties {
+        }
+
+        /** Represents a GroupReport. */
+        class GroupReport {
+
+            /**
+             * Constructs a new GroupReport.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.GroupReport.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupReport groupIdx. */
+            groupIdx: number;
+
+            /** GroupReport version. */
+            version: number;
+
+            /** GroupReport voters. */
+            voters: number[];
+
+            /** GroupReport learners. */
+            learners: number[];
+
+            /** GroupReport outgoing. */
+            outgoing: number[];
+
+            /** GroupReport isChanging. */
+            isChanging: boolean;
+
+            /** GroupReport isSmall. */
+            isSmall: boolean;
+
+            /** GroupReport hasOldAddress. */
+            hasOldAddress: boolean;
+
+            /** GroupReport problem. */
+            problem: string;
+
+            /**
+             * Encodes the specified GroupReport message. Does not implicitly {@link gaios.v1.GroupReport.verify|verify} messages.
+             * @param message GroupReport message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.GroupReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupReport message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.GroupReport & gaios.v1.GroupReport.$Shape} GroupReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.GroupReport & gaios.v1.GroupReport.$Shape;
+        }
+
+        namespace GroupReport {
+
+            /** Properties of a GroupReport. */
+            interface $Properties {
+
+                /** GroupReport groupIdx */
+                groupIdx?: number;
+
+                /** GroupReport version */
+                version?: number;
+
+                /** GroupReport voters */
+                voters?: number[];
+
+                /** GroupReport learners */
+                learners?: number[];
+
+                /** GroupReport outgoing */
+                outgoing?: number[];
+
+                /** GroupReport isChanging */
+                isChanging?: boolean;
+
+                /** GroupReport isSmall */
+                isSmall?: boolean;
+
+                /** GroupReport hasOldAddress */
+                hasOldAddress?: boolean;
+
+                /** GroupReport problem */
+                problem?: string;
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupReport. */
+            type $Shape = gaios.v1.GroupReport.$Properties;
+        }
+
+        /**
+         * Properties of an Orders.
+         * @deprecated Use gaios.v1.Orders.$Properties instead.
+         */
+        interface IOrders extends gaios.v1.Orders.$Properties {
+        }
+
+        /** Represents an Orders. */
+        class Orders {
+
+            /**
+             * Constructs a new Orders.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.Orders.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Orders orders. */
+            orders: gaios.v1.Order[];
+
+            /** Orders phase. */
+            phase: gaios.v1.Phase;
+
+            /** Orders heldFor. */
+            heldFor: string;
+
+            /** Orders steps. */
+            steps: gaios.v1.StepReport[];
+
+            /** Orders stepsLeft. */
+            stepsLeft: number;
+
+            /** Orders waitsFor. */
+            waitsFor: string[];
+
+            /**
+             * Encodes the specified Orders message. Does not implicitly {@link gaios.v1.Orders.verify|verify} messages.
+             * @param message Orders message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.Orders.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Orders message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.Orders & gaios.v1.Orders.$Shape} Orders
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.Orders & gaios.v1.Orders.$Shape;
+        }
+
+        namespace Orders {
+
+            /** Properties of an Orders. */
+            interface $Properties {
+
+                /** Orders orders */
+                orders?: gaios.v1.Order.$Properties[];
+
+                /** Orders phase */
+                phase?: gaios.v1.Phase;
+
+                /** Orders heldFor */
+                heldFor?: string;
+
+                /** Orders steps */
+                steps?: gaios.v1.StepReport.$Properties[];
+
+                /** Orders stepsLeft */
+                stepsLeft?: number;
+
+                /** Orders waitsFor */
+                waitsFor?: string[];
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an Orders. */
+            type $Shape = gaios.v1.Orders.$Properties;
+        }
+
+        /**
+         * Properties of an Order.
+         * @deprecated Use gaios.v1.Order.$Properties instead.
+         */
+        interface IOrder extends gaios.v1.Order.$Properties {
+        }
+
+        /** Represents an Order. */
+        class Order {
+
+            /**
+             * Constructs a new Order.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.Order.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Order groupIdx. */
+            groupIdx: number;
+
+            /** Order from. */
+            from: number[];
+
+            /** Order members. */
+            members: gaios.v1.OrderedMember[];
+
+            /**
+             * Encodes the specified Order message. Does not implicitly {@link gaios.v1.Order.verify|verify} messages.
+             * @param message Order message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.Order.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Order message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.Order & gaios.v1.Order.$Shape} Order
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.Order & gaios.v1.Order.$Shape;
+        }
+
+        namespace Order {
+
+            /** Properties of an Order. */
+            interface $Properties {
+
+                /** Order groupIdx */
+                groupIdx?: number;
+
+                /** Order from */
+                from?: number[];
+
+                /** Order members */
+                members?: gaios.v1.OrderedMember.$Properties[];
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an Order. */
+            type $Shape = gaios.v1.Order.$Properties;
+        }
+
+        /** MemberRole enum. */
+        enum MemberRole {
+
+            /** MEMBER_ROLE_VOTER value */
+            MEMBER_ROLE_VOTER = 0,
+
+            /** MEMBER_ROLE_LEARNER value */
+            MEMBER_ROLE_LEARNER = 1
+        }
+
+        /**
+         * Properties of an OrderedMember.
+         * @deprecated Use gaios.v1.OrderedMember.$Properties instead.
+         */
+        interface IOrderedMember extends gaios.v1.OrderedMember.$Properties {
+        }
+
+        /** Represents an OrderedMember. */
+        class OrderedMember {
+
+            /**
+             * Constructs a new OrderedMember.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.OrderedMember.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OrderedMember nodeId. */
+            nodeId: number;
+
+            /** OrderedMember address. */
+            address: string;
+
+            /** OrderedMember role. */
+            role: gaios.v1.MemberRole;
+
+            /**
+             * Encodes the specified OrderedMember message. Does not implicitly {@link gaios.v1.OrderedMember.verify|verify} messages.
+             * @param message OrderedMember message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.OrderedMember.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an OrderedMember message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.OrderedMember & gaios.v1.OrderedMember.$Shape} OrderedMember
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.OrderedMember & gaios.v1.OrderedMember.$Shape;
+        }
+
+        namespace OrderedMember {
+
+            /** Properties of an OrderedMember. */
+            interface $Properties {
+
+                /** OrderedMember nodeId */
+                nodeId?: number;
+
+                /** OrderedMember address */
+                address?: string;
+
+                /** OrderedMember role */
+                role?: gaios.v1.MemberRole;
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an OrderedMember. */
+            type $Shape = gaios.v1.OrderedMember.$Properties;
+        }
+
+        /**
+         * Properties of a StepReport.
+         * @deprecated Use gaios.v1.StepReport.$Properties instead.
+         */
+        interface IStepReport extends gaios.v1.StepReport.$Properties {
+        }
+
+        /** Represents a StepReport. */
+        class StepReport {
+
+            /**
+             * Constructs a new StepReport.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.StepReport.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StepReport groupIdx. */
+            groupIdx: number;
+
+            /** StepReport reason. */
+            reason: string;
+
+            /**
+             * Encodes the specified StepReport message. Does not implicitly {@link gaios.v1.StepReport.verify|verify} messages.
+             * @param message StepReport message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.StepReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StepReport message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.StepReport & gaios.v1.StepReport.$Shape} StepReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.StepReport & gaios.v1.StepReport.$Shape;
+        }
+
+        namespace StepReport {
+
+            /** Properties of a StepReport. */
+            interface $Properties {
+
+                /** StepReport groupIdx */
+                groupIdx?: number;
+
+                /** StepReport reason */
+                reason?: string;
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StepReport. */
+            type $Shape = gaios.v1.StepReport.$Properties;
         }
     }
 }

@@ -71,6 +71,8 @@ export const gaios = $root.gaios = (() => {
              * @property {gaios.v1.AskForProbe.$Properties} [askForProbe] Payload askForProbe
              * @property {gaios.v1.ProbeResult.$Properties} [probeResult] Payload probeResult
              * @property {gaios.v1.Padding.$Properties} [padding] Payload padding
+             * @property {gaios.v1.Presence.$Properties} [presence] Payload presence
+             * @property {gaios.v1.Orders.$Properties} [orders] Payload orders
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -424,6 +426,22 @@ export const gaios = $root.gaios = (() => {
             Payload.prototype.padding = null;
 
             /**
+             * Payload presence.
+             * @member {gaios.v1.Presence} presence
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.presence = null;
+
+            /**
+             * Payload orders.
+             * @member {gaios.v1.Orders} orders
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.orders = null;
+
+            /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Payload
@@ -520,6 +538,10 @@ export const gaios = $root.gaios = (() => {
                     $root.gaios.v1.ProbeResult.encode(message.probeResult, writer.uint32(/* id 42, wireType 2 =*/338).fork(), _depth + 1).ldelim();
                 if (message.padding != null && $Object.hasOwnProperty.call(message, "padding"))
                     $root.gaios.v1.Padding.encode(message.padding, writer.uint32(/* id 43, wireType 2 =*/346).fork(), _depth + 1).ldelim();
+                if (message.presence != null && $Object.hasOwnProperty.call(message, "presence"))
+                    $root.gaios.v1.Presence.encode(message.presence, writer.uint32(/* id 50, wireType 2 =*/402).fork(), _depth + 1).ldelim();
+                if (message.orders != null && $Object.hasOwnProperty.call(message, "orders"))
+                    $root.gaios.v1.Orders.encode(message.orders, writer.uint32(/* id 51, wireType 2 =*/410).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -804,6 +826,18 @@ export const gaios = $root.gaios = (() => {
                             if (wireType !== 2)
                                 break;
                             message.padding = $root.gaios.v1.Padding.decode(reader, reader.size(), $undefined, _depth + 1, message.padding);
+                            continue;
+                        }
+                    case 50: {
+                            if (wireType !== 2)
+                                break;
+                            message.presence = $root.gaios.v1.Presence.decode(reader, reader.size(), $undefined, _depth + 1, message.presence);
+                            continue;
+                        }
+                    case 51: {
+                            if (wireType !== 2)
+                                break;
+                            message.orders = $root.gaios.v1.Orders.decode(reader, reader.size(), $undefined, _depth + 1, message.orders);
                             continue;
                         }
                     }
@@ -17258,6 +17292,1327 @@ export const gaios = $root.gaios = (() => {
             };
 
             return MachineState;
+        })();
+
+        /**
+         * Phase enum.
+         * @name gaios.v1.Phase
+         * @enum {number}
+         * @property {number} PHASE_SERVING=0 PHASE_SERVING value
+         * @property {number} PHASE_NEW=1 PHASE_NEW value
+         * @property {number} PHASE_STOPPING=2 PHASE_STOPPING value
+         */
+        v1.Phase = (function() {
+            const valuesById = $Object.create(null), values = $Object.create(valuesById);
+            values[valuesById[0] = "PHASE_SERVING"] = 0;
+            values[valuesById[1] = "PHASE_NEW"] = 1;
+            values[valuesById[2] = "PHASE_STOPPING"] = 2;
+            return values;
+        })();
+
+        v1.Presence = (function() {
+
+            /**
+             * Properties of a Presence.
+             * @typedef {Object} gaios.v1.Presence.$Properties
+             * @property {string} [address] Presence address
+             * @property {string} [zone] Presence zone
+             * @property {gaios.v1.Phase} [phase] Presence phase
+             * @property {Array.<number>} [unfit] Presence unfit
+             * @property {Array.<gaios.v1.GroupReport.$Properties>} [groups] Presence groups
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Presence.
+             * @memberof gaios.v1
+             * @interface IPresence
+             * @augments gaios.v1.Presence.$Properties
+             * @deprecated Use gaios.v1.Presence.$Properties instead.
+             */
+
+            /**
+             * Shape of a Presence.
+             * @typedef {gaios.v1.Presence.$Properties} gaios.v1.Presence.$Shape
+             */
+
+            /**
+             * Constructs a new Presence.
+             * @memberof gaios.v1
+             * @classdesc Represents a Presence.
+             * @constructor
+             * @param {gaios.v1.Presence.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Presence = function (properties) {
+                this.unfit = [];
+                this.groups = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Presence address.
+             * @member {string} address
+             * @memberof gaios.v1.Presence
+             * @instance
+             */
+            Presence.prototype.address = "";
+
+            /**
+             * Presence zone.
+             * @member {string} zone
+             * @memberof gaios.v1.Presence
+             * @instance
+             */
+            Presence.prototype.zone = "";
+
+            /**
+             * Presence phase.
+             * @member {gaios.v1.Phase} phase
+             * @memberof gaios.v1.Presence
+             * @instance
+             */
+            Presence.prototype.phase = 0;
+
+            /**
+             * Presence unfit.
+             * @member {Array.<number>} unfit
+             * @memberof gaios.v1.Presence
+             * @instance
+             */
+            Presence.prototype.unfit = $util.emptyArray;
+
+            /**
+             * Presence groups.
+             * @member {Array.<gaios.v1.GroupReport>} groups
+             * @memberof gaios.v1.Presence
+             * @instance
+             */
+            Presence.prototype.groups = $util.emptyArray;
+
+            /**
+             * Encodes the specified Presence message. Does not implicitly {@link gaios.v1.Presence.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.Presence
+             * @static
+             * @param {gaios.v1.Presence.$Properties} message Presence message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Presence.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.address);
+                if (message.zone != null && $Object.hasOwnProperty.call(message, "zone") && message.zone !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.zone);
+                if (message.phase != null && $Object.hasOwnProperty.call(message, "phase") && message.phase !== 0)
+                    writer.uint32(/* id 3, wireType 0 =*/24).int32(message.phase);
+                if (message.unfit != null && message.unfit.length)
+                    writer.uint32(/* id 4, wireType 2 =*/34).uint32s(message.unfit);
+                if (message.groups != null && message.groups.length)
+                    for (let i = 0; i < message.groups.length; ++i)
+                        $root.gaios.v1.GroupReport.encode(message.groups[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Presence message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.Presence
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.Presence & gaios.v1.Presence.$Shape} Presence
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Presence.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.Presence();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.address = value;
+                            else
+                                delete message.address;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.zone = value;
+                            else
+                                delete message.zone;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.phase = value;
+                            else
+                                delete message.phase;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType === 2) {
+                                if (!(message.unfit && message.unfit.length))
+                                    message.unfit = [];
+                                reader.uint32s(message.unfit);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.unfit && message.unfit.length))
+                                message.unfit = [];
+                            message.unfit.push(reader.uint32());
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.groups && message.groups.length))
+                                message.groups = [];
+                            message.groups.push($root.gaios.v1.GroupReport.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Presence;
+        })();
+
+        v1.GroupReport = (function() {
+
+            /**
+             * Properties of a GroupReport.
+             * @typedef {Object} gaios.v1.GroupReport.$Properties
+             * @property {number} [groupIdx] GroupReport groupIdx
+             * @property {number} [version] GroupReport version
+             * @property {Array.<number>} [voters] GroupReport voters
+             * @property {Array.<number>} [learners] GroupReport learners
+             * @property {Array.<number>} [outgoing] GroupReport outgoing
+             * @property {boolean} [isChanging] GroupReport isChanging
+             * @property {boolean} [isSmall] GroupReport isSmall
+             * @property {boolean} [hasOldAddress] GroupReport hasOldAddress
+             * @property {string} [problem] GroupReport problem
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a GroupReport.
+             * @memberof gaios.v1
+             * @interface IGroupReport
+             * @augments gaios.v1.GroupReport.$Properties
+             * @deprecated Use gaios.v1.GroupReport.$Properties instead.
+             */
+
+            /**
+             * Shape of a GroupReport.
+             * @typedef {gaios.v1.GroupReport.$Properties} gaios.v1.GroupReport.$Shape
+             */
+
+            /**
+             * Constructs a new GroupReport.
+             * @memberof gaios.v1
+             * @classdesc Represents a GroupReport.
+             * @constructor
+             * @param {gaios.v1.GroupReport.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const GroupReport = function (properties) {
+                this.voters = [];
+                this.learners = [];
+                this.outgoing = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * GroupReport groupIdx.
+             * @member {number} groupIdx
+             * @memberof gaios.v1.GroupReport
+             * @instance
+             */
+            GroupReport.prototype.groupIdx = 0;
+
+            /**
+             * GroupReport version.
+             * @member {number} version
+             * @memberof gaios.v1.GroupReport
+             * @instance
+             */
+            GroupReport.prototype.version = 0;
+
+            /**
+             * GroupReport voters.
+             * @member {Array.<number>} voters
+             * @memberof gaios.v1.GroupReport
+             * @instance
+             */
+            GroupReport.prototype.voters = $util.emptyArray;
+
+            /**
+             * GroupReport learners.
+             * @member {Array.<number>} learners
+             * @memberof gaios.v1.GroupReport
+             * @instance
+             */
+            GroupReport.prototype.learners = $util.emptyArray;
+
+            /**
+             * GroupReport outgoing.
+             * @member {Array.<number>} outgoing
+             * @memberof gaios.v1.GroupReport
+             * @instance
+             */
+            GroupReport.prototype.outgoing = $util.emptyArray;
+
+            /**
+             * GroupReport isChanging.
+             * @member {boolean} isChanging
+             * @memberof gaios.v1.GroupReport
+             * @instance
+             */
+            GroupReport.prototype.isChanging = false;
+
+            /**
+             * GroupReport isSmall.
+             * @member {boolean} isSmall
+             * @memberof gaios.v1.GroupReport
+             * @instance
+             */
+            GroupReport.prototype.isSmall = false;
+
+            /**
+             * GroupReport hasOldAddress.
+             * @member {boolean} hasOldAddress
+             * @memberof gaios.v1.GroupReport
+             * @instance
+             */
+            GroupReport.prototype.hasOldAddress = false;
+
+            /**
+             * GroupReport problem.
+             * @member {string} problem
+             * @memberof gaios.v1.GroupReport
+             * @instance
+             */
+            GroupReport.prototype.problem = "";
+
+            /**
+             * Encodes the specified GroupReport message. Does not implicitly {@link gaios.v1.GroupReport.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.GroupReport
+             * @static
+             * @param {gaios.v1.GroupReport.$Properties} message GroupReport message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            GroupReport.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.groupIdx != null && $Object.hasOwnProperty.call(message, "groupIdx") && message.groupIdx !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.groupIdx);
+                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && !$Object.is(message.version, 0))
+                    writer.uint32(/* id 2, wireType 1 =*/17).double(message.version);
+                if (message.voters != null && message.voters.length)
+                    writer.uint32(/* id 3, wireType 2 =*/26).uint32s(message.voters);
+                if (message.learners != null && message.learners.length)
+                    writer.uint32(/* id 4, wireType 2 =*/34).uint32s(message.learners);
+                if (message.outgoing != null && message.outgoing.length)
+                    writer.uint32(/* id 5, wireType 2 =*/42).uint32s(message.outgoing);
+                if (message.isChanging != null && $Object.hasOwnProperty.call(message, "isChanging") && message.isChanging !== false)
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.isChanging);
+                if (message.isSmall != null && $Object.hasOwnProperty.call(message, "isSmall") && message.isSmall !== false)
+                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.isSmall);
+                if (message.hasOldAddress != null && $Object.hasOwnProperty.call(message, "hasOldAddress") && message.hasOldAddress !== false)
+                    writer.uint32(/* id 8, wireType 0 =*/64).bool(message.hasOldAddress);
+                if (message.problem != null && $Object.hasOwnProperty.call(message, "problem") && message.problem !== "")
+                    writer.uint32(/* id 9, wireType 2 =*/74).string(message.problem);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a GroupReport message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.GroupReport
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.GroupReport & gaios.v1.GroupReport.$Shape} GroupReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            GroupReport.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.GroupReport();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.groupIdx = value;
+                            else
+                                delete message.groupIdx;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.version = value;
+                            else
+                                delete message.version;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType === 2) {
+                                if (!(message.voters && message.voters.length))
+                                    message.voters = [];
+                                reader.uint32s(message.voters);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.voters && message.voters.length))
+                                message.voters = [];
+                            message.voters.push(reader.uint32());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType === 2) {
+                                if (!(message.learners && message.learners.length))
+                                    message.learners = [];
+                                reader.uint32s(message.learners);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.learners && message.learners.length))
+                                message.learners = [];
+                            message.learners.push(reader.uint32());
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType === 2) {
+                                if (!(message.outgoing && message.outgoing.length))
+                                    message.outgoing = [];
+                                reader.uint32s(message.outgoing);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.outgoing && message.outgoing.length))
+                                message.outgoing = [];
+                            message.outgoing.push(reader.uint32());
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isChanging = value;
+                            else
+                                delete message.isChanging;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isSmall = value;
+                            else
+                                delete message.isSmall;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasOldAddress = value;
+                            else
+                                delete message.hasOldAddress;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.problem = value;
+                            else
+                                delete message.problem;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return GroupReport;
+        })();
+
+        v1.Orders = (function() {
+
+            /**
+             * Properties of an Orders.
+             * @typedef {Object} gaios.v1.Orders.$Properties
+             * @property {Array.<gaios.v1.Order.$Properties>} [orders] Orders orders
+             * @property {gaios.v1.Phase} [phase] Orders phase
+             * @property {string} [heldFor] Orders heldFor
+             * @property {Array.<gaios.v1.StepReport.$Properties>} [steps] Orders steps
+             * @property {number} [stepsLeft] Orders stepsLeft
+             * @property {Array.<string>} [waitsFor] Orders waitsFor
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an Orders.
+             * @memberof gaios.v1
+             * @interface IOrders
+             * @augments gaios.v1.Orders.$Properties
+             * @deprecated Use gaios.v1.Orders.$Properties instead.
+             */
+
+            /**
+             * Shape of an Orders.
+             * @typedef {gaios.v1.Orders.$Properties} gaios.v1.Orders.$Shape
+             */
+
+            /**
+             * Constructs a new Orders.
+             * @memberof gaios.v1
+             * @classdesc Represents an Orders.
+             * @constructor
+             * @param {gaios.v1.Orders.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Orders = function (properties) {
+                this.orders = [];
+                this.steps = [];
+                this.waitsFor = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Orders orders.
+             * @member {Array.<gaios.v1.Order>} orders
+             * @memberof gaios.v1.Orders
+             * @instance
+             */
+            Orders.prototype.orders = $util.emptyArray;
+
+            /**
+             * Orders phase.
+             * @member {gaios.v1.Phase} phase
+             * @memberof gaios.v1.Orders
+             * @instance
+             */
+            Orders.prototype.phase = 0;
+
+            /**
+             * Orders heldFor.
+             * @member {string} heldFor
+             * @memberof gaios.v1.Orders
+             * @instance
+             */
+            Orders.prototype.heldFor = "";
+
+            /**
+             * Orders steps.
+             * @member {Array.<gaios.v1.StepReport>} steps
+             * @memberof gaios.v1.Orders
+             * @instance
+             */
+            Orders.prototype.steps = $util.emptyArray;
+
+            /**
+             * Orders stepsLeft.
+             * @member {number} stepsLeft
+             * @memberof gaios.v1.Orders
+             * @instance
+             */
+            Orders.prototype.stepsLeft = 0;
+
+            /**
+             * Orders waitsFor.
+             * @member {Array.<string>} waitsFor
+             * @memberof gaios.v1.Orders
+             * @instance
+             */
+            Orders.prototype.waitsFor = $util.emptyArray;
+
+            /**
+             * Encodes the specified Orders message. Does not implicitly {@link gaios.v1.Orders.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.Orders
+             * @static
+             * @param {gaios.v1.Orders.$Properties} message Orders message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Orders.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.orders != null && message.orders.length)
+                    for (let i = 0; i < message.orders.length; ++i)
+                        $root.gaios.v1.Order.encode(message.orders[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.phase != null && $Object.hasOwnProperty.call(message, "phase") && message.phase !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).int32(message.phase);
+                if (message.heldFor != null && $Object.hasOwnProperty.call(message, "heldFor") && message.heldFor !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.heldFor);
+                if (message.steps != null && message.steps.length)
+                    for (let i = 0; i < message.steps.length; ++i)
+                        $root.gaios.v1.StepReport.encode(message.steps[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.stepsLeft != null && $Object.hasOwnProperty.call(message, "stepsLeft") && message.stepsLeft !== 0)
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.stepsLeft);
+                if (message.waitsFor != null && message.waitsFor.length)
+                    for (let i = 0; i < message.waitsFor.length; ++i)
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.waitsFor[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an Orders message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.Orders
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.Orders & gaios.v1.Orders.$Shape} Orders
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Orders.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.Orders();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.orders && message.orders.length))
+                                message.orders = [];
+                            message.orders.push($root.gaios.v1.Order.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.phase = value;
+                            else
+                                delete message.phase;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.heldFor = value;
+                            else
+                                delete message.heldFor;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.steps && message.steps.length))
+                                message.steps = [];
+                            message.steps.push($root.gaios.v1.StepReport.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.stepsLeft = value;
+                            else
+                                delete message.stepsLeft;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.waitsFor && message.waitsFor.length))
+                                message.waitsFor = [];
+                            message.waitsFor.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Orders;
+        })();
+
+        v1.Order = (function() {
+
+            /**
+             * Properties of an Order.
+             * @typedef {Object} gaios.v1.Order.$Properties
+             * @property {number} [groupIdx] Order groupIdx
+             * @property {Array.<number>} [from] Order from
+             * @property {Array.<gaios.v1.OrderedMember.$Properties>} [members] Order members
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an Order.
+             * @memberof gaios.v1
+             * @interface IOrder
+             * @augments gaios.v1.Order.$Properties
+             * @deprecated Use gaios.v1.Order.$Properties instead.
+             */
+
+            /**
+             * Shape of an Order.
+             * @typedef {gaios.v1.Order.$Properties} gaios.v1.Order.$Shape
+             */
+
+            /**
+             * Constructs a new Order.
+             * @memberof gaios.v1
+             * @classdesc Represents an Order.
+             * @constructor
+             * @param {gaios.v1.Order.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Order = function (properties) {
+                this.from = [];
+                this.members = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Order groupIdx.
+             * @member {number} groupIdx
+             * @memberof gaios.v1.Order
+             * @instance
+             */
+            Order.prototype.groupIdx = 0;
+
+            /**
+             * Order from.
+             * @member {Array.<number>} from
+             * @memberof gaios.v1.Order
+             * @instance
+             */
+            Order.prototype.from = $util.emptyArray;
+
+            /**
+             * Order members.
+             * @member {Array.<gaios.v1.OrderedMember>} members
+             * @memberof gaios.v1.Order
+             * @instance
+             */
+            Order.prototype.members = $util.emptyArray;
+
+            /**
+             * Encodes the specified Order message. Does not implicitly {@link gaios.v1.Order.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.Order
+             * @static
+             * @param {gaios.v1.Order.$Properties} message Order message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Order.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.groupIdx != null && $Object.hasOwnProperty.call(message, "groupIdx") && message.groupIdx !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.groupIdx);
+                if (message.from != null && message.from.length)
+                    writer.uint32(/* id 2, wireType 2 =*/18).uint32s(message.from);
+                if (message.members != null && message.members.length)
+                    for (let i = 0; i < message.members.length; ++i)
+                        $root.gaios.v1.OrderedMember.encode(message.members[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an Order message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.Order
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.Order & gaios.v1.Order.$Shape} Order
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Order.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.Order();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.groupIdx = value;
+                            else
+                                delete message.groupIdx;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType === 2) {
+                                if (!(message.from && message.from.length))
+                                    message.from = [];
+                                reader.uint32s(message.from);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.from && message.from.length))
+                                message.from = [];
+                            message.from.push(reader.uint32());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.members && message.members.length))
+                                message.members = [];
+                            message.members.push($root.gaios.v1.OrderedMember.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Order;
+        })();
+
+        /**
+         * MemberRole enum.
+         * @name gaios.v1.MemberRole
+         * @enum {number}
+         * @property {number} MEMBER_ROLE_VOTER=0 MEMBER_ROLE_VOTER value
+         * @property {number} MEMBER_ROLE_LEARNER=1 MEMBER_ROLE_LEARNER value
+         */
+        v1.MemberRole = (function() {
+            const valuesById = $Object.create(null), values = $Object.create(valuesById);
+            values[valuesById[0] = "MEMBER_ROLE_VOTER"] = 0;
+            values[valuesById[1] = "MEMBER_ROLE_LEARNER"] = 1;
+            return values;
+        })();
+
+        v1.OrderedMember = (function() {
+
+            /**
+             * Properties of an OrderedMember.
+             * @typedef {Object} gaios.v1.OrderedMember.$Properties
+             * @property {number} [nodeId] OrderedMember nodeId
+             * @property {string} [address] OrderedMember address
+             * @property {gaios.v1.MemberRole} [role] OrderedMember role
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an OrderedMember.
+             * @memberof gaios.v1
+             * @interface IOrderedMember
+             * @augments gaios.v1.OrderedMember.$Properties
+             * @deprecated Use gaios.v1.OrderedMember.$Properties instead.
+             */
+
+            /**
+             * Shape of an OrderedMember.
+             * @typedef {gaios.v1.OrderedMember.$Properties} gaios.v1.OrderedMember.$Shape
+             */
+
+            /**
+             * Constructs a new OrderedMember.
+             * @memberof gaios.v1
+             * @classdesc Represents an OrderedMember.
+             * @constructor
+             * @param {gaios.v1.OrderedMember.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const OrderedMember = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * OrderedMember nodeId.
+             * @member {number} nodeId
+             * @memberof gaios.v1.OrderedMember
+             * @instance
+             */
+            OrderedMember.prototype.nodeId = 0;
+
+            /**
+             * OrderedMember address.
+             * @member {string} address
+             * @memberof gaios.v1.OrderedMember
+             * @instance
+             */
+            OrderedMember.prototype.address = "";
+
+            /**
+             * OrderedMember role.
+             * @member {gaios.v1.MemberRole} role
+             * @memberof gaios.v1.OrderedMember
+             * @instance
+             */
+            OrderedMember.prototype.role = 0;
+
+            /**
+             * Encodes the specified OrderedMember message. Does not implicitly {@link gaios.v1.OrderedMember.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.OrderedMember
+             * @static
+             * @param {gaios.v1.OrderedMember.$Properties} message OrderedMember message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            OrderedMember.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.nodeId);
+                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.address);
+                if (message.role != null && $Object.hasOwnProperty.call(message, "role") && message.role !== 0)
+                    writer.uint32(/* id 3, wireType 0 =*/24).int32(message.role);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an OrderedMember message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.OrderedMember
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.OrderedMember & gaios.v1.OrderedMember.$Shape} OrderedMember
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            OrderedMember.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.OrderedMember();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.address = value;
+                            else
+                                delete message.address;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.role = value;
+                            else
+                                delete message.role;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return OrderedMember;
+        })();
+
+        v1.StepReport = (function() {
+
+            /**
+             * Properties of a StepReport.
+             * @typedef {Object} gaios.v1.StepReport.$Properties
+             * @property {number} [groupIdx] StepReport groupIdx
+             * @property {string} [reason] StepReport reason
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a StepReport.
+             * @memberof gaios.v1
+             * @interface IStepReport
+             * @augments gaios.v1.StepReport.$Properties
+             * @deprecated Use gaios.v1.StepReport.$Properties instead.
+             */
+
+            /**
+             * Shape of a StepReport.
+             * @typedef {gaios.v1.StepReport.$Properties} gaios.v1.StepReport.$Shape
+             */
+
+            /**
+             * Constructs a new StepReport.
+             * @memberof gaios.v1
+             * @classdesc Represents a StepReport.
+             * @constructor
+             * @param {gaios.v1.StepReport.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const StepReport = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * StepReport groupIdx.
+             * @member {number} groupIdx
+             * @memberof gaios.v1.StepReport
+             * @instance
+             */
+            StepReport.prototype.groupIdx = 0;
+
+            /**
+             * StepReport reason.
+             * @member {string} reason
+             * @memberof gaios.v1.StepReport
+             * @instance
+             */
+            StepReport.prototype.reason = "";
+
+            /**
+             * Encodes the specified StepReport message. Does not implicitly {@link gaios.v1.StepReport.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.StepReport
+             * @static
+             * @param {gaios.v1.StepReport.$Properties} message StepReport message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            StepReport.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.groupIdx != null && $Object.hasOwnProperty.call(message, "groupIdx") && message.groupIdx !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.groupIdx);
+                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.reason);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a StepReport message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.StepReport
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.StepReport & gaios.v1.StepReport.$Shape} StepReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            StepReport.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.StepReport();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.groupIdx = value;
+                            else
+                                delete message.groupIdx;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return StepReport;
         })();
 
         return v1;

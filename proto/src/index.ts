@@ -21,5 +21,7 @@ export {
   type StoredMachine,
   type StoredResult,
 } from './framework-state.ts';
+export { SENTENCE_LENGTH_MAX } from './autopilot.ts';
+export type { AutopilotMessage, AutopilotMessageOf, GroupReport, Order, Phase } from './autopilot.ts';
 export type { StallReport } from './stalls.ts';
 export { WireError } from './wire-error.ts';

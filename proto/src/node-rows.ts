@@ -9,6 +9,12 @@ import type { FactMessage, FactMessageMap } from '@gaios/config-sm';
 import type { CoalescedMessage, RowMessage, RowMessageMap } from '@gaios/core';
 import type { LeadMessage, LeadMessageMap, PairMessage, PairMessageMap } from '@gaios/master';
 import { gaios } from '#proto';
+import {
+  type AutopilotMessage,
+  type AutopilotMessageMap,
+  type Phase,
+  SENTENCE_LENGTH_MAX,
+} from './autopilot.ts';
 import { type Body, bodyOf } from './bodies.ts';
 import type { ClientUrlMessage } from './client-url.ts';
 import { coalescedCodecs } from './coalesced-codecs.ts';
@@ -80,6 +86,7 @@ export type NodeMessage =
   | SlowDiskMessage
   | SteadyLinksMessage
   | ProbeMessage
+  | AutopilotMessage
   | FlowMessage;
 export type NodeMessageKind = NodeMessage['kind'];
 type Specs<M extends object> = {
@@ -283,6 +290,48 @@ const probeSpecs: Specs<ProbeMessageMap> = {
   Padding: { data: bytes },
 };
 
+const phase = oneOf<Phase>({ serving: 0, new: 1, stopping: 2 });
+const sentence = formed(/^/, SENTENCE_LENGTH_MAX);
+const nodes = pairSpecs.Heartbeat.supports;
+
+const autopilotSpecs: Specs<AutopilotMessageMap> = {
+  Presence: {
+    address: sentence,
+    zone: sentence,
+    phase,
+    unfit: list(group, 0),
+    groups: list(
+      struct({
+        groupIdx: group,
+        version: instance,
+        voters: nodes,
+        learners: nodes,
+        outgoing: nodes,
+        isChanging: flag,
+        isSmall: flag,
+        hasOldAddress: flag,
+        problem: sentence,
+      }),
+      0,
+    ),
+  },
+  Orders: {
+    orders: list(
+      struct({
+        groupIdx: group,
+        from: nodes,
+        members: list(struct({ nodeId: node, address: sentence, role: oneOf({ voter: 0, learner: 1 }) }), 1),
+      }),
+      0,
+    ),
+    phase,
+    heldFor: sentence,
+    steps: list(struct({ groupIdx: group, reason: sentence }), 0),
+    stepsLeft: unsigned32,
+    waitsFor: list(sentence, 0),
+  },
+};
+
 export interface NodeRow extends Body<NodeMessageKind> {
   /** The `kind` of the `PeerPayload`. */
   readonly kind:
@@ -301,6 +350,7 @@ export interface NodeRow extends Body<NodeMessageKind> {
     | 'disk'
     | 'links'
     | 'probe'
+    | 'autopilot'
     | 'flow';
   readonly codec: Field<NodeMessage, object>;
 }
@@ -330,6 +380,7 @@ export const nodeRows = Object.fromEntries([
   ...rowsOf('disk', { SlowDisk: { writeMs: counter } }),
   ...rowsOf('links', { SteadyLinks: { nodeIds: pairSpecs.Heartbeat.supports } }),
   ...rowsOf('probe', probeSpecs),
+  ...rowsOf('autopilot', autopilotSpecs),
   ...rowsOf('flow', flowSpecs),
   ...Object.entries(coalescedCodecs).map(([name, codec]) => rowOf('coalesced', name, codec)),
 ]) as Readonly<Record<NodeMessageKind, NodeRow>>;

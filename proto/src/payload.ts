@@ -17,6 +17,7 @@ import { firstTag } from './bodies.ts';
 import { encodeChunk } from './chunk.ts';
 import type { ClientUrlMessage } from './client-url.ts';
 import { gid, group, unsigned32 } from './fields.ts';
+import type { AutopilotMessage } from './autopilot.ts';
 import type { ForwardMessage } from './forward-messages.ts';
 import { PAYLOAD_BYTES_MAX } from './limits.ts';
 import { type NodeMessageKind, nodeMessageKinds, nodeRows, type PrioritiesMessage } from './node-rows.ts';
@@ -47,6 +48,7 @@ export type PeerPayload =
   | { readonly kind: 'priorities'; readonly message: PrioritiesMessage }
   | { readonly kind: 'disk'; readonly message: SlowDiskMessage }
   | { readonly kind: 'links'; readonly message: SteadyLinksMessage }
+  | { readonly kind: 'autopilot'; readonly message: AutopilotMessage }
   | { readonly kind: 'probe'; readonly message: ProbeMessage }
   | { readonly kind: 'flow'; readonly message: FlowMessage }
   /** The steady-state step of many groups. */

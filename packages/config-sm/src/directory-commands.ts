@@ -61,6 +61,10 @@ export interface DirectoryCommandMap {
   };
   /** The kinds of groups for which a node has state machines. Without `kinds`, it accepts every kind. */
   announce: { readonly nodeId: number; readonly kinds?: readonly string[] };
+  /** Stops the changes that a cluster with `discover` makes by itself, or lets them go on. Ignored up to 0.8.0. */
+  pause: { readonly isPaused: boolean };
+  /** Whether the cluster itself is about to remove the node with this disk from group 0. Ignored up to 0.8.0. */
+  forget: { readonly storageId: string; readonly isForgotten: boolean };
 }
 
 export type DirectoryCommandKind = keyof DirectoryCommandMap;
@@ -104,6 +108,11 @@ const checks: Checks = {
   drop: (command) => endingProblem(command),
   drained: (command) => endingProblem(command) ?? nodeProblem(command),
   announce: (command) => nodeProblem(command) ?? kindsProblem(command),
+  pause: ({ isPaused }) => (typeof isPaused === 'boolean' ? undefined : 'isPaused is true or false'),
+  forget: ({ storageId, isForgotten }) =>
+    typeof storageId === 'string' && typeof isForgotten === 'boolean'
+      ? undefined
+      : 'a disk is forgotten or not',
   update: (command) =>
     indexProblem(command) ??
     gidProblem(command, 0) ??

@@ -48,6 +48,17 @@ export interface Announcement {
   readonly kinds?: readonly string[];
 }
 
+/** What a cluster that manages itself must remember through changes of its leader. */
+export interface AutopilotState {
+  readonly isPaused: boolean;
+  /** The last disks that the cluster has removed by itself, oldest first. An operator has removed all other former disks. */
+  readonly forgotten: readonly string[];
+}
+
+export const NO_AUTOPILOT: AutopilotState = { isPaused: false, forgotten: [] };
+
+const FORGOTTEN_MAX = 1_024;
+
 export interface DirectoryState {
   readonly entries: ReadonlyMap<number, GroupEntry>;
   readonly announced: ReadonlyMap<number, Announcement>;
@@ -56,6 +67,8 @@ export interface DirectoryState {
    * that has run Gaios 0.5.0 may lack them. So they are no part of the entries, which replicas compare.
    */
   readonly founders?: ReadonlyMap<number, readonly Speaker[]>;
+  /** Replicas do not compare this either, since a node that has run Gaios 0.8.0 may lack it. */
+  readonly autopilot?: AutopilotState;
 }
 
 /** The entries that a command has created or changed, or the reason why it had no effect. */
@@ -64,6 +77,7 @@ export type DirectoryChange =
       readonly done: true;
       readonly entries: readonly GroupEntry[];
       readonly announced?: Announcement;
+      readonly autopilot?: AutopilotState;
     }
   | { readonly done: false; readonly code: ErrorCode; readonly facts: Readonly<Record<string, unknown>> };
 
@@ -73,19 +87,20 @@ type Executions = {
     entries: Entries,
     command: DirectoryCommandMap[K],
     announced: DirectoryState['announced'],
+    autopilot: AutopilotState,
   ) => DirectoryChange;
 };
 
 /** Decides what a command does. The caller stores the returned entries. */
 export const executeCommand = (
-  { entries, announced }: DirectoryState,
+  { entries, announced, autopilot = NO_AUTOPILOT }: DirectoryState,
   command: DirectoryCommand,
 ): DirectoryChange => {
   if (entries.size === 0 && command.op !== 'found') return refused('NO_DIRECTORY');
   const execute = executions[command.op] as (
-    ...args: [Entries, DirectoryCommand, DirectoryState['announced']]
+    ...args: [Entries, DirectoryCommand, DirectoryState['announced'], AutopilotState]
   ) => DirectoryChange;
-  return execute(entries, command, announced);
+  return execute(entries, command, announced, autopilot);
 };
 
 const executions: Executions = {
@@ -150,6 +165,16 @@ const executions: Executions = {
     const announced = kinds === undefined ? { nodeId } : { nodeId, kinds };
     return { done: true, entries: [], announced };
   },
+  pause: (_entries, { isPaused }, _announced, autopilot) => ({
+    done: true,
+    entries: [],
+    autopilot: { ...autopilot, isPaused },
+  }),
+  forget: (_entries, { storageId, isForgotten }, _announced, autopilot) => {
+    const others = autopilot.forgotten.filter((disk) => disk !== storageId);
+    const forgotten = isForgotten ? [...others, storageId].slice(-FORGOTTEN_MAX) : others;
+    return { done: true, entries: [], autopilot: { ...autopilot, forgotten } };
+  },
 };
 
 const takes = (announcement: Announcement | undefined, kind: string): boolean =>
@@ -179,35 +204,48 @@ const refused = (code: ErrorCode, facts: Readonly<Record<string, unknown>> = {})
 
 const FORMAT = 1;
 
-export const encodeDirectory = ({ entries, announced, founders = new Map() }: DirectoryState): Uint8Array =>
+export const encodeDirectory = ({
+  entries,
+  announced,
+  founders = new Map(),
+  autopilot = NO_AUTOPILOT,
+}: DirectoryState): Uint8Array =>
   toBytes({
     format: FORMAT,
     entries: [...entries.values()].toSorted((a, b) => a.groupIdx - b.groupIdx),
     announced: [...announced.values()].toSorted((a, b) => a.nodeId - b.nodeId),
     ...(founders.size === 0 ? {} : { founders: [...founders].toSorted(([a], [b]) => a - b) }),
+    ...(autopilot.isPaused || autopilot.forgotten.length > 0 ? { autopilot } : {}),
   });
 
-/** An encoded directory without `founders`. What is left is equal on all replicas. */
+/** An encoded directory without `founders` and `autopilot`. What is left is equal on all replicas. */
 export const comparableDirectory = (bytes: Uint8Array): Uint8Array => {
-  const { founders, ...rest } = fromBytes(bytes) ?? {};
-  return founders === undefined ? bytes : toBytes(rest);
+  const { founders, autopilot, ...rest } = fromBytes(bytes) ?? {};
+  return founders === undefined && autopilot === undefined ? bytes : toBytes(rest);
 };
 
 /** @throws GaiosError STORAGE_DAMAGED if the bytes are not a directory */
 export const decodeDirectory = (bytes: Uint8Array): DirectoryState => {
-  const { format, entries, announced, founders = [] } = fromBytes(bytes) ?? {};
+  const { format, entries, announced, founders = [], autopilot = NO_AUTOPILOT } = fromBytes(bytes) ?? {};
   if (format !== FORMAT || !Array.isArray(entries) || !entries.every(isEntry)) throw damaged();
   const found = new Map(entries.map((entry) => [entry.groupIdx, entry]));
   if (found.size !== entries.length || !Array.isArray(announced) || !announced.every(isAnnouncement)) {
     throw damaged();
   }
-  if (!Array.isArray(founders) || !founders.every(isFoundersRow)) throw damaged();
+  if (!Array.isArray(founders) || !founders.every(isFoundersRow) || !isAutopilot(autopilot)) throw damaged();
   return {
     entries: found,
     announced: new Map(announced.map((each) => [each.nodeId, each])),
     founders: new Map(founders),
+    autopilot,
   };
 };
+
+const isAutopilot = (value: unknown): value is AutopilotState =>
+  isRecord(value) &&
+  typeof value['isPaused'] === 'boolean' &&
+  Array.isArray(value['forgotten']) &&
+  value['forgotten'].every((disk) => typeof disk === 'string');
 
 const isFoundersRow = (row: unknown): row is [groupIdx: number, readonly Speaker[]] =>
   Array.isArray(row) && isCount(row[0]) && areSpeakers(row[1]);

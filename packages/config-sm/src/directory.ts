@@ -11,7 +11,9 @@ import {
   decodeDirectory,
   encodeDirectory,
   executeCommand,
+  NO_AUTOPILOT,
   type Announcement,
+  type AutopilotState,
   type DirectoryChange,
   type GroupEntry,
 } from './directory-state.ts';
@@ -38,6 +40,7 @@ export class GroupDirectory extends StateMachine<DirectoryResult> {
   #entries = new Map<number, GroupEntry>();
   #announced = new Map<number, Announcement>();
   #founders = new Map<number, readonly Speaker[]>();
+  #autopilot = NO_AUTOPILOT;
   #started = false;
   /** The last reported entry of each index, as JSON. */
   readonly #lastReported = new Map<number, string>();
@@ -73,6 +76,10 @@ export class GroupDirectory extends StateMachine<DirectoryResult> {
     return this.#founders.get(groupIdx);
   }
 
+  get autopilot(): AutopilotState {
+    return this.#autopilot;
+  }
+
   /** Whether the log that was on disk at the start is executed. */
   get hasStarted(): boolean {
     return this.#started;
@@ -82,8 +89,12 @@ export class GroupDirectory extends StateMachine<DirectoryResult> {
     const command = decodeCommand(value);
     if (command === undefined) return { done: false, code: 'INVALID_ARGUMENT', facts: {} };
     if (instanceId > this.#options.replayedUpTo) this.started();
-    const change = executeCommand({ entries: this.#entries, announced: this.#announced }, command);
+    const change = executeCommand(
+      { entries: this.#entries, announced: this.#announced, autopilot: this.#autopilot },
+      command,
+    );
     if (!change.done) return change;
+    this.#autopilot = change.autopilot ?? this.#autopilot;
     if (change.announced !== undefined) this.#announced.set(change.announced.nodeId, change.announced);
     for (const entry of change.entries) {
       this.#entries.set(entry.groupIdx, entry);
@@ -107,7 +118,12 @@ export class GroupDirectory extends StateMachine<DirectoryResult> {
   }
 
   encodeState(): Uint8Array {
-    return encodeDirectory({ entries: this.#entries, announced: this.#announced, founders: this.#founders });
+    return encodeDirectory({
+      entries: this.#entries,
+      announced: this.#announced,
+      founders: this.#founders,
+      autopilot: this.#autopilot,
+    });
   }
 
   /**
@@ -116,7 +132,8 @@ export class GroupDirectory extends StateMachine<DirectoryResult> {
    * @throws GaiosError STORAGE_DAMAGED
    */
   loadState(bytes: Uint8Array): void {
-    const { entries, announced, founders } = decodeDirectory(bytes);
+    const { entries, announced, founders, autopilot = NO_AUTOPILOT } = decodeDirectory(bytes);
+    this.#autopilot = autopilot;
     this.#entries = new Map(entries);
     this.#announced = new Map(announced);
     this.#founders = new Map(founders);

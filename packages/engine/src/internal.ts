@@ -1,6 +1,8 @@
 /** What the services, operations and `gaios` need of the engine. Users get their part of it from `gaios`. */
 export { chainChecksum } from './adapters/checksum.ts';
 export { systemClock, systemRandom } from './adapters/system-ports.ts';
+export type { AutopilotStatus } from './api/autopilot-types.ts';
+export { arrive, type Arrival, type FoundingBackups } from './discovery/arrival.ts';
 export { NO_OPTIONS } from './api/call-options.ts';
 export type {
   CheckpointEvents,

@@ -56,6 +56,7 @@ import { GaiosError, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';
 import { copyOf } from '@gaios/sm-base/internal';
 import { sqliteVersion } from '@gaios/storage-sqlite/internal';
 import { checkStart } from './check-start.ts';
+import { discover, watchWait, type Discovered } from './discover.ts';
 import { examineCheckpoint } from './examine-checkpoint.ts';
 import type { GuardedEmitter } from './guarded-emitter.ts';
 import { closePorts, openPorts } from './open-ports.ts';
@@ -95,6 +96,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
   #headroom: Headroom | undefined;
   #threads: ThreadPool | undefined;
   #stopWarnings: (() => void) | undefined;
+  /** Ends the wait for the signal to stop. */
+  #stopListening: (() => void) | undefined;
   #closing: Promise<void> | undefined;
 
   private constructor(
@@ -122,16 +125,19 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     // From here on, and in transport and storage, only the guarded ones are known.
     const quiet = { ...options, logger, metrics: metrics.port };
     const assembly = new Assembly(quiet, metrics, certificate, makeNode);
-    const ports = await openPorts(
-      quiet,
-      checked,
-      (peer) => assembly.runtime?.whyUnknown(peer),
-      assembly.#certificate?.tls,
-    );
+    const whyUnknown: Runtime['whyUnknown'] = (peer) => assembly.runtime?.whyUnknown(peer);
+    const tls = certificate?.tls;
+    const found =
+      checked.discover === undefined
+        ? undefined
+        : await discover(quiet, checked, { whyUnknown, tls, telemetry: assembly.telemetry });
+    const ports = found?.ports ?? (await openPorts(quiet, checked, whyUnknown, tls));
+    const place = found?.arrival.options;
     try {
-      await assembly.#start(quiet, checked, ports, release);
+      await assembly.#start({ ...quiet, ...place }, { ...checked, ...place }, ports, release, found);
     } catch (error) {
       metrics.stop();
+      assembly.#stopListening?.();
       assembly.#headroom?.close();
       await assembly.clients?.close();
       await assembly.admin?.close();
@@ -183,7 +189,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
   }
 
   status(): NodeStatus {
-    const { ports, options, groups } = this.runtime;
+    const { ports, options, groups, autopilot } = this.runtime;
     const { nodeId, storageId, boot } = ports.storage.identity;
     const { releases, backups, notices } = this.#own;
     const progress = this.runtime.node.longOperations.list();
@@ -204,6 +210,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       ),
       ...(releases && { releases }),
       ...(backups && { backups }),
+      ...(autopilot && { autopilot: autopilot.status }),
       ...(disk && { disk }),
       ...(progress.length > 0 && { progress }),
       notices,
@@ -219,6 +226,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     checked: CheckedNodeOptions,
     ports: RuntimePorts,
     release: OpenedRelease | undefined,
+    found: Discovered | undefined,
   ): Promise<void> {
     const { identity } = ports.storage;
     if (identity.nodeId !== checked.nodeId) {
@@ -268,6 +276,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       },
       stored,
       nodeRecord,
+      arrival: found?.arrival,
       checkpoints,
       version: gaiosVersion,
       filesAreGiven: options.ports?.files !== undefined,
@@ -314,6 +323,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
         logger: this.telemetry,
       });
     await this.runtime.start();
+    const { autopilot } = this.runtime;
+    this.#stopListening = autopilot && found?.onStop(() => autopilot.handOver());
     this.#metrics.start({
       ...ports,
       readGauges: () => [
@@ -332,6 +343,10 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     if (!checked.performEffects) this.telemetry.log('warn', EFFECTS_OFF, {});
     for (const each of options.performers ?? [])
       this.runtime.services.perform(each[0], each[1], each[2], each[3]);
+    if (autopilot !== undefined) {
+      const stopWatching = watchWait(() => autopilot.whyJoining, checked, ports.clock, this.telemetry);
+      await autopilot.joined().finally(stopWatching);
+    }
     this.clients = options.clients && new ClientPort(this.runtime, options.clients, gaiosVersion);
     if (this.clients !== undefined) await this.clients.open(options.ports?.clients);
     this.telemetry.log('info', 'node runs', {
@@ -351,7 +366,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
   #startWarnings(): void {
     const { logs } = this.telemetry;
     const voters = this.runtime.group0?.members.filter(({ role }) => role === 'voter');
-    if (voters?.length === 2) {
+    if (voters?.length === 2 && this.runtime.autopilot === undefined) {
       if (logs) this.telemetry.log('warn', TWO_VOTERS, {});
       else warnProcess(TWO_VOTERS);
     }
@@ -365,6 +380,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
   }
 
   async #close(): Promise<void> {
+    if (this.runtime.autopilot !== undefined) await this.runtime.autopilot.handOver();
+    this.#stopListening?.();
     const backupsEnded = this.backups.close();
     this.purges.close();
     this.#certificate?.stop();

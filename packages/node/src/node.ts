@@ -57,6 +57,7 @@ import type {
   NodeStatus,
   PurgeOptions,
   PurgeResult,
+  SelfManagedOptions,
 } from '@gaios/operations/internal';
 import {
   machineAdmin,
@@ -105,11 +106,14 @@ export class Node extends GuardedEmitter implements NodeApi {
    * Opens the data folder, joins all groups, and resolves when the state machines have executed the log that this node
    * has on disk. The groups may not have a leader yet; `waitFor({ groupIdx, leader: true })` waits for one.
    *
+   * With `discover`, a node on an empty folder first waits until it has joined or founded a cluster, and has taken the
+   * votes that were waiting for it. That has no time limit. The log, or a warning of the process, says what it waits for.
+   *
    * Rejects with INVALID_OPTIONS (`facts.violations` lists everything that is wrong), or with an error of the storage
    * or the transport (STORAGE_*, TRANSPORT_*), for example if the log is damaged.
    */
-  static run(options: NodeOptions): Promise<Node> {
-    return Assembly.start(options, (assembly) => new Node(assembly));
+  static run(options: NodeOptions | SelfManagedOptions): Promise<Node> {
+    return Assembly.start(options as NodeOptions, (assembly) => new Node(assembly));
   }
 
   get nodeId(): number {

@@ -3,7 +3,8 @@
  * as they are.
  */
 
-import { GaiosError, type PeerAddress } from '@gaios/sm-base';
+import { GaiosError, type PeerAddress, type Transport } from '@gaios/sm-base';
+import type { DiscoveryPorts } from '@gaios/sm-base/internal';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
 import { checkDataDir } from '@gaios/storage-sqlite/internal';
 import { WebSocketTransport } from '@gaios/transport-ws';
@@ -28,7 +29,7 @@ export const checkPorts = (
   const parts = { clock: systemClock, random: systemRandom(), whyUnknown: () => undefined };
   const fixed = tls && { current: tls.current, onChange: () => {} };
   if (ports.transport === undefined) makeTransport(options, checked, parts, fixed).checkPeers(checked.nodes);
-  if (ports.storage === undefined) checkDataDir(dataDir);
+  if ((ports.storage ?? ports.discovery) === undefined) checkDataDir(dataDir);
 };
 
 export const openPorts = async (
@@ -48,6 +49,18 @@ export const openPorts = async (
   const storage =
     ports.storage ?? (await SqliteLogStorage.open({ dataDir, nodeId, synchronous, thread, ifMoved }));
   return { clock, random, transport, storage };
+};
+
+/** The ports of a node with the option `discover`. They open nothing yet. */
+export const discoveryPorts = (
+  options: NodeOptions,
+  _checked: CheckedOptions,
+  _parts: Pick<RuntimePorts, 'clock' | 'random'> & Pick<Runtime, 'whyUnknown'>,
+  _tls: TlsSource | undefined,
+): DiscoveryPorts & { readonly transport: Transport } => {
+  const { discovery, transport } = options.ports ?? {};
+  if (discovery !== undefined && transport !== undefined) return { ...discovery, transport };
+  throw new GaiosError('INVALID_OPTIONS', '`ports.discovery` needs `ports.transport`');
 };
 
 const makeTransport = (

@@ -23,7 +23,14 @@ export type {
 } from './api/backup-types.ts';
 export { type MetricName, metricRows } from './api/metric-rows.ts';
 export { type CheckedNodeOptions, checkOptions, nodeRows } from './api/node-options.ts';
-export type { NodeApi, NodeEvents, NodeOptions, NodePorts, NodeStatus } from './api/node-types.ts';
+export type {
+  NodeApi,
+  NodeEvents,
+  NodeOptions,
+  NodePorts,
+  NodeStatus,
+  SelfManagedOptions,
+} from './api/node-types.ts';
 export type { PurgeOptions, PurgeResult, PurgeSchedule } from './api/purge-types.ts';
 export { parsePage } from './adapters/s3-xml.ts';
 export { LogArchive } from './archive/archive.ts';

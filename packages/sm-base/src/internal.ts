@@ -46,3 +46,4 @@ export { formatDate, parseDate } from './dates.ts';
 
 /** The version of Gaios. `test/architecture/version.test.ts` keeps it equal to that of the manifests and the chart. */
 export const version: string = '0.9.0';
+export { vacatedAddress, type DiscoveryNetwork, type DiscoveryPorts, type NodeFolder } from './discovery.ts';

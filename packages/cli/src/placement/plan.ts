@@ -1,7 +1,7 @@
 /** Decides where the replicas and masters of all groups should be (docs/scaling.md). Pure. */
 
+import { assign, type Demand, type Site } from '@gaios/config-sm/internal';
 import { CliError } from '../failure.ts';
-import { assign, type Demand, type Site } from './assignment.ts';
 
 /** The default of `masterPriority`. This command does not load the engine, which defines it. */
 const DEFAULT_PRIORITY = 10;

@@ -1,7 +1,7 @@
 /** The options of the engine, one row each. options.ts has the checks that involve several options. */
 
 import { GROUP_KIND_LENGTH_MAX, GROUP_KINDS_MAX } from '@gaios/config-sm';
-import type { Logger, Metrics, StateMachine } from '@gaios/sm-base';
+import { parseAddress, type Logger, type Metrics, type StateMachine } from '@gaios/sm-base';
 import { GROUP_COUNT_MAX, NODE_ID_MAX, PRIORITY_MAX } from './limits.ts';
 import { booleanRow, isObject, must } from './option-rows.ts';
 import type { OptionsOf, RequiredRow, Row, RowWithDefault } from './option-rows.ts';
@@ -10,6 +10,8 @@ import type { EnginePorts, GroupInfo, NodeAddress, TlsFiles, TlsOptions } from '
 
 const NAME_LENGTH_MAX = 128;
 const THREADS_MAX = 1_024;
+/** Each further voter makes every write dearer. */
+const REPLICAS_MAX = 9;
 
 export const nodeIdRule = must.beInteger(1, NODE_ID_MAX);
 
@@ -17,6 +19,16 @@ export const nameRule = must.satisfy(
   (name) => name !== '' && (name as string).length <= NAME_LENGTH_MAX,
   `must have 1 to ${NAME_LENGTH_MAX} characters`,
 );
+
+export const isAddress = (value: unknown): value is string =>
+  typeof value === 'string' && (parseAddress(value)?.port ?? 0) > 0;
+
+export type Discover = string | readonly string[] | (() => readonly string[] | Promise<readonly string[]>);
+
+const isDiscover = (value: unknown): boolean =>
+  typeof value === 'function' ||
+  isAddress(value) ||
+  (Array.isArray(value) && value.length > 0 && value.every(isAddress));
 
 const areObjects = (value: unknown): boolean => Array.isArray(value) && value.every(isObject);
 
@@ -64,13 +76,45 @@ const isThreads = (value: unknown): boolean => {
 };
 
 class EngineRows {
-  /** The id of this node in `nodes`. */
+  /**
+   * Lets the cluster manage its own members, in place of `nodeId` and `nodes` (docs/self-managing.md). It says where the
+   * nodes are: a DNS name with the addresses of all of them, such as `app.internal:7100`, a list of addresses, or a
+   * function that returns such a list. It must include the nodes that are not ready yet.
+   */
+  discover: Row<Discover> = {
+    check: must.satisfy(
+      isDiscover,
+      'must be host:port, a list of those, or a function that returns such a list',
+    ),
+    flag: [
+      'texts',
+      'where to find the nodes of a cluster that manages itself: a DNS name with a port, or a list',
+    ],
+  };
+  /**
+   * With `discover`: how many voters each group gets, and how many nodes it takes to found a cluster. A group that has
+   * more voters keeps them. Default 3.
+   */
+  replicas: RowWithDefault<number> = {
+    default: 3,
+    check: must.beInteger(1, REPLICAS_MAX),
+    flag: ['count', 'with --discover: the number of voters of each group'],
+  };
+  /**
+   * With `discover`: the `host:port` at which the other nodes reach this one. Default: the discovered address that
+   * belongs to this computer, or else the computer's IP address with the port of `discover`.
+   */
+  address: Row<string> = {
+    check: must.satisfy(isAddress, 'must be host:port'),
+    flag: ['text', 'with --discover: host:port at which the other nodes reach this one; default: found out'],
+  };
+  /** The id of this node in `nodes`. Leave it out with `discover`. */
   nodeId: RequiredRow<number> = {
     required: true,
     check: nodeIdRule,
     flag: ['id', 'id of this node, or `hostname` to take it from the number in the host name'],
   };
-  /** All initial members, including this node. The same on every node. */
+  /** All initial members, including this node. The same on every node. Leave it out with `discover`. */
   nodes: RequiredRow<readonly NodeAddress[]> = {
     required: true,
     shape: must.satisfy(areObjects, 'must be an array of { nodeId, address }'),
@@ -186,7 +230,7 @@ class EngineRows {
       keyFile: { flag: ['path', 'private key of this node (PEM)'] },
     },
   };
-  /** Address to listen on. Default: the address of this node in `nodes`. */
+  /** Address to listen on. Default: the address of this node. */
   listenAddress: Row<string> = {
     shape: must.beString,
     flag: ['text', "host:port on which to listen for peers; default: this node's address"],
@@ -239,7 +283,7 @@ class EngineRows {
    * Whether this node asks other leaders for the groups that it should lead: those for which its `masterPriority` is
    * higher than the leader's, or equal and this node comes first in an order that spreads the groups evenly. Leaders
    * hand over one group at a time with `transferMaster`, and no operation is lost. Set it alike on all nodes. Default
-   * false.
+   * false, but true with `discover` and more than one group.
    */
   balanceMasters = booleanRow(false, 'ask other leaders for the groups that this node should lead');
   /**

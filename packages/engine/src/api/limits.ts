@@ -1,6 +1,8 @@
 /** Fixed limits that options are checked against, and that several parts of the runtime share. */
 
 export const NODE_ID_MAX = 65_535;
+/** Each pair of nodes has its own connections and heartbeats, and Paxos groups are small. */
+export const NODES_MAX = 128;
 export const GROUP_COUNT_MAX = 65_536;
 /** The highest index of a group. */
 export const GROUP_MAX = GROUP_COUNT_MAX - 1;

@@ -3,8 +3,8 @@
 import { GaiosError, isSameAddress, parseAddress } from '@gaios/sm-base';
 import { countedMs } from '@gaios/master';
 import { reasonOf } from '../util/errors.ts';
-import { engineRows, nameRule, nodeIdRule, type EngineOptions } from './engine-options.ts';
-import { PRIORITY_MAX, SLEEP_SLACK_MS } from './limits.ts';
+import { engineRows, nameRule, nodeIdRule, type Discover, type EngineOptions } from './engine-options.ts';
+import { NODES_MAX, PRIORITY_MAX, SLEEP_SLACK_MS } from './limits.ts';
 import type { NodeAddress } from './types.ts';
 import { abandon, callHook, guardLogger } from './hooks.ts';
 import { checkValues, collect, isObject, must, whatIs, withDefaults } from './option-rows.ts';
@@ -14,6 +14,8 @@ import { optionRelations, optionRows, type OptionName, type OptionRow, type Tuni
 
 /** The options as the rest of the package uses them. */
 export interface CheckedOptions extends Omit<Defaulted<typeof engineRows>, 'masterPriority' | 'useMaster'> {
+  readonly discover: Discover | undefined;
+  /** With `discover`, this is 0 and `nodes` is empty until the node has found its cluster. */
   readonly nodeId: number;
   readonly nodes: readonly (NodeAddress & { readonly role: 'voter' | 'learner' })[];
   readonly zone: string | undefined;
@@ -29,8 +31,6 @@ export interface CheckedOptions extends Omit<Defaulted<typeof engineRows>, 'mast
   readonly tuning: Tuning;
 }
 
-/** Each pair of nodes has its own connections and heartbeats, and Paxos groups are small. */
-const NODES_MAX = 128;
 const CHECKPOINT_SEND_BYTES_MIN = 32 * 1024;
 export const SECRET_BYTES_MIN = 16;
 /** A change needs two. Each further one may cost a dial. */
@@ -58,8 +58,10 @@ export const checkEngineOptions = <Options extends EngineOptions>(
   // The other checks rely on correct types. They run without the misshapen options, to find what else is wrong.
   const sound: Options = bad.size === 0 ? options : without(options, bad);
   const more = collect('', (report) => {
-    checkValues(rows, sound, report);
-    for (const check of [checkLocation, checkNodes, checkSecret, checkFollowed]) check(sound, report);
+    const discovers = sound.discover !== undefined;
+    checkValues(discovers ? without(rows, new Set(NOT_WITH_DISCOVER)) : rows, sound, report);
+    const members = discovers ? checkDiscover : checkNodes;
+    for (const check of [checkLocation, members, checkSecret, checkFollowed]) check(sound, report);
   });
   more.push(...otherViolations(sound));
   const priorities = checkPriorities(sound, more);
@@ -68,8 +70,11 @@ export const checkEngineOptions = <Options extends EngineOptions>(
   if (violations.length > 0) throw invalidOptions(violations);
   return {
     ...withDefaults(engineRows, options),
-    nodeId: options.nodeId,
-    nodes: options.nodes.map((node) => ({ ...node, role: node.role ?? 'voter' })),
+    discover: options.discover,
+    balanceMasters:
+      options.balanceMasters ?? (options.discover !== undefined && (options.groupCount ?? 1) > 1),
+    nodeId: options.nodeId ?? 0,
+    nodes: (options.nodes ?? []).map((node) => ({ ...node, role: node.role ?? 'voter' })),
     // A name that was read from a file must be the same zone as one that was typed.
     zone: options.zone?.trim(),
     dataDir: options.dataDir,
@@ -128,7 +133,7 @@ const show = (value: unknown): string => {
 
 const checkLocation = ({ zone, dataDir, ports }: EngineOptions, report: Report): void => {
   if (zone !== undefined && !nameRule.is(zone.trim())) report('zone', zone.trim(), nameRule.problem);
-  if (ports?.storage === undefined && (typeof dataDir !== 'string' || dataDir === ''))
+  if ((ports?.storage ?? ports?.discovery) === undefined && (typeof dataDir !== 'string' || dataDir === ''))
     report('dataDir', dataDir, "is required: the folder for this node's data");
 };
 
@@ -191,8 +196,8 @@ const warn = ({ logger }: EngineOptions, message: string, groupIdx: number, viol
 };
 
 /** Checks `followNodeId` against `nodes` only. The members in the log may be others by now, but are not known yet. */
-const checkFollowed = ({ followNodeId, nodeId, nodes }: EngineOptions, report: Report): void => {
-  if (followNodeId === undefined) return;
+const checkFollowed = ({ followNodeId, nodeId, nodes, discover }: EngineOptions, report: Report): void => {
+  if (followNodeId === undefined || discover !== undefined) return;
   const all = nodes ?? [];
   const add = (problem: string): void => report('followNodeId', followNodeId, problem);
   if (nodeIdRule.is(followNodeId)) {
@@ -205,7 +210,27 @@ const checkFollowed = ({ followNodeId, nodeId, nodes }: EngineOptions, report: R
 
 const isVoter = ({ role }: NodeAddress): boolean => (role ?? 'voter') === 'voter';
 
+const NOT_WITH_DISCOVER = ['nodeId', 'nodes', 'followNodeId'] as const;
+
+const checkDiscover = (options: EngineOptions, report: Report): void => {
+  const { discover, address, listenAddress, ports } = options;
+  for (const name of NOT_WITH_DISCOVER) {
+    if (options[name] === undefined) continue;
+    report(
+      name,
+      options[name],
+      'must be left out with `discover`. A node keeps the id that its data folder has',
+    );
+  }
+  if (typeof discover === 'function' && (address ?? listenAddress) === undefined)
+    report('listenAddress', undefined, 'is required if `discover` is a function, such as "0.0.0.0:7100"');
+  if (ports?.discovery === undefined && (ports?.storage ?? ports?.transport) !== undefined)
+    report('discover', discover, 'works only with the storage and the transport of Gaios');
+};
+
 const checkNodes = (options: EngineOptions, report: Report): void => {
+  for (const name of ['replicas', 'address'] as const)
+    if (options[name] !== undefined) report(name, options[name], 'has an effect only with `discover`');
   const nodes = options.nodes ?? [];
   if (nodes.length < 1 || nodes.length > NODES_MAX)
     report('nodes', nodes.length, `must name 1 to ${NODES_MAX} nodes`);

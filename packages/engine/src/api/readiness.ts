@@ -12,6 +12,7 @@ import type { GroupState, EngineStatus } from './types.ts';
 export interface Reason {
   readonly code:
     | 'NODE_NOT_RUNNING'
+    | 'NODE_JOINING'
     | 'GROUP_NOT_RUNNING'
     | 'NO_LEADER'
     | 'MACHINE_LAGS'

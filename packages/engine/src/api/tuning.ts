@@ -272,6 +272,35 @@ export const optionRows = {
     max: 120_000,
     reason: 'A node gives up an election if it has no quorum and has received no answer for this long.',
   },
+  // A cluster that manages itself
+  silentAfterMs: {
+    unit: 'ms',
+    default: 5_000,
+    large: 25_000,
+    min: 100,
+    max: hour,
+    reason:
+      'With `discover`: how long a node may be silent before its votes move, where that is cheap. Empty nodes wait this long before they found a cluster.',
+  },
+  replaceAfterMs: {
+    unit: 'ms',
+    default: 600_000,
+    min: 100,
+    max: 366 * 24 * hour,
+    reason:
+      'With `discover`: how long a node may be silent before all its replicas are copied to other nodes, and the cluster forgets it. A node that returns must be up this long before it gets its share of the groups back.',
+    whenToChange: 'Raise it if your computers take longer to come back with their disks.',
+  },
+  handOverMs: {
+    unit: 'ms',
+    default: 15_000,
+    min: 0,
+    max: 24 * hour,
+    reason: 'With `discover`: how long a node that stops may take to hand its votes to other nodes.',
+    whenToChange:
+      'Raise it if copying the data of a node takes longer. Keep it well below the time after which your platform kills the process.',
+  },
+
   // Replication
   windowInstances: {
     unit: 'count',

@@ -29,6 +29,8 @@ import type {
   StateMachine,
   Transport,
 } from '@gaios/sm-base';
+import type { DiscoveryPorts } from '@gaios/sm-base/internal';
+import type { AutopilotStatus } from './autopilot-types.ts';
 import type { CheckpointEvents, CheckpointsApi, CheckpointStatus } from './checkpoint-types.ts';
 import type { Progress } from './progress.ts';
 
@@ -66,6 +68,8 @@ export interface EnginePorts {
   readonly random?: Random | undefined;
   /** Where checkpoints are stored. */
   readonly files?: FileSystem | undefined;
+  /** For simulations of the option `discover`. It takes the place of `storage`, and needs `transport`. */
+  readonly discovery?: DiscoveryPorts | undefined;
 }
 
 export interface CallOptions {
@@ -265,6 +269,8 @@ export interface EngineStatus {
   readonly state: 'running' | 'storage-failed' | 'closing';
   readonly peers: readonly PeerStatus[];
   readonly groups: readonly EngineGroupStatus[];
+  /** Absent without the option `discover`. */
+  readonly autopilot?: AutopilotStatus;
   /** Absent if the storage cannot tell. */
   readonly disk?: DiskStatus;
   /** The long operations that are under way, oldest first. Absent if there are none. */

@@ -111,6 +111,11 @@ export class CheckpointCreation {
     return this.#hasMade || this.isUnderWay;
   }
 
+  /** The size of the last checkpoint, if there is one. */
+  get newestBytes(): number | undefined {
+    return this.#shared.store.newest(this.#group.groupIdx)?.manifest.bytesTotal;
+  }
+
   /** How much was executed after the last checkpoint, and when that was made or loaded. Undefined: nothing was. */
   get uncovered():
     { readonly instances: number; readonly bytes: number; readonly sinceMs: number } | undefined {
@@ -130,7 +135,7 @@ export class CheckpointCreation {
     const { policy, time } = this.#shared;
     if (this.#policy === undefined) this.#policy = new CheckpointPolicy(policy, instanceId, time.nowMs());
     else this.#policy.made(instanceId, time.nowMs());
-    this.#policy.sized(this.#shared.store.newest(this.#group.groupIdx)?.manifest.bytesTotal ?? 0);
+    this.#policy.sized(this.newestBytes ?? 0);
     this.#bytes = this.#coveredBytes = this.#group.executor.openedBytes;
   }
 

@@ -3,7 +3,7 @@
  * They are created as by `createGroup`, so they need only a majority, and do not depend on the history of any disk.
  */
 
-import { toTarget } from '@gaios/config-sm';
+import { toTarget, type TargetMember } from '@gaios/config-sm';
 import { GaiosError } from '@gaios/sm-base';
 import { foundedCount } from '../recovery/bootstrap.ts';
 import type { Due } from '../util/deadlines.ts';
@@ -80,10 +80,20 @@ export class AddedGroups implements Due {
     await group0.barrier(allowance, true);
     if (this.#missing.length === 0) return;
     await this.#calls.found(allowance);
-    const members = toTarget(table.at(0)?.members ?? []);
+    const members = this.#membersOfNewGroup(toTarget(table.at(0)?.members ?? []));
     const create = (groupIdx: number): Promise<unknown> =>
       this.#calls.create({ groupIdx, members, kind: '' }, allowance);
     await Promise.all(this.#missing.slice(0, AT_ONCE).map(create));
+  }
+
+  /** In a cluster that manages itself, a group begins on the voters of group 0, and is spread from there. */
+  #membersOfNewGroup(nodes: readonly TargetMember[]): readonly TargetMember[] {
+    const { discover, replicas } = this.#context.options;
+    if (discover === undefined) return nodes;
+    const voters = nodes.filter(({ role }) => role === 'voter');
+    if (voters.length < Math.min(2, replicas))
+      throw new GaiosError('NO_QUORUM', 'the founder is still alone');
+    return voters;
   }
 
   #warn(error: unknown): void {

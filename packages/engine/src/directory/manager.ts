@@ -32,6 +32,7 @@ const UNFOUNDED_SHOWN = 3;
 
 export class DirectoryManager {
   readonly machine: GroupDirectory;
+  readonly group0: Group0;
   readonly calls: DirectoryCalls;
   readonly reconciler: GroupReconciler;
   readonly #context: DirectoryContext;
@@ -59,6 +60,7 @@ export class DirectoryManager {
     });
     const context = { liveness, table, directory, group0: new Group0(table), ...node };
     this.machine = directory;
+    this.group0 = context.group0;
     this.#context = context;
     this.#host = host;
     const postponed = new Set<number>();
@@ -71,7 +73,8 @@ export class DirectoryManager {
       nodeId,
       storageId: node.self.storageId,
       bootstrap: { members: initialMembers(options), gid: 0, life: 0, kind: '' },
-      groupCount: initialCount(options.groupCount, stored),
+      // A cluster that manages itself begins with one voter, and adds the other groups when it has more.
+      groupCount: initialCount(options.discover === undefined ? options.groupCount : 1, stored),
       hadLog: storage.replaced !== undefined || !options.bootstrap,
       stored,
       table,

@@ -11,6 +11,8 @@ import type { Run, Sighting } from './disk-history.ts';
 export interface Past {
   /** The last processes on this disk, oldest first. */
   readonly runs?: readonly Run[];
+  /** The node has joined through `discover`, and has not been ready yet. */
+  readonly isNew?: true | undefined;
   /** The cluster that this disk has joined before its log could tell. */
   readonly clusterId?: number;
   /** A node that has this node as a member of a cluster that exists, while this disk was empty. */

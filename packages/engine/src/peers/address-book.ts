@@ -14,6 +14,9 @@ const LINGER_MS = 60_000;
 /** The most nodes in the book that are not members. At this number, no further guest is let in. */
 const NON_MEMBERS_MAX = 32;
 
+/** Stands for the discovered nodes among the groups. */
+const DISCOVERED = -1;
+
 interface Entry {
   readonly nodeId: number;
   address: string;
@@ -38,7 +41,11 @@ export class AddressBook implements Due {
 
   /** All nodes except this one. */
   get peers(): readonly PeerAddress[] {
-    return [...this.#entries.values()].map(({ nodeId, address }) => ({ nodeId, address }));
+    const discovered = this.#membersOf.get(DISCOVERED);
+    return [...this.#entries.values()].map(({ nodeId, address }) => ({
+      nodeId,
+      address: discovered?.find((peer) => peer.nodeId === nodeId)?.address ?? address,
+    }));
   }
 
   has(nodeId: number): boolean {
@@ -56,6 +63,12 @@ export class AddressBook implements Due {
     for (const { nodeId, address } of others) changed = this.#enter(nodeId, address) || changed;
     for (const { nodeId } of before) this.#leave(nodeId);
     if (changed) this.#changed(this.peers);
+  }
+
+  /** Sets the nodes of a cluster that manages itself. These addresses count, whatever older ones a log has. */
+  setDiscovered(nodes: readonly PeerAddress[]): void {
+    this.set(DISCOVERED, nodes);
+    this.#changed(this.peers);
   }
 
   get hasRoomForGuest(): boolean {

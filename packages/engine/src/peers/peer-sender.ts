@@ -5,7 +5,13 @@ import type { CoalescedMessage, RowMessage } from '@gaios/core';
 import type { CheckpointMessage } from '@gaios/checkpoint';
 import type { FactMessage } from '@gaios/config-sm';
 import type { LeadMessage } from '@gaios/master';
-import { encodePayload, type ForwardMessage, type PeerPayload, type StallReport } from '@gaios/proto';
+import {
+  encodePayload,
+  type AutopilotMessage,
+  type ForwardMessage,
+  type PeerPayload,
+  type StallReport,
+} from '@gaios/proto';
 import type { Links } from '../links/links.ts';
 
 export class PeerSender {
@@ -40,6 +46,10 @@ export class PeerSender {
       'consensus',
       encodePayload({ kind: 'space', message: { kind: 'DiskSpace', isFull, freeBytes } }),
     );
+  }
+
+  autopilot(to: number, message: AutopilotMessage): void {
+    this.#transport.send(to, 'consensus', encodePayload({ kind: 'autopilot', message }));
   }
 
   facts(to: number, message: FactMessage): void {

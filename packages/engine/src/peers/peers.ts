@@ -176,6 +176,11 @@ export class Peers {
     if (groupIdx === 0) this.#group0Changed();
   }
 
+  /** See `AddressBook.setDiscovered`. */
+  setDiscovered(nodes: readonly PeerAddress[]): void {
+    this.#addressBook.setDiscovered(nodes);
+  }
+
   /** Starts the transport, which knows no peers until `start`. */
   listen(): Promise<void> {
     const { transport, storage, self } = this.#node;

@@ -1,5 +1,6 @@
 /** The components of a node, for the few classes that work with most of them. `Runtime` makes them. */
 
+import type { Autopilot } from '../autopilot/autopilot.ts';
 import type { CheckpointManager } from '../checkpoints/manager.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { DirectoryManager } from '../directory/manager.ts';
@@ -42,6 +43,8 @@ export interface Components {
   readonly healing: HealingManager;
   readonly space: DiskSpace;
   readonly services: Services;
+  /** Undefined without the option `discover`. */
+  readonly autopilot: Autopilot | undefined;
   /** A write or read of the log has failed. */
   storageFailed(error: unknown): void;
 }

@@ -42,6 +42,7 @@ export class Inbound {
     if (decoded.kind === 'links') return this.#steadyLinks(from, decoded.message.nodeIds);
     if (decoded.kind === 'probe')
       return this.#components.linkComparison.received(from.nodeId, decoded.message);
+    if (decoded.kind === 'autopilot') return this.#components.autopilot?.received(from, decoded.message);
     if (decoded.kind === 'disk') return liveness.disks.heard(from.nodeId, decoded.message.writeMs);
     if (decoded.kind === 'space')
       return this.#components.space.heard(from.nodeId, decoded.message.isFull, decoded.message.freeBytes);

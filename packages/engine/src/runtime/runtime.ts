@@ -4,9 +4,11 @@ import type { Configuration, StoredReplica } from '@gaios/core';
 import { GaiosError, type Channel, type Identity, type LogStorage } from '@gaios/sm-base';
 import type { CheckedOptions } from '../api/options.ts';
 import type { Telemetry } from '../api/telemetry.ts';
+import { Autopilot } from '../autopilot/autopilot.ts';
 import { CheckpointManager, type CheckpointFiles } from '../checkpoints/manager.ts';
 import { nodeContext, type NodeContext, type RuntimePorts } from '../context/node-context.ts';
 import { DirectoryManager } from '../directory/manager.ts';
+import type { Arrival } from '../discovery/arrival.ts';
 import { Coalescing } from '../driver/coalescing.ts';
 import { Driver } from '../driver/driver.ts';
 import { GroupCommit } from '../driver/group-commit.ts';
@@ -47,6 +49,8 @@ export interface RuntimeParts<S extends Services> extends GroupCallbacks, Stored
   readonly ports: RuntimePorts;
   readonly telemetry: Telemetry;
   readonly nodeRecord: StoredRecord;
+  /** What a node with the option `discover` has found. */
+  readonly arrival: Arrival | undefined;
   readonly services: (context: ServicesContext<ControlledGroup>) => S;
 }
 
@@ -63,7 +67,7 @@ export interface ServedRuntime<S extends Services> extends Pick<
 /** What operations may use of a running node. */
 export interface OperatedRuntime<S extends Services> extends Pick<
   Runtime<S>,
-  'services' | 'options' | 'ports' | 'telemetry' | 'liveness' | 'node' | 'checkpoints'
+  'services' | 'options' | 'ports' | 'telemetry' | 'liveness' | 'node' | 'checkpoints' | 'autopilot'
 > {
   readonly groups: {
     readonly all: readonly OperatedGroup[];
@@ -99,6 +103,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   readonly healing: HealingManager;
   readonly space: DiskSpace;
   readonly services: S;
+  readonly autopilot: Autopilot | undefined;
   readonly calls: Calls;
   readonly changes: Changes;
   readonly #inbound = new Inbound(this);
@@ -188,7 +193,8 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       this.services.release();
       throw error;
     }
-    this.#reportMismatches(stored);
+    this.autopilot = parts.arrival && new Autopilot(this, parts.arrival);
+    if (this.autopilot === undefined) this.#reportMismatches(stored);
   }
 
   get liveness(): Pick<
@@ -218,7 +224,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       ...this.links.lines,
       ...lostQuorumLines(this),
       ...this.#clockLines,
-      ...(self === undefined ? [] : movedLines(self, this.configurations)),
+      ...(this.autopilot?.lines ?? (self === undefined ? [] : movedLines(self, this.configurations))),
     ];
   }
 
@@ -257,6 +263,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     if (replaced !== undefined)
       this.telemetry.emit('diskReplaced', { ...replaced, line: replacedLine(this.options.nodeId, replaced) });
     this.balancer.start();
+    this.autopilot?.start();
     this.peers.start();
     for (const group of this.groups.all) {
       group.markDirty();
@@ -294,6 +301,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     this.telemetry.emit('storageError', { error });
     for (const group of this.groups.all) group.stop(error, true);
     this.directory.end('GROUP_STOPPED', error);
+    this.autopilot?.close();
   }
 
   /** Waits for calls under way, ends the rest, and closes everything. New calls must be refused from then on. */
@@ -335,6 +343,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     this.peers.clientUrls.peerUp(peer.nodeId);
     this.stalls.peerUp(peer.nodeId);
     this.services.peerUp(peer.nodeId);
+    this.autopilot?.peerUp();
     for (const group of this.groups.all) {
       group.peerUp(peer);
       this.elections.hurry(group.leadership);
@@ -344,6 +353,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   peerDown(nodeId: number): void {
     this.balancer.peerDown(nodeId);
     this.services.peerDown(nodeId);
+    this.autopilot?.hurry();
     for (const group of this.groups.all) group.peerDown(nodeId);
   }
 

@@ -37,6 +37,7 @@ export class Shutdown {
    */
   async close(lastWork?: () => Promise<void>): Promise<void> {
     const { balancer, lag, elections, directory, groups, driver, peers, node } = this.#components;
+    this.#components.autopilot?.close();
     balancer.close();
     lag.close();
     elections.close();
@@ -68,6 +69,7 @@ export class Shutdown {
   /** Stops everything at once, without waiting for calls and without handing over. */
   async abandon(): Promise<void> {
     const { balancer, elections, groups, checkpoints, healing, driver, peers, node } = this.#components;
+    this.#components.autopilot?.close();
     this.#components.space.close();
     healing.stop();
     balancer.close();

@@ -56,7 +56,7 @@ export const groupStatus = <Machines>(
 
 /** `certificateExpiresMs`: of this node; undefined without TLS. */
 export const readinessOf = (
-  { node, groups, stalls, lag, directory, driver, peers, space }: Components,
+  { node, groups, stalls, lag, directory, driver, peers, space, autopilot }: Components,
   state: EngineStatus['state'],
   certificateExpiresMs: number | undefined,
   { forRestart, forTraffic }: ReadinessOptions,
@@ -81,6 +81,8 @@ export const readinessOf = (
     ),
   };
   const reasons = (forRestart ? whyNotRestart : forTraffic ? whyNoTraffic : whyNotServing)(facts);
+  const joining = autopilot?.whyJoining;
+  if (joining !== undefined) reasons.push({ code: 'NODE_JOINING', text: joining });
   return { ready: reasons.length === 0, reasons };
 };
 

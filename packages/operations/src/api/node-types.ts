@@ -27,6 +27,11 @@ export interface NodeOptions extends EngineOptions, ServiceOptions, OperationsOp
   readonly ports?: NodePorts | undefined;
 }
 
+/** The options of a node in a cluster that manages itself (docs/self-managing.md). */
+export interface SelfManagedOptions extends Omit<NodeOptions, 'nodeId' | 'nodes'> {
+  readonly discover: NonNullable<NodeOptions['discover']>;
+}
+
 export interface NodeStatus extends EngineStatus {
   readonly groups: readonly GroupStatus[];
   /** Absent without the option `machines`. */

@@ -1,0 +1,42 @@
+/**
+ * Decides when a new node may become ready, and when a node that stops may go. Together, the two make a rollout safe
+ * that knows nothing but readiness. Pure.
+ */
+
+import { membersOf, runsKind, type Cluster, type GroupFacts, type NodeFacts } from './facts.ts';
+
+/** Why the node should stay in its phase; undefined if it need not. */
+export const whyHeld = (cluster: Cluster, node: NodeFacts): string | undefined => {
+  if (node.phase === 'new') return whyNotReady(cluster, node);
+  return node.phase === 'stopping' ? whyNotStop(cluster, node) : undefined;
+};
+
+/** The platform stops the next node as soon as this one is ready. So no vote may be left that this node could take. */
+const whyNotReady = (cluster: Cluster, node: NodeFacts): string | undefined => {
+  const { replicas, groups } = cluster.facts;
+  const lacksVoter = (group: GroupFacts): boolean => {
+    const { voters, outgoing, isChanging } = group;
+    if (voters.length < Math.min(2, replicas)) return true;
+    if (!runsKind(node, group) || (voters.includes(node.nodeId) && !isChanging)) return false;
+    return voters.length < replicas || [...voters, ...outgoing].some((id) => cluster.stateOf(id) !== 'up');
+  };
+  if (!node.isBound) return 'it is learning group 0';
+  const group = groups.find(lacksVoter);
+  return group && `group ${group.groupIdx} lacks a voter`;
+};
+
+/** A node does not wait if nobody could take its votes, for example because all nodes stop at once. */
+const whyNotStop = (cluster: Cluster, { nodeId }: NodeFacts): string | undefined => {
+  const { nodes, groups, joining } = cluster.facts;
+  if (cluster.whyIdle !== undefined) return undefined;
+  const isSomeoneComing =
+    joining.length > 0 ||
+    nodes.some(({ isBound, state }) => !isBound && (state === 'up' || state === 'down'));
+  const needs = (group: GroupFacts): boolean => {
+    if (group.isChanging) return membersOf(group).includes(nodeId);
+    if (!group.voters.includes(nodeId) || !cluster.hasMajority(group, 'up', 'stopping')) return false;
+    return isSomeoneComing || cluster.needOf(group).candidates.length > 0;
+  };
+  const group = groups.find(needs);
+  return group && `its vote in group ${group.groupIdx} is moving to another node`;
+};

@@ -1,0 +1,136 @@
+/** Reports on the groups that this node leads, and carries out the orders for them as ordinary changes of members. */
+
+import { boundStorage, type Member } from '@gaios/core';
+import type { GroupReport, Order } from '@gaios/proto';
+import { isSameAddress } from '@gaios/sm-base';
+import type { Group } from '../group/group.ts';
+import { reasonOf } from '../util/errors.ts';
+import { BY_PROGRESS } from '../util/with-timeout.ts';
+import { haveSameIds, sentence, type AutopilotContext } from './context.ts';
+
+/** Copying a group of this size takes a moment, so it is not worth waiting for a node that may return. */
+const SMALL_BYTES = 16 * 1024 * 1024;
+
+interface Attempt {
+  /** The order, as JSON. */
+  readonly text: string;
+  readonly abort: AbortController;
+  isRunning: boolean;
+  problem: string;
+}
+
+export class LedGroups {
+  readonly #context: AutopilotContext;
+  readonly #attempts = new Map<number, Attempt>();
+  /** The version of each group's configuration that a quorum is known to have executed. */
+  readonly #settled = new WeakMap<Group, number>();
+
+  constructor(context: AutopilotContext) {
+    this.#context = context;
+  }
+
+  get isBusy(): boolean {
+    return this.#attempts.size > 0;
+  }
+
+  reports(): GroupReport[] {
+    const { groups } = this.#context;
+    const addresses = new Map(groups.at(0)?.members.map(({ nodeId, address }) => [nodeId, address]));
+    const hasMoved = ({ nodeId, address }: Member): boolean => {
+      const onRecord = addresses.get(nodeId) ?? address;
+      return onRecord !== address && !isSameAddress(onRecord, address);
+    };
+    return groups.all.flatMap((group) => {
+      const { version, members, outgoing = [] } = group.membership.machine.configuration;
+      if (!group.leads || version === 0) return [];
+      return {
+        groupIdx: group.groupIdx,
+        version,
+        voters: idsOf(members, 'voter'),
+        learners: idsOf(members, 'learner'),
+        outgoing: idsOf(outgoing, 'voter'),
+        isChanging: !this.#isSettled(group),
+        isSmall: this.#bytesOf(group) <= SMALL_BYTES,
+        hasOldAddress: members.some(hasMoved),
+        problem: this.#attempts.get(group.groupIdx)?.problem ?? '',
+      };
+    });
+  }
+
+  /** Replaces all orders. A change that is given up leaves at most a learner behind, or is completed by the leader. */
+  obey(orders: readonly Order[]): void {
+    const texts = new Map(orders.map((order) => [order.groupIdx, JSON.stringify(order)]));
+    for (const [groupIdx, { text, abort }] of this.#attempts) {
+      if (texts.get(groupIdx) === text) continue;
+      this.#attempts.delete(groupIdx);
+      abort.abort();
+    }
+    for (const order of orders) {
+      const text = texts.get(order.groupIdx) ?? '';
+      const attempt = this.#attempts.get(order.groupIdx) ?? {
+        text,
+        abort: new AbortController(),
+        isRunning: false,
+        problem: '',
+      };
+      this.#attempts.set(order.groupIdx, attempt);
+      if (!attempt.isRunning) void this.#attempt(order, attempt);
+    }
+  }
+
+  /** Never rejects. The next message repeats an order that has failed. */
+  async #attempt(order: Order, attempt: Attempt): Promise<void> {
+    attempt.isRunning = true;
+    try {
+      await this.#change(order, attempt.abort.signal);
+    } catch (error) {
+      attempt.problem = sentence(reasonOf(error));
+    }
+    attempt.isRunning = false;
+  }
+
+  async #change({ groupIdx, from, members: target }: Order, signal: AbortSignal): Promise<void> {
+    const { groups, directory, node } = this.#context;
+    const group = groups.at(groupIdx);
+    if (group === undefined) return;
+    const options = { timeoutMs: node.options.tuning.timeoutMs, signal };
+    // Only a current group 0 proves that a former disk was not replaced.
+    if (this.#returningDisks(group, target).length > 0) await directory.group0.barrier(options);
+    const { version, members, outgoing } = group.membership.machine.configuration;
+    if (outgoing !== undefined || !haveSameIds(idsOf(members, 'voter'), from)) return;
+    const limits = { ...options, version, [BY_PROGRESS]: true };
+    const readmit = this.#returningDisks(group, target);
+    await group.membership.change({ kind: 'changeMembership', target }, limits, { readmit });
+  }
+
+  #returningDisks({ groupIdx, view }: Group, target: Order['members']): string[] {
+    const zero = this.#context.groups.at(0)?.view.configuration;
+    if (groupIdx === 0 || zero === undefined) return [];
+    const disks = idsOf(target, 'voter').map((nodeId) => boundStorage(zero, nodeId));
+    return disks.filter((disk) => view.configuration.formerDisks?.includes(disk));
+  }
+
+  /** Until then, the group may still need the voters that it has just dropped (M5). */
+  #isSettled(group: Group): boolean {
+    const { membership, view } = group;
+    const { configuration } = membership.machine;
+    if (view.configuration.version !== configuration.version) return false;
+    if (this.#settled.get(group) === configuration.version) return true;
+    const isSettled = membership.isSettled(configuration);
+    if (isSettled) this.#settled.set(group, configuration.version);
+    else membership.askHowFar();
+    return isSettled;
+  }
+
+  /** Roughly what a new replica has to fetch: the last checkpoint, and the log after it. */
+  #bytesOf({ groupIdx, executor }: Group): number {
+    const checkpoints = this.#context.checkpoints.at(groupIdx);
+    const newest = checkpoints?.creation.newestBytes;
+    return newest === undefined
+      ? executor.openedBytes
+      : newest + (checkpoints?.creation.uncovered?.bytes ?? 0);
+  }
+}
+
+export const idsOf = (members: Order['members'], wanted: Member['role']): number[] =>
+  members.flatMap(({ nodeId, role }) => (role === wanted ? nodeId : []));

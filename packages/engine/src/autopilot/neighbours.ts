@@ -1,0 +1,268 @@
+/**
+ * Discovery on a running node. It answers the nodes that arrive, and keeps asking the discovered addresses at which it has
+ * no peer. So it finds members that have moved, other clusters, and the news that it was forgotten.
+ */
+
+import { boundStorage, memberOf, type Configuration } from '@gaios/core';
+import { GaiosError, isSameAddress, printable, type PeerAddress } from '@gaios/sm-base';
+import type { Arrival } from '../discovery/arrival.ts';
+import { FORGOTTEN, type Answer, type Card, type MemberCard } from '../discovery/cards.ts';
+import type { Discovery } from '../discovery/discovery.ts';
+import { areFellows, areStrangers } from '../identity/cluster-identity.ts';
+import { roundMs, validMs, type AutopilotContext } from './context.ts';
+import { JOINING_MAX } from './policy.ts';
+
+/** Where a node was seen. It counts as a member of the configuration `version` of group 0. */
+interface Sighting {
+  readonly address: string;
+  readonly version: number;
+  readonly untilMs: number;
+}
+
+/** How many searches a sighting outlasts. */
+const SEARCHES_KEPT = 3;
+
+export class Neighbours {
+  readonly address: string;
+  readonly #context: AutopilotContext;
+  readonly #discovery: Discovery;
+  readonly #onJoining: () => void;
+  readonly #waitsFor: () => readonly string[];
+  readonly #sightings = new Map<number, Sighting>();
+  /** The addresses of the nodes that ask to join. Until a call to its address has reached a node, it is not proven. */
+  readonly #joining = new Map<string, { isProven: boolean; problem?: string; untilMs: number }>();
+  /** The member that has answered at each discovered address. */
+  #answered = new Map<string, MemberCard>();
+  #stranger: { readonly address: string; readonly untilMs: number } | undefined;
+  /** What the address book was told last, as JSON. */
+  #inBook = '';
+  #searchedMs = -Infinity;
+  #isSearching = false;
+  #isForgotten = false;
+
+  constructor(
+    context: AutopilotContext,
+    arrival: Arrival,
+    onJoining: () => void,
+    waitsFor: () => readonly string[],
+  ) {
+    this.address = arrival.address;
+    this.#context = context;
+    this.#discovery = arrival.discovery;
+    this.#onJoining = onJoining;
+    this.#waitsFor = waitsFor;
+    for (const answer of arrival.answers) this.#learn(answer);
+    this.#updateBook();
+  }
+
+  start(): void {
+    this.#discovery.answerWith((card) => this.#answer(card));
+  }
+
+  /** The addresses of the nodes that should be added. Only the leader of group 0 has any. */
+  get joining(): string[] {
+    return [...this.#joining].flatMap(([address, { isProven }]) =>
+      isProven && this.#unboundAt(address) === undefined ? address : [],
+    );
+  }
+
+  get lines(): readonly string[] {
+    if (this.#isForgotten) return [FORGOTTEN_LINE];
+    const { address, untilMs = -Infinity } = this.#stranger ?? {};
+    if (this.#nowMs >= untilMs) return [];
+    return [
+      printable(
+        `the node at ${address} belongs to a different cluster with the same name and credentials. The two clusters never merge, and their data differs. Stop the nodes of one of them, and keep their folders (docs/self-managing.md, "Two clusters")`,
+      ),
+    ];
+  }
+
+  /** A peer has said where it is. */
+  heard(nodeId: number, address: string): void {
+    this.#saw({ nodeId, address }, 0);
+  }
+
+  round(nowMs: number): void {
+    const { node, groups } = this.#context;
+    const { tuning } = node.options;
+    for (const map of [this.#sightings, this.#joining] as Map<unknown, { readonly untilMs: number }>[])
+      for (const [key, { untilMs }] of map) if (nowMs >= untilMs) map.delete(key);
+    this.#updateBook();
+    const zero = groups.at(0);
+    const isCutOff = zero?.leadership.isKnown !== true || zero.isRemoved;
+    if (this.#isSearching || nowMs < this.#searchedMs + (isCutOff ? roundMs(tuning) : tuning.silentAfterMs))
+      return;
+    this.#searchedMs = nowMs;
+    this.#isSearching = true;
+    void this.#search(isCutOff).finally(() => (this.#isSearching = false));
+  }
+
+  get #nowMs(): number {
+    return this.#context.node.clock.monotonicMs();
+  }
+
+  get #group0(): Configuration | undefined {
+    return this.#context.groups.at(0)?.view.configuration;
+  }
+
+  get #card(): Card & { readonly member: MemberCard } {
+    const { node, groups, peers } = this.#context;
+    const { nodeId, storageId } = node.self;
+    const isBound = groups.all.some(({ view }) => boundStorage(view.configuration, nodeId) === storageId);
+    const member = { nodeId, storageId, isBound, ...peers.cluster.affiliation };
+    return { token: this.#discovery.token, address: this.address, member };
+  }
+
+  /** The members of group 0, and those of a newer configuration, each where it was last seen. */
+  get #nodes(): PeerAddress[] {
+    const { members = [] } = this.#context.groups.at(0) ?? {};
+    const addresses = new Map(members.map(({ nodeId, address }) => [nodeId, address]));
+    for (const [nodeId, { address, version }] of this.#sightings)
+      if (addresses.has(nodeId) || version > (this.#group0?.version ?? 0)) addresses.set(nodeId, address);
+    return Array.from(addresses, ([nodeId, address]) => ({ nodeId, address }));
+  }
+
+  #updateBook(): void {
+    const nodes = this.#nodes;
+    const text = JSON.stringify(nodes);
+    if (text === this.#inBook) return;
+    this.#inBook = text;
+    this.#context.peers.setDiscovered(nodes);
+  }
+
+  #saw({ nodeId, address }: PeerAddress, version: number): void {
+    const { silentAfterMs } = this.#context.node.options.tuning;
+    this.#sightings.set(nodeId, {
+      address,
+      version: Math.max(version, this.#sightings.get(nodeId)?.version ?? 0),
+      untilMs: this.#nowMs + SEARCHES_KEPT * silentAfterMs,
+    });
+  }
+
+  /** Never rejects. */
+  async #search(asksAll: boolean): Promise<void> {
+    const { liveness } = this.#context.peers;
+    const { addresses } = await this.#discovery.lookUp();
+    const answered = new Map<string, MemberCard>();
+    const ask = async (address: string): Promise<void> => {
+      const known = this.#answered.get(address);
+      const isPeer = known !== undefined && liveness.speaker(known.nodeId)?.storageId === known.storageId;
+      if (isPeer && !asksAll) return void answered.set(address, known);
+      const { answer } = await this.#discovery.ask(address, this.#card);
+      if (answer === undefined) return;
+      if (answer.member !== undefined) answered.set(address, answer.member);
+      this.#learn(answer);
+      if (answer.standing === 'forgotten') this.#forgotten();
+    };
+    await Promise.all(addresses.filter((address) => !isSameAddress(address, this.address)).map(ask));
+    this.#answered = answered;
+  }
+
+  /** Takes addresses from a node of this cluster, but never in place of a connection that works. */
+  #learn({ address, member, members = [], version = 0 }: Answer): void {
+    const { node, peers } = this.#context;
+    if (member === undefined || member.storageId === node.self.storageId) return;
+    const own = peers.cluster.affiliation;
+    if (areStrangers(own, member))
+      return void (this.#stranger = {
+        address,
+        untilMs: this.#nowMs + SEARCHES_KEPT * node.options.tuning.silentAfterMs,
+      });
+    const zero = this.#group0;
+    const ownVersion = zero?.version ?? 0;
+    const isKnown = zero !== undefined && boundStorage(zero, member.nodeId) === member.storageId;
+    const seen = [
+      ...(version > ownVersion ? members.map((each) => ({ ...each, version })) : []),
+      ...(isKnown || member.boundAt > ownVersion
+        ? [{ nodeId: member.nodeId, address, version: member.boundAt }]
+        : []),
+    ];
+    for (const each of seen)
+      if (each.nodeId !== node.nodeId && !peers.liveness.isUp(each.nodeId)) this.#saw(each, each.version);
+  }
+
+  #forgotten(): void {
+    const { node } = this.#context;
+    if (this.#isForgotten) return;
+    this.#isForgotten = true;
+    // If this fails, the next start asks again.
+    try {
+      node.storage.setAside?.(FORGOTTEN);
+    } catch (error) {
+      node.telemetry.log('error', 'the data of this node could not be set aside', { error });
+    }
+    this.#context.storageFailed(new GaiosError('NOT_A_MEMBER', FORGOTTEN_LINE));
+  }
+
+  #answer(asker: Card): Answer {
+    const card = this.#card;
+    const zero = this.#context.groups.at(0);
+    this.#learn(asker);
+    if (zero === undefined || card.member.boundAt === 0) return card;
+    if (asker.member !== undefined && !areFellows(card.member, asker.member)) return card;
+    const members = this.#nodes;
+    const leader = zero.leadership.isKnown
+      ? members.find(({ nodeId }) => nodeId === zero.view.leader)
+      : undefined;
+    const isJoining = zero.leads && asker.joins === card.member.clusterId;
+    return {
+      ...card,
+      members,
+      version: zero.view.configuration.version,
+      leader: leader?.address,
+      standing: asker.member && this.#standingOf(asker.member, asker.address),
+      ...(isJoining && this.#admit(asker)),
+    };
+  }
+
+  /** Undefined if the node is a member, or if this node cannot prove that it is none. */
+  #standingOf({ nodeId, storageId, isBound }: MemberCard, address: string): Answer['standing'] {
+    const { groups, directory } = this.#context;
+    const zero = groups.at(0);
+    if (zero === undefined) return undefined;
+    // The directory notes a forgotten disk before group 0 drops it, so the executed configuration is the one to ask.
+    const { configuration } = zero.membership.machine;
+    if (configuration.formerDisks?.includes(storageId) === true)
+      return directory.machine.autopilot.forgotten.includes(storageId) ? 'forgotten' : 'removed';
+    // A disk that was never bound has never voted. It counts only at the address under which it was added.
+    const member = memberOf(zero.view.configuration, nodeId);
+    const isPlaced = member?.storageId === storageId || isSameAddress(member?.address, address);
+    return isBound || isPlaced || !zero.leads ? undefined : 'forgotten';
+  }
+
+  /** A node that joins asks again and again, until the policy has added a member at its address. */
+  #admit({ address, token }: Card): Pick<Answer, 'nodeId' | 'waitsFor'> {
+    const known = this.#joining.get(address);
+    if (known === undefined && this.#joining.size >= JOINING_MAX)
+      return { waitsFor: 'many nodes are joining' };
+    const untilMs = this.#nowMs + validMs(this.#context.node.options.tuning);
+    if (known === undefined) void this.#prove(address, token, untilMs);
+    else if (known.isProven) known.untilMs = untilMs;
+    const nodeId = known?.isProven === true ? this.#unboundAt(address) : undefined;
+    return nodeId === undefined ? { waitsFor: known?.problem ?? this.#waitsFor()[0] } : { nodeId };
+  }
+
+  /** An address that the others cannot reach would make a useless member, and might displace a real one. */
+  async #prove(address: string, token: string, untilMs: number): Promise<void> {
+    this.#joining.set(address, { isProven: false, untilMs });
+    const { answer, problem = 'another node answers there' } = await this.#discovery.ask(address, this.#card);
+    const isProven = answer?.token === token;
+    this.#joining.set(address, {
+      isProven,
+      untilMs: this.#nowMs + validMs(this.#context.node.options.tuning),
+      ...(!isProven && {
+        problem: `the leader does not reach this node at ${address} (${problem}). If that address is wrong, set the option \`address\``,
+      }),
+    });
+    if (isProven) this.#onJoining();
+  }
+
+  #unboundAt(address: string): number | undefined {
+    return this.#group0?.members.find(
+      (member) => member.storageId === '' && isSameAddress(member.address, address),
+    )?.nodeId;
+  }
+}
+
+const FORGOTTEN_LINE =
+  'this node was silent for so long that the cluster has replaced it. Restart this node: it then sets its data aside, and joins as a new node';

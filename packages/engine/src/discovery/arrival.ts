@@ -1,0 +1,235 @@
+/**
+ * The start of a node with the option `discover`, before its engine runs: it finds its address, its id and its cluster
+ * (docs/internals/subsystems.md, "Discovery"). The result takes the place of the options `nodeId` and `nodes`.
+ *
+ * A cluster is founded by one node, as its only voter. The others join it like any later node, so the founders need no
+ * agreement on a list. No node is ready before the groups have more voters (autopilot/gates.ts).
+ */
+
+import { boundStorage, memberOf, type Configuration } from '@gaios/core';
+import {
+  GaiosError,
+  printable,
+  type Clock,
+  type LogStorage,
+  type PeerAddress,
+  type Random,
+} from '@gaios/sm-base';
+import type { DiscoveryPorts } from '@gaios/sm-base/internal';
+import type { CheckedOptions } from '../api/options.ts';
+import type { Telemetry } from '../api/telemetry.ts';
+import { ClusterIdentity } from '../identity/cluster-identity.ts';
+import { decodeRecord, NodeRecordKeeper } from '../identity/node-record.ts';
+import { storedIncarnation } from '../recovery/bootstrap.ts';
+import { emptyFolderAdvice } from '../util/advice.ts';
+import { FORGOTTEN, type Answer, type MemberCard } from './cards.ts';
+import { Discovery } from './discovery.ts';
+import { allOrUntil, EmptyNode } from './empty-node.ts';
+import { listen, type AddressOptions } from './own-address.ts';
+
+/** The backups of the cluster, as a node sees them that may found it. */
+export interface FoundingBackups {
+  /** Resolves with whether the cluster is to be founded from them. Rejects if it must not be founded beside them. */
+  find(): Promise<boolean>;
+  /** Fills the empty folder from them, with this node as the only member of every group. */
+  restore(self: PeerAddress): Promise<void>;
+}
+
+export interface ArrivalParts extends DiscoveryPorts, AddressOptions {
+  readonly options: CheckedOptions;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly telemetry: Pick<Telemetry, 'log'>;
+  readonly backups: FoundingBackups | undefined;
+  /** Tells why the node waits, or that it has no reason worth telling. */
+  readonly onWait: (why: string | undefined) => void;
+}
+
+export interface Arrival {
+  readonly options: Pick<CheckedOptions, 'nodeId' | 'nodes' | 'bootstrap'>;
+  readonly storage: LogStorage;
+  readonly address: string;
+  /** The node has joined or founded its cluster at this start. */
+  readonly isNew: boolean;
+  /** What members have answered. */
+  readonly answers: readonly Answer[];
+  readonly discovery: Discovery;
+}
+
+/** A disk that is open. */
+interface Disk {
+  readonly storage: LogStorage;
+  /** Undefined if the disk has nothing of the log of group 0. */
+  readonly group0: Configuration | undefined;
+  readonly isEmpty: boolean;
+  readonly card: MemberCard;
+}
+
+/** May wait for ever. If it rejects, the storage is closed, and the caller has to close the transport. */
+export const arrive = async (parts: ArrivalParts): Promise<Arrival> => {
+  const arriving = new Arriving(parts);
+  try {
+    return await arriving.run();
+  } catch (error) {
+    await arriving.disk?.storage.close().catch(() => {});
+    throw error;
+  }
+};
+
+class Arriving {
+  disk: Disk | undefined;
+  readonly #parts: ArrivalParts;
+  readonly #discovery: Discovery;
+  #address = '';
+
+  constructor(parts: ArrivalParts) {
+    this.#parts = parts;
+    this.#discovery = new Discovery(parts.discover, parts, parts.options.tuning.silentAfterMs / 2);
+  }
+
+  async run(): Promise<Arrival> {
+    const { folder, network } = this.#parts;
+    const nodeId = folder.nodeId();
+    const disk = nodeId === undefined ? undefined : await this.#open(nodeId);
+    const onRecord = disk?.group0 && memberOf(disk.group0, disk.card.nodeId)?.address;
+    this.#address = await listen(this.#discovery, network, this.#parts, onRecord);
+    return (disk?.group0 === undefined ? undefined : await this.#return(disk)) ?? this.#beginEmpty();
+  }
+
+  /** A node with data does not wait for its cluster. Undefined: the cluster has forgotten it, and the data is set aside. */
+  async #return(disk: Disk): Promise<Arrival | undefined> {
+    const { clock, telemetry } = this.#parts;
+    const card = this.#introduceAs(disk.card);
+    const { addresses } = await this.#discovery.lookUp();
+    const asked = addresses.map((address) => this.#discovery.ask(address, card));
+    const replies = await allOrUntil(asked, ({ answer }) => answer?.leader !== undefined, {
+      clock,
+      graceMs: 0,
+    });
+    const answers = replies.flatMap(({ answer }) => answer ?? []);
+    const standing = answers.find((answer) => answer.standing !== undefined)?.standing;
+    const { nodeId } = disk.card;
+    if (standing === 'removed') {
+      const detail = `node ${nodeId} was removed from its cluster by an operator. To let it join as a new node, ${emptyFolderAdvice(nodeId)}`;
+      throw new GaiosError('NOT_A_MEMBER', detail, { facts: { nodeId } });
+    }
+    if (standing !== 'forgotten') return this.#arrival(disk, disk.group0?.members ?? [], { answers });
+    telemetry.log('warn', 'the cluster has replaced this node, so it sets its data aside, and joins anew', {
+      nodeId,
+    });
+    await this.#setAside(FORGOTTEN);
+    return undefined;
+  }
+
+  async #beginEmpty(): Promise<Arrival> {
+    const { options, clock, folder, backups, telemetry, onWait } = this.#parts;
+    const veto = !options.bootstrap
+      ? 'has `bootstrap: false`'
+      : folder.hasSetAside()
+        ? 'keeps data of a cluster in a folder that it has set aside (docs/recovery.md)'
+        : undefined;
+    const outcome = await new EmptyNode({
+      options,
+      clock,
+      discovery: this.#discovery,
+      address: this.#address,
+      veto,
+      hasBackups: async () => (await backups?.find()) === true,
+      onWait: (why) => onWait(why && printable(why)),
+    }).run();
+    onWait(undefined);
+    this.#introduceAs(undefined);
+    const nodeId = outcome.kind === 'joined' ? outcome.nodeId : (this.disk?.card.nodeId ?? 1);
+    const fromBackups = outcome.kind === 'found' && outcome.fromBackups;
+    // An earlier start may have ended between getting an id and learning anything.
+    const isUsable =
+      this.disk?.card.nodeId === nodeId && (outcome.kind === 'found' ? !fromBackups : this.disk.isEmpty);
+    if (!isUsable) await this.#setAside('its node had not finished joining');
+    const self = { nodeId, address: this.#address };
+    if (outcome.kind === 'found') {
+      telemetry.log('info', `this node founds the cluster${fromBackups ? ' from its backups' : ''}`, self);
+      if (fromBackups) await backups?.restore(self);
+    } else telemetry.log('info', 'this node joins the cluster', self);
+    const disk = this.disk ?? (await this.#open(nodeId));
+    if (outcome.kind === 'found')
+      return this.#arrival(disk, [{ ...self, role: 'voter' }], { isNew: true, bootstrap: !fromBackups });
+    // The roles follow from the log. Until this node has that, any of the others may be the one to learn it from.
+    const members = (outcome.answer.members ?? []).map((member) => ({
+      ...member,
+      role: member.nodeId === nodeId ? ('learner' as const) : ('voter' as const),
+    }));
+    return this.#arrival(disk, members, { isNew: true, answers: [outcome.answer] });
+  }
+
+  #arrival(
+    { storage, card: { nodeId } }: Disk,
+    members: CheckedOptions['nodes'],
+    { isNew = false, bootstrap = false, answers = [] as readonly Answer[] },
+  ): Arrival {
+    const address = this.#address;
+    const role = members.find((member) => member.nodeId === nodeId)?.role ?? 'learner';
+    const others = members.filter((member) => member.nodeId !== nodeId);
+    const nodes = [...others, { nodeId, address, role }].map((each) => ({
+      nodeId: each.nodeId,
+      address: each.address,
+      role: each.role,
+    }));
+    return {
+      options: { nodeId, nodes, bootstrap },
+      storage,
+      address,
+      isNew,
+      answers,
+      discovery: this.#discovery,
+    };
+  }
+
+  /** Answers with this card until the engine runs, and returns it. */
+  #introduceAs(member: MemberCard | undefined): Answer {
+    const card = { token: this.#discovery.token, address: this.#address, member };
+    this.#discovery.answerWith(() => card);
+    return card;
+  }
+
+  async #open(nodeId: number): Promise<Disk> {
+    const storage = await this.#parts.folder.open(nodeId);
+    try {
+      this.disk = await describe(storage);
+      return this.disk;
+    } catch (error) {
+      await storage.close().catch(() => {});
+      throw error;
+    }
+  }
+
+  async #setAside(why: string): Promise<void> {
+    const { disk } = this;
+    this.disk = undefined;
+    try {
+      disk?.storage.setAside?.(why);
+    } finally {
+      await disk?.storage.close();
+    }
+  }
+}
+
+const describe = async (storage: LogStorage): Promise<Disk> => {
+  const { identity } = storage;
+  const rows = await storage.groups();
+  const configurations = new Map(
+    rows.map((row) => [row.groupIdx, storedIncarnation({ stored: row, tail: [] }).configuration]),
+  );
+  const zero = configurations.get(0);
+  const record = new NodeRecordKeeper(decodeRecord(await storage.nodeRecord()), () => {});
+  const { affiliation } = new ClusterIdentity(identity, record, () => zero);
+  const { nodeId, storageId } = identity;
+  const isBound = [...configurations.values()].some(
+    (each) => each && boundStorage(each, nodeId) === storageId,
+  );
+  return {
+    storage,
+    group0: affiliation.hasLog ? zero : undefined,
+    isEmpty: rows.length === 0 && affiliation.clusterId === 0,
+    card: { nodeId, storageId, isBound, ...affiliation },
+  };
+};

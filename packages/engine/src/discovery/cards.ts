@@ -1,0 +1,103 @@
+/**
+ * What discovered processes tell each other (docs/internals/subsystems.md, "Discovery"). A question is the asker's card,
+ * and an answer adds to the answerer's. Both are JSON, so that fields can be added.
+ */
+
+import { isNodeId } from '@gaios/config-sm/internal';
+import { parseJson, type PeerAddress } from '@gaios/sm-base';
+import { isAddress } from '../api/engine-options.ts';
+import { isObject } from '../api/option-rows.ts';
+import type { Affiliation } from '../identity/greeting.ts';
+
+export interface MemberCard extends Affiliation {
+  readonly nodeId: number;
+  readonly storageId: string;
+  /** Some group has bound the disk, according to the disk itself. */
+  readonly isBound: boolean;
+}
+
+/** What an empty node says about founding a cluster. */
+export interface EmptyCard {
+  /** Why no cluster may be founded beside this node. */
+  readonly veto?: string | undefined;
+  /** The node has met a cluster, so a new one may begin only from its backups. */
+  readonly hasMet?: boolean | undefined;
+  /** The token of the node that should found the cluster, if this node sees no reason against it. */
+  readonly backs?: string | undefined;
+}
+
+export interface Card {
+  /** Random for each process. It tells nodes apart that have no id, and lets a node recognize itself. */
+  readonly token: string;
+  readonly address: string;
+  /** A node that has neither of these two is opening or restoring its data. */
+  readonly empty?: EmptyCard | undefined;
+  readonly member?: MemberCard | undefined;
+  /** The identity of the cluster that an empty node asks to join. */
+  readonly joins?: number | undefined;
+}
+
+export interface Answer extends Card {
+  /** The members of group 0, as of `version`. */
+  readonly members?: readonly PeerAddress[] | undefined;
+  readonly version?: number | undefined;
+  /** The address of the leader of group 0. */
+  readonly leader?: string | undefined;
+  /** For a node that joins: its id, or what it has to wait for. */
+  readonly nodeId?: number | undefined;
+  readonly waitsFor?: string | undefined;
+  /** For a node with data: the cluster has gone on without its disk, by itself or on an operator's order. */
+  readonly standing?: 'forgotten' | 'removed' | undefined;
+}
+
+/** Why the disk of a forgotten node is set aside. */
+export const FORGOTTEN = 'the cluster had replaced its node';
+
+/** Undefined if the text is no card. */
+export const decodeCard = (text: string): Answer | undefined => {
+  try {
+    const value = parseJson(text);
+    return isAnswer(value) ? (value as Answer) : undefined;
+  } catch {
+    return undefined;
+  }
+};
+
+type Check = (value: unknown) => boolean;
+
+const isText: Check = (value) => typeof value === 'string';
+const isFlag: Check = (value) => typeof value === 'boolean';
+const isCount: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
+const listOf =
+  (check: Check): Check =>
+  (value) =>
+    Array.isArray(value) && value.every((item) => check(item));
+const objectOf =
+  (required: Record<string, Check>, optional: Record<string, Check> = {}): Check =>
+  (value) =>
+    isObject(value) &&
+    Object.entries(required).every(([name, check]) => check(value[name])) &&
+    Object.entries(optional).every(([name, check]) => value[name] === undefined || check(value[name]));
+
+const isAnswer = objectOf(
+  { token: isText, address: isAddress },
+  {
+    empty: objectOf({}, { veto: isText, hasMet: isFlag, backs: isText }),
+    member: objectOf({
+      nodeId: isNodeId,
+      storageId: isText,
+      isBound: isFlag,
+      clusterId: isCount,
+      formerIds: listOf(isCount),
+      hasLog: isFlag,
+      boundAt: isCount,
+    }),
+    joins: isCount,
+    members: listOf(objectOf({ nodeId: isNodeId, address: isAddress })),
+    version: isCount,
+    leader: isAddress,
+    nodeId: isNodeId,
+    waitsFor: isText,
+    standing: isText,
+  },
+);

@@ -1,0 +1,89 @@
+/**
+ * Decides what an empty node does about the replies of one round: join a cluster, agree to found one, or wait. Pure.
+ *
+ * A cluster is founded only on proof that there is none. So every address must answer, and say that it is empty. Each node
+ * then backs the lowest token that it has seen, and a node founds only with the backing of all that it has seen. Two nodes
+ * with different lists therefore cannot both found, as long as their lists share a node.
+ */
+
+import { areStrangers } from '../identity/cluster-identity.ts';
+import type { Answer, Card } from './cards.ts';
+import type { Reply } from './discovery.ts';
+
+export interface Round {
+  readonly own: Card;
+  readonly replicas: number;
+  /** Why `discover` has given no addresses. */
+  readonly problem: string | undefined;
+  /** `discover` has named this node. If it leaves out nodes that are starting, it may leave out a whole cluster. */
+  readonly isDiscovered: boolean;
+  /** From the addresses that were discovered lately, and from the nodes that have asked this one. */
+  readonly replies: readonly Reply[];
+}
+
+export type Choice =
+  | { readonly kind: 'join'; readonly clusterId: number; readonly leader: string }
+  /** `isUnanimous`: all nodes back the same founder. `needsBackup`: one of them has met a cluster. */
+  | {
+      readonly kind: 'back';
+      readonly founder: string;
+      readonly isUnanimous: boolean;
+      readonly needsBackup: boolean;
+    }
+  | { readonly kind: 'wait'; readonly why: string };
+
+export const choose = (round: Round): Choice => {
+  const answers = round.replies.flatMap(({ answer }) =>
+    answer && answer.token !== round.own.token ? answer : [],
+  );
+  const members = answers.filter(({ member }) => member !== undefined);
+  if (members.length > 0) return amongMembers(members);
+  const cards = [...new Map([round.own, ...answers].map((card) => [card.token, card])).values()];
+  const why = whyNotFound(round, cards);
+  if (why !== undefined) return { kind: 'wait', why };
+  const [founder = ''] = cards.map(({ token }) => token).toSorted();
+  return {
+    kind: 'back',
+    founder,
+    isUnanimous: cards.every(({ empty }) => empty?.backs === founder),
+    needsBackup: cards.some(({ empty }) => empty?.hasMet === true),
+  };
+};
+
+const amongMembers = (members: readonly Answer[]): Choice => {
+  const led = members.flatMap(({ address, member, leader, version = 0 }) =>
+    member === undefined || leader === undefined ? [] : { address, member, leader, version },
+  );
+  const [newest] = led.toSorted((a, b) => b.version - a.version);
+  if (newest === undefined) {
+    const why = `the node at ${members[0]?.address} has data, and its cluster has no leader. If most of its voters are gone for good, see docs/recovery.md, "A quorum is lost for good"`;
+    return { kind: 'wait', why };
+  }
+  const other = led.find(({ member }) => areStrangers(member, newest.member));
+  if (other === undefined) return { kind: 'join', clusterId: newest.member.clusterId, leader: newest.leader };
+  const why = `the nodes at ${newest.address} and ${other.address} belong to two different clusters. Stop the nodes of one of them (docs/self-managing.md, "Two clusters")`;
+  return { kind: 'wait', why };
+};
+
+const whyNotFound = (
+  { replicas, problem, isDiscovered, replies }: Round,
+  cards: readonly Card[],
+): string | undefined => {
+  if (problem !== undefined) return `\`discover\` gives no addresses: ${problem}`;
+  const manual = replies.find(({ isManual }) => isManual);
+  if (manual !== undefined)
+    return `the node at ${manual.address} runs without \`discover\`. Restart it with that option`;
+  const busy = cards.find(({ empty }) => empty === undefined);
+  if (busy !== undefined) return `the node at ${busy.address} is opening or restoring its data`;
+  const silent = replies.find(({ answer }) => answer === undefined);
+  if (silent !== undefined)
+    return `${silent.address} does not answer (${silent.problem}). It may have the data of a cluster, so no new one is founded`;
+  const vetoed = cards.find(({ empty }) => empty?.veto !== undefined);
+  if (vetoed !== undefined)
+    return `no cluster is founded, because the node at ${vetoed.address} ${vetoed.empty?.veto}`;
+  if (!isDiscovered)
+    return '`discover` does not name this node yet. It must name nodes that are not ready, too. On Kubernetes, use a headless Service with `publishNotReadyAddresses: true`';
+  if (cards.length < replicas)
+    return `founding a cluster takes ${replicas} nodes (the option \`replicas\`), and ${cards.length} ${cards.length === 1 ? 'is' : 'are'} running`;
+  return undefined;
+};

@@ -1,0 +1,41 @@
+/** What a node with the option `discover` needs besides the ports of ports.ts, before it has an id and afterwards. */
+
+import type { LogStorage } from './ports.ts';
+
+/** Questions between processes that need not be members. Both sides prove the cluster's name and credentials. */
+export interface DiscoveryNetwork {
+  /** The IP addresses of a host, of one family. Rejects if there are none. */
+  resolve(host: string): Promise<readonly string[]>;
+  /** The IP address from which this computer would reach that host, or any other computer. */
+  ownHost(towards: string | undefined): Promise<string>;
+  /**
+   * Opens the port for peers, which the transport takes over when it starts, and closes when it closes. Rejects as
+   * `Transport.start` does, and may then be called with another address. `facts.code` is EADDRINUSE if the address is
+   * one of this computer.
+   */
+  listen(address: string, answer: (question: string) => string): Promise<void>;
+  /**
+   * Resolves with the answer, or with undefined if a node answers that runs without `discover`. Rejects with an error
+   * whose message says why there is no answer.
+   */
+  ask(address: string, question: string, timeoutMs: number): Promise<string | undefined>;
+}
+
+/** A data folder whose node may not be known yet. */
+export interface NodeFolder {
+  /** The node whose disk is in the folder. Undefined if there is no disk, or if it is about to be set aside. */
+  nodeId(): number | undefined;
+  /** Whether the folder keeps a disk that was set aside, or is about to be. */
+  hasSetAside(): boolean;
+  open(nodeId: number): Promise<LogStorage>;
+}
+
+export interface DiscoveryPorts {
+  readonly network: DiscoveryNetwork;
+  readonly folder: NodeFolder;
+  /** Calls `handOver` when the platform asks the process to stop. Returns the function that ends this. */
+  onStop(handOver: () => Promise<void>): () => void;
+}
+
+/** The address on record for a member whose address another node has taken. Nobody dials a host in `.invalid` (RFC 6761). */
+export const vacatedAddress = (nodeId: number): string => `gone.invalid:${nodeId}`;
