@@ -58,7 +58,8 @@ export interface PeerLivenessParts extends Pick<SlowDisksParts, 'writes' | 'conf
   /** Whether large values are on their way to that peer. */
   readonly isSendingBulk: (nodeId: number) => boolean;
   readonly up: (peer: Identity, heartbeat: PairMessageOf<'Heartbeat'>) => void;
-  readonly down: (nodeId: number) => void;
+  /** `blockedMs`: for how long the peer's event loop may have been blocked. Infinity if the peer may still run. */
+  readonly down: (nodeId: number, blockedMs: number) => void;
   /** A peer's support for this node has begun or lapsed. */
   readonly supportChanged: (nodeId: number) => void;
   /** This node or a peer now supports other nodes than before, so other nodes may be able to become leader. */
@@ -76,6 +77,8 @@ interface Peer {
   greeted: boolean;
   /** The last one over this connection. It tells what the peer's release can do. */
   lastHeartbeat?: PairMessageOf<'Heartbeat'>;
+  /** When its last heartbeat or answer arrived. */
+  heardMs?: number;
   /** When `dataArrived` was last called for it. */
   dataMs?: number;
 }
@@ -281,7 +284,7 @@ export class PeerLiveness implements Due {
     peer.identity = undefined;
     this.loss.forget(nodeId);
     this.disks.forget(nodeId);
-    this.#down(peer, reason);
+    this.#down(peer, reason, this.#parts.clock.monotonicMs() - (peer.heardMs ?? -Infinity));
   }
 
   received(from: Identity, message: PairMessage): void {
@@ -291,6 +294,7 @@ export class PeerLiveness implements Due {
     const isFirst = !peer.heard;
     peer.heard = true;
     const readingMs = this.#parts.clock.monotonicMs();
+    peer.heardMs = readingMs;
     this.support.receive(from, message, readingMs);
     if (message.kind === 'HeartbeatAnswer' && message.boot === this.#parts.self.boot) {
       this.#roundTrips.answered(from.nodeId, message.seq, readingMs);
@@ -482,10 +486,10 @@ export class PeerLiveness implements Due {
     this.#parts.up(identity, lastHeartbeat);
   }
 
-  #down(peer: Peer, reason: string): void {
+  #down(peer: Peer, reason: string, blockedMs = Infinity): void {
     if (!peer.up) return;
     peer.up = false;
     this.#parts.telemetry.emit('peerDown', { nodeId: peer.nodeId, reason });
-    this.#parts.down(peer.nodeId);
+    this.#parts.down(peer.nodeId, blockedMs);
   }
 }

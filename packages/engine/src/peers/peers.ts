@@ -28,7 +28,7 @@ export interface PeersHost extends AdmissionHost, HandshakesHost, OwnDiskHost {
   readonly links: Links;
   receive(from: Identity, payload: Uint8Array, channel: Channel): void;
   peerUp(peer: Identity): void;
-  peerDown(nodeId: number): void;
+  peerDown(nodeId: number, blockedMs: number): void;
   /** A peer's support for this node has begun or lapsed. */
   supportChanged(nodeId: number): void;
   /** This node or a peer now supports other nodes than before. */
@@ -98,10 +98,10 @@ export class Peers {
         host.links.peerUp(peer.nodeId, heartbeat);
         host.peerUp(peer);
       },
-      down: (nodeId) => {
+      down: (nodeId, blockedMs) => {
         host.links.peerDown(nodeId);
         this.rollbackDetector.gone(nodeId);
-        host.peerDown(nodeId);
+        host.peerDown(nodeId, blockedMs);
       },
       supportChanged: (nodeId) => host.supportChanged(nodeId),
       supportersChanged: () => host.supportersChanged(),

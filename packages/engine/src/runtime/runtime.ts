@@ -350,9 +350,9 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     }
   }
 
-  peerDown(nodeId: number): void {
+  peerDown(nodeId: number, blockedMs: number): void {
     this.balancer.peerDown(nodeId);
-    this.services.peerDown(nodeId);
+    this.services.peerDown(nodeId, blockedMs);
     this.autopilot?.hurry();
     for (const group of this.groups.all) group.peerDown(nodeId);
   }

@@ -20,6 +20,8 @@ export interface KeyFunction {
   readonly derive: (argument: unknown, at: unknown) => unknown;
   /** The source code of the user's function. */
   readonly text: string;
+  /** Most key functions only pick a property. They cannot hang, and a time limit would cost more than the rest of their call. */
+  readonly callsNothing: boolean;
 }
 
 export interface CallableMember {
@@ -123,8 +125,14 @@ const optionsOf = (
   if (schema === undefined && derive.length > 1)
     throw invalid(`the key function of a ${kind} without a schema takes only \`at\``);
   const text = Function.prototype.toString.call(derive);
-  return { inReader: reader, keyFunction: { derive: withArgument(schema, derive), text } };
+  const keyFunction = { derive: withArgument(schema, derive), text, callsNothing: callsNothing(text) };
+  return { inReader: reader, keyFunction };
 };
+
+/** Every loop needs a parenthesis, and every call a parenthesis or a template with a tag. `String` does not count. */
+export const callsNothing = (text: string): boolean =>
+  text.replaceAll(/(?<![\w$.])String\(/g, '').lastIndexOf('(') <= 0 &&
+  !text.replaceAll(/(?:=>|\breturn)\s*`[^`]*`/g, '').includes('`');
 
 export const defineCommand = define('command', ['key']) as DefineCallable<CommandContext>;
 export const defineView = define('view', ['key', 'reader']) as DefineView<ViewContext>;

@@ -5,7 +5,6 @@ import { GaiosError } from '@gaios/sm-base';
 import type { Definition } from '../replica/definition.ts';
 import { reasonOf, synchronous } from '../replica/handlers.ts';
 import { limitOf } from '../replica/limits.ts';
-import type { KeyFunction } from '../replica/members.ts';
 import type { Failure } from '../replica/rules.ts';
 import { strictOf, type Store } from '../replica/store.ts';
 import { versionRecords } from '../replica/versions.ts';
@@ -20,8 +19,11 @@ export interface KeyedCall {
 }
 
 export interface KeyRunner {
-  /** Calls `body`, and throws if that takes too long. */
-  limited(body: () => unknown): unknown;
+  /**
+   * Calls `body` at once or a little later, and fails if that takes too long. It sets the time limit within `around`, since
+   * the limit skips the `finally` blocks within it.
+   */
+  limited(body: () => string, around: <T>(limited: () => T) => T): string | Promise<string>;
   failed(failure: Failure): void;
 }
 
@@ -30,32 +32,33 @@ export const derivedKey = (
   { name: className, smId, keyFunctions }: Definition,
   { name, argument, caller }: KeyedCall,
   observer: KeyRunner,
-): string | undefined => {
+): string | Promise<string> | undefined => {
   const keyFunction = keyFunctions.get(name);
   if (keyFunction === undefined) return undefined;
   const [value, at] = [decodeValue(argument), { caller: caller && decodeValue(caller) }];
-  const run = (): unknown => synchronous(keyFunction.derive(value, at));
-  try {
-    const key = callsNothing(keyFunction)
-      ? run()
-      : followLateWork({ member: ['key function', className, name], observer }, () => observer.limited(run));
+  const run = (): string => {
+    const key = synchronous(keyFunction.derive(value, at));
     if (typeof key === 'string') return key;
     throw new TypeError(`a key must be a string, not ${key === null ? 'null' : typeof key}`);
-  } catch (cause) {
+  };
+  const failed = (cause: unknown): never => {
     const what = `the key function of ${className}.${name} failed`;
     observer.failed({ name, message: `${what}: ${reasonOf(cause)}`, cause });
     throw new GaiosError('KEY_FAILED', `${what}; see the node's log for the cause`, {
       facts: { smId, name },
       cause,
     });
+  };
+  try {
+    if (keyFunction.callsNothing) return run();
+    const key = observer.limited(run, (limited) =>
+      followLateWork({ member: ['key function', className, name], observer }, limited),
+    );
+    return typeof key === 'string' ? key : key.catch(failed);
+  } catch (cause) {
+    return failed(cause);
   }
 };
-
-/**
- * Every loop needs a parenthesis, and every call that or a template. Most key functions only pick a property, and a time
- * limit would cost them more than the rest of their call.
- */
-const callsNothing = ({ text }: KeyFunction): boolean => text.lastIndexOf('(') <= 0 && !text.includes('`');
 
 /** Whether a member has a key function in both versions, with different texts. */
 export const haveOtherKeys = (one: Definition, other: Definition): boolean =>

@@ -31,6 +31,13 @@ import { Stopped, type UserCode } from './hangs/user-code.ts';
 /** `mayLeave` is that of the command's request. */
 export type CommandOptions = AttemptOptions & { readonly mayLeave?: boolean };
 
+export interface RoutedCall {
+  readonly name: string;
+  readonly caller: Uint8Array | undefined;
+  /** The hash of the release that has the key function, or else the version of its class. */
+  readonly code: string | number;
+}
+
 /** What all machines of a node share. */
 export interface SharedServices extends MachinesContext {
   /** Serves all groups of the cluster, wherever they run. */
@@ -47,6 +54,8 @@ export interface SharedServices extends MachinesContext {
   readonly staticGroups: Map<number, number>;
   /** The smIds of the classes with key functions, in this node's code or in a release that it has run. */
   readonly derivingKeys: Set<number>;
+  /** The calls of this node's handles whose key function has just finished, by their argument. */
+  readonly routedCalls: WeakMap<Uint8Array, RoutedCall>;
   readonly performerCalls: PerformerCalls;
   /**
    * When a failure of each handler was last logged, and how many there were since. The key is `smId/name`, for all

@@ -154,10 +154,14 @@ const checkCall = (
   );
 
 /** Rejects a call whose derived key belongs to another group. */
-const checkKey = (machine: MachineEndpoint, { name, caller }: Unchecked, checked: Checked): Checked => {
+const checkKey = (
+  machine: MachineEndpoint,
+  request: Unchecked,
+  checked: Checked,
+): Checked | Promise<Checked> => {
   const { definition, argument } = checked;
-  if (definition.keyFunctions.size > 0) checkGroup(machine, definition, { name, argument, caller });
-  return checked;
+  if (definition.keyFunctions.size === 0) return checked;
+  return andThen(checkGroup(machine, definition, request, argument), () => checked);
 };
 
 const authorize = (

@@ -6,36 +6,53 @@ import { groupOfKey, type AttemptOptions, type MachineRequest, type Routed } fro
 import { derivedKey, haveKeysJustChanged, haveOtherKeys, shortKey } from '@gaios/machine/internal';
 import type { KeyedCall } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
-import { isThenable, limited, notExecuted, timeLeft, type TimeLeft } from '@gaios/engine/internal';
+import { andThen, isThenable, limited, notExecuted, timeLeft, type TimeLeft } from '@gaios/engine/internal';
 import type { MachineEndpoint } from './endpoint.ts';
 import { idempotencyOf, isRefusalOfClass } from '../machines/idempotency.ts';
 import type { NodeRequest } from '../machines/requests.ts';
 
-/** Derives the key of a call. Returns undefined if the member has no key function. @throws GaiosError KEY_FAILED */
+/**
+ * Derives the key of a call. Returns undefined if the member has no key function. `hasFinished`: the function has just
+ * returned for this very call, so it needs no time limit.
+ * @throws GaiosError KEY_FAILED
+ */
 const keyOf = (
   { failures, shared, facts }: MachineEndpoint,
   definition: Definition,
   call: KeyedCall,
-): string | undefined =>
+  hasFinished = false,
+): ReturnType<typeof derivedKey> =>
   derivedKey(definition, call, {
     failed: (failure) => failures.failed(failure),
-    limited: (body) =>
-      shared.userCode.run(
-        { ...facts, kind: 'key function', name: call.name },
-        body,
-        definition.release?.hash,
-      ),
+    limited: (body, around) => {
+      if (hasFinished) return around(body);
+      const run = { kind: 'key function', name: call.name, ...facts } as const;
+      return shared.userCode.limited(run, body, around, definition.release?.hash);
+    },
   });
 
-/** `definition` is the version that will execute the call. @throws GaiosError WRONG_GROUP, KEY_FAILED */
-export const checkGroup = (machine: MachineEndpoint, definition: Definition, call: KeyedCall): void => {
-  const key = keyOf(machine, definition, call);
-  if (key === undefined) return;
-  const groupOfCall = groupOfKey(key, definition.groups);
-  const { groupIdx, smId } = machine.facts;
-  if (groupOfCall === groupIdx) return;
-  const detail = `the key of this call of ${definition.name}.${call.name} belongs to group ${groupOfCall}, not to group ${groupIdx}. Call it without a key`;
-  throw new GaiosError('WRONG_GROUP', detail, { facts: { groupIdx, smId, name: call.name } });
+const codeOf = ({ release, version }: Definition): string | number => release?.hash ?? version;
+
+/**
+ * `definition` is the version that will execute the call, and `argument` the output of its schema.
+ * @throws GaiosError WRONG_GROUP, KEY_FAILED
+ */
+export const checkGroup = (
+  machine: MachineEndpoint,
+  definition: Definition,
+  { name, caller, argument: input }: KeyedCall,
+  argument: Uint8Array,
+): void | Promise<void> => {
+  const routed = machine.shared.routedCalls.get(input);
+  const hasFinished = routed?.name === name && routed.caller === caller && routed.code === codeOf(definition);
+  return andThen(keyOf(machine, definition, { name, argument, caller }, hasFinished), (key) => {
+    if (key === undefined) return;
+    const groupOfCall = groupOfKey(key, definition.groups);
+    const { groupIdx, smId } = machine.facts;
+    if (groupOfCall === groupIdx) return;
+    const detail = `the key of this call of ${definition.name}.${name} belongs to group ${groupOfCall}, not to group ${groupIdx}. Call it without a key`;
+    throw new GaiosError('WRONG_GROUP', detail, { facts: { groupIdx, smId, name } });
+  });
 };
 
 /** Answers the request `route`. Its answer is only a hint, so it needs no leader: the group checks the call itself. */
@@ -114,7 +131,10 @@ const derive = async (
   const argument = isThenable(checked)
     ? await limited(machine.shared.clock, checked, { facts: machine.facts, ...left() })
     : checked;
-  const key = keyOf(machine, definition, { name, argument, caller }) as string;
+  const derived = keyOf(machine, definition, { name, argument, caller });
+  const key = (isThenable(derived) ? await derived : derived) as string;
+  if (typeof derived !== 'string')
+    machine.shared.routedCalls.set(input, { name, caller, code: codeOf(definition) });
   return { groupIdx: groupOfKey(key, definition.groups), key: shortKey(key) };
 };
 

@@ -164,6 +164,7 @@ export class MachineServices implements Services {
       upgradeTrials: new UpgradeTrials(groups),
       staticGroups: this.staticGroups,
       derivingKeys: this.derivingKeys,
+      routedCalls: new WeakMap(),
       service: this.service,
       observation,
       userCode: this.userCode,
@@ -211,8 +212,8 @@ export class MachineServices implements Services {
     for (const running of this.#running.values()) for (const { machine } of running) machine.rollout.peerUp();
   }
 
-  peerDown(nodeId: number): void {
-    this.userCode.peerDown();
+  peerDown(nodeId: number, blockedMs: number): void {
+    this.userCode.peerDown(blockedMs);
     this.#router.peerDown(nodeId);
     this.targets?.reconsider();
   }

@@ -49,7 +49,8 @@ const answer = async (replicas: Replicas, request: MachineRequest): Promise<Mach
   // The test may have closed the machines meanwhile.
   replicas.at(request);
   const call = { name, argument, caller };
-  const key = derivedKey(definition, call, { failed: ignore, limited: (body) => body() });
+  const key = derivedKey(definition, call, { failed: ignore, limited: (body, around) => around(body) }) as
+    string | undefined;
   const group = key === undefined ? groupIdx : groupOfKey(key, definition.groups);
   if (kind === 'route' && key === undefined)
     throw invalid(`${definition.name}.${name} needs a key or a group`);

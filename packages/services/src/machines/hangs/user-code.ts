@@ -1,6 +1,7 @@
 /**
  * Runs the users' functions that serve a single call, watcher or effect (docs/internals/machines.md, "Code outside the log").
- * Each of these moves on to the next node when one hangs. A time limit costs more than most calls, so only suspects get one.
+ * Each of these moves on to the next node when one hangs. A time limit costs more than most calls, so only suspects and key
+ * functions get one, and calls that arrive together share it.
  */
 
 import { isThenable } from '@gaios/engine/internal';
@@ -27,6 +28,8 @@ const FEED_REST_MS = 5_000;
 
 /** The function was stopped, or was not run. */
 export class Stopped extends Error {}
+
+const keyOf = ({ kind, smId, name }: OtherRun): string => `${kind}/${smId}/${name}`;
 
 export class UserCode {
   readonly asyncRuns: AsyncRuns;
@@ -67,7 +70,9 @@ export class UserCode {
     return this.#context.clock.monotonicMs() - this.#peerDownMs < AFTER_PEER_MS;
   }
 
-  peerDown(): void {
+  /** `blockedMs`: for how long the peer's event loop may have been blocked. The limit would not have stopped a shorter run. */
+  peerDown(blockedMs: number): void {
+    if (blockedMs < LIMIT_MS) return;
     this.#peerDownMs = this.#context.clock.monotonicMs();
     if (this.#guesses) this.#runsLeft = AFTER_PEER_RUNS;
   }
@@ -105,7 +110,25 @@ export class UserCode {
     // Performers begin together. Calls over HTTP arrive one by one, within a turn of the event loop.
     const later = (flush: () => void): void =>
       run.kind === 'performer' ? void Promise.resolve().then(flush) : this.#context.clock.defer(flush);
-    return this.#batches.add(`${run.kind}/${run.smId}/${run.name}`, inBatch, limit, later);
+    return this.#batches.add(keyOf(run), inBatch, limit, later);
+  }
+
+  /**
+   * Runs a key function under the time limit, which is set within `around`. On real time it does so a little later, together
+   * with the other calls of that function.
+   * @throws Stopped, and what `body` throws
+   */
+  limited<T>(
+    run: OtherRun,
+    body: () => T,
+    around: <R>(limited: () => R) => R,
+    release?: string,
+  ): T | Promise<Awaited<T>> {
+    const { clock, isRealTime } = this.#context;
+    if (isRealTime !== true || this.#hangOf(run, release) !== undefined)
+      return around(() => this.run(run, body, release));
+    const limit = (some: () => void): void => around(() => this.#watched(run, some, true));
+    return this.#batches.add(keyOf(run), body, limit, (flush) => clock.defer(flush));
   }
 
   /** Like `run`, for a function that may go on after it has returned. */
