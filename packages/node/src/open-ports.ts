@@ -59,7 +59,8 @@ export const discoveryPorts = (
   _tls: TlsSource | undefined,
 ): DiscoveryPorts & { readonly transport: Transport } => {
   const { discovery, transport } = options.ports ?? {};
-  if (discovery !== undefined && transport !== undefined) return { ...discovery, transport };
+  if (discovery !== undefined && transport !== undefined)
+    return { ...(discovery as DiscoveryPorts), transport };
   throw new GaiosError('INVALID_OPTIONS', '`ports.discovery` needs `ports.transport`');
 };
 

@@ -29,7 +29,6 @@ import type {
   StateMachine,
   Transport,
 } from '@gaios/sm-base';
-import type { DiscoveryPorts } from '@gaios/sm-base/internal';
 import type { AutopilotStatus } from './autopilot-types.ts';
 import type { CheckpointEvents, CheckpointsApi, CheckpointStatus } from './checkpoint-types.ts';
 import type { Progress } from './progress.ts';
@@ -68,8 +67,8 @@ export interface EnginePorts {
   readonly random?: Random | undefined;
   /** Where checkpoints are stored. */
   readonly files?: FileSystem | undefined;
-  /** For simulations of the option `discover`. It takes the place of `storage`, and needs `transport`. */
-  readonly discovery?: DiscoveryPorts | undefined;
+  /** For Gaios's own simulations of the option `discover`. Its form may change in any release. */
+  readonly discovery?: object | undefined;
 }
 
 export interface CallOptions {
