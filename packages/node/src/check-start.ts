@@ -70,12 +70,13 @@ const isSyncForbidden = (): boolean => {
 const checkAddresses = ({
   nodeId,
   nodes,
+  address: given,
   listenAddress,
   adminAddress,
   clients,
   ports,
 }: NodeOptions): void => {
-  const own = listenAddress ?? nodes.find((node) => node.nodeId === nodeId)?.address;
+  const own = listenAddress ?? given ?? nodes?.find((node) => node.nodeId === nodeId)?.address;
   const listening = Object.entries({
     'the port for peers': ports?.transport === undefined ? own : undefined,
     'the admin port': adminAddress,

@@ -239,7 +239,9 @@ export class Neighbours {
     if (known === undefined) void this.#prove(address, token, untilMs);
     else if (known.isProven) known.untilMs = untilMs;
     const nodeId = known?.isProven === true ? this.#unboundAt(address) : undefined;
-    return nodeId === undefined ? { waitsFor: known?.problem ?? this.#waitsFor()[0] } : { nodeId };
+    if (nodeId === undefined) return { waitsFor: known?.problem ?? this.#waitsFor()[0] };
+    this.#joining.delete(address);
+    return { nodeId };
   }
 
   /** An address that the others cannot reach would make a useless member, and might displace a real one. */

@@ -183,11 +183,11 @@ const stepTo = (cluster: Cluster, group: GroupFacts, members: readonly TargetMem
   const added = after.filter((nodeId) => !before.includes(nodeId));
   const removed = before.filter((nodeId) => !after.includes(nodeId) && !demoted.includes(nodeId));
   const reasons = [
-    groupIdx === 0 && added.length > 0 && `${named(added)} joins`,
-    promoted.length > 0 && `${named(promoted)} gets a vote, ${whyPromoted(cluster, demoted)}`,
+    groupIdx === 0 && added.length > 0 && `adding ${named(added)}`,
+    promoted.length > 0 && `giving a vote to ${named(promoted)}, ${whyPromoted(cluster, demoted)}`,
     removed.length > 0 &&
-      `${named(removed)} ${groupIdx === 0 ? 'is lost, and is forgotten' : 'gives up its replica'}`,
-    hasOldAddress && 'a member has moved to another address',
+      `${groupIdx === 0 ? 'forgetting the lost' : 'dropping the replica on'} ${named(removed)}`,
+    hasOldAddress && 'recording new addresses',
   ].filter((reason) => reason !== false);
   if (reasons.length === 0) return undefined;
   return {
@@ -229,4 +229,5 @@ const causeOf = (cluster: Cluster, group: GroupFacts): string | undefined => {
     : 'lacks a voter, and no node can take its place. Start another node';
 };
 
-const named = (nodeIds: readonly number[]): string => `node ${nodeIds.join(', ')}`;
+const named = (nodeIds: readonly number[]): string =>
+  `${nodeIds.length === 1 ? 'node' : 'nodes'} ${nodeIds.join(', ')}`;
