@@ -2,7 +2,7 @@
 export { chainChecksum } from './adapters/checksum.ts';
 export { systemClock, systemRandom } from './adapters/system-ports.ts';
 export type { AutopilotStatus } from './api/autopilot-types.ts';
-export { arrive, type Arrival, type FoundingBackups } from './discovery/arrival.ts';
+export { arrive, type Arrival, type ArrivalParts, type FoundingBackups } from './discovery/arrival.ts';
 export { NO_OPTIONS } from './api/call-options.ts';
 export type {
   CheckpointEvents,

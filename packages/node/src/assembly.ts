@@ -1,5 +1,6 @@
 /** Puts engine, services and operations together as one node: starts them in order, connects them, and closes them. */
 
+import { once } from 'node:events';
 import {
   checkpointInstanceOf,
   dataFolderOf,
@@ -17,6 +18,7 @@ import {
   readStored,
   Runtime,
   systemClock,
+  systemRandom,
   Telemetry,
   ThreadPool,
   userCallbacks,
@@ -34,6 +36,7 @@ import {
   NodeMetrics,
   NodePurges,
   openAdmin,
+  setOwnId,
   type AdminServer,
   type AdminSource,
   type CheckedNodeOptions,
@@ -76,6 +79,12 @@ const TWO_VOTERS =
 
 /** The options whose objects stay the program's own, since they have methods and a state. The others are copied. */
 const SHARED_OPTIONS = ['logger', 'metrics', 'tracing', 'ports'];
+
+/** Among the options, the key of a signal that ends the wait of a node with `discover`. `Node.run` then rejects with its reason. */
+export const ABORT_START = Symbol('abort the start');
+
+const signalOf = (options: NodeOptions): AbortSignal | undefined =>
+  (options as { [ABORT_START]?: AbortSignal })[ABORT_START];
 
 /** The public object, which emits the events, and which the admin port and the backups call. */
 type AssembledNode = GuardedEmitter & AdminSource;
@@ -128,11 +137,10 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     const whyUnknown: Runtime['whyUnknown'] = (peer) => assembly.runtime?.whyUnknown(peer);
     const tls = certificate?.tls;
     const found =
-      checked.discover === undefined
-        ? undefined
-        : await discover(quiet, checked, { whyUnknown, tls, telemetry: assembly.telemetry });
+      checked.discover === undefined ? undefined : await assembly.#discover(quiet, checked, whyUnknown);
     const ports = found?.ports ?? (await openPorts(quiet, checked, whyUnknown, tls));
     const place = found?.arrival.options;
+    if (place !== undefined) setOwnId(options.logger, place.nodeId);
     try {
       await assembly.#start({ ...quiet, ...place }, { ...checked, ...place }, ports, release, found);
     } catch (error) {
@@ -221,6 +229,32 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     return copyOf(readinessOf(this.runtime, this.#state, this.#certificate?.expiresMs, options));
   }
 
+  /** The admin port opens first, since a platform restarts a node that does not answer its liveness probe. */
+  async #discover(
+    options: NodeOptions,
+    checked: CheckedNodeOptions,
+    whyUnknown: Runtime['whyUnknown'],
+  ): Promise<Discovered> {
+    const { clock = systemClock, random = systemRandom() } = options.ports ?? {};
+    const tls = this.#certificate?.tls;
+    let waitsFor: string | undefined;
+    const adminOptions = { ...options, adminShowsValues: checked.adminShowsValues };
+    this.admin = await openAdmin(adminOptions, tls, { clock, random, whyWaiting: () => waitsFor });
+    const onWait = (why: string | undefined): void => void (waitsFor = why);
+    try {
+      return await discover(options, checked, {
+        whyUnknown,
+        tls,
+        telemetry: this.telemetry,
+        signal: signalOf(options),
+        onWait,
+      });
+    } catch (error) {
+      await this.admin?.close();
+      throw error;
+    }
+  }
+
   async #start(
     options: NodeOptions,
     checked: CheckedNodeOptions,
@@ -295,7 +329,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       flush: () => this.backups.archiver?.flush(),
     });
     const adminOptions = { ...options, adminShowsValues: checked.adminShowsValues };
-    this.admin = await openAdmin(this.#node, adminOptions, this.#certificate?.tls, {
+    this.admin ??= await openAdmin(adminOptions, this.#certificate?.tls, ports);
+    this.admin?.serve(this.#node, {
       nodesOnRecord: () => [...checked.nodes, ...ports.transport.peers()],
       ...ports,
       checkpoints,
@@ -345,7 +380,11 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       this.runtime.services.perform(each[0], each[1], each[2], each[3]);
     if (autopilot !== undefined) {
       const stopWatching = watchWait(() => autopilot.whyJoining, checked, ports.clock, this.telemetry);
-      await autopilot.joined().finally(stopWatching);
+      const signal = signalOf(options);
+      const aborted = signal === undefined ? [] : [signal.aborted || once(signal, 'abort')];
+      await Promise.race([autopilot.joined(), ...aborted]).finally(stopWatching);
+      if (signal?.aborted === true) await autopilot.handOver();
+      signal?.throwIfAborted();
     }
     this.clients = options.clients && new ClientPort(this.runtime, options.clients, gaiosVersion);
     if (this.clients !== undefined) await this.clients.open(options.ports?.clients);

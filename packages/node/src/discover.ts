@@ -5,6 +5,7 @@ import {
   systemClock,
   systemRandom,
   type Arrival,
+  type ArrivalParts,
   type Runtime,
   type RuntimePorts,
   type Telemetry,
@@ -26,7 +27,8 @@ export interface Discovered {
 export const discover = async (
   options: NodeOptions,
   checked: CheckedNodeOptions,
-  parts: Pick<Runtime, 'whyUnknown' | 'telemetry'> & { readonly tls: TlsSource | undefined },
+  parts: Pick<Runtime, 'whyUnknown' | 'telemetry'> &
+    Pick<ArrivalParts, 'signal' | 'onWait'> & { readonly tls: TlsSource | undefined },
 ): Promise<Discovered> => {
   const clock = options.ports?.clock ?? systemClock;
   const random = options.ports?.random ?? systemRandom();
@@ -45,7 +47,8 @@ export const discover = async (
       random,
       telemetry,
       backups: undefined,
-      onWait: (why) => (waitsFor = why),
+      signal: parts.signal,
+      onWait: (why) => parts.onWait((waitsFor = why)),
     });
     return { arrival, ports: { clock, random, transport, storage: arrival.storage }, onStop: ports.onStop };
   } catch (error) {

@@ -1,6 +1,7 @@
 /** `gaios/internal`: for the `gaios` command and the testkit. The package that users install does not export it. */
 export { replicaPosition } from './node.ts';
 export type { ReplicaPosition } from './replica-position.ts';
+export { ABORT_START } from './assembly.ts';
 export { checkStart } from './check-start.ts';
 export { nodeLoader } from './release-loader.ts';
 export { examineCheckpoint } from './examine-checkpoint.ts';

@@ -124,3 +124,4 @@ export { clusterLoadOf, type Top } from './top/cluster-load.ts';
 export { joined } from './util/joined.ts';
 export { counted, distinct, groupBy, grouped, groupsText, nodesText, ranges } from './util/lists.ts';
 export { Headroom } from './adapters/headroom.ts';
+export { setOwnId } from './adapters/json-logger.ts';

@@ -94,6 +94,7 @@ export const registerServe: Register = (parent, io) => {
   });
   withExamples(
     withJson(command),
+    'gaios serve server.ts --discover app.internal:7100 --secret-file secret --data-dir data',
     'gaios serve server.ts --node-id 1 --nodes 1=127.0.0.1:7100 --data-dir data',
     'gaios serve server.ts --config /etc/gaios/gaios.yaml --check',
   );

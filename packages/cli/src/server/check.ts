@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { replicaOf, smIdOf } from '@gaios/machine';
 import { SMFac, type NodeOptions, type StateMachine } from 'gaios';
+import { nodeRows } from 'gaios/internal';
 import { printable } from '@gaios/sm-base';
 import { MachineNames, makeReleased } from '@gaios/services/internal';
 import { usageError } from '../failure.ts';
@@ -21,12 +22,14 @@ export const checkGroupCount = (
   module: MachinesModule,
   refusesFounder: boolean,
 ): string | undefined => {
-  const { nodeId, nodes, bootstrap = true, dataDir = '' } = options;
+  const { nodeId, nodes, discover, bootstrap = true, dataDir = '' } = options;
   const { groupCount = groupCountOf([...(module.built?.classes.values() ?? [])]) } = options;
   const needed = module.groupCount;
   if (groupCount >= needed) return undefined;
   const problem = `${module.name} has a class with \`static groups = ${needed}\`, but groupCount is ${groupCount}`;
-  const isFounder = bootstrap && nodes.some((node) => node.nodeId === nodeId && node.role !== 'learner');
+  const isFounder =
+    bootstrap &&
+    (discover !== undefined || nodes.some((node) => node.nodeId === nodeId && node.role !== 'learner'));
   if (refusesFounder && isFounder && !existsSync(join(dataDir, 'gaios.db')))
     throw usageError(`${problem}. Start every node of a new cluster with --group-count ${needed}`);
   return `${problem}. Its calls fail unless the cluster already has groups 0-${needed - 1}. To create them, start with --group-count ${needed}`;
@@ -89,9 +92,29 @@ const check = async (
   }
 };
 
+const membersOf = ({
+  nodeId,
+  nodes,
+  discover,
+  replicas,
+  address,
+}: NodeOptions): Record<string, string | number> =>
+  discover === undefined
+    ? {
+        nodeId,
+        nodes: nodes
+          .map((node) => `${node.nodeId}=${node.address}${node.role === 'learner' ? '/learner' : ''}`)
+          .join(','),
+      }
+    : {
+        discover: String(discover),
+        replicas: replicas ?? (nodeRows.replicas.default as number),
+        address: address ?? 'found at the start',
+      };
+
 /** Names each fact, so that no option with a secret can slip in. */
 export const summaryOf = (options: NodeOptions, module: MachinesModule): Record<string, string | number> => {
-  const { nodeId, nodes, dataDir = '', adminAddress = 'none', secret, tls } = options;
+  const { dataDir = '', adminAddress = 'none', secret, tls } = options;
   const { built } = module;
   const secrets = [secret ?? []].flat().length;
   const security = [
@@ -99,10 +122,7 @@ export const summaryOf = (options: NodeOptions, module: MachinesModule): Record<
     ...(secrets === 0 ? [] : [secrets === 1 ? 'a secret' : `${secrets} secrets`]),
   ];
   return {
-    nodeId,
-    nodes: nodes
-      .map((node) => `${node.nodeId}=${node.address}${node.role === 'learner' ? '/learner' : ''}`)
-      .join(','),
+    ...membersOf(options),
     dataDir,
     adminAddress,
     security: security.join(' and ') || 'none',

@@ -2,7 +2,8 @@
 
 import { join } from 'node:path';
 import { MATCHED_LOG_LINES } from '@gaios/sm-base/internal';
-import { Node, type GaiosError, type NodeOptions } from 'gaios';
+import { ABORT_START } from 'gaios/internal';
+import { Node, optionRows, type GaiosError, type NodeOptions } from 'gaios';
 import { CliError } from '../failure.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
 
@@ -18,6 +19,10 @@ export interface ServiceHooks {
  * closing the node, which is as safe as any crash.
  */
 const START_GRACE_MS = 5_000;
+
+/** A node with `discover` may have votes before its start is complete. */
+const handOverMsOf = ({ discover, tuning }: NodeOptions): number =>
+  discover === undefined ? 0 : (tuning?.handOverMs ?? optionRows.handOverMs.default);
 
 /** The options with which the node of a module runs, except for `stateMachines`. */
 export const withModule = (
@@ -42,8 +47,18 @@ export const runService = async (
   const stopped = whenAborted(signal).then(() => logger?.log('info', 'stopping', {}));
   const machines = module.open(join(dataDir, 'machines'), 'withoutThreads');
   try {
-    const starting = Node.run({ ...withModule(options, module), stateMachines: machines.stateMachines });
-    const node = await Promise.race([starting, stopped.then(() => within(START_GRACE_MS, starting))]);
+    const all = {
+      ...withModule(options, module),
+      stateMachines: machines.stateMachines,
+      [ABORT_START]: signal,
+    };
+    const starting = Node.run(all).catch(async (error: unknown) => {
+      if (!signal.aborted || error !== signal.reason) throw error;
+      await machines.close();
+      return undefined;
+    });
+    const graceMs = START_GRACE_MS + handOverMsOf(options);
+    const node = await Promise.race([starting, stopped.then(() => within(graceMs, starting))]);
     if (node === undefined) return logger?.log('warn', 'stopped before the start was complete', {});
     try {
       if (signal.aborted) return;

@@ -41,6 +41,8 @@ export interface ArrivalParts extends DiscoveryPorts, AddressOptions {
   readonly random: Random;
   readonly telemetry: Pick<Telemetry, 'log'>;
   readonly backups: FoundingBackups | undefined;
+  /** Ends the wait of an empty node, which then rejects with its reason. */
+  readonly signal?: AbortSignal | undefined;
   /** Tells why the node waits, or that it has no reason worth telling. */
   readonly onWait: (why: string | undefined) => void;
 }
@@ -134,6 +136,7 @@ class Arriving {
       discovery: this.#discovery,
       address: this.#address,
       veto,
+      signal: this.#parts.signal,
       hasBackups: async () => (await backups?.find()) === true,
       onWait: (why) => onWait(why && printable(why)),
     }).run();

@@ -14,6 +14,7 @@ export interface EmptyNodeParts {
   readonly address: string;
   readonly veto: string | undefined;
   /** Resolves with whether there are backups to found the cluster from. Rejects if there are some that must not be used. */
+  readonly signal?: AbortSignal | undefined;
   readonly hasBackups: () => Promise<boolean>;
   /** Called in each round, with undefined if the wait is about to end. */
   readonly onWait: (why: string | undefined) => void;
@@ -54,6 +55,7 @@ export class EmptyNode {
       return this.#card;
     });
     for (;;) {
+      this.#parts.signal?.throwIfAborted();
       const beganMs = clock.monotonicMs();
       const outcome = await this.#act(await this.#round(), beganMs);
       if (outcome !== undefined) return outcome;

@@ -8,15 +8,31 @@ export const LOG_LEVELS = ['error', 'warn', 'info', 'debug'] as const satisfies 
 /** Deeper facts are left out. */
 const DEPTH_MAX = 8;
 
-/** @param self the id of the node that logs; among the facts, `nodeId` often names a peer */
-export const jsonLogger = (least: LogLevel, self: number, write: (line: string) => void): Logger => ({
+/** The id of the node that logs. Among the facts, `nodeId` often names a peer. */
+interface Writer {
+  self: number | undefined;
+}
+
+const WRITER = Symbol('the node that logs');
+
+export const jsonLogger = (
+  least: LogLevel,
+  writer: Writer,
+  write: (line: string) => void,
+): Logger & { readonly [WRITER]: Writer } => ({
+  [WRITER]: writer,
   log(level, msg, facts = {}) {
     if (LOG_LEVELS.indexOf(level) > LOG_LEVELS.indexOf(least)) return;
-    const head = { time: new Date().toISOString(), level, self, msg };
+    const head = { time: new Date().toISOString(), level, self: writer.self, msg };
     // The head comes first, and no fact replaces a part of it.
     write(`${printable(JSON.stringify({ ...head, ...(plain(facts, []) as object), ...head }))}\n`);
   },
 });
+
+/** A node with `discover` learns its id after its logger was made. Does nothing to other loggers. */
+export const setOwnId = (logger: Logger | undefined, nodeId: number): void => {
+  if (logger !== undefined && WRITER in logger) (logger[WRITER] as Writer).self = nodeId;
+};
 
 /** Facts may hold whatever a state machine has thrown, which JSON could refuse or would show as `{}`. */
 const plain = (value: unknown, within: readonly unknown[]): unknown => {

@@ -4,6 +4,7 @@
  */
 
 import type { IncomingMessage } from 'node:http';
+import type { Gate } from './access/gate.ts';
 import type { Answer } from './answer.ts';
 import type { AdminSource } from './source.ts';
 
@@ -11,6 +12,22 @@ import type { AdminSource } from './source.ts';
 export const liveness = (source: AdminSource): Answer => {
   const live = source.status().state !== 'storage-failed';
   return { code: live ? 200 : 503, body: { live } };
+};
+
+/** For every request to a node that has not found its cluster yet. Only those who may read learn why. */
+export const answerWaiting = (
+  gate: Gate,
+  request: IncomingMessage,
+  path: string,
+  why: string | undefined,
+): Answer => {
+  if (path === '/live') return { code: 200, body: { live: true } };
+  const refusal = request.method === 'POST' ? undefined : gate.refusesQuery(request);
+  const isTold = why !== undefined && refusal === undefined && request.method !== 'POST';
+  const text = `this node has not joined a cluster yet${isTold ? `: ${why}` : ''}`;
+  if (path === '/ready')
+    return { code: 503, body: { ready: false, reasons: [{ code: 'NODE_JOINING', text }] } };
+  return refusal ?? { code: 503, body: { error: { code: 'NOT_A_MEMBER', message: text } } };
 };
 
 /**

@@ -14,7 +14,14 @@ import { setMaxListeners } from 'node:events';
 import { createServer as createHttps } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { hostname } from 'node:os';
-import { formatAddress, GaiosError, parseAddress, type Clock, type Random } from '@gaios/sm-base';
+import {
+  formatAddress,
+  GaiosError,
+  parseAddress,
+  type Clock,
+  type PeerAddress,
+  type Random,
+} from '@gaios/sm-base';
 import { answerPlainHttp, isLoopbackIp, trustAnchors } from '@gaios/transport-ws';
 import { BY_PROGRESS, type TlsSource } from '@gaios/engine/internal';
 import type { NodeOptions } from '../api/node-types.ts';
@@ -24,7 +31,7 @@ import { Connections, REQUESTS_MAX } from './access/connections.ts';
 import { answerConsole, isForConsole } from './console.ts';
 import { Download } from './download.ts';
 import { Gate, type GateOptions } from './access/gate.ts';
-import { answerStranger } from './probes.ts';
+import { answerStranger, answerWaiting } from './probes.ts';
 import { Reply } from './reply.ts';
 import { notFound, routes } from './routes.ts';
 import type { Action, AdminInternals, AdminSource } from './source.ts';
@@ -54,6 +61,8 @@ export interface AdminPorts extends AdminInternals {
   readonly nodesOnRecord?: GateOptions['nodesOnRecord'];
 }
 
+type EarlyPorts = Pick<AdminPorts, 'clock' | 'random'> & { readonly whyWaiting?: () => string | undefined };
+
 /** Time to receive a request. Requests are short. */
 const REQUEST_MS = 5_000;
 /** How often Node checks for requests that take too long. Its own default is 30 s. */
@@ -69,19 +78,21 @@ const BUSY = `the admin port is already working on ${REQUESTS_MAX} requests; try
 const BAD_REQUEST = 'HTTP/1.1 400 Bad Request\r\nconnection: close\r\ncontent-type: application/json\r\n\r\n';
 
 export class AdminServer {
-  readonly #source: AdminSource;
-  readonly #ports: AdminPorts;
+  readonly #clock: AdminPorts['clock'];
+  readonly #whyWaiting: () => string | undefined;
+  /** Undefined while the node looks for its cluster. */
+  #node: { readonly source: AdminSource; readonly ports: AdminPorts } | undefined;
   readonly #gate: Gate;
   readonly #server: Server;
   readonly #connections = new Connections();
   readonly #valuesNeed: ReadingRules['valuesNeed'];
 
-  private constructor(source: AdminSource, options: AdminOptions, ports: AdminPorts) {
+  private constructor(options: AdminOptions, ports: EarlyPorts) {
     const { token, secret, tls } = options;
     this.#valuesNeed = valuesNeedOf(options);
-    this.#source = source;
-    this.#ports = ports;
-    const { nodesOnRecord } = ports;
+    this.#clock = ports.clock;
+    this.#whyWaiting = ports.whyWaiting ?? (() => undefined);
+    const nodesOnRecord = (): readonly PeerAddress[] => this.#node?.ports.nodesOnRecord?.() ?? [];
     this.#gate = new Gate(
       { token, secret, tls: tls !== undefined, ownName: hostname(), nodesOnRecord },
       ports.clock,
@@ -98,11 +109,16 @@ export class AdminServer {
 
   /** Rejects with TRANSPORT_ADDRESS. */
   static async listen(source: AdminSource, options: AdminOptions, ports: AdminPorts): Promise<AdminServer> {
+    return (await AdminServer.open(options, ports)).serve(source, ports);
+  }
+
+  /** Until `serve`, the port answers only that its node is alive, and what it waits for. Rejects as `listen` does. */
+  static async open(options: AdminOptions, ports: EarlyPorts): Promise<AdminServer> {
     const { address } = options;
     const facts = { adminAddress: address };
     const fail = (cause: Error): GaiosError =>
       new GaiosError('TRANSPORT_ADDRESS', `the admin port: ${cause.message}`, { facts, cause });
-    const admin = new AdminServer(source, options, ports);
+    const admin = new AdminServer(options, ports);
     const { host, port } = parseAddress(address) ?? { host: '', port: 0 };
     await new Promise<void>((resolve, reject) => {
       const failed = (cause: Error): void => reject(fail(cause));
@@ -119,6 +135,11 @@ export class AdminServer {
     // An idle port does not keep the process alive.
     admin.#server.unref();
     return admin;
+  }
+
+  serve(source: AdminSource, ports: AdminPorts): this {
+    this.#node = { source, ports };
+    return this;
   }
 
   get address(): string {
@@ -141,8 +162,12 @@ export class AdminServer {
     const query = new URLSearchParams(at < 0 ? '' : url.slice(at + 1));
     try {
       const route = routes.get(path);
-      const { console: shown } = this.#ports;
-      if (route !== undefined && 'post' in route) await this.#act(route, request, response, reply);
+      const shown = this.#node?.ports.console;
+      // A challenge is open to everybody, since it is worthless without the secret.
+      if (path === '/challenge' && request.method === 'GET') this.#challenge(reply);
+      else if (this.#node === undefined)
+        reply.answer(answerWaiting(this.#gate, request, path, this.#whyWaiting()));
+      else if (route !== undefined && 'post' in route) await this.#act(route, request, response, reply);
       else if (shown !== undefined && isForConsole(request, path))
         reply.answer(await answerConsole(shown, this.#readingRules, { request, path, query }));
       else await this.#query(request, response, reply, path, query);
@@ -161,7 +186,7 @@ export class AdminServer {
 
   /** A client that never disconnects would occupy one of the few connections for good. */
   #endWithin(socket: Socket, limitMs: number): void {
-    const timer = this.#ports.clock.setTimer(limitMs, () => socket.destroy());
+    const timer = this.#clock.setTimer(limitMs, () => socket.destroy());
     socket.once('close', () => timer.cancel());
   }
 
@@ -173,28 +198,25 @@ export class AdminServer {
     query: URLSearchParams,
   ): Promise<void> {
     const { method = '' } = request;
-    // A challenge is open to everybody, since it is worthless without the secret.
-    if (path === '/challenge' && method === 'GET') return this.#challenge(reply);
+    const { source, ports } = this.#node!;
     const route = routes.get(path);
     const hasValues = route !== undefined && 'get' in route && route.hasValues;
     const refusal = hasValues ? refusesValues(this.#readingRules, request) : this.#gate.refusesQuery(request);
-    if (refusal !== undefined) return reply.answer(answerStranger(this.#source, request) ?? refusal);
+    if (refusal !== undefined) return reply.answer(answerStranger(source, request) ?? refusal);
     if (method !== 'GET' && method !== 'HEAD')
       return reply.answer(failure(405, 'this path accepts only GET and HEAD'));
     if (route === undefined || 'post' in route) return reply.answer(notFound());
     if (!PROBES.has(path) && !this.#connections.keep(request, response))
       return reply.answer(failure(503, BUSY));
     const isOfOtherSite = ['cross-site', 'same-site'].includes(String(request.headers['sec-fetch-site']));
-    reply.answer(
-      await route.get(this.#source, query, this.#ports, { signal: goneSignal(response), isOfOtherSite }),
-    );
+    reply.answer(await route.get(source, query, ports, { signal: goneSignal(response), isOfOtherSite }));
   }
 
   #challenge(reply: Reply): void {
     const challenge = this.#gate.challenge();
     if (challenge === undefined)
       return reply.answer(failure(404, 'this node has no `secret`, so it issues no challenges'));
-    reply.answer({ code: 200, body: { nodeId: this.#source.nodeId, challenge } });
+    reply.answer({ code: 200, body: { nodeId: this.#node?.source.nodeId ?? 0, challenge } });
   }
 
   async #act(
@@ -211,7 +233,8 @@ export class AdminServer {
     const fields = parseBody(body);
     onlyFields(fields, action.fields, action.what);
     const wanted = request.headers[PROGRESS_HEADER];
-    const { clock, underWay } = this.#ports;
+    const { source, ports } = this.#node!;
+    const { clock, underWay } = ports;
     const report = (): void => {
       reply.progress(underWay().slice(0, REPORTED_MAX), 'underWay');
       timer = clock.setTimer(REPORT_MS, report);
@@ -220,8 +243,8 @@ export class AdminServer {
     let result: unknown;
     try {
       result = await action.post({
-        ...this.#ports,
-        source: this.#source,
+        ...ports,
+        source,
         fields: { ...fields, [BY_PROGRESS]: wanted === 'extend' },
         signal: goneSignal(response),
         progress: (event) => reply.progress(event),
@@ -236,14 +259,11 @@ export class AdminServer {
 
 /** Opens the admin port if the options name an address. Rejects with TRANSPORT_ADDRESS. */
 export const openAdmin = async (
-  source: AdminSource,
   { adminAddress: address, adminToken: token, adminShowsValues: showsValues, secret }: NodeOptions,
   tls: TlsSource | undefined,
-  ports: AdminPorts,
+  ports: EarlyPorts,
 ): Promise<AdminServer | undefined> =>
-  address === undefined
-    ? undefined
-    : AdminServer.listen(source, { address, token, secret, tls, showsValues }, ports);
+  address === undefined ? undefined : AdminServer.open({ address, token, secret, tls, showsValues }, ports);
 
 const goneSignal = (response: ServerResponse): AbortSignal => {
   const gone = new AbortController();

@@ -1,5 +1,6 @@
 /** The id of a node from its host name, and its peers from a pattern: so that all nodes can share one configuration. */
 
+import { parseAddress } from '@gaios/sm-base';
 import type { NodeAddress } from '@gaios/engine/internal';
 import { Unreadable } from './unreadable.ts';
 
@@ -12,6 +13,22 @@ export const idOfHost = (hostname: string, pattern: string | undefined): number 
   const [, digits] = /^[^.]*?(\d+)(?:\.|$)/.exec(hostname) ?? [];
   if (digits === undefined) throw new Unreadable(`the host name ${hostname} does not end in a number`);
   return Number(digits) + (pattern?.includes('{id}') && !pattern.includes('{ordinal}') ? 0 : 1);
+};
+
+/** Checks a value of `discover` or `address`. It is not quoted, since a URL may hold a password. @throws Unreadable */
+export const checkReachable = (address: string): void => {
+  const { host = '', port = 0 } = parseAddress(address) ?? {};
+  const refuse = (problem: string): never => {
+    throw new Unreadable(`${problem}. Write host:port with the port for peers, as in app.internal:7100`);
+  };
+  if (address.includes('/')) refuse('must not be a URL');
+  if (/^\d+\s*=/.test(address)) refuse('must not have a node id');
+  if (/\s/.test(address)) refuse('has a space, but the items of a list are separated by commas');
+  if (/^[^[].*:.*:/.test(address)) refuse('has several colons, but an IPv6 address needs brackets');
+  if (!/:\d+$/.test(address)) refuse('has no port');
+  if (port === 0) refuse('is not a valid address');
+  if (host === '0.0.0.0' || host === '::')
+    refuse('names no computer; such an address belongs in listenAddress');
 };
 
 /** The first `count` nodes are the voters. A later node adds itself as a learner, and waits to be made a member. */

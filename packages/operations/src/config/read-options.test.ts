@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { Authority } from '../../../transport-ws/test/certificates.ts';
 import { optionRows } from '../../../engine/src/api/tuning.ts';
+import { setOwnId } from '../adapters/json-logger.ts';
 import { nodeRows } from '../api/node-options.ts';
 import { readOptions, type OptionSources } from './read-options.ts';
 import { optionOf, settingRows } from './settings.ts';
@@ -341,6 +342,62 @@ describe('one configuration for all nodes', () => {
     expect(refusal({ ...shared('db-1'), ...ofFlags('--node-count=1e9') })).toContain(
       'number of initial voters',
     );
+  });
+});
+
+describe('discover', () => {
+  const local = { GAIOS_DISCOVER: 'localhost:7100' };
+
+  test('one entry is a name, several are a list, and neither needs an id or nodes', () => {
+    expect(read({ defaults: { dataDir: '/data' }, env: { ...local, GAIOS_REPLICAS: '5' } })).toEqual({
+      discover: 'localhost:7100',
+      replicas: 5,
+      dataDir: '/data',
+    });
+    const list = ['127.0.0.1:1', '[::1]:2'];
+    for (const sources of [
+      ofFlags('--discover', list[0], '--discover', list[1]),
+      { env: { GAIOS_DISCOVER: list.join(', ') } },
+      ofFile(`discover: ${JSON.stringify(list)}`),
+    ])
+      expect(read(sources).discover).toEqual(list);
+  });
+
+  test('the defaults of a program yield to the other way of naming the members', () => {
+    expect(read({ env: local })).toEqual({ discover: 'localhost:7100', dataDir: '/data' });
+    const args = ['--node-id=1', '--nodes=1=localhost:1'];
+    const options = read({ args, defaults: { discover: 'localhost:7100', replicas: 3, dataDir: '/data' } });
+    expect(Object.keys(options).toSorted()).toEqual(['dataDir', 'nodeId', 'nodes']);
+  });
+
+  test.each([
+    [{ env: { GAIOS_DISCOVER: 'app.internal' } }, 'GAIOS_DISCOVER: has no port. Write host:port'],
+    [ofFlags('--discover', 'wss://me:hunter2@app:7100'), '--discover: must not be a URL'],
+    [ofFlags('--discover', 'a:1,2=b:1'), '--discover: item 2: must not have a node id'],
+    [ofFlags('--discover', 'a:1 b:1'), 'separated by commas'],
+    [ofFlags('--discover', 'fd00::1:7100'), 'an IPv6 address needs brackets'],
+    [ofFlags('--discover', 'a:0'), '--discover: is not a valid address'],
+    [ofFlags('--discover', ','), '--discover: is empty'],
+    [{ env: { ...local, GAIOS_ADDRESS: '0.0.0.0:7100' } }, 'GAIOS_ADDRESS: names no computer'],
+    [{ env: local, args: ['--node-id=1'] }, '--node-id: cannot be combined with GAIOS_DISCOVER'],
+    [{ env: local, ...ofFile('nodePattern: a-{id}:1') }, 'gaios.yaml:1: nodePattern: cannot be combined'],
+    [{ env: { ...local, GAIOS_REPLICAS: '0' } }, 'GAIOS_REPLICAS: 0 must be'],
+    [ofFlags('--replicas=3'), '--replicas: 3 has an effect only with `discover`'],
+    [
+      ofFlags('--discover=app.internal:7100'),
+      'app.internal:7100 is not on loopback. Give all nodes the same',
+    ],
+    [{ env: local, args: ['--address=192.0.2.1:1'] }, '192.0.2.1:1 is not on loopback'],
+    [{ defaults: {} }, 'Or set discover in place of nodeId and nodes'],
+  ])('mistake %# is refused', (sources, message) => expect(refusal(sources)).toContain(message));
+
+  test('the log names its node once that has an id', () => {
+    const lines = [];
+    const { logger } = read({ env: local, args: ['--log-level=info'], writeLog: (line) => lines.push(line) });
+    logger.log('info', 'before');
+    setOwnId(logger, 7);
+    logger.log('info', 'after');
+    expect(lines.map((line) => JSON.parse(line).self)).toEqual([undefined, 7]);
   });
 });
 

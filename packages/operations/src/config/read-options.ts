@@ -6,7 +6,7 @@ import { GaiosError, parseAddress, printable, type LogLevel } from '@gaios/sm-ba
 import { unquotedVariables } from '@gaios/sm-base/internal';
 import { isLoopbackHost } from '@gaios/transport-ws';
 import { OwnCertificate, systemClock, type Violation } from '@gaios/engine/internal';
-import { type ClientsOptions, tlsOf } from '@gaios/services/internal';
+import { type ClientsOptions, isLocalHost, tlsOf } from '@gaios/services/internal';
 import { jsonLogger } from '../adapters/json-logger.ts';
 import { LogOutput, standardOutput } from '../adapters/log-output.ts';
 import { isS3, withVariables } from '../api/backup-options.ts';
@@ -15,7 +15,7 @@ import { checkOptions } from '../api/node-options.ts';
 import type { NodeOptions } from '../api/node-types.ts';
 import { fileEntries } from './file.ts';
 import { flagEntries, variableEntries } from './flags-and-variables.ts';
-import { idOfHost, nodesOfPattern } from './identity.ts';
+import { checkReachable, idOfHost, nodesOfPattern } from './identity.ts';
 import { attempt, CONFIG, optionOf, settingRows, type Complain, type Entry } from './settings.ts';
 import { valueOf } from './values.ts';
 
@@ -41,10 +41,16 @@ const NODE_COUNT_MAX = 1000;
 /** A file of another program has a complaint on every line. */
 const SHOWN_MAX = 20;
 
+const SAME_SECRET = 'Give all nodes the same secret, with --secret-file or GAIOS_SECRET_FILE';
+
 const DROPPED = 'log lines were dropped, because the output did not take them';
 
-const toStandardOutput = (nodeId: number): ((line: string) => void) => {
-  const dropped = (count: number): void => jsonLogger('warn', nodeId, write).log('warn', DROPPED, { count });
+/** The two ways to say who the members are. Each excludes the other. */
+const BY_HAND = ['nodeId', 'nodes', 'nodePattern', 'nodeCount', 'followNodeId'];
+const BY_DISCOVERY = ['discover', 'replicas', 'address'];
+
+const toStandardOutput = (writer: { self: number | undefined }): ((line: string) => void) => {
+  const dropped = (count: number): void => jsonLogger('warn', writer, write).log('warn', DROPPED, { count });
   const output = new LogOutput(standardOutput(), dropped);
   const write = (line: string): void => output.write(line);
   return write;
@@ -52,7 +58,8 @@ const toStandardOutput = (nodeId: number): ((line: string) => void) => {
 
 /**
  * Returns checked options for `Node.run`, to which a program adds its `stateMachines`. A flag wins over a `GAIOS_*`
- * variable, and that over the file. `settingRows` lists the names.
+ * variable, and that over the file. `settingRows` lists the names. With the setting `discover`, the result has no `nodeId`
+ * and no `nodes`: read the id from the node.
  *
  * @throws GaiosError INVALID_OPTIONS. The message and `facts.violations` say what is wrong, and where it was written.
  * They never contain a secret.
@@ -89,11 +96,15 @@ class Reading {
     const flags = Object.entries(defaults).map(
       ([key, value]) => `${settingRows.find((row) => row.key === key)?.flag ?? `--${key}`}=${value}`,
     );
-    const entries = [
-      ...flagEntries(flags, this.#complain),
+    const fallbacks = flagEntries(flags, this.#complain);
+    const given = [
       ...(file === undefined ? [] : fileEntries(file, this.#complain)),
       ...direct.filter(({ row }) => row !== CONFIG),
     ];
+    // The user cannot unset the defaults of a program, so they yield to the other way of naming the members.
+    const isGiven = (key: string): boolean => given.some(({ row }) => row.key === key);
+    const yielding = isGiven('discover') ? BY_HAND : BY_HAND.some(isGiven) ? BY_DISCOVERY : [];
+    const entries = [...fallbacks.filter(({ row }) => !yielding.includes(row.key)), ...given];
     // What is overridden is not parsed: the file of its secret need not exist.
     for (const [key, entry] of new Map(entries.map((each) => [each.row.key, each])))
       this.#settings.set(key, {
@@ -115,12 +126,14 @@ class Reading {
         ...backups,
         s3: withVariables(s3 as Partial<S3Settings>, this.#env),
       };
-    const nodeId = this.#nodeId();
+    const discover = this.#discover();
+    const nodeId = discover === undefined ? this.#nodeId() : undefined;
     const { writeLog } = this.#sources;
+    const writer = { self: nodeId };
     const logger =
       logLevel === undefined
         ? {}
-        : { logger: jsonLogger(logLevel as LogLevel, nodeId, writeLog ?? toStandardOutput(nodeId)) };
+        : { logger: jsonLogger(logLevel as LogLevel, writer, writeLog ?? toStandardOutput(writer)) };
     this.#require('dataDir');
     // The files of a certificate come together. Only the client port can do without an authority.
     for (const { key } of settingRows) {
@@ -129,7 +142,31 @@ class Reading {
       if (section !== undefined && [...this.#settings.keys()].some((each) => each.startsWith(section)))
         this.#require(key);
     }
-    return { ...rest, ...logger, nodeId, nodes: this.#nodes(nodeId) };
+    const members = discover === undefined ? { nodeId, nodes: this.#nodes(nodeId!) } : { discover };
+    // Programs that were written before `discover` rely on this type.
+    return { ...rest, ...logger, ...members } as NodeOptions;
+  }
+
+  #discover(): string | readonly string[] | undefined {
+    const [discover, address] = [this.#settings.get('discover'), this.#settings.get('address')];
+    if (discover === undefined) return undefined;
+    for (const { where } of BY_HAND.flatMap((key) => this.#settings.get(key) ?? []))
+      this.#complain(
+        where,
+        `cannot be combined with ${discover.where}, which lets the cluster choose its ids and members. Remove one of the two. A node keeps the id that its data folder has`,
+      );
+    if (address !== undefined)
+      attempt(this.#complain, address.where, () => checkReachable(address.value as string));
+    const entries = discover.value as readonly string[];
+    if (entries.length === 0)
+      this.#complain(discover.where, 'is empty: give a DNS name with a port, or a list');
+    for (const [at, entry] of entries.entries())
+      attempt(
+        this.#complain,
+        entries.length === 1 ? discover.where : `${discover.where}: item ${at + 1}`,
+        () => checkReachable(entry),
+      );
+    return entries.length === 1 ? entries[0] : entries;
   }
 
   /** The package is an optional peer. */
@@ -154,11 +191,18 @@ class Reading {
       return;
     }
     if (options.secret !== undefined || options.tls !== undefined) return;
-    const exposed = [options.listenAddress ?? [], options.nodes.map(({ address }) => address)]
+    const { listenAddress = [], address: own = [], discover } = options;
+    const peers = (discover as string | string[] | undefined) ?? options.nodes.map(({ address }) => address);
+    // The name in `discover` stands for whatever computers the platform starts.
+    const isLocal = discover === undefined ? isLoopbackHost : isLocalHost;
+    const exposed = [listenAddress, own, peers]
       .flat()
-      .find((address) => !isLoopbackHost(parseAddress(address)?.host ?? ''));
+      .find((address) => !isLocal(parseAddress(address)?.host ?? ''));
     if (exposed !== undefined)
-      this.#complain('secretFile', `is required unless you use tls, because ${exposed} is not on loopback`);
+      this.#complain(
+        'secretFile',
+        `is required unless you use tls, because ${exposed} is not on loopback. ${SAME_SECRET}`,
+      );
   }
 
   refuseIfWrong(): void {
@@ -174,7 +218,11 @@ class Reading {
   }
 
   #nodeId(): number {
-    const setting = this.#require('nodeId');
+    const isUndecided = !BY_HAND.some((key) => this.#settings.has(key));
+    const setting = this.#require(
+      'nodeId',
+      isUndecided ? '. Or set discover in place of nodeId and nodes' : '',
+    );
     if (setting?.value !== 'hostname') return setting?.value as number;
     const { hostname = ownHostname() } = this.#sources;
     const pattern = this.#settings.get('nodePattern')?.value as string | undefined;
@@ -199,11 +247,14 @@ class Reading {
     return [];
   }
 
-  #require(key: string): (Entry & { readonly value: unknown }) | undefined {
+  #require(key: string, otherwise = ''): (Entry & { readonly value: unknown }) | undefined {
     const setting = this.#settings.get(key);
     const row = settingRows.find((each) => each.key === key);
     if (setting === undefined)
-      this.#complain(key, `is required: set it in the file, as ${row?.flag} or as ${row?.variable}`);
+      this.#complain(
+        key,
+        `is required: set it in the file, as ${row?.flag} or as ${row?.variable}${otherwise}`,
+      );
     return setting;
   }
 

@@ -99,14 +99,14 @@ export interface ServiceOptions extends OptionsOf<ServiceRows> {}
 export type CheckedServiceOptions = Defaulted<ServiceRows> & Pick<ServiceOptions, 'tracing'>;
 
 export const serviceViolations = (
-  options: ServiceOptions & Pick<EngineOptions, 'nodes' | 'secret' | 'tls'>,
+  options: ServiceOptions & Pick<EngineOptions, 'nodes' | 'discover' | 'secret' | 'tls'>,
   ports: (ServicePorts & EnginePorts) | undefined,
 ): Violation[] => {
-  const { clients, machines, nodes, secret, tls } = options;
+  const { clients, machines, nodes, discover, secret, tls } = options;
   const violations = clients === undefined ? [] : clientsViolations(clients, ports?.clients !== undefined);
   // A custom transport does its own authentication.
   const isOpen = secret === undefined && tls === undefined && ports?.transport === undefined;
-  if (machines === undefined || !isOpen || !(nodes?.length > 1)) return violations;
+  if (machines === undefined || !isOpen || !(nodes?.length > 1 || discover !== undefined)) return violations;
   const problem =
     'is required with `machines` and several nodes, because the nodes then run code that they get from each other. ' +
     'Give all nodes the same `secret`, or `tls`';
