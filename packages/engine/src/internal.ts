@@ -1,5 +1,6 @@
 /** What the services, operations and `gaios` need of the engine. Users get their part of it from `gaios`. */
 export { chainChecksum } from './adapters/checksum.ts';
+export { onStopSignal } from './adapters/stop-signal.ts';
 export { systemClock, systemRandom } from './adapters/system-ports.ts';
 export type { AutopilotStatus } from './api/autopilot-types.ts';
 export { arrive, type Arrival, type ArrivalParts, type FoundingBackups } from './discovery/arrival.ts';

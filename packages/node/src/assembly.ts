@@ -62,7 +62,7 @@ import { checkStart } from './check-start.ts';
 import { discover, watchWait, type Discovered } from './discover.ts';
 import { examineCheckpoint } from './examine-checkpoint.ts';
 import type { GuardedEmitter } from './guarded-emitter.ts';
-import { closePorts, openPorts } from './open-ports.ts';
+import { closePorts, discoveredAddresses, openPorts } from './open-ports.ts';
 import { warnOfNotices, warnProcess } from './process-warnings.ts';
 import { findReader } from './readers.ts';
 import { releasedMachines, type OpenedRelease } from './releases.ts';
@@ -331,7 +331,11 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     const adminOptions = { ...options, adminShowsValues: checked.adminShowsValues };
     this.admin ??= await openAdmin(adminOptions, this.#certificate?.tls, ports);
     this.admin?.serve(this.#node, {
-      nodesOnRecord: () => [...checked.nodes, ...ports.transport.peers()],
+      nodesOnRecord: () => [
+        ...checked.nodes,
+        ...ports.transport.peers(),
+        ...discoveredAddresses(checked).map((address) => ({ nodeId: 0, address })),
+      ],
       ...ports,
       checkpoints,
       backups: this.backups,

@@ -52,6 +52,7 @@ export const discover = async (
     });
     return { arrival, ports: { clock, random, transport, storage: arrival.storage }, onStop: ports.onStop };
   } catch (error) {
+    ports.folder.release?.();
     await transport.close().catch(() => {});
     throw error;
   } finally {

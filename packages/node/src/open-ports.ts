@@ -4,12 +4,13 @@
  */
 
 import { GaiosError, type PeerAddress, type Transport } from '@gaios/sm-base';
-import type { DiscoveryPorts } from '@gaios/sm-base/internal';
-import { SqliteLogStorage } from '@gaios/storage-sqlite';
-import { checkDataDir } from '@gaios/storage-sqlite/internal';
+import { OPEN_DISCOVERY, type DiscoveryPorts } from '@gaios/sm-base/internal';
+import { SqliteLogStorage, type SqliteStorageOptions } from '@gaios/storage-sqlite';
+import { checkDataDir, SqliteNodeFolder } from '@gaios/storage-sqlite/internal';
 import { WebSocketTransport } from '@gaios/transport-ws';
 import {
   type CheckedOptions,
+  onStopSignal,
   type Runtime,
   type RuntimePorts,
   systemClock,
@@ -28,7 +29,13 @@ export const checkPorts = (
   const { ports = {}, dataDir = '' } = options;
   const parts = { clock: systemClock, random: systemRandom(), whyUnknown: () => undefined };
   const fixed = tls && { current: tls.current, onChange: () => {} };
-  if (ports.transport === undefined) makeTransport(options, checked, parts, fixed).checkPeers(checked.nodes);
+  // The nodes that `discover` finds will be peers, and this one will be theirs.
+  const found = [options.address ?? options.listenAddress ?? [], discoveredAddresses(checked)].flat();
+  const peers =
+    checked.discover === undefined
+      ? checked.nodes
+      : found.map((address, at) => ({ nodeId: at + 1, address }));
+  if (ports.transport === undefined) makeTransport(options, checked, parts, fixed).checkPeers(peers);
   if ((ports.storage ?? ports.discovery) === undefined) checkDataDir(dataDir);
 };
 
@@ -38,35 +45,57 @@ export const openPorts = async (
   whyUnknown: Runtime['whyUnknown'],
   tls: TlsSource | undefined,
 ): Promise<RuntimePorts> => {
-  const { ports = {}, dataDir = '' } = options;
-  const { nodeId, synchronous, largeValueMode } = checked;
+  const { ports = {} } = options;
   const clock = ports.clock ?? systemClock;
   const random = ports.random ?? systemRandom();
   // Created before the storage opens the folder, since its options may be wrong.
   const transport = ports.transport ?? makeTransport(options, checked, { clock, random, whyUnknown }, tls);
-  const thread = largeValueMode ? 'worker' : 'main';
-  const ifMoved = checked.ifMoved === 'rebuild' ? 'replace' : checked.ifMoved;
   const storage =
-    ports.storage ?? (await SqliteLogStorage.open({ dataDir, nodeId, synchronous, thread, ifMoved }));
+    ports.storage ?? (await SqliteLogStorage.open({ ...storageOptions(checked), nodeId: checked.nodeId }));
   return { clock, random, transport, storage };
 };
 
 /** The ports of a node with the option `discover`. They open nothing yet. */
 export const discoveryPorts = (
   options: NodeOptions,
-  _checked: CheckedOptions,
-  _parts: Pick<RuntimePorts, 'clock' | 'random'> & Pick<Runtime, 'whyUnknown'>,
-  _tls: TlsSource | undefined,
+  checked: CheckedOptions,
+  parts: Pick<RuntimePorts, 'clock' | 'random'> & Pick<Runtime, 'whyUnknown'>,
+  tls: TlsSource | undefined,
 ): DiscoveryPorts & { readonly transport: Transport } => {
-  const { discovery, transport } = options.ports ?? {};
-  if (discovery !== undefined && transport !== undefined)
-    return { ...(discovery as DiscoveryPorts), transport };
-  throw new GaiosError('INVALID_OPTIONS', '`ports.discovery` needs `ports.transport`');
+  const { discovery, transport: given } = options.ports ?? {};
+  if (discovery !== undefined) {
+    if (given !== undefined) return { ...(discovery as DiscoveryPorts), transport: given };
+    throw new GaiosError('INVALID_OPTIONS', '`ports.discovery` needs `ports.transport`');
+  }
+  const transport = makeTransport(options, checked, parts, tls);
+  const folder = new SqliteNodeFolder(storageOptions(checked));
+  const network = transport[OPEN_DISCOVERY]({
+    shared: discoveredAddresses(checked),
+    address: options.address,
+    nodeId: () => folder.nodeId(),
+  });
+  return { transport, network, folder, onStop: onStopSignal };
 };
+
+/** The addresses that are written in the option `discover`. */
+export const discoveredAddresses = ({ discover = [] }: CheckedOptions): string[] =>
+  typeof discover === 'function' ? [] : [discover].flat();
+
+const storageOptions = ({
+  dataDir = '',
+  synchronous,
+  largeValueMode,
+  ifMoved,
+}: CheckedOptions): Omit<SqliteStorageOptions, 'nodeId'> => ({
+  dataDir,
+  synchronous,
+  thread: largeValueMode ? 'worker' : 'main',
+  ifMoved: ifMoved === 'rebuild' ? 'replace' : ifMoved,
+});
 
 const makeTransport = (
   { listenAddress, secret, machines, logger, metrics }: NodeOptions,
-  { nodeId, nodes, clusterName, tuning }: CheckedOptions,
+  { nodeId, nodes, clusterName, tuning, discover }: CheckedOptions,
   parts: Pick<RuntimePorts, 'clock' | 'random'> & Pick<Runtime, 'whyUnknown'>,
   tls: TlsSource | undefined,
 ): WebSocketTransport => {
@@ -76,7 +105,8 @@ const makeTransport = (
   const transport = new (isAlone ? withoutPeers(nodeId) : WebSocketTransport)(
     {
       clusterName,
-      listenAddress: listenAddress ?? own?.address ?? '',
+      // With `discover`, the port is open before the transport starts.
+      listenAddress: listenAddress ?? own?.address ?? (discover === undefined ? '' : 'localhost:0'),
       peers: nodes,
       whyUnknown,
       tuning: transportTuning(tuning),

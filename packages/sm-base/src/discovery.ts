@@ -21,6 +21,17 @@ export interface DiscoveryNetwork {
   ask(address: string, question: string, timeoutMs: number): Promise<string | undefined>;
 }
 
+export interface DiscoveryOptions {
+  /** The addresses in the option `discover`. A certificate for one of their hosts stands for any node. */
+  readonly shared: readonly string[];
+  /** The option `address`. */
+  readonly address: string | undefined;
+  readonly nodeId: NodeFolder['nodeId'];
+}
+
+/** The key of the method by which the default transport gives its `DiscoveryNetwork`. */
+export const OPEN_DISCOVERY: unique symbol = Symbol('gaios.openDiscovery');
+
 /** A data folder whose node may not be known yet. */
 export interface NodeFolder {
   /** The node whose disk is in the folder. Undefined if there is no disk, or if it is about to be set aside. */
@@ -28,13 +39,15 @@ export interface NodeFolder {
   /** Whether the folder keeps a disk that was set aside, or is about to be. */
   hasSetAside(): boolean;
   open(nodeId: number): Promise<LogStorage>;
+  /** `nodeId` may lock the folder. This ends the lock, and so does `open`. */
+  release?(): void;
 }
 
 export interface DiscoveryPorts {
   readonly network: DiscoveryNetwork;
   readonly folder: NodeFolder;
   /** Calls `handOver` when the platform asks the process to stop. Returns the function that ends this. */
-  onStop(handOver: () => Promise<void>): () => void;
+  readonly onStop: (handOver: () => Promise<void>) => () => void;
 }
 
 /** The address on record for a member whose address another node has taken. Nobody dials a host in `.invalid` (RFC 6761). */

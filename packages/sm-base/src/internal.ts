@@ -46,4 +46,11 @@ export { formatDate, parseDate } from './dates.ts';
 
 /** The version of Gaios. `test/architecture/version.test.ts` keeps it equal to that of the manifests and the chart. */
 export const version: string = '0.9.0';
-export { vacatedAddress, type DiscoveryNetwork, type DiscoveryPorts, type NodeFolder } from './discovery.ts';
+export {
+  OPEN_DISCOVERY,
+  vacatedAddress,
+  type DiscoveryNetwork,
+  type DiscoveryOptions,
+  type DiscoveryPorts,
+  type NodeFolder,
+} from './discovery.ts';

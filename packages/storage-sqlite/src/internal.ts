@@ -4,4 +4,5 @@ export { checkAddonVersion } from './base/addon-version.ts';
 export { checkDataDir } from './base/errors.ts';
 export { lockFile, type LockFile } from './folder/lock-file.ts';
 export { mendMarker } from './mend-marker.ts';
+export { SqliteNodeFolder } from './node-folder.ts';
 export { sqliteVersion } from './base/sqlite-version.ts';

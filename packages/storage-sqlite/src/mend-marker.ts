@@ -4,14 +4,14 @@
  */
 
 import { GaiosError } from '@gaios/sm-base';
-import { toStorageError } from './base/errors.ts';
+import { damaged, toStorageError } from './base/errors.ts';
 import { bringBackLog, closeRefused, exists, folderPaths, type FolderPaths } from './folder/files.ts';
 import { readFolderIdentity } from './folder/identity.ts';
 import { FolderLock } from './folder/lock.ts';
 import { createMarker, readMarker } from './folder/marker.ts';
 import { Segments } from './journal/segments.ts';
 import { offlineSettings } from './offline.ts';
-import { openDatabase } from './tables/open-database.ts';
+import { isEmpty, openDatabase } from './tables/open-database.ts';
 import { Tables } from './tables/tables.ts';
 
 /** Returns false, and changes nothing, if the marker is intact. Throws like `OfflineFolder.open`. */
@@ -24,7 +24,9 @@ export function mendMarker(dataDir: string): boolean {
       throw new GaiosError('STORAGE_MISSING', `${folder} has no database`, { facts: { folder } });
     lock = FolderLock.acquire(paths);
     if (isIntact(paths.marker)) return false;
-    const { nodeId, storageId } = ownerOf(paths);
+    const owner = ownerOf(paths);
+    if (owner === undefined) throw damaged('the database is empty', { folder });
+    const { nodeId, storageId } = owner;
     const recorded = readFolderIdentity(paths.identity);
     createMarker(
       paths.marker,
@@ -48,12 +50,13 @@ function isIntact(path: string): boolean {
   }
 }
 
-function ownerOf(paths: FolderPaths): Tables['store'] {
+/** Undefined if the database has no tables. The folder must be locked. */
+export function ownerOf(paths: FolderPaths): Tables['store'] | undefined {
   bringBackLog(paths.wal);
   const database = openDatabase(paths.database, offlineSettings);
   const segments = new Segments(paths.folder, false);
   try {
-    return new Tables(database, segments).store;
+    return isEmpty(database) ? undefined : new Tables(database, segments).store;
   } finally {
     segments.close();
     // Leaves SQLite's log as it is, for the checks of the next opening.

@@ -6,9 +6,9 @@
 import type { Socket } from 'node:net';
 import type { Channel, Clock, Identity, Timer } from '@gaios/sm-base';
 import type { WebSocket } from 'ws';
-import { chunkHeader, FrameReceiver, type Received } from './receiver.ts';
+import { chunkHeader, FrameReceiver, type Received } from './frames/receiver.ts';
 import { cleanReason, closeCodes, closeName, isRefusal, type CloseName } from './close-codes.ts';
-import { frameTypes, sealFrame, sealHeader, type FrameFault } from './frame.ts';
+import { frameTypes, sealFrame, sealHeader, type FrameFault } from './frames/frame.ts';
 import type { Handshake, HandshakeResult } from './handshake.ts';
 import { transportOptionRows, type TransportTuning } from './options.ts';
 import { certificateExpiresMs, isTlsFailure } from './tls.ts';

@@ -11,10 +11,12 @@ import { asksForTls } from './plain-http.ts';
 import { slowLookup, type Resolved, type Resolver } from './resolver.ts';
 import { connectTcp } from './tcp.ts';
 import { clientTls, isTlsFailure, type NodeOnRecord } from './tls.ts';
-import { socketOptions, upgradePath } from './socket-options.ts';
+import { socketOptions } from './socket-options.ts';
 
 export interface DialParts {
-  readonly node: NodeOnRecord;
+  readonly path: string;
+  /** Undefined: any certificate of the authority will do for now. */
+  readonly node: NodeOnRecord | undefined;
   readonly target: HostPort;
   readonly tls?: TransportTls | undefined;
   /** Without a secret and TLS, only this machine may answer. */
@@ -26,6 +28,8 @@ export interface DialParts {
   readonly onFailed: (reason: string, refused: boolean) => void;
   /** Called in place of `onFailed` if the peer does not speak TLS. Not if it does, and a certificate is refused. */
   readonly onNoTls?: (() => void) | undefined;
+  /** Called before `onFailed` if a node answers that it does not serve the path. */
+  readonly onNoPath?: () => void;
 }
 
 export class Dial {
@@ -72,7 +76,7 @@ export class Dial {
   }
 
   #upgrade(tcp: Socket): void {
-    const { target, tls, node, tuning, loopbackOnly, onOpen } = this.#parts;
+    const { path, target, tls, node, tuning, loopbackOnly, onOpen, onNoPath } = this.#parts;
     const { host } = target;
     const { remoteAddress = '' } = tcp;
     const servername = isIP(host) === 0 ? host : '';
@@ -87,10 +91,12 @@ export class Dial {
     };
     // The URL does not contain the address: ws would throw for hosts like `node.1` and for link-local addresses with an
     // interface.
-    const ws = new WebSocket(`${tls ? 'wss' : 'ws'}://gaios${upgradePath}`, options);
+    const ws = new WebSocket(`${tls ? 'wss' : 'ws'}://gaios${path}`, options);
     this.#step = 'upgrade';
     this.#abortStep = () => ws.terminate();
     ws.on('unexpected-response', (_request, response: IncomingMessage) => {
+      // The words tell a node from any other HTTP server (listener.ts).
+      if (response.statusCode === 404 && response.statusMessage === 'Refused') onNoPath?.();
       if (asksForTls(response))
         this.#fail(`${formatAddress(target)} speaks TLS, and this node does not`, true);
       else this.#fail(`Unexpected server response: ${response.statusCode}`);

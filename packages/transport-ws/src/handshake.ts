@@ -117,8 +117,8 @@ export class Handshake {
 
   #hello(body: Buffer): HandshakeStep {
     const peer = decodeHello(body);
-    if (!peer || peer.role === this.role) return malformed('not a valid hello');
     const own = this.#options.own;
+    if (peer?.kind !== own.kind || peer.role === this.role) return malformed('not a valid hello');
     const version = commonVersion(own.versions, peer.versions);
     if (version === undefined) return refuse('version', versionReason(own.versions, peer.versions));
     if (peer.cluster !== own.cluster) {

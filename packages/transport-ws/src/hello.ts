@@ -11,8 +11,8 @@ export interface Hello {
   /** Lowest and highest supported protocol version. The highest common one is used. */
   readonly versions: readonly [number, number];
   readonly cluster: string;
-  /** What kind of program this side is. So far, only nodes connect. */
-  readonly kind: 'node';
+  /** `node`: a peer. `discovery`: one side of a question (questions.ts). Releases up to 0.8.0 know only the first. */
+  readonly kind: 'node' | 'discovery';
   readonly role: Role;
   readonly nodeId: number;
   readonly storageId: string;
@@ -62,7 +62,8 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
   const fields = value as Partial<Record<keyof Hello, unknown>>;
   const { cluster, kind, role, nodeId, storageId, boot, commits, session, channel, to, auth, nonce } = fields;
   const versions = versionsOf(fields.versions);
-  if (!versions || kind !== 'node' || (role !== 'dialler' && role !== 'acceptor')) return undefined;
+  if (!versions || (kind !== 'node' && kind !== 'discovery')) return undefined;
+  if (role !== 'dialler' && role !== 'acceptor') return undefined;
   if (!text(cluster) || cluster.length > clusterMax || !auths.includes(auth) || !isChannel(channel))
     return undefined;
   if (!integer(nodeId, 1, nodeIdMax) || !integer(to, 1, nodeIdMax)) return undefined;

@@ -12,8 +12,8 @@ export { answerPlainHttp } from './plain-http.ts';
 export { namesNode, trustAnchors } from './tls.ts';
 export { closeCodes, type CloseName } from './close-codes.ts';
 // For tests that act as a hostile or broken peer.
-export { frameTypes, frameVersion, sealFrame, type FrameFault, type FrameFields } from './frame.ts';
-export { chunkHeader, FrameReceiver, type Received, type ReceiverOptions } from './receiver.ts';
+export { frameTypes, frameVersion, sealFrame, type FrameFault, type FrameFields } from './frames/frame.ts';
+export { chunkHeader, FrameReceiver, type Received, type ReceiverOptions } from './frames/receiver.ts';
 export { Handshake, type HandshakeOptions, type HandshakeResult, type HandshakeStep } from './handshake.ts';
 export { protocolVersions, type Hello } from './hello.ts';
 export { upgradePath } from './socket-options.ts';

@@ -21,9 +21,10 @@ export interface ListenerParts {
   readonly loopbackOnly: boolean;
   readonly tuning: TransportTuning;
   readonly metrics?: Metrics | undefined;
-  /** `tls`: what the connection was accepted with, or something earlier; undefined if it is plain. */
-  readonly onSocket: (ws: WebSocket, socket: Socket, tls: TransportTls | undefined) => void;
 }
+
+/** `tls`: what the connection was accepted with, or something earlier; undefined if it is plain. */
+type OnSocket = (ws: WebSocket, socket: Socket, tls: TransportTls | undefined) => void;
 
 const requestHeaderBytesMax = 8 * 1024;
 
@@ -37,6 +38,7 @@ export class Listener {
    * Sockets that are not WebSockets yet, oldest first, by remote end: with TLS, the upgrade gets another socket object.
    */
   readonly #strangers = new Map<string, { socket: Socket; tls: TransportTls | undefined }>();
+  readonly #paths = new Map<string | undefined, OnSocket>();
   #tls: TransportTls | undefined;
   #refusing = false;
 
@@ -64,7 +66,14 @@ export class Listener {
     this.#server.on('tlsClientError', () => this.#turnAway('tls'));
   }
 
-  /** Returns the address with the actual port. @throws GaiosError TRANSPORT_ADDRESS, TRANSPORT_INSECURE */
+  serve(path: string, onSocket: OnSocket): void {
+    this.#paths.set(path, onSocket);
+  }
+
+  /**
+   * Returns the address with the actual port. After a failure, another address may be tried.
+   * @throws GaiosError TRANSPORT_ADDRESS, TRANSPORT_INSECURE
+   */
   async listen(address: HostPort): Promise<HostPort> {
     const ip = await resolve(address);
     if (this.#parts.loopbackOnly && !isLoopbackIp(ip)) {
@@ -73,12 +82,17 @@ export class Listener {
         `${formatAddress(address)} is ${ip}: not on loopback, and there is neither a secret nor TLS`,
       );
     }
-    await new Promise<void>((resolved, rejected) => {
-      this.#server.once('error', (error: NodeJS.ErrnoException) => rejected(cannotListen(address, error)));
+    const server = this.#server;
+    const error = await new Promise<Error | undefined>((resolved) => {
+      const settle = (failure?: Error): void => {
+        server.off('error', settle).off('close', settle).off('listening', settle);
+        resolved(failure);
+      };
       // If the server is destroyed in this same turn, it emits `close` but never `listening`.
-      this.#server.once('close', resolved);
-      this.#server.listen({ host: ip, port: address.port, exclusive: true }, resolved);
+      server.on('error', settle).on('close', settle).on('listening', settle);
+      server.listen({ host: ip, port: address.port, exclusive: true });
     });
+    if (error) throw cannotListen(address, error);
     // Later failures, such as running out of descriptors while accepting, must not end the process.
     this.#server.on('error', () => this.#turnAway('accept'));
     const bound = this.#server.address() as AddressInfo | null;
@@ -152,16 +166,19 @@ export class Listener {
     // Until the upgrade is done, nothing else handles a connection reset.
     socket.on('error', () => socket.destroy());
     const { loopbackOnly } = this.#parts;
-    if (request.url !== upgradePath) return this.#refuse(socket, 'http', 404);
+    const onSocket = this.#paths.get(request.url);
+    if (!onSocket && request.url !== upgradePath) return this.#refuse(socket, 'http', 404);
     if (loopbackOnly && !isLoopbackIp(socket.remoteAddress ?? ''))
       return this.#refuse(socket, 'not-loopback', 403);
-    if (this.#refusing) return this.#refuse(socket, 'closing', 503);
+    // A node with `discover` listens before it can have peers.
+    if (this.#refusing || !onSocket)
+      return this.#refuse(socket, this.#refusing ? 'closing' : 'starting', 503);
     const stranger = this.#strangers.get(endOf(socket));
     if (!stranger) return void socket.destroy();
     this.#strangers.delete(endOf(socket));
     const tls = socket instanceof TLSSocket ? stranger.tls : undefined;
     socket.setNoDelay(true);
-    this.#upgrader.handleUpgrade(request, socket, head, (ws) => this.#parts.onSocket(ws, socket, tls));
+    this.#upgrader.handleUpgrade(request, socket, head, (ws) => onSocket(ws, socket, tls));
   }
 
   #refuse(socket: Socket, why: string, status: number): void {

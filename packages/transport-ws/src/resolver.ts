@@ -25,6 +25,9 @@ interface Host {
 
 export const slowLookup = (host: string): string => `the DNS lookup of ${host} has not answered yet`;
 
+/** Such a host has no address (RFC 6761), so it is never looked up. */
+export const isInvalidHost = (host: string): boolean => /\.invalid\.?$/i.test(host);
+
 export class Resolver {
   readonly #clock: Clock;
   readonly #waitMs: number;
@@ -39,8 +42,12 @@ export class Resolver {
   /** Calls back once, and never before it has returned. Returns a function that cancels the call. */
   resolve(name: string, callback: Waiter): () => void {
     const family = isIP(name);
-    if (family !== 0) {
-      const timer = this.#clock.setTimer(0, () => callback({ addresses: [{ address: name, family }] }));
+    if (family !== 0 || isInvalidHost(name)) {
+      const resolved =
+        family === 0
+          ? { addresses: [], problem: `${name} is unknown to DNS` }
+          : { addresses: [{ address: name, family }] };
+      const timer = this.#clock.setTimer(0, () => callback(resolved));
       return () => timer.cancel();
     }
     const host = this.#hosts.get(name.toLowerCase()) ?? { lastGood: [] };
@@ -79,7 +86,7 @@ export class Resolver {
   }
 }
 
-function failedLookup(name: string, { code, message }: NodeJS.ErrnoException): string {
+export function failedLookup(name: string, { code, message }: NodeJS.ErrnoException): string {
   return code === 'ENOTFOUND'
     ? `${name} is unknown to DNS`
     : `the DNS lookup of ${name} failed: ${code ?? message}`;

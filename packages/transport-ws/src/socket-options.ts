@@ -1,9 +1,10 @@
 /** WebSocket options that both ends must share. */
 
-import { frameOverheadBytesMax } from './frame.ts';
+import { frameOverheadBytesMax } from './frames/frame.ts';
 import { transportOptionRows, type TransportTuning } from './options.ts';
 
 export const upgradePath = '/gaios';
+export const questionPath = '/gaios/discovery';
 
 /** The header and body of a large frame. */
 const fragmentsMax = 2;

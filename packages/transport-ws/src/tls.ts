@@ -18,11 +18,14 @@ export function serverTls({ ca, cert, key }: TransportTls): TlsOptions {
   return { ca: trustAnchors(ca), cert, key, ...versions, requestCert: true, rejectUnauthorized: true };
 }
 
-/** Options for dialling `node`. */
-export function clientTls({ ca, cert, key }: TransportTls, node: NodeOnRecord): ConnectionOptions {
+/** Options for dialling `node`. Without one, the caller has to judge the names in the certificate. */
+export function clientTls(
+  { ca, cert, key }: TransportTls,
+  node: NodeOnRecord | undefined,
+): ConnectionOptions {
   const checkServerIdentity = (_host: string, { raw }: PeerCertificate): Error | undefined => {
     const certificate = new X509Certificate(raw);
-    if (namesNode(certificate, node)) return undefined;
+    if (node === undefined || namesNode(certificate, node)) return undefined;
     return Object.assign(new Error(notNamed(certificate, node)), { code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
   };
   const checks = { allowPartialTrustChain: true, rejectUnauthorized: true, checkServerIdentity };
@@ -41,20 +44,28 @@ export function namesNode(certificate: X509Certificate, { nodeId, addresses }: N
   });
 }
 
-/** Whether the peer's certificate has only host names, so that it names no node without an address on record. */
-export function namesOnlyHosts(socket: Socket): boolean {
-  const raw = socket instanceof TLSSocket ? socket.getPeerCertificate()?.raw : undefined;
-  return raw !== undefined && !hasOwnUri(new X509Certificate(raw));
+/** Why the peer's certificate is not that of any node: it has neither a node's URI, nor the host of one of these addresses. */
+export function whyNoNode(socket: Socket, addresses: readonly string[]): string | undefined {
+  if (!(socket instanceof TLSSocket)) return undefined;
+  const raw = socket.authorized ? socket.getPeerCertificate()?.raw : undefined;
+  if (raw === undefined) return 'there is no valid certificate';
+  const certificate = new X509Certificate(raw);
+  const [nodeId = 0] = nodesNamed(certificate.subjectAltName);
+  if (namesNode(certificate, { nodeId, addresses })) return undefined;
+  return `the certificate names neither a node, nor the host in \`discover\`: ${certificate.subjectAltName}`;
 }
 
-/** Why the peer's certificate is not that of `node`; undefined if it is, or if the connection does not use TLS. */
-export function whyNotNode(socket: Socket, node: NodeOnRecord): string | undefined {
+/**
+ * Why the peer's certificate is not that of `node`; undefined if it is, or if the connection does not use TLS.
+ * @param isOnRecord whether the node has an address on record
+ */
+export function whyNotNode(socket: Socket, node: NodeOnRecord, isOnRecord: boolean): string | undefined {
   if (!(socket instanceof TLSSocket)) return undefined;
   const raw = socket.authorized ? socket.getPeerCertificate()?.raw : undefined;
   if (raw === undefined) return 'there is no valid certificate';
   const certificate = new X509Certificate(raw);
   // Host names say nothing about a node that has no address on record. The caller refuses it as unknown.
-  if (node.addresses.length === 0 && !hasOwnUri(certificate)) return undefined;
+  if (!isOnRecord && !hasOwnUri(certificate)) return undefined;
   return namesNode(certificate, node) ? undefined : notNamed(certificate, node);
 }
 
@@ -63,7 +74,7 @@ function notNamed(certificate: X509Certificate, { nodeId, addresses: [address = 
   return `the certificate does not name node ${nodeId}${host}`;
 }
 
-function hasOwnUri({ subjectAltName = '' }: X509Certificate): boolean {
+export function hasOwnUri({ subjectAltName = '' }: X509Certificate): boolean {
   return /(^|, )URI:"?gaios:/i.test(subjectAltName);
 }
 

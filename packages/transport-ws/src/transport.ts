@@ -20,6 +20,7 @@ import {
   type Verdict,
 } from '@gaios/sm-base';
 import type { PeerAddress, PeerStatus, Random, Timer, Transport, TransportHandlers } from '@gaios/sm-base';
+import { OPEN_DISCOVERY, type DiscoveryNetwork, type DiscoveryOptions } from '@gaios/sm-base/internal';
 import type { WebSocket } from 'ws';
 import { closeNames, duplicate, kindOf, type Refusal } from './close-codes.ts';
 import { Connection, type Closed, type ConnectionOwner } from './connection.ts';
@@ -39,9 +40,11 @@ import {
   type TransportTuning,
 } from './options.ts';
 import { Peer } from './peer.ts';
+import { Questions } from './questions.ts';
 import { Renewals } from './renewals.ts';
 import { Resolver } from './resolver.ts';
-import { namesOnlyHosts, whyNotNode, type NodeOnRecord } from './tls.ts';
+import { questionPath, upgradePath } from './socket-options.ts';
+import { whyNoNode, whyNotNode, type NodeOnRecord } from './tls.ts';
 
 export interface TransportPorts {
   readonly clock: Clock;
@@ -82,6 +85,9 @@ export class WebSocketTransport implements Transport {
   readonly #handshaking = new Set<Connection>();
   readonly #complainedMs = new Map<string, number>();
   readonly #observer: LinkObserver;
+  #questions: Questions | undefined;
+  /** A certificate for the host of one of these addresses stands for any node. */
+  #shared: readonly string[] = [];
   #self: Identity | undefined;
   #handlers: TransportHandlers | undefined;
   #commits: () => number = () => 0;
@@ -106,7 +112,6 @@ export class WebSocketTransport implements Transport {
       loopbackOnly: !isSecured(options),
       tuning: this.#tuning,
       metrics: ports.metrics,
-      onSocket: (ws, socket, tls) => this.#accept(ws, socket, this.#credentials.forAccepting(tls)),
     });
   }
 
@@ -115,13 +120,37 @@ export class WebSocketTransport implements Transport {
     return this.#address;
   }
 
+  /** @internal Call it once, before `start`. */
+  [OPEN_DISCOVERY](options: DiscoveryOptions): DiscoveryNetwork {
+    const credentials = this.#credentials;
+    const questions = new Questions(options, {
+      options: this.#options,
+      tuning: this.#tuning,
+      clock: this.#ports.clock,
+      credentials,
+      resolver: this.#resolver,
+      listen: (address) => this.#listen(address),
+      peerAddresses: () => [...this.#peers.values()].flatMap((peer) => peer.addresses),
+      onTurnedAway: () => this.#count('turned_away', { why: 'too-many' }),
+      onHandshakeFailed: (connection, closed) => this.#handshakeFailed(connection, closed),
+    });
+    this.#listener.serve(questionPath, (ws, socket, tls) =>
+      questions.accept(ws, socket, credentials.forAccepting(tls)),
+    );
+    this.#shared = options.shared;
+    this.#questions = questions;
+    return questions;
+  }
+
   async start(self: Identity, handlers: TransportHandlers): Promise<void> {
     if (this.#self || this.#closing) throw new GaiosError('INVALID_ARGUMENT', 'a transport is started once');
     this.#self = self;
     checkSecure(this.#options);
-    const bound = await this.#listener.listen(parseAddress(this.#options.listenAddress)!);
-    this.#address = formatAddress(bound);
+    if (this.#address === undefined) await this.#listen(this.#options.listenAddress);
     if (this.#closed()) return this.#listener.destroy();
+    this.#listener.serve(upgradePath, (ws, socket, tls) =>
+      this.#accept(ws, socket, this.#credentials.forAccepting(tls)),
+    );
     this.#handlers = handlers;
     // Also used while closing. A node that reported fewer commits then would be taken for a restored copy.
     this.#commits = () => handlers.commits?.() ?? 0;
@@ -181,8 +210,13 @@ export class WebSocketTransport implements Transport {
     return this.#closing;
   }
 
+  async #listen(address: string): Promise<void> {
+    this.#address = formatAddress(await this.#listener.listen(parseAddress(address)!));
+  }
+
   async #close(): Promise<void> {
     this.#handlers = undefined;
+    this.#questions?.close();
     this.#sweepTimer?.cancel();
     this.#listener.refuse();
     const links = [...this.#peers.values()].flatMap((peer) => peer.links);
@@ -261,6 +295,7 @@ export class WebSocketTransport implements Transport {
       else link.onClosed(gone, closed);
     };
     const dial = new Dial({
+      path: upgradePath,
       node: this.#onRecord(link.peerId),
       target: parseAddress(address)!,
       tls,
@@ -394,7 +429,7 @@ export class WebSocketTransport implements Transport {
   #meet(hello: Hello, socket: Socket, isRefused: boolean): Verdict {
     const { nodeId, storageId, boot, commits, greeting, introduction, role } = hello;
     const peer = { nodeId, storageId, boot };
-    const [hasDialled, isNamed] = [role === 'acceptor', this.#peers.has(nodeId) || !namesOnlyHosts(socket)];
+    const [hasDialled, isNamed] = [role === 'acceptor', this.#isNamed(nodeId, socket)];
     const meeting = { peer, commits, greeting, introduction, hasDialled, isNamed, isRefused };
     let verdict: Verdict | undefined;
     this.#tell((handlers) => (verdict = handlers.meets?.(meeting) ?? { rank: 0 }));
@@ -410,7 +445,12 @@ export class WebSocketTransport implements Transport {
   }
 
   #onRecord(nodeId: number): NodeOnRecord {
-    return { nodeId, addresses: this.#peers.get(nodeId)?.addresses ?? [] };
+    return { nodeId, addresses: [...(this.#peers.get(nodeId)?.addresses ?? []), ...this.#shared] };
+  }
+
+  /** For a peer that `#judge` has passed: whether its certificate, if it has one, proves its id. */
+  #isNamed(nodeId: number, socket: Socket): boolean {
+    return this.#peers.has(nodeId) || whyNoNode(socket, this.#shared) === undefined;
   }
 
   #judge(peer: Hello, socket: Socket): Refusal | undefined {
@@ -420,7 +460,7 @@ export class WebSocketTransport implements Transport {
         reason: `node ${peer.nodeId} is already running here, at ${this.#address}`,
       };
     }
-    const reason = whyNotNode(socket, this.#onRecord(peer.nodeId));
+    const reason = whyNotNode(socket, this.#onRecord(peer.nodeId), this.#peers.has(peer.nodeId));
     if (reason !== undefined) return { code: 'auth', reason };
     // What an unknown dialler says in its greeting matters to the node, so it gets the chance to prove it.
     const isMet = peer.role === 'dialler' && peer.greeting !== undefined;
@@ -430,7 +470,7 @@ export class WebSocketTransport implements Transport {
   #whyNotAdmitted(peer: Hello, socket: Socket): Refusal | undefined {
     const isPeer = this.#peers.has(peer.nodeId);
     if (!(this.#handlers?.admits?.(peer, peer.introduction) ?? isPeer)) return this.#unknown(peer);
-    if (isPeer || !namesOnlyHosts(socket)) return undefined;
+    if (this.#isNamed(peer.nodeId, socket)) return undefined;
     // The address that a node claims for itself proves nothing: the authority may have certified any host.
     const reason = `node ${peer.nodeId} is unknown to node ${this.#self!.nodeId}, and its certificate has only hosts: add it to that node's \`nodes\``;
     return { code: 'unknownNode', reason };

@@ -3,7 +3,7 @@
 import { createSecretKey } from 'node:crypto';
 import { expect, test } from '@jest/globals';
 import { cleanReason } from './close-codes.ts';
-import { FrameOpener, frameTypes, plainHeaderBytes, sealFrame } from './frame.ts';
+import { FrameOpener, frameTypes, plainHeaderBytes, sealFrame } from './frames/frame.ts';
 import { isLoopbackIp } from './loopback.ts';
 import { SendQueue } from './queue.ts';
 import { nodesNamed } from './tls.ts';

@@ -169,7 +169,7 @@ export const choiceBugs = {
     does: 'the transport accepts frames with a wrong checksum',
     change: [
       {
-        file: 'packages/transport-ws/src/frame.ts',
+        file: 'packages/transport-ws/src/frames/frame.ts',
         find: 'if (continued(body, startChecksum(frame)) !== frame.readUInt32BE(crcAt))',
         replace: 'if (continued(body, startChecksum(frame)) === -1)',
       },

@@ -32,6 +32,7 @@ interface Chain {
 export class OwnCertificate {
   readonly #reloader: TlsReloader;
   readonly #node: NodeAddress | undefined;
+  readonly #isShownToPeers: boolean;
   readonly #hasSecret: boolean;
   readonly #clock: Clock;
   #chain: Chain;
@@ -44,7 +45,9 @@ export class OwnCertificate {
     clock: Clock,
   ) {
     // With a transport of the user, no peer sees the certificate.
-    this.#node = ports?.transport === undefined ? nodes.find((node) => node.nodeId === nodeId) : undefined;
+    this.#isShownToPeers = ports?.transport === undefined;
+    // With `discover` there are no `nodes`, and the transport checks the names when it knows its address.
+    this.#node = this.#isShownToPeers ? nodes?.find((node) => node.nodeId === nodeId) : undefined;
     this.#hasSecret = secret !== undefined;
     this.#clock = clock;
     this.#reloader = new TlsReloader(tls, clock, (next) => this.#checkRenewal(next));
@@ -145,7 +148,7 @@ export class OwnCertificate {
       );
     // Despite its name, this is the extended key usage. A certificate without one may be used for anything.
     const usages = certificates[0].keyUsage ?? USAGES;
-    if (this.#node !== undefined && !USAGES.every((usage) => usages.includes(usage)))
+    if (this.#isShownToPeers && !USAGES.every((usage) => usages.includes(usage)))
       lines.push(
         'the certificate of this node needs the usages serverAuth and clientAuth, since nodes dial each other',
       );

@@ -1,0 +1,232 @@
+/**
+ * The `DiscoveryNetwork` of a transport. A question has a connection of its own, under another path than a peer's. After
+ * the usual handshake, each side sends one frame. A node without `discover` does not know that path, and says so.
+ */
+
+import { randomBytes, X509Certificate } from 'node:crypto';
+import type { Socket } from 'node:net';
+import { GaiosError, parseAddress, type Clock } from '@gaios/sm-base';
+import type { DiscoveryNetwork, DiscoveryOptions } from '@gaios/sm-base/internal';
+import type { WebSocket } from 'ws';
+import { Connection, type Closed, type ConnectionOwner } from './connection.ts';
+import { authOf, type Credential, type Credentials } from './credentials.ts';
+import { Dial } from './dial.ts';
+import { Handshake } from './handshake.ts';
+import { protocolVersions } from './hello.ts';
+import { interfaceAddresses, ownHost, resolveAll } from './hosts.ts';
+import { isSecured, type TransportOptions, type TransportTuning } from './options.ts';
+import type { Resolver } from './resolver.ts';
+import { questionPath } from './socket-options.ts';
+import { hasOwnUri, namesNode, whyNoNode } from './tls.ts';
+
+/** What the questions share with the peers. */
+export interface QuestionParts {
+  readonly options: TransportOptions;
+  readonly tuning: TransportTuning;
+  readonly clock: Clock;
+  readonly credentials: Credentials;
+  readonly resolver: Resolver;
+  readonly listen: (address: string) => Promise<void>;
+  readonly peerAddresses: () => readonly string[];
+  readonly onTurnedAway: () => void;
+  readonly onHandshakeFailed: ConnectionOwner['onClosed'];
+}
+
+/** The other side has another secret, or no TLS. */
+const TRY_NEXT = Symbol('try the next credential');
+
+const cardBytesMax = 64 * 1024;
+/** More than `discover` may give. */
+const askedMax = 1_024;
+/** The hello of a question names no node, so it tells a stranger nothing. Its `kind` keeps it from passing for a peer's. */
+const noId = '0'.repeat(32);
+const nobody = { kind: 'discovery', nodeId: 1, storageId: noId, boot: 1, commits: 0, session: noId } as const;
+
+export class Questions implements DiscoveryNetwork {
+  readonly resolve = resolveAll;
+  readonly ownHost = ownHost;
+  readonly #options: DiscoveryOptions;
+  readonly #parts: QuestionParts;
+  /** For each exchange under way, the function that ends it. Oldest first. */
+  readonly #incoming = new Set<() => void>();
+  readonly #outgoing = new Set<() => void>();
+  /** The addresses that this node has asked, the latest last. A certificate for one of their hosts is a node's. */
+  readonly #asked = new Set<string>();
+  #answer: (question: string) => string = () => '';
+  #isClosed = false;
+
+  constructor(options: DiscoveryOptions, parts: QuestionParts) {
+    this.#options = options;
+    this.#parts = parts;
+  }
+
+  async listen(address: string, answer: (question: string) => string): Promise<void> {
+    this.#answer = answer;
+    await this.#parts.listen(address);
+    this.#checkCertificate(this.#options.address ?? address);
+  }
+
+  async ask(address: string, question: string, timeoutMs: number): Promise<string | undefined> {
+    const { clock, credentials } = this.#parts;
+    const endMs = clock.monotonicMs() + timeoutMs;
+    this.#asked.delete(address);
+    for (const oldest of this.#asked.add(address))
+      if (this.#asked.size > askedMax) this.#asked.delete(oldest);
+    const all = credentials.forDialling();
+    for (const [at, credential] of all.entries()) {
+      const answer = await this.#askOnce(address, question, {
+        credential,
+        hasNext: at < all.length - 1,
+        endMs,
+      });
+      if (answer !== TRY_NEXT) return answer;
+    }
+    throw new Error('the last credential has no next one');
+  }
+
+  /** An exchange counts as a handshake until it is over. One too many ends the oldest. */
+  accept(ws: WebSocket, socket: Socket, credential: Credential): void {
+    const { tuning, clock, onTurnedAway, onHandshakeFailed } = this.#parts;
+    const connection = this.#connection(ws, socket, credential, undefined, {
+      onUp: () => {},
+      onPayload: (_, question) => {
+        try {
+          connection.send(Buffer.from(this.#answer(question.toString())));
+          connection.close('goingAway', 'answered');
+        } catch {
+          connection.close('refused', 'the node has failed to answer');
+        }
+      },
+      onClosed: (gone, closed) => (gone.wasUp ? undefined : onHandshakeFailed(gone, closed)),
+    });
+    const end = (): void => {
+      timer.cancel();
+      this.#incoming.delete(end);
+      ws.terminate();
+    };
+    const timer = clock.setTimer(tuning.handshakeTimeoutMs, end);
+    ws.on('close', end);
+    const [oldest] = this.#incoming.add(end);
+    if (this.#incoming.size <= tuning.handshakesMax) return;
+    onTurnedAway();
+    oldest?.();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const end of [...this.#incoming, ...this.#outgoing]) end();
+  }
+
+  #askOnce(
+    address: string,
+    question: string,
+    { credential, hasNext, endMs }: { credential: Credential; hasNext: boolean; endMs: number },
+  ): Promise<string | undefined | typeof TRY_NEXT> {
+    const { options, tuning, clock, resolver } = this.#parts;
+    const { tls, secret } = credential;
+    let connection: Connection | undefined;
+    let end = (): void => {};
+    return new Promise<string | undefined | typeof TRY_NEXT>((resolve, reject) => {
+      const fail = (reason: string): void => reject(new GaiosError('UNAVAILABLE', reason));
+      const abort = (): void => fail('this node is closing');
+      if (this.#isClosed) return abort();
+      const onClosed = (_: Connection, { name, byPeer, refused, reason }: Closed): void => {
+        if (hasNext && secret && name === 'auth' && byPeer) resolve(TRY_NEXT);
+        else fail(refused && byPeer ? `it refuses this node: ${reason}` : reason);
+      };
+      const dial = new Dial({
+        path: questionPath,
+        node: undefined,
+        target: parseAddress(address)!,
+        tls,
+        loopbackOnly: !isSecured(options),
+        tuning,
+        clock,
+        resolver,
+        onOpen: (ws, socket) => {
+          connection = this.#connection(ws, socket, credential, address, {
+            onUp: (up) => up.send(Buffer.from(question)),
+            onPayload: (_, answer) => resolve(answer.toString()),
+            onClosed,
+          });
+        },
+        onFailed: fail,
+        onNoPath: () => resolve(undefined),
+        onNoTls: hasNext && !secret ? () => resolve(TRY_NEXT) : undefined,
+      });
+      const timer = clock.setTimer(Math.max(0, endMs - clock.monotonicMs()), () => fail('no answer in time'));
+      this.#outgoing.add(abort);
+      end = () => {
+        this.#outgoing.delete(abort);
+        timer.cancel();
+        dial.giveUp();
+        connection?.terminate();
+      };
+    }).finally(() => end());
+  }
+
+  /** @param dialled undefined on the side that answers */
+  #connection(
+    ws: WebSocket,
+    socket: Socket,
+    credential: Credential,
+    dialled: string | undefined,
+    owner: Pick<ConnectionOwner, 'onUp' | 'onPayload' | 'onClosed'>,
+  ): Connection {
+    const { options, tuning, clock } = this.#parts;
+    const { tls, ...secrets } = credential;
+    const handshake = new Handshake({
+      own: {
+        ...nobody,
+        versions: protocolVersions,
+        cluster: options.clusterName,
+        role: dialled === undefined ? 'acceptor' : 'dialler',
+        auth: authOf(credential),
+        nonce: randomBytes(32).toString('hex'),
+      },
+      ...(dialled !== undefined && { target: { to: nobody.nodeId, channel: 'consensus' } }),
+      ...secrets,
+      authenticateFrames: secrets.secret !== undefined && !tls,
+      messageBytesMax: tuning.handshakeBytesMax,
+      judge: ({ channel }) => {
+        if (channel !== 'consensus')
+          return { code: 'badHandshake', reason: 'a question has no bulk channel' };
+        // The certificate is judged here and not by TLS, so that a node without `discover` is recognized with any.
+        const reason = whyNoNode(socket, [
+          ...this.#options.shared,
+          ...(dialled === undefined ? this.#asked : [dialled]),
+          ...this.#parts.peerAddresses(),
+        ]);
+        return reason === undefined ? undefined : { code: 'auth', reason };
+      },
+      admit: () => undefined,
+    });
+    return new Connection({
+      ws,
+      socket,
+      handshake,
+      tuning: { ...tuning, consensusPayloadBytesMax: cardBytesMax },
+      clock,
+      owner: { ...owner, onFault: () => {}, onUnknownType: () => {} },
+    });
+  }
+
+  /** A node with data may have a host name on record that is not known here. @throws GaiosError INVALID_OPTIONS */
+  #checkCertificate(address: string): void {
+    const { cert } = this.#parts.credentials.tls ?? {};
+    if (cert === undefined) return;
+    const certificate = new X509Certificate(cert);
+    const { shared, nodeId: storedId } = this.#options;
+    const nodeId = storedId() ?? 0;
+    const own = /^(0\.0\.0\.0|\[::\]):/.test(address) ? interfaceAddresses() : [address];
+    if (namesNode(certificate, { nodeId, addresses: [...shared, ...own] })) return;
+    if (nodeId !== 0 && !hasOwnUri(certificate)) return;
+    const hosts = [...new Set([...shared, ...own].map((each) => parseAddress(each)?.host))].join(', ');
+    const who = nodeId === 0 ? 'a new node, which has no id yet' : `node ${nodeId}`;
+    const problem = `cannot stand for ${who}. It needs one of these hosts, without a wildcard, and no gaios:// URI: ${hosts}`;
+    const value = certificate.subjectAltName ?? '';
+    throw new GaiosError('INVALID_OPTIONS', `tls.cert ${JSON.stringify(value)} ${problem}`, {
+      facts: { violations: [{ option: 'tls.cert', value, problem }] },
+    });
+  }
+}
