@@ -22,14 +22,14 @@ test(
     const project = await install('web', `npm install ${await archive()} express@5`);
     const moved = await freePorts();
     project.write('app.mjs', codeBlocks(PAGE, 'js')[0]);
-    const [, once, variables, line] = /^(.*?\n)(.*)for id in 1 2 3; do (.*) & done/s.exec(
+    const [, once, variables, line] = /^(.*?\n)(.*)for n in 1 2 3; do (.*) & done/s.exec(
       codeBlocks(PAGE, 'sh')[0],
     )!;
     await project.run(once);
 
     const replicas = new Map<number, Running>();
     const start = (id: number): void => {
-      const command = `${variables}id=${id}; echo $$ > pid-$id; exec env ${line.replace('720$id', `720${id}`)}`;
+      const command = `${variables}n=${id}; echo $$ > pid-$n; exec env ${line.replace('720$n', `720${id}`)}`;
       replicas.set(id, project.start(moved(command)));
     };
     const request = (id: number, path: string, init?: RequestInit): Promise<Response> =>
@@ -46,11 +46,10 @@ test(
     };
 
     start(1);
-    const status = await poll(
-      'replica 1 answers',
-      async () => (await request(1, '/ready').catch(() => {}))?.status,
+    await poll('replica 1 says what it waits for', () =>
+      /waits for its cluster/.test(replicas.get(1)!.stderr),
     );
-    expect(status).toBe(503);
+    await expect(request(1, '/ready')).rejects.toThrow('fetch failed');
     [2, 3].forEach(start);
     await Promise.all([1, 2, 3].map(ready));
 
