@@ -138,7 +138,15 @@ for (const [kind, what, copies] of [
     const { ino } = statSync(join(folder, 'state-1.db'));
     expect(readFileSync('/proc/locks', 'utf8')).toMatch(new RegExp(` ${pid} \\S+:${ino} `));
 
-    // A start reads neither the database nor its checkpoint.
+    // A start reads neither the database nor its checkpoint. But a node examines its checkpoint before it deletes log, which
+    // it does at once on so small a disk. So that deletion must be over, and a command must have made it durable.
+    await served.untilStatus(
+      'the log of the first checkpoint is deleted',
+      ({ groups: [group] }) =>
+        group.minChosen >
+        group.checkpoints.stored.map(({ instanceId }) => instanceId).toSorted((a, b) => a - b)[0],
+    );
+    await journal.clear();
     await killAll();
     await start();
     expect(bytes('rchar')).toBeLessThan(40e6);
