@@ -1,5 +1,7 @@
 /** The other end of child.ts: answers the requests of the benchmark, and exits when the benchmark is gone. */
 
+import { inspect } from 'node:util';
+
 interface Request {
   readonly id: number;
   readonly name: string;
@@ -19,7 +21,7 @@ export const serveChild = (
       (error: unknown) =>
         process.send?.({
           id,
-          error: error instanceof Error ? (error.stack ?? error.message) : String(error),
+          error: error instanceof Error ? (error.stack ?? error.message) : inspect(error),
         }),
     );
   });

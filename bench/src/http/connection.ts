@@ -38,6 +38,10 @@ export class HttpConnection {
     this.#socket.on('close', () => this.#waiting?.reject(new Error('the connection has closed')));
   }
 
+  get isClosed(): boolean {
+    return !this.#socket.writable;
+  }
+
   /** `json` consists of ASCII. Resolves with the body of the answer, and rejects unless its status is 200. */
   async post(path: string, json: string): Promise<string> {
     const { status, body } = await this.request(path, json);
@@ -57,7 +61,7 @@ export class HttpConnection {
   request(path: string, json?: string, header?: string): Promise<HttpAnswer> {
     const head = `${path} HTTP/1.1\r\nhost: ${this.#address}\r\n${header === undefined ? '' : `${header}\r\n`}`;
     return new Promise((resolve, reject) => {
-      if (!this.#socket.writable) throw new Error('the connection has closed');
+      if (this.isClosed) throw new Error('the connection has closed');
       this.#waiting = { resolve, reject };
       this.#received = '';
       this.#socket.write(

@@ -36,6 +36,8 @@ const throughClients = async (target: RemoteTarget): Promise<Call> => {
 const overHttp =
   ({ address, smId, steps }: RemoteTarget): Call =>
   async (timeoutMs) => {
+    // A node that has too many connections closes idle ones.
+    for (; idle.at(-1)?.isClosed === true; idle.pop()) connections--;
     if (idle.length === 0 && connections >= CONNECTIONS_MAX) return Promise.reject(NO_CONNECTION);
     if (idle.length === 0) connections++;
     const connection = idle.pop() ?? new HttpConnection(address);
