@@ -32,6 +32,7 @@ describe.each([
   ['urgent calls on a long route', 1426, /the median call takes/],
   ['large values on a long route', 1104, /the 95th percentile is/],
   ['a leader behind a throttled port', 1027, /long after the trouble began: .* calls fail/],
+  ['a throttled leader with small values', 1132, /long after the trouble began: .* calls fail/],
   ['a leader that loses large packets', 1082, /long after the trouble began: .* calls fail/],
 ])('%s', (_, seed, finding) => {
   test('0.8.0 is reported, with the command that replays the world', async () => {

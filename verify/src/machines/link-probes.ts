@@ -1,4 +1,4 @@
-/** Who leads when links lose packets or messages. Each rule is checked by one schedule of a cluster. */
+/** Who leads when links lose packets or messages, or delay them. Each rule is checked by one schedule of a cluster. */
 
 import type { TestCluster } from '@gaios/testkit/cluster';
 import { StateMachine } from '@gaios/sm-base';
@@ -26,7 +26,36 @@ const expectLeaders = (what: string, expected: readonly [number, boolean], impai
     expectEqual(what, [ballots.size, cluster.leaderOf(0)?.nodeId === first], expected);
   });
 
+/** Whether the first leader still leads, after a follower has written small values for twelve seconds. */
+const expectLeaderUnderLoad = (what: string, stays: boolean, impair: Impair): Promise<void> =>
+  onCluster({ stateMachines: () => [new Sink()] }, async (cluster) => {
+    await cluster.advance(500);
+    const first = cluster.leaderOf(0)?.nodeId ?? 0;
+    const others = cluster.nodeIds.filter((nodeId) => nodeId !== first);
+    const writer = cluster.node(others[0] as number);
+    impair(cluster.network, first, others);
+    for (let count = 0; count < 120; count++) {
+      writer.propose(0, new Uint8Array(2_000), 1).catch(() => {});
+      await cluster.advance(100);
+    }
+    expectEqual(what, cluster.leaderOf(0)?.nodeId === first, stays);
+  });
+
 export const linkProbes = {
+  lateLeader: () =>
+    expectLeaderUnderLoad(
+      'a leader whose values have become late stays',
+      false,
+      (network, leader, others) => {
+        for (const other of others) network.setLink(leader, other, { delayMs: [400, 400] });
+      },
+    ),
+
+  lateEverywhere: () =>
+    expectLeaderUnderLoad('a leader stays when all routes become longer', true, (network) =>
+      network.setBehaviour({ delayMs: [200, 200] }),
+    ),
+
   lossyLeader: () =>
     expectLeaders('a leader that loses packets', [1, false], (network, leader, others) => {
       for (const other of others) network.setLink(leader, other, { dropRate: 0.25 });

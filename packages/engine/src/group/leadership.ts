@@ -238,7 +238,7 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
   }
 
   /**
-   * Invariant: a leader is judged by what it gets chosen. If it needs a link that is lossy, full or stuck, and a quorum without
+   * Invariant: a leader is judged by what it gets chosen. If it needs a link that is lossy, full or slow, and a quorum without
    * it has good links, it gives up. A hand-over would need the poor links, so the others hold an election.
    */
   outreachedBy(nodeIds: readonly number[], poor: readonly number[]): void {
@@ -266,7 +266,7 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
   }
 
   /**
-   * Whether this node ignores candidates to which its link is full. It may know more of the log than they do, and they would wait
+   * Whether this node ignores candidates to which its link is poor. It may know more of the log than they do, and they would wait
    * to learn that over this link. The other voters are a quorum, so they hold all that was chosen.
    */
   get abstains(): boolean {

@@ -28,6 +28,8 @@ const LANE_ITEMS_MAX = 16_384;
 const FORWARDED_PATIENCE = 16;
 /** After this many election timeouts, a link is stuck if it has delivered nothing, and full if values have mostly waited. */
 const TROUBLE_TIMEOUTS = 3;
+/** After this many election timeouts, a link is slow if its answers were mostly late. */
+const SLOW_TIMEOUTS = 2;
 /** The most padding of one probe. A rate that needs more is not probed. */
 const PROBE_BYTES_MAX = QUEUE_BYTES_MAX / 2;
 
@@ -55,13 +57,15 @@ export interface LinkParts {
   readonly encode: (messages: readonly GroupMessage[]) => Uint8Array;
   /** Whether this node sends heartbeats at present. */
   readonly isBeating: () => boolean;
+  /** Whether the peer's answers are late, or one is for which the link has waited so long. */
+  readonly isLate: (nodeId: number, waitedMs: number) => boolean;
   /** Whether the peer says that it has values of this group under way to this node. */
   readonly isReceiving: (nodeId: number, groupIdx: number, kind: LaneKind) => boolean;
   readonly dropped: (nodeId: number) => void;
   /** The bytes that all peers together have acknowledged. Each link adds its own. */
   readonly total: { deliveredBytes: number };
-  /** A link is full. Called in each heartbeat interval while that lasts. */
-  readonly onFull: () => void;
+  /** A link has become full or slow. */
+  readonly onPoor: () => void;
 }
 
 /** A payload that leaves in fragments. */
@@ -83,7 +87,13 @@ const nothing = (): void => {};
 export class Link implements Due {
   dueMs = Infinity;
   heapIndex = -1;
+  /** The queue in the lanes. While it stands, the link is *full*. */
   readonly queue = new StandingQueue();
+  /**
+   * The queue in the network. While it stands, the link is *slow*. The smallest window is seconds of work for a very narrow link, so
+   * the lanes may be empty then. A busy peer or a longer route looks the same, so the status does not name a slow link.
+   */
+  readonly #delay = new StandingQueue();
   readonly #nodeId: number;
   readonly #isLegacy: boolean;
   readonly #parts: LinkParts;
@@ -117,10 +127,14 @@ export class Link implements Due {
     return !this.#isLegacy && this.#isStalled(this.#parts.clock.monotonicMs());
   }
 
-  /** Whether values wait in the lanes or, if the window has let them out, in a connection that delivers nothing. */
+  /** The queue that stands, if the link is full or slow. */
+  get standing(): StandingQueue | undefined {
+    return [this.queue, this.#delay].find(({ rates }) => rates !== undefined);
+  }
+
+  /** Whether values wait at this moment, in the lanes or in the network. */
   get isWaiting(): boolean {
-    const { clock, tuning } = this.#parts;
-    return this.#lanes.bytes > 0 || this.#window.stalledMs(clock.monotonicMs()) > tuning.electionTimeoutMs;
+    return this.#isHeldUp || this.#isLate;
   }
 
   get isSendingBulk(): boolean {
@@ -187,7 +201,7 @@ export class Link implements Due {
     const nowMs = clock.monotonicMs();
     const forMs = tuning.electionTimeoutMs + this.#window.rampMs;
     const bytes = Math.max(BYTES_MIN, bytesPerMs * forMs);
-    if (this.#probe !== undefined || this.queue.rates !== undefined || bytes > PROBE_BYTES_MAX) return;
+    if (this.#probe !== undefined || this.standing !== undefined || bytes > PROBE_BYTES_MAX) return;
     this.#probe = { upTo: this.#window.deliveredBytes + bytes, untilMs: nowMs + forMs, passed };
     const data = new Uint8Array(SEGMENT_BYTES_MIN - MESSAGE_BYTES);
     const content = encodePayload({ kind: 'probe', message: { kind: 'Padding', data } });
@@ -229,7 +243,8 @@ export class Link implements Due {
     }
     if (busy.length > 0 && !this.#isLegacy && !this.isStuck)
       this.#sendFlow('consensus', { kind: 'Backlog', lanes: busy });
-    if (this.#lanes.all.size > 0 || this.#window.awaitsAck || this.queue.sinceMs < Infinity) this.#watch();
+    const hasQueue = Math.min(this.queue.sinceMs, this.#delay.sinceMs) < Infinity;
+    if (this.#lanes.all.size > 0 || this.#window.awaitsAck || hasQueue) this.#watch();
   }
 
   #reviewProbe(nowMs: number): void {
@@ -242,11 +257,24 @@ export class Link implements Due {
   }
 
   #reviewQueue(nowMs: number): void {
-    const { tuning, total, onFull } = this.#parts;
+    const { tuning, total, onPoor } = this.#parts;
     const delivered = { link: this.#window.deliveredBytes, node: total.deliveredBytes };
-    const sample = { nowMs, intervalMs: tuning.heartbeatIntervalMs, isWaiting: this.isWaiting, delivered };
-    this.queue.review(sample, TROUBLE_TIMEOUTS * tuning.electionTimeoutMs + this.#window.rampMs);
-    if (this.queue.rates !== undefined) onFull();
+    const sample = { nowMs, intervalMs: tuning.heartbeatIntervalMs, delivered };
+    const fullMs = TROUBLE_TIMEOUTS * tuning.electionTimeoutMs + this.#window.rampMs;
+    const wasPoor = this.standing !== undefined;
+    this.queue.review({ isWaiting: this.#isHeldUp, ...sample }, fullMs);
+    this.#delay.review({ isWaiting: this.#isLate, ...sample }, SLOW_TIMEOUTS * tuning.electionTimeoutMs);
+    if (!wasPoor && this.standing !== undefined) onPoor();
+  }
+
+  /** Whether values wait in the lanes or, if the window has let them out, in a connection that delivers nothing. */
+  get #isHeldUp(): boolean {
+    const { clock, tuning } = this.#parts;
+    return this.#lanes.bytes > 0 || this.#window.stalledMs(clock.monotonicMs()) > tuning.electionTimeoutMs;
+  }
+
+  get #isLate(): boolean {
+    return this.#parts.isLate(this.#nodeId, this.#window.oldestMs(this.#parts.clock.monotonicMs()));
   }
 
   #isStalled(nowMs: number): boolean {

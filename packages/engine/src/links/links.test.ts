@@ -55,7 +55,8 @@ class Rig {
       transport,
       tuning,
       isBeating: () => true,
-      onFull: () => {},
+      isLate: () => false,
+      onPoor: () => {},
     });
     this.links.peerUp(2, { kind: 'Heartbeat', seq: 1, echo: 0, supports: [], commits: 0, ...release });
     this.links.at(2)?.heartbeatAnswered(1);

@@ -16,12 +16,12 @@ import type { FlowMessage } from './messages.ts';
  */
 const backlogShare = (kind: LaneKind): number => (kind === 'Accept' ? 1 : 1 / 2);
 
-export interface FullLink {
+/** A link that is full or slow. A link that is stuck is both. */
+export interface PoorLink {
   readonly nodeId: number;
   readonly isStuck: boolean;
   /** Since when values have been waiting. */
   readonly sinceMs: number;
-  readonly bytesPerMs: number;
   /** What all links of this node have delivered together. They may share one port. */
   readonly nodeBytesPerMs: number;
 }
@@ -93,27 +93,26 @@ export class Links {
     return { ...peer, queuedBytes, dropped: peer.dropped + (this.#dropped.get(peer.nodeId) ?? 0) };
   }
 
-  /** The links that are full. A link that is stuck is full, too. */
-  get full(): FullLink[] {
-    return [...this.#links].flatMap(([nodeId, { queue, isStuck }]) => {
-      const { sinceMs, rates } = queue;
-      return rates === undefined
+  get poor(): PoorLink[] {
+    return [...this.#links].flatMap(([nodeId, { standing, isStuck }]) =>
+      standing?.rates === undefined
         ? []
-        : { nodeId, isStuck, sinceMs, bytesPerMs: rates.link, nodeBytesPerMs: rates.node };
-    });
+        : { nodeId, isStuck, sinceMs: standing.sinceMs, nodeBytesPerMs: standing.rates.node },
+    );
   }
 
-  isFull(nodeId: number): boolean {
-    return this.at(nodeId)?.queue.rates !== undefined;
+  isPoor(nodeId: number): boolean {
+    return this.at(nodeId)?.standing !== undefined;
   }
 
   /** Messages for people. */
   get lines(): string[] {
-    return this.full.map(({ nodeId, isStuck, bytesPerMs }) =>
-      isStuck
+    return [...this.#links].flatMap(([nodeId, { queue, isStuck }]) => {
+      if (queue.rates === undefined) return [];
+      return isStuck
         ? `the link to node ${nodeId} is stuck: heartbeats pass it, but large messages do not. Check the network between the two nodes, beginning with its MTU`
-        : `the link to node ${nodeId} is full: it carries ${(bytesPerMs / 125).toFixed(1)} Mbit/s, and more data is waiting. If this lasts, write less or give the link more bandwidth`,
-    );
+        : `the link to node ${nodeId} is full: it carries ${(queue.rates.link / 125).toFixed(1)} Mbit/s, and more data is waiting. If this lasts, write less or give the link more bandwidth`;
+    });
   }
 
   /** Whether values wait for any link at this moment. */

@@ -127,6 +127,11 @@ export class SendWindow {
     return requests.length === 0 ? 0 : nowMs - ackedMs;
   }
 
+  /** For how long the oldest request of the bulk channel has been in flight; 0: none is. */
+  oldestMs(nowMs: number): number {
+    return nowMs - (this.#channels.bulk.requests[0]?.sentMs ?? nowMs);
+  }
+
   /** Whether so much was sent since the last request that the window would soon close without another request. */
   needsAck(channel: Channel): boolean {
     const { sent, requested } = this.#channels[channel];

@@ -1,5 +1,5 @@
 /**
- * Finds out whether other voters would do better than a leader whose links are full (docs/internals/subsystems.md, "Poor links").
+ * Finds out whether other voters would do better than a leader whose links are full or slow (docs/internals/subsystems.md, "Poor links").
  * Heartbeats pass such links, so they prove too little. And the links between followers are idle, so nobody knows their rates.
  * So the leader tells its voters how much it gets delivered, and they try to deliver more than that to each other.
  *
@@ -9,8 +9,9 @@
 
 import { encodePayload, type PeerPayload } from '@gaios/proto';
 import type { NodeContext } from '../context/node-context.ts';
-import type { FullLink, Links } from '../links/links.ts';
+import type { Links, PoorLink } from '../links/links.ts';
 import type { ClientUrls } from './client-urls.ts';
+import type { PeerLiveness } from './liveness.ts';
 import type { Due } from '../util/deadlines.ts';
 
 type ProbeMessage = Extract<PeerPayload, { kind: 'probe' }>['message'];
@@ -23,6 +24,11 @@ export interface Judged {
   outreachedBy(nodeIds: readonly number[], poor: readonly number[]): void;
 }
 
+export interface ComparedPeers {
+  readonly clientUrls: Pick<ClientUrls, 'servesClients'>;
+  readonly liveness: Pick<PeerLiveness, 'roundTrips'>;
+}
+
 /** A voter must deliver this many times as much as the leader. */
 const FASTER = 1.5;
 /** For this many election timeouts, a voter answers a leader from its last probes, and starts no new ones. */
@@ -33,27 +39,22 @@ export class LinkComparison implements Due {
   heapIndex = -1;
   readonly #node: NodeContext;
   readonly #links: Links;
-  readonly #clientUrls: Pick<ClientUrls, 'servesClients'>;
+  readonly #peers: ComparedPeers;
   readonly #led: () => readonly Judged[];
   /** For each leader that has asked: the peers to which a probe has passed. */
   readonly #results = new Map<number, { readonly nodeIds: number[]; readonly untilMs: number }>();
   #forwardedMs = -Infinity;
 
-  constructor(
-    node: NodeContext,
-    links: Links,
-    clientUrls: Pick<ClientUrls, 'servesClients'>,
-    led: () => readonly Judged[],
-  ) {
+  constructor(node: NodeContext, links: Links, peers: ComparedPeers, led: () => readonly Judged[]) {
     this.#node = node;
     this.#links = links;
-    this.#clientUrls = clientUrls;
+    this.#peers = peers;
     this.#led = led;
   }
 
-  /** A link of this node is full. */
+  /** A link of this node has become poor. */
   watch(): void {
-    if (this.heapIndex < 0) this.#node.deadlines.set(this, this.#node.clock.monotonicMs());
+    this.#node.deadlines.set(this, this.#node.clock.monotonicMs());
   }
 
   /** A peer has forwarded a call to this node. */
@@ -69,9 +70,9 @@ export class LinkComparison implements Due {
     for (const group of this.#led()) group.outreachedBy([from, ...message.nodeIds], poor);
   }
 
-  /** Asks once in an election timeout while a link is full, so a lost question or answer only costs time. */
+  /** Asks once in an election timeout while a link is poor, so a lost question or answer only costs time. */
   onDue(nowMs: number): void {
-    if (this.#links.full.length === 0) return;
+    if (this.#links.poor.length === 0) return;
     this.#node.deadlines.set(this, nowMs + this.#node.options.tuning.electionTimeoutMs);
     const poor = this.#poor;
     const poorIds = poor.map(({ nodeId }) => nodeId);
@@ -81,14 +82,14 @@ export class LinkComparison implements Due {
   }
 
   /**
-   * The full links that another leader would avoid. The values of this node's own program must cross its links whoever leads,
+   * The poor links that another leader would avoid. The values of this node's own program must cross its links whoever leads,
    * and another leader would only have them sent again. Clients and the callers on other nodes follow the leader.
    */
-  get #poor(): FullLink[] {
+  get #poor(): PoorLink[] {
     const { electionTimeoutMs } = this.#node.options.tuning;
-    return this.#links.full.filter(
+    return this.#links.poor.filter(
       ({ isStuck, sinceMs }) =>
-        isStuck || this.#clientUrls.servesClients || this.#forwardedMs > sinceMs - electionTimeoutMs,
+        isStuck || this.#peers.clientUrls.servesClients || this.#forwardedMs > sinceMs - electionTimeoutMs,
     );
   }
 
@@ -107,7 +108,10 @@ export class LinkComparison implements Due {
       });
   }
 
-  #answer(leader: number, nodeIds: readonly number[]): void {
+  /** If answers are late here, too, then all routes have become longer or the peers are busy, and no other leader would help. */
+  #answer(leader: number, passed: readonly number[]): void {
+    const nowMs = this.#node.clock.monotonicMs();
+    const nodeIds = passed.filter((nodeId) => !this.#peers.liveness.roundTrips.wasLate(nodeId, nowMs));
     if (nodeIds.length > 0) this.#send(leader, { kind: 'ProbeResult', nodeIds });
   }
 

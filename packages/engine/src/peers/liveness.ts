@@ -98,15 +98,17 @@ export class PeerLiveness implements Due {
   readonly clocks: PeerClocks;
   readonly clusterClock: ClusterClock;
   readonly loss = new LinkLoss();
+  readonly roundTrips: RoundTrips;
   /** The longest round trip to a peer that is up, as of the last heartbeat. */
   roundTripMs = 0;
   readonly disks: SlowDisks;
   readonly #parts: PeerLivenessParts;
   readonly #peers = new Map<number, Peer>();
-  readonly #roundTrips: RoundTrips;
   #lastSeenMs: number;
   #graceUntilMs = 0;
   #beatMs = 0;
+  /** Whether the last heartbeats left on time. If not, this process is too busy to judge its links by their answers. */
+  #isPunctual = true;
   #silent = false;
   /** Uptime minus monotonic time, at the start or after the last sleep. */
   #sleptMs: number;
@@ -115,7 +117,7 @@ export class PeerLiveness implements Due {
   constructor(parts: PeerLivenessParts) {
     const { clock, limits, self, record } = parts;
     this.#parts = parts;
-    this.#roundTrips = new RoundTrips(parts.telemetry);
+    this.roundTrips = new RoundTrips(parts.telemetry, limits);
     // The order matters: a pause between the two readings looks like a sleep. In the other order, it would hide one.
     const uptimeMs = clock.uptimeMs?.() ?? 0;
     this.#lastSeenMs = clock.monotonicMs();
@@ -152,7 +154,7 @@ export class PeerLiveness implements Due {
     for (const peer of this.#peers.values()) {
       if (nodeIds.includes(peer.nodeId)) continue;
       this.#peers.delete(peer.nodeId);
-      this.#roundTrips.forget(peer.nodeId);
+      this.roundTrips.forget(peer.nodeId);
       this.loss.forget(peer.nodeId);
       this.disks.forget(peer.nodeId);
       this.#down(peer, 'it is no longer a member');
@@ -207,7 +209,7 @@ export class PeerLiveness implements Due {
    */
   clockOffsetMs(nodeId: number): number | undefined {
     const aheadMs = this.clocks.aheadMs(nodeId, this.#read());
-    const roundTripMs = this.#roundTrips.lastMs(nodeId);
+    const roundTripMs = this.roundTrips.lastMs(nodeId);
     return aheadMs === undefined || roundTripMs === undefined ? undefined : aheadMs + roundTripMs / 2;
   }
 
@@ -297,7 +299,7 @@ export class PeerLiveness implements Due {
     peer.heardMs = readingMs;
     this.support.receive(from, message, readingMs);
     if (message.kind === 'HeartbeatAnswer' && message.boot === this.#parts.self.boot) {
-      this.#roundTrips.answered(from.nodeId, message.seq, readingMs);
+      this.roundTrips.answered(from.nodeId, message.seq, readingMs);
       this.loss.answered(from.nodeId);
     }
     if (message.kind === 'Heartbeat') {
@@ -319,7 +321,12 @@ export class PeerLiveness implements Due {
 
   /** Of the last heartbeat that the peer has answered; Infinity: none. */
   roundTripTo(nodeId: number): number {
-    return this.#roundTrips.lastMs(nodeId) ?? Infinity;
+    return this.roundTrips.lastMs(nodeId) ?? Infinity;
+  }
+
+  /** Whether the peer's answers are late, and not because this process is busy. `waitedMs`: the wait for one that is open. */
+  isLate(nodeId: number, waitedMs: number): boolean {
+    return this.#isPunctual && this.roundTrips.isLate(nodeId, waitedMs);
   }
 
   /** Whether this node sends heartbeats at present. */
@@ -369,12 +376,12 @@ export class PeerLiveness implements Due {
   /** The node at the other end of a lossy link may lead. It is told whom this node reaches well, so that it can yield. */
   #reviewLinks(nowMs: number): void {
     const { limits, transport } = this.#parts;
-    const isPunctual = nowMs - this.#beatMs <= limits.heartbeatIntervalMs * LATE_SHARE;
+    this.#isPunctual = nowMs - this.#beatMs <= limits.heartbeatIntervalMs * LATE_SHARE;
     const roundTrips = this.nodeIds.map(
-      (nodeId) => (this.isUp(nodeId) && this.#roundTrips.lastMs(nodeId)) || 0,
+      (nodeId) => (this.isUp(nodeId) && this.roundTrips.lastMs(nodeId)) || 0,
     );
     this.roundTripMs = Math.min(Math.max(0, ...roundTrips), limits.electionTimeoutMs);
-    const isWatching = isPunctual && this.isBeating;
+    const isWatching = this.#isPunctual && this.isBeating;
     // On a narrow link, heartbeats wait behind this node's large values. Such a link is judged by its rate instead.
     this.loss.endInterval((nodeId) => isWatching && !this.#parts.isSendingBulk(nodeId));
     for (const to of this.loss.lossy) {
@@ -448,7 +455,7 @@ export class PeerLiveness implements Due {
   }
 
   #send({ to, message }: PairSend): void {
-    if (message.kind === 'Heartbeat') this.#roundTrips.sent(to, message.seq, this.#parts.clock.monotonicMs());
+    if (message.kind === 'Heartbeat') this.roundTrips.sent(to, message.seq, this.#parts.clock.monotonicMs());
     const sent = message.kind === 'Heartbeat' ? { flowVersion: 1, ...message } : message;
     this.#parts.transport.sendUrgent(to, encodePayload({ kind: 'pair', message: sent }));
   }

@@ -90,7 +90,7 @@ export class Inbound {
     if (message.kind === 'SendNewValue') this.#components.linkComparison.forwarded();
     const group = this.#components.groups.at(groupIdx);
     const asksForPromise = message.kind === 'PrepareDryRun' || message.kind === 'Prepare';
-    if (asksForPromise && group?.leadership.abstains === true && this.#components.links.isFull(from.nodeId))
+    if (asksForPromise && group?.leadership.abstains === true && this.#components.links.isPoor(from.nodeId))
       return;
     if (group?.bootstrap.life !== life) this.#answerLeft(from, groupMessage);
     if (group === undefined) {

@@ -152,7 +152,8 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       transport,
       tuning,
       isBeating: () => this.peers.liveness.isBeating,
-      onFull: () => this.linkComparison.watch(),
+      isLate: (nodeId, waitedMs) => this.peers.liveness.isLate(nodeId, waitedMs),
+      onPoor: () => this.linkComparison.watch(),
     });
     const outbox = new Outbox(transport, this.links, tuning);
     const turnEnded = (nowMs: number): void => this.#turnEnded(nowMs);
@@ -164,7 +165,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     this.elections = new Elections(node, peers.liveness, this.priorities);
     this.balancer = new Balancer(node, peers.sender, (groupIdx) => groups.at(groupIdx)?.leadership);
     this.lag = new MachineLag(node, peers, (groupIdx) => groups.at(groupIdx)?.leadership);
-    this.linkComparison = new LinkComparison(node, this.links, peers.clientUrls, () =>
+    this.linkComparison = new LinkComparison(node, this.links, peers, () =>
       groups.all.flatMap((group) => (group.leads ? group.leadership : [])),
     );
     this.stalls = new StalledReplicas(node, peers, groups);

@@ -2,7 +2,7 @@
 
 import type { Burst } from '../../trouble/burst.ts';
 import type { PoorLinks } from '../../trouble/poor-links.ts';
-import { bug, core, engine, type PlantedBug } from '../bug.ts';
+import { bug, core, engine, probe, type PlantedBug } from '../bug.ts';
 
 /** What the bug does not need is as plain as possible, and short. */
 const plain = {
@@ -148,8 +148,20 @@ export const linkBugs = {
     { fault: 'own values' },
     'a leader gives up, although its values would have to cross the same links to the next leader',
     comparison,
-    'isStuck || this.#clientUrls',
-    '!isStuck || this.#clientUrls',
+    'isStuck || this.#peers',
+    '!isStuck || this.#peers',
+  ),
+  'queue-in-the-network-goes-unseen': bug(
+    'trouble',
+    'a leader keeps the lead because its values wait in the network, and not in its lanes',
+    probe('lateLeader'),
+    { file: link, find: 'isWaiting: this.#isLate,', replace: 'isWaiting: false,' },
+  ),
+  'longer-routes-move-the-lead': bug(
+    'trouble',
+    'a leader gives up in favour of voters whose answers are just as late',
+    probe('lateEverywhere'),
+    { file: comparison, find: '.wasLate(nodeId, nowMs)', replace: '.wasLate(nodeId, nowMs + Infinity)' },
   ),
   'successor-waits-for-a-stuck-link': byPoorLinks(
     { fault: 'wrong MTU', roundTripMs: 30 },
