@@ -11,8 +11,8 @@ import type { ClientPorts } from './types.ts';
 
 /** How many addresses are dialled at a time. More than one, since an address may swallow what is sent to it. */
 const DIALS = 3;
-/** More than a cluster has nodes. */
-const ADVERTISED_MAX = 256;
+/** The fewest and the most advertised addresses that there is room for. The most is more than a cluster has nodes. */
+const ADVERTISED = [8, 256] as const;
 /** The wait between two spare connections doubles from the first to the second, ms. */
 const SPARE_MS = [50, 4_000] as const;
 
@@ -20,8 +20,10 @@ export class Pool {
   readonly #given: readonly Connection[];
   readonly #ports: ClientPorts;
   readonly #make: (url: string) => Connection;
-  /** By node. */
+  /** By node, the one that was named last at the end. */
   readonly #advertised = new Map<number, Connection>();
+  /** Twice the longest list that a node has sent. */
+  #advertisedMax: number = ADVERTISED[0];
   /** Each is dialled only once. */
   readonly #spares = new Set<Connection>();
   #sparesDialled = 0;
@@ -55,19 +57,29 @@ export class Pool {
     return refused.find(({ state }) => state === 'closed')?.failure;
   }
 
-  /** Addresses of nodes that are not named stay, since `source` may only have missed them. */
+  /**
+   * Addresses of nodes that are not named stay, since `source` may only have missed them. But each rollout may bring new
+   * nodes. So those addresses are dialled last, and the oldest make room.
+   */
   learn(source: Connection, nodes: readonly NodeUrl[]): void {
-    for (const { nodeId, url: text } of nodes) {
+    this.#advertisedMax = Math.min(ADVERTISED[1], Math.max(this.#advertisedMax, 2 * nodes.length));
+    const first = new Set(this.#given);
+    for (const { nodeId, url: text } of nodes.slice(0, ADVERTISED[1])) {
       const url = advertisedUrl(text, source.url);
-      const isFull = this.#advertised.size >= ADVERTISED_MAX && !this.#advertised.has(nodeId);
-      if (url === undefined || isFull) continue;
+      if (url === undefined) continue;
       const connection = this.#ofAddresses.find((each) => each.url === url) ?? this.#make(url);
       connection.nodeId ||= nodeId;
+      this.#advertised.delete(nodeId);
       this.#advertised.set(nodeId, connection);
+      first.add(connection);
       this.all = [...new Set([...this.all, connection])];
     }
+    for (const nodeId of this.#advertised.keys())
+      if (this.#advertised.size > this.#advertisedMax) this.#advertised.delete(nodeId);
     const wanted = new Set([...this.#given, ...this.#advertised.values()]);
-    this.all = this.all.filter((each) => wanted.has(each) || each.state !== 'closed');
+    this.all = this.all
+      .filter((each) => wanted.has(each) || each.state !== 'closed')
+      .toSorted((a, b) => Number(first.has(b)) - Number(first.has(a)));
   }
 
   /** The open connection to a node. If there is none, it is dialled. */

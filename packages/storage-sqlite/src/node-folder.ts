@@ -1,6 +1,7 @@
 /** A data folder before its node is known (the option `discover`). A folder with any part of a log is never empty. */
 
 import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import type { NodeFolder } from '@gaios/sm-base/internal';
 import { toStorageError } from './base/errors.ts';
 import { exists, folderPaths, makeFolder, segmentsIn, type FolderPaths } from './folder/files.ts';
@@ -39,9 +40,17 @@ export class SqliteNodeFolder implements NodeFolder {
     }
   }
 
+  /** For a node without a log. It sets aside the checkpoints that it finds, which may have a volume of their own. */
   hasSetAside(): boolean {
-    const paths = this.#paths;
-    return setAsideFolders(paths).length > 0 || readFolderIdentity(paths.identity)?.leaving !== undefined;
+    const { identity, checkpoints } = this.#paths;
+    return (
+      setAsideFolders(this.#paths).length > 0 ||
+      readFolderIdentity(identity)?.leaving !== undefined ||
+      (exists(checkpoints) &&
+        readdirSync(checkpoints).some(
+          (name) => /^\d+$/.test(name) && readdirSync(join(checkpoints, name)).length > 0,
+        ))
+    );
   }
 
   open(nodeId: number): Promise<SqliteLogStorage> {
@@ -57,12 +66,10 @@ export class SqliteNodeFolder implements NodeFolder {
 
   /** The opening tells whether the marker is lost, or the first opening was cut off before it. */
   #withoutMarker(): number | undefined {
-    const { database, folder, journal, checkpoints, marker } = this.#paths;
+    const { database, folder, journal, marker } = this.#paths;
     const owner = exists(database) ? ownerOf(this.#paths) : undefined;
     if (owner !== undefined) return owner.nodeId;
-    const hasCheckpoints = exists(checkpoints) && readdirSync(checkpoints).some((name) => /^\d+$/.test(name));
-    if (hasCheckpoints || journal.some(exists) || segmentsIn(folder).length > 0)
-      throw lostMarker(marker, 'missing');
+    if (journal.some(exists) || segmentsIn(folder).length > 0) throw lostMarker(marker, 'missing');
     return undefined;
   }
 }

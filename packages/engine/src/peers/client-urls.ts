@@ -47,10 +47,15 @@ export class ClientUrls implements Due {
     if (own !== undefined) this.#sender.clientUrl(nodeId, own);
   }
 
+  /** With `discover`, a node that is down has usually gone for good, though it stays a member for a while. */
+  peersChanged(): void {
+    if (this.#node.options.discover !== undefined) this.#changed();
+  }
+
   setPeers(nodeIds: readonly number[]): void {
     for (const nodeId of this.#urls.keys())
       if (nodeId !== this.#node.nodeId && !nodeIds.includes(nodeId)) this.#urls.delete(nodeId);
-    if (this.#urls.size !== this.all.length) this.#changed();
+    this.#changed();
   }
 
   setCluster(clusterId: number): void {
@@ -67,6 +72,10 @@ export class ClientUrls implements Due {
 
   #changed(): void {
     const clusterId = this.#clusterId;
-    if (clusterId !== 0) this.all = Array.from(this.#urls, ([nodeId, url]) => ({ nodeId, url, clusterId }));
+    const { nodeId: ownId, options } = this.#node;
+    const all = Array.from(this.#urls, ([nodeId, url]) => ({ nodeId, url, clusterId })).filter(
+      ({ nodeId }) => options.discover === undefined || nodeId === ownId || this.#liveness.isUp(nodeId),
+    );
+    if (clusterId !== 0 && JSON.stringify(all) !== JSON.stringify(this.all)) this.all = all;
   }
 }

@@ -342,6 +342,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     this.priorities.peerUp(peer.nodeId);
     this.checkpoints.peerUp(peer.nodeId);
     this.peers.clientUrls.peerUp(peer.nodeId);
+    this.peers.clientUrls.peersChanged();
     this.stalls.peerUp(peer.nodeId);
     this.services.peerUp(peer.nodeId);
     this.autopilot?.peerUp();
@@ -353,6 +354,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
 
   peerDown(nodeId: number, blockedMs: number): void {
     this.balancer.peerDown(nodeId);
+    this.peers.clientUrls.peersChanged();
     this.services.peerDown(nodeId, blockedMs);
     this.autopilot?.hurry();
     for (const group of this.groups.all) group.peerDown(nodeId);

@@ -1,0 +1,43 @@
+import { spawnSync } from 'node:child_process';
+import { expect, test } from '@jest/globals';
+
+const BUILT = new URL('../../dist/adapters/stop-signal.js', import.meta.url).href;
+
+/** The program gets SIGTERM after `body`, and ends by itself with 7 once `done` has been called. */
+const run = (body) => {
+  const program = `
+    import { writeSync } from 'node:fs';
+    import { onStopSignal } from '${BUILT}';
+    const say = (word) => writeSync(1, word + ' ');
+    const stop = () => process.kill(process.pid, 'SIGTERM');
+    const done = () => setTimeout(() => process.exit(7), 100);
+    const node = (name, ms, then = () => {}, on = onStopSignal) =>
+      on(() => new Promise((resolve) => setTimeout(() => resolve(say(name), then()), ms)));
+    setTimeout(() => {}, 30_000);
+    ${body};
+    stop();`;
+  const { stdout, status, signal } = spawnSync(process.execPath, ['--input-type=module', '-e', program], {
+    encoding: 'utf8',
+  });
+  return `${stdout}${signal ?? status}`;
+};
+
+test.each([
+  ['the process ends by the signal after the hand-over', `node('a', 10)`, 'a SIGTERM'],
+  ['all nodes hand over first', `node('a', 60); node('b', 10)`, 'b a SIGTERM'],
+  [
+    'so does the node of another copy of the package',
+    `node('a', 10); node('b', 60, undefined, (await import('${BUILT}?copy')).onStopSignal)`,
+    'a b SIGTERM',
+  ],
+  ['a closed node leaves no listener', `node('a', 10)(); say(process.listenerCount('SIGTERM'))`, '0 SIGTERM'],
+  [
+    "the program's listener decides",
+    `process.once('SIGTERM', () => say('own')); node('a', 10, done)`,
+    'own a 7',
+  ],
+  ['a later one, too', `node('a', 10, done); process.on('SIGTERM', () => say('own'))`, 'own a 7'],
+  ['a second signal ends the process at once', `process.once('SIGTERM', stop); node('a', 20_000)`, 'SIGTERM'],
+])('%s', (_, body, expected) => {
+  expect(run(body)).toBe(expected);
+});

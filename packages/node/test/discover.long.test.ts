@@ -1,0 +1,104 @@
+/** The option `discover` over real sockets and folders. */
+
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, expect, test } from '@jest/globals';
+import { SqliteStateMachine } from '@gaios/sm-sqlite';
+import { SqliteLogStorage } from '@gaios/storage-sqlite';
+import { Node } from 'gaios';
+import { freePorts } from '../../../test/support/ports.ts';
+import { Authority } from '../../transport-ws/test/certificates.ts';
+import { checkStart } from '../src/check-start.ts';
+import { closeAll, closesLater } from './alone.ts';
+import { until } from './sockets.ts';
+
+afterEach(closeAll);
+
+class List extends SqliteStateMachine {
+  smId = 1;
+  migrations = ['CREATE TABLE list (position INTEGER PRIMARY KEY) STRICT'];
+
+  apply(database) {
+    return database.run('INSERT INTO list DEFAULT VALUES').lastInsertRowid;
+  }
+}
+
+const prepare = async (count, common = {}) => {
+  const scratch = mkdtempSync(join(tmpdir(), 'gaios-discover-'));
+  closesLater(() => rmSync(scratch, { recursive: true, force: true }));
+  const port = await freePorts(count);
+  const discover = Array.from({ length: count }, (_, at) => `127.0.0.1:${port + at}`);
+  const run = async (name, more = {}) => {
+    const dataDir = join(scratch, name);
+    const list = new List({ directory: join(dataDir, 'machines') });
+    closesLater(() => list.close());
+    const node = await Node.run({
+      discover,
+      dataDir,
+      replicas: 1,
+      synchronous: 'off',
+      tuning: { silentAfterMs: 1_000 },
+      logger: { log: () => {} },
+      stateMachines: () => [list],
+      ...common,
+      ...more,
+    });
+    closesLater(() => node.close());
+    return { node, close: () => node.close().then(() => list.close()) };
+  };
+  return { scratch, discover, run };
+};
+
+const append = async ({ node }) => (await node.propose(0, Uint8Array.of(1), 1)).result;
+
+test('nodes with one certificate form a cluster, and a folder that is set aside joins anew', async () => {
+  const tls = new Authority().node(0, ['IP:127.0.0.1']);
+  const { scratch, discover, run } = await prepare(2, { tls });
+  const first = await run('a', { discover: discover.slice(0, 1) });
+  const second = await run('b');
+  expect([await append(first), await append(second)]).toEqual([1, 2]);
+  await second.node.checkpoint(0);
+  await second.close();
+  const dataDir = join(scratch, 'b');
+  const storage = await SqliteLogStorage.open({ dataDir, nodeId: 2, synchronous: 'off' });
+  storage.setAside('the cluster has replaced its node');
+  await storage.close();
+
+  const third = await run('b');
+  expect(third.node.status().nodeId).toBe(3);
+  expect(await append(third)).toBe(3);
+  const aside = readdirSync(dataDir).find((name) => name.startsWith('set-aside'));
+  expect(readdirSync(join(dataDir, aside, 'checkpoints'))).toEqual(['0']);
+}, 60_000);
+
+test('a second process on an empty folder fails before it joins, and a failed start frees the folder', async () => {
+  const { run } = await prepare(1);
+  const tls = new Authority().node(1);
+  await expect(run('a', { tls })).rejects.toThrow('cannot stand for a new node');
+  const [first, second] = await Promise.allSettled([run('a'), run('a')]);
+  expect([first.status, second.reason.code]).toEqual(['fulfilled', 'STORAGE_LOCKED']);
+}, 60_000);
+
+test('an empty node says why the cluster refuses it', async () => {
+  const { discover, run } = await prepare(2, { secret: 'the secret of this cluster' });
+  await run('a', { discover: discover.slice(0, 1) });
+  const reasons = [];
+  const logger = { log: (_level, _message, { reason }) => reasons.push(reason) };
+  const secret = 'the secret of another cluster';
+  const waiting = run('b', {
+    discover: () => (reasons.length === 0 ? discover : discover.slice(1)),
+    address: discover[1],
+    secret,
+    logger,
+  });
+  await until('it says why', () => reasons.length > 0);
+  expect(reasons[0]).toMatch('the shared secrets differ');
+  await waiting;
+}, 60_000);
+
+test('without credentials, only loopback may be discovered', async () => {
+  const check = (discover) => checkStart({ discover, dataDir: tmpdir() });
+  await expect(check('192.0.2.1:7100')).rejects.toMatchObject({ code: 'TRANSPORT_INSECURE' });
+  await expect(check('127.0.0.1:7100')).resolves.toBeDefined();
+});
