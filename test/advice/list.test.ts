@@ -20,9 +20,12 @@ const filesIn = (folder: string): string[] =>
 
 const textOf = (file: string): string => readFileSync(join(packages, file), 'utf8');
 
-/** What a node runs, and what `gaios status` adds to it. The tables of options only describe, and `releases` speaks to programmers. */
+/**
+ * What a node runs, and what `gaios status` adds to it. The tables of options only describe, `releases` speaks to programmers, and
+ * `restore` to those who run a command.
+ */
 const isOfNode = (file: string): boolean =>
-  !/\.test\.ts$|\/gen\/|\/api\/|^(testkit|console|releases)\//.test(file) &&
+  !/\.test\.ts$|\/gen\/|\/api\/|^(testkit|console|releases|operations\/src\/restore)\//.test(file) &&
   (!file.startsWith('cli/') || file.startsWith('cli/src/machine/'));
 
 const families = readdirSync(join(packages, 'cli/src/commands'), { recursive: true, encoding: 'utf8' })

@@ -5,9 +5,9 @@
 
 import type { SourceFile } from './source-file.ts';
 
-/** The log's store deletes only what a write tells it to, and backups have rules of their own. */
+/** The log's store deletes only what a write tells it to, and backups and restores have rules of their own. */
 const NODE =
-  /^packages\/(checkpoint|engine|services|sm-sqlite|operations(?!\/src\/(archive|backups\/(?!responder))))\//;
+  /^packages\/(checkpoint|engine|services|sm-sqlite|operations(?!\/src\/(archive|replay|restore|backups\/(?!responder))))\//;
 
 const DELETING = [
   'rm()',

@@ -96,6 +96,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/engine',
     '@gaios/services',
     '@gaios/operations',
+    '@gaios/operations/restore/internal',
     // A release may import these two, so the node provides them.
     '@gaios/sm-sqlite',
     '@gaios/recipes',
@@ -125,6 +126,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/engine',
     '@gaios/operations',
     '@gaios/operations/client/internal',
+    '@gaios/operations/restore/internal',
     '@gaios/services',
     '@gaios/client',
     '@gaios/recipes',
@@ -403,8 +405,9 @@ export const coreKnowsNoPromises: Rule = ({ files }) =>
     .filter(({ path }) => folderOf(path) === 'packages/core')
     .flatMap((file) => using(file, ['type Promise', 'type PromiseLike', 'type AsyncIterable']));
 
-/** Only the adapters may use the system directly, because they implement the ports. */
-const RUNTIME = /^packages\/(engine|services|operations|node)\/src\/(?!adapters\/)/;
+/** Only the adapters may use the system directly, because they implement the ports. Replays and restores run without a node. */
+const RUNTIME =
+  /^packages\/(engine|services|operations(?!\/src\/(replay|restore)\/)|node)\/src\/(?!adapters\/)/;
 
 /** This allows the simulator to run the whole runtime as in production. */
 export const runtimeUsesItsPorts: Rule = ({ files }) =>

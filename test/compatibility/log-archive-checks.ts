@@ -2,10 +2,10 @@
 
 import { expect } from '@jest/globals';
 import { fetchBackup } from '../../packages/cli/src/checkpoint/fetch.ts';
-import { findCheckpoints } from '../../packages/cli/src/checkpoint/find.ts';
 import { withScratch } from '../../packages/cli/src/temporary.ts';
-import * as operations from '../../packages/operations/src/internal.ts';
+import { findCheckpoints } from '../../packages/operations/src/replay/find.ts';
 import { decodeBatch, unwrapRequest } from '../../packages/sm-base/src/index.ts';
+import * as operations from '../../packages/operations/src/internal.ts';
 
 const { backupNameOf, LogArchive, LogCursor, openArchiveStore, openSeries, PrivateKeys } = operations;
 

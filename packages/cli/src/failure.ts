@@ -2,6 +2,7 @@
 
 import { getSystemErrorMap } from 'node:util';
 import { GaiosError, printable } from '@gaios/sm-base';
+import { ReplayError } from '@gaios/operations/client/internal';
 import type { CliIo } from './io.ts';
 
 export const exitCodes = {
@@ -111,6 +112,10 @@ export const tellFailure = (error: unknown, io: CliIo, json: boolean): number =>
 
 const asCliError = (error: unknown): CliError => {
   if (error instanceof CliError) return error;
+  if (error instanceof ReplayError) {
+    const { message, isUsage, facts, cause } = error;
+    return new CliError(message, { exit: isUsage ? 'usage' : 'failed', facts, cause });
+  }
   if (error instanceof GaiosError) {
     const { code, facts, outcome, message } = error;
     return new CliError(message, {

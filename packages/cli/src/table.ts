@@ -3,7 +3,7 @@
 import { printable } from '@gaios/sm-base';
 import { ranges } from '@gaios/operations/client/internal';
 
-export { counted, groupsText, nodesText, ranges } from '@gaios/operations/client/internal';
+export { counted, groupsText, nodesText, ranges, timeText } from '@gaios/operations/client/internal';
 
 /** `null` is the NULL of SQL. */
 export type Cell = string | number | bigint | null | undefined;
@@ -30,6 +30,3 @@ const textOf = (cell: Cell): string =>
 /** The ranges of the groups of these items. */
 export const groupRanges = (items: readonly { readonly groupIdx: number }[]): string =>
   ranges(items.map(({ groupIdx }) => groupIdx));
-
-export const timeText = (ms: number): string =>
-  Number.isNaN(new Date(ms).getTime()) ? String(ms) : new Date(ms).toISOString();

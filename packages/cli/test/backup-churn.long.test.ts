@@ -8,11 +8,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { directoryOf, readTar } from '@gaios/operations/internal';
 import { Node, StrictMachine, unchecked } from 'gaios';
+import { findCheckpoints, readGroup, startOf } from '@gaios/operations/restore/internal';
 import { freePort } from '../../../test/support/ports.ts';
 import { CheckpointCluster, LOG, LogMachine } from '../../node/test/checkpoint-cluster.ts';
-import { findCheckpoints } from '../src/checkpoint/find.ts';
-import { readGroup } from '../src/checkpoint/read.ts';
-import { startOf } from '../src/restore/destination.ts';
 import { gaios } from './support.ts';
 
 let world: CheckpointCluster | undefined;

@@ -8,14 +8,14 @@ import { CheckpointWriter } from '@gaios/checkpoint';
 import { backUpTo } from '@gaios/operations/internal';
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import Database from 'better-sqlite3';
 import { Machine, unchecked } from 'gaios';
 import { examineCheckpoint } from 'gaios/internal';
-import { findCheckpoints, pathOf } from '../src/checkpoint/find.ts';
+import { findCheckpoints, pathOf } from '@gaios/operations/restore/internal';
 import { folderSource } from '../src/checkpoint/folder-source.ts';
 import { openStore } from './checkpoint-folders.ts';
 import { LiveNodes } from './nodes.ts';
 import { gaios } from './support.ts';
+import Database from 'better-sqlite3';
 
 jest.setTimeout(120_000);
 

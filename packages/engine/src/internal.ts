@@ -146,3 +146,4 @@ export { keyGroupsOf, traitsOf } from './api/machine-results.ts';
 export { OWN_MACHINE_NAMES, RELEASES_SM_ID } from './api/own-machines.ts';
 export { Arrivals } from './links/arrivals.ts';
 export { HeldCalls } from './requests/held-calls.ts';
+export { decodeMasterRecord, MasterStateMachine } from '@gaios/master';

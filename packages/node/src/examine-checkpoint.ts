@@ -1,13 +1,17 @@
-/** Gives the examination of checkpoints its knowledge of SQLite machines and recipes, which operations do not import. */
+/** Gives backups and restores their knowledge of SQLite and the recipes, which operations do not import. */
 
 import { examinerWith, type Examine } from '@gaios/operations/internal';
+import type { RestorePorts } from '@gaios/operations/restore/internal';
 import { packedValues } from '@gaios/recipes/internal';
 import {
   CHECKPOINT_FILE,
   examineDatabase,
   findUndecodable,
   isMachineDatabase,
+  rebuildIndexes,
 } from '@gaios/sm-sqlite/internal';
+import { SqliteLogStorage } from '@gaios/storage-sqlite';
+import { Spool } from '@gaios/storage-sqlite/internal';
 
 export const examineCheckpoint: Examine = examinerWith({
   isDatabase: (name, head) => name === CHECKPOINT_FILE && isMachineDatabase(head),
@@ -15,3 +19,10 @@ export const examineCheckpoint: Examine = examinerWith({
   findUndecodable,
   packedValues,
 });
+
+export const restorePorts: RestorePorts = {
+  openStorage: (options) => SqliteLogStorage.open(options),
+  openSpool: (path) => new Spool(path),
+  examine: examineCheckpoint,
+  rebuildIndexes,
+};

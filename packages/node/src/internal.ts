@@ -4,9 +4,8 @@ export type { ReplicaPosition } from './replica-position.ts';
 export { ABORT_START } from './assembly.ts';
 export { checkStart } from './check-start.ts';
 export { nodeLoader } from './release-loader.ts';
-export { examineCheckpoint } from './examine-checkpoint.ts';
+export { examineCheckpoint, restorePorts } from './examine-checkpoint.ts';
 export { systemClock, ThreadPool, WATCH_LOSS, type WorkerData, WorkerSide } from '@gaios/engine/internal';
-export { rebuildIndexes } from '@gaios/sm-sqlite/internal';
 export {
   ArchiveReader,
   type ArchiveStore,

@@ -13,3 +13,5 @@ export { clusterHealth, lacksQuorum } from './health/cluster.ts';
 export { runs } from './health/group.ts';
 export { TOP_GRACE_MS, TOP_ROWS_MAX, TOP_SECONDS_MAX } from './top/limits.ts';
 export { counted, distinct, groupBy, grouped, groupsText, nodesText, ranges } from './util/lists.ts';
+export { ReplayError } from './util/replay-error.ts';
+export { timeText } from './util/time-text.ts';

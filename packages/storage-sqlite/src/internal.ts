@@ -6,3 +6,4 @@ export { lockFile, type LockFile } from './folder/lock-file.ts';
 export { mendMarker } from './mend-marker.ts';
 export { SqliteNodeFolder } from './node-folder.ts';
 export { sqliteVersion } from './base/sqlite-version.ts';
+export { Spool } from './spool.ts';

@@ -20,15 +20,15 @@ import {
   s3Address,
   summaryKeyOf,
   type S3Ports,
-  type SeriesEntry,
   type Summary,
 } from '@gaios/operations/internal';
+import type { Listed } from '@gaios/operations/restore/internal';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
+import { ProgressBar } from './bar.ts';
 import { decryptInto, type EncryptedBackup } from './encrypted.ts';
 import { withDecryption, type DecryptFlags } from './key-options.ts';
 import { s3Of, withS3, type S3Flags } from './s3-options.ts';
-import { ProgressBar } from './bar.ts';
 
 export const BACKUP = 'a backup: its folder, a tar file, - for standard input, or s3://bucket/name';
 
@@ -160,10 +160,6 @@ async function* piecesOf(stream: Readable, name: string, { signal }: CliIo): Asy
   } catch (cause) {
     throw new GaiosError('STORAGE_IO', `cannot read ${name}: ${(cause as Error).message}`, { cause });
   }
-}
-
-export interface Listed extends SeriesEntry {
-  readonly location: string;
 }
 
 /** Lists the complete scheduled backups in a destination, oldest first. */

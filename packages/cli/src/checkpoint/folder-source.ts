@@ -4,13 +4,20 @@
  */
 
 import { GaiosError } from '@gaios/sm-base';
-import { checkIsFile, join, machineFolder, nodeFiles as files, piecesOf } from '@gaios/checkpoint';
-import type { ManifestFile } from '@gaios/checkpoint';
-import type { CheckpointInfo } from 'gaios';
-import type { BackupSource, OpenCheckpoint, Sources } from '@gaios/operations/internal';
-import { examine, type Workplace } from './examine.ts';
-import { findCheckpoints, findGroup, pathOf, type FoundCheckpoint } from './find.ts';
-import { meant, newest, type Selection } from './select.ts';
+import type { BackupSource, Sources } from '@gaios/operations/internal';
+import {
+  examine,
+  findCheckpoints,
+  findGroup,
+  infoOf,
+  meant,
+  newest,
+  openFound,
+  orDeleted,
+  type FoundCheckpoint,
+  type Selection,
+  type Workplace,
+} from '@gaios/operations/restore/internal';
 
 export interface FolderSource extends Sources {
   /** The checkpoint that was last given for each group. */
@@ -59,38 +66,3 @@ export const folderSource = async (
   const { destroyed } = found.contents ?? {};
   return { sources: [source], absent, destroyed, only: isAll ? undefined : selected, given };
 };
-
-export const infoOf = ({ id, manifest }: FoundCheckpoint): CheckpointInfo => ({
-  id,
-  instanceId: manifest.instanceId,
-  bytes: manifest.bytesTotal,
-});
-
-export const openFound = (checkpoint: FoundCheckpoint): OpenCheckpoint => ({
-  sealed: checkpoint.sealed,
-  read: (file) => read(checkpoint, file),
-  close: () => {},
-});
-
-async function* read({ folder, id }: FoundCheckpoint, file: ManifestFile): AsyncGenerator<Uint8Array> {
-  try {
-    const size = await checkIsFile(files, join(folder, machineFolder(file.smId)), file.path);
-    if (size !== file.size)
-      throw new GaiosError('CHECKPOINT_DAMAGED', `${pathOf(file)} has ${size} bytes, not ${file.size}`);
-    const open = await files.open(join(folder, pathOf(file)), 'read');
-    try {
-      yield* piecesOf(open, size);
-    } finally {
-      await open.close().catch(() => {});
-    }
-  } catch (error) {
-    await orDeleted({ folder, id })(error);
-  }
-}
-
-const orDeleted =
-  ({ folder, id }: Pick<FoundCheckpoint, 'folder' | 'id'>) =>
-  async (error: unknown): Promise<never> => {
-    if ((await files.stat(folder)) !== undefined) throw error;
-    throw new GaiosError('CHECKPOINT_NOT_FOUND', `the node deleted checkpoint ${id} in the meantime`);
-  };

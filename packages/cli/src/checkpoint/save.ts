@@ -6,11 +6,11 @@ import type { Command } from 'commander';
 import type { BackupResult } from 'gaios';
 import { examineCheckpoint } from 'gaios/internal';
 import { backUpTo, type Sources } from '@gaios/operations/internal';
+import { lacksText } from '@gaios/operations/restore/internal';
 import { usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { ProgressBar } from './bar.ts';
 import { withEncryption, type EncryptFlags } from './key-options.ts';
-import { lacksText } from './lacks.ts';
 import { s3Of, withS3, type S3Flags } from './s3-options.ts';
 
 export interface SaveFlags extends S3Flags, EncryptFlags {

@@ -3,15 +3,21 @@
 import { Option, type Command } from 'commander';
 import type { SqlResult, SqlValue } from '@gaios/machine/internal';
 import { INSPECT_LIMITS } from '@gaios/operations/internal';
+import { faithfulJson } from '@gaios/operations/restore/internal';
 import { finishAdmin } from '../admin/options.ts';
 import type { Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
-import type { CliIo } from '../io.ts';
-import { faithfulJson } from '../log/json.ts';
-import { counted, table } from '../table.ts';
-import { askGroups, jsonOf, tellErrors, withInspectOptions } from '../inspect/ask.ts';
-import type { GroupAnswer, InspectFlags } from '../inspect/ask.ts';
+import {
+  askGroups,
+  jsonOf,
+  tellErrors,
+  withInspectOptions,
+  type GroupAnswer,
+  type InspectFlags,
+} from '../inspect/ask.ts';
 import { csv, type CsvCell } from '../inspect/csv.ts';
+import type { CliIo } from '../io.ts';
+import { counted, table } from '../table.ts';
 
 interface Flags extends InspectFlags {
   readonly csv?: true;

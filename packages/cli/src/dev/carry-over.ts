@@ -2,15 +2,20 @@
 
 import { decodeEntry, encodeEntry } from '@gaios/machine';
 import type { LogRecord, StateMachine } from '@gaios/sm-base';
-import { lineOf } from '../log/decode.ts';
-import type { LogFolder } from '../log/folder.ts';
-import type { GroupLog } from '../log/group-log.ts';
-import { classNameOf } from '../log/machines.ts';
-import { currentReplica } from '../log/typed-machines.ts';
+import {
+  classNameOf,
+  CommandThrows,
+  currentReplica,
+  lineOf,
+  withReplay,
+  type GroupLog,
+  type LogFolder,
+  type Operation,
+  type ReplayOptions,
+} from '@gaios/operations/restore/internal';
 import type { MachinesModule } from '../module/machines-module.ts';
 import { INSTANCE_MAX } from '../parse.ts';
 import { RANDOM } from '../replay/migration.ts';
-import { CommandThrows, withReplay, type Operation, type ReplayOptions } from '../replay/replay.ts';
 
 export interface Change {
   readonly text: string;

@@ -12,10 +12,16 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } 
 import { basename, join, relative } from 'node:path';
 import { isSnapshotMachine, printable } from '@gaios/sm-base';
 import { withoutCheckpoints } from '@gaios/checkpoint';
-import { importCheckpoints, nodeFolder } from '../checkpoint/import.ts';
+import {
+  importCheckpoints,
+  makeMachines,
+  nodeFolder,
+  type LogFolder,
+  type Start,
+} from '@gaios/operations/restore/internal';
+import { restorePorts } from 'gaios/internal';
 import { usageError } from '../failure.ts';
-import { withFolderOrBackup, withLogFolder, type LogFolder } from '../log/folder.ts';
-import { makeMachines } from '../log/machines.ts';
+import { withFolderOrBackup, withLogFolder } from '../log/folder.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
 import { carryOver, type Change } from './carry-over.ts';
 import { NODE_IDS } from './cluster.ts';
@@ -51,6 +57,7 @@ export class DevData {
     if (changes === undefined) return rmSync(this.#saved, { recursive: true });
     const out = join(this.#work, 'nodes');
     await importCheckpoints({
+      ports: restorePorts,
       fetch: () => Promise.resolve(backup),
       out,
       nodes: nodes.map(({ nodeId, peer }) => ({ nodeId, address: peer, role: 'voter' })),

@@ -12,8 +12,9 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { printable } from '@gaios/sm-base';
+import { importCheckpoints, nodeFolder } from '@gaios/operations/restore/internal';
+import { restorePorts } from 'gaios/internal';
 import type { FetchFlags } from '../checkpoint/fetch.ts';
-import { importCheckpoints, nodeFolder } from '../checkpoint/import.ts';
 import { usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { fetchWithoutLog } from '../restore/destination.ts';
@@ -50,6 +51,7 @@ export const restoreCopy = async (
   rmSync(work, { recursive: true, force: true });
   mkdirSync(work, { recursive: true, mode: 0o700 });
   await importCheckpoints({
+    ports: restorePorts,
     fetch: async (scratch) => {
       const newFolder = (): string => mkdtempSync(join(scratch, 'part-'));
       if (flags.at === undefined) return fetchWithoutLog(backup, flags, io, newFolder);

@@ -5,18 +5,23 @@ import { join } from 'node:path';
 import { replicaOf } from '@gaios/machine';
 import { GaiosError, printable, type StateMachine } from '@gaios/sm-base';
 import { KEEP_STORE_IN } from '@gaios/sm-base/internal';
-import { findGroup } from '../checkpoint/find.ts';
+import {
+  classNameOf,
+  differenceHandler,
+  findGroup,
+  isSqlite,
+  jsonPieces,
+  pointIn,
+  withReplay,
+  type LogSource,
+  type Replay,
+} from '@gaios/operations/restore/internal';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { timeText } from '../table.ts';
-import { isSqlite, stateOf } from '../log/inspect.ts';
-import { jsonPieces } from '../log/json.ts';
-import { classNameOf } from '../log/machines.ts';
-import type { LogSource } from '../log/source.ts';
+import { stateOf } from '../log/inspect.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
-import { progressOf, withReplay, type Replay } from '../replay/replay.ts';
-import { differenceHandler } from '../restore/differences.ts';
-import { pointIn } from '../restore/point-in-log.ts';
+import { progressOf } from '../replay/progress.ts';
+import { timeText } from '../table.ts';
 import { ownFormat, writePlain, type Written } from './plain.ts';
 
 /** How far this computer's clock may be behind those of the cluster. */

@@ -2,13 +2,11 @@
 
 import { rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import Database from 'better-sqlite3';
 import { nodeFiles, SNAPSHOT_PATH, withFile } from '@gaios/checkpoint';
 import { readSnapshot } from '@gaios/machine/internal';
-import { pathOf, type FoundCheckpoint } from '../checkpoint/find.ts';
-import { verifiedPieces } from '../checkpoint/read.ts';
+import { jsonPieces, pathOf, verifiedPieces, type FoundCheckpoint } from '@gaios/operations/restore/internal';
 import { CliError } from '../failure.ts';
-import { jsonPieces } from '../log/json.ts';
+import Database from 'better-sqlite3';
 
 /** Stands for the file `<groupIdx>.<format>`. */
 export interface Written {

@@ -4,27 +4,32 @@ import { chmodSync, lstatSync, renameSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { nodeFiles } from '@gaios/checkpoint';
 import { GaiosError, printable } from '@gaios/sm-base';
+import {
+  findCheckpoints,
+  loadable,
+  newest,
+  unknownGroup,
+  withArchive,
+  type FoundCheckpoint,
+  type LogSource,
+} from '@gaios/operations/restore/internal';
 import { askFirst } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
 import { longCall, type LongFlags } from '../admin/long-call.ts';
 import { clientsOf } from '../admin/options.ts';
-import { withScratch } from '../temporary.ts';
 import { adminSources } from '../checkpoint/admin-source.ts';
-import { loadable } from '../checkpoint/examine.ts';
 import type { FetchFlags } from '../checkpoint/fetch.ts';
-import { findCheckpoints, type FoundCheckpoint } from '../checkpoint/find.ts';
 import { save } from '../checkpoint/save.ts';
-import { newest } from '../checkpoint/select.ts';
 import { jsonLine } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import { locate } from '../inspect/ask.ts';
 import type { CliIo } from '../io.ts';
-import { timeText } from '../table.ts';
 import { withNodes } from '../log/nodes.ts';
-import { unknownGroup, type LogSource } from '../log/source.ts';
 import { loadBesideReleases } from '../module/machines-module.ts';
-import { withArchive } from '../restore/archive.ts';
+import { restoreContext } from '../restore/context.ts';
 import { fetchWithoutLog, findHistory, noHistory } from '../restore/destination.ts';
+import { timeText } from '../table.ts';
+import { withScratch } from '../temporary.ts';
 import { writeAtTime } from './at-time.ts';
 import { writePlain, type Written } from './plain.ts';
 
@@ -105,7 +110,7 @@ const writeNewest = async (
     from === undefined ? await backUp(machine, { ...flags, to: backup }, io, idleMs) : Number(machine);
   const written: Written[] = [];
   for (const checkpoint of await checkpointsOf(backup, smId, flags)) {
-    if (from !== undefined) await loadable(only(checkpoint, smId), { scratch, signal });
+    if (from !== undefined) await loadable(only(checkpoint, smId), restoreContext(flags, io, scratch));
     written.push(await writePlain(checkpoint, smId, folder, { isOurs: from === undefined, signal }));
   }
   return written;
@@ -119,7 +124,7 @@ const writeEarlier = async (job: Job, timeMs: number, flags: ExportFlags, io: Cl
   if (from !== undefined) {
     const history = await findHistory(from, { needsLog: true, untilMs: timeMs }, flags, io);
     if (history === undefined) throw await noHistory(from, flags, io);
-    return withArchive(history, { untilTime: timeMs, group }, { ...job, flags, io }, search);
+    return withArchive(history, { untilTime: timeMs, group }, restoreContext(flags, io, job.scratch), search);
   }
   const clients = await clientsOf(flags, io);
   // The nodes can find only typed machines.

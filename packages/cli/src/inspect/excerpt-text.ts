@@ -2,8 +2,8 @@
 
 import { printable } from '@gaios/sm-base';
 import type { Excerpt, ExcerptContainer } from '@gaios/services/internal';
+import { faithfulJson } from '@gaios/operations/restore/internal';
 import { timeText } from '../table.ts';
-import { faithfulJson } from '../log/json.ts';
 
 /** A container that is longer gets a line for each entry. */
 const LINE_LENGTH_MAX = 100;

@@ -1,10 +1,16 @@
 /** The proposals in a range of a group's log, and what a node does with each. */
 
-import { decodeBatch, RESERVED_SM_ID, unwrapRequest } from '@gaios/sm-base';
-import type { LogRecord, Proposal, UnwrappedValue } from '@gaios/sm-base';
+import {
+  decodeBatch,
+  RESERVED_SM_ID,
+  unwrapRequest,
+  type LogRecord,
+  type Proposal,
+  type UnwrappedValue,
+} from '@gaios/sm-base';
 import { agreedTime } from '@gaios/core';
 import { OfflineState } from '@gaios/engine/internal';
-import type { GroupLog } from './group-log.ts';
+import type { GroupLog } from '@gaios/operations/restore/internal';
 
 /**
  * - `executed`, `skipped`: whether the user's machine gets it.

@@ -3,19 +3,8 @@
 import { compileFunction } from 'node:vm';
 import { InvalidArgumentError } from 'commander';
 import { printable, type QueryContext, type StateMachine } from '@gaios/sm-base';
+import { inForce, isSqlite, runView, type Row } from '@gaios/operations/restore/internal';
 import { CliError } from '../failure.ts';
-import { inForce, runView } from './typed-machines.ts';
-
-/** What this file uses of `SqliteStateMachine`. */
-interface SqliteLike {
-  readonly migrations: readonly unknown[];
-  read<T>(groupIdx: number, body: (database: { all(sql: string, ...parameters: unknown[]): Row[] }) => T): T;
-}
-
-type Row = Readonly<Record<string, unknown>>;
-
-export const isSqlite = (machine: object): machine is SqliteLike =>
-  Array.isArray((machine as Partial<SqliteLike>).migrations) && 'read' in machine;
 
 const TABLES = `SELECT name FROM pragma_table_list WHERE schema = 'main' AND type IN ('table', 'virtual')
   AND name NOT GLOB 'sqlite_*' AND name NOT GLOB 'gaios_*' ORDER BY name`;

@@ -7,13 +7,18 @@ import { MANIFEST_NAME, unsealManifest } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
 import type { GroupStatus } from 'gaios';
 import { folderWriter, type AnswerOf } from '@gaios/operations/internal';
+import {
+  findGroup,
+  GroupLog,
+  pathOf,
+  unknownGroup,
+  type GroupLogParts,
+  type LogSource,
+} from '@gaios/operations/restore/internal';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { askCluster, type Cluster } from '../admin/cluster.ts';
 import { fetchCheckpoint } from '../checkpoint/admin-source.ts';
-import { findGroup, pathOf } from '../checkpoint/find.ts';
 import { withScratch } from '../temporary.ts';
-import { GroupLog, type GroupLogParts } from './group-log.ts';
-import { unknownGroup, type LogSource } from './source.ts';
 
 /** How long a node may be silent, ms. */
 const SILENCE_MS = 60_000;

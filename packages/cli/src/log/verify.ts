@@ -2,10 +2,14 @@
 
 import { decodeBatch, unwrapRequest } from '@gaios/sm-base';
 import { chainChecksum } from 'gaios';
-import { verify } from '../checkpoint/read.ts';
+import {
+  damagedAt,
+  isDamage,
+  verify,
+  type GroupLog,
+  type LogFolder,
+} from '@gaios/operations/restore/internal';
 import { INSTANCE_MAX } from '../parse.ts';
-import type { LogFolder } from './folder.ts';
-import { damagedAt, isDamage, type GroupLog } from './group-log.ts';
 
 export interface Verified {
   readonly groupIdx: number;

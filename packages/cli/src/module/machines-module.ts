@@ -5,37 +5,29 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { importMachines, moduleUrl } from '@gaios/engine/internal';
 import { REPLICA, STRICT } from '@gaios/machine';
-import type { LoadRelease } from '@gaios/machine/internal';
-import * as recipes from '@gaios/recipes';
 import { exportsOf, type BuildOptions, type Exports, type ModuleExports } from '@gaios/releases/internal';
 import { StateMachine, type ClientsOptions, type Node, type NodeOptions } from 'gaios';
 import { printable } from '@gaios/sm-base';
 import { nodeLoader, nodeRows } from 'gaios/internal';
+import { closable, type OpenMachines, type ReplayModule } from '@gaios/operations/restore/internal';
 import { CliError, usageError } from '../failure.ts';
 import { BUILT_SUFFIX, builtRelease, releaseNamedBy, type BuiltRelease } from './release.ts';
+import * as recipes from '@gaios/recipes';
 
 type MakeMachines = NonNullable<NodeOptions['stateMachines']>;
 type MachineClass = new (options: { readonly directory: string }) => StateMachine;
 
 const CALLBACKS = ['onMasterChange', 'onMembershipChange'] as const;
 
-export interface MachinesModule {
-  /** What messages call the module: its path, as the user gave it. */
-  readonly name: string;
+export interface MachinesModule extends ReplayModule {
   /** The files that were imported for it: the module itself, and that of its `threads`. */
   readonly entries: readonly string[];
-  /** The names of its classes, also those of its release. Empty if the module exports `stateMachines`. */
-  readonly names: readonly string[];
   /** The names of the user's strict classes that it exports outside a release. */
   readonly unreleased?: readonly string[];
   /** How many groups the classes need: the highest `static groups`, or 1. */
   readonly groupCount: number;
   /** The module's release, if it exports `machines` or is itself a built release. */
   readonly built: BuiltRelease | undefined;
-  /** Loads the releases in a log, although the module has none. */
-  readonly load?: LoadRelease;
-  /** The user has named no module. */
-  readonly isAbsent?: boolean;
   /** The bytes of `built`. */
   readonly release: Uint8Array | undefined;
   /**
@@ -54,13 +46,6 @@ export interface MachinesModule {
   readonly ignored?: readonly string[];
   /** What the module wants to do once its node runs. */
   readonly start: ((node: Node) => unknown) | undefined;
-}
-
-export interface OpenMachines {
-  /** The value for the node's option `stateMachines`. It makes fresh machines at each call. */
-  readonly stateMachines: MakeMachines;
-  /** Closes the machines that have `close`, once no node uses them. Rejects with the first failure, after trying all. */
-  close(): Promise<void>;
 }
 
 /**
@@ -305,26 +290,3 @@ const instancesOf = (classes: readonly MachineClass[], directory: string): State
     const machine = new Class({ directory });
     return isBase && (machine.smId as number | undefined) === undefined ? [] : [machine];
   });
-
-interface Closable {
-  close(): unknown;
-}
-
-const isClosable = (machine: unknown): machine is Closable =>
-  typeof (machine as Partial<Closable> | undefined)?.close === 'function';
-
-const closable = (make: MakeMachines): OpenMachines => {
-  const open: Closable[] = [];
-  return {
-    stateMachines: (groupIdx, kind, life) => {
-      const machines = make(groupIdx, kind, life);
-      // The node explains a result that is no array.
-      if (Array.isArray(machines)) open.push(...(machines as unknown[]).filter(isClosable));
-      return machines;
-    },
-    close: async () => {
-      const results = await Promise.allSettled(open.splice(0).map(async (each) => await each.close()));
-      for (const result of results) if (result.status === 'rejected') throw result.reason;
-    },
-  };
-};

@@ -3,14 +3,23 @@
 import { highestCost } from '@gaios/machine/internal';
 import { costText } from '@gaios/operations/client/internal';
 import { printable } from '@gaios/sm-base';
+import {
+  chooseMachine,
+  commandText,
+  endOf,
+  faithfulJson,
+  isNamed,
+  lackText,
+  lineOf,
+  makeMachines,
+  startText,
+  thrownText,
+  type GroupLog,
+  type LogSource,
+} from '@gaios/operations/restore/internal';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { lineOf } from '../log/decode.ts';
-import type { GroupLog } from '../log/group-log.ts';
 import type { Probe } from '../log/inspect.ts';
-import { faithfulJson } from '../log/json.ts';
-import { chooseMachine, isNamed, makeMachines } from '../log/machines.ts';
-import { endOf, lackText, type LogSource } from '../log/source.ts';
 import type { LoadedApart } from '../module/apart.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
 import { counted, groupsText, ranges, table } from '../table.ts';
@@ -18,7 +27,6 @@ import type { Compared, Difference, Pair } from './compare.ts';
 import { Coverage, type MachineCoverage } from './coverage.ts';
 import { checkGroup, type FixedStall, type GroupCheckOptions } from './deployment.ts';
 import { checkRelease } from './release-check.ts';
-import { commandText, startText, thrownText } from './replay.ts';
 
 export interface AgainstOptions extends Partial<Pick<LoadedApart, 'sharesClass' | 'globals'>> {
   readonly json?: true;

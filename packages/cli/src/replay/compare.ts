@@ -7,26 +7,25 @@
 
 import { createHash } from 'node:crypto';
 import { isSnapshotMachine, type QueryContext, type StateMachine } from '@gaios/sm-base';
-import { isSqlite, stateAsBefore, stateOf, type Probe } from '../log/inspect.ts';
-import { faithfulJson } from '../log/json.ts';
-import { chooseMachine } from '../log/machines.ts';
 import {
+  chooseMachine,
   commandCountOf,
   currentReplica,
+  faithfulJson,
+  isSqlite,
   isStrictClass,
   resultOf,
   usesReleases,
-} from '../log/typed-machines.ts';
-import type { MachinesModule } from '../module/machines-module.ts';
-import { isMigrated } from './migration.ts';
-import {
   withReplay,
   type Command,
   type Operation,
   type Outcome,
   type Replay,
   type ReplayOptions,
-} from './replay.ts';
+} from '@gaios/operations/restore/internal';
+import { stateAsBefore, stateOf, type Probe } from '../log/inspect.ts';
+import type { MachinesModule } from '../module/machines-module.ts';
+import { isMigrated } from './migration.ts';
 
 export type Pair<T> = readonly [T, T];
 

@@ -2,8 +2,7 @@
 
 import type { Definition } from '@gaios/machine';
 import { printable, type StateMachine } from '@gaios/sm-base';
-import { classNameOf } from '../log/machines.ts';
-import { currentReplica } from '../log/typed-machines.ts';
+import { classNameOf, currentReplica } from '@gaios/operations/restore/internal';
 import { groupsText } from '../table.ts';
 import type { Upgraded } from './migration.ts';
 

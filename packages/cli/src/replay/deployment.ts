@@ -11,16 +11,32 @@
 import type { Definition } from '@gaios/machine';
 import { contentsOf, inSlices, printable, type StateMachine } from '@gaios/sm-base';
 import { versionOf } from '@gaios/sm-base/internal';
+import {
+  classNameOf,
+  currentReplica,
+  faithfulJson,
+  hasLaterStart,
+  inForce,
+  isStrictClass,
+  makeMachines,
+  thrownText,
+  usesReleases,
+  withReplay,
+  type Command,
+  type Replay,
+} from '@gaios/operations/restore/internal';
 import { stateOf } from '../log/inspect.ts';
-import { faithfulJson } from '../log/json.ts';
-import { classNameOf, makeMachines } from '../log/machines.ts';
-import { currentReplica, inForce, isStrictClass, usesReleases } from '../log/typed-machines.ts';
-import { compareVersions, ownDigest } from './compare.ts';
-import type { Compared, CompareOptions, Difference, Pair } from './compare.ts';
+import {
+  compareVersions,
+  ownDigest,
+  type Compared,
+  type CompareOptions,
+  type Difference,
+  type Pair,
+} from './compare.ts';
 import type { Coverage } from './coverage.ts';
 import { earlierCommands } from './earlier-commands.ts';
 import { isMigrated, loadStateOf, upgrade } from './migration.ts';
-import { hasLaterStart, thrownText, withReplay, type Command, type Replay } from './replay.ts';
 
 export interface GroupCheckOptions extends CompareOptions {
   /** Whether the user has chosen where to begin. */

@@ -6,9 +6,8 @@
 import { decodeEntry, encodeEntry, replicaOf, type CommandEntry } from '@gaios/machine';
 import { partsOf, skipsOf } from '@gaios/machine/internal';
 import { decodeBatch, unwrapRequest, type StateMachine } from '@gaios/sm-base';
-import type { GroupLog } from '../log/group-log.ts';
+import type { GroupLog, Operation, Replay } from '@gaios/operations/restore/internal';
 import { RANDOM } from './migration.ts';
-import type { Operation, Replay } from './replay.ts';
 
 export async function* earlierCommands(
   log: GroupLog,

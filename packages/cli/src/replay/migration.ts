@@ -5,8 +5,7 @@ import { encodeEntry, isNew, replicaOf, type Definition } from '@gaios/machine';
 import type { MigrationCost } from '@gaios/machine/internal';
 import { isSnapshotMachine, type StateMachine } from '@gaios/sm-base';
 import { executeOne } from '@gaios/engine/internal';
-import { isSqlite } from '../log/inspect.ts';
-import { currentReplica, inForce, isStrictClass } from '../log/typed-machines.ts';
+import { currentReplica, inForce, isSqlite, isStrictClass } from '@gaios/operations/restore/internal';
 
 export const RANDOM = { nextInteger: (): number => randomInt(2 ** 47) };
 

@@ -7,12 +7,18 @@ import { encodeValue } from '@gaios/codec';
 import type { MachineReplica } from '@gaios/machine';
 import { measureCost } from '@gaios/machine/internal';
 import { printable, type StateMachine } from '@gaios/sm-base';
-import { faithfulJson } from '../log/json.ts';
-import { classNameOf, isNamed } from '../log/machines.ts';
-import { currentReplica, usesReleases } from '../log/typed-machines.ts';
+import {
+  classNameOf,
+  currentReplica,
+  faithfulJson,
+  isNamed,
+  thrownText,
+  usesReleases,
+  withReplay,
+  type Replay,
+} from '@gaios/operations/restore/internal';
 import type { Compared, Difference } from './compare.ts';
 import { runOnLatestState, runRecentCommands, type Deployed, type RecentOptions } from './recent-commands.ts';
-import { thrownText, withReplay, type Replay } from './replay.ts';
 import { checkSwitch, switchTo } from './switch.ts';
 
 export interface ReleaseCheckOptions extends RecentOptions {

@@ -1,12 +1,10 @@
 /** Finds, in the destination of scheduled backups, the log archive and the backup that lead to a point in time. */
 
-import { rm, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import type { DirectoryState } from '@gaios/config-sm';
 import { GaiosError, printable } from '@gaios/sm-base';
 import {
   backupNameOf,
-  directoryOf,
   isS3,
   LogArchive,
   openArchiveStore,
@@ -14,6 +12,7 @@ import {
   PrivateKeys,
 } from '@gaios/operations/internal';
 import { groupBy } from '@gaios/operations/client/internal';
+import { findCheckpoints, type History, type Listed } from '@gaios/operations/restore/internal';
 import {
   fetchBackup,
   isArchiveName,
@@ -21,45 +20,11 @@ import {
   portsOf,
   wholeBackupsIn,
   type FetchFlags,
-  type Listed,
 } from '../checkpoint/fetch.ts';
-import { findCheckpoints, type Found } from '../checkpoint/find.ts';
-import { readGroup } from '../checkpoint/read.ts';
 import { s3Of } from '../checkpoint/s3-options.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { timeText } from '../table.ts';
-import { isUpTo, untilOf, type Limits } from './point-in-log.ts';
-
-export interface Context {
-  readonly flags: FetchFlags;
-  readonly io: CliIo;
-  readonly scratch: () => string;
-}
-
-/** The log archive and the backups that a destination has of one cluster. */
-export interface History {
-  readonly pieces: Pieces;
-  /** The complete backups, oldest first. There is at least one. */
-  readonly backups: readonly Listed[];
-  /** Lists the destination again. */
-  stillHas(backup: Listed): Promise<boolean>;
-}
-
-/** The backup from which a restore begins. */
-export interface Start {
-  readonly entry: Listed;
-  readonly found: Found;
-  /** The latest agreed time of its checkpoints. */
-  readonly nowMs: number;
-  /** Where the checkpoint of each group is. */
-  readonly states: readonly {
-    readonly groupIdx: number;
-    readonly instanceId: number;
-    readonly nowMs: number;
-  }[];
-  readonly directory: DirectoryState['entries'];
-}
 
 interface Question {
   readonly needsLog: boolean;
@@ -212,62 +177,4 @@ const whyNoHistory = async (given: string, flags: FetchFlags, io: CliIo): Promis
   if (names.some((name) => /^log-gid\d+$|^\d{9}$/.test(name)))
     return 'has a log, but no complete backup from which it continues. The first backup may still be to come: see `gaios status`';
   return noLog;
-};
-
-/** @throws GaiosError CHECKPOINT_DAMAGED, CHECKPOINT_INCOMPLETE */
-export const startOf = async (entry: Listed, found: Found, advice = ''): Promise<Start> => {
-  const [damaged] = found.unusable;
-  if (damaged !== undefined)
-    throw new GaiosError(
-      'CHECKPOINT_DAMAGED',
-      `${entry.location}, group ${damaged.groupIdx}: ${damaged.why}${advice}`,
-    );
-  const states: Start['states'][number][] = [];
-  let directory: Start['directory'] | undefined;
-  for (const checkpoint of found.checkpoints) {
-    const [{ groupIdx }, group] = [checkpoint, await readGroup(checkpoint)];
-    states.push({ groupIdx, instanceId: group.state.instanceId, nowMs: group.state.nowMs });
-    if (groupIdx === 0) directory = directoryOf(group);
-  }
-  if (directory === undefined)
-    throw new GaiosError('CHECKPOINT_INCOMPLETE', `${entry.location} has no checkpoint of group 0`);
-  // The backup lacks these groups, so it leads to no point at which one of them still existed.
-  for (const { instanceId, nowMs } of found.contents?.destroyed ?? [])
-    states.push({ groupIdx: 0, instanceId, nowMs });
-  return {
-    entry,
-    found,
-    states,
-    directory,
-    nowMs: states.reduce((most, { nowMs }) => Math.max(most, nowMs), 0),
-  };
-};
-
-export const fetchStart = async (
-  entry: Listed,
-  { flags, io, scratch }: Context,
-  advice = '',
-): Promise<Start> =>
-  startOf(entry, await findCheckpoints(await fetchBackup(entry.location, flags, io, scratch)), advice);
-
-/** Fetches the newest backup that has nothing from after the point. If there is none, `orOldest` takes the oldest. */
-export const startFor = async (
-  { backups }: History,
-  limits: Limits & { readonly orOldest: boolean },
-  context: Context,
-): Promise<Start> => {
-  for (let at = backups.length - 1; ; at--) {
-    const [entry, earlier] = [backups[at]!, backups[at - 1]];
-    if (earlier !== undefined && entry.atMs > (limits.untilTime ?? Infinity)) continue;
-    const folder = context.scratch();
-    const advice = earlier && `. To start from the backup before it, name ${earlier.location} and a time`;
-    const start = await fetchStart(entry, { ...context, scratch: () => folder }, advice);
-    const isEarly = start.states.every((state) => isUpTo(state, untilOf(limits, state.groupIdx)));
-    if (isEarly || (earlier === undefined && limits.orOldest)) return start;
-    if (earlier === undefined) {
-      const detail = `no backup is that old. The earliest time that can be restored is ${timeText(start.nowMs)}`;
-      throw new GaiosError('CHECKPOINT_NOT_FOUND', detail, { facts: { earliestMs: start.nowMs } });
-    }
-    await rm(folder, { recursive: true });
-  }
 };

@@ -2,21 +2,25 @@
 
 import { decodeBatch } from '@gaios/sm-base';
 import { ArchiveReader, isOfPiece, keyOf, reachOf, type FollowedLog } from '@gaios/operations/internal';
-import { timeText } from '../table.ts';
-import { LogFolder } from '../log/folder.ts';
-import { GroupLog } from '../log/group-log.ts';
-import type { LogSource } from '../log/source.ts';
-import { extentOf } from './archive.ts';
 import {
   afterBackup,
+  extentOf,
   firstPieceOf,
   groupAfter,
+  GroupLog,
+  isShort,
+  LogFolder,
+  shortfall,
+  startFor,
   startsOf,
   withArchivedLogs,
+  type History,
+  type LogSource,
   type Origin,
-} from './archived-logs.ts';
-import { startFor, type Context, type History, type Start } from './destination.ts';
-import { isShort, shortfall } from './shortfall.ts';
+  type Start,
+} from '@gaios/operations/restore/internal';
+import { timeText } from '../table.ts';
+import type { CliContext } from './context.ts';
 
 /** Up to this many pieces after a backup, a dump begins at the backup, which tells whether each command was executed. */
 const NEAR_PIECES = 32;
@@ -33,7 +37,7 @@ export interface Dumped {
 export const dumpArchive = async (
   history: History,
   wanted: Dumped,
-  context: Context,
+  context: CliContext,
   dump: (log: GroupLog, source?: LogSource) => Promise<void>,
 ): Promise<void> => {
   const { flags, io, scratch } = context;

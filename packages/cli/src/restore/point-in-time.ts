@@ -1,57 +1,24 @@
-/**
- * Restores to a point in time. It executes each group's log up to that point on the user's machines, makes a checkpoint
- * there, and puts these together as a new backup. So the import is the same as ever, and the new cluster has nothing of
- * what came later.
- */
+/** Continues a backup with the log that the flags of a command name. */
 
-import { GaiosError, printable } from '@gaios/sm-base';
-import { backUpTo, directoryOf, groupsNamedBy, type BackupSource } from '@gaios/operations/internal';
+import { GaiosError } from '@gaios/sm-base';
+import {
+  findCheckpoints,
+  replayToPoint,
+  withArchive,
+  type Found,
+  type LogFolder,
+  type Restored,
+} from '@gaios/operations/restore/internal';
 import { fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
-import { findCheckpoints, findGroup, type Found, type FoundCheckpoint } from '../checkpoint/find.ts';
-import { infoOf, openFound } from '../checkpoint/folder-source.ts';
-import { readGroup } from '../checkpoint/read.ts';
-import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { withLogFolder, type LogFolder } from '../log/folder.ts';
-import type { GroupLog } from '../log/group-log.ts';
-import { endOf } from '../log/source.ts';
-import { loadBesideReleases, loadMachines, type MachinesModule } from '../module/machines-module.ts';
-import { progressOf, withReplay, type ReplayOptions } from '../replay/replay.ts';
-import { ranges } from '../table.ts';
-import { withArchive } from './archive.ts';
+import { withLogFolder } from '../log/folder.ts';
+import { loadBesideReleases, loadMachines } from '../module/machines-module.ts';
+import { restoreContext } from './context.ts';
 import { fetchUnarchived, findHistory, noHistory } from './destination.ts';
-import { differenceHandler } from './differences.ts';
 import type { PointFlags } from './point-flags.ts';
-import { isUpTo, pointIn, untilOf, type Limits } from './point-in-log.ts';
 
 export interface RestoreFlags extends FetchFlags, PointFlags {
   readonly partial?: true;
-}
-
-interface PointOptions extends Limits {
-  readonly partial?: true;
-  readonly acceptDifferences?: true;
-  readonly warn: (text: string) => void;
-  readonly progressOf: (groupIdx: number) => ReplayOptions['progress'];
-}
-
-/** Where the restore of a group has stopped. */
-export interface Point {
-  readonly groupIdx: number;
-  readonly instanceId: number;
-  /** The agreed time of that instance, ms since 1970. */
-  readonly nowMs: number;
-  /** Whether the restore has used this log to its end. A node may have had more. */
-  readonly isEndOfLog: boolean;
-}
-
-export interface Restored {
-  /** The folder of the backup to import. */
-  readonly folder: string;
-  /** Where each group has stopped. Absent if no log was executed. */
-  readonly points?: readonly Point[];
-  /** The time at which the groups have stopped, if there is one for all. */
-  readonly untilMs?: number | undefined;
 }
 
 /**
@@ -64,30 +31,13 @@ export const restoreToPoint = async (
   io: CliIo,
   scratch: () => string,
 ): Promise<Restored> => {
-  const { log: paths, partial } = flags;
-  const { signal } = io;
-  const replay = async (
-    folders: readonly LogFolder[],
-    backup: Found,
-    module: MachinesModule,
-    untilTime = flags.untilTime,
-  ): Promise<Restored> => {
-    const replays = new Replays(backup, folders, module, {
-      ...flags,
-      untilTime,
-      warn: (text): void => io.err(`warning: ${text}\n`),
-      progressOf: (groupIdx) => progressOf(groupIdx, flags, io),
-    });
-    const [sources, to] = [{ sources: [await replays.source()], absent: noLog }, scratch()];
-    await backUpTo({ to }, () => Promise.resolve(sources), { partial, signal, nowMs: Date.now() }).catch(
-      reword,
-    );
-    return { folder: to, points: replays.points, untilMs: flags.untilInstance ? undefined : untilTime };
-  };
+  const [{ log: paths }, context] = [flags, restoreContext(flags, io, scratch)];
   if (paths !== undefined) {
     const backup = await findCheckpoints(await fetchBackup(given, flags, io, scratch));
     const module = await loadMachines(flags.module);
-    return withLogFolders(paths, backup, signal, (folders) => replay(folders, backup, module));
+    return withLogFolders(paths, backup, io.signal, (folders) =>
+      replayToPoint({ folders, backup, module }, flags, context),
+    );
   }
   const needsLog = (flags.untilTime ?? flags.untilInstance ?? flags.module) !== undefined;
   const history = await findHistory(given, { needsLog, untilMs: flags.untilTime }, flags, io);
@@ -100,18 +50,9 @@ export const restoreToPoint = async (
     );
   if (history === undefined) return { folder: await fetchUnarchived(given, flags, io, scratch) };
   const module = await loadBesideReleases(flags.module);
-  return withArchive(history, flags, { flags, io, scratch }, (source, untilTime) =>
-    replay([source], source.found, module, untilTime),
+  return withArchive(history, flags, context, (source, untilTime) =>
+    replayToPoint({ folders: [source], backup: source.found, module }, { ...flags, untilTime }, context),
   );
-};
-
-/** Rewords an error that speaks of a backup. The replay makes one, but the user has asked for a restore. */
-const reword = (error: unknown): never => {
-  if (!(error instanceof GaiosError) || !('groups' in error.facts)) throw error;
-  const problem = error.message.replace('cannot be backed up', 'cannot be restored to that point');
-  throw new GaiosError(error.code, `${problem}. To restore the other groups, add --partial`, {
-    facts: error.facts,
-  });
 };
 
 const withLogFolders = <T>(
@@ -140,153 +81,3 @@ const checkSameCluster = ({ checkpoints }: Found, folder: LogFolder, path: strin
   const detail = `${path} is not a data folder of the cluster that the backup came from`;
   throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { gid, folderGid: folder.group(0).gid } });
 };
-
-const noLog = (): GaiosError =>
-  new GaiosError(
-    'CHECKPOINT_INCOMPLETE',
-    'no folder has its log: use --log to add the data folder of a node that ran the group',
-  );
-
-class Replays {
-  readonly points: Point[] = [];
-  readonly #backup: Found;
-  readonly #folders: readonly LogFolder[];
-  readonly #module: MachinesModule;
-  readonly #options: PointOptions;
-  /** The checkpoints that were offered to the new backup, by `groupIdx/id`. */
-  readonly #offered = new Map<string, FoundCheckpoint>();
-
-  constructor(backup: Found, folders: readonly LogFolder[], module: MachinesModule, options: PointOptions) {
-    this.#backup = backup;
-    this.#folders = folders;
-    this.#module = module;
-    this.#options = options;
-  }
-
-  /**
-   * The source of the new backup, which replays each group when its checkpoint is asked for. Group 0 is replayed first,
-   * since it says which groups there were at that point.
-   */
-  async source(): Promise<BackupSource> {
-    const ofGroup0 = await this.#replay(0, 0).catch((error: unknown) => {
-      if (!(error instanceof GaiosError)) throw error;
-      throw new GaiosError(error.code, `group 0: ${error.message}`, { facts: error.facts, cause: error });
-    });
-    const zero = await readGroup(ofGroup0);
-    const [directory, groupIdxs] = [directoryOf(zero), groupsNamedBy(zero)];
-    this.#checkNamed(groupIdxs);
-    this.#warnOfLater(groupIdxs, directory);
-    const lifeOf = (groupIdx: number): number => directory.get(groupIdx)?.life ?? 0;
-    const groups: BackupSource['groups'][number][] = [];
-    for (const groupIdx of groupIdxs) {
-      const stored = this.#options.partial ? await this.#older(groupIdx) : [];
-      groups.push({
-        groupIdx,
-        gid: 0,
-        state: 'running',
-        kind: directory.get(groupIdx)?.kind ?? '',
-        checkpoints: { stored },
-      });
-    }
-    return {
-      name: 'the replay',
-      groups,
-      checkpoint: async (groupIdx) =>
-        this.#offer(groupIdx === 0 ? ofGroup0 : await this.#replay(groupIdx, lifeOf(groupIdx))),
-      open: (groupIdx, id) => Promise.resolve(openFound(this.#offered.get(`${groupIdx}/${id}`)!)),
-    };
-  }
-
-  #checkNamed(groupIdxs: readonly number[]): void {
-    for (const named of this.#options.untilInstance?.keys() ?? []) {
-      if (named === undefined ? groupIdxs.length === 1 : groupIdxs.includes(named)) continue;
-      const problem = `--until-instance must name one of the groups ${ranges(groupIdxs)}, as in 0=1200`;
-      throw usageError(problem);
-    }
-  }
-
-  #warnOfLater(groupIdxs: readonly number[], directory: ReturnType<typeof directoryOf>): void {
-    const known = new Set([...groupIdxs, ...directory.keys()]);
-    const later = this.#folders
-      .flatMap((folder) => folder.groupIdxs.map((groupIdx) => folder.group(groupIdx)))
-      .filter(({ groupIdx, life }) => !known.has(groupIdx) || life > (directory.get(groupIdx)?.life ?? 0))
-      .map(({ groupIdx }) => groupIdx);
-    if (later.length > 0)
-      this.#options.warn(
-        `group ${ranges(later)} was created after that point in the log of group 0, and is left out`,
-      );
-  }
-
-  #offer(checkpoint: FoundCheckpoint): ReturnType<typeof infoOf> {
-    this.#offered.set(`${checkpoint.groupIdx}/${checkpoint.id}`, checkpoint);
-    return infoOf(checkpoint);
-  }
-
-  /**
-   * The backup's own checkpoint of a group, which stands in if the log does not lead to the point. A checkpoint from
-   * after the point is not offered, since it would include the command that the user wants to undo.
-   */
-  async #older(groupIdx: number): Promise<ReturnType<typeof infoOf>[]> {
-    const checkpoint = this.#backup.checkpoints.findLast((each) => each.groupIdx === groupIdx);
-    if (checkpoint === undefined) return [];
-    const { state } = await readGroup(checkpoint);
-    return isUpTo(state, untilOf(this.#options, groupIdx)) ? [this.#offer(checkpoint)] : [];
-  }
-
-  /**
-   * Replays a group up to the point, and returns its checkpoint. It uses the longest log that a checkpoint leads into.
-   * A shorter log than the longest will do only if it reaches the point.
-   */
-  async #replay(groupIdx: number, life: number): Promise<FoundCheckpoint> {
-    const until = untilOf(this.#options, groupIdx);
-    const logs = this.#folders
-      .filter(({ groupIdxs }) => groupIdxs.includes(groupIdx))
-      .map((folder) => ({ folder, log: folder.group(groupIdx) }))
-      .filter(({ log }) => log.life === life && (log.gid !== 0 || log.meta.chosenUpTo > 0))
-      .toSorted(
-        (a, b) => b.log.gids.length - a.log.gids.length || b.log.meta.chosenUpTo - a.log.meta.chosenUpTo,
-      );
-    const [longest] = logs;
-    if (longest === undefined) throw noLog();
-    const { gid, meta } = longest.log;
-    if ((until.instanceId ?? 0) > meta.chosenUpTo)
-      throw new CliError(
-        `--until-instance: the log of group ${groupIdx} is known only up to instance ${meta.chosenUpTo}`,
-      );
-    let failure: GaiosError | undefined;
-    for (const { folder, log } of logs.filter((each) => each.log.gid === gid)) {
-      try {
-        const to = await pointIn(log, until);
-        if (to !== undefined || log.meta.chosenUpTo === meta.chosenUpTo)
-          return await this.#execute(folder, log, to);
-      } catch (error) {
-        if (!(error instanceof GaiosError)) throw error;
-        failure ??= error;
-      }
-    }
-    // The code is changed so that the backup does not ask again, as it would ask a running node.
-    const code = failure?.code === 'CHECKPOINT_NOT_FOUND' ? 'CHECKPOINT_INCOMPLETE' : failure!.code;
-    throw new GaiosError(code, failure!.message, { facts: failure!.facts, cause: failure });
-  }
-
-  async #execute(folder: LogFolder, log: GroupLog, point: number | undefined): Promise<FoundCheckpoint> {
-    const { groupIdx, meta } = log;
-    const to = await endOf(log, point, this.#options.warn);
-    if (to === 0) throw new GaiosError('CHECKPOINT_INCOMPLETE', 'it was founded after that point');
-    const warn = (text: string): void => this.#options.warn(`group ${groupIdx}: ${printable(text)}`);
-    const root = folder.scratch();
-    const progress = this.#options.progressOf(groupIdx);
-    const onDifference = differenceHandler(this.#options, warn);
-    await withReplay(
-      { folder, log, from: to, to, machine: undefined, warn, progress, onDifference },
-      this.#module,
-      (replay) => replay.makeCheckpoint(root),
-    );
-    const [checkpoint] = (await findGroup(root, groupIdx)).checkpoints;
-    const { nowMs } = (await readGroup(checkpoint!)).state;
-    // An archive is known to be complete up to `untilTime`, so reaching its end leaves nothing in doubt.
-    const isCut = folder.kind === 'archive' && this.#options.untilTime !== undefined;
-    this.points.push({ groupIdx, instanceId: to, nowMs, isEndOfLog: to === meta.chosenUpTo && !isCut });
-    return checkpoint!;
-  }
-}

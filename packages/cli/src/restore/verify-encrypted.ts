@@ -2,9 +2,8 @@
 
 import { GaiosError, printable } from '@gaios/sm-base';
 import { isOfPiece, keyOf, type Pieces } from '@gaios/operations/internal';
+import { firstPieceOf, type Context, type History } from '@gaios/operations/restore/internal';
 import { compare, type EncryptedBackup } from '../checkpoint/encrypted.ts';
-import { firstPieceOf } from './archived-logs.ts';
-import type { Context, History } from './destination.ts';
 
 export interface ComparedArchive {
   /** How many pieces match their hashes. */
@@ -37,7 +36,7 @@ export const compareArchive = async (history: History, context: Context): Promis
   // The nodes may have deleted the oldest backup and its pieces meanwhile.
   const isGone = async (): Promise<boolean> => later.length > 0 && !(await history.stillHas(oldest!));
   try {
-    const compared = await compareFrom(history.pieces, firstPieceOf(history, oldest!), context.io.signal);
+    const compared = await compareFrom(history.pieces, firstPieceOf(history, oldest!), context.signal);
     if (compared.problems.length === 0 || !(await isGone())) return compared;
   } catch (error) {
     if (!(error instanceof GaiosError) || !(await isGone())) throw error;

@@ -3,12 +3,19 @@
 import { rm } from 'node:fs/promises';
 import { GaiosError, printable } from '@gaios/sm-base';
 import { isOfPiece, keyOf, reachOf, type GroupLife } from '@gaios/operations/internal';
-import type { Listed } from '../checkpoint/fetch.ts';
-import type { Found } from '../checkpoint/find.ts';
-import { verify } from '../checkpoint/read.ts';
+import {
+  afterBackup,
+  fetchStart,
+  readArchive,
+  startOf,
+  verify,
+  type Context,
+  type Found,
+  type History,
+  type Listed,
+  type Start,
+} from '@gaios/operations/restore/internal';
 import { timeText } from '../table.ts';
-import { afterBackup, readArchive } from './archived-logs.ts';
-import { fetchStart, startOf, type Context, type History, type Start } from './destination.ts';
 
 export interface VerifiedArchive {
   /** The stretches of time that can be restored, oldest first, in ms since 1970. Both ends are included. */
@@ -61,7 +68,7 @@ const intactStart = async (entry: Listed, context: Context): Promise<Start> => {
   try {
     const start = await fetchStart(entry, { ...context, scratch: () => folder });
     for (const checkpoint of start.found.checkpoints) {
-      const [problem] = await verify(checkpoint, { onBytes: () => {}, signal: context.io.signal });
+      const [problem] = await verify(checkpoint, { onBytes: () => {}, signal: context.signal });
       if (problem === undefined) continue;
       const detail = `${entry.location}, group ${checkpoint.groupIdx}: ${problem.path}: ${problem.why}`;
       throw new GaiosError('CHECKPOINT_DAMAGED', detail);

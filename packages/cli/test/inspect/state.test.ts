@@ -3,6 +3,7 @@
 import { expect, jest, test } from '@jest/globals';
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { parseArgument } from '@gaios/services/internal';
+import { faithfulJson } from '@gaios/operations/restore/internal';
 import { excerptOf, type Excerpt } from '../../../services/src/serving/inspection/excerpt.ts';
 import {
   KEYS_SEARCHED_MAX,
@@ -10,7 +11,6 @@ import {
   valueAt,
 } from '../../../services/src/serving/inspection/state-path.ts';
 import { excerptJson, excerptText } from '../../src/inspect/excerpt-text.ts';
-import { faithfulJson } from '../../src/log/json.ts';
 
 const at = (state: unknown, path: string): unknown =>
   valueAt(

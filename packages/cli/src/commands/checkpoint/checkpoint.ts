@@ -2,13 +2,28 @@
  * `gaios checkpoint list|verify|export|import`: shows the checkpoints in a data folder, and makes and restores backups.
  */
 
-import { printable } from '@gaios/sm-base';
 import { resolve } from 'node:path';
+import { printable } from '@gaios/sm-base';
 import { Option } from 'commander';
 import { lacksKey, type ListedGroup } from '@gaios/operations/internal';
+import {
+  examine,
+  findCheckpoints,
+  lacksOf,
+  lacksText,
+  meant,
+  pathOf,
+  problemOf,
+  readGroup,
+  verify,
+  type Found,
+  type FoundCheckpoint,
+  type History,
+  type Problem,
+  type Workplace,
+} from '@gaios/operations/restore/internal';
 import { bytesText, ProgressBar } from '../../checkpoint/bar.ts';
 import type { EncryptedBackup } from '../../checkpoint/encrypted.ts';
-import { examine, type Workplace } from '../../checkpoint/examine.ts';
 import {
   BACKUP,
   decrypted,
@@ -18,26 +33,16 @@ import {
   withFetching,
   type FetchFlags,
 } from '../../checkpoint/fetch.ts';
-import {
-  findCheckpoints,
-  type Found,
-  type FoundCheckpoint,
-  type Problem,
-  pathOf,
-  problemOf,
-} from '../../checkpoint/find.ts';
 import { folderSource, type FolderSource } from '../../checkpoint/folder-source.ts';
+import { checkpointId } from '../../checkpoint/id.ts';
 import { encryptToOf, withDecryption } from '../../checkpoint/key-options.ts';
-import { lacksOf, lacksText } from '../../checkpoint/lacks.ts';
-import { readGroup, verify } from '../../checkpoint/read.ts';
 import { save, tellSaved, withTarget, type SaveFlags } from '../../checkpoint/save.ts';
-import { meant } from '../../checkpoint/select.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../../command.ts';
 import { CliError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
 import { groupIdx, repeated } from '../../parse.ts';
-import { checkpointId } from '../../checkpoint/id.ts';
-import { findHistory, lostArchive, type Context, type History } from '../../restore/destination.ts';
+import { restoreContext, type CliContext } from '../../restore/context.ts';
+import { findHistory, lostArchive } from '../../restore/destination.ts';
 import {
   compareArchive,
   compareBackup,
@@ -207,7 +212,7 @@ const runVerify = async (given: string, flags: Flags, io: CliIo, scratch: () => 
   const checkArchiveIsThere = (hasLog: boolean | undefined): void => {
     if (isWhole && picked !== undefined && hasLog === true) throw lostArchive(given, picked);
   };
-  const context = { flags, io, scratch };
+  const context = restoreContext(flags, io, scratch);
   if (typeof opened !== 'string' && opened.summary !== undefined && flags.decryptWith === undefined) {
     try {
       checkArchiveIsThere(opened.summary.hasLog);
@@ -228,7 +233,7 @@ const runVerify = async (given: string, flags: Flags, io: CliIo, scratch: () => 
     for (const checkpoint of chosen) {
       const { signal } = io;
       const changed = await verify(checkpoint, { onBytes, signal });
-      const problems = changed.length > 0 ? changed : await loadProblems(checkpoint, { scratch, signal }, io);
+      const problems = changed.length > 0 ? changed : await loadProblems(checkpoint, context, io);
       verified.push({ checkpoint, problems });
     }
   } finally {
@@ -269,7 +274,7 @@ const runVerify = async (given: string, flags: Flags, io: CliIo, scratch: () => 
 const verifyWithoutKey = async (
   backup: EncryptedBackup,
   history: History | undefined,
-  context: Context & { readonly flags: Flags },
+  context: CliContext & { readonly flags: Flags },
 ): Promise<void> => {
   const [{ flags, io }, isPartial] = [context, backup.summary?.isPartial === true];
   const problem = await compareBackup(backup);
@@ -296,7 +301,7 @@ const runExport = async (folder: string, flags: ExportFlags, io: CliIo): Promise
   const saved = await withScratch((scratch) => {
     const find = async (): Promise<FolderSource> => {
       const plain = await decrypted(await openFolder(resolve(folder), flags, io), flags, scratch);
-      return (source = await folderSource(plain, selectionOf(flags), { scratch, signal: io.signal }));
+      return (source = await folderSource(plain, selectionOf(flags), restoreContext(flags, io, scratch)));
     };
     // No node tells this command the keys, so they are easily forgotten.
     return save(

@@ -6,17 +6,25 @@ import { isSameAddress, printable } from '@gaios/sm-base';
 import { describeDisk } from '@gaios/storage-sqlite';
 import type { TargetMember } from 'gaios';
 import { targetPath } from '@gaios/operations/internal';
+import {
+  importCheckpoints,
+  lacksText,
+  seededDisk,
+  type Imported,
+  type ImportOptions,
+  type Point,
+  type Restored,
+  type Start,
+} from '@gaios/operations/restore/internal';
+import { restorePorts } from 'gaios/internal';
 import { ProgressBar } from '../../checkpoint/bar.ts';
 import { BACKUP, fetchBackup, withFetching, type FetchFlags } from '../../checkpoint/fetch.ts';
-import { importCheckpoints, type Imported, type ImportOptions } from '../../checkpoint/import.ts';
-import { lacksText } from '../../checkpoint/lacks.ts';
-import { seededDisk } from '../../checkpoint/seed.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../../command.ts';
 import { usageError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
 import { member, repeated } from '../../parse.ts';
 import { withPoint, type PointFlags } from '../../restore/point-flags.ts';
-import { restoreToPoint, type Point, type Restored } from '../../restore/point-in-time.ts';
+import { restoreToPoint } from '../../restore/point-in-time.ts';
 import { table, timeText } from '../../table.ts';
 
 interface Flags extends FetchFlags, PointFlags {
@@ -93,6 +101,7 @@ const runImport = async (backup: string, flags: Flags, io: CliIo): Promise<void>
   let bar: ProgressBar | undefined;
   let restored: Restored | undefined;
   const imported = await importCheckpoints({
+    ports: restorePorts,
     fetch: async (scratch) => {
       const newFolder = (): string => mkdtempSync(join(scratch, 'part-'));
       if (flags.rebuildIndexes) return fetchBackup(backup, flags, io, newFolder);

@@ -4,22 +4,28 @@ import { readdir } from 'node:fs/promises';
 import { Option } from 'commander';
 import { isS3 } from '@gaios/operations/internal';
 import { printable, type SMFac } from '@gaios/sm-base';
+import {
+  callsOf,
+  carriesCode,
+  decodeValue,
+  faithfulJson,
+  machineName,
+  makeMachines,
+  type GroupLog,
+  type LogSource,
+} from '@gaios/operations/restore/internal';
 import { ADMIN_VARIABLE, clientsOf, withAdmin, type AdminFlags } from '../../admin/options.ts';
 import { withFetching, type FetchFlags } from '../../checkpoint/fetch.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../../command.ts';
 import { CliError, usageError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
-import { callsOf, carriesCode, decodeValue, machineName } from '../../log/decode.ts';
 import { entriesOf, type Entry } from '../../log/entries.ts';
 import { withLogFolder } from '../../log/folder.ts';
-import type { GroupLog } from '../../log/group-log.ts';
-import { faithfulJson } from '../../log/json.ts';
-import { makeMachines } from '../../log/machines.ts';
 import { withNodes } from '../../log/nodes.ts';
-import type { LogSource } from '../../log/source.ts';
 import { verifyGroup, type Verified } from '../../log/verify.ts';
 import { loadMachines } from '../../module/machines-module.ts';
 import { groupIdx, INSTANCE_MAX, instanceId } from '../../parse.ts';
+import { restoreContext } from '../../restore/context.ts';
 import { findHistory, noHistory } from '../../restore/destination.ts';
 import { dumpArchive } from '../../restore/dump.ts';
 import { table, timeText } from '../../table.ts';
@@ -98,7 +104,9 @@ const runDump = async (path: string | undefined, flags: DumpFlags, io: CliIo): P
   const history = await findHistory(path, { needsLog: true, untilMs: untilTime }, flags, io);
   const wanted = { group, sinceMs, untilTime, needsSource: module !== undefined };
   if (history !== undefined)
-    return withScratch((scratch) => dumpArchive(history, wanted, { flags, io, scratch }, dumpLog));
+    return withScratch((scratch) =>
+      dumpArchive(history, wanted, restoreContext(flags, io, scratch), dumpLog),
+    );
   if (isS3(path) || (await readdir(path).catch(() => [])).some((name) => /gid\d/.test(name)))
     throw await noHistory(path, flags, io);
   return withLogFolder(path, io.signal, dump);

@@ -2,6 +2,20 @@
 
 import { InvalidArgumentError, Option } from 'commander';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import {
+  chooseMachine,
+  commandText,
+  endOf,
+  faithfulJson,
+  findCheckpoints,
+  linesOf,
+  startText,
+  withReplay,
+  type Command,
+  type LogSource,
+  type Replay,
+  type ReplayOptions,
+} from '@gaios/operations/restore/internal';
 import { ADMIN_VARIABLE, clientsOf, withAdmin, type AdminFlags } from '../../admin/options.ts';
 import {
   BACKUP,
@@ -11,24 +25,17 @@ import {
   withFetching,
   type FetchFlags,
 } from '../../checkpoint/fetch.ts';
-import { findCheckpoints } from '../../checkpoint/find.ts';
 import { withExamples, withJson, type Register } from '../../command.ts';
 import { CliError, usageError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
-import { linesOf } from '../../log/decode.ts';
-import { timeText } from '../../table.ts';
 import { withFolderOrBackup, withLogFolder } from '../../log/folder.ts';
 import { expression, stateOf, viewProbe, type Probe } from '../../log/inspect.ts';
-import { faithfulJson } from '../../log/json.ts';
-import { chooseMachine } from '../../log/machines.ts';
 import { withNodes } from '../../log/nodes.ts';
-import { endOf, type LogSource } from '../../log/source.ts';
 import { loadApart } from '../../module/apart.ts';
 import { loadMachines, type MachinesModule } from '../../module/machines-module.ts';
 import { groupIdx, INSTANCE_MAX, instanceId } from '../../parse.ts';
 import { checkDeployment } from '../../replay/against.ts';
-import { commandText, startText, withReplay } from '../../replay/replay.ts';
-import type { Command, Replay, ReplayOptions } from '../../replay/replay.ts';
+import { timeText } from '../../table.ts';
 import { withScratch } from '../../temporary.ts';
 
 interface Flags extends AdminFlags, FetchFlags {

@@ -5,18 +5,24 @@ import { decodeState } from '@gaios/codec';
 import type { DeadLettersResult } from '@gaios/machine';
 import { printable } from '@gaios/sm-base';
 import type { MachineSummary, WireDeadLetter } from '@gaios/operations/internal';
+import { faithfulJson, lineOf } from '@gaios/operations/restore/internal';
 import { askFirst } from '../../admin/ask.ts';
 import { finishAdmin, type TimedFlags } from '../../admin/options.ts';
 import { jsonLine, type Register } from '../../command.ts';
 import { CliError, usageError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
-import { lineOf } from '../../log/decode.ts';
-import { faithfulJson } from '../../log/json.ts';
+import {
+  checkAllKnown,
+  choose,
+  clientsFor,
+  gapsText,
+  VALUES_HIDDEN,
+  type Chosen,
+  type MachineFlags,
+} from '../../machine/choose.ts';
+import { commandFor } from '../../machine/report.ts';
 import { groupIdx as parseGroup, integer, timeoutOption } from '../../parse.ts';
 import { counted, table, timeText } from '../../table.ts';
-import { checkAllKnown, choose, clientsFor, gapsText, VALUES_HIDDEN } from '../../machine/choose.ts';
-import type { Chosen, MachineFlags } from '../../machine/choose.ts';
-import { commandFor } from '../../machine/report.ts';
 
 interface ListFlags extends MachineFlags {
   readonly limit: number;

@@ -8,15 +8,12 @@ import { decodeState } from '@gaios/codec';
 import type { MachineStatus, StoppedChannel, StuckChannel } from '@gaios/machine';
 import { printable } from '@gaios/sm-base';
 import type { MachineSummary, WireMessage } from '@gaios/operations/internal';
+import { faithfulJson, lineOf } from '@gaios/operations/restore/internal';
 import { askFirst } from '../../admin/ask.ts';
 import { finishAdmin, type TimedFlags } from '../../admin/options.ts';
 import { jsonLine, type Register } from '../../command.ts';
 import { CliError, usageError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
-import { lineOf } from '../../log/decode.ts';
-import { faithfulJson } from '../../log/json.ts';
-import { groupIdx as parseGroup, integer, timeoutOption } from '../../parse.ts';
-import { counted, table } from '../../table.ts';
 import {
   choose,
   clientsFor,
@@ -26,6 +23,8 @@ import {
   type MachineFlags,
 } from '../../machine/choose.ts';
 import { commandFor } from '../../machine/report.ts';
+import { groupIdx as parseGroup, integer, timeoutOption } from '../../parse.ts';
+import { counted, table } from '../../table.ts';
 
 interface ChannelId {
   readonly group: number;

@@ -1,13 +1,13 @@
 /** A backup and the log archive after it as a source of logs. It refuses a point that the archive does not lead to. */
 
-import { printable } from '@gaios/sm-base';
-import { reachOf, type FollowedLog, type ReaderOptions } from '@gaios/operations/internal';
-import { LogFolder } from '../log/folder.ts';
-import { groupsText, timeText } from '../table.ts';
+import { reachOf, type FollowedLog, type ReaderOptions } from '../archive/reader.ts';
+import { LogFolder } from '../replay/log-folder.ts';
+import { groupsText } from '../util/lists.ts';
+import { timeText } from '../util/time-text.ts';
 import { afterBackup, withArchivedLogs } from './archived-logs.ts';
-import { startFor, type Context, type History, type Start } from './destination.ts';
 import { pointIn, untilOf, type Limits } from './point-in-log.ts';
 import { indexesOf, isShort, shortfall } from './shortfall.ts';
+import { startFor, type Context, type History, type Start } from './start.ts';
 import { TimeAhead } from './time-ahead.ts';
 
 /** How far beyond the wanted time a log is read, for the replicas' reports on their last comparison before it. */
@@ -37,11 +37,9 @@ export const withArchive = async <T>(
   context: Context,
   act: (source: LogFolder, untilTime: number | undefined) => Promise<T>,
 ): Promise<T> => {
-  const { flags, io, scratch } = context;
-  const { signal } = io;
-  const say = (text: string): void => io.err(`${printable(text)}\n`);
+  const { signal, scratch, warn, tell } = context;
   const start = await startFor(history, { ...wanted, orOldest: false }, context);
-  if (!flags.json) say(`Continuing from the backup ${start.entry.location}`);
+  tell?.(`Continuing from the backup ${start.entry.location}`);
   const ahead = new TimeAhead(wanted.untilTime ?? Infinity, start);
   const options = { ...extentOf(wanted), onEntries: ahead.onEntries };
   return withArchivedLogs(history, afterBackup(history, start), options, context, async (logs) => {
@@ -57,10 +55,10 @@ export const withArchive = async <T>(
     if (short.length > 0) {
       const failure = shortfall(short, reader, history, start);
       if (!wanted.partial || reader.failure !== undefined) throw failure;
-      say(`warning: ${groupsText(indexesOf(short))} cannot go that far: ${failure.message}`);
-    } else if (isUneven) say(unevenText(live));
+      warn(`${groupsText(indexesOf(short))} cannot go that far: ${failure.message}`);
+    } else if (isUneven) warn(unevenText(live));
     const timed = live.filter(({ groupIdx }) => untilOf(wanted, groupIdx).instanceId === undefined);
-    await ahead.check(timed, history.pieces, (text) => say(`warning: ${text}`));
+    await ahead.check(timed, history.pieces, warn);
     const groups = live.map((log) => logs.groupOf(log));
     return act(
       new LogFolder(start.found, groups, { kind: 'archive', signal, scratch, directory }),
@@ -96,7 +94,7 @@ const unevenText = (live: readonly FollowedLog[]): string => {
   const endMs = reachOf(live);
   const last = indexesOf(live.filter((log) => reachOf([log]) === endMs));
   return (
-    `warning: the log of ${groupsText(last)} is ${endMs > 0 ? `complete only up to ${timeText(endMs)}` : 'incomplete'}. ` +
+    `the log of ${groupsText(last)} is ${endMs > 0 ? `complete only up to ${timeText(endMs)}` : 'incomplete'}. ` +
     'Each group is restored as far as its log goes, so check `gaios machine messages` afterwards'
   );
 };

@@ -25,13 +25,8 @@ import {
   type ManifestFile,
 } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
-import {
-  CONTENTS_BYTES_MAX,
-  CONTENTS_NAME,
-  decodeContents,
-  followed,
-  type Contents,
-} from '@gaios/operations/internal';
+import { CONTENTS_BYTES_MAX, CONTENTS_NAME, decodeContents, type Contents } from '../backups/contents.ts';
+import { followed } from '../backups/target.ts';
 
 export interface FoundCheckpoint extends IdentifiedManifest {
   readonly groupIdx: number;

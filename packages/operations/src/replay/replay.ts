@@ -5,25 +5,35 @@
 
 import { types } from 'node:util';
 import { GaiosError, printable, type SMFac, type StateMachine } from '@gaios/sm-base';
-import { versionOf, contextOf } from '@gaios/sm-base/internal';
-import { CheckpointStore, join, loadMachine, Making, nodeFiles as files } from '@gaios/checkpoint';
-import type { ReplayOperation } from '@gaios/checkpoint';
+import { contextOf, versionOf } from '@gaios/sm-base/internal';
+import {
+  CheckpointStore,
+  join,
+  loadMachine,
+  Making,
+  nodeFiles as files,
+  type ReplayOperation,
+} from '@gaios/checkpoint';
 import { delayCommits } from '@gaios/machine/internal';
 import { manifestCodec } from '@gaios/proto';
 import { executeOne, OfflineComparison, OfflineState, systemClock, whyTooOld } from '@gaios/engine/internal';
 import { ReleaseRegistry, typedMachines } from '@gaios/services/internal';
-import { ProgressBar } from '../checkpoint/bar.ts';
-import type { FoundCheckpoint } from '../checkpoint/find.ts';
-import { copyCheckpoint, readFramework } from '../checkpoint/read.ts';
-import { CliError, usageError } from '../failure.ts';
-import type { CliIo } from '../io.ts';
-import { decodeValue, lineOf } from '../log/decode.ts';
-import { isDamage, type GroupLog } from '../log/group-log.ts';
-import { faithfulJson } from '../log/json.ts';
-import { chooseMachine, isNamed, makeMachines } from '../log/machines.ts';
-import { movedMachines } from '../log/releases.ts';
-import type { LogSource } from '../log/source.ts';
-import type { MachinesModule } from '../module/machines-module.ts';
+import { ReplayError, usageError } from '../util/replay-error.ts';
+import { decodeValue, lineOf } from './decode.ts';
+import type { FoundCheckpoint } from './find.ts';
+import { isDamage, type GroupLog } from './group-log.ts';
+import { faithfulJson } from './json.ts';
+import { chooseMachine, isNamed, makeMachines } from './machines.ts';
+import type { ReplayModule } from './module.ts';
+import { copyCheckpoint, readFramework } from './read.ts';
+import { movedMachines } from './releases.ts';
+import type { LogSource } from './source.ts';
+
+/** Shows progress. */
+export interface Meter {
+  add(amount: number): void;
+  end(): void;
+}
 
 export interface ReplayOptions {
   readonly folder: LogSource;
@@ -37,7 +47,7 @@ export interface ReplayOptions {
   readonly only?: string;
   readonly warn: (text: string) => void;
   /** Shows how many of the instances were executed. */
-  readonly progress?: ((instances: number) => Pick<ProgressBar, 'add' | 'end'>) | undefined;
+  readonly progress?: ((instances: number) => Meter | undefined) | undefined;
   /** If set, the replay is checked against the hashes in the log. It may throw. */
   readonly onDifference?: (error: GaiosError) => void;
   /** Hooks that let the replay go on although the code does not fit the data. `gaios dev` sets them. */
@@ -78,7 +88,7 @@ export const commandText = (
   `machine ${smId}: ${lineOf(command)}`;
 
 /** A node would stall at this command. */
-export class CommandThrows extends CliError {
+export class CommandThrows extends ReplayError {
   readonly command: Command;
 
   constructor(command: Command, thrown: unknown) {
@@ -91,13 +101,6 @@ export class CommandThrows extends CliError {
 export const startText = (startsAfter: number): string =>
   startsAfter === 0 ? 'from the beginning of the log' : `from the checkpoint of instance ${startsAfter}`;
 
-export const progressOf = (
-  groupIdx: number,
-  { json }: { readonly json?: true },
-  io: CliIo,
-): ReplayOptions['progress'] =>
-  json ? undefined : (total) => new ProgressBar(io, `replaying group ${groupIdx}`, total, 'instances');
-
 /** A result that cannot be stored, and so counts as lost. */
 const LOST = Symbol('lost');
 /** How many instances after its end a checked replay searches for the reports on its last rounds. */
@@ -105,7 +108,7 @@ const REPORTS_WITHIN = 10_000;
 
 export const withReplay = async <T>(
   options: ReplayOptions,
-  module: MachinesModule,
+  module: ReplayModule,
   act: (replay: Replay) => Promise<T>,
 ): Promise<T> => {
   const made = await makeMachines(options.folder, options.log, module, {
@@ -125,7 +128,7 @@ export class Replay {
   /** Where the replay has begun: the instance of the checkpoint, or 0. */
   startsAfter = 0;
   readonly #options: ReplayOptions;
-  readonly #module: MachinesModule;
+  readonly #module: ReplayModule;
   readonly #registry = new ReleaseRegistry();
   readonly #state: OfflineState;
   /** A machine that copied its files while operations went on contains more than the rest of its checkpoint. */
@@ -136,7 +139,7 @@ export class Replay {
   /** The result of the last operation. It is remembered for a repeat of its request. */
   #result: unknown;
 
-  constructor(options: ReplayOptions, machines: SMFac, module: MachinesModule) {
+  constructor(options: ReplayOptions, machines: SMFac, module: ReplayModule) {
     const { groupIdx, life } = options.log;
     this.machines = machines;
     this.#module = module;
@@ -345,7 +348,7 @@ export class Replay {
         (cause: unknown) => {
           if (isOfAnotherKind(cause) && this.#leaveOut(smId)) return;
           const what = `machine ${smId} of ${this.#module.name} cannot load checkpoint ${id} of group ${groupIdx}`;
-          throw new CliError(`${what}\n${thrownText(cause)}`, { cause });
+          throw new ReplayError(`${what}\n${thrownText(cause)}`, { cause });
         },
       );
     }

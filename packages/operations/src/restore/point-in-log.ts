@@ -2,9 +2,8 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { OfflineState } from '@gaios/engine/internal';
-import { timeText } from '../table.ts';
-import type { GroupLog } from '../log/group-log.ts';
-import type { PointFlags } from './point-flags.ts';
+import type { GroupLog } from '../replay/group-log.ts';
+import { timeText } from '../util/time-text.ts';
 
 export interface Until {
   readonly timeMs: number | undefined;
@@ -12,7 +11,12 @@ export interface Until {
   readonly instanceId: number | undefined;
 }
 
-export type Limits = { readonly [Name in 'untilTime' | 'untilInstance']?: PointFlags[Name] | undefined };
+export interface Limits {
+  /** The last time to restore, in ms since 1970. */
+  readonly untilTime?: number | undefined;
+  /** The last instance to restore, by group. The key is undefined if the user has named no group. */
+  readonly untilInstance?: ReadonlyMap<number | undefined, number> | undefined;
+}
 
 export const untilOf = ({ untilTime: timeMs, untilInstance }: Limits, groupIdx: number): Until => {
   const unnamed = groupIdx === 0 ? untilInstance?.get(undefined) : undefined;

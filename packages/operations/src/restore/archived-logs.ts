@@ -1,14 +1,13 @@
 /** Copies logs from the archive into a spool, from which a replay or a dump reads them. */
 
 import { join } from 'node:path';
-import { ArchiveReader, backupNameOf, keyOf } from '@gaios/operations/internal';
-import type { FollowedLog, GroupLife, ReaderOptions } from '@gaios/operations/internal';
-import { ProgressBar } from '../checkpoint/bar.ts';
-import type { Listed } from '../checkpoint/fetch.ts';
-import { backedUpGroup, readDirectory, type FolderGroup } from '../log/folder.ts';
-import { GroupLog } from '../log/group-log.ts';
-import { Spool } from '../log/spool.ts';
-import type { Context, History, Start } from './destination.ts';
+import { keyOf, type GroupLife } from '../archive/piece.ts';
+import { ArchiveReader, type FollowedLog, type ReaderOptions } from '../archive/reader.ts';
+import { backupNameOf } from '../backups/series.ts';
+import { GroupLog } from '../replay/group-log.ts';
+import { backedUpGroup, readDirectory, type FolderGroup } from '../replay/log-folder.ts';
+import type { Spool } from './ports.ts';
+import type { Context, History, Listed, Start } from './start.ts';
 
 /** Where the logs begin. */
 export interface Origin {
@@ -55,14 +54,14 @@ export const readArchive = async (
   { pieces }: History,
   origin: Origin,
   options: Omit<ReaderOptions, 'starts' | 'onPiece'>,
-  { flags, io }: Context,
+  { signal, progress }: Context,
 ): Promise<ArchiveReader> => {
   const endMs = Math.min(options.untilMs?.(0) ?? Infinity, pieces.newest.atMs);
   const seconds = Math.max(0, Math.ceil((endMs - origin.atMs) / 1000));
-  const bar = flags.json ? undefined : new ProgressBar(io, 'reading the log', seconds, 'seconds');
+  const bar = progress?.('reading the log', seconds, 'seconds');
   let shownMs = origin.atMs;
   const onPiece: ReaderOptions['onPiece'] = ({ atMs }) => {
-    io.signal.throwIfAborted();
+    signal.throwIfAborted();
     bar?.add((Math.min(atMs, endMs) - shownMs) / 1000);
     shownMs = Math.min(atMs, endMs);
   };
@@ -114,7 +113,7 @@ export const withArchivedLogs = async <T>(
   context: Context,
   act: (logs: ArchivedLogs) => Promise<T>,
 ): Promise<T> => {
-  const spool = new Spool(join(context.scratch(), 'log.db'));
+  const spool = context.ports.openSpool(join(context.scratch(), 'log.db'));
   try {
     const onEntries: ReaderOptions['onEntries'] = (log, entries, piece) => {
       spool.add(keyOf(log), entries);

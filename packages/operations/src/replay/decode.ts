@@ -16,10 +16,9 @@ import {
 import { SESSIONS_SM_ID } from '@gaios/sm-base/internal';
 import { decodeChange } from '@gaios/core';
 import { decodeCommand } from '@gaios/config-sm';
-import { decodeMasterRecord } from '@gaios/master';
-import { OWN_MACHINE_NAMES, VERSIONS_SM_ID } from '@gaios/engine/internal';
-import { entryText } from '@gaios/operations/internal';
+import { decodeMasterRecord, OWN_MACHINE_NAMES, VERSIONS_SM_ID } from '@gaios/engine/internal';
 import { describeRegistryEntry, RELEASES_SM_ID } from '@gaios/services/internal';
+import { entryText } from '../console/entry-text.ts';
 import { MachineEntry } from './typed-machines.ts';
 
 type Decode = (value: Uint8Array) => unknown;

@@ -1,11 +1,10 @@
 /** What a restore does if its replay does not lead to the state that the cluster had. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { timeText } from '../table.ts';
-import type { PointFlags } from './point-flags.ts';
+import { timeText } from '../util/time-text.ts';
 
 export const differenceHandler =
-  ({ acceptDifferences }: Pick<PointFlags, 'acceptDifferences'>, warn: (text: string) => void) =>
+  ({ acceptDifferences }: { readonly acceptDifferences?: true }, warn: (text: string) => void) =>
   ({ code, message, facts }: GaiosError): void => {
     if (acceptDifferences) return warn(`${message}. The cluster may never have had this state`);
     const advice =

@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { GaiosError, type Random } from '@gaios/sm-base';
 import type { TargetMember } from '@gaios/config-sm';
-import type { OldGroup } from '@gaios/operations/internal';
+import type { OldGroup } from '../backups/old-group.ts';
 
 const hashOf = (...parts: readonly unknown[]): Buffer =>
   createHash('sha256').update(JSON.stringify(parts)).digest();

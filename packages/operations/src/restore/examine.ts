@@ -5,12 +5,13 @@ import { createReadStream } from 'node:fs';
 import { access, constants, stat } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { join, machineFolder } from '@gaios/checkpoint';
-import { damagedFile, type Examined } from '@gaios/operations/internal';
-import { examineCheckpoint, rebuildIndexes } from 'gaios/internal';
-import { pathOf, type FoundCheckpoint } from './find.ts';
-import { copyCheckpoint, verify } from './read.ts';
+import { damagedFile, type Examined } from '../backups/examination.ts';
+import { pathOf, type FoundCheckpoint } from '../replay/find.ts';
+import { copyCheckpoint, verify } from '../replay/read.ts';
+import type { RestorePorts } from './ports.ts';
 
 export interface Workplace {
+  readonly ports: RestorePorts;
   /** Returns a new, private folder. */
   readonly scratch: () => string;
   readonly signal: AbortSignal;
@@ -26,7 +27,7 @@ export const examine = async (checkpoint: FoundCheckpoint, place: Workplace): Pr
     () => false,
   );
   const { folder, manifest } = isWritable ? checkpoint : await copyOf(checkpoint, place);
-  return examineCheckpoint(folder, manifest, place.signal);
+  return place.ports.examine(folder, manifest, place.signal);
 };
 
 const copyOf = async (
@@ -65,7 +66,7 @@ export const loadable = async (
       throw damagedFile(given, { path, why: `${why}. Use another backup${advice}` });
     }
     if (checkpoint === given) checkpoint = await copyOf(given, options);
-    await rebuildIndexes(join(checkpoint.folder, path));
+    await options.ports.rebuildIndexes(join(checkpoint.folder, path));
     checkpoint = await rehashed(checkpoint, path);
     rebuilt.add(path);
     options.onRebuilt(`${given.groupIdx}/${given.id}/${path}`, why);

@@ -1,11 +1,12 @@
 /** Finds the archived logs that end before the wanted point, and says why. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { lacksKey, reachOf, type ArchiveReader, type FollowedLog } from '@gaios/operations/internal';
-import { timeText } from '../table.ts';
-import { groupsText } from '../table.ts';
-import type { History, Start } from './destination.ts';
+import { lacksKey } from '../adapters/age.ts';
+import { reachOf, type ArchiveReader, type FollowedLog } from '../archive/reader.ts';
+import { groupsText } from '../util/lists.ts';
+import { timeText } from '../util/time-text.ts';
 import { untilOf, type Limits } from './point-in-log.ts';
+import type { History, Start } from './start.ts';
 
 export const indexesOf = (logs: readonly FollowedLog[]): number[] => logs.map(({ groupIdx }) => groupIdx);
 

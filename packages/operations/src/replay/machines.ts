@@ -6,13 +6,12 @@ import { recordedSkips } from '@gaios/machine/internal';
 import { CLOSE_GROUP, OPEN_GROUP, printable, SMFac, type StateMachine } from '@gaios/sm-base';
 import { KEEP_STORE_IN } from '@gaios/sm-base/internal';
 import { smNameOf } from '@gaios/services/internal';
-import { usageError } from '../failure.ts';
-import type { MachinesModule } from '../module/machines-module.ts';
+import { usageError } from '../util/replay-error.ts';
 import type { GroupLog } from './group-log.ts';
-import { isSqlite } from './inspect.ts';
+import type { ReplayModule } from './module.ts';
 import { releasedMachines } from './releases.ts';
 import type { LogSource } from './source.ts';
-import { currentReplica } from './typed-machines.ts';
+import { currentReplica, isSqlite } from './typed-machines.ts';
 
 /**
  * The key of the method that makes a `SqliteStateMachine` use another folder. A module's `stateMachines` may have given
@@ -28,7 +27,7 @@ export interface GroupMachines {
 export const makeMachines = async (
   source: LogSource,
   log: GroupLog,
-  module: MachinesModule,
+  module: ReplayModule,
   { mayMove = false }: { readonly mayMove?: boolean } = {},
 ): Promise<GroupMachines> => {
   const { groupIdx, life } = log;
@@ -94,7 +93,7 @@ export const isNamed = (machine: StateMachine, wanted: string): boolean => {
 
 /**
  * Finds the machine with this id or class name. `wanted` may be left out if there is only one machine.
- * @throws CliError usage
+ * @throws ReplayError usage
  */
 export const chooseMachine = (machines: SMFac, wanted: string | undefined): StateMachine => {
   const all = machines.users();

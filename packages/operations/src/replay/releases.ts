@@ -3,8 +3,8 @@
 import type { StateMachine } from '@gaios/sm-base';
 import { OfflineState } from '@gaios/engine/internal';
 import { hasMoved, makeReleased, ReleaseRegistry } from '@gaios/services/internal';
-import type { MachinesModule } from '../module/machines-module.ts';
 import { isDamage } from './group-log.ts';
+import type { ReplayModule } from './module.ts';
 import type { LogSource } from './source.ts';
 
 /**
@@ -21,7 +21,7 @@ interface Options {
 }
 
 /** The machines that the module's release has moved between memory and SQLite. */
-export const movedMachines = ({ kept }: ReleaseRegistry, own: MachinesModule['built']): number[] =>
+export const movedMachines = ({ kept }: ReleaseRegistry, own: ReplayModule['built']): number[] =>
   kept.flatMap(({ smIds, bytes, hash }) =>
     smIds.filter((smId) => own?.classes.has(smId) && hasMoved(smId, own, own.load(bytes, hash))),
   );
@@ -32,7 +32,7 @@ export const movedMachines = ({ kept }: ReleaseRegistry, own: MachinesModule['bu
  */
 export const releasedMachines = async (
   source: LogSource,
-  { built: own, load: given }: MachinesModule,
+  { built: own, load: given }: ReplayModule,
   { directory, taken, mayMove }: Options,
 ): Promise<StateMachine[]> => {
   const load = own?.load ?? given;

@@ -1,8 +1,8 @@
 /** Selects checkpoints by the command's options. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { ahead, isLevel } from '@gaios/operations/internal';
-import type { FoundCheckpoints, FoundCheckpoint } from './find.ts';
+import { ahead, isLevel } from '../backups/old-group.ts';
+import type { FoundCheckpoint, FoundCheckpoints } from '../replay/find.ts';
 
 export interface Selection {
   /** Undefined: all groups. */

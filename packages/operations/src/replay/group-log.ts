@@ -4,8 +4,8 @@ import { setImmediate } from 'node:timers/promises';
 import { GaiosError, type GroupMeta, type LogRecord } from '@gaios/sm-base';
 import type { StoredCheckpoint } from '@gaios/checkpoint';
 import type { Skip } from '@gaios/machine/internal';
-import type { FoundCheckpoint } from '../checkpoint/find.ts';
-import { readFramework } from '../checkpoint/read.ts';
+import type { FoundCheckpoint } from './find.ts';
+import { readFramework } from './read.ts';
 
 /** What a checkpoint and the instances after it are given to. */
 export interface Follower {

@@ -16,7 +16,8 @@ import {
   writeFile,
   type ManifestFile,
 } from '@gaios/checkpoint';
-import { oldGroup, type OldGroup, type OnBytes } from '@gaios/operations/internal';
+import type { OnBytes } from '../backups/back-up.ts';
+import { oldGroup, type OldGroup } from '../backups/old-group.ts';
 import { checkSize, pathOf, problemOf, type FoundCheckpoint, type Problem } from './find.ts';
 
 export interface Progress {

@@ -19,17 +19,18 @@ import {
   privateFiles,
 } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
-import { SqliteLogStorage } from '@gaios/storage-sqlite';
-import { fillTarget, type ListedGroup, type OnBytes } from '@gaios/operations/internal';
+import type { OnBytes } from '../backups/back-up.ts';
+import type { ListedGroup } from '../backups/contents.ts';
+import { fillTarget } from '../backups/target.ts';
+import { findCheckpoints, type Found, type FoundCheckpoint } from '../replay/find.ts';
+import { readGroup, verifiedPieces, type Progress } from '../replay/read.ts';
 import { loadable, type LoadableOptions } from './examine.ts';
-import { findCheckpoints, type Found, type FoundCheckpoint } from './find.ts';
 import { incomplete, lacksOf } from './lacks.ts';
 import { newIncarnations, type NewGroup } from './new-incarnation.ts';
-import { readGroup, verifiedPieces, type Progress } from './read.ts';
 import { drawing, seededDisk, seededGids } from './seed.ts';
 import { newest } from './select.ts';
 
-export interface ImportOptions extends Pick<LoadableOptions, 'onRebuilt' | 'onUndecodable'> {
+export interface ImportOptions extends Pick<LoadableOptions, 'ports' | 'onRebuilt' | 'onUndecodable'> {
   /** Returns the folder of the backup. `scratch` is a place for folders that are removed afterwards. */
   readonly fetch: (scratch: string) => Promise<string>;
   /** The new folder, with a data folder for each node. */
@@ -100,7 +101,9 @@ const build = async (
   const lacking = lacks.filter(({ id }) => id === undefined).map(({ groupIdx }) => groupIdx);
   const { groups: listed = [], destroyed = [] } = backup.contents ?? {};
   const drawGid = only === undefined ? () => randomInt(1, GIDS) : seededGids(only.seed, nodes, old);
-  const storageIds = await (only === undefined ? makeDisks(part, nodes) : makeSeededDisk(part, nodes, only));
+  const storageIds = await (only === undefined
+    ? makeDisks(part, options)
+    : makeSeededDisk(part, options, only));
   const members = nodes
     .map((node): Member => ({ ...node, storageId: storageIds.get(node.nodeId) ?? '' }))
     .toSorted((a, b) => a.nodeId - b.nodeId);
@@ -153,11 +156,11 @@ const checkLacks = ({ contents }: Found, lacks: readonly ListedGroup[], partial:
 /** Creates the storage of each node, which draws its own disk id. Returns the disk ids by node. */
 const makeDisks = async (
   part: string,
-  nodes: readonly TargetMember[],
+  { nodes, ports }: ImportOptions,
 ): Promise<ReadonlyMap<number, string>> => {
   const disks = new Map<number, string>();
   for (const { nodeId } of nodes) {
-    const storage = await SqliteLogStorage.open({ dataDir: nodeFolder(part, nodeId), nodeId });
+    const storage = await ports.openStorage({ dataDir: nodeFolder(part, nodeId), nodeId });
     disks.set(nodeId, storage.identity.storageId);
     await storage.close();
   }
@@ -167,10 +170,10 @@ const makeDisks = async (
 /** Creates the storage of one node. Returns the disk ids of all. */
 const makeSeededDisk = async (
   dataDir: string,
-  nodes: readonly TargetMember[],
+  { nodes, ports }: ImportOptions,
   { nodeId, seed }: NonNullable<ImportOptions['only']>,
 ): Promise<ReadonlyMap<number, string>> => {
-  const storage = await SqliteLogStorage.open({ dataDir, nodeId, random: drawing(seededDisk(seed, nodeId)) });
+  const storage = await ports.openStorage({ dataDir, nodeId, random: drawing(seededDisk(seed, nodeId)) });
   await storage.close();
   return new Map(nodes.map((node) => [node.nodeId, seededDisk(seed, node.nodeId)]));
 };
@@ -180,14 +183,14 @@ const fillFolder = async (
   nodeId: number,
   found: readonly FoundCheckpoint[],
   groups: readonly NewGroup[],
-  progress: Progress,
+  { ports, ...progress }: Progress & Pick<ImportOptions, 'ports'>,
 ): Promise<void> => {
   const root = join(dataDir, 'checkpoints');
   await makeDurableFolder(files, root);
   const store = await CheckpointStore.open({ files, codec: manifestCodec }, { root });
   const byGroup = new Map(found.map((each) => [each.groupIdx, each]));
   for (const group of groups) await writeCheckpoint(store, byGroup.get(group.groupIdx), group, progress);
-  const storage = await SqliteLogStorage.open({ dataDir, nodeId, ifMoved: 'refuse' });
+  const storage = await ports.openStorage({ dataDir, nodeId, ifMoved: 'refuse' });
   try {
     await storage.commit(groups.map(writeOf));
   } finally {

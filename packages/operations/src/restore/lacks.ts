@@ -1,10 +1,10 @@
 /** Whether a backup has all groups: those in its own list, and those that its checkpoint of group 0 names. */
 
 import { GaiosError, printable } from '@gaios/sm-base';
-import { groupsNamedBy, type ListedGroup, type OldGroup } from '@gaios/operations/internal';
-import { distinct, grouped } from '@gaios/operations/client/internal';
-import { groupRanges } from '../table.ts';
-import type { Found } from './find.ts';
+import type { ListedGroup } from '../backups/contents.ts';
+import { groupsNamedBy, type OldGroup } from '../backups/old-group.ts';
+import type { Found } from '../replay/find.ts';
+import { distinct, grouped, ranges } from '../util/lists.ts';
 
 /** `zero`: group 0 of the backup, if it can be read. */
 export const lacksOf = ({ checkpoints, contents }: Found, zero: OldGroup | undefined): ListedGroup[] => {
@@ -30,7 +30,7 @@ export const lacksOf = ({ checkpoints, contents }: Found, zero: OldGroup | undef
 const lackLines = (lacks: readonly ListedGroup[]): string[] => {
   const lineOf = ({ id, problem }: ListedGroup, groups = ''): string =>
     `${id === undefined ? 'no' : 'only an older'} checkpoint of group ${groups} (${printable(problem ?? '')})`;
-  return grouped(lacks, lineOf).map((some) => lineOf(some[0], groupRanges(some)));
+  return grouped(lacks, lineOf).map((some) => lineOf(some[0], ranges(some.map(({ groupIdx }) => groupIdx))));
 };
 
 /** Empty for a whole backup. */

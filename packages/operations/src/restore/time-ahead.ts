@@ -5,9 +5,11 @@
  */
 
 import { decodeBatch, GaiosError } from '@gaios/sm-base';
-import { believed, type FollowedLog, type Pieces, type ReaderOptions } from '@gaios/operations/internal';
-import { timeText } from '../table.ts';
-import type { Start } from './destination.ts';
+import { believed } from '../archive/piece.ts';
+import type { Pieces } from '../archive/pieces.ts';
+import type { FollowedLog, ReaderOptions } from '../archive/reader.ts';
+import { timeText } from '../util/time-text.ts';
+import type { Start } from './start.ts';
 
 /** How many later pieces are looked at for a clock that was corrected. */
 const LATER_PIECES = 1_000;

@@ -18,14 +18,10 @@ import {
   type GroupEntry,
 } from '@gaios/config-sm';
 import { isUnfounded } from '@gaios/config-sm/internal';
-import { MasterStateMachine } from '@gaios/master';
+import { MasterStateMachine } from '@gaios/engine/internal';
 import { encodeFrameworkState, type FrameworkState } from '@gaios/proto';
-import {
-  directoryOf,
-  type DestroyedGroup,
-  type ListedGroup,
-  type OldGroup,
-} from '@gaios/operations/internal';
+import type { DestroyedGroup, ListedGroup } from '../backups/contents.ts';
+import { directoryOf, type OldGroup } from '../backups/old-group.ts';
 
 export interface NewGroup {
   readonly groupIdx: number;

@@ -1,10 +1,12 @@
 /** Where `gaios log replay` finds logs and checkpoints: in a data folder, a backup or an archive, or on running nodes. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { CliError } from '../failure.ts';
-import { INSTANCE_MAX } from '../parse.ts';
-import { groupsText, ranges } from '../table.ts';
+import { groupsText, ranges } from '../util/lists.ts';
+import { ReplayError } from '../util/replay-error.ts';
 import type { GroupLog } from './group-log.ts';
+
+/** Instances are below 2^47. */
+const INSTANCE_MAX = 2 ** 47 - 1;
 
 export interface LogSource {
   readonly kind: 'folder' | 'backup' | 'archive' | 'nodes';
@@ -49,7 +51,7 @@ export const endOf = async (
 ): Promise<number> => {
   const { chosenUpTo } = log.meta;
   const known = `the log of group ${log.groupIdx} is known to be chosen up to instance ${chosenUpTo}`;
-  if (to !== undefined && to > chosenUpTo) throw new CliError(`--to ${to}: ${known}`);
+  if (to !== undefined && to > chosenUpTo) throw new ReplayError(`--to ${to}: ${known}`);
   if (to !== undefined) return to;
   const { done } = await log
     .records(chosenUpTo + 1, INSTANCE_MAX)
