@@ -81,6 +81,10 @@ export const replicaPosition = (node: Node, groupIdx: number): ReplicaPosition |
   return group && positionOf(group);
 };
 
+/** For the simulator, which has no admin port. */
+export const autopilotOf = (node: Node): Assembly['runtime']['autopilot'] =>
+  assemblyOf(node).runtime.autopilot;
+
 /**
  * Runs this process's part of all groups.
  *

@@ -15,6 +15,7 @@ import { drawBytesScenario, runBytes } from '../bytes/workload.ts';
 import { drawCallersScenario, runCallers } from '../callers/workload.ts';
 import { drawRecipesScenario, runRecipes } from '../clients/workload.ts';
 import { runIdentity } from '../identity/workload.ts';
+import { runPlatform } from '../platform/workload.ts';
 import { attackLeases } from '../leases/attack.ts';
 import { drawDamageScenario, runDamage } from '../damage/workload.ts';
 import { drawForkScenario, runFork } from '../forks/workload.ts';
@@ -43,6 +44,7 @@ import type {
   ByModel,
   BySkipModel,
   ByOrder,
+  ByPlatform,
   ByProbe,
   ByPurges,
   ByRecipes,
@@ -90,8 +92,8 @@ export const hunt = (detector: Detector, limits: HuntLimits): Promise<Find | und
 
 /** If this many seeds do not reveal a bug, the detector cannot find it. */
 const SEEDS = 300;
-/** A run of one mistake has few variants. */
-const IDENTITY_SEEDS = 25;
+/** A run of one mistake or episode has few variants. */
+const FEW_SEEDS = 25;
 
 const usedSeconds = (): number => {
   const { user, system } = process.cpuUsage();
@@ -197,9 +199,15 @@ const hunters = {
   skips: byWorkload<BySkips>(drawSkipScenario, (scenario) => runSkip('skip', scenario)),
   identity: ({ mistake }: ByIdentity, limits: HuntLimits) =>
     bySeeds(
-      IDENTITY_SEEDS,
+      FEW_SEEDS,
       limits,
       async (seed) => (await runIdentity({ seed }, { only: mistake })).failure?.message,
+    ),
+  platform: ({ episode, given }: ByPlatform, limits: HuntLimits) =>
+    bySeeds(
+      FEW_SEEDS,
+      limits,
+      async (seed) => (await runPlatform({ seed }, { only: [episode], given })).failure?.message,
     ),
   callbacks: (_by: ByCallbacks, limits: HuntLimits) =>
     bySeeds(

@@ -39,6 +39,7 @@ const effort = ({ detector, after }: Found): string => {
     damage: 'seed',
     skips: 'seed',
     identity: 'seed',
+    platform: 'seed',
     callbacks: 'seed',
     trouble: 'seed',
     order: 'seed',

@@ -29,6 +29,8 @@ const FIRST_DIAL_MS = [1, 400] as const;
 const REDIAL_MS = [50, 600] as const;
 const REFUSED_MS = [500, 2_000] as const;
 const DELAY_MS = [0.1, 2] as const;
+/** Time until a connection is given up whose other end has fallen silent, ms. */
+const GIVE_UP_MS = [1_500, 4_000] as const;
 
 interface Link {
   address: string;
@@ -44,7 +46,10 @@ interface Connection {
   readonly to: AddressedTransport;
   /** That of the verdict on `to`. */
   readonly rank: number;
-  lastDueMs: number;
+  /** When the last payload of each lane arrives. */
+  readonly dueMs: Record<Channel, number>;
+  /** A payload was lost, so no later one arrives. */
+  isBroken: boolean;
 }
 
 type Refusal = { readonly kind: RefusalKind; readonly reason: string };
@@ -53,6 +58,8 @@ export class AddressedNetwork<E extends Endpoint = Endpoint> {
   readonly clock: VirtualClock;
   readonly random: SeededRandom;
   readonly listening = new Set<AddressedTransport>();
+  /** The rate of each connection. If it has one, bulk data does not hold up the rest. */
+  bytesPerMs = Infinity;
   readonly #delivering: (from: E, to: E) => void;
 
   /** `delivering` is called before a payload is given to a node. */
@@ -117,11 +124,16 @@ export class AddressedTransport implements Transport {
   send(to: number, channel: Channel, payload: Uint8Array): void {
     const connection = this.#links.get(to)?.connection;
     if (connection === undefined) return;
-    const { clock, random } = this.#network;
+    const { clock, random, bytesPerMs } = this.#network;
+    const { dueMs } = connection;
+    const lane = bytesPerMs === Infinity ? 'consensus' : channel;
     const copy = new Uint8Array(payload);
-    connection.lastDueMs = Math.max(connection.lastDueMs, clock.monotonicMs() + random.between(...DELAY_MS));
-    clock.setTimer(connection.lastDueMs - clock.monotonicMs(), () => {
-      if (this.#links.get(to)?.connection !== connection) return;
+    const leavesMs = Math.max(dueMs[lane], clock.monotonicMs() + random.between(...DELAY_MS));
+    dueMs[lane] = leavesMs + copy.length / bytesPerMs;
+    clock.setTimer(dueMs[lane] - clock.monotonicMs(), () => {
+      if (this.#links.get(to)?.connection !== connection || connection.isBroken) return;
+      if (!connection.to.#isOpen || !this.endpoint.reaches(connection.to.endpoint))
+        return this.#break(to, connection);
       this.#network.delivering(this.endpoint, connection.to.endpoint);
       connection.to.#handlers.onMessage(this.#self, copy, channel);
     });
@@ -149,6 +161,11 @@ export class AddressedTransport implements Transport {
     return Promise.resolve();
   }
 
+  /** Ends the process without a word to its peers, as a loss of power does. */
+  vanish(): void {
+    this.#network.listening.delete(this);
+  }
+
   /** The computer whose process is connected as this node. */
   connectedTo(nodeId: number): Endpoint | undefined {
     return this.#links.get(nodeId)?.connection?.to.endpoint;
@@ -161,6 +178,14 @@ export class AddressedTransport implements Transport {
 
   get #isOpen(): boolean {
     return this.#network.listening.has(this);
+  }
+
+  #break(nodeId: number, connection: Connection): void {
+    const { clock, random } = this.#network;
+    connection.isBroken = true;
+    clock.setTimer(random.between(...GIVE_UP_MS), () => {
+      if (this.#isOpen && this.#links.get(nodeId)?.connection === connection) this.#hangUp(nodeId);
+    });
   }
 
   #hangUp(nodeId: number): void {
@@ -255,6 +280,7 @@ export class AddressedTransport implements Transport {
 
   #connect(to: AddressedTransport, rank: number): void {
     const link = this.#links.get(to.#self.nodeId) as Link;
-    Object.assign(link, { state: 'up', reason: undefined, connection: { to, rank, lastDueMs: 0 } });
+    const connection = { to, rank, dueMs: { consensus: 0, bulk: 0 }, isBroken: false };
+    Object.assign(link, { state: 'up', reason: undefined, connection });
   }
 }

@@ -11,6 +11,8 @@ import type { SkipScenarioName } from '../model/skips.ts';
 import type { Mutation } from '../mutation/loader.ts';
 import type { MasterCheck } from '../leases/masters.ts';
 import type { OrderPlan } from '../order/workload.ts';
+import type { EpisodeName } from '../platform/episodes.ts';
+import type { Plan } from '../platform/plan.ts';
 import type { ProbeName } from '../probes.ts';
 import type { Change, ReleasesName } from '../releases/editions.ts';
 import type { Trouble } from '../trouble/workload.ts';
@@ -159,6 +161,13 @@ export interface ByIdentity {
   readonly mistake: Mistake;
 }
 
+/** Simulation of one episode of a cluster that manages itself: `pnpm sim --workload platform`. */
+export interface ByPlatform {
+  readonly by: 'platform';
+  readonly episode: EpisodeName;
+  readonly given: Partial<Plan>;
+}
+
 /** Simulation of what programs are told: `pnpm sim --workload callbacks`. */
 export interface ByCallbacks {
   readonly by: 'callbacks';
@@ -200,6 +209,7 @@ export type Detector =
   | ByDamage
   | BySkips
   | ByIdentity
+  | ByPlatform
   | ByCallbacks
   | ByTrouble
   | ByOrder
@@ -259,6 +269,7 @@ export type Rule =
   | 'purges'
   | 'archive'
   | 'identity'
+  | 'autopilot'
   | 'callbacks'
   | 'trouble'
   | 'leftovers'

@@ -8,6 +8,7 @@ import { damageBugs } from './bugs-damage.ts';
 import { durabilityBugs } from './bugs-durability.ts';
 import { executionBugs } from './bugs-execution.ts';
 import { forkBugs } from './bugs-forks.ts';
+import { autopilotBugs } from './engine/bugs-autopilot.ts';
 import { callbackBugs } from './engine/bugs-callbacks.ts';
 import { identityBugs } from './engine/bugs-identity.ts';
 import { leaseBugs, masterBugs } from './bugs-leases.ts';
@@ -58,6 +59,7 @@ export const plantedBugs = {
   ...purgeBugs,
   ...archiveBugs,
   ...identityBugs,
+  ...autopilotBugs,
   ...callbackBugs,
   ...leftoverBugs,
   ...linkBugs,

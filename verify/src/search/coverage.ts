@@ -17,11 +17,12 @@ export class Coverage {
   readonly #rows: ReadonlyMap<string, Row>;
   readonly #all = emptyRow();
   readonly #faultsLeft = new Set<string>(faultKinds);
-  readonly #situationsLeft: Set<string>;
+  /** How many runs have reached each situation. */
+  readonly #situations: Map<string, number>;
 
   constructor(kinds: readonly Kind[]) {
     this.#rows = new Map(kinds.map(({ name }) => [name, emptyRow()]));
-    this.#situationsLeft = new Set(situationsOf(kinds.map(({ workload }) => workload)));
+    this.#situations = new Map(situationsOf(kinds.map(({ workload }) => workload)).map((name) => [name, 0]));
   }
 
   /** Counts a run. `report` is undefined if the run has ended its process. */
@@ -34,7 +35,10 @@ export class Coverage {
     }
     if (report === undefined) return;
     for (const fault of Object.keys(report.faults)) this.#faultsLeft.delete(fault);
-    for (const situation of reachedBy(workload, report)) this.#situationsLeft.delete(situation);
+    for (const situation of reachedBy(workload, report)) {
+      const runs = this.#situations.get(situation);
+      if (runs !== undefined) this.#situations.set(situation, runs + 1);
+    }
   }
 
   table(): string {
@@ -42,13 +46,17 @@ export class Coverage {
     const width = Math.max(...rows.map(([name]) => name.length));
     const line = (name: string, ...cells: readonly string[]): string =>
       name.padEnd(width) + cells.map((cell) => cell.padStart(13)).join('');
+    const situations = [...this.#situations];
+    const reached = situations.flatMap(([name, runs]) => (runs > 0 ? `${name} ${runs}` : []));
+    const left = situations.flatMap(([name, runs]) => (runs > 0 ? [] : name));
     return [
       line('kind', 'runs', 'failed', 'simulated s', 'CPU s'),
       ...rows.map(([name, { runs, failed, simulatedMs, cpuMs }]) =>
         line(name, ...[runs, failed, simulatedMs / 1000, cpuMs / 1000].map((each) => each.toFixed(0))),
       ),
+      ...(this.#rows.size === 1 ? [`runs by situation: ${reached.join('; ')}`] : []),
       `faults that never took effect: ${[...this.#faultsLeft].join(', ') || 'none'}`,
-      `situations that were never reached: ${[...this.#situationsLeft].join('; ') || 'none'}`,
+      `situations that were never reached: ${left.join('; ') || 'none'}`,
     ].join('\n');
   }
 }

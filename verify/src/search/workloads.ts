@@ -16,6 +16,7 @@ import { drawIdentityScenario, runIdentity } from '../identity/workload.ts';
 import { drawJournalScenario, runJournal } from '../machines/workload.ts';
 import { drawBankScenario, runBank } from '../messages/workload.ts';
 import { runOrder } from '../order/workload.ts';
+import { runPlatform } from '../platform/workload.ts';
 import { withPurges } from '../purges/operator.ts';
 import { drawSkipScenario, runSkip } from '../skips/workload.ts';
 import { checkRestore } from '../releases/restore.ts';
@@ -96,6 +97,7 @@ export const workloads = {
     needsCheckpoints: true,
   } as Workload,
   identity: { draw: drawIdentityScenario, run: runIdentity } as Workload,
+  platform: { draw: drawIdentityScenario, run: runPlatform } as Workload,
   bytes: { draw: drawBytesScenario, run: runBytes } as Workload,
   trouble: { draw: drawTroubleScenario, run: runTrouble } as Workload,
   order: { draw: drawTroubleScenario, run: runOrder } as Workload,

@@ -1,0 +1,83 @@
+/** The choice of an empty node, for all replies of a few addresses and all lists that four nodes may discover. */
+
+import { expect, test } from '@jest/globals';
+import type { Card } from '../../src/discovery/cards.ts';
+import { choose } from '../../src/discovery/choice.ts';
+import type { Reply } from '../../src/discovery/discovery.ts';
+
+const tuples = <T>(values: readonly T[], length: number): T[][] =>
+  length === 0 ? [[]] : tuples(values, length - 1).flatMap((rest) => values.map((value) => [value, ...rest]));
+
+const cardOf = (at: number, rest: Partial<Card>): Card => ({
+  token: `t${at}`,
+  address: `host-${at}:7100`,
+  ...rest,
+});
+const replyOf = (answer: Card): Reply => ({ address: answer.address, answer });
+const member = {
+  nodeId: 1,
+  storageId: 'a',
+  isBound: true,
+  clusterId: 7,
+  formerIds: [],
+  hasLog: true,
+  boundAt: 1,
+};
+
+const REPLIES: Record<string, (at: number) => Reply> = {
+  empty: (at) => replyOf(cardOf(at, { empty: { backs: 't0' } })),
+  undecided: (at) => replyOf(cardOf(at, { empty: {} })),
+  veto: (at) => replyOf(cardOf(at, { empty: { veto: 'has `bootstrap: false`' } })),
+  opening: (at) => replyOf(cardOf(at, {})),
+  data: (at) => replyOf(cardOf(at, { member })),
+  silent: (at) => ({ address: `host-${at}:7100`, problem: 'no answer' }),
+  manual: (at) => ({ address: `host-${at}:7100`, isManual: true }),
+};
+
+test('a node agrees to found only if it is discovered, and enough nodes all say that they are empty and back it', () => {
+  const own = cardOf(0, { empty: { backs: 't0' } });
+  const agreed = [0, 1, 2, 3].flatMap((length) =>
+    tuples(Object.keys(REPLIES), length).flatMap((kinds) =>
+      tuples([true, false], 2).flatMap(([isDiscovered, hasAddresses]) => {
+        const replies = [replyOf(own), ...kinds.map((kind, at) => REPLIES[kind]!(at + 1))];
+        const problem = hasAddresses ? undefined : 'no such name';
+        const choice = choose({ own, replicas: 3, problem, isDiscovered: isDiscovered!, replies });
+        return choice.kind === 'back' && choice.isUnanimous ? [[...kinds, isDiscovered, hasAddresses]] : [];
+      }),
+    ),
+  );
+  expect(agreed).toEqual([
+    ['empty', 'empty', true, true],
+    ['empty', 'empty', 'empty', true, true],
+  ]);
+});
+
+test('two nodes both found only if their lists share no node', () => {
+  const all = [0, 1, 2, 3];
+  const counts = new Set<number>();
+  for (const masks of tuples([0, 1, 2, 3, 4, 5, 6, 7], 4)) {
+    const lists = all.map((at) => [
+      at,
+      ...all.filter((other) => other !== at).filter((_, bit) => (masks[at]! >> bit) & 1),
+    ]);
+    const round = (cards: Card[]) =>
+      all.map((at) => {
+        const replies = lists[at]!.map((other) => replyOf(cards[other]!));
+        return choose({ own: cards[at]!, replicas: 2, problem: undefined, isDiscovered: true, replies });
+      });
+    const firsts = round(all.map((at) => cardOf(at, { empty: {} })));
+    const seconds = round(
+      firsts.map((choice, at) =>
+        cardOf(at, { empty: { backs: choice.kind === 'back' ? choice.founder : undefined } }),
+      ),
+    );
+    const founders = all.filter((at) => {
+      const choice = seconds[at]!;
+      return choice.kind === 'back' && choice.isUnanimous && choice.founder === `t${at}`;
+    });
+    const listed = founders.flatMap((at) => lists[at]!);
+    if (new Set(listed).size < listed.length) throw new Error(`two founders with ${JSON.stringify(lists)}`);
+    counts.add(founders.length);
+  }
+  expect([...counts].toSorted()).toEqual([0, 1, 2]);
+});

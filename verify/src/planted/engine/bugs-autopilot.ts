@@ -1,0 +1,92 @@
+/** Bugs of a cluster that manages itself. The first five are mistakes that other systems have made. */
+
+import type { Mutation } from '../../mutation/loader.ts';
+import type { EpisodeName } from '../../platform/episodes.ts';
+import type { Plan } from '../../platform/plan.ts';
+import { bug, engine, type PlantedBug } from '../bug.ts';
+
+/** The cheapest cluster. */
+const PLAIN: Partial<Plan> = {
+  replicas: 3,
+  pods: 3,
+  groupCount: 1,
+  largeGroups: [],
+  hasDisks: false,
+  closesAtSignal: true,
+  isOrderly: false,
+};
+
+const by = (episode: EpisodeName, given: Partial<Plan>, does: string, ...change: Mutation[]): PlantedBug =>
+  bug('autopilot', does, { by: 'platform', episode, given: { ...PLAIN, ...given } }, ...change);
+
+const policy = engine('autopilot/policy');
+const gates = engine('autopilot/gates');
+
+export const autopilotBugs = {
+  'dead-voter-dropped': by(
+    'long absence',
+    {},
+    'a silent voter loses its vote although no node takes it',
+    {
+      file: policy,
+      find: 'fixed: group.voters.filter((nodeId) => !replaced.includes(nodeId)),',
+      replace: 'fixed: group.voters.filter((nodeId) => !absent.includes(nodeId)),',
+    },
+    {
+      file: policy,
+      find: 'promoted.length > 0 && `giving',
+      replace: 'promoted.length + demoted.length > 0 && `giving',
+    },
+  ),
+  'restarting-node-forgotten': by('flapping node', { pods: 4 }, 'a node is forgotten after a few seconds', {
+    file: engine('autopilot/roster'),
+    find: 'lastedMs >= this.#limits.replaceAfterMs ||',
+    replace: 'lastedMs >= this.#limits.silentAfterMs ||',
+  }),
+  'removed-node-joins-again': by('removal', { pods: 4 }, 'a node that an operator has removed joins anew', {
+    file: engine('autopilot/neighbours'),
+    find: "? 'forgotten' : 'removed';",
+    replace: "? 'forgotten' : 'forgotten';",
+  }),
+  'hand-over-without-end': by(
+    'all nodes stop',
+    { hasDisks: true, asksNode: true },
+    'nodes that all stop at once wait for each other to take their votes',
+    { file: gates, find: 'return isSomeoneComing || ', replace: 'return true || ' },
+    {
+      file: engine('autopilot/autopilot'),
+      find: 'if (nowMs < beganMs + options.tuning.handOverMs) return false;',
+      replace: 'if (nowMs < Infinity) return false;',
+    },
+  ),
+  'zones-forgotten': by('rollout', { pods: 5, zones: 3, groupCount: 2 }, 'votes move regardless of zones', {
+    file: policy,
+    find: 'assign(facts.nodes, ',
+    replace: 'assign(facts.nodes.map(({ nodeId }) => ({ nodeId })), ',
+  }),
+  'founding-beside-silence': by(
+    'new nodes alone',
+    {},
+    'empty nodes found a cluster beside a silent address',
+    {
+      file: engine('discovery/choice'),
+      find: 'if (silent !== undefined)',
+      replace: 'if (silent === null)',
+    },
+  ),
+  'ready-before-the-votes': by(
+    'rollout',
+    { largeGroups: [0], bytesPerMs: 5_000 },
+    'a new node is ready before it holds the votes that were waiting for it',
+    {
+      file: gates,
+      find: 'groups.find(lacksVoter);',
+      replace: 'groups.find(({ voters }) => voters.length < 2);',
+    },
+  ),
+  'stop-before-the-hand-over': by('scale down', { pods: 7 }, 'a node stops before its votes have moved', {
+    file: gates,
+    find: 'groups.find(needs);',
+    replace: 'groups.slice(0, 0).find(needs);',
+  }),
+} satisfies Record<string, PlantedBug>;

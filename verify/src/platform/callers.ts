@@ -1,0 +1,138 @@
+/** A client and the programs' own handles write all the time, and the client holds a lock. */
+
+import { connect, type Client } from '@gaios/client';
+import { Locks, type Lock } from '@gaios/recipes';
+import { List } from '../identity/computer.ts';
+import { Ledger } from '../identity/ledger.ts';
+import type { Controller } from './controller.ts';
+import type { Network } from './network.ts';
+import { Ballast } from './program.ts';
+import type { Site } from './site.ts';
+
+/** Time between two calls, ms. */
+const PAUSE_MS = [50, 600] as const;
+/** The host of the Service, which leads to any pod that is ready. */
+const SERVICE = 0;
+/** Together, these pieces exceed the size up to which a group is small. */
+const BALLAST = { pieces: 17, bytes: 1_000_000 };
+
+export class Callers {
+  calls = 0;
+  /** Since when no call may fail, and no lock may be lost. */
+  orderlySinceMs = Infinity;
+  readonly #site: Site;
+  readonly #network: Network;
+  readonly #controller: Controller;
+  readonly #ledgers: readonly Ledger[];
+  #client!: Client;
+  #lock: Lock | undefined;
+  #isStopped = false;
+
+  constructor(site: Site, network: Network, controller: Controller) {
+    this.#site = site;
+    this.#network = network;
+    this.#controller = controller;
+    this.#ledgers = Array.from({ length: site.plan.groupCount }, () => new Ledger());
+  }
+
+  get acknowledged(): number {
+    return this.#ledgers.reduce((sum, { size }) => sum + size, 0);
+  }
+
+  async start(): Promise<void> {
+    const { clock, random, plan } = this.#site;
+    const { clients } = this.#network;
+    const open = clients.opener('app');
+    const openSocket: typeof open = (url, handlers) => {
+      const ready = this.#controller.pods.filter(({ isReady }) => isReady);
+      const isServed = url.startsWith(clients.urlOf(SERVICE)) && ready.length > 0;
+      return open(isServed ? clients.urlOf(random.pick(ready).host) : url, handlers);
+    };
+    const hosts = plan.isOrderly ? this.#controller.pods.map(({ host }) => host) : [SERVICE];
+    const urls = hosts.map((host) => clients.urlOf(host));
+    const ports = { clock, random: random.fork(), openSocket };
+    this.#client = await this.#site.complete('the client connects', connect(urls, { ports }));
+    for (const groupIdx of plan.largeGroups) {
+      const ballast = this.#client.machine(Ballast, { groupIdx });
+      for (let piece = 0; piece < BALLAST.pieces; piece++)
+        await this.#site.complete('a group grows', ballast.add(new Uint8Array(BALLAST.bytes)));
+    }
+    this.#keepCalling();
+    this.#keepLock();
+  }
+
+  stop(): void {
+    if (this.#isStopped) return;
+    this.#isStopped = true;
+    this.orderlySinceMs = Infinity;
+    void this.#client?.close();
+  }
+
+  /** Begins with a new lock, since the old one may be about to run out from earlier faults. */
+  async beginOrderly(): Promise<void> {
+    if (this.orderlySinceMs < Infinity) return;
+    void this.#lock?.release();
+    const lack = (): string | undefined => (this.#lock?.isHeld() ? undefined : 'the client gets no lock');
+    await this.#site.until('liveness', lack, this.#site.within(60_000));
+    this.orderlySinceMs = this.#site.nowMs;
+  }
+
+  /** Each of these groups must take a write, and have all that it has acknowledged. @throws SimViolation */
+  async check(groupIdxs: readonly number[]): Promise<void> {
+    const options = { timeoutMs: 30_000 };
+    const checkGroup = async (groupIdx: number): Promise<void> => {
+      const [list, ledger] = [this.#client.machine(List, { groupIdx }), this.#ledgers[groupIdx]!];
+      const item = this.#nextItem();
+      const acknowledged = ledger.begin(item);
+      acknowledged(await list.add(item, options));
+      const count = ledger.size;
+      ledger.check(await list.all(options), count);
+    };
+    await this.#site.complete('all groups serve', Promise.all(groupIdxs.map(checkGroup)));
+  }
+
+  #nextItem(): string {
+    return `production ${++this.calls}`;
+  }
+
+  #keepCalling(): void {
+    const site = this.#site;
+    if (this.#isStopped) return;
+    site.after(PAUSE_MS, () => this.#keepCalling());
+    const programs = this.#controller.pods.flatMap(({ program }) =>
+      program?.node !== undefined && !program.isEnding ? program : [],
+    );
+    const program = programs.length > 0 && site.random.chance(0.5) ? site.random.pick(programs) : undefined;
+    const groupIdx = site.random.below(site.plan.groupCount);
+    const list = program?.node?.machine(List, { groupIdx }) ?? this.#client.machine(List, { groupIdx });
+    const [item, beganMs] = [this.#nextItem(), site.nowMs];
+    const acknowledged = this.#ledgers[groupIdx]!.begin(item);
+    const who = `a call of ${program?.name ?? 'the client'} to group ${groupIdx} at ${beganMs.toFixed(1)}`;
+    list.add(item).then(
+      (position) => {
+        try {
+          if (!this.#isStopped) acknowledged(position);
+        } catch (error) {
+          site.fail('acknowledged', `${who}: ${(error as Error).message}`);
+        }
+      },
+      (error: unknown) => {
+        if (beganMs >= this.orderlySinceMs) site.fail('orderly', `${who} has failed: ${String(error)}`);
+      },
+    );
+  }
+
+  #keepLock(): void {
+    const site = this.#site;
+    if (this.#isStopped) return;
+    const again = (): void => site.after([100, 500], () => this.#keepLock());
+    const hold = (lock: Lock): void => {
+      this.#lock = lock;
+      lock.lost.addEventListener('abort', () => {
+        if (this.orderlySinceMs < Infinity) site.fail('orderly', String(lock.lost.reason));
+        again();
+      });
+    };
+    new Locks(this.#client).acquire('leader').then(hold, again);
+  }
+}

@@ -1,0 +1,113 @@
+/**
+ * Keeps the wanted number of pods of the newest revision, by the rules of a Kubernetes Deployment. With disks, it waits
+ * for the volume of an old pod, as a StatefulSet does. All that it knows of a pod is whether it is ready.
+ */
+
+import { Pod } from './pod.ts';
+import type { Surroundings } from './program.ts';
+import { Volume, type Loss } from './volume.ts';
+
+export interface Strategy {
+  readonly maxSurge: number;
+  readonly maxUnavailable: number;
+}
+
+const RECONCILE_MS = 100;
+/** For how long after a fault the cluster may still be recovering from it. */
+const RECOVERY_MS = 10_000;
+
+export class Controller {
+  pods: readonly Pod[] = [];
+  /** The volumes that have no pod, and still exist. */
+  readonly kept: Volume[] = [];
+  readonly #around: Surroundings;
+  #wanted = 0;
+  #revision = 1;
+  #strategy: Strategy = { maxSurge: 0, maxUnavailable: 1 };
+  #created = 0;
+
+  constructor(around: Surroundings) {
+    this.#around = around;
+    around.site.every(RECONCILE_MS, () => this.#reconcile());
+  }
+
+  get wanted(): number {
+    return this.#wanted;
+  }
+
+  /** What `kubectl rollout status` would wait for. */
+  get lack(): string | undefined {
+    const pod = this.pods.find(({ isReady, revision }) => !isReady || revision !== this.#revision);
+    const unready = this.pods.find(({ isReady }) => !isReady);
+    if (pod !== undefined) return `${(unready ?? pod).name} is ${unready ? 'not ready' : 'not replaced'}`;
+    return this.pods.length === this.#wanted ? undefined : `there are ${this.pods.length} pods`;
+  }
+
+  scale(wanted: number): void {
+    this.#around.site.touch(`the platform scales to ${wanted}`);
+    this.#wanted = wanted;
+  }
+
+  rollOut(strategy: Strategy): void {
+    this.#around.site.touch(`the platform rolls out with ${JSON.stringify(strategy)}`);
+    this.#strategy = strategy;
+    this.#revision++;
+  }
+
+  #reconcile(): void {
+    const { random, plan } = this.#around.site;
+    const { maxSurge, maxUnavailable } = this.#strategy;
+    const active = this.pods.filter(({ terminatedMs }) => terminatedMs === undefined);
+    const fresh = active.filter(({ revision }) => revision === this.#revision);
+    const old = active.filter((pod) => !fresh.includes(pod));
+    const room = this.#wanted + maxSurge - (plan.hasDisks ? this.pods : active).length;
+    for (let left = Math.min(room, this.#wanted - fresh.length); left > 0; left--) this.#create();
+    if (old.length === 0 && fresh.length <= this.#wanted) return;
+    const unreadyFirst = (pods: readonly Pod[]): Pod[] =>
+      (random.chance(0.5) ? pods : pods.toReversed()).toSorted(
+        (a, b) => Number(a.isReady) - Number(b.isReady),
+      );
+    for (const pod of unreadyFirst(fresh).slice(0, Math.max(0, fresh.length - this.#wanted)))
+      this.#terminate(pod, false);
+    const availableMin = this.#wanted - maxUnavailable;
+    let spare = active.length - availableMin - fresh.filter(({ isReady }) => !isReady).length;
+    let available = active.filter(({ isReady }) => isReady).length;
+    for (const pod of unreadyFirst(old)) {
+      if (spare-- <= 0 || (pod.isReady && available-- <= availableMin)) return;
+      this.#terminate(pod, maxSurge + maxUnavailable === 1);
+    }
+  }
+
+  /** `isAlone`: the platform stops no further pod until a new one is ready. Then no fault excuses a loss. */
+  #terminate(pod: Pod, isAlone: boolean): void {
+    const { site } = this.#around;
+    const sinceMs = site.nowMs - RECOVERY_MS;
+    const isTooFew = this.#wanted < site.plan.replicas;
+    pod.terminate(() => {
+      if (isTooFew) return 'the platform has left fewer nodes than `replicas`';
+      return !isAlone && site.disturbedMs >= sinceMs
+        ? 'several nodes were stopped during a fault'
+        : undefined;
+    });
+  }
+
+  #create(): void {
+    const volume = this.kept.pop() ?? new Volume(this.#emptiestZone);
+    volume.loss = undefined;
+    const given = { name: `pod-${++this.#created}`, revision: this.#revision, volume };
+    this.pods = [...this.pods, new Pod(this.#around, given, (pod, loss) => this.#gone(pod, loss))];
+  }
+
+  #gone(pod: Pod, loss: Loss): void {
+    this.pods = this.pods.filter((each) => each !== pod);
+    if (this.#around.site.plan.hasDisks && pod.volume.loss === undefined) this.kept.push(pod.volume);
+    pod.volume.loss ??= loss;
+  }
+
+  get #emptiestZone(): string | undefined {
+    const zones = Array.from({ length: this.#around.site.plan.zones }, (_, at) => `zone-${at + 1}`);
+    const load = (zone: string): number =>
+      this.pods.filter(({ volume, revision }) => volume.zone === zone && revision === this.#revision).length;
+    return zones.toSorted((a, b) => load(a) - load(b))[0];
+  }
+}

@@ -1,0 +1,272 @@
+/** What happens to a cluster in a run. Each episode begins with a cluster that is whole, and leaves the healing to it. */
+
+import { violated } from '@gaios/testkit/internal';
+import type { Node } from 'gaios';
+import { autopilotOf } from 'gaios/internal';
+import { isolate, spoilDns } from './faults.ts';
+import { first, groupIdxsOf, lackOfVoters, spread } from './goals.ts';
+import { votersIn } from './history.ts';
+import type { Platform } from './platform.ts';
+import type { Pod } from './pod.ts';
+
+export interface Episode {
+  /** `orderly`: the platform's daily work, in which no call may fail. `exact`: its checks allow no further faults. */
+  readonly kind: 'orderly' | 'fault' | 'exact';
+  play(platform: Platform): void | Promise<void>;
+}
+
+const PODS_MAX = 9;
+/** The manual promises that a spare has the votes of a lost node by then. */
+const SPARE_MS = 10_000;
+/** The most times that a flapping node may cause votes to move, and the members to change, for each group. */
+const FLAPPING = { moves: 2, changes: 10 };
+
+/** The pods in a random order, those with a vote in some group first. */
+const votersFirst = ({ site, history, pods }: Platform): Pod[] => {
+  const voters = votersIn(history.groups.get(site.random.below(site.plan.groupCount))?.members ?? []);
+  const votes = ({ volume }: Pod): number =>
+    Number(voters.some(({ storageId }) => storageId === volume.disk.storageId));
+  return site.shuffled(pods).toSorted((a, b) => votes(b) - votes(a));
+};
+
+/** Repeats an operator's request, at any node that runs, until it has succeeded. */
+const operate = async (
+  platform: Platform,
+  what: string,
+  request: (node: Node) => Promise<unknown>,
+): Promise<void> => {
+  const { site } = platform;
+  let problem = '';
+  for (const endMs = site.nowMs + 90_000; site.nowMs < endMs; await site.pass(100, 500)) {
+    const [node] = site.shuffled(platform.nodes);
+    const failed =
+      node &&
+      (await site.complete(
+        what,
+        request(node).then(() => '', String),
+      ));
+    if (failed === '') return site.touch(what);
+    problem = failed ?? problem;
+  }
+  violated('operator', `waited in vain until ${what}: ${problem}`);
+};
+
+const scaleUp = ({ site, controller }: Platform): void =>
+  controller.scale(Math.min(PODS_MAX, controller.wanted + site.random.pick([1, 1, 2, 3, 6])));
+
+const switchOn = ({ site, network }: Platform, pods: readonly Pod[], moves: boolean): void => {
+  if (moves) for (const { host } of pods) network.free(host);
+  for (const pod of site.shuffled(pods)) pod.powerOn(moves ? network.allocate() : pod.host);
+};
+
+export const episodes = {
+  rollout: {
+    kind: 'orderly',
+    play: ({ site, controller }) => {
+      const strategies = [
+        [1, 0],
+        [1, 0],
+        [0, 1],
+        [0, 1],
+        [1, 1],
+        [2, 1],
+        [controller.wanted, 0],
+      ] as const;
+      const [maxSurge, maxUnavailable] = site.plan.hasDisks ? [0, 1] : site.random.pick(strategies);
+      controller.rollOut({ maxSurge, maxUnavailable });
+    },
+  },
+
+  'scale up': { kind: 'orderly', play: scaleUp },
+
+  'scale down': {
+    kind: 'orderly',
+    play: async (platform) => {
+      const { site, controller } = platform;
+      const { replicas } = site.plan;
+      if (controller.wanted === replicas) {
+        scaleUp(platform);
+        await site.until(
+          'healing',
+          () => controller.lack,
+          () => site.touchedMs + 90_000,
+        );
+        await site.pass(0, 10_000);
+      }
+      controller.scale(site.random.pick([replicas, controller.wanted - 1]));
+    },
+  },
+
+  'lost node': {
+    kind: 'exact',
+    play: async (platform) => {
+      const { site, pods } = platform;
+      const hasSpare = pods.length > site.plan.replicas;
+      votersFirst(platform)[0]!.destroy(hasSpare ? [SPARE_MS, 2 * SPARE_MS] : [0, SPARE_MS]);
+      if (!hasSpare) return;
+      const small = groupIdxsOf(platform).filter((groupIdx) => !site.plan.largeGroups.includes(groupIdx));
+      const lack = (): string | undefined => first(small, (groupIdx) => lackOfVoters(platform, groupIdx));
+      await site.until('spare', lack, site.within(SPARE_MS));
+      await site.pass(SPARE_MS);
+    },
+  },
+
+  'two nodes killed': {
+    kind: 'fault',
+    play: async (platform) => {
+      const { site } = platform;
+      const two = votersFirst(platform).slice(0, 2);
+      const destroyed = two.slice(0, site.random.pick([0, 0, 1, 1, 1, 2]));
+      for (const pod of destroyed) pod.destroy([0, 10_000]);
+      const others = two.filter((pod) => !destroyed.includes(pod));
+      for (const pod of others) pod.powerOff();
+      await site.pass(10_000, 15_000);
+      switchOn(platform, others, site.random.chance(0.5));
+    },
+  },
+
+  'all nodes move': {
+    kind: 'fault',
+    play: async (platform) => {
+      const { site, pods } = platform;
+      for (const pod of pods) pod.powerOff();
+      await site.pass(0, 5_000);
+      switchOn(platform, pods, true);
+      await site.pass(5_000);
+    },
+  },
+
+  'all nodes stop': {
+    kind: 'fault',
+    play: async ({ site, controller }) => {
+      const { wanted } = controller;
+      // Without disks, that is the loss of everything, which has its own episode.
+      controller.scale(site.plan.hasDisks ? 0 : site.plan.replicas - 1);
+      const lack = (): string | undefined =>
+        controller.pods.length > controller.wanted ? 'pods are left' : undefined;
+      await site.until('stop', lack, site.within(2 * site.plan.graceMs));
+      controller.scale(wanted);
+    },
+  },
+
+  'long absence': {
+    kind: 'fault',
+    play: async (platform) => {
+      const { site } = platform;
+      const pod = votersFirst(platform)[0]!;
+      const heal = site.random.chance(0.5) ? isolate(platform, [pod.host]) : void pod.powerOff();
+      await site.pass(site.plan.tuning.replaceAfterMs - 2_000, site.plan.tuning.replaceAfterMs + 8_000);
+      if (heal === undefined) switchOn(platform, [pod], site.random.chance(0.5));
+      heal?.();
+      await site.pass(5_000);
+    },
+  },
+
+  /** Enough empty nodes to found a cluster, while those with the data cannot answer, or DNS leaves them out. */
+  'new nodes alone': {
+    kind: 'fault',
+    play: async (platform) => {
+      const { site, controller, pods } = platform;
+      const { wanted } = controller;
+      const hosts = pods.map(({ host }) => host);
+      const how = site.random.pick(['off', 'off', 'cut', 'cut', 'hidden', 'hidden and cut']);
+      site.tell(`the nodes with data are ${how}`);
+      if (how === 'off') for (const pod of pods) pod.powerOff();
+      const hide = (all: readonly number[]): number[] => all.filter((host) => !hosts.includes(host));
+      const ends = [
+        how.includes('cut') && isolate(platform, hosts),
+        how.includes('hidden') && spoilDns(platform, hide),
+      ];
+      controller.scale(wanted + site.plan.replicas);
+      await site.pass(10_000, 20_000);
+      for (const end of ends) if (end) end();
+      switchOn(platform, pods, false);
+      await site.pass(5_000);
+    },
+  },
+
+  removal: {
+    kind: 'exact',
+    play: async (platform) => {
+      const { site, history } = platform;
+      const pod = votersFirst(platform)[0]!;
+      const { nodeId, storageId } = pod.volume.disk;
+      pod.powerOff();
+      await site.pass(0, 3_000);
+      history.removing = storageId;
+      const forgotten = site.happened['forgotten node'];
+      let isRemoved = false;
+      for (const groupIdx of groupIdxsOf(platform).toReversed()) {
+        await operate(platform, `node ${nodeId} is out of group ${groupIdx}`, async (node) => {
+          if (history.groups.get(groupIdx)?.members.every((member) => member.nodeId !== nodeId)) return;
+          const { steps } = await node.removeMember(groupIdx, nodeId);
+          isRemoved = groupIdx === 0 && steps.length > 0 && forgotten === site.happened['forgotten node'];
+        });
+      }
+      await site.pass(1_000, 5_000);
+      if (isRemoved) history.removed.add(pod.volume);
+      switchOn(platform, [pod], site.random.chance(0.5));
+      await site.pass(15_000);
+      history.removing = undefined;
+      if (!isRemoved) return;
+      if (pod.refusals === 0) violated('removal', `node ${nodeId} was removed, and does not say so`);
+      pod.destroy([0, 0]);
+    },
+  },
+
+  pause: {
+    kind: 'exact',
+    play: async (platform) => {
+      const { site, history } = platform;
+      const pause = (isPaused: boolean): Promise<void> =>
+        operate(platform, `the autopilot is ${isPaused ? 'paused' : 'resumed'}`, (node) =>
+          autopilotOf(node)!.setPaused(isPaused, { timeoutMs: 5_000 }),
+        );
+      await pause(true);
+      // Changes that are under way are completed.
+      await site.pass(5_000);
+      const { length } = history.changes;
+      votersFirst(platform)[0]!.destroy([0, 3_000]);
+      await site.pass(10_000, 25_000);
+      const change = history.changes[length];
+      if (change !== undefined) violated('pause', `group ${change.groupIdx} has changed during a pause`);
+      await pause(false);
+    },
+  },
+
+  'flapping node': {
+    kind: 'exact',
+    play: async (platform) => {
+      const { site, history } = platform;
+      // The moves that follow from earlier episodes must not count.
+      await spread(platform);
+      const { length } = history.changes;
+      const pod = votersFirst(platform)[0]!;
+      const [isCut, downMs, upMs] = [
+        site.random.chance(0.5),
+        site.random.pick([3_000, 9_000]),
+        site.random.pick([3_000, 12_000]),
+      ];
+      for (let flap = 0; flap < 6; flap++) {
+        const heal = isCut ? isolate(platform, [pod.host]) : void pod.powerOff();
+        await site.pass(downMs * 0.7, downMs);
+        if (heal === undefined) pod.powerOn();
+        heal?.();
+        await site.pass(upMs * 0.8, upMs);
+      }
+      for (const groupIdx of groupIdxsOf(platform)) {
+        const changes = history.changes.slice(length).filter((change) => change.groupIdx === groupIdx);
+        const moves = changes.filter(({ movesVote }) => movesVote).length;
+        if (moves > FLAPPING.moves || changes.length > FLAPPING.changes)
+          violated(
+            'flapping',
+            `group ${groupIdx} has had ${changes.length} changes, of which ${moves} move a vote`,
+          );
+      }
+    },
+  },
+} satisfies Record<string, Episode>;
+
+export type EpisodeName = keyof typeof episodes;
+
+export const episodeNames = Object.keys(episodes) as EpisodeName[];

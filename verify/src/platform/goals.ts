@@ -1,0 +1,149 @@
+/** What a cluster must reach by itself once the faults end (docs/internals/invariants.md, "A cluster that manages itself"). */
+
+import type { Configuration } from '@gaios/core';
+import { violated } from '@gaios/testkit/internal';
+import { describe, votersIn } from './history.ts';
+import type { Platform } from './platform.ts';
+
+/** How long the cluster may take for a step, after the platform's last action. */
+const STEP_MS = 45_000;
+/** For how long a group must seem lost. A change that was chosen before may still come to light. */
+const LOST_MS = 20_000;
+const CALM_MS = 15_000;
+
+/** `lost`, `split`: the cluster waits for an operator, so the run ends. */
+export type Outcome = 'whole' | 'lost' | 'split';
+
+/** Why the group does not have `replicas` live voters. */
+export const lackOfVoters = (platform: Platform, groupIdx: number): string | undefined => {
+  const { history, site, programs } = platform;
+  const configuration = history.groups.get(groupIdx);
+  if (configuration === undefined) return `group ${groupIdx} is not founded`;
+  const live = votersIn(configuration.members).filter(({ storageId }) =>
+    programs.some(({ volume, isEnding }) => volume.disk.storageId === storageId && !isEnding),
+  );
+  const isWhole = live.length >= site.plan.replicas && configuration.outgoing === undefined;
+  return isWhole
+    ? undefined
+    : `group ${groupIdx} has ${describe(configuration)}, and ${live.length} are live`;
+};
+
+export const groupIdxsOf = ({ site }: Platform): number[] =>
+  Array.from({ length: site.plan.groupCount }, (_, at) => at);
+
+export const first = <T>(items: readonly T[], lack: (item: T) => string | undefined): string | undefined => {
+  for (const item of items) {
+    const found = lack(item);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+};
+
+/** Waits until the faults are over, the platform is done, and every group that can be whole is. @throws SimViolation */
+export const settle = async (platform: Platform): Promise<Outcome> => {
+  const { site, history, controller } = platform;
+  const { largeGroups, tuning, graceMs } = site.plan;
+  let wholeMs = site.nowMs;
+  const lack = (): string | undefined => {
+    const { lost } = history;
+    if (lost.size === 0) wholeMs = site.nowMs;
+    if (site.disturbedMs === Infinity) return 'a fault lasts';
+    if (isSplit(platform)) return lackOfWarning(platform);
+    if (lost.size === 0)
+      return first(groupIdxsOf(platform), (groupIdx) => lackOfVoters(platform, groupIdx)) ?? controller.lack;
+    if (site.nowMs < Math.max(wholeMs, site.disturbedMs) + LOST_MS) return 'a group seems lost';
+    // Every change needs group 0.
+    const others = lost.has(0) ? [] : groupIdxsOf(platform).filter((groupIdx) => !lost.has(groupIdx));
+    const hasNodes = platform.programs.filter(({ isEnding }) => !isEnding).length >= site.plan.replicas;
+    return (
+      first(hasNodes ? others : [], (groupIdx) => lackOfVoters(platform, groupIdx)) ?? lackOfAlarm(platform)
+    );
+  };
+  const limitMs = STEP_MS + graceMs + (largeGroups.length > 0 ? tuning.replaceAfterMs : 0);
+  await site.until('healing', lack, () =>
+    site.disturbedMs === Infinity ? Infinity : site.touchedMs + limitMs,
+  );
+  if (isSplit(platform)) return 'split';
+  for (const [groupIdx, excuse] of history.lost) {
+    const group = `group ${groupIdx} has ${describe(history.groups.get(groupIdx)!)}`;
+    if (excuse === undefined) violated('lost', `${group}, and most of them are gone without a chance event`);
+    site.tell(`${group}, and is lost, because ${excuse}`);
+  }
+  return history.lost.size > 0 ? 'lost' : 'whole';
+};
+
+/** Whether nodes of two clusters run. */
+const isSplit = ({ programs, history }: Platform): boolean =>
+  new Set(programs.flatMap(({ volume }) => history.groupsOf(volume) ?? [])).size > 1;
+
+const lackOfWarning = ({ nodes }: Platform): string | undefined =>
+  first(nodes, (node) =>
+    node.status().notices.some((notice) => notice.includes('different cluster'))
+      ? undefined
+      : `there are two clusters, and node ${node.nodeId} does not say so`,
+  );
+
+const lackOfAlarm = ({ nodes }: Platform): string | undefined =>
+  first(nodes, (node) =>
+    node.status().autopilot?.waitsFor.length === 0
+      ? `a group is lost, and node ${node.nodeId} does not say so`
+      : undefined,
+  );
+
+/** Waits until the lost nodes are forgotten, and the groups are spread. @throws SimViolation */
+export const spread = async (platform: Platform): Promise<void> => {
+  const { site, history } = platform;
+  const lack = (): string | undefined =>
+    first([...history.groups], ([groupIdx, each]) => lackOfPlace(platform, groupIdx, each)) ??
+    lackOfBalance(platform) ??
+    first(platform.nodes, (node) => {
+      const { autopilot } = node.status();
+      return autopilot?.state === 'idle'
+        ? undefined
+        : `node ${node.nodeId} says ${JSON.stringify(autopilot)}`;
+    });
+  await site.until('placement', lack, () => site.touchedMs + site.plan.tuning.replaceAfterMs + STEP_MS);
+};
+
+/** Once the groups are spread, nothing may change. @throws SimViolation */
+export const stayCalm = async (platform: Platform): Promise<void> => {
+  const { site, history } = platform;
+  await spread(platform);
+  const { length } = history.changes;
+  // A node that has returned counts for the balance only after this time.
+  const steadyMs = site.touchedMs + site.plan.tuning.replaceAfterMs;
+  await site.pass(Math.max(CALM_MS, steadyMs + CALM_MS / 2 - site.nowMs));
+  const change = history.changes[length];
+  if (change !== undefined) violated('calm', `group ${change.groupIdx} has changed in a calm cluster`);
+};
+
+const lackOfPlace = (platform: Platform, groupIdx: number, group: Configuration): string | undefined => {
+  const { history, pods, site } = platform;
+  const { replicas } = site.plan;
+  const has = `group ${groupIdx} has ${describe(group)}`;
+  if (group.outgoing !== undefined || group.members.length !== (groupIdx === 0 ? pods.length : replicas))
+    return `${has}, among ${pods.length} nodes`;
+  const moved = group.members.find((member) =>
+    pods.every(
+      ({ program }) => program?.address !== member.address || program.volume !== history.volumeOf(member),
+    ),
+  );
+  if (moved !== undefined) return `${has}, and node ${moved.nodeId} is not at ${moved.address}`;
+  const zones = new Set(votersIn(group.members).map((voter) => history.volumeOf(voter)?.zone));
+  const possible = Math.min(replicas, new Set(pods.map(({ volume }) => volume.zone)).size);
+  return zones.size < possible ? `${has}, in only ${zones.size} of ${possible} zones` : undefined;
+};
+
+/** Zones count more than load, so only the nodes of one zone are compared. */
+const lackOfBalance = ({ history, pods }: Platform): string | undefined => {
+  const voters = [...history.groups.values()].flatMap(({ members }) => votersIn(members));
+  const loads = pods.map(({ name, volume }) => ({
+    name,
+    zone: volume.zone,
+    votes: voters.filter(({ storageId }) => storageId === volume.disk.storageId).length,
+  }));
+  return first(loads, (one) => {
+    const other = loads.find(({ zone, votes }) => zone === one.zone && votes > one.votes + 1);
+    return other && `${other.name} has ${other.votes} votes, and ${one.name} has ${one.votes}`;
+  });
+};

@@ -1,0 +1,157 @@
+/**
+ * The configurations of all groups, as the nodes write them to their disks. Checks each founding and each change
+ * (docs/internals/invariants.md, "A cluster that manages itself").
+ */
+
+import { decodeConcluded, type Configuration, type Member } from '@gaios/core';
+import type { GroupWrite } from '@gaios/sm-base';
+import type { Program } from './program.ts';
+import type { Site } from './site.ts';
+import type { Volume } from './volume.ts';
+
+/** The groups of one founding. */
+export type Groups = Map<number, Configuration>;
+
+export interface Change {
+  readonly groupIdx: number;
+  readonly movesVote: boolean;
+}
+
+export const votersIn = (members: readonly Member[]): Member[] =>
+  members.filter(({ role }) => role === 'voter');
+
+/** With more silent members than this, a cluster forgets some early. */
+const SILENT_MAX = 32;
+/** How long it takes to notice that a node is gone, and to tell a new node. */
+const NOTICE_MS = 2_500;
+
+export class History {
+  /** By the identity of the cluster, oldest first. */
+  readonly clusters = new Map<number, Groups>();
+  readonly changes: Change[] = [];
+  /** The disk that an operator is removing. */
+  removing: string | undefined;
+  /** The volumes whose nodes an operator has removed. */
+  readonly removed = new Set<Volume>();
+  readonly #site: Site;
+  readonly #volumes = new Map<string, Volume>();
+  readonly #clusterOf = new WeakMap<Volume, Groups>();
+  readonly #written = new WeakMap<Program, Map<number, Uint8Array>>();
+
+  constructor(site: Site) {
+    this.#site = site;
+  }
+
+  /** The groups of the newest cluster. */
+  get groups(): Groups {
+    return [...this.clusters.values()].at(-1) ?? new Map<number, Configuration>();
+  }
+
+  groupsOf(volume: Volume): Groups | undefined {
+    return this.#clusterOf.get(volume);
+  }
+
+  /** The volume on which this disk is or was. */
+  volumeOf({ storageId }: Member): Volume | undefined {
+    return this.#volumes.get(storageId);
+  }
+
+  isIntact(member: Member): boolean {
+    const volume = this.volumeOf(member);
+    return volume?.disk.storageId === member.storageId && volume.loss === undefined;
+  }
+
+  /** The groups in which a majority of the voters' disks is out of service, each with the excuse for that. */
+  get lost(): Map<number, string | undefined> {
+    const lost = new Map<number, string | undefined>();
+    for (const [groupIdx, { members, outgoing = members }] of this.groups)
+      for (const voters of [votersIn(members), votersIn(outgoing)]) {
+        if (voters.filter((voter) => this.isIntact(voter)).length * 2 > voters.length) continue;
+        lost.set(groupIdx, voters.map((voter) => this.volumeOf(voter)?.loss?.excuse).find(Boolean));
+      }
+    return lost;
+  }
+
+  wrote(program: Program, writes: readonly GroupWrite[]): void {
+    const written = this.#written.get(program) ?? new Map<number, Uint8Array>();
+    this.#written.set(program, written);
+    this.#volumes.set(program.volume.disk.storageId, program.volume);
+    for (const { groupIdx, meta } of writes) {
+      const bytes = meta?.configuration;
+      if (bytes === undefined || bytes.length === 0 || written.get(groupIdx) === bytes) continue;
+      written.set(groupIdx, bytes);
+      const configuration = decodeConcluded(bytes)?.configuration;
+      if (configuration !== undefined && configuration.version > 0)
+        this.#concluded(program, groupIdx, configuration);
+    }
+  }
+
+  /** A new node must hold the votes that were waiting for it. */
+  checkReady({ name, volume }: Program): void {
+    const goneMs = this.#site.nowMs - NOTICE_MS;
+    for (const [groupIdx, group] of this.groupsOf(volume) ?? []) {
+      const volumes = votersIn(group.members).map((voter) => this.volumeOf(voter));
+      if (!volumes.includes(volume) && volumes.some((each) => (each?.loss?.atMs ?? Infinity) < goneMs))
+        this.#site.fail('ready', `${name} is ready, although group ${groupIdx} has ${describe(group)}`);
+    }
+  }
+
+  #concluded(program: Program, groupIdx: number, now: Configuration): void {
+    if (groupIdx === 0)
+      this.#clusterOf.set(program.volume, this.clusters.get(now.gid) ?? this.#founded(program, now));
+    const groups = this.#clusterOf.get(program.volume);
+    const before = groups?.get(groupIdx);
+    if (groups === undefined || now.version <= (before?.version ?? 0)) return;
+    groups.set(groupIdx, now);
+    this.#site.tell(`group ${groupIdx} has ${describe(now)}`);
+    if (before === undefined) return;
+    const [old, voters] = [votersIn(before.members), votersIn(now.members)];
+    const leaving = old.filter(({ nodeId }) => voters.every((voter) => voter.nodeId !== nodeId));
+    this.changes.push({ groupIdx, movesVote: leaving.length > 0 });
+    if (voters.length < old.length - leaving.filter(({ storageId }) => storageId === this.removing).length)
+      this.#site.fail('fewer voters', `group ${groupIdx} had ${describe(before)}, and has ${describe(now)}`);
+    if (groupIdx === 0) this.#checkMembers(before, now);
+  }
+
+  #founded(founder: Program, { gid }: Configuration): Groups {
+    const { silentAfterMs } = this.#site.plan.tuning;
+    const { arrivedMs = 0, looks, name } = founder;
+    this.#site.tell(`${name} founds a cluster`);
+    // The last look that counts may be a round old, and the first one that is clear takes a round to be acted on.
+    const recent = looks.filter(({ atMs }) => atMs <= arrivedMs && atMs >= arrivedMs - 0.9 * silentAfterMs);
+    const obstacle =
+      recent.length === 0 ? 'it had not looked' : recent.find((look) => look.obstacle)?.obstacle;
+    if (obstacle !== undefined)
+      this.#site.fail('founding', `${name} has founded a cluster, although ${obstacle}`);
+    const groups: Groups = new Map();
+    this.clusters.set(gid, groups);
+    return groups;
+  }
+
+  #checkMembers(before: Configuration, now: Configuration): void {
+    const { plan, nowMs } = this.#site;
+    const all = ({ members, outgoing = [] }: Configuration): Member[] => [...members, ...outgoing];
+    for (const member of now.members)
+      if (
+        this.removed.has(this.volumeOf(member)!) &&
+        all(before).every((each) => each.storageId !== member.storageId)
+      )
+        this.#site.fail('removal', `node ${member.nodeId} has returned with the folder of a removed node`);
+    for (const member of all(before)) {
+      if (member.storageId === this.removing || all(now).some(({ nodeId }) => nodeId === member.nodeId))
+        continue;
+      this.#site.count('forgotten node');
+      const silentMs = nowMs - (this.volumeOf(member)?.reachedMs ?? -Infinity);
+      if (silentMs < plan.tuning.replaceAfterMs && before.members.length <= SILENT_MAX)
+        this.#site.fail('forgotten early', `node ${member.nodeId} was up ${silentMs.toFixed(0)} ms ago`);
+    }
+  }
+}
+
+export const describe = ({ members, outgoing }: Configuration): string => {
+  const list = (some: readonly Member[]): string =>
+    some.map(({ nodeId, storageId }) => `${nodeId}${storageId === '' ? '?' : ''}`).join(' ');
+  const learners = members.filter(({ role }) => role !== 'voter');
+  const joint = outgoing === undefined ? '' : ` after ${list(votersIn(outgoing))}`;
+  return `voters ${list(votersIn(members))}${joint}${learners.length === 0 ? '' : `, learners ${list(learners)}`}`;
+};

@@ -1,0 +1,63 @@
+/** What a run of the workload `platform` is made of. All of it follows from the seed. */
+
+import type { SeededRandom } from '@gaios/testkit';
+
+export interface Plan {
+  readonly replicas: number;
+  /** The number of pods at first. */
+  readonly pods: number;
+  readonly groupCount: number;
+  /** The groups that hold so much that the autopilot does not copy them at once. */
+  readonly largeGroups: readonly number[];
+  /** The rate of each link. A large group takes one to four seconds to copy. */
+  readonly bytesPerMs: number;
+  /** 0: the nodes have no zones. */
+  readonly zones: number;
+  /** Volumes outlast their pods, as in a StatefulSet. */
+  readonly hasDisks: boolean;
+  /** The chance that a new pod gets the address of a former one. */
+  readonly reusesAddresses: number;
+  /** Whether the program closes its node at SIGTERM. If not, it is killed after the grace period. */
+  readonly closesAtSignal: boolean;
+  readonly graceMs: number;
+  /** Whether the readiness probe asks the node. If not, a pod is ready once `Node.run` has resolved. */
+  readonly asksNode: boolean;
+  /** The run has no fault at all. Its client then knows only the addresses of the first pods. */
+  readonly isOrderly: boolean;
+  readonly tuning: {
+    readonly heartbeatIntervalMs: number;
+    readonly silentAfterMs: number;
+    readonly replaceAfterMs: number;
+    readonly checkpointEveryInstances?: number;
+    readonly holdLogCount?: number;
+  };
+}
+
+/** Heartbeats take most of the time of a run, so most runs have fewer than the default. All wait less for lost nodes. */
+export const drawPlan = (random: SeededRandom): Plan => {
+  const replicas = random.pick([3, 3, 3, 3, 3, 5]);
+  const groupCount = random.pick([1, 1, 2, 3, 5]);
+  const hasDisks = random.chance(0.35);
+  const isLarge = random.chance(0.15);
+  const hasCheckpoints = !isLarge && random.chance(0.4);
+  return {
+    replicas,
+    pods: replicas + random.pick([0, 0, 0, 1, 2]),
+    groupCount,
+    largeGroups: isLarge ? [random.below(groupCount)] : [],
+    bytesPerMs: random.pick([5_000, 20_000]),
+    zones: random.pick([0, 0, 2, 3]),
+    hasDisks,
+    reusesAddresses: random.pick([0, 0.5, 1]),
+    closesAtSignal: random.chance(0.7),
+    graceMs: random.pick([20_000, 30_000]),
+    asksNode: hasDisks || random.chance(0.5),
+    isOrderly: random.chance(0.15),
+    tuning: {
+      heartbeatIntervalMs: random.pick([100, 250, 300, 300, 300]),
+      silentAfterMs: 5_000,
+      replaceAfterMs: random.pick([15_000, 20_000, 40_000]),
+      ...(hasCheckpoints && { checkpointEveryInstances: 40, holdLogCount: 10 }),
+    },
+  };
+};

@@ -1,0 +1,83 @@
+/** One run: the platform, its pods, their callers, and the checks that watch them. */
+
+import type { GroupWrite } from '@gaios/sm-base';
+import type { Node } from 'gaios';
+import { Callers } from './callers.ts';
+import { Controller } from './controller.ts';
+import { describe, History } from './history.ts';
+import { Network } from './network.ts';
+import type { Pod } from './pod.ts';
+import type { Program, Surroundings } from './program.ts';
+import type { Site } from './site.ts';
+
+/** After this long without a fault, a process that runs is in touch with its cluster, or has learned that it is out. */
+const IN_TOUCH_MS = 12_000;
+const LOOK_MS = 500;
+
+export class Platform implements Surroundings {
+  readonly site: Site;
+  readonly network: Network;
+  readonly controller: Controller;
+  readonly history: History;
+  readonly callers: Callers;
+  /** Each says whether it keeps two hosts apart. */
+  readonly cuts = new Set<(a: number, b: number) => boolean>();
+
+  constructor(site: Site) {
+    this.site = site;
+    this.network = new Network(site);
+    this.controller = new Controller(this);
+    this.history = new History(site);
+    this.callers = new Callers(site, this.network, this.controller);
+    site.every(LOOK_MS, () => {
+      for (const { volume, startedMs, isEnding } of this.programs)
+        if (!isEnding && site.nowMs - Math.max(startedMs, site.disturbedMs) >= IN_TOUCH_MS)
+          // The last heartbeat is a little older.
+          volume.reachedMs = site.nowMs - LOOK_MS;
+    });
+  }
+
+  get pods(): readonly Pod[] {
+    return this.controller.pods;
+  }
+
+  get programs(): Program[] {
+    return this.pods.flatMap(({ program }) => program ?? []);
+  }
+
+  get nodes(): Node[] {
+    return this.programs.flatMap(({ node, isEnding }) => (isEnding ? [] : (node ?? [])));
+  }
+
+  /** The state of everything, for the trace of a run that has failed. */
+  get lines(): string[] {
+    return [
+      ...Array.from(this.history.groups, ([groupIdx, each]) => `group ${groupIdx} has ${describe(each)}`),
+      ...this.pods.map(({ name, volume, program }) => {
+        const { autopilot, notices } = program?.node?.status() ?? {};
+        const reasons = program?.node?.readiness().reasons.map(({ text }) => text);
+        return `${name} (${volume.disk.nodeId}): ${JSON.stringify({ autopilot, notices, reasons })}`;
+      }),
+    ];
+  }
+
+  isCut(a: number, b: number): boolean {
+    for (const cut of this.cuts) if (cut(a, b)) return true;
+    return false;
+  }
+
+  wrote(program: Program, writes: readonly GroupWrite[]): void {
+    this.history.wrote(program, writes);
+    // Whether the second founding was right has been checked. What the callers see from now on proves nothing.
+    if (this.history.clusters.size > 1) this.callers.stop();
+  }
+
+  joined(program: Program): void {
+    this.history.checkReady(program);
+  }
+
+  end(): void {
+    this.callers.stop();
+    for (const program of this.programs) program.kill();
+  }
+}

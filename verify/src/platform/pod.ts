@@ -1,0 +1,150 @@
+/** A pod, as a kubelet runs it: it starts the program, probes it, starts it again when it ends, and stops it on request. */
+
+import { GaiosError } from '@gaios/sm-base';
+import { ipOf } from './network.ts';
+import { Program, type Container, type Surroundings } from './program.ts';
+import type { Loss, Volume } from './volume.ts';
+
+const START_MS = [200, 3_000] as const;
+const PROBE_MS = 1_000;
+/** How many probes in a row must fail. */
+const FAILURES = 3;
+/** The default of `handOverMs`, and the time that a node takes to close without `discover`. */
+const STOP_MS = 15_000 + 8_000;
+
+export class Pod implements Container {
+  readonly name: string;
+  readonly revision: number;
+  readonly volume: Volume;
+  host: number;
+  program: Program | undefined;
+  isReady = false;
+  /** When it was sent SIGTERM. */
+  terminatedMs: number | undefined;
+  /** How often its node has refused to start, because an operator had removed it. */
+  refusals = 0;
+  readonly #around: Surroundings;
+  readonly #onGone: (pod: Pod, loss: Loss) => void;
+  #state: 'on' | 'off' | 'gone' = 'on';
+  #failures = 0;
+  #excuse: () => string | undefined = () => undefined;
+
+  constructor(
+    around: Surroundings,
+    { name, revision, volume }: Pick<Pod, 'name' | 'revision' | 'volume'>,
+    onGone: (pod: Pod, loss: Loss) => void,
+  ) {
+    this.#around = around;
+    this.#onGone = onGone;
+    this.name = name;
+    this.revision = revision;
+    this.volume = volume;
+    this.host = around.network.allocate();
+    around.site.touch(`${name} is created at ${ipOf(this.host)} ${volume.zone ?? ''}`);
+    this.#startLater();
+    this.#probeLater();
+  }
+
+  /** `excuse` is asked when the pod is gone. */
+  terminate(excuse: () => string | undefined): void {
+    const { site } = this.#around;
+    const { closesAtSignal, graceMs } = site.plan;
+    site.touch(`${this.name} gets SIGTERM`);
+    this.terminatedMs = site.nowMs;
+    this.isReady = false;
+    this.#excuse = excuse;
+    const { program } = this;
+    if (program === undefined) return this.#remove();
+    program.terminate();
+    site.clock.setTimer(closesAtSignal ? STOP_MS : graceMs, () => {
+      if (this.program !== program) return;
+      if (closesAtSignal) site.fail('stop', `${this.name} has not closed ${STOP_MS} ms after SIGTERM`);
+      else site.count('killed after the grace period');
+      this.#remove();
+    });
+  }
+
+  /** The process dies, as for lack of memory. */
+  crash(): void {
+    if (this.program === undefined) return;
+    this.#around.site.touch(`${this.name} is killed`);
+    this.#restart();
+  }
+
+  /** The computer stops. The platform does not notice. */
+  powerOff(): void {
+    this.#around.site.touch(`${this.name} loses its power`);
+    this.#kill(true);
+    if (this.#state === 'on') this.#state = 'off';
+    if (this.terminatedMs !== undefined) this.#remove();
+  }
+
+  powerOn(host = this.host): void {
+    if (this.#state !== 'off') return;
+    this.#around.site.touch(`${this.name} is switched on at ${ipOf(host)}`);
+    this.host = host;
+    this.#state = 'on';
+    this.#startLater();
+  }
+
+  /** The computer and its disk are gone for good. The platform notices that after a time in this range. */
+  destroy(noticeMs: readonly [number, number]): void {
+    const excuse = 'its computer was lost';
+    this.#excuse = () => excuse;
+    this.volume.loss = { atMs: this.#around.site.nowMs, excuse };
+    this.powerOff();
+    this.#around.site.after(noticeMs, () => this.#remove());
+  }
+
+  ended(error: unknown): void {
+    const { site } = this.#around;
+    site.tell(`${this.name} ends${error === undefined ? '' : `: ${String(error)}`}`);
+    if (error instanceof GaiosError && error.code === 'NOT_A_MEMBER')
+      this.refusals += Number(!this.volume.marked);
+    else if (error !== undefined) site.fail('start', `${this.name} fails: ${(error as Error).stack}`);
+    this.#restart();
+  }
+
+  #restart(): void {
+    if (this.terminatedMs !== undefined) return this.#remove();
+    this.#kill(false);
+    this.isReady = false;
+    this.#startLater();
+  }
+
+  #kill(isSilent: boolean): void {
+    this.program?.kill(isSilent);
+    this.program = undefined;
+  }
+
+  #remove(): void {
+    if (this.#state === 'gone') return;
+    this.#state = 'gone';
+    this.#kill(false);
+    this.#around.site.touch(`${this.name} is gone`);
+    this.#around.network.free(this.host);
+    this.#onGone(this, { atMs: this.#around.site.nowMs, excuse: this.#excuse() });
+  }
+
+  #startLater(): void {
+    const { site } = this.#around;
+    site.after(START_MS, () => {
+      if (this.#state !== 'on' || this.program !== undefined) return;
+      site.tell(`${this.name} starts`);
+      this.program = new Program(this.#around, this);
+    });
+  }
+
+  #probeLater(): void {
+    const { site } = this.#around;
+    site.after([PROBE_MS / 4, PROBE_MS], () => {
+      if (this.#state === 'gone' || this.terminatedMs !== undefined) return;
+      this.#probeLater();
+      if (this.#state === 'off') return;
+      this.#failures = this.program?.isReady === true ? 0 : this.#failures + 1;
+      const isReady = this.#failures === 0 || (this.isReady && this.#failures < FAILURES);
+      if (isReady !== this.isReady) site.tell(`${this.name} is ${isReady ? 'ready' : 'not ready'}`);
+      this.isReady = isReady;
+    });
+  }
+}

@@ -1,0 +1,211 @@
+/** One run of the user's program: a process that starts a node with `discover`, and knows nothing else about the cluster. */
+
+import { StrictMachine } from '@gaios/machine';
+import { StrictLockMachine } from '@gaios/recipes';
+import type { FileSystem, GroupWrite, LogStorage, Transport } from '@gaios/sm-base';
+import type { DiscoveryPorts } from '@gaios/sm-base/internal';
+import { MemoryLogStorage, type ClockView, type MemoryFiles } from '@gaios/testkit';
+import { Node } from 'gaios';
+import { z } from 'zod';
+import { List } from '../identity/computer.ts';
+import type { AddressedTransport } from '../identity/network.ts';
+import { ipOf, NAME, type Look, type Network, type Station } from './network.ts';
+import type { Site } from './site.ts';
+import type { Volume } from './volume.ts';
+
+/** Makes the log of its group large. */
+export class Ballast extends StrictMachine {
+  static smId = 2;
+  state = { bytes: 0 };
+  add = this.command(z.instanceof(Uint8Array), (bytes) => (this.state.bytes += bytes.length));
+}
+
+/** What the programs of a run share. */
+export interface Surroundings {
+  readonly site: Site;
+  readonly network: Network;
+  /** Whether a fault of the network keeps these two hosts apart. */
+  isCut(a: number, b: number): boolean;
+  wrote(program: Program, writes: readonly GroupWrite[]): void;
+  /** `Node.run` has resolved in the process that has made the disk. */
+  joined(program: Program): void;
+}
+
+export interface Container {
+  readonly name: string;
+  readonly host: number;
+  readonly volume: Volume;
+  /** The process has ended by itself, or failed its liveness probe. */
+  ended(error: unknown): void;
+}
+
+export class Program implements Station {
+  readonly name: string;
+  readonly host: number;
+  readonly address: string;
+  readonly nodes = [];
+  readonly volume: Volume;
+  readonly clock: ClockView;
+  readonly looks: Look[] = [];
+  readonly startedMs: number;
+  /** When the node had found its cluster. */
+  arrivedMs: number | undefined;
+  /** Set when `Node.run` has resolved. */
+  node: Node | undefined;
+  /** The program has begun to close its node, or is dead. */
+  isEnding = false;
+  readonly #around: Surroundings;
+  readonly #container: Container;
+  readonly #transport: AddressedTransport;
+  #files: MemoryFiles;
+  #handOver: (() => Promise<void>) | undefined;
+  #isDead = false;
+
+  constructor(around: Surroundings, container: Container) {
+    const { site, network } = around;
+    this.#around = around;
+    this.#container = container;
+    ({ name: this.name, host: this.host, volume: this.volume } = container);
+    this.address = `${ipOf(this.host)}:7100`;
+    this.startedMs = site.nowMs;
+    this.clock = site.clock.view();
+    this.#transport = network.peers.transport(this);
+    this.#files = this.volume.files.open();
+    this.#run().catch((error: unknown) => this.#end(error));
+  }
+
+  get isReady(): boolean {
+    if (this.node === undefined) return false;
+    return !this.#around.site.plan.asksNode || this.node.readiness({ forTraffic: true }).ready;
+  }
+
+  reaches(other: Station): boolean {
+    return other.host === this.host || !this.#around.isCut(this.host, other.host);
+  }
+
+  /** A program that has no node yet has no handler for the signal, either. */
+  terminate(): void {
+    const { node } = this;
+    const handedOver = this.#handOver?.();
+    if (!this.#around.site.plan.closesAtSignal) return;
+    this.isEnding = true;
+    (node?.close() ?? handedOver ?? Promise.resolve()).then(
+      () => this.#end(undefined),
+      (error: unknown) => this.#end(error),
+    );
+  }
+
+  /** `isSilent`: the computer is gone, too, so nobody closes the connections. */
+  kill(isSilent = false): void {
+    const { site, network } = this.#around;
+    this.isEnding = this.#isDead = true;
+    this.clock.stop();
+    this.#files.stop();
+    this.volume.files.crash();
+    this.volume.disk.crash(site.random.pick(['lost', 'kept'] as const));
+    if (isSilent) this.#transport.vanish();
+    else void this.#transport.close();
+    network.close(this);
+    network.clients.crash(this.host);
+  }
+
+  #end(error: unknown): void {
+    if (!this.#isDead) this.#container.ended(error);
+  }
+
+  async #run(): Promise<void> {
+    const { site, network } = this.#around;
+    const { replicas, groupCount, tuning } = site.plan;
+    const { clock, volume } = this;
+    const node = await Node.run({
+      discover: NAME,
+      replicas,
+      groupCount,
+      tuning,
+      zone: volume.zone,
+      development: true,
+      clients: {},
+      stateMachines: () => [new List(), new Ballast(), new StrictLockMachine()],
+      logger: { log: (level, message, facts) => this.#log(level, message, facts) },
+      ports: {
+        clock,
+        random: site.random.fork(),
+        transport: this.#watched(this.#transport),
+        files: this.#presentFiles,
+        clients: network.clients.listener(this.host),
+        discovery: {
+          network: network.discoveryOf(this),
+          folder: {
+            nodeId: () => volume.nodeId,
+            hasSetAside: () => (volume.marked ?? volume.replaced) !== undefined,
+            open: (nodeId) => this.#open(nodeId),
+          },
+          onStop: (handOver) => {
+            this.#handOver = handOver;
+            return () => (this.#handOver = undefined);
+          },
+        } satisfies DiscoveryPorts,
+      },
+    });
+    if (this.#isDead) return;
+    this.node = node;
+    site.tell(`${this.name} runs as node ${node.nodeId}`);
+    if (volume.disk.boot === 1) this.#around.joined(this);
+    node.on('divergence', () => site.fail('divergence', `${this.name} has another log than a peer`));
+    node.on('storageError', ({ error }) => clock.setTimer(1_000, () => this.#end(error)));
+    if (node.status().state === 'storage-failed') this.#end(new Error('the storage has failed'));
+  }
+
+  /** The files beside the present disk. They are set aside together with it. */
+  get #presentFiles(): FileSystem {
+    return new Proxy(this.#files, {
+      get: (_first, name: keyof MemoryFiles) => {
+        const member: unknown = this.#files[name];
+        return typeof member === 'function' ? (member.bind(this.#files) as unknown) : member;
+      },
+    });
+  }
+
+  #watched(transport: AddressedTransport): Transport {
+    const [start, close] = [transport.start.bind(transport), transport.close.bind(transport)];
+    return Object.assign(transport, {
+      start: (...given: Parameters<Transport['start']>) => {
+        this.arrivedMs = this.#around.site.nowMs;
+        return this.#isDead ? new Promise<void>(() => {}) : start(...given);
+      },
+      close: () => {
+        this.#around.network.close(this);
+        return close();
+      },
+    });
+  }
+
+  async #open(nodeId: number): Promise<LogStorage> {
+    const { volume, clock } = this;
+    const { site } = this.#around;
+    const isReplaced = volume.setAsideIfMarked();
+    if (isReplaced) {
+      site.count('disk set aside');
+      this.#files = volume.files.open();
+    }
+    const storage = await MemoryLogStorage.open(volume.disk, { nodeId, clock, random: site.random.fork() });
+    const commit = storage.commit.bind(storage);
+    return Object.assign(storage, {
+      setAside: (why: string) => void (volume.marked = why),
+      commit: (writes: readonly GroupWrite[], nodeRecord?: Uint8Array) => {
+        if (!this.#isDead) this.#around.wrote(this, writes);
+        return commit(writes, nodeRecord);
+      },
+      ...(isReplaced && volume.replaced && { replaced: volume.replaced }),
+    });
+  }
+
+  #log(level: string, message: string, facts: object = {}): void {
+    const { print, nowMs } = this.#around.site;
+    if (print === undefined || level === 'debug' || this.#isDead) return;
+    const text = JSON.stringify(facts, (_key, value: unknown) =>
+      value instanceof Error || typeof value === 'bigint' ? String(value) : value,
+    );
+    print(`${nowMs.toFixed(1)}     ${this.name} (${this.volume.disk.nodeId}): ${message} ${text}`);
+  }
+}

@@ -1,0 +1,104 @@
+/**
+ * The workload `platform`: a cluster that manages itself runs on a platform that knows nothing but readiness
+ * (docs/internals/invariants.md, "A cluster that manages itself"). Everything follows from the seed, so the faults and
+ * operations of a scenario do not apply.
+ */
+
+import type { RunOptions, Scenario } from '@gaios/testkit/sim';
+import { NOTHING_ELSE, type WorkloadReport } from '../harness/run.ts';
+import { episodeNames, episodes, type Episode, type EpisodeName } from './episodes.ts';
+import { drawFaults, faultNames } from './faults.ts';
+import { groupIdxsOf, settle, stayCalm, type Outcome } from './goals.ts';
+import type { Plan } from './plan.ts';
+import { Platform } from './platform.ts';
+import { Site } from './site.ts';
+
+export interface PlatformOptions extends Pick<RunOptions, 'print'> {
+  /** Overrides what the seed draws. */
+  readonly given?: Partial<Plan>;
+  /** The episodes, in place of drawn ones. They get further faults only with `hasFaults`. */
+  readonly only?: readonly EpisodeName[];
+  readonly hasFaults?: boolean;
+}
+
+export const platformSituations = [
+  ...episodeNames,
+  ...faultNames,
+  ...['reused address', 'killed after the grace period', 'forgotten node', 'disk set aside'],
+  ...['ends whole', 'ends lost', 'ends split'],
+];
+
+const drawEpisodes = ({ random, plan }: Site): EpisodeName[] => {
+  const orderly = episodeNames.filter((name) => episodes[name].kind === 'orderly');
+  const names = ['rollout', 'rollout', ...orderly, ...(plan.isOrderly ? [] : episodeNames)] as EpisodeName[];
+  return Array.from({ length: random.pick([1, 2, 2, 3]) }, () => random.pick(names));
+};
+
+const play = async (platform: Platform, name: EpisodeName, hasFaults: boolean): Promise<void> => {
+  const { site, callers } = platform;
+  const episode: Episode = episodes[name];
+  const addsFaults = hasFaults && episode.kind !== 'exact';
+  if (episode.kind === 'orderly' && !addsFaults) await callers.beginOrderly();
+  else callers.orderlySinceMs = Infinity;
+  site.touch(`episode: ${name}`);
+  site.count(name);
+  if (addsFaults) drawFaults(platform, 20_000);
+  const over = episode.kind === 'orderly' ? undefined : site.disturb();
+  await episode.play(platform);
+  over?.();
+};
+
+const playAll = async (platform: Platform, { only, hasFaults }: PlatformOptions): Promise<Outcome> => {
+  const { site, controller } = platform;
+  const drawsFaults = (chance: number): boolean =>
+    hasFaults ?? (only === undefined && !site.plan.isOrderly && site.random.chance(chance));
+  controller.scale(site.plan.pods);
+  if (drawsFaults(0.3)) drawFaults(platform, 10_000);
+  let outcome = await settle(platform);
+  if (outcome !== 'whole') return outcome;
+  await platform.callers.start();
+  for (const name of only ?? drawEpisodes(site)) {
+    await site.pass(0, 5_000);
+    await play(platform, name, drawsFaults(0.6));
+    outcome = await settle(platform);
+    if (outcome === 'split') return outcome;
+    const { lost } = platform.history;
+    if (!lost.has(0))
+      await platform.callers.check(groupIdxsOf(platform).filter((groupIdx) => !lost.has(groupIdx)));
+    if (outcome === 'lost') return outcome;
+  }
+  await stayCalm(platform);
+  await platform.callers.check(groupIdxsOf(platform));
+  return 'whole';
+};
+
+export const runPlatform = async (
+  { seed }: Pick<Scenario, 'seed'>,
+  options: PlatformOptions = {},
+): Promise<WorkloadReport> => {
+  const site = new Site(seed, options.given, options.print);
+  const platform = new Platform(site);
+  const startMs = site.nowMs;
+  site.tell(JSON.stringify(site.plan));
+  try {
+    site.count(`ends ${await playAll(platform, options)}`);
+  } catch (error) {
+    const { check = 'error', message, stack } = error as Error & { readonly check?: string };
+    site.fail(check, check === 'error' ? (stack ?? message) : message.replace(`${check}: `, ''));
+  }
+  if (site.failure !== undefined && site.print !== undefined)
+    for (const line of platform.lines) site.print(line);
+  platform.end();
+  const { calls, acknowledged } = platform.callers;
+  return {
+    ...NOTHING_ELSE,
+    seed,
+    failure: site.failure,
+    traceHash: site.traceHash,
+    simulatedMs: site.nowMs - startMs,
+    executed: acknowledged,
+    configurations: platform.history.changes.length,
+    clients: { ...NOTHING_ELSE.clients, proposals: calls, acknowledged },
+    happened: site.happened,
+  };
+};

@@ -1,0 +1,28 @@
+/** The workload `platform`: each episode by itself, and as a search draws them. */
+
+import { expect, test } from '@jest/globals';
+import { share } from '../../test/support/share.ts';
+import { episodeNames } from '../src/platform/episodes.ts';
+import { runPlatform } from '../src/platform/workload.ts';
+
+const tuning = { heartbeatIntervalMs: 300, silentAfterMs: 5_000, replaceAfterMs: 15_000 };
+const SMALL = { replicas: 3, pods: 3, groupCount: 2, largeGroups: [], isOrderly: false, tuning };
+
+test.each(episodeNames)(
+  'a cluster that manages itself gets through this episode: %s',
+  async (name) => {
+    for (let seed = 1; seed <= share(1, 10); seed++) {
+      const { failure, happened, executed } = await runPlatform({ seed }, { only: [name], given: SMALL });
+      expect({ seed, failure, played: happened[name] }).toEqual({ seed, failure: undefined, played: 1 });
+      expect(executed).toBeGreaterThan(0);
+    }
+  },
+  600_000,
+);
+
+test('a seed repeats its run, with its faults', async () => {
+  const options = { only: ['rollout'], hasFaults: true, given: SMALL } as const;
+  const [first, second] = [await runPlatform({ seed: 5 }, options), await runPlatform({ seed: 5 }, options)];
+  expect(first.failure).toBeUndefined();
+  expect(second.traceHash).toBe(first.traceHash);
+}, 120_000);
