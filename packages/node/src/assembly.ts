@@ -137,7 +137,9 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     const whyUnknown: Runtime['whyUnknown'] = (peer) => assembly.runtime?.whyUnknown(peer);
     const tls = certificate?.tls;
     const found =
-      checked.discover === undefined ? undefined : await assembly.#discover(quiet, checked, whyUnknown);
+      checked.discover === undefined
+        ? undefined
+        : await assembly.#discover(quiet, checked, whyUnknown, release);
     const ports = found?.ports ?? (await openPorts(quiet, checked, whyUnknown, tls));
     const place = found?.arrival.options;
     if (place !== undefined) setOwnId(options.logger, place.nodeId);
@@ -147,6 +149,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       metrics.stop();
       assembly.#stopListening?.();
       assembly.#headroom?.close();
+      void assembly.backups?.close();
+      assembly.backups?.stopArchiving();
       await assembly.clients?.close();
       await assembly.admin?.close();
       await (assembly.runtime === undefined ? closePorts(ports) : assembly.runtime.abandon());
@@ -234,6 +238,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     options: NodeOptions,
     checked: CheckedNodeOptions,
     whyUnknown: Runtime['whyUnknown'],
+    release: OpenedRelease | undefined,
   ): Promise<Discovered> {
     const { clock = systemClock, random = systemRandom() } = options.ports ?? {};
     const tls = this.#certificate?.tls;
@@ -245,6 +250,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       return await discover(options, checked, {
         whyUnknown,
         tls,
+        release,
         telemetry: this.telemetry,
         signal: signalOf(options),
         onWait,
@@ -387,6 +393,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       const signal = signalOf(options);
       const aborted = signal === undefined ? [] : [signal.aborted || once(signal, 'abort')];
       await Promise.race([autopilot.joined(), ...aborted]).finally(stopWatching);
+      if (found?.isRestored === true && this.backups.archiver !== undefined)
+        await this.backups.awaitFirst(signal);
       if (signal?.aborted === true) await autopilot.handOver();
       signal?.throwIfAborted();
     }

@@ -11,14 +11,28 @@ import {
   type Telemetry,
   type TlsSource,
 } from '@gaios/engine/internal';
-import type { CheckedNodeOptions, NodeOptions } from '@gaios/operations/internal';
-import type { Clock } from '@gaios/sm-base';
+import {
+  DESTINATION,
+  findRemains,
+  openArchiveStore,
+  openSeries,
+  timeText,
+  type CheckedNodeOptions,
+  type GivenDestination,
+  type LostCluster,
+  type NodeOptions,
+} from '@gaios/operations/internal';
+import { GaiosError, printable, type Clock } from '@gaios/sm-base';
 import type { DiscoveryPorts } from '@gaios/sm-base/internal';
+import { restorePorts } from './examine-checkpoint.ts';
 import { discoveryPorts } from './open-ports.ts';
 import { warnProcess } from './process-warnings.ts';
+import type { OpenedRelease } from './releases.ts';
 
 export interface Discovered {
   readonly arrival: Arrival;
+  /** This node was there when the cluster was founded from its backups. */
+  readonly isRestored: boolean;
   readonly ports: RuntimePorts;
   readonly onStop: DiscoveryPorts['onStop'];
 }
@@ -28,14 +42,19 @@ export const discover = async (
   options: NodeOptions,
   checked: CheckedNodeOptions,
   parts: Pick<Runtime, 'whyUnknown' | 'telemetry'> &
-    Pick<ArrivalParts, 'signal' | 'onWait'> & { readonly tls: TlsSource | undefined },
+    Pick<ArrivalParts, 'signal' | 'onWait'> & {
+      readonly tls: TlsSource | undefined;
+      readonly release: OpenedRelease | undefined;
+    },
 ): Promise<Discovered> => {
   const clock = options.ports?.clock ?? systemClock;
   const random = options.ports?.random ?? systemRandom();
   const { transport, ...ports } = discoveryPorts(options, checked, { clock, random, ...parts }, parts.tls);
   const { telemetry } = parts;
   const stopWatching = watchWait(() => waitsFor, checked, clock, telemetry);
+  const backups = foundingBackups(options, checked, { ...parts, folder: ports.folder });
   let waitsFor: string | undefined;
+  let isRestored = false;
   try {
     const arrival = await arrive({
       ...ports,
@@ -46,11 +65,16 @@ export const discover = async (
       clock,
       random,
       telemetry,
-      backups: undefined,
+      backups: backups && { find: async () => (isRestored = await backups.find()), restore: backups.restore },
       signal: parts.signal,
       onWait: (why) => parts.onWait((waitsFor = why)),
     });
-    return { arrival, ports: { clock, random, transport, storage: arrival.storage }, onStop: ports.onStop };
+    return {
+      arrival,
+      isRestored,
+      ports: { clock, random, transport, storage: arrival.storage },
+      onStop: ports.onStop,
+    };
   } catch (error) {
     ports.folder.release?.();
     await transport.close().catch(() => {});
@@ -58,6 +82,45 @@ export const discover = async (
   } finally {
     stopWatching();
   }
+};
+
+const foundingBackups = (
+  options: NodeOptions,
+  { clusterName }: CheckedNodeOptions,
+  parts: Pick<ArrivalParts, 'signal' | 'folder'> & {
+    readonly telemetry: Telemetry;
+    readonly release: OpenedRelease | undefined;
+  },
+): ArrivalParts['backups'] => {
+  if (options.backups === undefined) return undefined;
+  const { to, s3, restore } = options.backups;
+  const { folder, telemetry, signal = new AbortController().signal } = parts;
+  const { series, store } = (options.backups as { readonly [DESTINATION]?: GivenDestination })[
+    DESTINATION
+  ] ?? {
+    series: openSeries(to, s3, { signal }),
+    store: openArchiveStore(to, s3, { signal }),
+  };
+  const cluster: LostCluster = { to, restore, clusterName, series, store };
+  const release = parts.release && { ...parts.release.own, load: parts.release.load };
+  const warn = (text: string): void =>
+    telemetry.logs ? telemetry.log('warn', printable(text), {}) : warnProcess(printable(text));
+  return {
+    find: async () => (await findRemains(cluster)).length > 0,
+    restore: async (self) => {
+      if (folder.fill === undefined)
+        throw new GaiosError('INVALID_OPTIONS', '`backups.restore` needs a data folder');
+      const { restoreForFounding } = await import('@gaios/operations/restore/internal');
+      await folder.fill(async (workplace) => {
+        const founding = { cluster, self, options, release, workplace, signal, warn, ports: restorePorts };
+        const { folder: built, from, upToMs } = await restoreForFounding(founding);
+        warn(
+          `all nodes were lost, so this node has restored ${from} up to ${timeText(upToMs)}. Later writes are lost`,
+        );
+        return built;
+      });
+    },
+  };
 };
 
 /** The most messages about one wait. */

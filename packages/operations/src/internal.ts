@@ -86,6 +86,7 @@ export {
   openSeries,
   type SeriesEntry,
 } from './backups/series.ts';
+export { findRemains, type LostCluster } from './backups/remains.ts';
 export { peek, readTar } from './backups/tar.ts';
 export { fillTarget, followed, targetPath } from './backups/target.ts';
 export { readPrivateKeys } from './config/key-file.ts';
@@ -121,6 +122,7 @@ export { runs } from './health/group.ts';
 export { NodeMetrics } from './metrics/node-metrics.ts';
 export { NodePurges } from './purge/node-purges.ts';
 export { clusterLoadOf, type Top } from './top/cluster-load.ts';
+export { timeText } from './util/time-text.ts';
 export { joined } from './util/joined.ts';
 export { counted, distinct, groupBy, grouped, groupsText, nodesText, ranges } from './util/lists.ts';
 export { Headroom } from './adapters/headroom.ts';

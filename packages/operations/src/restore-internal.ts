@@ -56,6 +56,7 @@ export {
 } from './restore/archived-logs.ts';
 export { differenceHandler } from './restore/differences.ts';
 export { examine, loadable, type Workplace } from './restore/examine.ts';
+export { restoreForFounding } from './restore/founding.ts';
 export { importCheckpoints, type Imported, type ImportOptions, nodeFolder } from './restore/import.ts';
 export { lacksOf, lacksText } from './restore/lacks.ts';
 export { pointIn } from './restore/point-in-log.ts';

@@ -39,6 +39,8 @@ export interface NodeFolder {
   /** Whether the folder keeps a disk that was set aside, or is about to be. */
   hasSetAside(): boolean;
   open(nodeId: number): Promise<LogStorage>;
+  /** Takes the disk that `build` makes below a new folder, and whose path it gives. After a crash, all of it is there, or none. */
+  fill?(build: (workplace: string) => Promise<string>): Promise<void>;
   /** `nodeId` may lock the folder. This ends the lock, and so does `open`. */
   release?(): void;
 }

@@ -821,6 +821,14 @@ export const errorCodes = {
    */
   CHECKPOINT_ENCRYPTED: 'the backup is encrypted, and no key fits',
   /**
+   * With `discover`, all nodes are empty, but the destination of the backups has data of the cluster. An empty cluster
+   * would hide that loss, so none is founded.
+   *
+   * What to do: If a data folder is left, start its node. Otherwise set `backups.restore`, or restore by hand. To begin
+   * without the data, name another destination (docs/backups.md, "When all nodes are lost").
+   */
+  BACKUPS_EXIST: 'all nodes are empty, but the cluster has backups',
+  /**
    * The backup has no checkpoint of some groups, or the log archive does not lead to the time that you asked for.
    *
    * What to do: Make the backup again, and name nodes that together run all groups. To go on without these groups, add

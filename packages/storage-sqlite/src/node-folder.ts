@@ -1,16 +1,19 @@
 /** A data folder before its node is known (the option `discover`). A folder with any part of a log is never empty. */
 
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { readdirSync, rmSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import type { NodeFolder } from '@gaios/sm-base/internal';
 import { toStorageError } from './base/errors.ts';
 import { exists, folderPaths, makeFolder, segmentsIn, type FolderPaths } from './folder/files.ts';
-import { readFolderIdentity } from './folder/identity.ts';
+import { emptyFolderIdentity, readFolderIdentity, writeFolderIdentity } from './folder/identity.ts';
 import { FolderLock } from './folder/lock.ts';
 import { lostMarker, readMarker } from './folder/marker.ts';
 import { moveDisks, setAsideFolders } from './folder/set-aside.ts';
 import { ownerOf } from './mend-marker.ts';
 import { SqliteLogStorage, type SqliteStorageOptions } from './sqlite-storage.ts';
+
+/** The subfolder in which a disk is restored. */
+const WORKPLACE = 'gaios.restore';
 
 export class SqliteNodeFolder implements NodeFolder {
   readonly #options: Omit<SqliteStorageOptions, 'nodeId'>;
@@ -29,10 +32,12 @@ export class SqliteNodeFolder implements NodeFolder {
     const paths = this.#paths;
     try {
       makeFolder(paths.folder);
-      if (!this.#wasOpened) this.#lock ??= FolderLock.acquire(paths);
+      const isFirst = !this.#wasOpened && this.#lock === undefined;
+      if (isFirst) this.#lock = FolderLock.acquire(paths);
       const recorded = readFolderIdentity(paths.identity);
       if (recorded?.returning !== undefined) moveDisks(paths, recorded, true);
-      else if (recorded?.leaving !== undefined) return undefined;
+      if (isFirst) this.#removeWorkplace();
+      if (recorded?.leaving !== undefined && recorded.returning === undefined) return undefined;
       return readMarker(paths.marker)?.nodeId ?? this.#withoutMarker();
     } catch (error) {
       this.release();
@@ -57,6 +62,34 @@ export class SqliteNodeFolder implements NodeFolder {
     this.release();
     this.#wasOpened = true;
     return SqliteLogStorage.open({ ...this.#options, nodeId });
+  }
+
+  /** The disk comes in as one that was set aside, so the next start completes a move that was interrupted. */
+  async fill(build: (workplace: string) => Promise<string>): Promise<void> {
+    const paths = this.#paths;
+    this.#lock ??= FolderLock.acquire(paths);
+    const workplace = join(paths.folder, WORKPLACE);
+    this.#removeWorkplace();
+    makeFolder(workplace);
+    const built = await build(workplace).catch((error: unknown) => {
+      this.#removeWorkplace();
+      throw error;
+    });
+    try {
+      const recorded = readFolderIdentity(paths.identity) ?? emptyFolderIdentity;
+      if (exists(paths.marker) && recorded.leaving === undefined) throw new Error('it is not empty any more');
+      const marked = { ...recorded, returning: relative(paths.folder, built) };
+      writeFolderIdentity(paths.identity, marked, true);
+      moveDisks(paths, marked, true);
+      this.#removeWorkplace();
+    } catch (error) {
+      throw toStorageError(error, { folder: paths.folder });
+    }
+  }
+
+  /** Whatever is left there is a copy of the backups. */
+  #removeWorkplace(): void {
+    rmSync(join(this.#paths.folder, WORKPLACE), { recursive: true, force: true });
   }
 
   release(): void {

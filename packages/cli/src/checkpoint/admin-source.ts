@@ -99,11 +99,11 @@ const sourceOf = (
 ): BackupSource => ({
   name: client.address,
   groups: sourceGroups(status),
-  checkpoint: (group) =>
+  checkpoint: (group, how) =>
     ofNode(
       client.post(
         '/checkpoint/create',
-        { group, timeoutMs: options.timeoutMs, ...(hold && { hold }) },
+        { group, timeoutMs: options.timeoutMs, ...(hold && { hold }), ...how },
         options,
       ),
     ),

@@ -8,6 +8,7 @@ import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads';
 import type { Node, NodeOptions } from 'gaios';
 import { GaiosError } from '@gaios/sm-base';
 import { systemClock } from '@gaios/engine/internal';
+import { ReplayError } from '@gaios/operations/client/internal';
 import { CliError } from '../failure.ts';
 import { loadMachines, type MachinesModule } from '../module/machines-module.ts';
 import { enableTypeScript } from '../module/typescript.ts';
@@ -38,6 +39,8 @@ const report = (message: Report): Promise<void> =>
 
 const failureOf = (error: unknown): Failure => {
   if (error instanceof CliError) return { message: error.message, exit: error.exit, code: error.code };
+  if (error instanceof ReplayError)
+    return { message: error.message, exit: error.isUsage ? 'usage' : 'failed', code: undefined };
   const code = error instanceof GaiosError ? error.code : undefined;
   return { message: thrownLine(error), exit: 'failed', code };
 };

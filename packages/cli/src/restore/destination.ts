@@ -26,6 +26,11 @@ import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { timeText } from '../table.ts';
 
+export interface FoundHistory extends History {
+  /** Lists the destination again. */
+  stillHas(backup: Listed): Promise<boolean>;
+}
+
 interface Question {
   readonly needsLog: boolean;
   /** The last time that is asked for. */
@@ -52,7 +57,7 @@ export const findHistory = async (
   { needsLog, untilMs = Infinity }: Question,
   flags: FetchFlags,
   io: CliIo,
-): Promise<History | undefined> => {
+): Promise<FoundHistory | undefined> => {
   const [, to = given, gid, name] = INSIDE.exec(isS3(given) ? given : resolve(given)) ?? [];
   if (given === '-' || (name !== undefined && !needsLog)) return undefined;
   if (isS3(to) ? isArchiveName(to) : !(await isFolder(to))) return undefined;
@@ -76,7 +81,7 @@ export const findHistory = async (
       if ((await archive.listStarts()).length > 0) throw emptyArchive(archive, backups.at(-1)!);
     return undefined;
   }
-  const stillHas: History['stillHas'] = async ({ location }) =>
+  const stillHas: FoundHistory['stillHas'] = async ({ location }) =>
     (await wholeBackupsIn(to, s3, ports)).some((each) => each.location === location);
   return { ...chooseCluster(clusters, to, untilMs, io), stillHas };
 };
@@ -96,12 +101,7 @@ const isFolder = (path: string): Promise<boolean> =>
  * cluster writes nothing, so it looks like one that is gone.
  * @throws CliError if the user has to choose
  */
-const chooseCluster = (
-  clusters: readonly Cluster[],
-  to: string,
-  untilMs: number,
-  io: CliIo,
-): Pick<History, 'pieces' | 'backups'> => {
+const chooseCluster = (clusters: readonly Cluster[], to: string, untilMs: number, io: CliIo): History => {
   const [one, other] =
     clusters.length === 1 ? clusters : clusters.filter(({ backups }) => backups[0]!.atMs <= untilMs);
   const several = `${printable(to)} has the backups of ${clusters.length} clusters`;

@@ -2,8 +2,9 @@
 
 import { GaiosError, printable } from '@gaios/sm-base';
 import { isOfPiece, keyOf, type Pieces } from '@gaios/operations/internal';
-import { firstPieceOf, type Context, type History } from '@gaios/operations/restore/internal';
+import { firstPieceOf, type Context } from '@gaios/operations/restore/internal';
 import { compare, type EncryptedBackup } from '../checkpoint/encrypted.ts';
+import type { FoundHistory } from './destination.ts';
 
 export interface ComparedArchive {
   /** How many pieces match their hashes. */
@@ -31,7 +32,7 @@ export const compareBackup = (backup: EncryptedBackup): Promise<string | undefin
   );
 
 /** Reads all pieces from the oldest backup on. */
-export const compareArchive = async (history: History, context: Context): Promise<ComparedArchive> => {
+export const compareArchive = async (history: FoundHistory, context: Context): Promise<ComparedArchive> => {
   const [oldest, ...later] = history.backups;
   // The nodes may have deleted the oldest backup and its pieces meanwhile.
   const isGone = async (): Promise<boolean> => later.length > 0 && !(await history.stillHas(oldest!));

@@ -11,11 +11,11 @@ import {
   verify,
   type Context,
   type Found,
-  type History,
   type Listed,
   type Start,
 } from '@gaios/operations/restore/internal';
 import { timeText } from '../table.ts';
+import type { FoundHistory } from './destination.ts';
 
 export interface VerifiedArchive {
   /** The stretches of time that can be restored, oldest first, in ms since 1970. Both ends are included. */
@@ -31,7 +31,7 @@ export interface VerifiedArchive {
  * `newest`.
  */
 export const verifyArchive = async (
-  history: History,
+  history: FoundHistory,
   newest: Found,
   context: Context,
 ): Promise<VerifiedArchive> => {
@@ -80,7 +80,7 @@ const intactStart = async (entry: Listed, context: Context): Promise<Start> => {
 };
 
 const follow = async (
-  history: History,
+  history: FoundHistory,
   start: Start,
   context: Context,
 ): Promise<{ readonly toMs: number; readonly failure: GaiosError | undefined }> => {

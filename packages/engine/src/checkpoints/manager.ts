@@ -404,6 +404,18 @@ export class CheckpointManager {
     return creation.withTemporary(newFolder, async () => hold(infoOf(await this.#take(group, options))));
   }
 
+  /** A checkpoint of what this replica has executed. It needs no quorum, and no other replica compares it. */
+  async takeLocal(groupIdx: number, options: CallOptions): Promise<CheckpointInfo> {
+    const { group, creation } = this.of(groupIdx);
+    const newest = this.store.newest(groupIdx);
+    if (newest?.manifest.instanceId === group.executor.executedUpTo) return infoOf(newest);
+    const { timeoutMs = 0, signal } = options;
+    const moreMs = (): number => (isByProgress(options) ? timeoutMs - this.#idleMs(groupIdx) : 0);
+    return infoOf(
+      await limited(this.#node.clock, creation.now(), { timeoutMs, signal, facts: { groupIdx }, moreMs }),
+    );
+  }
+
   async #take(group: CheckpointedGroup, options: CallOptions): Promise<StoredCheckpoint> {
     const { groupIdx } = group;
     const { clock } = this.#node;

@@ -30,7 +30,7 @@ const ROUNDS = 20;
 const REMEMBERED = 3;
 
 const MET_WITHOUT_BACKUPS =
-  'no cluster is founded, because a node has met one whose nodes are all gone now, and there is no backup to start from. If a data folder is left, start its node. To begin again without the data, restart all nodes';
+  'no cluster is founded, because a node has met one whose nodes are all gone now, or has found its backups, and this node has no backup to start from. All nodes need the same destination. If a data folder is left, start its node. To begin again without the data, restart all nodes';
 
 export class EmptyNode {
   readonly #parts: EmptyNodeParts;
@@ -134,6 +134,8 @@ export class EmptyNode {
     const agreed = this.#agreed;
     // The backups may take long to answer, so a further round follows.
     if (agreed.hasBackups === undefined) return void (agreed.hasBackups = await this.#parts.hasBackups());
+    // The founder may have a destination of its own, in which it finds nothing.
+    if (agreed.hasBackups) this.#empty = { ...this.#empty, hasMet: true };
     const isLost = needsBackup && !agreed.hasBackups;
     onWait(isLost ? MET_WITHOUT_BACKUPS : undefined);
     // A process that was paused in this round has old replies.

@@ -16,11 +16,12 @@ const flagIn = (fields: Fields, name: string): boolean => {
 };
 
 export const checkpointRoutes = {
-  /** With `hold`, the node keeps the checkpoint for a backup. */
-  '/checkpoint/create': post('a checkpoint', ['group', 'hold', 'timeoutMs'], async (call) => {
+  /** With `hold`, the node keeps the checkpoint for a backup. So it does with `local`, which needs no quorum. */
+  '/checkpoint/create': post('a checkpoint', ['group', 'hold', 'local', 'timeoutMs'], async (call) => {
     const [groupIdx, holds] = [requiredGroup(call.fields), flagIn(call.fields, 'hold')];
-    const made = await (holds
-      ? call.backups.responder.make(groupIdx, 0, optionsOf(call))
+    const local = flagIn(call.fields, 'local');
+    const made = await (holds || local
+      ? call.backups.responder.make(groupIdx, 0, optionsOf(call), local)
       : call.source.checkpoint(groupIdx, optionsOf(call)));
     return { groupIdx, ...made };
   }),

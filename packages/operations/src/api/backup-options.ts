@@ -29,6 +29,13 @@ export const backupScheduleRows: Rows<BackupSchedule> = {
     check: must.beInteger(100, DAY_MS),
     flag: ['ms', 'also copy the log at this interval, to restore to any point in time; default: off'],
   },
+  restore: {
+    check: must.beBoolean,
+    flag: [
+      'boolean',
+      'with --discover: if all nodes are empty, restore the newest backup and the log after it',
+    ],
+  },
   encryptTo: { flag: ['texts', 'encrypt backups and the log archive to these public keys of age'] },
   partial: {
     check: must.beBoolean,
@@ -41,7 +48,13 @@ export const backupScheduleRows: Rows<BackupSchedule> = {
   s3: {},
 };
 
-const { everyMs: _everyMs, keep: _keep, logEveryMs: _logEveryMs, ...sharedRows } = backupScheduleRows;
+const {
+  everyMs: _everyMs,
+  keep: _keep,
+  logEveryMs: _logEveryMs,
+  restore: _restore,
+  ...sharedRows
+} = backupScheduleRows;
 const backupRows: Rows<BackupOptions> = { ...sharedRows, signal: {} };
 
 export const s3Rows: Rows<S3Settings> = {
@@ -97,12 +110,20 @@ const VARIABLES = { accessKeyId: 'AWS_ACCESS_KEY_ID', secretAccessKey: 'AWS_SECR
 
 export const scheduleViolations = (
   schedule: BackupSchedule,
-  { dataDir, checkpoints }: { readonly dataDir?: unknown; readonly checkpoints?: unknown },
+  { dataDir, checkpoints, discover }: Partial<Record<'dataDir' | 'checkpoints' | 'discover', unknown>>,
 ): Violation[] =>
   collect('backups.', (add) => {
     checkFields(backupScheduleRows, schedule, add);
     checkDestination(schedule, add);
-    const { to } = schedule;
+    const { to, restore, encryptTo } = schedule;
+    if (restore === true && discover === undefined)
+      add('restore', restore, 'has an effect only with `discover`');
+    if (restore === true && encryptTo !== undefined)
+      add(
+        'restore',
+        restore,
+        'cannot be combined with `encryptTo`, since no node can read encrypted backups',
+      );
     if (typeof to !== 'string') return add('to', undefined, 'is required: a folder, or s3://bucket/prefix');
     if (checkpoints === false) add('to', to, 'needs checkpoints, which are turned off');
     if (!isS3(to) && typeof dataDir === 'string' && isWithin(to, dataDir))

@@ -33,7 +33,10 @@ export interface BackupOptions {
    * the keys in the node's option `backups`, if it has any.
    */
   readonly encryptTo?: string | readonly string[] | undefined;
-  /** If some groups cannot be backed up, back up the others. Default false: reject. */
+  /**
+   * If some groups cannot be backed up, back up the others. Of a group without a quorum, take what its replicas have.
+   * Default false: reject.
+   */
   readonly partial?: boolean | undefined;
   /** The time limit for making each checkpoint, in ms. Default: five minutes without progress. */
   readonly checkpointTimeoutMs?: number | undefined;
@@ -60,6 +63,11 @@ export interface BackupSchedule extends Pick<BackupOptions, 's3' | 'partial' | '
    * restored. Default: off.
    */
   readonly logEveryMs?: number | undefined;
+  /**
+   * With `discover`: if all nodes are empty, and the destination has backups of this cluster, the nodes restore the newest
+   * state in it. Later writes are lost (docs/backups.md, "When all nodes are lost"). Default false: they refuse to start.
+   */
+  readonly restore?: boolean | undefined;
 }
 
 export interface BackupResult {
@@ -89,6 +97,8 @@ export interface BackupStatus {
   readonly encryptTo?: readonly string[];
   /** The destination is encrypted, but this node lacks `encryptTo`. So it writes nothing there. */
   readonly lacksEncryption?: boolean;
+  /** The nodes have restored this cluster by themselves, with the writes up to this time, in ms since 1970. */
+  readonly restoredUpToMs?: number;
   /** The newest complete backup at the destination, whichever node made it. Absent if this node has seen none. */
   readonly last?: {
     /** The folder or the S3 address. */

@@ -16,7 +16,7 @@ import { type CheckpointInfo, sleep, systemClock } from '@gaios/engine/internal'
 import type { DestroyedGroup } from './contents.ts';
 import type { SourceGroup } from './requests.ts';
 import { eachAtOnce } from '../util/at-once.ts';
-import { groupBy } from '../util/lists.ts';
+import { groupBy, groupsText } from '../util/lists.ts';
 import { GROUPS_AT_ONCE, Pause } from './pause.ts';
 import type { BackupSource, Directory, RunningCluster } from './ports.ts';
 
@@ -34,6 +34,7 @@ export interface CutOptions {
   readonly destroyed?: readonly DestroyedGroup[] | undefined;
   readonly signal: AbortSignal;
   readonly clock?: Pick<Clock, 'setTimer' | 'wallMs'>;
+  readonly onWarning?: (text: string) => void;
   /** A source or the pause has failed, and another attempt follows. */
   readonly onRetry?: (groupIdx: number, error: GaiosError) => void;
 }
@@ -125,6 +126,12 @@ export class Cut {
     const all = [...new Set([0, ...populated])]
       .toSorted((a, b) => a - b)
       .map((groupIdx) => cut.#add(groupIdx, replicas.get(groupIdx) ?? []));
+    const cutOff = all.filter(({ groupIdx }) => lacksQuorum(replicas.get(groupIdx) ?? []));
+    if (options.partial === true) for (const group of cutOff) await cut.#takeLocal(group);
+    else if (cutOff.length > 0)
+      options.onWarning?.(
+        `the backup waits for a quorum in ${groupsText(cutOff.map(({ groupIdx }) => groupIdx))}. To save what the nodes have now, make a partial backup (--partial)`,
+      );
     if (all.some(({ hasMessages }) => hasMessages)) cut.#together = all.filter(isTogether);
     // Group 0 comes first, because its checkpoint says which groups there are.
     for (const group of all) if (!cut.#together.includes(group)) await cut.#choose(group);
@@ -199,6 +206,25 @@ export class Cut {
     group.sources.length = 0;
     group.older.length = 0;
     group.chosen = undefined;
+  }
+
+  /** Lets each replica of a group without a quorum save what it has. That counts as an older checkpoint. */
+  async #takeLocal(group: Candidates): Promise<void> {
+    for (const source of group.sources.splice(0)) {
+      try {
+        const made = checked(source, await source.checkpoint(group.groupIdx, { local: true }));
+        if (!group.older.some((each) => each.source === source && each.id === made.id))
+          group.older.push(made);
+      } catch (error) {
+        this.#options.signal.throwIfAborted();
+        if (!(error instanceof GaiosError)) throw error;
+        this.#options.onWarning?.(
+          `${source.name} cannot make a checkpoint of group ${group.groupIdx}: ${error.message}`,
+        );
+      }
+    }
+    group.older.sort((a, b) => b.instanceId - a.instanceId);
+    group.problem = 'it had no quorum, so the last writes may be missing';
   }
 
   /** Resolves with whether the groups with messages need new checkpoints. */
@@ -415,6 +441,9 @@ const isOver = ({ gids }: Candidates, { state, life, gid }: Entry): boolean =>
 const isEmpty = ({ gid, state }: Replica): boolean => gid === 0 && state === 'joining';
 
 const isSound = ({ state, isSuspect }: Replica): boolean => state === 'running' && isSuspect !== true;
+
+const lacksQuorum = (replicas: readonly Replica[]): boolean =>
+  replicas.some(isSound) && replicas.filter(isSound).every((replica) => replica.lacksQuorum === true);
 
 const candidatesOf = (
   groupIdx: number,

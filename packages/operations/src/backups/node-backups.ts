@@ -9,6 +9,7 @@ import {
   type GroupState,
   type NodeContext,
   reasonOf,
+  sleep,
   type Telemetry,
 } from '@gaios/engine/internal';
 import { preloadAge } from '../adapters/age.ts';
@@ -40,6 +41,7 @@ interface SourceOptions {
 }
 
 export interface NodeBackupsParts extends BackupResponderParts {
+  readonly clusterName?: ScheduleParts['clusterName'];
   readonly clock: Clock;
   readonly telemetry: Telemetry;
   readonly longOperations: NodeContext['longOperations'];
@@ -67,6 +69,8 @@ export interface NodeBackupsParts extends BackupResponderParts {
  */
 const PEER_MS = 5_000;
 
+const POLL_MS = 100;
+
 const eventRows: EventRows<BackupEvents> = {
   backupMade: { message: 'backup made', level: 'info' },
   backupFailed: { message: 'backup failed', level: 'error' },
@@ -82,6 +86,7 @@ export class NodeBackups {
   readonly #closing = new AbortController();
   /** The archive is written a little longer than the backups, until the node's last calls have ended. */
   readonly #archiving = new AbortController();
+  #hasStarted = false;
   readonly #underWay = new Set<Promise<unknown>>();
   readonly #onS3Retry = ({ message }: GaiosError): void =>
     this.#parts.telemetry.log('warn', 'a request to S3 failed; trying again', { reason: message });
@@ -152,11 +157,26 @@ export class NodeBackups {
   }
 
   start(): void {
+    if (this.#hasStarted) return;
+    this.#hasStarted = true;
     this.#parts.removeLeftovers();
     // Loading it later would be a pause for the callers. If it fails, so does the first backup.
     if (this.#encryptTo !== undefined) preloadAge();
     this.archiver?.start();
     this.schedule?.start();
+  }
+
+  /**
+   * Resolves when the destination has a backup of this cluster, or an attempt has failed. The log of a restored cluster
+   * begins after a checkpoint, so its archive is of no use until then.
+   */
+  async awaitFirst(signal: AbortSignal | undefined): Promise<void> {
+    this.start();
+    for (;;) {
+      const { last, failure, log } = this.schedule!.status;
+      if ((last ?? failure ?? log?.failure) !== undefined || signal?.aborted === true) return;
+      await sleep(this.#parts.clock, POLL_MS);
+    }
   }
 
   async backUp(options: BackupOptions, { hasLog = false } = {}): Promise<BackupResult> {

@@ -25,14 +25,14 @@ const LATE_ANSWER_MS = 5_000;
 
 export const nodeSource = async (parts: NodeSourceParts): Promise<BackupSource> => {
   const { nodeId, ask, checkpointTimeoutMs } = parts;
-  const make = (groupIdx: number): Promise<BackupAnswer> =>
+  const make = (request: BackupRequest): Promise<BackupAnswer> =>
     checkpointTimeoutMs === undefined
-      ? makeWhileProgressing(parts, groupIdx)
-      : ask({ step: 'make', groupIdx }, checkpointTimeoutMs);
+      ? makeWhileProgressing(parts, request)
+      : ask(request, checkpointTimeoutMs);
   return {
     name: `node ${nodeId}`,
     groups: (await ask({ step: 'groups', groupIdx: 0 }, ANSWER_MS)).groups ?? [],
-    checkpoint: async (groupIdx) => (await make(groupIdx)).made!,
+    checkpoint: async (groupIdx, how) => (await make({ step: 'make', groupIdx, ...how })).made!,
     pause: async (groupIdx, pause) =>
       (await ask({ step: 'pause', groupIdx, ...pause }, PAUSE_ANSWER_MS)).mark,
     open: (groupIdx, id, options) => open(parts, groupIdx, id, options),
@@ -45,10 +45,10 @@ export const nodeSource = async (parts: NodeSourceParts): Promise<BackupSource> 
  */
 const makeWhileProgressing = async (
   { ask, clock }: NodeSourceParts,
-  groupIdx: number,
+  request: BackupRequest,
 ): Promise<BackupAnswer> => {
-  const idleMs = BACKUP_DEFAULTS.checkpointTimeoutMs;
-  const made = ask({ step: 'make', groupIdx, idleMs }, TIMEOUT_MAX_MS);
+  const [{ groupIdx }, idleMs] = [request, BACKUP_DEFAULTS.checkpointTimeoutMs];
+  const made = ask({ ...request, idleMs }, TIMEOUT_MAX_MS);
   for (let waitedMs = POLL_MS; !(await settlesWithin(clock, made, POLL_MS)); waitedMs += POLL_MS) {
     const { making } = await ask({ step: 'groups', groupIdx }, ANSWER_MS);
     // A node before 0.5.0 does not say what it is making, so it gets `idleMs` in all.

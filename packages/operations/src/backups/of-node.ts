@@ -37,6 +37,7 @@ export const backupsOf = (
         });
   const parts: NodeBackupsParts = {
     nodeId: node.nodeId,
+    clusterName: runtime.autopilot && runtime.options.clusterName,
     clock: node.clock,
     telemetry: node.telemetry,
     longOperations: node.longOperations,
@@ -44,6 +45,7 @@ export const backupsOf = (
     examine,
     status: () => source.status(),
     checkpoint: (groupIdx, options) => source.checkpoint(groupIdx, options),
+    localCheckpoint: (groupIdx, options) => checkpoints.takeLocal(groupIdx, calls.checkLong(options)),
     temporaryCheckpoint:
       temporary &&
       (async (groupIdx, options, hold) =>
@@ -57,7 +59,15 @@ export const backupsOf = (
     pauseMessages: (...call) => services.pauseMessages(...call),
     group0: () => {
       const { gid, state, members } = calls.group(0);
-      return { gid, state: state.state, nodeIds: members.map((member) => member.nodeId) };
+      // A rollout leaves its old nodes behind as learners, and no turn should wait for those.
+      const present = members.filter(
+        ({ nodeId, role }) =>
+          runtime.autopilot === undefined ||
+          role === 'voter' ||
+          nodeId === node.nodeId ||
+          liveness.isUp(nodeId),
+      );
+      return { gid, state: state.state, nodeIds: present.map((member) => member.nodeId) };
     },
     newArchiver: (given) => new LogArchiver(runtime, given),
     groups: () => currentGroups(runtime),

@@ -9,12 +9,13 @@ import type { SourceGroup } from './requests.ts';
 import type { NodeStatus } from '../api/node-types.ts';
 
 export const sourceGroups = ({ nodeId, groups }: NodeStatus): SourceGroup[] =>
-  groups.map(({ groupIdx, gid, state, kind, forks, checkpoints, machines }) => ({
+  groups.map(({ groupIdx, gid, state, kind, forks, checkpoints, machines, quorumWaitsFor }) => ({
     groupIdx,
     gid,
     state,
     kind,
     isSuspect: forks?.some((fork) => fork.nodeId === nodeId && fork.cause !== 'split') === true,
+    ...(quorumWaitsFor !== undefined && { lacksQuorum: true }),
     hasMessages: machines?.some(({ hasMessages }) => hasMessages) === true,
     checkpoints: { stored: checkpoints?.stored ?? [] },
   }));
@@ -24,8 +25,8 @@ export interface BackupSource {
   /** The source's address or path, for messages. */
   readonly name: string;
   readonly groups: readonly SourceGroup[];
-  /** A node makes a new checkpoint. A folder gives its newest. */
-  checkpoint(groupIdx: number): Promise<CheckpointInfo>;
+  /** A node makes a new checkpoint. A folder gives its newest. `local`: the group has no quorum. */
+  checkpoint(groupIdx: number, how?: { readonly local: true }): Promise<CheckpointInfo>;
   /**
    * Pauses the delivery of messages to a group. Only a node has this method. Resolves with a mark, which stays the same
    * for as long as the group takes no message.

@@ -17,6 +17,8 @@ export interface BackupRequest {
   readonly forMs?: number;
   /** The limit on the time without progress of a `make`, in place of the request's own limit. Ignored before 0.5.0. */
   readonly idleMs?: number;
+  /** A `make` without the other replicas, for a group that has no quorum. Since 0.9.0. */
+  readonly local?: boolean;
   /** Whether `open` also examines the checkpoint. Ignored before 0.6.0. */
   readonly examine?: boolean;
   /** The file that `read` reads, as its index in the manifest, and the position in it. */
@@ -63,6 +65,7 @@ export interface SourceGroup extends Pick<GroupStatus, 'groupIdx' | 'gid' | 'sta
   readonly kind?: string;
   /** The replica differs from a majority, and will refuse to give its checkpoints. */
   readonly isSuspect?: boolean;
+  readonly lacksQuorum?: boolean;
   /** Whether one of the group's machines sends or takes messages. */
   readonly hasMessages?: boolean;
   readonly checkpoints?: { readonly stored: readonly CheckpointInfo[] };

@@ -14,6 +14,8 @@ import { sourceGroups } from './ports.ts';
 export interface BackupResponderParts extends BackupHoldsParts {
   readonly status: () => NodeStatus;
   readonly checkpoint: (groupIdx: number, options: CheckpointOptions) => Promise<CheckpointInfo>;
+  /** Makes a checkpoint of this replica alone. */
+  readonly localCheckpoint: (groupIdx: number, options: CheckpointOptions) => Promise<CheckpointInfo>;
   /** Makes a checkpoint on another volume, and calls `hold` with it. Undefined if the checkpoints are not in real files. */
   readonly temporaryCheckpoint:
     | ((
@@ -81,12 +83,18 @@ export class BackupResponder {
   }
 
   /** Makes a checkpoint, and holds it for the backup of node `by`. If it does not fit, makes a temporary one. */
-  async make(groupIdx: number, by: number, options: CheckpointOptions): Promise<CheckpointInfo> {
-    const { nodeId, checkpoint, temporaryCheckpoint } = this.#parts;
+  async make(
+    groupIdx: number,
+    by: number,
+    options: CheckpointOptions,
+    local = false,
+  ): Promise<CheckpointInfo> {
+    const { nodeId, checkpoint, localCheckpoint, temporaryCheckpoint } = this.#parts;
     const hold = (made: CheckpointInfo): CheckpointInfo => {
       this.holds.take('backup', { by, groupIdx, id: made.id });
       return made;
     };
+    if (local) return hold(await localCheckpoint(groupIdx, options));
     try {
       return hold(await checkpoint(groupIdx, options));
     } catch (error) {
@@ -136,6 +144,8 @@ export class BackupResponder {
       [BY_PROGRESS]: idleMs !== undefined,
     };
     this.#making.add(request);
-    return this.make(groupIdx, by, options).finally(() => this.#making.delete(request));
+    return this.make(groupIdx, by, options, request.local === true).finally(() =>
+      this.#making.delete(request),
+    );
   }
 }

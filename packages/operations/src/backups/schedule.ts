@@ -19,12 +19,15 @@ import type { LogArchiver } from '../archive/archiver.ts';
 import type { EncryptionMark } from '../archive/encryption-mark.ts';
 import type { KeyChange } from '../archive/key-change.ts';
 import type { ArchiveStore } from '../archive/store.ts';
+import { recordCluster, type ClusterRecord } from '../archive/cluster-records.ts';
 import { surplus } from './retention.ts';
 import { backupNameOf, isWhole, type Series, type SeriesEntry } from './series.ts';
 
 export interface ScheduleParts {
   readonly options: BackupSchedule;
   readonly nodeId: number;
+  /** The name that the destination is to record. Only with the option `discover`. */
+  readonly clusterName?: string | undefined;
   readonly clock: Clock;
   readonly telemetry: Emitter<BackupEvents>;
   readonly series: Series;
@@ -68,6 +71,7 @@ export class Schedule {
   #newest: SeriesEntry | undefined;
   /** All complete backups, including those that a wrong clock has named. */
   #whole: readonly SeriesEntry[] = [];
+  #record: ClusterRecord | undefined;
   #isBackingUp = false;
   /** Since when each look has found a peer at work, on the monotonic clock. */
   #waitsSinceMs: number | undefined;
@@ -98,7 +102,7 @@ export class Schedule {
 
   get status(): BackupStatus {
     const { options, series, clock, archiver, mark } = this.#parts;
-    const newest = this.#newest;
+    const [newest, { restoredUpToMs } = {}] = [this.#newest, this.#record];
     const last = newest && {
       to: series.locationOf(newest),
       nodeId: newest.nodeId,
@@ -110,6 +114,7 @@ export class Schedule {
       everyMs: this.#everyMs,
       ...(options.encryptTo !== undefined && { encryptTo: publicKeysIn(options.encryptTo) }),
       ...(mark.isRefusing && { lacksEncryption: true }),
+      ...(restoredUpToMs !== undefined && { restoredUpToMs }),
       ...(last && { last }),
       ...(this.#failure !== undefined && { failure: this.#failure }),
       ...(archiver && { log: archiver.status }),
@@ -174,7 +179,7 @@ export class Schedule {
 
   /** Makes a backup if it is this node's turn. Resolves with the time until the next check. Never rejects. */
   async #backUpIfDue(): Promise<number> {
-    const { clock, cluster, nodeId, signal, mark, store } = this.#parts;
+    const { clock, cluster, clusterName, nodeId, signal, mark, store } = this.#parts;
     const lookMs = Math.min(LOOK_MAX_MS, this.#everyMs / LOOKS_PER_INTERVAL);
     const known = cluster();
     if (known === undefined) return Math.min(JOINING_MS, lookMs);
@@ -188,6 +193,8 @@ export class Schedule {
     try {
       let present = await this.#listCurrent(gid);
       await mark.check(store);
+      if (clusterName !== undefined && this.#record?.gid !== gid)
+        this.#record = await recordCluster(store, clusterName, { gid });
       if ((!present.some(isWhole) && untilTurnMs() <= 0) || (await this.#needsExtra())) {
         this.#isBackingUp = true;
         // Two nodes that have seen each other both wait, so each waits for another time.

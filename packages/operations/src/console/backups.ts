@@ -28,11 +28,21 @@ export const summarizeBackups = (
     .toSorted((a, b) => (b.last?.atMs ?? 0) - (a.last?.atMs ?? 0));
   if (newest === undefined) return undefined;
   const { to, everyMs, last } = newest;
-  if (last === undefined) return { text: `No complete backup is known at ${printable(to)}`, isOverdue: true };
+  const upToMs = ofNodes.find((each) => each?.restoredUpToMs !== undefined)?.restoredUpToMs;
+  const restored =
+    upToMs === undefined
+      ? ''
+      : `This cluster was founded from backups, which ended at ${formatDate(upToMs)}. `;
+  if (last === undefined)
+    return { text: `${restored}No complete backup is known at ${printable(to)}`, isOverdue: true };
   const isOverdue = last.ageMs > OVERDUE_INTERVALS * everyMs;
   const age = `${ageText(last.ageMs)} old${isOverdue ? ', and the next is overdue' : ''}`;
   const log = summarizeLog(ofNodes.flatMap((each) => each?.log ?? []));
-  return { text: `The last good backup is ${age}: ${printable(last.to)}`, isOverdue, ...(log && { log }) };
+  return {
+    text: `${restored}The last good backup is ${age}: ${printable(last.to)}`,
+    isOverdue,
+    ...(log && { log }),
+  };
 };
 
 type LogStatus = NonNullable<BackupStatus['log']>;

@@ -18,16 +18,21 @@ const REPORTS_MS = 1_000;
  */
 const UNEVEN_MS = 1_000;
 
+const ENDS_LOG = new Set(['CHECKPOINT_INCOMPLETE', 'CHECKPOINT_DAMAGED']);
+
 export interface Wanted extends Limits {
   /** If set, only this group and group 0 are read. */
   readonly group?: number | undefined;
   /** A group whose log ends too early does not fail the restore. */
   readonly partial?: true;
+  /** Like `partial`, also if a piece is missing or damaged. */
+  readonly takesAnyEnd?: true;
 }
 
 /**
  * Fetches a backup and the archived log after it, and calls `act` with them as a source of logs. `act` also gets the
- * time at which all groups are to stop, or undefined if each stops at the end of its log.
+ * time at which all groups are to stop, or undefined if each stops at the end of its log, and the time up to which
+ * all logs are whole.
  * @throws GaiosError CHECKPOINT_NOT_FOUND with `earliestMs`; CHECKPOINT_INCOMPLETE, CHECKPOINT_DAMAGED with
  * `restorableMs`
  */
@@ -35,7 +40,7 @@ export const withArchive = async <T>(
   history: History,
   wanted: Wanted,
   context: Context,
-  act: (source: LogFolder, untilTime: number | undefined) => Promise<T>,
+  act: (source: LogFolder, untilTime: number | undefined, completeMs: number) => Promise<T>,
 ): Promise<T> => {
   const { signal, scratch, warn, tell } = context;
   const start = await startFor(history, { ...wanted, orOldest: false }, context);
@@ -54,7 +59,10 @@ export const withArchive = async <T>(
       (wanted.untilTime === undefined && live.some(({ hasEnded }) => hasEnded));
     if (short.length > 0) {
       const failure = shortfall(short, reader, history, start);
-      if (!wanted.partial || reader.failure !== undefined) throw failure;
+      const goesOn = wanted.takesAnyEnd
+        ? ENDS_LOG.has(failure.code)
+        : wanted.partial && reader.failure === undefined;
+      if (!goesOn) throw failure;
       warn(`${groupsText(indexesOf(short))} cannot go that far: ${failure.message}`);
     } else if (isUneven) warn(unevenText(live));
     const timed = live.filter(({ groupIdx }) => untilOf(wanted, groupIdx).instanceId === undefined);
@@ -63,6 +71,7 @@ export const withArchive = async <T>(
     return act(
       new LogFolder(start.found, groups, { kind: 'archive', signal, scratch, directory }),
       untilTime,
+      short.length === 0 && untilTime !== undefined ? untilTime : reachOf(live),
     );
   });
 };

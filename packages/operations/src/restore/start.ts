@@ -34,10 +34,8 @@ export interface Listed extends SeriesEntry {
 /** The log archive and the backups that a destination has of one cluster. */
 export interface History {
   readonly pieces: Pieces;
-  /** The complete backups, oldest first. There is at least one. */
+  /** The complete backups, oldest first. A command always has one. Without any, the log is read from its beginning. */
   readonly backups: readonly Listed[];
-  /** Lists the destination again. */
-  stillHas(backup: Listed): Promise<boolean>;
 }
 
 /** The backup from which a restore begins. */
@@ -89,10 +87,11 @@ export const fetchStart = async (entry: Listed, { fetch, scratch }: Context, adv
 
 /** Fetches the newest backup that has nothing from after the point. If there is none, `orOldest` takes the oldest. */
 export const startFor = async (
-  { backups }: History,
+  { backups, pieces }: History,
   limits: Limits & { readonly orOldest: boolean },
   context: Context,
 ): Promise<Start> => {
+  if (backups.length === 0) return beginningOf(pieces.archive.gid);
   for (let at = backups.length - 1; ; at--) {
     const [entry, earlier] = [backups[at]!, backups[at - 1]];
     if (earlier !== undefined && entry.atMs > (limits.untilTime ?? Infinity)) continue;
@@ -108,3 +107,11 @@ export const startFor = async (
     await rm(folder, { recursive: true });
   }
 };
+
+const beginningOf = (gid: number): Start => ({
+  entry: { atMs: 0, gid, nodeId: 0, isPartial: false, location: `log-gid${gid}` },
+  found: { root: '', isDataFolder: false, groups: [], contents: undefined, checkpoints: [], unusable: [] },
+  nowMs: 0,
+  states: [],
+  directory: new Map(),
+});

@@ -90,7 +90,7 @@ const FIELDS: Record<string, string[]> = {
   '/placement/directory': ['timeoutMs'],
   '/placement/members': ['group', 'voters', 'learners', 'timeoutMs'],
   '/placement/master': ['group', 'nodeId'],
-  '/checkpoint/create': ['group', 'hold'],
+  '/checkpoint/create': ['group', 'hold', 'local'],
   '/checkpoint/holds': ['end'],
   '/checkpoint/directory': [],
   '/checkpoint/pause': ['group', 'id', 'forMs'],

@@ -18,7 +18,6 @@ import {
   verify,
   type Found,
   type FoundCheckpoint,
-  type History,
   type Problem,
   type Workplace,
 } from '@gaios/operations/restore/internal';
@@ -42,7 +41,7 @@ import { CliError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
 import { groupIdx, repeated } from '../../parse.ts';
 import { restoreContext, type CliContext } from '../../restore/context.ts';
-import { findHistory, lostArchive } from '../../restore/destination.ts';
+import { findHistory, lostArchive, type FoundHistory } from '../../restore/destination.ts';
 import {
   compareArchive,
   compareBackup,
@@ -273,7 +272,7 @@ const runVerify = async (given: string, flags: Flags, io: CliIo, scratch: () => 
 
 const verifyWithoutKey = async (
   backup: EncryptedBackup,
-  history: History | undefined,
+  history: FoundHistory | undefined,
   context: CliContext & { readonly flags: Flags },
 ): Promise<void> => {
   const [{ flags, io }, isPartial] = [context, backup.summary?.isPartial === true];
