@@ -291,6 +291,14 @@ export const optionRows = {
       'With `discover`: how long a node may be silent before all its replicas are copied to other nodes, and the cluster forgets it. A node that returns must be up this long before it gets its share of the groups back.',
     whenToChange: 'Raise it if your computers take longer to come back with their disks.',
   },
+  smallGroupBytes: {
+    unit: 'bytes',
+    default: 16 * MiB,
+    min: 0,
+    max: 2 ** 50,
+    reason:
+      'With `discover`: up to this size, a group is copied to another node as soon as a voter is silent. A larger one waits for a node that may return.',
+  },
   handOverMs: {
     unit: 'ms',
     default: 15_000,

@@ -1,15 +1,14 @@
 /** Reports on the groups that this node leads, and carries out the orders for them as ordinary changes of members. */
 
+import type { TargetMember } from '@gaios/config-sm';
 import { boundStorage, type Member } from '@gaios/core';
 import type { GroupReport, Order } from '@gaios/proto';
 import { isSameAddress } from '@gaios/sm-base';
+import { vacatedAddress } from '@gaios/sm-base/internal';
 import type { Group } from '../group/group.ts';
 import { reasonOf } from '../util/errors.ts';
 import { BY_PROGRESS } from '../util/with-timeout.ts';
 import { haveSameIds, sentence, type AutopilotContext } from './context.ts';
-
-/** Copying a group of this size takes a moment, so it is not worth waiting for a node that may return. */
-const SMALL_BYTES = 16 * 1024 * 1024;
 
 interface Attempt {
   /** The order, as JSON. */
@@ -34,7 +33,7 @@ export class LedGroups {
   }
 
   reports(): GroupReport[] {
-    const { groups } = this.#context;
+    const { groups, node } = this.#context;
     const addresses = new Map(groups.at(0)?.members.map(({ nodeId, address }) => [nodeId, address]));
     const hasMoved = ({ nodeId, address }: Member): boolean => {
       const onRecord = addresses.get(nodeId) ?? address;
@@ -50,7 +49,7 @@ export class LedGroups {
         learners: idsOf(members, 'learner'),
         outgoing: idsOf(outgoing, 'voter'),
         isChanging: !this.#isSettled(group),
-        isSmall: this.#bytesOf(group) <= SMALL_BYTES,
+        isSmall: this.#bytesOf(group) <= node.options.tuning.smallGroupBytes,
         hasOldAddress: members.some(hasMoved),
         problem: this.#attempts.get(group.groupIdx)?.problem ?? '',
       };
@@ -100,7 +99,8 @@ export class LedGroups {
     if (outgoing !== undefined || !haveSameIds(idsOf(members, 'voter'), from)) return;
     const limits = { ...options, version, [BY_PROGRESS]: true };
     const readmit = this.#returningDisks(group, target);
-    await group.membership.change({ kind: 'changeMembership', target }, limits, { readmit });
+    const next = withAddressesVacated(members, target) ?? target;
+    await group.membership.change({ kind: 'changeMembership', target: next }, limits, { readmit });
   }
 
   #returningDisks({ groupIdx, view }: Group, target: Order['members']): string[] {
@@ -131,6 +131,21 @@ export class LedGroups {
       : newest + (checkpoints?.creation.uncovered?.bytes ?? 0);
   }
 }
+
+/**
+ * A member that leaves stays until the end of the change, and no two members may have one address. So if its address is
+ * taken, only the addresses change at first. Undefined if there is no such member.
+ */
+const withAddressesVacated = (members: readonly Member[], target: Order['members']): Order['members'] | undefined => {
+  const stays = ({ nodeId }: Member): TargetMember | undefined => target.find((each) => each.nodeId === nodeId);
+  const givesWay = (member: Member): boolean =>
+    !stays(member) && target.some(({ address }) => isSameAddress(address, member.address));
+  if (!members.some(givesWay)) return undefined;
+  return members.map((member) => {
+    const { nodeId, role, address } = member;
+    return { nodeId, role, address: givesWay(member) ? vacatedAddress(nodeId) : (stays(member)?.address ?? address) };
+  });
+};
 
 export const idsOf = (members: Order['members'], wanted: Member['role']): number[] =>
   members.flatMap(({ nodeId, role }) => (role === wanted ? nodeId : []));
