@@ -19,8 +19,8 @@ interface Sighting {
   readonly untilMs: number;
 }
 
-/** How many searches a sighting outlasts. */
-const SEARCHES_KEPT = 3;
+/** For how many times `silentAfterMs` a sighting is kept. */
+const KEPT = 3;
 
 export class Neighbours {
   readonly address: string;
@@ -90,8 +90,9 @@ export class Neighbours {
     this.#updateBook();
     const zero = groups.at(0);
     const isCutOff = zero?.leadership.isKnown !== true || zero.isRemoved;
-    if (this.#isSearching || nowMs < this.#searchedMs + (isCutOff ? roundMs(tuning) : tuning.silentAfterMs))
-      return;
+    // Empty nodes that discover only each other found a cluster after `silentAfterMs`, unless a member asks them before.
+    const intervalMs = isCutOff ? roundMs(tuning) : tuning.silentAfterMs / 2;
+    if (this.#isSearching || nowMs < this.#searchedMs + intervalMs) return;
     this.#searchedMs = nowMs;
     this.#isSearching = true;
     void this.#search(isCutOff).finally(() => (this.#isSearching = false));
@@ -135,7 +136,7 @@ export class Neighbours {
     this.#sightings.set(nodeId, {
       address,
       version: Math.max(version, this.#sightings.get(nodeId)?.version ?? 0),
-      untilMs: this.#nowMs + SEARCHES_KEPT * silentAfterMs,
+      untilMs: this.#nowMs + KEPT * silentAfterMs,
     });
   }
 
@@ -166,7 +167,7 @@ export class Neighbours {
     if (areStrangers(own, member))
       return void (this.#stranger = {
         address,
-        untilMs: this.#nowMs + SEARCHES_KEPT * node.options.tuning.silentAfterMs,
+        untilMs: this.#nowMs + KEPT * node.options.tuning.silentAfterMs,
       });
     const zero = this.#group0;
     const ownVersion = zero?.version ?? 0;
