@@ -3,7 +3,7 @@
  * its peers about itself, and if it leads group 0, it gives them their orders. It also holds up its own start and stop.
  */
 
-import type { Member } from '@gaios/core';
+import { boundStorage, type Member } from '@gaios/core';
 import type { AutopilotMessage, Phase } from '@gaios/proto';
 import { GaiosError, type Identity } from '@gaios/sm-base';
 import type { AutopilotStatus } from '../api/autopilot-types.ts';
@@ -113,13 +113,14 @@ export class Autopilot implements Due {
   handOver(): Promise<void> {
     const { clock, options, telemetry } = this.#context.node;
     const beganMs = clock.monotonicMs();
-    let heardMs = beganMs;
     const isOver = (): boolean => {
       const nowMs = clock.monotonicMs();
       const orders = this.#freshOrders;
       if (orders?.phase === 'stopping' && orders.heldFor === '') return true;
-      heardMs = Math.max(heardMs, orders?.atMs ?? 0);
-      if (nowMs >= heardMs + validMs(options.tuning) || !this.#mayGetOrders) return true;
+      // A quorum may soon be back, unless those who are missing have said that they stop.
+      const isRecent = nowMs < (this.#orders?.atMs ?? -Infinity) + options.tuning.silentAfterMs;
+      const mayReturn = isRecent && this.#roster.absent.some(({ hasStopped }) => !hasStopped);
+      if (!this.#mayGetOrders && !mayReturn) return true;
       if (nowMs < beganMs + options.tuning.handOverMs) return false;
       const detail =
         'this node stops before it has handed over all its votes. If that is usual, raise tuning.handOverMs';
@@ -212,9 +213,11 @@ export class Autopilot implements Due {
   }
 
   get #whyNotFree(): string | undefined {
-    const { node, directory } = this.#context;
+    const { node, directory, groups } = this.#context;
     const orders = this.#freshOrders;
-    if (orders?.phase !== 'new') return 'it is learning group 0';
+    const executed = groups.at(0)?.membership.machine.configuration;
+    const isCurrent = executed !== undefined && boundStorage(executed, node.nodeId) === node.self.storageId;
+    if (orders?.phase !== 'new' || !isCurrent) return 'it is learning group 0';
     if (orders.heldFor !== '') return orders.heldFor;
     for (let groupIdx = 0; groupIdx < node.options.groupCount; groupIdx++)
       if (directory.machine.get(groupIdx) === undefined || directory.isUnfounded(groupIdx))

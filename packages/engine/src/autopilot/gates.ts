@@ -25,16 +25,15 @@ const whyNotReady = (cluster: Cluster, node: NodeFacts): string | undefined => {
   return group && `group ${group.groupIdx} lacks a voter`;
 };
 
-/** A node does not wait if nobody could take its votes, for example because all nodes stop at once. */
+/** A node does not wait if nobody could take its votes, for example because all nodes stop at once. A node that is down may return. */
 const whyNotStop = (cluster: Cluster, { nodeId }: NodeFacts): string | undefined => {
   const { nodes, groups, joining } = cluster.facts;
   if (cluster.whyIdle !== undefined) return undefined;
   const isSomeoneComing =
-    joining.length > 0 ||
-    nodes.some(({ isBound, state }) => !isBound && (state === 'up' || state === 'down'));
+    joining.length > 0 || nodes.some(({ isBound, state }) => state === 'down' || (state === 'up' && !isBound));
   const needs = (group: GroupFacts): boolean => {
     if (group.isChanging) return membersOf(group).includes(nodeId);
-    if (!group.voters.includes(nodeId) || !cluster.hasMajority(group, 'up', 'stopping')) return false;
+    if (!group.voters.includes(nodeId) || !cluster.hasMajority(group, 'up', 'stopping', 'down')) return false;
     return isSomeoneComing || cluster.needOf(group).candidates.length > 0;
   };
   const group = groups.find(needs);

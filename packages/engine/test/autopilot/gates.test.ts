@@ -1,0 +1,21 @@
+/** A node that stops, while another has just lost its connection. */
+
+import { expect, test } from '@jest/globals';
+import { Cluster, type NodeState } from '../../src/autopilot/facts.ts';
+import { whyHeld } from '../../src/autopilot/gates.ts';
+import { factsOf, groupOf, nodeOf } from './model.ts';
+
+/** Node 1 stops, nodes 2 and 3 are the other voters, and node 4 is a spare. */
+const isHeld = (...others: NodeState[]) => {
+  const nodes = [nodeOf(1, { state: 'stopping', phase: 'stopping' }), ...others.map((state, at) => nodeOf(at + 2, { state }))];
+  return whyHeld(new Cluster(factsOf(nodes, [groupOf(0, [1, 2, 3])])), nodes[0]!) !== undefined;
+};
+
+test('it waits for a spare or a quorum that may return, but not once they are silent', () => {
+  expect([isHeld('up', 'up', 'down'), isHeld('down', 'down', 'up')]).toEqual([true, true]);
+  expect([isHeld('up', 'up', 'silent'), isHeld('silent', 'silent', 'up')]).toEqual([false, false]);
+});
+
+test('it does not wait if all nodes stop', () => {
+  expect(isHeld('stopping', 'stopping', 'stopping')).toBe(false);
+});
