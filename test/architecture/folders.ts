@@ -322,7 +322,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     purges: [],
     archive: ['harness'],
     identity: ['harness', 'leftovers'],
-    platform: ['harness', 'identity'],
+    platform: ['harness', 'identity', 'archive'],
     trouble: ['harness'],
     order: ['harness', 'trouble'],
     callbacks: ['harness'],

@@ -12,7 +12,10 @@ test('it grows from three nodes, and replaces a lost one, by itself', async () =
     groupCount: 500,
     largeGroups: [],
     zones: 3,
+    bytesPerMs: 20_000,
     hasDisks: false,
+    hasBackups: false,
+    isOrderly: false,
     asksNode: false,
     tuning: { heartbeatIntervalMs: 330, silentAfterMs: 5_000, replaceAfterMs: 15_000 },
   });
@@ -39,7 +42,7 @@ test('it grows from three nodes, and replaces a lost one, by itself', async () =
     expect(await settle(platform)).toBe('whole');
     await spread(platform);
     expect(votes().toSorted()).toEqual([50, 55, 56]);
-    await callers.check([...history.groups.keys()]);
+    await callers.check([0, 1, 2, 3, 4]);
   } finally {
     platform.end();
   }

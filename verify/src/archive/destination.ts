@@ -28,8 +28,9 @@ const CHANCES = { hang: 0.02, lostAnswer: 0.02, cutListing: 0.05 };
 
 export const memoryStore = (files: Map<string, Uint8Array>): ArchiveStore => ({
   list: (folder) => {
-    const below = [...files.keys()].filter((path) => path.startsWith(`${folder}/`));
-    return Promise.resolve([...new Set(below.map((path) => path.slice(folder.length + 1).split('/')[0]!))]);
+    const prefix = folder === '' ? '' : `${folder}/`;
+    const below = [...files.keys()].filter((path) => path.startsWith(prefix));
+    return Promise.resolve([...new Set(below.map((path) => path.slice(prefix.length).split('/')[0]!))]);
   },
   async *read(path) {
     const bytes = await Promise.resolve(files.get(path));

@@ -6,6 +6,7 @@ import { List } from '../identity/computer.ts';
 import { Ledger } from '../identity/ledger.ts';
 import type { Controller } from './controller.ts';
 import type { Network } from './network.ts';
+import { USED_GROUPS } from './plan.ts';
 import { Ballast } from './program.ts';
 import type { Site } from './site.ts';
 
@@ -13,8 +14,8 @@ import type { Site } from './site.ts';
 const PAUSE_MS = [50, 600] as const;
 /** The host of the Service, which leads to any pod that is ready. */
 const SERVICE = 0;
-/** Together, these pieces exceed the size up to which a group is small. */
-const BALLAST = { pieces: 17, bytes: 1_000_000 };
+/** Together, these pieces exceed the plan's `smallGroupBytes`. */
+const BALLAST = { pieces: 11, bytes: 100_000 };
 
 export class Callers {
   calls = 0;
@@ -32,7 +33,7 @@ export class Callers {
     this.#site = site;
     this.#network = network;
     this.#controller = controller;
-    this.#ledgers = Array.from({ length: site.plan.groupCount }, () => new Ledger());
+    this.#ledgers = Array.from({ length: Math.min(site.plan.groupCount, USED_GROUPS) }, () => new Ledger());
   }
 
   get acknowledged(): number {
@@ -103,7 +104,7 @@ export class Callers {
       program?.node !== undefined && !program.isEnding ? program : [],
     );
     const program = programs.length > 0 && site.random.chance(0.5) ? site.random.pick(programs) : undefined;
-    const groupIdx = site.random.below(site.plan.groupCount);
+    const groupIdx = site.random.below(this.#ledgers.length);
     const list = program?.node?.machine(List, { groupIdx }) ?? this.#client.machine(List, { groupIdx });
     const [item, beganMs] = [this.#nextItem(), site.nowMs];
     const acknowledged = this.#ledgers[groupIdx]!.begin(item);

@@ -54,6 +54,11 @@ export class Controller {
     this.#revision++;
   }
 
+  /** As `kubectl drain` does, which may not know yet that another pod is dead. */
+  evict(pod: Pod): void {
+    pod.terminate(() => undefined);
+  }
+
   #reconcile(): void {
     const { random, plan } = this.#around.site;
     const { maxSurge, maxUnavailable } = this.#strategy;

@@ -3,7 +3,7 @@
 import { violated } from '@gaios/testkit/internal';
 import type { Node } from 'gaios';
 import { autopilotOf } from 'gaios/internal';
-import { isolate, spoilDns } from './faults.ts';
+import { isolate, spoilDns, switchOn } from './faults.ts';
 import { first, groupIdxsOf, lackOfVoters, spread } from './goals.ts';
 import { votersIn } from './history.ts';
 import type { Platform } from './platform.ts';
@@ -52,12 +52,7 @@ const operate = async (
 };
 
 const scaleUp = ({ site, controller }: Platform): void =>
-  controller.scale(Math.min(PODS_MAX, controller.wanted + site.random.pick([1, 1, 2, 3, 6])));
-
-const switchOn = ({ site, network }: Platform, pods: readonly Pod[], moves: boolean): void => {
-  if (moves) for (const { host } of pods) network.free(host);
-  for (const pod of site.shuffled(pods)) pod.powerOn(moves ? network.allocate() : pod.host);
-};
+  controller.scale(Math.min(PODS_MAX, controller.wanted + site.random.pick([1, 1, 1, 2, 2, 3, 6])));
 
 export const episodes = {
   rollout: {
@@ -111,6 +106,19 @@ export const episodes = {
     },
   },
 
+  /** The second node still has a quorum when it is stopped. With spares, a small group has to survive that. */
+  'stop after a loss': {
+    kind: 'exact',
+    play: async (platform) => {
+      const { site, controller, pods } = platform;
+      const { replicas, largeGroups } = site.plan;
+      const [lost, stopped] = votersFirst(platform);
+      lost!.destroy([5_000, 15_000], { isExcuse: pods.length === replicas || largeGroups.length > 0 });
+      await site.pass(0, site.random.pick([500, 7_000]));
+      controller.evict(stopped!);
+    },
+  },
+
   'two nodes killed': {
     kind: 'fault',
     play: async (platform) => {
@@ -146,6 +154,25 @@ export const episodes = {
         controller.pods.length > controller.wanted ? 'pods are left' : undefined;
       await site.until('stop', lack, site.within(2 * site.plan.graceMs));
       controller.scale(wanted);
+    },
+  },
+
+  /** With backups, the new nodes must refuse to start. Without, nothing is left of the old cluster, and they found one. */
+  'all disks lost': {
+    kind: 'exact',
+    play: async (platform) => {
+      const { site, controller, bucket, history } = platform;
+      const { hasBackups } = site.plan;
+      const lackOfBackup = (): string | undefined => (hasBackups && bucket.firstMs === Infinity ? 'there is no backup' : undefined);
+      await site.until('liveness', lackOfBackup, site.within(60_000));
+      controller.kept.length = 0;
+      for (const pod of platform.pods) pod.destroy([0, 5_000]);
+      const lack = (): string | undefined => {
+        if (!hasBackups) return history.clusters.size > 1 ? undefined : 'no new cluster is founded';
+        return platform.pods.some(({ refusal }) => refusal === 'BACKUPS_EXIST') ? undefined : 'no node names the backups';
+      };
+      await site.until('founding', lack, site.within(60_000));
+      await site.pass(10_000);
     },
   },
 
@@ -209,7 +236,7 @@ export const episodes = {
       await site.pass(15_000);
       history.removing = undefined;
       if (!isRemoved) return;
-      if (pod.refusals === 0) violated('removal', `node ${nodeId} was removed, and does not say so`);
+      if (pod.refusal !== 'NOT_A_MEMBER') violated('removal', `node ${nodeId} was removed, and does not say so`);
       pod.destroy([0, 0]);
     },
   },

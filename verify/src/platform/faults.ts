@@ -1,7 +1,8 @@
-/** The faults that come on top of whatever the platform is doing. None of them destroys a disk. */
+/** The faults that come on top of whatever the platform is doing. */
 
 import type { DnsFault } from './network.ts';
 import type { Platform } from './platform.ts';
+import type { Pod } from './pod.ts';
 
 /** Begins a fault, and returns the function that ends it. */
 type Fault = (platform: Platform) => () => void;
@@ -27,6 +28,13 @@ export const spoilDns = ({ network }: Platform, fault: DnsFault): (() => void) =
   return () => {
     if (network.dnsFault === fault) network.dnsFault = undefined;
   };
+};
+
+/** Pods that move may get each other's addresses. */
+export const switchOn = ({ site, network }: Platform, pods: readonly Pod[], moves: boolean): void => {
+  const off = site.shuffled(pods).filter(({ isOff }) => isOff);
+  if (moves) for (const { host } of off) network.free(host);
+  for (const pod of off) pod.powerOn(moves ? network.allocate() : pod.host);
 };
 
 const someHosts = ({ site, pods }: Platform, count: number): number[] =>
@@ -63,6 +71,16 @@ const faults = {
     site.shuffled(pods)[0]?.crash();
     return () => {};
   },
+  'moved node': (platform) => {
+    const pods = platform.site.shuffled(platform.pods).slice(0, 1);
+    for (const pod of pods) pod.powerOff();
+    return () => switchOn(platform, pods, true);
+  },
+  // It excuses the loss of a group, so it is rarer than the others.
+  'lost computer': ({ site, pods }) => {
+    if (site.random.chance(0.4)) site.shuffled(pods)[0]?.destroy([0, 10_000]);
+    return () => {};
+  },
 } satisfies Record<string, Fault>;
 
 export const faultNames = Object.keys(faults) as (keyof typeof faults)[];
@@ -70,7 +88,7 @@ export const faultNames = Object.keys(faults) as (keyof typeof faults)[];
 /** Lets a few faults begin within the next seconds. They may overlap. */
 export const drawFaults = (platform: Platform, withinMs: number): void => {
   const { site } = platform;
-  for (let left = 1 + site.random.below(5); left > 0; left--) {
+  for (let left = 1 + site.random.below(7); left > 0; left--) {
     const over = site.disturb();
     site.after([0, withinMs], () => {
       const name = site.random.pick(faultNames);

@@ -11,8 +11,8 @@ const STEP_MS = 45_000;
 const LOST_MS = 20_000;
 const CALM_MS = 15_000;
 
-/** `lost`, `split`: the cluster waits for an operator, so the run ends. */
-export type Outcome = 'whole' | 'lost' | 'split';
+/** Unless the cluster is whole, the run ends. `split`: two clusters run. `anew`: only a second one does. */
+export type Outcome = 'whole' | 'lost' | 'split' | 'anew';
 
 /** Why the group does not have `replicas` live voters. */
 export const lackOfVoters = (platform: Platform, groupIdx: number): string | undefined => {
@@ -69,6 +69,7 @@ export const settle = async (platform: Platform): Promise<Outcome> => {
     if (excuse === undefined) violated('lost', `${group}, and most of them are gone without a chance event`);
     site.tell(`${group}, and is lost, because ${excuse}`);
   }
+  if (history.clusters.size > 1) return 'anew';
   return history.lost.size > 0 ? 'lost' : 'whole';
 };
 

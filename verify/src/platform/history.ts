@@ -5,6 +5,7 @@
 
 import { decodeConcluded, type Configuration, type Member } from '@gaios/core';
 import type { GroupWrite } from '@gaios/sm-base';
+import type { Bucket } from './bucket.ts';
 import type { Program } from './program.ts';
 import type { Site } from './site.ts';
 import type { Volume } from './volume.ts';
@@ -34,11 +35,13 @@ export class History {
   /** The volumes whose nodes an operator has removed. */
   readonly removed = new Set<Volume>();
   readonly #site: Site;
+  readonly #bucket: Bucket;
   readonly #volumes = new Map<string, Volume>();
   readonly #clusterOf = new WeakMap<Volume, Groups>();
   readonly #written = new WeakMap<Program, Map<number, Uint8Array>>();
 
-  constructor(site: Site) {
+  constructor(site: Site, bucket: Bucket) {
+    this.#bucket = bucket;
     this.#site = site;
   }
 
@@ -123,6 +126,8 @@ export class History {
       recent.length === 0 ? 'it had not looked' : recent.find((look) => look.obstacle)?.obstacle;
     if (obstacle !== undefined)
       this.#site.fail('founding', `${name} has founded a cluster, although ${obstacle}`);
+    // A backup that has come since the founder looked is from a cluster that DNS has hidden.
+    if (this.#bucket.firstMs < arrivedMs - 2 * silentAfterMs) this.#site.fail('founding', `${name} has founded an empty cluster beside backups`);
     const groups: Groups = new Map();
     this.clusters.set(gid, groups);
     return groups;

@@ -2,6 +2,9 @@
 
 import type { SeededRandom } from '@gaios/testkit';
 
+/** Only this many groups have machines and callers, so that a run with many groups stays cheap. */
+export const USED_GROUPS = 5;
+
 export interface Plan {
   readonly replicas: number;
   /** The number of pods at first. */
@@ -20,6 +23,7 @@ export interface Plan {
   /** Whether the program closes its node at SIGTERM. If not, it is killed after the grace period. */
   readonly closesAtSignal: boolean;
   readonly graceMs: number;
+  readonly hasBackups: boolean;
   /** Whether the readiness probe asks the node. If not, a pod is ready once `Node.run` has resolved. */
   readonly asksNode: boolean;
   /** The run has no fault at all. Its client then knows only the addresses of the first pods. */
@@ -28,6 +32,7 @@ export interface Plan {
     readonly heartbeatIntervalMs: number;
     readonly silentAfterMs: number;
     readonly replaceAfterMs: number;
+    readonly smallGroupBytes?: number;
     readonly checkpointEveryInstances?: number;
     readonly holdLogCount?: number;
   };
@@ -38,25 +43,27 @@ export const drawPlan = (random: SeededRandom): Plan => {
   const replicas = random.pick([3, 3, 3, 3, 3, 5]);
   const groupCount = random.pick([1, 1, 2, 3, 5]);
   const hasDisks = random.chance(0.35);
-  const isLarge = random.chance(0.15);
+  const isLarge = random.chance(0.3);
   const hasCheckpoints = !isLarge && random.chance(0.4);
   return {
     replicas,
     pods: replicas + random.pick([0, 0, 0, 1, 2]),
     groupCount,
     largeGroups: isLarge ? [random.below(groupCount)] : [],
-    bytesPerMs: random.pick([5_000, 20_000]),
+    bytesPerMs: isLarge ? random.pick([300, 1_000]) : 20_000,
     zones: random.pick([0, 0, 2, 3]),
     hasDisks,
     reusesAddresses: random.pick([0, 0.5, 1]),
     closesAtSignal: random.chance(0.7),
     graceMs: random.pick([20_000, 30_000]),
+    hasBackups: random.chance(0.15),
     asksNode: hasDisks || random.chance(0.5),
     isOrderly: random.chance(0.15),
     tuning: {
-      heartbeatIntervalMs: random.pick([100, 250, 300, 300, 300]),
-      silentAfterMs: 5_000,
+      heartbeatIntervalMs: random.pick([100, 250, 330, 330, 330, 330, 330, 330]),
+      silentAfterMs: random.pick([5_000, 5_000, 5_000, 2_000]),
       replaceAfterMs: random.pick([15_000, 20_000, 40_000]),
+      smallGroupBytes: 1_000_000,
       ...(hasCheckpoints && { checkpointEveryInstances: 40, holdLogCount: 10 }),
     },
   };

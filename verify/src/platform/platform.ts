@@ -2,6 +2,7 @@
 
 import type { GroupWrite } from '@gaios/sm-base';
 import type { Node } from 'gaios';
+import { Bucket } from './bucket.ts';
 import { Callers } from './callers.ts';
 import { Controller } from './controller.ts';
 import { describe, History } from './history.ts';
@@ -17,6 +18,7 @@ const LOOK_MS = 500;
 export class Platform implements Surroundings {
   readonly site: Site;
   readonly network: Network;
+  readonly bucket: Bucket;
   readonly controller: Controller;
   readonly history: History;
   readonly callers: Callers;
@@ -26,8 +28,9 @@ export class Platform implements Surroundings {
   constructor(site: Site) {
     this.site = site;
     this.network = new Network(site);
+    this.bucket = new Bucket(site.clock);
     this.controller = new Controller(this);
-    this.history = new History(site);
+    this.history = new History(site, this.bucket);
     this.callers = new Callers(site, this.network, this.controller);
     site.every(LOOK_MS, () => {
       for (const { volume, startedMs, isEnding } of this.programs)

@@ -12,6 +12,8 @@ const FAILURES = 3;
 /** The default of `handOverMs`, and the time that a node takes to close without `discover`. */
 const STOP_MS = 15_000 + 8_000;
 
+const REFUSALS = ['NOT_A_MEMBER', 'BACKUPS_EXIST'];
+
 export class Pod implements Container {
   readonly name: string;
   readonly revision: number;
@@ -21,8 +23,8 @@ export class Pod implements Container {
   isReady = false;
   /** When it was sent SIGTERM. */
   terminatedMs: number | undefined;
-  /** How often its node has refused to start, because an operator had removed it. */
-  refusals = 0;
+  /** The code with which its node has last refused to run on this folder. */
+  refusal: string | undefined;
   readonly #around: Surroundings;
   readonly #onGone: (pod: Pod, loss: Loss) => void;
   #state: 'on' | 'off' | 'gone' = 'on';
@@ -43,6 +45,11 @@ export class Pod implements Container {
     around.site.touch(`${name} is created at ${ipOf(this.host)} ${volume.zone ?? ''}`);
     this.#startLater();
     this.#probeLater();
+  }
+
+  /** Whether it can be switched on. */
+  get isOff(): boolean {
+    return this.#state === 'off' && this.volume.loss === undefined;
   }
 
   /** `excuse` is asked when the pod is gone. */
@@ -80,7 +87,7 @@ export class Pod implements Container {
   }
 
   powerOn(host = this.host): void {
-    if (this.#state !== 'off') return;
+    if (!this.isOff) return;
     this.#around.site.touch(`${this.name} is switched on at ${ipOf(host)}`);
     this.host = host;
     this.#state = 'on';
@@ -88,8 +95,8 @@ export class Pod implements Container {
   }
 
   /** The computer and its disk are gone for good. The platform notices that after a time in this range. */
-  destroy(noticeMs: readonly [number, number]): void {
-    const excuse = 'its computer was lost';
+  destroy(noticeMs: readonly [number, number], { isExcuse = true } = {}): void {
+    const excuse = isExcuse ? 'its computer was lost' : undefined;
     this.#excuse = () => excuse;
     this.volume.loss = { atMs: this.#around.site.nowMs, excuse };
     this.powerOff();
@@ -99,8 +106,8 @@ export class Pod implements Container {
   ended(error: unknown): void {
     const { site } = this.#around;
     site.tell(`${this.name} ends${error === undefined ? '' : `: ${String(error)}`}`);
-    if (error instanceof GaiosError && error.code === 'NOT_A_MEMBER')
-      this.refusals += Number(!this.volume.marked);
+    const code = error instanceof GaiosError ? error.code : '';
+    if (REFUSALS.includes(code)) this.refusal = this.volume.marked === undefined ? code : undefined;
     else if (error !== undefined) site.fail('start', `${this.name} fails: ${(error as Error).stack}`);
     this.#restart();
   }

@@ -9,7 +9,9 @@ import { Node } from 'gaios';
 import { z } from 'zod';
 import { List } from '../identity/computer.ts';
 import type { AddressedTransport } from '../identity/network.ts';
+import type { Bucket } from './bucket.ts';
 import { ipOf, NAME, type Look, type Network, type Station } from './network.ts';
+import { USED_GROUPS } from './plan.ts';
 import type { Site } from './site.ts';
 import type { Volume } from './volume.ts';
 
@@ -24,6 +26,7 @@ export class Ballast extends StrictMachine {
 export interface Surroundings {
   readonly site: Site;
   readonly network: Network;
+  readonly bucket: Bucket;
   /** Whether a fault of the network keeps these two hosts apart. */
   isCut(a: number, b: number): boolean;
   wrote(program: Program, writes: readonly GroupWrite[]): void;
@@ -123,9 +126,9 @@ export class Program implements Station {
       groupCount,
       tuning,
       zone: volume.zone,
-      development: true,
       clients: {},
-      stateMachines: () => [new List(), new Ballast(), new StrictLockMachine()],
+      backups: site.plan.hasBackups ? this.#around.bucket.option : undefined,
+      stateMachines: (groupIdx) => (groupIdx < USED_GROUPS ? [new List(), new Ballast(), new StrictLockMachine()] : []),
       logger: { log: (level, message, facts) => this.#log(level, message, facts) },
       ports: {
         clock,

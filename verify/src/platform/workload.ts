@@ -25,7 +25,7 @@ export const platformSituations = [
   ...episodeNames,
   ...faultNames,
   ...['reused address', 'killed after the grace period', 'forgotten node', 'disk set aside'],
-  ...['ends whole', 'ends lost', 'ends split'],
+  ...['ends whole', 'ends lost', 'ends split', 'ends anew'],
 ];
 
 const drawEpisodes = ({ random, plan }: Site): EpisodeName[] => {
@@ -42,7 +42,7 @@ const play = async (platform: Platform, name: EpisodeName, hasFaults: boolean): 
   else callers.orderlySinceMs = Infinity;
   site.touch(`episode: ${name}`);
   site.count(name);
-  if (addsFaults) drawFaults(platform, 20_000);
+  if (addsFaults) drawFaults(platform, site.random.pick([3_000, 10_000, 25_000]));
   const over = episode.kind === 'orderly' ? undefined : site.disturb();
   await episode.play(platform);
   over?.();
@@ -53,15 +53,15 @@ const playAll = async (platform: Platform, { only, hasFaults }: PlatformOptions)
   const drawsFaults = (chance: number): boolean =>
     hasFaults ?? (only === undefined && !site.plan.isOrderly && site.random.chance(chance));
   controller.scale(site.plan.pods);
-  if (drawsFaults(0.3)) drawFaults(platform, 10_000);
+  if (drawsFaults(0.3)) drawFaults(platform, 14_000);
   let outcome = await settle(platform);
   if (outcome !== 'whole') return outcome;
   await platform.callers.start();
   for (const name of only ?? drawEpisodes(site)) {
     await site.pass(0, 5_000);
-    await play(platform, name, drawsFaults(0.6));
+    await play(platform, name, drawsFaults(0.7));
     outcome = await settle(platform);
-    if (outcome === 'split') return outcome;
+    if (outcome === 'split' || outcome === 'anew') return outcome;
     const { lost } = platform.history;
     if (!lost.has(0))
       await platform.callers.check(groupIdxsOf(platform).filter((groupIdx) => !lost.has(groupIdx)));

@@ -76,7 +76,7 @@ export const autopilotBugs = {
   ),
   'ready-before-the-votes': by(
     'rollout',
-    { largeGroups: [0], bytesPerMs: 5_000 },
+    { largeGroups: [0], bytesPerMs: 300 },
     'a new node is ready before it holds the votes that were waiting for it',
     {
       file: gates,
