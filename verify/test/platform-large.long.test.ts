@@ -16,6 +16,7 @@ test('it grows from three nodes, and replaces a lost one, by itself', async () =
     hasDisks: false,
     hasBackups: false,
     isOrderly: false,
+    isSlow: false,
     asksNode: false,
     tuning: { heartbeatIntervalMs: 330, silentAfterMs: 5_000, replaceAfterMs: 15_000 },
   });

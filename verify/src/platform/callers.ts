@@ -5,9 +5,9 @@ import { Locks, type Lock } from '@gaios/recipes';
 import { List } from '../identity/computer.ts';
 import { Ledger } from '../identity/ledger.ts';
 import type { Controller } from './controller.ts';
+import { Ballast, SLOW } from './machines.ts';
 import type { Network } from './network.ts';
 import { USED_GROUPS } from './plan.ts';
-import { Ballast } from './program.ts';
 import type { Site } from './site.ts';
 
 /** Time between two calls, ms. */
@@ -58,6 +58,12 @@ export class Callers {
       for (let piece = 0; piece < BALLAST.pieces; piece++)
         await this.#site.complete('a group grows', ballast.add(new Uint8Array(BALLAST.bytes)));
     }
+    const node = this.#controller.pods[0]!.program!.node!;
+    for (let left = plan.isSlow ? SLOW.operations : 0; left > 0; left--)
+      await this.#site.complete(
+        'a slow operation is executed',
+        node.propose(0, new Uint8Array(1), SLOW.smId),
+      );
     this.#keepCalling();
     this.#keepLock();
   }

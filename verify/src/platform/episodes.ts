@@ -163,13 +163,16 @@ export const episodes = {
     play: async (platform) => {
       const { site, controller, bucket, history } = platform;
       const { hasBackups } = site.plan;
-      const lackOfBackup = (): string | undefined => (hasBackups && bucket.firstMs === Infinity ? 'there is no backup' : undefined);
+      const lackOfBackup = (): string | undefined =>
+        hasBackups && bucket.firstMs === Infinity ? 'there is no backup' : undefined;
       await site.until('liveness', lackOfBackup, site.within(60_000));
       controller.kept.length = 0;
       for (const pod of platform.pods) pod.destroy([0, 5_000]);
       const lack = (): string | undefined => {
         if (!hasBackups) return history.clusters.size > 1 ? undefined : 'no new cluster is founded';
-        return platform.pods.some(({ refusal }) => refusal === 'BACKUPS_EXIST') ? undefined : 'no node names the backups';
+        return platform.pods.some(({ refusal }) => refusal === 'BACKUPS_EXIST')
+          ? undefined
+          : 'no node names the backups';
       };
       await site.until('founding', lack, site.within(60_000));
       await site.pass(10_000);
@@ -236,7 +239,8 @@ export const episodes = {
       await site.pass(15_000);
       history.removing = undefined;
       if (!isRemoved) return;
-      if (pod.refusal !== 'NOT_A_MEMBER') violated('removal', `node ${nodeId} was removed, and does not say so`);
+      if (pod.refusal !== 'NOT_A_MEMBER')
+        violated('removal', `node ${nodeId} was removed, and does not say so`);
       pod.destroy([0, 0]);
     },
   },

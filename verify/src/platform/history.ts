@@ -89,8 +89,10 @@ export class History {
     }
   }
 
-  /** A new node must hold the votes that were waiting for it. */
-  checkReady({ name, volume }: Program): void {
+  /** A new node must be current, and hold the votes that were waiting for it. */
+  checkReady({ name, volume, node }: Program): void {
+    if (node?.showMembership(0).members.every(({ storageId }) => storageId !== volume.disk.storageId))
+      this.#site.fail('ready', `${name} is ready, and has not executed the binding of its disk`);
     const goneMs = this.#site.nowMs - NOTICE_MS;
     for (const [groupIdx, group] of this.groupsOf(volume) ?? []) {
       const volumes = votersIn(group.members).map((voter) => this.volumeOf(voter));
@@ -127,7 +129,8 @@ export class History {
     if (obstacle !== undefined)
       this.#site.fail('founding', `${name} has founded a cluster, although ${obstacle}`);
     // A backup that has come since the founder looked is from a cluster that DNS has hidden.
-    if (this.#bucket.firstMs < arrivedMs - 2 * silentAfterMs) this.#site.fail('founding', `${name} has founded an empty cluster beside backups`);
+    if (this.#bucket.firstMs < arrivedMs - 2 * silentAfterMs)
+      this.#site.fail('founding', `${name} has founded an empty cluster beside backups`);
     const groups: Groups = new Map();
     this.clusters.set(gid, groups);
     return groups;

@@ -24,6 +24,8 @@ export interface Plan {
   readonly closesAtSignal: boolean;
   readonly graceMs: number;
   readonly hasBackups: boolean;
+  /** The log of group 0 takes a few seconds to execute. */
+  readonly isSlow: boolean;
   /** Whether the readiness probe asks the node. If not, a pod is ready once `Node.run` has resolved. */
   readonly asksNode: boolean;
   /** The run has no fault at all. Its client then knows only the addresses of the first pods. */
@@ -45,6 +47,7 @@ export const drawPlan = (random: SeededRandom): Plan => {
   const hasDisks = random.chance(0.35);
   const isLarge = random.chance(0.3);
   const hasCheckpoints = !isLarge && random.chance(0.4);
+  const hasBackups = random.chance(0.15);
   return {
     replicas,
     pods: replicas + random.pick([0, 0, 0, 1, 2]),
@@ -56,7 +59,8 @@ export const drawPlan = (random: SeededRandom): Plan => {
     reusesAddresses: random.pick([0, 0.5, 1]),
     closesAtSignal: random.chance(0.7),
     graceMs: random.pick([20_000, 30_000]),
-    hasBackups: random.chance(0.15),
+    hasBackups,
+    isSlow: !hasBackups && !hasCheckpoints && random.chance(0.25),
     asksNode: hasDisks || random.chance(0.5),
     isOrderly: random.chance(0.15),
     tuning: {

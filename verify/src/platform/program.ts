@@ -1,26 +1,18 @@
 /** One run of the user's program: a process that starts a node with `discover`, and knows nothing else about the cluster. */
 
-import { StrictMachine } from '@gaios/machine';
 import { StrictLockMachine } from '@gaios/recipes';
 import type { FileSystem, GroupWrite, LogStorage, Transport } from '@gaios/sm-base';
 import type { DiscoveryPorts } from '@gaios/sm-base/internal';
 import { MemoryLogStorage, type ClockView, type MemoryFiles } from '@gaios/testkit';
 import { Node } from 'gaios';
-import { z } from 'zod';
 import { List } from '../identity/computer.ts';
 import type { AddressedTransport } from '../identity/network.ts';
 import type { Bucket } from './bucket.ts';
+import { Ballast, Slow } from './machines.ts';
 import { ipOf, NAME, type Look, type Network, type Station } from './network.ts';
 import { USED_GROUPS } from './plan.ts';
 import type { Site } from './site.ts';
 import type { Volume } from './volume.ts';
-
-/** Makes the log of its group large. */
-export class Ballast extends StrictMachine {
-  static smId = 2;
-  state = { bytes: 0 };
-  add = this.command(z.instanceof(Uint8Array), (bytes) => (this.state.bytes += bytes.length));
-}
 
 /** What the programs of a run share. */
 export interface Surroundings {
@@ -128,7 +120,15 @@ export class Program implements Station {
       zone: volume.zone,
       clients: {},
       backups: site.plan.hasBackups ? this.#around.bucket.option : undefined,
-      stateMachines: (groupIdx) => (groupIdx < USED_GROUPS ? [new List(), new Ballast(), new StrictLockMachine()] : []),
+      stateMachines: (groupIdx) =>
+        groupIdx < USED_GROUPS
+          ? [
+              new List(),
+              new Ballast(),
+              new StrictLockMachine(),
+              ...(site.plan.isSlow ? [new Slow(clock)] : []),
+            ]
+          : [],
       logger: { log: (level, message, facts) => this.#log(level, message, facts) },
       ports: {
         clock,

@@ -30,7 +30,8 @@ const whyNotStop = (cluster: Cluster, { nodeId }: NodeFacts): string | undefined
   const { nodes, groups, joining } = cluster.facts;
   if (cluster.whyIdle !== undefined) return undefined;
   const isSomeoneComing =
-    joining.length > 0 || nodes.some(({ isBound, state }) => state === 'down' || (state === 'up' && !isBound));
+    joining.length > 0 ||
+    nodes.some(({ isBound, state }) => state === 'down' || (state === 'up' && !isBound));
   const needs = (group: GroupFacts): boolean => {
     if (group.isChanging) return membersOf(group).includes(nodeId);
     if (!group.voters.includes(nodeId) || !cluster.hasMajority(group, 'up', 'stopping', 'down')) return false;

@@ -136,14 +136,22 @@ export class LedGroups {
  * A member that leaves stays until the end of the change, and no two members may have one address. So if its address is
  * taken, only the addresses change at first. Undefined if there is no such member.
  */
-const withAddressesVacated = (members: readonly Member[], target: Order['members']): Order['members'] | undefined => {
-  const stays = ({ nodeId }: Member): TargetMember | undefined => target.find((each) => each.nodeId === nodeId);
+const withAddressesVacated = (
+  members: readonly Member[],
+  target: Order['members'],
+): Order['members'] | undefined => {
+  const stays = ({ nodeId }: Member): TargetMember | undefined =>
+    target.find((each) => each.nodeId === nodeId);
   const givesWay = (member: Member): boolean =>
     !stays(member) && target.some(({ address }) => isSameAddress(address, member.address));
   if (!members.some(givesWay)) return undefined;
   return members.map((member) => {
     const { nodeId, role, address } = member;
-    return { nodeId, role, address: givesWay(member) ? vacatedAddress(nodeId) : (stays(member)?.address ?? address) };
+    return {
+      nodeId,
+      role,
+      address: givesWay(member) ? vacatedAddress(nodeId) : (stays(member)?.address ?? address),
+    };
   });
 };
 

@@ -7,7 +7,10 @@ import { factsOf, groupOf, nodeOf } from './model.ts';
 
 /** Node 1 stops, nodes 2 and 3 are the other voters, and node 4 is a spare. */
 const isHeld = (...others: NodeState[]) => {
-  const nodes = [nodeOf(1, { state: 'stopping', phase: 'stopping' }), ...others.map((state, at) => nodeOf(at + 2, { state }))];
+  const nodes = [
+    nodeOf(1, { state: 'stopping', phase: 'stopping' }),
+    ...others.map((state, at) => nodeOf(at + 2, { state })),
+  ];
   return whyHeld(new Cluster(factsOf(nodes, [groupOf(0, [1, 2, 3])])), nodes[0]!) !== undefined;
 };
 

@@ -5,6 +5,13 @@ import type { EpisodeName } from '../../platform/episodes.ts';
 import type { Plan } from '../../platform/plan.ts';
 import { bug, engine, type PlantedBug } from '../bug.ts';
 
+const TUNING = {
+  heartbeatIntervalMs: 330,
+  silentAfterMs: 5_000,
+  replaceAfterMs: 15_000,
+  smallGroupBytes: 1_000_000,
+};
+
 /** The cheapest cluster. */
 const PLAIN: Partial<Plan> = {
   replicas: 3,
@@ -14,6 +21,9 @@ const PLAIN: Partial<Plan> = {
   hasDisks: false,
   closesAtSignal: true,
   isOrderly: false,
+  hasBackups: false,
+  isSlow: false,
+  tuning: TUNING,
 };
 
 const by = (episode: EpisodeName, given: Partial<Plan>, does: string, ...change: Mutation[]): PlantedBug =>
@@ -89,4 +99,24 @@ export const autopilotBugs = {
     find: 'groups.find(needs);',
     replace: 'groups.slice(0, 0).find(needs);',
   }),
+  'ready-before-execution': by(
+    'scale up',
+    { isSlow: true },
+    'a new node is ready while it still executes the log',
+    {
+      file: engine('autopilot/autopilot'),
+      find: ' || !isCurrent) return',
+      replace: ') return',
+    },
+  ),
+  'stop-during-an-election': by(
+    'stop after a loss',
+    { pods: 4, tuning: { ...TUNING, silentAfterMs: 2_000 } },
+    'a node that stops gives up its hand-over while group 0 elects a leader',
+    {
+      file: engine('autopilot/autopilot'),
+      find: 'if (!this.#mayGetOrders && !mayReturn) return true;',
+      replace: 'if (orders === undefined || !this.#mayGetOrders) return true;',
+    },
+  ),
 } satisfies Record<string, PlantedBug>;

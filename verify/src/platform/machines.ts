@@ -1,0 +1,29 @@
+/** The machines that make a group costly to copy. */
+
+import { StrictMachine } from '@gaios/machine';
+import { StateMachine, type Clock } from '@gaios/sm-base';
+import { z } from 'zod';
+
+/** Makes the log of its group large. */
+export class Ballast extends StrictMachine {
+  static smId = 2;
+  state = { bytes: 0 };
+  add = this.command(z.instanceof(Uint8Array), (bytes) => (this.state.bytes += bytes.length));
+}
+
+export const SLOW = { smId: 3, operations: 8, costMs: 500 };
+
+/** Makes the log of its group slow to execute, so that a new node has it long before it is current. */
+export class Slow extends StateMachine<void> {
+  readonly smId = SLOW.smId;
+  readonly #clock: Clock;
+
+  constructor(clock: Clock) {
+    super();
+    this.#clock = clock;
+  }
+
+  execute(): Promise<void> {
+    return new Promise((resolve) => void this.#clock.setTimer(SLOW.costMs, resolve));
+  }
+}
