@@ -33,7 +33,7 @@ export const ADVICE = {
   'marker lost': { file: 'storage-sqlite/src/folder/marker.ts', says: 'If `gaios disk check' },
   'database missing': { file: 'storage-sqlite/src/engine/recovery.ts', says: 'can do without this folder' },
 
-  'all nodes lost': { file: 'operations/src/backups/remains.ts', says: 'To restore by hand' },
+  'all nodes lost': { file: 'operations/src/founding/remains.ts', says: 'To restore by hand' },
 
   // Members and groups
   'not added yet': { file: 'transport-ws/src/transport.ts', says: 'is not among the peers' },

@@ -8,7 +8,7 @@ import { Bucket } from '../adapters/s3.ts';
 import { isS3, s3Address } from '../api/backup-options.ts';
 import type { NodeOptions } from '../api/node-types.ts';
 import { recordCluster } from '../archive/cluster-records.ts';
-import { findRemains, refusal, type LostCluster, type Remains } from '../backups/remains.ts';
+import { findRemains, refusal, type LostCluster, type Remains } from '../founding/remains.ts';
 import { isWhole } from '../backups/series.ts';
 import { readTar } from '../backups/tar.ts';
 import { closable, type ReplayModule } from '../replay/module.ts';

@@ -9,7 +9,7 @@ import { Pieces } from '../archive/pieces.ts';
 import type { ArchiveStore } from '../archive/store.ts';
 import { timeText } from '../util/time-text.ts';
 import { nameHashOf, recordsIn } from '../archive/cluster-records.ts';
-import { isWhole, type Series, type SeriesEntry } from './series.ts';
+import { isWhole, type Series, type SeriesEntry } from '../backups/series.ts';
 
 /** What was written under one gid. */
 export interface Remains {
