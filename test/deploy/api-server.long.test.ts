@@ -1,4 +1,4 @@
-/** A real API server accepts the chart. */
+/** A real API server accepts the chart, and the Deployment of the guide. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,7 +7,7 @@ import { afterAll, expect } from '@jest/globals';
 import { ServerProcess } from '../../packages/cli/test/server-process.ts';
 import { needs } from '../support/needs.ts';
 import { startApiServer } from './api-server.ts';
-import { CHART, find, helm, render, type Manifest } from './chart.ts';
+import { CHART, example, find, helm, render, type Manifest } from './chart.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'gaios-api-server-'));
 afterAll(async () => {
@@ -77,7 +77,9 @@ needs('helm', 'kube-apiserver', 'etcd')(
     const tryOut = (manifest: Manifest) =>
       api.call(`${pathOf(manifest)}?dryRun=All&fieldValidation=Strict`, manifest);
 
-    for (const flags of [[], OTHER_VALUES]) {
+    for (const manifest of example('app.yaml'))
+      expect(await tryOut(manifest)).toEqual({ status: 201, text: expect.any(String) });
+    for (const flags of [[], OTHER_VALUES, ['--set', 'autopilot.enabled=true']]) {
       const manifests = render('--namespace', 'test', ...flags);
       const pod = podOf(find(manifests, 'StatefulSet'));
       for (const manifest of [...manifests, pod])
@@ -111,6 +113,21 @@ needs('helm', 'kube-apiserver', 'etcd')(
     expect(await seed()).toBeUndefined();
     upgrade('secret.keys={secret-2}');
     expect((await stored('v1', 'Secret')).data).toEqual({ ...data, 'secret-2': expect.any(String) });
+
+    expect(() => upgrade('autopilot.enabled=true,replicas=5')).toThrow('in two upgrades');
+    upgrade('autopilot.enabled=true');
+    const managed = (await stored('apps/v1', 'StatefulSet')).spec.template;
+    const variablesOf = ({ spec }: Manifest): string[] =>
+      spec.containers[0].env.map(({ name }: Manifest) => name);
+    expect(variablesOf(managed)).toContain('GAIOS_DISCOVER');
+    expect(variablesOf(managed)).not.toContain('GAIOS_NODE_ID');
+    expect(upgrade('replicas=5')).not.toContain('member add');
+    expect((await stored('apps/v1', 'StatefulSet')).spec).toMatchObject({ replicas: 5, template: managed });
+    expect(() => upgrade('autopilot.enabled=false')).toThrow('list the id of each pod in nodeIds');
+    expect(upgrade('autopilot.enabled=false,nodeIds={2,3,1,7,4}')).toContain('member add 7 gaios-3.');
+    expect(variablesOf((await stored('apps/v1', 'StatefulSet')).spec.template)).not.toContain(
+      'GAIOS_DISCOVER',
+    );
   },
   240_000,
 );

@@ -1,7 +1,8 @@
 /** The chart as text: what it renders, and which values it refuses. */
 
-import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
@@ -61,6 +62,54 @@ needs('helm')('values that cannot work are refused with the cause', () => {
   expect(() => render('--set', 'replica=5')).toThrow('replica');
 });
 
+needs('helm')('values that would endanger a cluster with the autopilot are refused with the cause', () => {
+  const refusals = {
+    'autopilot.voters=5': 'at least autopilot.voters',
+    'initialReplicas=1': 'set autopilot.voters=3',
+    'config.replicas=5': 'Use the value autopilot.voters',
+    'config.tuning.handOverMs=5m': 'Use the value stopWaitSeconds',
+    'backups.restore=true': 'backups.restore needs backups.to',
+    'backups.restore=true,backups.to=/b,backups.encryptTo=age1x': 'cannot read encrypted backups',
+    'autopilot.enabled=false,backups.restore=true': 'needs autopilot.enabled',
+    'autopilot.enabled=false,nodeIds={2,1}': 'an id for each of the 3 pods',
+    'autopilot.enabled=false,nodeIds={2,1,3},restore.from=/b': 'Remove the value nodeIds',
+  };
+  for (const [values, cause] of Object.entries(refusals))
+    expect(() => render('--set', `autopilot.enabled=true,${values}`)).toThrow(cause);
+});
+
+needs('helm')('with the autopilot, the grace period covers the hook and the hand-over', () => {
+  const { spec } = find(render('--set', 'autopilot.enabled=true,stopWaitSeconds=100'), 'StatefulSet').spec
+    .template;
+  expect(spec.containers[0].env).toContainEqual({ name: 'GAIOS_TUNING_HAND_OVER_MS', value: '100s' });
+  expect(spec.terminationGracePeriodSeconds).toBe(230);
+});
+
+needs(
+  'helm',
+  'tar',
+  'history',
+)('the values of an installation of 0.8.0 give the manifests that it has', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'gaios-chart-'));
+  try {
+    const input = execFileSync('git', ['archive', '98342ec5:deploy/helm/gaios'], { cwd: root });
+    execFileSync('tar', ['-xC', folder], { input });
+    const others =
+      'replicas=5,tls.existingSecret=tls,backups.to=s3://b,s3.existingSecret=s3,s3.region=auto,maintenance={1},networkPolicy.enabled=true,config.tuning.timeoutMs=5s';
+    for (const values of ['replicas=3', others]) {
+      // The chart's own Secret is random.
+      const textOf = (chart: string): string =>
+        helm(['template', 'gaios', chart, '--set', `secret.existingSecret=mine,${values}`]).replaceAll(
+          /(gaios[-:])\d+\.\d+\.\d+/g,
+          '$1VERSION',
+        );
+      expect(textOf(CHART)).toBe(textOf(folder));
+    }
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
 needs('helm')('the nodes get the public keys, and only the restore gets the private one', () => {
   const keys = AGE_KEYS.map(({ publicKey }) => publicKey).join();
   const folder = 'backups.to=/b,extraVolumeMounts[0].mountPath=/b';
@@ -80,7 +129,7 @@ needs('helm')('the nodes get the public keys, and only the restore gets the priv
 
 needs('helm')('values that an earlier chart did not have may be missing, as with --reuse-values', () => {
   const added =
-    'enabled image.digest clients backups s3 maintenance restore affinity serviceAccount podMonitor prometheusRule networkPolicy initContainers';
+    'enabled autopilot nodeIds image.digest clients backups s3 maintenance restore affinity serviceAccount podMonitor prometheusRule networkPolicy initContainers';
   const missing = render('--set', added.replaceAll(/(\S+) ?/g, '$1=null,').slice(0, -1));
   expect(find(missing, 'StatefulSet')).toEqual(find(render(), 'StatefulSet'));
   expect(render('--set', 'enabled=false,podMonitor.enabled=true').filter(Boolean)).toEqual([]);

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
-import { root } from '../install/project.ts';
+import { codeBlocks, root } from '../install/project.ts';
 
 export const CHART = join(root, 'deploy/helm/gaios');
 
@@ -19,8 +19,15 @@ export const helm = (args: readonly string[], kubeconfig = '/nonexistent/kubecon
   return stdout;
 };
 
+const manifestsOf = (text: string): Manifest[] =>
+  parseAllDocuments(text, { merge: true }).map((document) => document.toJS());
+
 export const render = (...flags: string[]): Manifest[] =>
-  parseAllDocuments(helm(['template', 'gaios', CHART, ...flags])).map((document) => document.toJS());
+  manifestsOf(helm(['template', 'gaios', CHART, ...flags]));
+
+/** The documents of the example in the guide whose first line is a comment with this title. */
+export const example = (title: string): Manifest[] =>
+  manifestsOf(codeBlocks('docs/kubernetes.md', 'yaml').find((block) => block.startsWith(`# ${title}\n`))!);
 
 export const find = (manifests: readonly Manifest[], kind: string, name = 'gaios'): Manifest => {
   const found = manifests.find((each) => each.kind === kind && each.metadata.name === name);

@@ -9,7 +9,7 @@ import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SnapshotStateMachine } from '../../packages/node/dist/index.js';
 
-const GROUPS = 2;
+const GROUPS = Number(process.env.LEDGER_GROUPS ?? 1);
 const PATIENT = { timeoutMs: 60_000 };
 
 export class Ledger extends SnapshotStateMachine {

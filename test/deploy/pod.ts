@@ -1,5 +1,6 @@
 /** Plays the kubelet for one pod: real processes, with the commands, variables, probes and hook of its template. */
 
+import { renameSync, writeFileSync } from 'node:fs';
 import { request as http } from 'node:http';
 import { request as https } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -17,6 +18,12 @@ export interface Placement {
   /** The file with the names of the cluster's DNS. */
   readonly names: string;
 }
+
+/** Replaces the DNS of the played cluster: the addresses of each name. */
+export const writeNames = (file: string, names: Record<string, readonly string[]>): void => {
+  writeFileSync(`${file}.new`, JSON.stringify(names));
+  renameSync(`${file}.new`, file);
+};
 
 const PROBE_EVERY_MS = 100;
 
@@ -97,7 +104,10 @@ export class Pod {
   }
 
   #environment(): Record<string, string> {
-    const fields: Record<string, string> = { 'metadata.name': this.placement.name };
+    const fields: Record<string, string> = {
+      'metadata.name': this.placement.name,
+      'spec.nodeName': `computer-of-${this.placement.name}`,
+    };
     const { envFrom = [], env: variables } = this.container;
     const env: Record<string, string> = {};
     for (const { configMapRef } of envFrom) Object.assign(env, this.placement.configMap(configMapRef.name));

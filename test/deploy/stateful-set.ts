@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { until } from '../../packages/node/test/sockets.ts';
 import { find, type Manifest } from './chart.ts';
-import { Pod } from './pod.ts';
+import { Pod, writeNames } from './pod.ts';
 
 export class StatefulSet {
   /** By ordinal. */
@@ -15,7 +15,8 @@ export class StatefulSet {
   /** How hook and server ended, for each pod that was terminated. */
   readonly terminations: NonNullable<Awaited<ReturnType<Pod['terminate']>>>[] = [];
   readonly #folder: string;
-  readonly #names: Record<string, string> = {};
+  /** The address of each pod that DNS knows, by the pod's name. */
+  readonly #published = new Map<string, string>();
   #manifests: readonly Manifest[] = [];
 
   constructor(folder: string) {
@@ -31,7 +32,8 @@ export class StatefulSet {
     this.#manifests = manifests;
     for (const manifest of manifests) this.store(manifest);
     const { replicas, podManagementPolicy } = this.#set.spec;
-    await Promise.all(this.pods.splice(replicas).map((pod) => this.#terminate(pod, true)));
+    const isRemovedFirst = !JSON.stringify(this.#set.spec.template).includes('GAIOS_DISCOVER');
+    await Promise.all(this.pods.splice(replicas).map((pod) => this.#terminate(pod, isRemovedFirst)));
     while (this.pods.length < replicas) {
       if (podManagementPolicy !== 'Parallel') await this.#available();
       this.#create(this.pods.length);
@@ -97,7 +99,7 @@ export class StatefulSet {
     }
   }
 
-  /** The hook waits in vain if its pod was removed, or if a majority stops. Skipping it then saves that time. */
+  /** The hook waits in vain if its node was removed, or if a majority stops. Skipping it then saves that time. */
   async #terminate(pod: Pod, skipsHook: boolean): Promise<void> {
     const end = await pod.terminate(skipsHook);
     if (end !== undefined) this.terminations.push(end);
@@ -146,12 +148,13 @@ export class StatefulSet {
 
   #publish(pod: string, address: string | undefined): void {
     const { metadata, spec } = find(this.#manifests, 'Service', this.#set.spec.serviceName);
-    const name = `${pod}.${metadata.name}.${metadata.namespace}.svc.cluster.local`;
-    if (address === undefined) delete this.#names[name];
-    else if (spec.publishNotReadyAddresses) this.#names[name] = address;
-    const file = join(this.#folder, 'names.json');
-    writeFileSync(`${file}.new`, JSON.stringify(this.#names));
-    renameSync(`${file}.new`, file);
+    const service = `${metadata.name}.${metadata.namespace}.svc.cluster.local`;
+    if (address === undefined) this.#published.delete(pod);
+    else if (spec.publishNotReadyAddresses) this.#published.set(pod, address);
+    writeNames(join(this.#folder, 'names.json'), {
+      ...Object.fromEntries([...this.#published].map(([name, each]) => [`${name}.${service}`, [each]])),
+      [service]: [...this.#published.values()],
+    });
   }
 
   async #available(): Promise<void> {

@@ -14,10 +14,18 @@ imagePullSecrets: []
 # The module for `gaios serve` in the image, such as /app/dist/server.mjs, or a built release. Default: the recipes.
 module: ''
 
-# The number of pods. Members are added and removed by command: see docs/kubernetes.md, "Scaling".
+# The cluster manages its own members (docs/self-managing.md). Without this, you add and remove them by command.
+autopilot:
+  enabled: false
+  # The number of voters of each group, at most 9: the option `replicas` of Gaios. Default: initialReplicas.
+  # voters: 3
+
+# The number of pods: see docs/kubernetes.md, "Scaling".
 replicas: 3
 # The number of pods that found the cluster. Never change it afterwards.
 initialReplicas: 3
+# Only after you have turned the autopilot off: the node id of each pod, in the order of the pods. Default: 1, 2, 3, …
+nodeIds: []
 
 # Further options, as in a file for `gaios serve`: groupCount, logLevel, tuning, …
 config: {}
@@ -56,6 +64,8 @@ backups:
   partial: false
   # The time limit for the checkpoint of each group. Without it, only five minutes without progress end a backup.
   # checkpointTimeout: 1h
+  # With the autopilot: if all volumes are empty, the pods start from these backups. Otherwise they refuse to start.
+  # restore: true
 
 # The storage for s3:// addresses in `backups`, in `restore`, and in the `gaios` command of a pod.
 s3:
@@ -100,7 +110,8 @@ antiAffinity: required
 affinity: {}
 # How long a pod must have been ready before an update stops the next one.
 minReadySeconds: 10
-# How long a pod that is to stop waits until the others can do without it.
+# How long a pod that is to stop waits until the others can do without it. With the autopilot, the pod then has as long
+# again to hand over its votes.
 stopWaitSeconds: 30
 # Restarts a server that has not answered for this long, also during a start or a migration. 0: no liveness probe.
 livenessSeconds: 0

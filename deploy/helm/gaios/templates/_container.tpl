@@ -17,6 +17,22 @@ env:
     valueFrom:
       fieldRef:
         fieldPath: metadata.labels['topology.kubernetes.io/zone']
+  {{- if include "gaios.autopilot" . }}
+  - name: GAIOS_CONFIG
+    value: /etc/gaios/config/gaios.yaml
+  {{- /* DNS lacks a pod that still waits for its volume. With the names of the initial pods, no cluster is founded meanwhile. */}}
+  - name: GAIOS_DISCOVER
+    value: "{{ range until (int .Values.initialReplicas) }}{{ $name }}-{{ . }}.{{ $domain }}:{{ $.Values.ports.peer }},{{ end }}{{ $domain }}:{{ .Values.ports.peer }}"
+  - name: GAIOS_ADDRESS
+    value: "$(POD_NAME).{{ $domain }}:{{ .Values.ports.peer }}"
+  - name: GAIOS_REPLICAS
+    value: {{ include "gaios.voters" . | quote }}
+  - name: GAIOS_TUNING_HAND_OVER_MS
+    value: {{ include "gaios.handOverSeconds" . }}s
+  {{- else if .Values.nodeIds }}
+  - name: GAIOS_CONFIG
+    value: /etc/gaios/config/$(POD_NAME).yaml
+  {{- else }}
   - name: GAIOS_CONFIG
     value: /etc/gaios/config/gaios.yaml
   - name: GAIOS_NODE_ID
@@ -25,6 +41,7 @@ env:
     value: "{{ $name }}-{ordinal}.{{ $domain }}:{{ .Values.ports.peer }}"
   - name: GAIOS_NODE_COUNT
     value: {{ quote .Values.initialReplicas }}
+  {{- end }}
   # A folder of its own, since the root of a volume belongs to root.
   - name: GAIOS_DATA_DIR
     value: /data/node
@@ -64,7 +81,7 @@ env:
     value: /etc/gaios/tls/tls.key
   {{- end }}
   {{- if (.Values.backups).to }}
-  {{- $variables := dict "to" "TO" "every" "EVERY_MS" "logEvery" "LOG_EVERY_MS" "encryptTo" "ENCRYPT_TO" "keep" "KEEP" "partial" "PARTIAL" "checkpointTimeout" "CHECKPOINT_TIMEOUT_MS" }}
+  {{- $variables := dict "to" "TO" "every" "EVERY_MS" "logEvery" "LOG_EVERY_MS" "encryptTo" "ENCRYPT_TO" "keep" "KEEP" "partial" "PARTIAL" "restore" "RESTORE" "checkpointTimeout" "CHECKPOINT_TIMEOUT_MS" }}
   {{- range $key, $value := .Values.backups }}
   - name: GAIOS_BACKUPS_{{ get $variables $key }}
     value: {{ quote (ternary (join "," $value) $value (kindIs "slice" $value)) }}

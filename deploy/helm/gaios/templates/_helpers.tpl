@@ -4,6 +4,18 @@
 {{- if ne (toString .Values.enabled) "false" }}true{{ end -}}
 {{- end -}}
 
+{{- define "gaios.autopilot" -}}
+{{- if (.Values.autopilot).enabled }}true{{ end -}}
+{{- end -}}
+
+{{- define "gaios.voters" -}}
+{{- (.Values.autopilot).voters | default (min .Values.initialReplicas 9) -}}
+{{- end -}}
+
+{{- define "gaios.handOverSeconds" -}}
+{{- if include "gaios.autopilot" . }}{{ .Values.stopWaitSeconds }}{{ else }}0{{ end -}}
+{{- end -}}
+
 {{/* The label of a pod's revision adds 11 characters to the name of a StatefulSet, and may have 63. */}}
 {{- define "gaios.name" -}}
 {{- $name := ternary .Release.Name (printf "%s-gaios" .Release.Name) (contains "gaios" .Release.Name) -}}
@@ -73,9 +85,8 @@ timeoutSeconds: 5
 {{- if and (gt $replicas 0) (lt $replicas $initial) -}}
 {{- fail "replicas must be 0, or at least initialReplicas. For a new cluster of another size, set both" -}}
 {{- end -}}
-{{- if and (eq $initial 1) (gt $replicas 1) (ne (toString .Values.config.bootstrap) "false") -}}
-{{- fail "a cluster that one pod has founded needs config.bootstrap=false before it grows: otherwise that pod founds another if it loses its volume" -}}
-{{- end -}}
+{{- include (ternary "gaios.checkManual" "gaios.checkAutopilot" (empty (include "gaios.autopilot" .))) . -}}
+{{- include "gaios.checkSwitch" . -}}
 {{- if not (or .Values.secret.keys .Values.tls.existingSecret) -}}
 {{- fail "the nodes need secret.keys or tls.existingSecret" -}}
 {{- end -}}
@@ -110,7 +121,10 @@ timeoutSeconds: 5
 {{- fail (printf "config.clients.%s is set by the chart" .) -}}
 {{- end -}}
 {{- end -}}
-{{- range list "nodeId" "nodes" "nodePattern" "nodeCount" "dataDir" "listenAddress" "adminAddress" "adminTokenFile" "secretFile" "tls" -}}
+{{- if hasKey .Values.config "replicas" -}}
+{{- fail "config.replicas is set by the chart. Use the value autopilot.voters for the voters of a group, and replicas for the pods" -}}
+{{- end -}}
+{{- range list "discover" "address" "nodeId" "nodes" "nodePattern" "nodeCount" "dataDir" "listenAddress" "adminAddress" "adminTokenFile" "secretFile" "tls" -}}
 {{- if hasKey $.Values.config . -}}
 {{- fail (printf "config.%s is set by the chart" .) -}}
 {{- end -}}

@@ -33,7 +33,7 @@ spec:
       {{- end }}
       automountServiceAccountToken: {{ (.Values.serviceAccount).automountToken | default false }}
       enableServiceLinks: false
-      terminationGracePeriodSeconds: {{ add .Values.stopWaitSeconds 30 }}
+      terminationGracePeriodSeconds: {{ add .Values.stopWaitSeconds (include "gaios.handOverSeconds" .) 30 }}
       securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
