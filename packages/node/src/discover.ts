@@ -65,7 +65,10 @@ export const discover = async (
       clock,
       random,
       telemetry,
-      backups: backups && { find: async () => (isRestored = await backups.find()), restore: backups.restore },
+      backups: backups && {
+        find: async () => (isRestored = await backups.find()),
+        restore: (self) => backups.restore(self),
+      },
       signal: parts.signal,
       onWait: (why) => parts.onWait((waitsFor = why)),
     });

@@ -95,7 +95,7 @@ const damage = (backup: string) => {
     join(
       to,
       backup,
-      names.find((name) => /framework$/.test(name))!,
+      names.find((name) => name.endsWith('framework'))!,
     ),
     'damaged',
   );

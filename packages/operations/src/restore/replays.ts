@@ -4,6 +4,7 @@
  * what came later.
  */
 
+import { systemClock } from '@gaios/engine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
 import { backUpTo } from '../backups/destination.ts';
 import { directoryOf, groupsNamedBy } from '../backups/old-group.ts';
@@ -62,9 +63,11 @@ export const replayToPoint = async (
   const { partial, untilInstance, untilTime } = options;
   const replays = new Replays(replayed, { ...options, warn, progress });
   const [sources, to] = [{ sources: [await replays.source()], absent: noLog }, scratch()];
-  await backUpTo({ to }, () => Promise.resolve(sources), { partial, signal, nowMs: Date.now() }).catch(
-    reword,
-  );
+  await backUpTo({ to }, () => Promise.resolve(sources), {
+    partial,
+    signal,
+    nowMs: systemClock.wallMs(),
+  }).catch(reword);
   return { folder: to, points: replays.points, untilMs: untilInstance ? undefined : untilTime };
 };
 

@@ -3,7 +3,7 @@
 import { rm } from 'node:fs/promises';
 import type { DirectoryState } from '@gaios/config-sm';
 import { GaiosError } from '@gaios/sm-base';
-import { Pieces } from '../archive/pieces.ts';
+import type { Pieces } from '../archive/pieces.ts';
 import { directoryOf } from '../backups/old-group.ts';
 import type { SeriesEntry } from '../backups/series.ts';
 import { findCheckpoints, type Found } from '../replay/find.ts';
