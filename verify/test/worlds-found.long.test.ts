@@ -31,6 +31,7 @@ describe.each([
   ['commands to two machines beside a slow loader', 1061, /commands to two machines keep their order/],
   ['urgent calls on a long route', 1426, /the median call takes/],
   ['large values on a long route', 1104, /the 95th percentile is/],
+  ['forwarded commands on a long route', 2010, /the 95th percentile is/],
   ['a leader behind a throttled port', 1027, /long after the trouble began: .* calls fail/],
   ['a throttled leader with small values', 1132, /long after the trouble began: .* calls fail/],
   ['a leader that loses large packets', 1082, /long after the trouble began: .* calls fail/],

@@ -6,7 +6,7 @@
  * Invariants:
  * 1. The window covers at least one and a half round trips at the measured rate, whatever the election timeout is (up to
  *    `BYTES_MAX`). So only the link limits the rate, and a window that is too small grows by half in each round trip.
- * 2. Each channel may always have `BYTES_MIN` in flight, so neither channel starves the other.
+ * 2. While both channels have values to send, each may have `BYTES_MIN` in flight. So neither channel starves the other.
  * 3. On each channel, acked <= requested <= sent.
  */
 
@@ -15,7 +15,7 @@ import { InvariantViolation, type Channel } from '@gaios/sm-base';
 const KiB = 1024;
 const MiB = 1024 * KiB;
 
-/** The smallest fragment, and the fewest bytes between two requests for an acknowledgement. */
+/** The smallest fragment, and the fewest bytes between two requests for an acknowledgement on the bulk channel. */
 export const SEGMENT_BYTES_MIN = 16 * KiB;
 /** The smallest window of each channel. A link of 1 Mbit/s carries it in a quarter of a second. */
 export const BYTES_MIN = 2 * SEGMENT_BYTES_MIN;
@@ -34,11 +34,14 @@ const LATE = 1.25;
 const RAMP_ROUND_TRIPS = 12;
 /** A rate is forgotten after this many election timeouts without a measurement. */
 const RATE_LIFE = 10;
-/**
- * If the round trip is longer than this, the consensus channel gets only `BYTES_MIN`. TCP needs many round trips to send a sudden
- * burst, whatever the link could carry, and heartbeats would wait behind that burst.
- */
+/** A link is far if its round trip is longer than this. */
 const NEAR_MS = 20;
+/**
+ * What the consensus channel of a far link takes: TCP's initial window (RFC 6928), less some room for votes. TCP would hold back
+ * more than that for a round trip. Heartbeats would wait behind it, and later values would overtake it on the bulk channel.
+ * A leader refuses forwarded proposals that come out of order, so all of them would be sent again.
+ */
+const FAR_BYTES = 12 * KiB;
 
 /** A position in a channel that the peer was asked to acknowledge. On the wire, that is a `Mark` or a `Fragment`. */
 interface AckRequest {
@@ -135,8 +138,9 @@ export class SendWindow {
   /** Whether so much was sent since the last request that the window would soon close without another request. */
   needsAck(channel: Channel): boolean {
     const { sent, requested } = this.#channels[channel];
-    if (sent - requested < SEGMENT_BYTES_MIN) return false;
-    return sent - requested >= (channel === 'bulk' ? this.segmentBytes : this.#consensusBytes / 4);
+    if (channel === 'bulk') return sent - requested >= this.segmentBytes;
+    const bytes = this.#consensusBytes;
+    return sent - requested >= Math.max(bytes / 4, Math.min(bytes / 2, SEGMENT_BYTES_MIN));
   }
 
   /** The newest request of a channel that is not acknowledged. */
@@ -223,6 +227,6 @@ export class SendWindow {
   }
 
   get #consensusBytes(): number {
-    return this.#shortestMs > NEAR_MS ? BYTES_MIN : Math.min(this.bytes, BYTES_MAX.consensus);
+    return this.#shortestMs > NEAR_MS ? FAR_BYTES : Math.min(this.bytes, BYTES_MAX.consensus);
   }
 }
