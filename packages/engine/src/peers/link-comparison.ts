@@ -110,8 +110,7 @@ export class LinkComparison implements Due {
 
   /** If answers are late here, too, then all routes have become longer or the peers are busy, and no other leader would help. */
   #answer(leader: number, passed: readonly number[]): void {
-    const nowMs = this.#node.clock.monotonicMs();
-    const nodeIds = passed.filter((nodeId) => !this.#peers.liveness.roundTrips.wasLate(nodeId, nowMs));
+    const nodeIds = passed.filter((nodeId) => !this.#peers.liveness.roundTrips.isOftenLate(nodeId));
     if (nodeIds.length > 0) this.#send(leader, { kind: 'ProbeResult', nodeIds });
   }
 

@@ -11,19 +11,19 @@ const rig = () => {
       roundTrips.answered(2, seq, nowMs);
     }
   };
-  const verdicts = () => ({ is: roundTrips.isLate(2, 0), was: roundTrips.wasLate(2, nowMs) });
+  const verdicts = () => ({ is: roundTrips.isLate(2, 0), often: roundTrips.isOftenLate(2) });
   return { roundTrips, answer, verdicts };
 };
 
 test.each([
-  [2, 250, false],
-  [2, 260, true],
-  [400, 840, false],
-  [400, 860, true],
+  [2, 120, false],
+  [2, 130, true],
+  [400, 520, false],
+  [400, 530, true],
 ])('on a route of %d ms, an answer after %d ms is late: %s', (shortestMs, tookMs, isLate) => {
   const { roundTrips, answer } = rig();
   answer(shortestMs);
-  expect(roundTrips.isLate(2, tookMs)).toBe(isLate);
+  expect(roundTrips.isLate(2, 2 * tookMs)).toBe(isLate);
   answer(tookMs);
   expect(roundTrips.isLate(2, 0)).toBe(isLate);
 });
@@ -32,14 +32,16 @@ test('nothing is late before the first answer', () => {
   expect(rig().roundTrips.isLate(2, 5_000)).toBe(false);
 });
 
-test('a late answer is remembered for an election timeout', () => {
+test('a short pause of the peer does not make its answers often late, and a long one is soon forgotten', () => {
   const { answer, verdicts } = rig();
   answer(2);
-  answer(400);
+  answer(400, 300);
+  expect(verdicts()).toEqual({ is: true, often: false });
+  answer(400, 3_000);
   answer(2, 800);
-  expect(verdicts()).toEqual({ is: false, was: true });
-  answer(2, 200);
-  expect(verdicts()).toEqual({ is: false, was: false });
+  expect(verdicts()).toEqual({ is: false, often: true });
+  answer(2, 400);
+  expect(verdicts()).toEqual({ is: false, often: false });
 });
 
 test('a route has become longer only if no answer comes in time for ten election timeouts', () => {
@@ -50,5 +52,5 @@ test('a route has become longer only if no answer comes in time for ten election
     expect(verdicts().is).toBe(true);
   }
   answer(400, 3_000);
-  expect(verdicts()).toEqual({ is: false, was: false });
+  expect(verdicts()).toEqual({ is: false, often: false });
 });

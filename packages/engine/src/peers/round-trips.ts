@@ -12,15 +12,18 @@ interface Route {
   lastMs: number | undefined;
   /** The round trip without a queue. */
   shortestMs: number;
-  /** When an answer last came in time, and when one last came late. */
+  /** When an answer last came in time. */
   inTimeAtMs: number;
-  lateAtMs: number;
+  /** A moving average of the share of the answers that are late. */
+  lateShare: number;
 }
 
 /** Some seconds of heartbeats. A peer that takes longer to answer is down. */
 const UNANSWERED_MAX = 64;
-/** A round trip is late if it exceeds one and a half of the shortest, as with a full window, by this share of the election timeout. */
-const LATE_SHARE = 1 / 4;
+/** A round trip is late if it exceeds the shortest by this share of the election timeout. */
+const QUEUE_SHARE = 1 / 8;
+/** Answers are often late if this share of about so many is. */
+const OFTEN = { share: 1 / 3, answers: 10 };
 /** If all answers are late for this many election timeouts, the route has become longer. */
 const REROUTED_TIMEOUTS = 10;
 
@@ -41,7 +44,7 @@ export class RoundTrips {
       lastMs: undefined,
       shortestMs: Infinity,
       inTimeAtMs: -Infinity,
-      lateAtMs: -Infinity,
+      lateShare: 0,
     };
     this.#routes.set(nodeId, route);
     if (route.sent.push({ seq, atMs }) > UNANSWERED_MAX) route.sent.shift();
@@ -56,8 +59,9 @@ export class RoundTrips {
     this.#telemetry.observe('gaios_peer_round_trip_seconds', route.lastMs / 1000, route.labels);
     const isRerouted = atMs - route.inTimeAtMs > REROUTED_TIMEOUTS * this.#limits.electionTimeoutMs;
     if (isRerouted || route.lastMs < route.shortestMs) route.shortestMs = route.lastMs;
-    if (this.isLate(nodeId, 0)) route.lateAtMs = atMs;
-    else route.inTimeAtMs = atMs;
+    const isLate = this.isLate(nodeId, 0);
+    route.lateShare += (Number(isLate) - route.lateShare) / OFTEN.answers;
+    if (!isLate) route.inTimeAtMs = atMs;
   }
 
   /** Undefined: the peer has not answered yet. */
@@ -65,15 +69,17 @@ export class RoundTrips {
     return this.#routes.get(nodeId)?.lastMs;
   }
 
-  /** Whether the peer's last answer was late, or an answer is late for which this node has waited so long. */
+  /**
+   * Whether the peer's last answer was late, or an acknowledgement is late for which this node has waited so long. Values get twice
+   * the time of a heartbeat, since TCP's slow start may hold them back for a round trip.
+   */
   isLate(nodeId: number, waitedMs: number): boolean {
     const { lastMs = 0, shortestMs = Infinity } = this.#routes.get(nodeId) ?? {};
-    return Math.max(lastMs, waitedMs) > 1.5 * shortestMs + LATE_SHARE * this.#limits.electionTimeoutMs;
+    return Math.max(lastMs, waitedMs / 2) > shortestMs + QUEUE_SHARE * this.#limits.electionTimeoutMs;
   }
 
-  /** Whether an answer of the peer was late within the last election timeout. */
-  wasLate(nodeId: number, nowMs: number): boolean {
-    return nowMs - (this.#routes.get(nodeId)?.lateAtMs ?? -Infinity) < this.#limits.electionTimeoutMs;
+  isOftenLate(nodeId: number): boolean {
+    return (this.#routes.get(nodeId)?.lateShare ?? 0) > OFTEN.share;
   }
 
   forget(nodeId: number): void {

@@ -161,7 +161,7 @@ export const linkBugs = {
     'trouble',
     'a leader gives up in favour of voters whose answers are just as late',
     probe('lateEverywhere'),
-    { file: comparison, find: '.wasLate(nodeId, nowMs)', replace: '.wasLate(nodeId, nowMs + Infinity)' },
+    { file: comparison, find: '.isOftenLate(nodeId)', replace: '.isOftenLate(-nodeId)' },
   ),
   'successor-waits-for-a-stuck-link': byPoorLinks(
     { fault: 'wrong MTU', roundTripMs: 30 },
