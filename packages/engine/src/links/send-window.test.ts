@@ -110,14 +110,17 @@ test('a full channel leaves the other channel its smallest window', () => {
 test.each([
   [1, true],
   [100, false],
-])('at a round trip of %d ms, the consensus channel takes more than TCP sends at first: %s', (ms, takesMore) => {
-  const window = new SendWindow({ electionTimeoutMs: 1_000 });
-  window.heartbeatAnswered(ms, 0);
-  expect(window.admits(10 * 1_400, false)).toBe(takesMore);
-  while (!window.needsAck('consensus')) window.sent('consensus', 1_000, 0);
-  // Small values still pass while the acknowledgement is on its way.
-  expect(window.admits(4_000, false)).toBe(true);
-});
+])(
+  'at a round trip of %d ms, the consensus channel takes more than TCP sends at first: %s',
+  (ms, takesMore) => {
+    const window = new SendWindow({ electionTimeoutMs: 1_000 });
+    window.heartbeatAnswered(ms, 0);
+    expect(window.admits(10 * 1_400, false)).toBe(takesMore);
+    while (!window.needsAck('consensus')) window.sent('consensus', 1_000, 0);
+    // Small values still pass while the acknowledgement is on its way.
+    expect(window.admits(4_000, false)).toBe(true);
+  },
+);
 
 test('an acknowledgement settles the requests before it as skipped, and counts only once', () => {
   const window = new SendWindow({ electionTimeoutMs: 1_000 });

@@ -25,7 +25,7 @@ const play = ({ roundTripMs = 2, stepMs, batchMax = 1, commandsAt = () => 1, oth
   let [step, endMs, seq, commands, delayMs] = [log.slice(0, 0), 0, 1, 0, 0];
   for (let nowMs = 0; nowMs < END_MS; nowMs++) {
     while (endMs <= nowMs) {
-      if (step.length > 0) window.stepEnded(step.length, nowMs);
+      if (step.length > 0) window.stepEnded(step.length, nowMs, true);
       for (const done of step.splice(0)) {
         if (done.seq === 0) log.push({ ...done, enteredMs: nowMs });
         else window.executed(done.seq, nowMs);
@@ -117,6 +117,44 @@ test('a window begins with 64 entries, grows sixteenfold for calls of the same p
   pass(window, urgent, 1, 64, 0, 2);
   expect([sizeLimit(window, urgent, 2), sizeLimit(window, LANE, 2)]).toEqual([1024, 64]);
   expect(sizeLimit(window, urgent, 2000)).toBe(64);
+});
+
+/** Sixteen entries of sixteen commands are chosen at once, and executed in one step of 256 ms. */
+const executeBurst = (
+  window: ProposalWindow,
+  firstSeq: number,
+  atMs: number,
+  isAsync: boolean,
+  timeoutMs = 10_000,
+) => {
+  const seqs = Array.from({ length: 16 }, (_, at) => firstSeq + at);
+  for (const seq of seqs) window.add({ startMs: atMs, timeoutMs, lane: LANE, weight: 16 }, seq, 1, 0, atMs);
+  window.stepEnded(16, atMs + 258, isAsync);
+  for (const seq of seqs) window.executed(seq, atMs + 258);
+};
+
+test('a synchronous step after an idle time limits the window, and an asynchronous one lets it grow', () => {
+  const limitsOf = (isAsync: boolean) => {
+    const window = new ProposalWindow(LIMITS, (enteredMs) => enteredMs + 2);
+    return [1, 17].map((firstSeq) => {
+      executeBurst(window, firstSeq, 100 * firstSeq, isAsync);
+      return sizeLimit(window, LANE, 100 * firstSeq + 258);
+    });
+  };
+  expect(limitsOf(false)).toEqual([48, 48]);
+  expect(limitsOf(true)).toEqual([256, 256]);
+});
+
+test('an empty window forgets the costs, but not soon after an overload', () => {
+  const isKept = (timeoutMs: number, atMs: number) => {
+    const window = new ProposalWindow(LIMITS, (enteredMs) => enteredMs + 2);
+    executeBurst(window, 1, 0, false, timeoutMs);
+    window.shedder.stands ||= timeoutMs < 300;
+    executeBurst(window, 17, 258, false, timeoutMs);
+    window.relax(atMs);
+    return window.costOf(LANE.id) > 0;
+  };
+  expect([isKept(10_000, 600), isKept(280, 600), isKept(280, 2_000)]).toEqual([false, true, false]);
 });
 
 test('a long route widens the first window, and lets calls in that cannot wait; an election does neither', () => {

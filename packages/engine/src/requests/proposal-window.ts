@@ -86,10 +86,13 @@ export class ProposalWindow {
   #stepBeganMs = -Infinity;
   #stepEndedMs = -Infinity;
   #stepCount = 1;
+  #isStepAsync = false;
   #isStepOwn = true;
   #stepLane: LaneCost | undefined;
   /** The longest recent step of other nodes. Their windows hold three such steps, and this node's share must be as large. */
   readonly #othersStep = { ms: 0, endedMs: -Infinity };
+  /** Until when the estimates outlast an empty window. */
+  #keepsCostsUntilMs = -Infinity;
   /** Urgent calls are usually cheap, and say nothing about the first burst of ordinary calls. */
   readonly #urgent = new SlowStart();
   readonly #ordinary = new SlowStart();
@@ -174,9 +177,10 @@ export class ProposalWindow {
   }
 
   /** The executor has ended a step with so many operations, of any node. `executed` follows for those of this node. */
-  stepEnded(count: number, nowMs: number): void {
+  stepEnded(count: number, nowMs: number, isAsync: boolean): void {
     if (!this.#isStepOwn) this.#noteOthersStep();
     this.#isStepOwn = false;
+    this.#isStepAsync = isAsync;
     this.#stepLane = this.#calls.first?.laneCost;
     this.skippedSteps = 0;
     this.#stepBeganMs = this.#stepEndedMs;
@@ -190,6 +194,7 @@ export class ProposalWindow {
     if (call === undefined) return;
     this.#isStepOwn = true;
     this.shedder.finished(call, call.enteredMs, nowMs);
+    if (this.shedder.stands) this.#keepsCostsUntilMs = nowMs + KEPT_DELAYS * this.shedder.delayMs;
     if (call.enteredMs !== this.#sampledMs) this.#measureRoundTrip(call, nowMs);
     this.#measureCost(call);
     this.#grow(call, nowMs);
@@ -200,9 +205,12 @@ export class ProposalWindow {
     this.#removeUpTo(this.#lastSeq);
   }
 
-  /** No call waits for the window. If it is empty, too, the next calls may be of quite another kind. */
-  relax(): void {
-    if (this.size === 0) this.#costs.clear();
+  /**
+   * No call waits for the window. If it is empty, too, the next calls may be of quite another kind. But soon after an overload,
+   * more of the same are probably waiting in their handles.
+   */
+  relax(nowMs: number): void {
+    if (this.size === 0 && nowMs >= this.#keepsCostsUntilMs) this.#costs.clear();
   }
 
   /** The limit outlives the estimates, so it never exceeds what the estimates allow. */
@@ -257,10 +265,21 @@ export class ProposalWindow {
     [longest.ms, longest.endedMs] = [ms, this.#stepEndedMs];
   }
 
+  /**
+   * When the last step began, or undefined if it says nothing about the cost. After an idle time, a synchronous step begins when
+   * its proposals are chosen. An asynchronous batch may take as long at any size, so the window may first grow for a round.
+   */
+  #beganMsFor({ enteredMs }: InFlight): number | undefined {
+    if (this.#stepBeganMs - enteredMs >= this.#choosingMs) return this.#stepBeganMs;
+    if (this.#isStepAsync || this.#stepEndedMs <= enteredMs) return undefined;
+    const beganMs = Math.max(this.#stepBeganMs, this.#chosenMs(enteredMs) ?? Infinity);
+    return beganMs < this.#stepEndedMs ? beganMs : undefined;
+  }
+
   #measureCost(call: InFlight): void {
     const { laneCost, enteredMs, weight } = call;
-    const [beganMs, endedMs, roundTripMs] = [this.#stepBeganMs, this.#stepEndedMs, this.#roundTripMs];
-    if (beganMs - enteredMs < this.#choosingMs) return this.#costs.lower(laneCost);
+    const [beganMs, endedMs, roundTripMs] = [this.#beganMsFor(call), this.#stepEndedMs, this.#roundTripMs];
+    if (beganMs === undefined) return this.#costs.lower(laneCost);
     const stepMs = endedMs - beganMs;
     // A step may include the wait for a full link. That part does shrink with the window, so it needs no `STEPS_MIN`.
     const linkMs = stepMs > roundTripMs ? (this.#chosenMs(enteredMs) ?? 0) - beganMs - roundTripMs : 0;

@@ -267,6 +267,7 @@ export class Proposals implements Due, WaitingProposals {
       return this.#refuse(this.#error('ABORTED', 'not-executed', { cause: signal.reason }));
     const pending = new PendingProposal(this, call, nowMs, timeoutMs);
     this.#refusals.asked(nowMs);
+    if (this.#line.size === 0) this.#window.relax(nowMs);
     const isNext = this.#line.size === 0 && this.#takes(pending, nowMs);
     if (isNext) this.#window.shedder.reset();
     if (this.#exceedsThreshold(pending, nowMs)) return this.#refuse(this.#overloaded(pending, nowMs, {}));
@@ -336,7 +337,7 @@ export class Proposals implements Due, WaitingProposals {
     const window = this.#window;
     // A lone proposal holds up no other, so its cost does not matter.
     if (window.size <= 1 || (!isAsync && count === 1 && window.skipsStep(this.#parts.driver.nowMs))) return;
-    window.stepEnded(isAsync ? count : count + window.skippedSteps, this.#parts.clock.monotonicMs());
+    window.stepEnded(isAsync ? count : count + window.skippedSteps, this.#parts.clock.monotonicMs(), isAsync);
   }
 
   /** This process's proposal `seq` was executed. */
@@ -552,7 +553,7 @@ export class Proposals implements Due, WaitingProposals {
   /** Fills the log from the line. A call that is too large for now holds up those behind it. */
   #admitWaiting(): void {
     const line = this.#line;
-    if (line.size === 0) return this.#window.relax();
+    if (line.size === 0) return this.#window.relax(this.#parts.driver.nowMs);
     if (this.#ended || this.#isAdmitting) return;
     const nowMs = this.#turnMs();
     this.#isAdmitting = true;
