@@ -270,6 +270,8 @@ export interface EngineStatus {
   readonly groups: readonly EngineGroupStatus[];
   /** Absent without the option `discover`. */
   readonly autopilot?: AutopilotStatus;
+  /** With `discover`: the peers that are down, and have a vote in no group. They are no fault, and nothing waits for them. */
+  readonly absentLearners?: readonly number[];
   /** Absent if the storage cannot tell. */
   readonly disk?: DiskStatus;
   /** The long operations that are under way, oldest first. Absent if there are none. */

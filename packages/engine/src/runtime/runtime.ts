@@ -1,12 +1,13 @@
 /** Creates and connects the components of a node, starts them, and closes them. `Node` is the public class around it. */
 
-import type { Configuration, StoredReplica } from '@gaios/core';
+import { votersOf, type Configuration, type StoredReplica } from '@gaios/core';
 import { GaiosError, type Channel, type Identity, type LogStorage } from '@gaios/sm-base';
 import type { CheckedOptions } from '../api/options.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { Autopilot } from '../autopilot/autopilot.ts';
 import { CheckpointManager, type CheckpointFiles } from '../checkpoints/manager.ts';
 import { nodeContext, type NodeContext, type RuntimePorts } from '../context/node-context.ts';
+import { absentLearners } from '../peers/absent-learners.ts';
 import { DirectoryManager } from '../directory/manager.ts';
 import type { Arrival } from '../discovery/arrival.ts';
 import { Coalescing } from '../driver/coalescing.ts';
@@ -57,7 +58,7 @@ export interface RuntimeParts<S extends Services> extends GroupCallbacks, Stored
 /** What the client port may use of a running node. */
 export interface ServedRuntime<S extends Services> extends Pick<
   Runtime<S>,
-  'services' | 'options' | 'ports' | 'telemetry' | 'liveness'
+  'services' | 'options' | 'ports' | 'telemetry' | 'liveness' | 'absentLearners'
 > {
   readonly groups: ServicesContext['groups'];
   readonly peers: Pick<Peers, 'clientUrls' | 'cluster'>;
@@ -67,7 +68,15 @@ export interface ServedRuntime<S extends Services> extends Pick<
 /** What operations may use of a running node. */
 export interface OperatedRuntime<S extends Services> extends Pick<
   Runtime<S>,
-  'services' | 'options' | 'ports' | 'telemetry' | 'liveness' | 'node' | 'checkpoints' | 'autopilot'
+  | 'services'
+  | 'options'
+  | 'ports'
+  | 'telemetry'
+  | 'liveness'
+  | 'node'
+  | 'checkpoints'
+  | 'autopilot'
+  | 'absentLearners'
 > {
   readonly groups: {
     readonly all: readonly OperatedGroup[];
@@ -196,6 +205,17 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     }
     this.autopilot = parts.arrival && new Autopilot(this, parts.arrival);
     if (this.autopilot === undefined) this.#reportMismatches(stored);
+  }
+
+  get absentLearners(): number[] {
+    const { node, peers, directory } = this;
+    return absentLearners({ ...node, peers }, peers.liveness.nodeIds, () => [
+      ...this.configurations.flatMap(votersOf),
+      ...directory
+        .show()
+        .flatMap(({ state, members }) => (state === 'live' ? members : []))
+        .flatMap(({ nodeId, role }) => (role === 'voter' ? nodeId : [])),
+    ]);
   }
 
   get liveness(): Pick<

@@ -74,7 +74,10 @@ export class Surveyor {
 
   /** The newest format that all members of group 0 are known to read, and all other nodes that have answered. */
   get format(): number {
-    const members = this.#runtime.groups.at(0)?.members.map(({ nodeId }) => nodeId) ?? [];
+    const { groups, absentLearners } = this.#runtime;
+    const members = (groups.at(0)?.members ?? []).flatMap(({ nodeId }) =>
+      absentLearners.includes(nodeId) ? [] : nodeId,
+    );
     const others = this.nodeIds.filter((each) => this.#formats.has(each));
     return Math.min(FORMAT, ...[...members, ...others].map((each) => this.#formats.get(each) ?? 1));
   }

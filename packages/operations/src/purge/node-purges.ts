@@ -73,6 +73,7 @@ export class NodePurges {
     const run = new PurgeRun({
       node,
       ask: this.#ask,
+      absentLearners: this.#runtime.absentLearners,
       ageMs,
       shrink: options.shrink === true,
       timeoutMs,
@@ -95,10 +96,11 @@ export class NodePurges {
         throw new GaiosError(this.#closing.signal.aborted ? 'CLOSED' : 'ABORTED', undefined, { cause });
       this.#failure = { reason: reasonOf(cause), begunMs };
       node.telemetry.log('error', 'a purge has failed', { error: cause });
-      if (run.down.size > 0)
+      const down = [...run.down, ...run.skipped];
+      if (down.length > 0)
         this.#unfinished = {
           beforeMs: Math.max(beforeMs, this.#unfinished?.beforeMs ?? -Infinity),
-          down: [...run.down],
+          down,
         };
       throw cause;
     } finally {

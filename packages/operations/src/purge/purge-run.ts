@@ -10,6 +10,8 @@ import type { AskMember, GroupLife, GroupPlan, Problem, Step, Survey } from './r
 export interface RunParts {
   readonly node: Pick<NodeContext, 'nodeId' | 'clock' | 'deadlines' | 'random'>;
   readonly ask: AskMember;
+  /** They are not asked, and hold up no step. Their disks may still exist, so the purge ends as incomplete. */
+  readonly absentLearners: readonly number[];
   readonly ageMs: number;
   readonly shrink: boolean;
   readonly timeoutMs: number;
@@ -23,9 +25,14 @@ const FAILURES_MAX = 4;
 /** A step gets this share of the time that is left, so that the others can finish without a member that hangs. */
 const STEP_SHARE = 0.7;
 
+const ABSENT =
+  'it is absent, and has no vote. The purge is repeated by itself when the node returns or the cluster forgets it';
+
 export class PurgeRun {
   /** The members that have not answered. */
   readonly down = new Set<number>();
+  /** The absent learners among the members. */
+  readonly skipped = new Set<number>();
   stepsDone = 0;
   readonly #parts: RunParts;
   readonly #left: TimeLeft;
@@ -56,6 +63,7 @@ export class PurgeRun {
       if (earlier?.storageId !== survey.storageId || wanted(survey).some((plan) => !runs(earlier, plan)))
         this.#problems.push({ nodeId, reason: 'it has joined during the purge' });
     }
+    for (const nodeId of this.skipped) this.#problems.push({ nodeId, reason: ABSENT });
     if (this.#problems.length > 0) throw this.#incomplete();
     return this.#finish(distinct(after.keys()));
   }
@@ -68,6 +76,7 @@ export class PurgeRun {
     const tooOld: number[] = [];
     const visit = async (nodeId: number): Promise<void> => {
       if (asked.has(nodeId) || this.down.has(nodeId)) return;
+      if (this.#parts.absentLearners.includes(nodeId)) return void this.skipped.add(nodeId);
       asked.add(nodeId);
       try {
         surveys.set(nodeId, await this.#patiently(() => ask(nodeId, { ask: 'survey' }, signal)));

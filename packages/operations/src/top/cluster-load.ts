@@ -128,19 +128,17 @@ export const isTopSeconds = (value: unknown): value is number =>
   Number.isInteger(value) && (value as number) >= 1 && (value as number) <= TOP_SECONDS_MAX;
 
 /** Connects it to a running node, which from then on answers its peers. */
-export const clusterLoadOf = ({
-  node,
-  ports,
-  liveness,
-  calls,
-  services,
-}: OperatedRuntime<MachineServices>): ClusterLoad => {
+export const clusterLoadOf = (runtime: OperatedRuntime<MachineServices>): ClusterLoad => {
+  const { node, ports, liveness, calls, services } = runtime;
   const load = new ClusterLoad({
     nodeId: node.nodeId,
     clock: ports.clock,
     random: ports.random,
     measure: (forMs) => services.meter.measure(forMs),
-    peers: () => ports.transport.peers().map(({ nodeId }) => nodeId),
+    peers: () => {
+      const { absentLearners } = runtime;
+      return ports.transport.peers().flatMap(({ nodeId }) => (absentLearners.includes(nodeId) ? [] : nodeId));
+    },
     isUp: (nodeId) => liveness.isUp(nodeId),
     isClosed: () => calls.isClosed,
     askPeer: (nodeId, request, timeoutMs) =>

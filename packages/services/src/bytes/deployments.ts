@@ -8,7 +8,15 @@ import type { AttemptOptions } from '@gaios/machine/caller';
 import { invalid } from '@gaios/machine/internal';
 import { CHECK_VALUE, GaiosError, RESERVED_SM_ID, type StateMachine } from '@gaios/sm-base';
 import { SESSIONS_SM_ID, versionOf } from '@gaios/sm-base/internal';
-import { checkValue, HeldCalls, limited, timeLeft, traitsOf, versionEntry } from '@gaios/engine/internal';
+import {
+  awaitedMembers,
+  checkValue,
+  HeldCalls,
+  limited,
+  timeLeft,
+  traitsOf,
+  versionEntry,
+} from '@gaios/engine/internal';
 import type { ControlledGroup, Due } from '@gaios/engine/internal';
 import type { MachinesStatus } from '../api/service-types.ts';
 import type { MachinesContext } from '../machines/context.ts';
@@ -27,7 +35,7 @@ const VERSIONS_SINCE = '0.8.0';
 
 export type DeployedGroup = Pick<
   ControlledGroup,
-  'groupIdx' | 'members' | 'leads' | 'machines' | 'executor' | 'proposals' | 'read' | 'refusal'
+  'groupIdx' | 'members' | 'view' | 'leads' | 'machines' | 'executor' | 'proposals' | 'read' | 'refusal'
 >;
 
 /** The version that each member has. It is 0 if the member lacks the machine, and undefined if it has not answered. */
@@ -108,9 +116,9 @@ export class Deployments implements PeerHandler {
     // A member that is up and has not answered, or that lacked the machine, may have the version by now without a restart.
     const stillLacks = (nodeId: number, has = 0): boolean =>
       has < version && (has > 0 || (nodeId !== self && !peers.liveness.isUp(nodeId)));
-    const lacking = group.members
-      .map(({ nodeId }) => nodeId)
-      .filter((nodeId) => survey.has(nodeId) && stillLacks(nodeId, survey.get(nodeId)));
+    const lacking = awaitedMembers(this.#context, group).filter(
+      (nodeId) => survey.has(nodeId) && stillLacks(nodeId, survey.get(nodeId)),
+    );
     if (lacking.length === 0) return;
     void this.attempt(group, smId);
     throw notDeployed(group, smId, version, lacking, survey);
@@ -184,8 +192,8 @@ export class Deployments implements PeerHandler {
     if (groups.at(groupIdx)?.leads === true) deadlines.set(rollout, clock.monotonicMs() + rollout.waitMs);
   }
 
-  /** The peer may have been restarted with other code. */
-  peerUp(): void {
+  /** A peer may have been restarted with other code, or may not count any more. */
+  peersChanged(): void {
     this.#surveys = new WeakMap();
     for (const [groupIdx, rollout] of this.#rollouts) {
       rollout.waitMs = ASK_AGAIN_MS.min;
@@ -259,8 +267,8 @@ export class Deployments implements PeerHandler {
     answerMs: number,
   ): Promise<Survey> {
     const { groupIdx, executor } = group;
-    const asked = group.members.map(
-      async ({ nodeId }) => [nodeId, await this.#ask(group, smId, nodeId, holds, answerMs)] as const,
+    const asked = awaitedMembers(this.#context, group).map(
+      async (nodeId) => [nodeId, await this.#ask(group, smId, nodeId, holds, answerMs)] as const,
     );
     // If a peer comes up meanwhile, this survey is forgotten with the others.
     const surveys = this.#surveys.get(group) ?? new Map<number, Survey>();

@@ -104,7 +104,8 @@ export class Backend {
   get downNodeIds(): number[] {
     const { liveness } = this.#runtime;
     const down = liveness.nodeIds.filter((nodeId) => !liveness.isUp(nodeId));
-    return 2 * down.length <= liveness.nodeIds.length ? down : [];
+    const gone = this.#runtime.absentLearners.length;
+    return 2 * (down.length - gone) <= liveness.nodeIds.length - gone ? down : [];
   }
 
   /** The `static groups` of each class that declares it, by smId. */

@@ -206,16 +206,23 @@ export class MachineServices implements Services {
 
   peerUp(nodeId: number): void {
     this.skips.peerUp(nodeId);
-    this.#deployments.peerUp();
     this.#shared.peerCode.peerUp(nodeId);
-    this.targets?.reconsider();
-    for (const running of this.#running.values()) for (const { machine } of running) machine.rollout.peerUp();
+    this.#askAgain();
   }
 
   peerDown(nodeId: number, blockedMs: number): void {
     this.userCode.peerDown(blockedMs);
     this.#router.peerDown(nodeId);
+    // With `discover`, this may have been the last node with the old code.
+    if (this.#context.options.discover === undefined) this.targets?.reconsider();
+    else this.#askAgain();
+  }
+
+  /** Whatever waits for the code of other nodes asks them soon. */
+  #askAgain(): void {
+    this.#deployments.peersChanged();
     this.targets?.reconsider();
+    for (const running of this.#running.values()) for (const { machine } of running) machine.rollout.peerUp();
   }
 
   // What users ask for

@@ -3,6 +3,7 @@
  * backlog"). The decision is written into the entry, so it need not be the same on all nodes.
  */
 
+import { awaitedMembers } from '@gaios/engine/internal';
 import { isBacklogFull } from '@gaios/machine';
 import type { LocalMachine } from '../local-machine.ts';
 import { nodesInWords } from '../peer-code.ts';
@@ -53,9 +54,7 @@ export class Backlog {
   /** The members that may run Gaios 0.2.0, which would stall at the entry. */
   get #doubtful(): readonly number[] {
     const { group, shared } = this.#machine;
-    return group.members
-      .map(({ nodeId }) => nodeId)
-      .filter((nodeId) => !shared.peerCode.readsFormat2(nodeId));
+    return awaitedMembers(shared, group).filter((nodeId) => !shared.peerCode.readsFormat2(nodeId));
   }
 
   async #ask(): Promise<void> {

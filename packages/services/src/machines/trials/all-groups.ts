@@ -1,6 +1,7 @@
 /** The groups of the whole cluster, wherever they run: who their members are, and the way to a trial in each. */
 
 import { votersOf } from '@gaios/core';
+import { absentLearners } from '@gaios/engine/internal';
 import type { AttemptOptions } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
 import type { MachinesContext } from '../context.ts';
@@ -48,7 +49,7 @@ export class AllGroups {
     return gone.length > 0 && gone.length * 2 >= voters.length;
   }
 
-  /** Whoever is a member, or a voter, of any group that is founded. */
+  /** Whoever is a member, or a voter, of any group that is founded. Absent learners do not count. */
   get nodeIds(): { readonly members: readonly number[]; readonly voters: readonly number[] } {
     const { directory, groups } = this.#context;
     const isFounded = ({ groupIdx }: { readonly groupIdx: number }): boolean =>
@@ -61,7 +62,9 @@ export class AllGroups {
       // An empty replica has its configuration from the options, which may name nodes that are gone.
       ...running.flatMap(({ gid, view }) => (gid === 0 ? [] : votersOf(view.configuration))),
     ];
-    return { members: sorted([...voters, ...all.map(({ nodeId }) => nodeId)]), voters: sorted(voters) };
+    const members = sorted([...voters, ...all.map(({ nodeId }) => nodeId)]);
+    const absent = absentLearners(this.#context, members, () => voters);
+    return { members: members.filter((nodeId) => !absent.includes(nodeId)), voters: sorted(voters) };
   }
 
   votersOf(groupIdx: number): number[] {
