@@ -234,6 +234,49 @@ tests:
                 `gaios status` says why the link is down or refused. Start that node or repair the link.
                 Replace a node that will not return; see docs/membership.md.
 
+  - name: GaiosUnderReplicated
+    interval: 1m
+    input_series:
+      # The leader changes after ten minutes.
+      - series: gaios_groups_under_replicated{job="bad", instance="a"}
+        values: 2x9 0x80
+      - series: gaios_groups_under_replicated{job="bad", instance="b"}
+        values: 0x9 2x80
+      - series: gaios_groups_under_replicated{job="good", instance="a"}
+        values: 0x18 5x11 0x60
+    alert_rule_test:
+      - { eval_time: 870s, alertname: GaiosUnderReplicated, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosUnderReplicated
+        exp_alerts:
+          - exp_labels: { severity: warning, job: bad }
+            exp_annotations:
+              summary: 'Groups of bad have lacked a voter for 15 minutes.'
+              description: >-
+                The next failure may stop them. `gaios status` names the node that is missing, and the next
+                step. Stop no other node meanwhile.
+
+  - name: GaiosAutopilotPaused
+    interval: 1m
+    input_series:
+      - series: gaios_autopilot_state{job="bad", instance="a", state="paused"}
+        values: 1x90
+      - series: gaios_autopilot_state{job="good", instance="a", state="paused"}
+        values: 1x30 stale
+      - series: gaios_autopilot_state{job="good", instance="b", state="idle"}
+        values: 1x90
+    alert_rule_test:
+      - { eval_time: 59m, alertname: GaiosAutopilotPaused, exp_alerts: [] }
+      - eval_time: 70m
+        alertname: GaiosAutopilotPaused
+        exp_alerts:
+          - exp_labels: { severity: warning, job: bad }
+            exp_annotations:
+              summary: 'The autopilot of bad has been paused for an hour.'
+              description: >-
+                No new node can join, and no lost node is replaced. When your work is done, run `gaios
+                autopilot resume`.
+
   - name: GaiosFrequentElections
     interval: 1m
     input_series:

@@ -128,6 +128,27 @@ groups:
             `gaios status` says why the link is down or refused. Start that node or repair the link. Replace a
             node that will not return; see docs/membership.md.
 
+      # Longer than `replaceAfterMs`, after which a cluster that manages itself copies its large groups.
+      - alert: GaiosUnderReplicated
+        expr: sum by (job, namespace) (gaios_groups_under_replicated) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Groups of {{ $labels.job }} have lacked a voter for 15 minutes.'
+          description: >-
+            The next failure may stop them. `gaios status` names the node that is missing, and the next step.
+            Stop no other node meanwhile.
+
+      - alert: GaiosAutopilotPaused
+        expr: max by (job, namespace) (gaios_autopilot_state{state="paused"}) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: 'The autopilot of {{ $labels.job }} has been paused for an hour.'
+          description: >-
+            No new node can join, and no lost node is replaced. When your work is done, run `gaios autopilot
+            resume`.
+
       - alert: GaiosFrequentElections
         expr: increase(gaios_leader_changes_total[15m]) / gaios_groups > 8
         for: 5m

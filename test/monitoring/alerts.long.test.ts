@@ -172,10 +172,10 @@ needs('prometheus')(
     rmSync(join(folder, '3'), { recursive: true });
     renameSync(join(folder, 'old'), join(folder, '3'));
     await start(3);
-    await eventually(firing, ['GaiosNodeJoining 3']);
+    await eventually(firing, ['GaiosNodeJoining 3', 'GaiosUnderReplicated']);
 
     prometheus.discover(admins(1, 2));
-    await eventually(firing, ['GaiosNodeMissing']);
+    await eventually(firing, ['GaiosNodeMissing', 'GaiosUnderReplicated']);
   },
 );
 

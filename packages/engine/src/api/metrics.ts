@@ -98,6 +98,15 @@ export const engineMetricRows = {
     type: 'gauge',
     help: 'Groups that this node does not serve yet, because it is replaying, is catching up, or cannot vote with this disk',
   },
+  gaios_groups_under_replicated: {
+    type: 'gauge',
+    help: 'Groups that this node leads, and that lack a voter: one is down or has lost its disk, or with `discover` there are fewer than `replicas`',
+  },
+  gaios_autopilot_state: {
+    type: 'gauge',
+    help: 'With `discover`: 1 for the state of the autopilot, which is idle, working, waiting or paused',
+    labels: ['state'],
+  },
   gaios_disk_low: {
     type: 'gauge',
     help: '1 if a volume of the node is nearly full, although the node has freed what it could',

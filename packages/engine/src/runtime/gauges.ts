@@ -1,6 +1,6 @@
 /** Reads the gauges from the state of a node. Nothing keeps them up to date in between, so they cost a proposal nothing. */
 
-import { memberOf, quorumSystem } from '@gaios/core';
+import { memberOf, quorumSystem, type Member } from '@gaios/core';
 import type { EngineMetricName, Reading } from '../api/metrics.ts';
 import type { Group } from '../group/group.ts';
 import type { Components } from './components.ts';
@@ -16,12 +16,14 @@ export const readGauges = (source: Components, certificateExpiresMs: number | un
     addGroup(totals, group, up);
     if (source.stalls.facts(group)?.isEverywhere === true) totals.gaios_groups_stalled_everywhere++;
     if (group.leads) addFollowers(lags, group);
+    if (group.leads && lacksVoter(source, group)) totals.gaios_groups_under_replicated++;
   }
   return [
     ...(Object.entries(totals) as [EngineMetricName, number][]),
     ['gaios_peers_up', up.size - 1],
     ['gaios_disk_low', source.space.lines.length],
     ...source.space.gauges,
+    ...autopilotGauges(source),
     ...peerGauges(source, lags),
     ...checkpointGauges(source),
     ...(certificateExpiresMs === undefined ? [] : [certificateGauge(node.nodeId, certificateExpiresMs)]),
@@ -34,6 +36,7 @@ const NO_GROUPS = {
   gaios_groups_stalled: 0,
   gaios_groups_stalled_everywhere: 0,
   gaios_groups_joining: 0,
+  gaios_groups_under_replicated: 0,
   gaios_groups_forked: 0,
   gaios_groups_not_compared: 0,
   gaios_execution_lag_instances: 0,
@@ -63,13 +66,25 @@ const addGroup = (totals: typeof NO_GROUPS, group: Group, up: ReadonlySet<number
 const hasLeader = ({ leads, leadership, view }: Group, up: ReadonlySet<number>): boolean =>
   leads ? quorumSystem(view.configuration).isQuorum(up) : leadership.isKnown;
 
+const lacksVoter = ({ node, peers }: Components, { view }: Group): boolean => {
+  const voters = view.configuration.members.filter(({ role }) => role === 'voter');
+  const isLive = ({ nodeId, storageId }: Member): boolean =>
+    nodeId === node.nodeId || peers.liveness.speaker(nodeId)?.storageId === storageId;
+  const { discover, replicas } = node.options;
+  return !voters.every(isLive) || (discover !== undefined && voters.length < replicas);
+};
+
+const autopilotGauges = ({ autopilot }: Components): Reading[] =>
+  autopilot === undefined ? [] : [['gaios_autopilot_state', 1, { state: autopilot.status.state }]];
+
 const peerGauges = (
-  { node, peers: { liveness } }: Components,
+  { node, peers: { liveness }, absentLearners }: Components,
   lags: ReadonlyMap<number, number>,
 ): Reading[] => {
   const expiries = new Map(node.transport.peers().map((peer) => [peer.nodeId, peer.certificateExpiresMs]));
   const readings: Reading[] = [];
   for (const nodeId of liveness.nodeIds) {
+    if (absentLearners.includes(nodeId)) continue;
     const labels = { peer: String(nodeId) };
     const isUp = liveness.isUp(nodeId);
     readings.push(['gaios_peer_up', Number(isUp), labels]);

@@ -61,7 +61,9 @@ const metricsOf = {
   ],
   // In packages/cli/test/headroom.long.test.ts, since they need a process and a disk of their own.
   headroom: ['gaios_heap_live_bytes', 'gaios_heap_limit_bytes', 'gaios_state_bytes', 'gaios_disk_low'],
-  joining: ['gaios_groups_joining'],
+  joining: ['gaios_groups_joining', 'gaios_groups_under_replicated'],
+  // In packages/cli/test/managed.long.test.ts, since it needs `discover`.
+  autopilot: ['gaios_autopilot_state'],
   pause: ['gaios_pauses_total', 'gaios_event_loop_delay_seconds'],
   checkpoints: [
     'gaios_checkpoints_made_total',
@@ -263,9 +265,12 @@ test('a node comes back with an empty disk', async () => {
   await cluster.complete(boot(3));
   await cluster.advance(2 * GAUGES_MS);
   expect([1, 2, 3].map((nodeId) => at(nodeId, 'gaios_groups_joining'))).toEqual([0, 0, 1]);
+  const lacking = () =>
+    [1, 2, 3].reduce((sum, nodeId) => sum + at(nodeId, 'gaios_groups_under_replicated'), 0);
+  expect(lacking()).toBe(1);
   cluster.heal();
   await cluster.advance(2 * GAUGES_MS);
-  expect(at(3, 'gaios_groups_joining')).toBe(0);
+  expect([at(3, 'gaios_groups_joining'), lacking()]).toEqual([0, 0]);
 });
 
 test('the process does not run', async () => {
