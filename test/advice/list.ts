@@ -13,6 +13,7 @@ export interface Advice {
 
 const identity = 'engine/src/identity/notices.ts';
 const binding = 'engine/src/membership/disk-binding.ts';
+const health = 'operations/src/health/members.ts';
 const report = 'cli/src/machine/report.ts';
 
 export const ADVICE = {
@@ -45,6 +46,10 @@ export const ADVICE = {
   'added at another address': { file: 'config-sm/src/operations.ts', says: 'is already a learner' },
   'still a member elsewhere': { file: 'engine/src/directory/rollout.ts', says: 'gaios drain' },
   'node down': { file: 'operations/src/console/health.ts', says: 'is gone for good' },
+  'node down, and others have room': { file: health, says: 'name all other nodes in --admin' },
+  'node down, and none has room': { file: health, says: 'with the same id and address on an empty folder' },
+  'removed by an operator': { file: 'engine/src/discovery/arrival.ts', says: 'To let it join as a new node' },
+  'autopilot paused': { file: 'engine/src/autopilot/facts.ts', says: 'To let it go on' },
   'created without voters': { file: 'engine/src/directory/calls.ts', says: 'since it lacks voters' },
   'not founded': { file: 'engine/src/directory/manager.ts', says: 'is not founded yet, and waits for' },
   'not founded, so no change': { file: 'engine/src/runtime/changes.ts', says: 'its members cannot change' },

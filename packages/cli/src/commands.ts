@@ -23,6 +23,7 @@ const commands: Readonly<Record<string, () => Promise<Register>>> = {
   member: async () => (await import('./commands/member/member.ts')).registerMember,
   group: async () => (await import('./commands/member/member.ts')).registerGroup,
   master: async () => (await import('./commands/master.ts')).registerMaster,
+  autopilot: async () => (await import('./commands/member/autopilot.ts')).registerAutopilot,
   rebalance: async () => (await import('./commands/rebalance.ts')).registerRebalance,
   drain: async () => (await import('./commands/rebalance.ts')).registerDrain,
   disk: async () => (await import('./commands/disk/disk.ts')).registerDisk,

@@ -406,6 +406,29 @@ test('a node that is gone for good is removed, as the console advises', async ()
   await expectHealthy(['first', 'second']);
 });
 
+test('a node of three is gone for good, and is replaced as the status advises', async () => {
+  await begin();
+  await stop(3);
+  await add(1, 'second');
+  await emptyIf(advised('node down, and none has room', await succeeds(['status'])), 3);
+  await expectHealthy(['first', 'second']);
+});
+
+test('a node of four is gone for good, and is drained and removed as the status advises', async () => {
+  groupCount = 4;
+  await begin();
+  await boot(4);
+  await succeeds(['member', 'add', 4, at(4).address]);
+  await succeeds(['rebalance', '--replicas', 3]);
+  await stop(3);
+  const status = await succeeds(['status']);
+  await succeeds(advised('node down, and others have room', status));
+  await succeeds(/then `gaios ([^`]+)/.exec(status)![1].split(' '));
+  await expectHealthy(['first']);
+  for (const { members } of node(1).showGroups())
+    expect(members.map(({ nodeId }) => nodeId).toSorted()).toEqual([1, 2, 4]);
+});
+
 test('a group that cannot be founded is destroyed, and created again', async () => {
   await begin();
   await stop(3);

@@ -42,6 +42,17 @@ test('--check says what would run, shows no secret, and touches no data', async 
   expect(existsSync(join(folder, 'data'))).toBe(false);
 });
 
+test('--check takes --discover in place of an id and nodes', async () => {
+  const args = ['--discover', 'app.invalid:7100', '--data-dir', join(folder, 'data'), '--check'];
+  const secret = ['--secret-file', env.GAIOS_SECRET_FILE];
+  expect(await gaios(['serve', ...args, ...secret])).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('discover: app.invalid:7100\n  replicas: 3\n'),
+  });
+  expect((await gaios(['serve', moduleAt('spread'), ...args, ...secret])).err).toContain('--group-count 4');
+  expect(await gaios(['serve', ...args])).toMatchObject({ code: 2, err: expect.stringContaining('secret') });
+});
+
 test('the callbacks of a module are options of its node, and other exports named like options get a warning', async () => {
   const module = saved(
     'options.mjs',

@@ -32,7 +32,7 @@ const Banner = (props: {
   </section>
 );
 
-export const HealthCard = ({ health, notices, backups }: Overview): VNode => (
+export const HealthCard = ({ health, autopilot, notices, backups }: Overview): VNode => (
   <Banner state={health.level} sentence={health.sentence}>
     {health.findings.map(({ text, groupIdx, remedy }, at) => (
       <>
@@ -48,6 +48,9 @@ export const HealthCard = ({ health, notices, backups }: Overview): VNode => (
         )}
         {remedy && <Command purpose={remedy.when} command={remedy.command} />}
       </>
+    ))}
+    {autopilot.map((line) => (
+      <p class="muted">{capital(line)}</p>
     ))}
     {notices.map((notice) => (
       <p class="warn">{capital(notice)}</p>

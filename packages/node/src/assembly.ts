@@ -222,7 +222,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       ),
       ...(releases && { releases }),
       ...(backups && { backups }),
-      ...(autopilot && { autopilot: autopilot.status }),
+      ...(autopilot && { autopilot: autopilot.status, absentLearners: this.runtime.absentLearners }),
       ...(disk && { disk }),
       ...(progress.length > 0 && { progress }),
       notices,
@@ -355,6 +355,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       service: this.runtime.services.service,
       changes: this.runtime.changes,
       space: this.runtime.space,
+      autopilot: this.runtime.autopilot,
       underWay: () => this.runtime.node.longOperations.list(),
       placement: new Placement(this.#node, this.runtime, this.runtime.calls),
       console:

@@ -9,6 +9,7 @@ import type { CliIo } from '../io.ts';
 import { address, withoutCredentials } from '../parse.ts';
 import { askEach } from './ask.ts';
 import { AdminClient, type Credentials } from './client.ts';
+import { clientsAt, STATUS_MS } from './names.ts';
 import { clustersProblem, NAME_ONE_CLUSTER } from './one-cluster.ts';
 
 /** Replaces `--admin`: `host:port,host:port`. */
@@ -36,7 +37,7 @@ export const withAdmin = (command: Command): Command =>
   command
     .option(
       '--admin <host:port>',
-      `admin address of a node; for several, use commas or repeat the flag (or ${ADMIN_VARIABLE}=a:1,b:2)`,
+      `admin address of a node, or a DNS name of all nodes; for several, use commas or repeat the flag (or ${ADMIN_VARIABLE}=a:1,b:2)`,
       (text: string, before: readonly string[] | undefined) => [
         ...(before ?? []),
         ...listed(text).map(address),
@@ -59,29 +60,34 @@ export const withAdmin = (command: Command): Command =>
 export const finishAdmin = (command: Command, ...examples: readonly string[]): Command =>
   withExamples(withJson(withAdmin(command)), ...examples);
 
-/** A node that hangs delays every command by this long, ms. */
-const CLUSTER_CHECK_MS = 3_000;
-
-/** Like `namedClients`, but rejects with CliError `usage` if the nodes that answer belong to different clusters. */
+/** Like `allClients`, but rejects with CliError `usage` if the nodes that answer belong to different clusters. */
 export const clientsOf = async (flags: AdminFlags, io: CliIo): Promise<readonly AdminClient[]> => {
-  const clients = namedClients(flags, io);
+  const clients = await allClients(flags, io);
   if (clients.length === 1) return clients;
-  const problem = clustersProblem(
-    await askEach(clients, (client) => client.status({ timeout: CLUSTER_CHECK_MS })),
-  );
+  const problem = clustersProblem(await askEach(clients, (client) => client.status({ timeout: STATUS_MS })));
   if (problem !== undefined) throw usageError(`${problem}. ${NAME_ONE_CLUSTER}`);
   return clients;
 };
 
+/** Like `namedClients`, but a DNS name stands for all nodes at its addresses. */
+export const allClients = async (flags: AdminFlags, io: CliIo): Promise<readonly AdminClient[]> => {
+  const [addresses, credentials] = [addressesOf(flags, io), credentialsOf(flags, io)];
+  return (await Promise.all(addresses.map((each) => clientsAt(each, credentials)))).flat();
+};
+
 /** One client for each named node, in the same order. They may belong to different clusters. @throws CliError usage */
 export const namedClients = (flags: AdminFlags, io: CliIo): readonly AdminClient[] => {
+  const [addresses, credentials] = [addressesOf(flags, io), credentialsOf(flags, io)];
+  return addresses.map((each) => new AdminClient(each, credentials));
+};
+
+const addressesOf = (flags: AdminFlags, io: CliIo): string[] => {
   const named = flags.admin ?? fromEnvironment(io);
   const addresses = named.filter((one, at) => named.findIndex((other) => isSameAddress(one, other)) === at);
   if (addresses.length === 0) {
     throw usageError(`no node was given: use --admin host:port, or set ${ADMIN_VARIABLE}`);
   }
-  const credentials = credentialsOf(flags, io);
-  return addresses.map((each) => new AdminClient(each, credentials));
+  return addresses;
 };
 
 /** Addresses that are separated by commas. */

@@ -33,7 +33,8 @@ export const versionsOf = (answers: readonly NodeStatus[]): Versions => {
   const [known, sqlite] = [knownOf(answers, 'version'), knownOf(answers, 'sqliteVersion')];
   const members = answers.flatMap(({ groups }) => groups.flatMap((group) => group.members));
   const unknown = distinct(members.map(({ nodeId }) => nodeId)).filter(
-    (each) => !answers.some(({ nodeId }) => nodeId === each),
+    (each) =>
+      !answers.some(({ nodeId, absentLearners }) => nodeId === each || absentLearners?.includes(each)),
   );
   const [only, other] = known;
   return { common: only && !other && unknown.length === 0 ? only.version : null, known, sqlite, unknown };

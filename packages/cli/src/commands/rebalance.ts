@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { printable } from '@gaios/sm-base';
 import type { Command } from 'commander';
+import { absentLearnersIn, refuseIfManaged, statusesOf } from '../admin/managed.ts';
 import { clientsOf, withAdmin } from '../admin/options.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import type { CliIo } from '../io.ts';
@@ -32,8 +33,8 @@ export const registerRebalance: Register = (parent, io) => {
     .description('spread the replicas and masters of all groups evenly over the nodes and zones')
     .requiredOption('--replicas <count>', 'number of voters in each group', integer(1, REPLICAS_MAX))
     .action(async (flags: Flags & { readonly replicas: number }) => {
-      const before = await survey(await clientsOf(flags, io), []);
-      await carryOut(before, (layout) => planRebalance(layout, flags.replicas), flags, io);
+      const { before, absent } = await surveyFor(flags, io);
+      await carryOut(before, (layout) => planRebalance(layout, flags.replicas, absent), flags, io);
     });
   withExamples(
     withMoves(rebalance),
@@ -48,8 +49,8 @@ export const registerDrain: Register = (parent, io) => {
     .description('move all replicas and masters of a node to the others')
     .argument('<node...>', 'ids of the nodes to drain; they may be down', repeated(nodeId))
     .action(async (nodeIds: readonly number[], flags: Flags) => {
-      const before = await survey(await clientsOf(flags, io), nodeIds);
-      await carryOut(before, (layout) => planDrain(layout, nodeIds), flags, io);
+      const { before, absent } = await surveyFor(flags, io, nodeIds);
+      await carryOut(before, (layout) => planDrain(layout, nodeIds, absent), flags, io);
     });
   withExamples(withMoves(drain), 'gaios drain 4 --plan', 'gaios drain 4 5');
 };
@@ -64,6 +65,19 @@ const withMoves = (command: Command): Command =>
       CONCURRENCY,
     )
     .addOption(longTimeoutOption('time limit for each group; completed moves are not undone', GROUP_MS));
+
+/** Absent learners need not answer, and get no replica. */
+const surveyFor = async (
+  flags: Flags,
+  io: CliIo,
+  drained?: readonly number[],
+): Promise<{ readonly before: Survey; readonly absent: readonly number[] }> => {
+  const clients = await clientsOf(flags, io);
+  const statuses = await statusesOf(clients);
+  if (flags.plan === undefined) refuseIfManaged(statuses, drained);
+  const absent = absentLearnersIn(statuses);
+  return { before: await survey(clients, [...(drained ?? []), ...absent]), absent };
+};
 
 const carryOut = async (
   before: Survey,

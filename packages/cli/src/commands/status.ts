@@ -1,22 +1,20 @@
 /** `gaios status`: shows the named nodes, and the groups as these nodes see them. */
 
 import { printable } from '@gaios/sm-base';
-import type { GroupStatus, NodeStatus } from 'gaios';
+import type { NodeStatus } from 'gaios';
 import {
   archiveProblems,
   encryptionProblems,
+  autopilotLines,
   clusterHealth,
-  groupBy,
-  grouped,
-  lacksQuorum,
   summarizeBackups,
   summarizeReleases,
 } from '@gaios/operations/client/internal';
 import { answersOf, askAll, errorsOf, type Heard } from '../admin/ask.ts';
-import type { AdminClient } from '../admin/client.ts';
 import { holdLines } from '../admin/holds.ts';
 import { clustersProblem, NAME_ONE_CLUSTER } from '../admin/one-cluster.ts';
-import { finishAdmin, namedClients, type AdminFlags } from '../admin/options.ts';
+import { allClients, finishAdmin, type AdminFlags } from '../admin/options.ts';
+import { groupsTable, isLarge, nodesTable } from '../admin/status-tables.ts';
 import { versionsOf, versionsText, wayBackText } from '../admin/versions.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
@@ -24,15 +22,17 @@ import { releasesText } from '../machine/releases.ts';
 import { machineLines, machinesOf } from '../machine/report.ts';
 import { machineVersionsText } from '../machine/versions.ts';
 import { skipRemarks } from './machine/skip.ts';
-import { groupRanges, ranges, table, type Cell } from '../table.ts';
 
 /** `gaios machine list` shows them all. */
 const RELEASES_SHOWN = 3;
 /** How many long operations of each node are shown. `--json` has them all. */
 const OPERATIONS_SHOWN = 8;
+/** Of a large cluster. */
+const REMARKS_SHOWN = 8;
 
 interface Flags extends AdminFlags {
   readonly check?: true;
+  readonly all?: true;
 }
 
 export const registerStatus: Register = (parent, io) => {
@@ -40,16 +40,17 @@ export const registerStatus: Register = (parent, io) => {
     .command('status')
     .description('show nodes, their links and their groups')
     .option('--check', 'exit with code 1 unless the cluster is healthy')
+    .option('--all', 'list every node, group and remark of a large cluster, instead of a summary')
     .action(async (flags: Flags) => {
-      const heard = await askAll(namedClients(flags, io), (client) => client.status());
+      const heard = await askAll(await allClients(flags, io), (client) => client.status());
       if (flags.check === undefined)
-        return io.out(flags.json ? jsonLine(toJson(heard)) : await toText(heard));
+        return io.out(flags.json ? jsonLine(toJson(heard)) : await toText(heard, flags));
       const problems = problemsOf(heard);
       const healthy = problems.length === 0;
       io.out(
         flags.json
           ? jsonLine({ ...toJson(heard), healthy, problems })
-          : (await toText(heard)) + verdict(problems),
+          : (await toText(heard, flags)) + verdict(problems),
       );
       if (!healthy) throw new CliError('', { exit: 'told' });
     });
@@ -85,14 +86,12 @@ const toJson = (heard: readonly HeardStatus[]): object => ({
   machines: clustersProblem(heard) === undefined ? machinesOf(answersOf(heard)) : [],
 });
 
-const toText = async (heard: readonly HeardStatus[]): Promise<string> => {
+const toText = async (heard: readonly HeardStatus[], { all }: Pick<Flags, 'all'>): Promise<string> => {
   const answers = answersOf(heard);
   const failures = errorsOf(heard).map(({ message }) => `${printable(message)}\n`);
-  const nodes = table(
-    ['node', 'admin', 'state', 'version', 'boot', 'leads', 'groups', 'peers'],
-    heard.flatMap((each) => ('answer' in each ? [nodeRow(each.client, each.answer)] : [])),
-  );
   const clusters = clustersProblem(heard);
+  const isSummary = all === undefined && clusters === undefined && isLarge(answers);
+  const nodes = nodesTable(heard, isSummary);
   // Different clusters use the same numbers for groups and machines, so any sum over them would be wrong.
   if (clusters !== undefined) {
     const notices = heard.flatMap((each) =>
@@ -109,8 +108,9 @@ const toText = async (heard: readonly HeardStatus[]): Promise<string> => {
     .map((each) => (each === undefined ? '' : `${each.text}\n`))
     .join('');
   const releases = releasesText(summarizeReleases(answers), RELEASES_SHOWN);
+  const health = clusterHealth(answers);
   const remarks = [
-    ...clusterHealth(answers).remarks,
+    ...health.remarks,
     ...answers.flatMap(({ nodeId, progress = [] }) =>
       progress.slice(0, OPERATIONS_SHOWN).map(({ text }) => `node ${nodeId}: ${text}`),
     ),
@@ -118,43 +118,19 @@ const toText = async (heard: readonly HeardStatus[]): Promise<string> => {
     ...(await skipRemarks(heard)),
     ...machinesOf(answers).flatMap(machineLines),
   ];
-  const below = remarks.length === 0 ? [] : ['\n', ...remarks.map((line) => `${printable(line)}\n`)];
-  return [nodes, ...failures, '\n', groupsTable(answers), '\n', versions, backups, releases, ...below].join(
-    '',
-  );
+  const hidden = isSummary ? remarks.splice(REMARKS_SHOWN).length : 0;
+  if (hidden > 0) remarks.push(`and ${hidden} more, which --all shows`);
+  const groups = groupsTable(answers, isSummary ? 'summary' : all ? 'all' : 'short');
+  const below = [remarks, autopilotText(answers), health.nextSteps].map(paragraph);
+  return [nodes, ...failures, '\n', groups, '\n', versions, backups, releases, ...below].join('');
 };
 
-const nodeRow = (client: AdminClient, status: NodeStatus): (string | number)[] => {
-  const { nodeId, state, version, boot, groups, peers } = status;
-  const leads = groups.filter(({ leader }) => leader === nodeId).length;
-  const links = peers.map((peer) => `${peer.nodeId}:${peer.state}`).join(' ');
-  const shown = state === 'running' && groups.length > 0 && groups.every(lacksQuorum) ? 'no quorum' : state;
-  return [nodeId, client.address, shown, version, boot, leads, groups.length, links];
+/** The leader of group 0 has the newest facts. */
+const autopilotText = (answers: readonly NodeStatus[]): string[] => {
+  const managed = answers.filter(({ autopilot }) => autopilot !== undefined);
+  const leader = managed.find(({ nodeId, groups: [zero] }) => zero?.groupIdx === 0 && zero.leader === nodeId);
+  return autopilotLines(leader ?? managed[0] ?? {}).map((line, at) => (at === 0 ? line : `  ${line}`));
 };
 
-/** Nodes that agree on a group share a line, and so do groups with the same state, because there may be thousands. */
-const groupsTable = (answers: readonly NodeStatus[]): string => {
-  const replicas = answers.flatMap(({ nodeId, groups }) => groups.map((group) => ({ nodeId, group })));
-  const standings = [...groupBy(replicas, ({ group }) => group.groupIdx)].flatMap(([groupIdx, all]) => {
-    const furthest = Math.max(0, ...all.map(({ group }) => group.chosenUpTo));
-    return grouped(all, ({ group }) => JSON.stringify(cellsOf(group))).map((some) => ({
-      groupIdx,
-      cells: cellsOf(some[0].group),
-      nodes: some.map(({ nodeId }) => nodeId),
-      lag: Math.max(0, ...some.map(({ group }) => furthest - group.executedUpTo)),
-    }));
-  });
-  const rows = grouped(standings, ({ cells, nodes }) => JSON.stringify([cells, nodes])).map((some) => [
-    groupRanges(some),
-    ...some[0].cells,
-    ranges(some[0].nodes),
-    some.reduce((most, { lag }) => Math.max(most, lag), 0),
-  ]);
-  return table(['groups', 'state', 'leader', 'members (L: learner)', 'on nodes', 'behind'], rows);
-};
-
-const cellsOf = (group: GroupStatus): Cell[] => {
-  const { state, leader, members } = group;
-  const who = members.map(({ nodeId, role }) => `${nodeId}${role === 'learner' ? 'L' : ''}`).join(' ');
-  return [lacksQuorum(group) ? 'no quorum' : state, leader === 0 ? 'none' : leader, who];
-};
+const paragraph = (lines: readonly string[]): string =>
+  lines.length === 0 ? '' : `\n${lines.map((line) => `${printable(line)}\n`).join('')}`;

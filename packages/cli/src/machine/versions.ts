@@ -9,6 +9,7 @@ import { isRecipe, machinesOf } from './report.ts';
 interface Replica {
   readonly nodeId: number;
   readonly group: GroupStatus;
+  readonly absentLearners: readonly number[];
 }
 
 export const machineVersionsText = (answers: readonly NodeStatus[]): string =>
@@ -26,7 +27,9 @@ const typedLines = (answers: readonly NodeStatus[]): string[] =>
 
 /** Groups with the same text share a line. */
 const linesOnBytes = (answers: readonly NodeStatus[]): string[] => {
-  const replicas = answers.flatMap(({ nodeId, groups }) => groups.map((group) => ({ nodeId, group })));
+  const replicas = answers.flatMap(({ nodeId, groups, absentLearners = [] }) =>
+    groups.map((group) => ({ nodeId, group, absentLearners })),
+  );
   const standings = [...groupBy(replicas, ({ group }) => group.groupIdx)].flatMap(([groupIdx, all]) =>
     distinct(all.flatMap(({ group }) => group.versions ?? []).map(({ smId }) => smId)).map((smId) => ({
       groupIdx,
@@ -51,7 +54,9 @@ const standingOf = (smId: number, replicas: readonly Replica[]): { has: string; 
   if (newest <= inForce) return { has, waits: '' };
   const members = distinct(replicas.flatMap(({ group }) => group.members.map(({ nodeId }) => nodeId)));
   const older = members.filter((nodeId) => (known.get(nodeId)?.own ?? newest) < newest);
-  const unknown = members.filter((nodeId) => !known.has(nodeId));
+  const unknown = members.filter(
+    (nodeId) => !known.has(nodeId) && !replicas.some((each) => each.absentLearners.includes(nodeId)),
+  );
   const sentences = [
     older.length > 0
       ? `Version ${newest} waits until it runs on ${nodesText(older)}.`

@@ -43,23 +43,36 @@ export interface GroupPlan {
 }
 
 /**
- * Gives every group `replicas` voters and no learners, except that all other nodes are learners of group 0.
+ * Gives every group `replicas` voters and no learners, except that all other nodes are learners of group 0. Nodes that are
+ * `absent` get no vote.
  * @throws CliError if a group has too few nodes to choose from
  */
-export const planRebalance = (layout: Layout, replicas: number): GroupPlan[] =>
-  plan(layout, layout.nodes, () => ({ fixed: [], count: replicas, learners: [], keepsMaster: false }));
+export const planRebalance = (
+  layout: Layout,
+  replicas: number,
+  absent: readonly number[] = [],
+): GroupPlan[] =>
+  plan(
+    layout,
+    layout.nodes.filter(({ nodeId }) => !absent.includes(nodeId)),
+    () => ({ fixed: [], count: replicas, learners: [], keepsMaster: false }),
+  );
 
 /**
  * Replaces these nodes wherever they vote or lead, and changes nothing else. They remain learners of group 0.
  * @throws CliError if a node is unknown, or a group has too few nodes to choose from
  */
-export const planDrain = (layout: Layout, nodeIds: readonly number[]): GroupPlan[] => {
+export const planDrain = (
+  layout: Layout,
+  nodeIds: readonly number[],
+  absent: readonly number[] = [],
+): GroupPlan[] => {
   const known = layout.nodes.map(({ nodeId }) => nodeId);
   const unknown = nodeIds.find((nodeId) => !known.includes(nodeId));
   if (unknown !== undefined)
     throw new CliError(`node ${unknown} is not in the cluster`, { code: 'UNKNOWN_MEMBER', facts: { known } });
   const stays = (nodeId: number): boolean => !nodeIds.includes(nodeId);
-  const others = layout.nodes.filter(({ nodeId }) => stays(nodeId));
+  const others = layout.nodes.filter(({ nodeId }) => stays(nodeId) && !absent.includes(nodeId));
   return plan(layout, others, ({ voters, learners, master }) => {
     const fixed = voters.filter(stays);
     const keepsMaster = fixed.includes(master);

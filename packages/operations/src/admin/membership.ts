@@ -1,6 +1,6 @@
 /**
  * `/membership`: shows the members of the groups, plans a change, and makes it while reporting its progress.
- * `/group/destroy` ends a group.
+ * `/group/destroy` ends a group. `/autopilot` pauses and resumes the changes that a cluster makes by itself.
  */
 
 import type { MembershipOperation } from '@gaios/config-sm';
@@ -90,6 +90,15 @@ export const membershipRoutes = {
       }
     },
   ),
+
+  '/autopilot': post('a request to the autopilot', ['isPaused', 'timeoutMs'], async (call) => {
+    const { isPaused } = call.fields;
+    if (typeof isPaused !== 'boolean') throw invalid('`isPaused` must be true or false');
+    if (call.autopilot === undefined)
+      throw invalid('this node runs without the option `discover`, so it has no autopilot');
+    await call.autopilot.setPaused(isPaused, optionsOf(call));
+    return { isPaused };
+  }),
 
   '/group/destroy': post(
     'a request to destroy a group',

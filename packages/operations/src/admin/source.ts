@@ -40,6 +40,8 @@ export interface AdminInternals {
   readonly placement: Placement;
   readonly changes: Pick<Changes, 'change' | 'currentGroups' | 'hasKnown' | 'destroyGroup'>;
   readonly space: { allow(smId: number, names: readonly string[]): void };
+  /** Undefined without the option `discover`. */
+  readonly autopilot?: { setPaused(isPaused: boolean, options: CallOptions): Promise<void> } | undefined;
   readonly checkpoints: CheckpointStore | undefined;
   readonly backups: Pick<NodeBackups, 'responder' | 'currentDirectory'>;
   readonly underWay: () => readonly Progress[];

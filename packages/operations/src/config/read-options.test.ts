@@ -380,7 +380,10 @@ describe('discover', () => {
     [ofFlags('--discover', ','), '--discover: is empty'],
     [{ env: { ...local, GAIOS_ADDRESS: '0.0.0.0:7100' } }, 'GAIOS_ADDRESS: names no computer'],
     [{ env: local, args: ['--node-id=1'] }, '--node-id: cannot be combined with GAIOS_DISCOVER'],
-    [{ env: local, ...ofFile('nodePattern: a-{id}:1') }, 'gaios.yaml:1: nodePattern: cannot be combined'],
+    [
+      { env: local, file: saved('pattern.yaml', 'nodePattern: a-{id}:1') },
+      'pattern.yaml:1: nodePattern: cannot be combined',
+    ],
     [{ env: { ...local, GAIOS_REPLICAS: '0' } }, 'GAIOS_REPLICAS: 0 must be'],
     [ofFlags('--replicas=3'), '--replicas: 3 has an effect only with `discover`'],
     [

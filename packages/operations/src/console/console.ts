@@ -7,6 +7,7 @@ import type { OperatedGroup, OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 import { runs } from '../health/group.ts';
+import { autopilotLines } from '../health/members.ts';
 import { summarizeBackups } from './backups.ts';
 import type {
   Condition,
@@ -110,7 +111,8 @@ export class NodeConsole {
       }
     }
     const nodeId = this.#nodeId;
-    const nodes = this.#nodes(here, reaches);
+    const { autopilot, absentLearners } = this.#runtime;
+    const nodes = this.#nodes(here, reaches).filter((node) => !absentLearners.includes(node.nodeId));
     const down = nodes.filter((node) => node.state !== 'up').map((node) => node.nodeId);
     const links = linksOf(
       nodes.map((node) => node.nodeId),
@@ -120,7 +122,17 @@ export class NodeConsole {
       nodeId,
       clusterName: printable(options.clusterName),
       version,
-      health: healthOf({ nodeId, state, nodes, links, groups: [...here, ...this.#elsewhere(reaches)] }),
+      health: healthOf({
+        nodeId,
+        state,
+        nodes,
+        links,
+        groups: [...here, ...this.#elsewhere(reaches)],
+        isManaged: autopilot !== undefined,
+      }),
+      autopilot: autopilotLines(autopilot ? { autopilot: autopilot.status, absentLearners } : {}).map(
+        printable,
+      ),
       notices: notices.map(printable),
       backups: summarizeBackups([backups]),
       nodes,

@@ -180,6 +180,8 @@ export interface Overview {
   readonly clusterName: string;
   readonly version: string;
   readonly health: Health;
+  /** A heading and its details. Empty without `discover`. */
+  readonly autopilot: readonly string[];
   readonly notices: readonly string[];
   readonly backups: BackupSummary | undefined;
   readonly nodes: readonly NodeRow[];

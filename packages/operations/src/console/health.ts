@@ -31,6 +31,8 @@ export interface ClusterFacts {
   readonly nodes: readonly Pick<NodeRow, 'nodeId' | 'state'>[];
   readonly links: readonly Link[];
   readonly groups: readonly GroupHealth[];
+  /** The autopilot replaces nodes. */
+  readonly isManaged?: boolean;
 }
 
 export const healthOf = (facts: ClusterFacts): Health => {
@@ -158,7 +160,7 @@ const replicaFaults = (facts: ClusterFacts): Finding[] =>
     return about(some, facts, (name) => `${name} ${verb} ${state} on node ${facts.nodeId}${why}`);
   });
 
-const nodeFaults = ({ nodes, links, groups }: ClusterFacts): Finding[] => {
+const nodeFaults = ({ nodes, links, groups, isManaged }: ClusterFacts): Finding[] => {
   const down = nodes.filter(({ state }) => state === 'down').map(({ nodeId }) => nodeId);
   const cuts = links
     .filter(({ between, state }) => state === 'down' && !between.some((end) => down.includes(end)))
@@ -166,7 +168,11 @@ const nodeFaults = ({ nodes, links, groups }: ClusterFacts): Finding[] => {
   // The finding about a lost quorum names these nodes already, and without one no membership can change.
   if (down.length === 0 || groups.some(({ hasQuorum }) => !hasQuorum)) return cuts;
   const text = `${nodesAre(down)} down`;
-  const remedy = { when: `If node ${down[0]} is gone for good`, command: `gaios member remove ${down[0]}` };
+  if (isManaged === true) return [{ text }, ...cuts];
+  // A node must leave the groups that run elsewhere first, and `gaios status` knows how.
+  const remedy = groups.some(({ state }) => state === 'elsewhere')
+    ? { when: 'To see the next step, ask all nodes', command: 'gaios status' }
+    : { when: `If node ${down[0]} is gone for good`, command: `gaios member remove ${down[0]}` };
   return [{ text, remedy }, ...cuts];
 };
 

@@ -7,6 +7,7 @@ import type { GroupStatus } from '@gaios/services/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 import { grouped, groupsText, nodesText, ranges } from '../util/lists.ts';
 import { isStalledOn, isStoppedByFork, outageOf, runs, stalledByError, type Outage } from './group.ts';
+import { nextSteps } from './members.ts';
 
 export interface ClusterHealth {
   /**
@@ -16,6 +17,8 @@ export interface ClusterHealth {
   readonly problems: readonly string[];
   /** Everything that may need attention, with advice. */
   readonly remarks: readonly string[];
+  /** What to do about the nodes that are down. */
+  readonly nextSteps: readonly string[];
 }
 
 interface Fault {
@@ -34,56 +37,95 @@ export const lacksQuorum = (group: GroupStatus): boolean => outageIn(group) === 
 /** An error stands for a node that has not answered. */
 export const clusterHealth = (nodes: readonly (NodeStatus | Error)[]): ClusterHealth => {
   const answers = nodes.flatMap((each) => (each instanceof Error ? [] : each));
-  const faults = [...lostQuorums(answers), ...forks(answers), ...stalls(answers)];
+  const lost = lostQuorums(answers);
+  const faults = [...lost, ...forks(answers), ...stalls(answers)];
   return {
     problems: [
       ...faults.map(({ problem }) => problem),
       ...stoppedMessages(answers),
       ...nodes.flatMap((each) => (each instanceof Error ? each.message : problemsOfNode(each))),
+      ...byNodes(answers, lostPeers).map(
+        ({ nodeIds, text }) =>
+          `${nodesText(nodeIds)} ${nodeIds.length === 1 ? 'has' : 'have'} no link to ${text}`,
+      ),
     ],
-    remarks: [...answers.flatMap(remarksOfNode), ...faults.map(({ text }) => text), ...reloads(answers)],
+    remarks: [
+      ...byNodes(answers, remarksOfNode).map(({ nodeIds, text }) => `${nodesText(nodeIds)}: ${text}`),
+      ...faults.map(({ text }) => text),
+      ...reloads(answers),
+    ],
+    // A lost quorum has its own advice, and allows no change of members.
+    nextSteps: lost.length === 0 ? nextSteps(answers) : [],
   };
 };
 
-const problemsOfNode = ({ nodeId, state, groups, peers, disk }: NodeStatus): string[] => {
+/** So many nodes that say the same still get a line each. */
+const REPEATS_MAX = 3;
+
+const byNodes = (
+  answers: readonly NodeStatus[],
+  textsOf: (status: NodeStatus) => string[],
+): { readonly nodeIds: readonly number[]; readonly text: string }[] => {
+  const said = answers.flatMap((status) =>
+    textsOf(status).map((text) => ({ nodeIds: [status.nodeId], text })),
+  );
+  return grouped(said, ({ text }) => text).flatMap((same) =>
+    same.length > REPEATS_MAX
+      ? { nodeIds: same.flatMap(({ nodeIds }) => nodeIds), text: same[0].text }
+      : same,
+  );
+};
+
+/** The peers whose links matter. */
+export const awaitedPeers = ({ peers, absentLearners = [] }: NodeStatus): NodeStatus['peers'] =>
+  peers.filter(({ nodeId }) => !absentLearners.includes(nodeId));
+
+const lostPeers = (status: NodeStatus): string[] => {
+  // A removed node stays among the peers for a while.
+  const members = new Set(status.groups.flatMap((group) => group.members.map((member) => member.nodeId)));
+  return awaitedPeers(status)
+    .filter(({ nodeId, state }) => members.has(nodeId) && state !== 'up')
+    .map(({ nodeId }) => `node ${nodeId}`);
+};
+
+const problemsOfNode = ({ nodeId, state, groups, disk }: NodeStatus): string[] => {
   const about = (what: string, has: (group: GroupStatus) => boolean): string[] => {
     const found = groups.filter(has).map(({ groupIdx }) => groupIdx);
     return found.length === 0 ? [] : [`node ${nodeId} ${what} group ${ranges(found)}`];
   };
-  // A removed node stays among the peers for a while.
-  const members = new Set(groups.flatMap((group) => group.members.map((member) => member.nodeId)));
   return [
     ...(state === 'running' ? [] : [`node ${nodeId} is ${state}`]),
     ...(disk?.level === 'low' || disk?.level === 'full' ? [`the disk of node ${nodeId} is nearly full`] : []),
     // `stalls` or `forks` tells of a stalled replica, once for all nodes.
     ...about('does not serve', (group) => !runs(group) && !isStalledOn(group, nodeId)),
     ...about('has no leader for', (group) => outageIn(group) === 'leader'),
-    ...peers
-      .filter((peer) => members.has(peer.nodeId) && peer.state !== 'up')
-      .map((peer) => `node ${nodeId} has no link to node ${peer.nodeId}`),
   ];
 };
 
-const remarksOfNode = ({ nodeId, peers, groups, notices }: NodeStatus): string[] => [
-  ...notices.map((notice) => `node ${nodeId}: ${notice}`),
-  ...peers
+const remarksOfNode = (status: NodeStatus): string[] => [
+  ...status.notices,
+  ...awaitedPeers(status)
     .filter(({ reason }) => reason !== undefined)
-    .map((peer) => `node ${nodeId}: link to ${peer.nodeId} is ${peer.state}: ${peer.reason}`),
+    .map((peer) => `link to ${peer.nodeId} is ${peer.state}: ${peer.reason}`),
+  ...remarksOfGroups(status),
+];
+
+const remarksOfGroups = ({ nodeId, groups }: NodeStatus): string[] => [
   ...groups
     .filter((group) => group.reason !== undefined && !isStalledOn(group, nodeId))
-    .map(({ groupIdx, state, reason }) => `node ${nodeId}: group ${groupIdx} is ${state}: ${reason}`),
+    .map(({ groupIdx, state, reason }) => `group ${groupIdx} is ${state}: ${reason}`),
   ...groups.flatMap(({ groupIdx, checkpoints: { comparison } = {} }) =>
     comparison?.isPending === false && comparison.notCompared.includes(nodeId)
-      ? `node ${nodeId}: group ${groupIdx} was not compared with the other replicas at its last checkpoint: run \`gaios checkpoint create\``
+      ? `group ${groupIdx} was not compared with the other replicas at its last checkpoint: run \`gaios checkpoint create\``
       : [],
   ),
   ...groups.flatMap(({ groupIdx, membershipSteps }) =>
-    membershipSteps.map((step) => `node ${nodeId}: group ${groupIdx}: ${step}`),
+    membershipSteps.map((step) => `group ${groupIdx}: ${step}`),
   ),
 ];
 
 const lostQuorums = (answers: readonly NodeStatus[]): Fault[] => {
-  // A node that was paused or cut off reaches nobody, while the others may serve. `problemsOfNode` tells of its links.
+  // A node that was paused or cut off reaches nobody, while the others may serve. `lostPeers` tells of its links.
   const led = answers.flatMap(({ nodeId, groups }) =>
     groups.filter((group) => group.leader === nodeId && runs(group) && !lacksQuorum(group)),
   );

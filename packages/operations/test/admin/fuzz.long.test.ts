@@ -84,6 +84,7 @@ const FIELDS: Record<string, string[]> = {
   '/membership/plan': ['group', 'operation'],
   '/membership/change': ['group', 'operation', 'force', 'version'],
   '/group/destroy': ['group', 'deleteData', 'timeoutMs'],
+  '/autopilot': ['isPaused', 'timeoutMs'],
   '/master/transfer': ['group', 'nodeId'],
   '/master/drop': ['group'],
   '/master/balance': ['timeoutMs'],

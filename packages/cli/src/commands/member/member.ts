@@ -3,6 +3,7 @@
 import type { Command } from 'commander';
 import { listGroups } from '../../admin/all-groups.ts';
 import type { AdminClient } from '../../admin/client.ts';
+import { refuseIfManaged, statusesOf } from '../../admin/managed.ts';
 import { clientsOf, withAdmin, type AdminFlags } from '../../admin/options.ts';
 import type { ChangeAnswer, WireProgress } from '../../admin/wire.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../../command.ts';
@@ -31,6 +32,9 @@ interface ChangeFlags extends Flags, LongFlags {
 const CHANGE_MS = 60_000;
 /** Enough for the node to ask all members, and to wait a little for those that do not answer. */
 const PLAN_MS = 10_000;
+
+/** The autopilot does not undo these. */
+const LASTING: ReadonlySet<TypedOperation['kind']> = new Set(['removeMember', 'leave', 'takeBack']);
 
 export const registerMember: Register = (parent, io) => {
   const member = parent.command('member').description('show and change the members of groups');
@@ -115,8 +119,10 @@ const change = async (operation: TypedOperation, flags: ChangeFlags, io: CliIo):
     const { groupIdx: at } = event as WireProgress;
     if (!flags.json) progress.say(at, progressWords(event as WireProgress));
   };
+  const clients = await chosen(operation, flags, io);
+  if (!LASTING.has(operation.kind)) refuseIfManaged(await statusesOf(clients));
   try {
-    return await askMembers(await chosen(operation, flags, io), operation, flags.group, (client, group) =>
+    return await askMembers(clients, operation, flags.group, (client, group) =>
       client.post('/membership/change', { ...fields, group }, { ...options, onProgress }),
     );
   } finally {

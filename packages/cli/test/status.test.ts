@@ -1,0 +1,136 @@
+/** What `gaios status` prints for a large cluster, from made-up statuses, and which nodes a name in `--admin` reaches. */
+
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { afterEach, expect, test } from '@jest/globals';
+import { clientsAt } from '../src/admin/names.ts';
+import { gaios } from './support.ts';
+
+const range = (count, first = 0) => Array.from({ length: count }, (_, at) => first + at);
+
+const servers = [];
+afterEach(() => servers.splice(0).forEach((server) => server.close()));
+
+const serve = async (answer, host = '127.0.0.1', port = 0) => {
+  const server = createServer((_, response) => response.end(JSON.stringify(answer))).listen(port, host);
+  servers.push(server);
+  await once(server, 'listening');
+  return server.address().port;
+};
+
+/** Each group has three voters, and the other nodes are learners of group 0. `gone` are learners of group 0, too. */
+const statuses = ({ nodes, groups, dead = [], gone = [], autopilot = undefined }) => {
+  const [ids, down] = [range(nodes, 1), [...dead, ...gone]];
+  const all = range(groups).map((groupIdx) => {
+    const voters = range(3).map((at) => ((groupIdx + at * (1 + (groupIdx % 2) * 3)) % nodes) + 1);
+    const members = (groupIdx === 0 ? [...ids, ...gone] : voters).map((nodeId) => ({
+      nodeId,
+      role: voters.includes(nodeId) ? 'voter' : 'learner',
+    }));
+    const leader = voters.find((nodeId) => !dead.includes(nodeId));
+    return {
+      groupIdx,
+      gid: 1,
+      state: 'running',
+      leader,
+      members,
+      membershipSteps: [],
+      chosenUpTo: 9,
+      executedUpTo: 9,
+    };
+  });
+  return ids
+    .filter((nodeId) => !dead.includes(nodeId))
+    .map((nodeId) => ({
+      nodeId,
+      state: 'running',
+      version: '0.8.0',
+      boot: 1,
+      notices: [],
+      peers: [...ids, ...gone]
+        .filter((each) => each !== nodeId)
+        .map((each) => ({
+          nodeId: each,
+          ...(down.includes(each) ? { state: 'down', reason: 'ECONNREFUSED' } : { state: 'up' }),
+        })),
+      groups: all.filter(({ members }) => members.some((member) => member.nodeId === nodeId)),
+      ...(autopilot && {
+        autopilot: {
+          steps: [],
+          stepsLeft: 0,
+          waitsFor: [],
+          absent: down.map((each) => ({ nodeId: each })),
+          ...autopilot,
+        },
+        absentLearners: gone,
+      }),
+    }));
+};
+
+const status = async (answers, ...flags) => {
+  const ports = await Promise.all(answers.map((each) => serve(each)));
+  return gaios(['status', '--admin', ports.map((port) => `127.0.0.1:${port}`).join(), ...flags]);
+};
+
+const expectOneScreen = (text) => {
+  const rows = text.split('\n').reduce((sum, line) => sum + Math.max(1, Math.ceil(line.length / 100)), 0);
+  if (rows > 24) throw new Error(`${rows} rows:\n${text}`);
+};
+
+test('one dead node of 30, with 500 groups, fits on a screen, and the next step is named', async () => {
+  const answers = statuses({ nodes: 30, groups: 500, dead: [7] });
+  const { code, out } = await status(answers, '--check');
+  expect(code).toBe(1);
+  expectOneScreen(out);
+  expect(out).toMatch(/running +2 of 3 up, not node 7/);
+  expect(out).toContain('run `gaios drain 7`, then `gaios member remove 7`');
+  expect(out).toContain('nodes 1-6,8-30 have no link to node 7');
+  expect((await status(answers, '--all')).out.match(/^ *\d+ +127\.0\.0\.1/gm)).toHaveLength(29);
+});
+
+test('with discover, it says what the autopilot does, and advises no command', async () => {
+  const steps = range(5, 4).map((groupIdx) => ({
+    groupIdx,
+    reason: 'node 9 gets a vote, because node 7 is silent',
+  }));
+  const autopilot = { state: 'working', steps, stepsLeft: 49 };
+  const { out } = await status(
+    statuses({ nodes: 30, groups: 500, dead: [7], gone: range(30, 31), autopilot }),
+  );
+  expectOneScreen(out);
+  expect(out).toContain(
+    'The autopilot is changing 49 groups.\n  group 4: node 9 gets a vote, because node 7 is silent',
+  );
+  expect(out).not.toContain('`gaios');
+});
+
+test('a dead node of three cannot be drained, and long lists of groups are cut', async () => {
+  const { out } = await status(statuses({ nodes: 3, groups: 500, dead: [3] }));
+  expectOneScreen(out);
+  expect(out).toContain('on an empty folder, but only if `gaios disk check 3` passes');
+});
+
+test('absent learners are no problem, and get one line', async () => {
+  const answers = statuses({ nodes: 3, groups: 1, gone: range(32, 4), autopilot: { state: 'idle' } });
+  const { code, out } = await status(answers, '--check');
+  expect(code).toBe(0);
+  expectOneScreen(out);
+  expect(out).toContain('All nodes run Gaios 0.8.0.');
+  expect(out.split('\n').filter((line) => /35|down/.test(line.replaceAll(/:\d{4,}/g, '')))).toEqual([
+    expect.stringContaining('nodes 4-35. That needs no action'),
+  ]);
+});
+
+test('a name with several addresses stands for each node that answers, once', async () => {
+  const node = (nodeId) => ({ nodeId, storageId: `disk ${nodeId}`, groups: [], notices: [] });
+  const port = await serve(node(2));
+  await serve(node(1), '127.0.0.2', port);
+  await serve(node(1), '127.0.0.3', port);
+  const at = async (...hosts) => {
+    const resolve = async () => hosts.map((host) => ({ address: `127.0.0.${host}`, family: 4 }));
+    return (await clientsAt(`nodes.test:${port}`, {}, resolve)).map(({ address }) => address.split(':')[0]);
+  };
+  expect(await at(1, 2, 3, 4)).toEqual(['127.0.0.3', '127.0.0.1']);
+  // The name itself says why nothing answers.
+  expect([await at(1), await at(4, 5), await at()]).toEqual([['nodes.test'], ['nodes.test'], ['nodes.test']]);
+});
