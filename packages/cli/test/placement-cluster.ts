@@ -33,10 +33,10 @@ export class PlacementCluster {
     options: TestClusterOptions & { node?: Partial<NodeOptions> },
   ): Promise<PlacementCluster> {
     const world = new PlacementCluster();
-    jest.spyOn(AdminServer, 'listen').mockImplementation((source, _options, ports) => {
-      world.#internals.set(source, ports);
-      return Promise.resolve({ close: () => Promise.resolve() } as AdminServer);
-    });
+    jest.spyOn(AdminServer, 'listen').mockResolvedValue({
+      serve: (source: object, ports: AdminPorts) => world.#internals.set(source, ports),
+      close: () => Promise.resolve(),
+    } as unknown as AdminServer);
     const node = { ...options.node, adminAddress: '127.0.0.1:0' };
     const cluster = new TestCluster({ stateMachines: () => [new LogMachine()], ...options, node });
     world.cluster = cluster;

@@ -107,13 +107,8 @@ export class AdminServer {
     });
   }
 
-  /** Rejects with TRANSPORT_ADDRESS. */
-  static async listen(source: AdminSource, options: AdminOptions, ports: AdminPorts): Promise<AdminServer> {
-    return (await AdminServer.open(options, ports)).serve(source, ports);
-  }
-
-  /** Until `serve`, the port answers only that its node is alive, and what it waits for. Rejects as `listen` does. */
-  static async open(options: AdminOptions, ports: EarlyPorts): Promise<AdminServer> {
+  /** Until `serve`, the port answers only that its node is alive, and what it waits for. Rejects with TRANSPORT_ADDRESS. */
+  static async listen(options: AdminOptions, ports: EarlyPorts): Promise<AdminServer> {
     const { address } = options;
     const facts = { adminAddress: address };
     const fail = (cause: Error): GaiosError =>
@@ -263,7 +258,7 @@ export const openAdmin = async (
   tls: TlsSource | undefined,
   ports: EarlyPorts,
 ): Promise<AdminServer | undefined> =>
-  address === undefined ? undefined : AdminServer.open({ address, token, secret, tls, showsValues }, ports);
+  address === undefined ? undefined : AdminServer.listen({ address, token, secret, tls, showsValues }, ports);
 
 const goneSignal = (response: ServerResponse): AbortSignal => {
   const gone = new AbortController();

@@ -86,7 +86,10 @@ describe('over a real socket', () => {
       return { cancel: () => {} };
     };
     const ports = { clock: { ...clock, setTimer }, random: systemRandom() } as AdminPorts;
-    const admin = await AdminServer.listen(await runAlone(), { address: '127.0.0.1:0' }, ports);
+    const admin = (await AdminServer.listen({ address: '127.0.0.1:0' }, ports)).serve(
+      await runAlone(),
+      ports,
+    );
     closesLater(() => admin.close());
     const [host = '', port = ''] = admin.address.split(':');
     const socket = connect({ host, port: Number(port), allowHalfOpen: true });
@@ -126,7 +129,7 @@ describe('over a real socket', () => {
     const node = await runAlone();
     const address = node.adminAddress ?? '';
     const ports = { clock, random: systemRandom() } as AdminPorts;
-    await expect(AdminServer.listen(node, { address }, ports)).rejects.toMatchObject({
+    await expect(AdminServer.listen({ address }, ports)).rejects.toMatchObject({
       code: 'TRANSPORT_ADDRESS',
     });
     await node.close();

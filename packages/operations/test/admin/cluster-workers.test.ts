@@ -21,7 +21,7 @@ if (cluster.isPrimary) {
 } else {
   const { AdminServer } = await import('${new URL('../../dist/admin/server.js', import.meta.url).href}');
   const { systemClock, systemRandom } = await import('${new URL('../../../engine/dist/internal.js', import.meta.url).href}');
-  const listening = AdminServer.listen({}, { address: process.env.ADDRESS }, { clock: systemClock, random: systemRandom() });
+  const listening = AdminServer.listen({ address: process.env.ADDRESS }, { clock: systemClock, random: systemRandom() });
   process.send(await listening.then(() => 'listens', ({ code }) => code));
 }`;
 
