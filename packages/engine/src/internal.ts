@@ -147,4 +147,4 @@ export { OWN_MACHINE_NAMES, RELEASES_SM_ID } from './api/own-machines.ts';
 export { Arrivals } from './links/arrivals.ts';
 export { HeldCalls } from './requests/held-calls.ts';
 export { decodeMasterRecord, MasterStateMachine } from '@gaios/master';
-export { absentLearners, awaitedMembers } from './peers/absent-learners.ts';
+export { absentLearners, awaitedMembers } from './group/absent-learners.ts';

@@ -7,7 +7,7 @@ import type { Telemetry } from '../api/telemetry.ts';
 import { Autopilot } from '../autopilot/autopilot.ts';
 import { CheckpointManager, type CheckpointFiles } from '../checkpoints/manager.ts';
 import { nodeContext, type NodeContext, type RuntimePorts } from '../context/node-context.ts';
-import { absentLearners } from '../peers/absent-learners.ts';
+import { absentLearners } from '../group/absent-learners.ts';
 import { DirectoryManager } from '../directory/manager.ts';
 import type { Arrival } from '../discovery/arrival.ts';
 import { Coalescing } from '../driver/coalescing.ts';

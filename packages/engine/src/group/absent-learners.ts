@@ -1,7 +1,7 @@
 /**
  * In a cluster that manages itself, a node that has gone stays a learner until `replaceAfterMs` have passed. Every rollout
  * without disks leaves such nodes behind, so they are no fault, and nothing waits for them. One that returns with older
- * code stalls alone (group/outdated-learner.ts).
+ * code stalls alone (outdated-learner.ts).
  */
 
 import { votersOf, type Configuration } from '@gaios/core';
