@@ -8,7 +8,7 @@
 import type { CheckpointMessageOf } from '@gaios/checkpoint';
 import protobuf from 'protobufjs/minimal.js';
 import { gaios } from '#proto';
-import type { FlowMessageOf } from './links.ts';
+import type { FlowMessageOf } from './node-messages/links.ts';
 import { nodeRows } from './node-rows.ts';
 
 /** The tags of these messages in `Payload`, and of their `data`, with the wire type 2 (length-delimited). */

@@ -1,5 +1,5 @@
 /** `@gaios/proto`: encodes and decodes the messages between nodes, and the contents of checkpoints. */
-export type { ForwardMessage, ForwardMessageOf } from './forward-messages.ts';
+export type { ForwardMessage, ForwardMessageOf } from './node-messages/forward-messages.ts';
 export {
   FORWARDED_ANSWER_BYTES_MAX,
   FORWARDED_REQUEST_BYTES_MAX,
@@ -21,7 +21,13 @@ export {
   type StoredMachine,
   type StoredResult,
 } from './framework-state.ts';
-export { SENTENCE_LENGTH_MAX } from './autopilot.ts';
-export type { AutopilotMessage, AutopilotMessageOf, GroupReport, Order, Phase } from './autopilot.ts';
-export type { StallReport } from './stalls.ts';
+export { SENTENCE_LENGTH_MAX } from './node-messages/autopilot.ts';
+export type {
+  AutopilotMessage,
+  AutopilotMessageOf,
+  GroupReport,
+  Order,
+  Phase,
+} from './node-messages/autopilot.ts';
+export type { StallReport } from './node-messages/stalls.ts';
 export { WireError } from './wire-error.ts';

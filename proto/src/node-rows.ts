@@ -14,9 +14,9 @@ import {
   type AutopilotMessageMap,
   type Phase,
   SENTENCE_LENGTH_MAX,
-} from './autopilot.ts';
+} from './node-messages/autopilot.ts';
 import { type Body, bodyOf } from './bodies.ts';
-import type { ClientUrlMessage } from './client-url.ts';
+import type { ClientUrlMessage } from './node-messages/client-url.ts';
 import { coalescedCodecs } from './coalesced-codecs.ts';
 import {
   ballotOrNone,
@@ -42,7 +42,7 @@ import {
   formed,
   unsigned32,
 } from './fields.ts';
-import type { ForwardMessage, ForwardMessageMap } from './forward-messages.ts';
+import type { ForwardMessage, ForwardMessageMap } from './node-messages/forward-messages.ts';
 import {
   CHUNK_BYTES_MAX,
   FORWARDED_ANSWER_BYTES_MAX,
@@ -50,16 +50,16 @@ import {
   HASH_PAGE_BYTES,
   MANIFEST_BYTES_MAX,
 } from './limits.ts';
-import type { DiskSpaceMessage, LagMessage, LagMessageMap, SlowDiskMessage } from './lag.ts';
+import type { DiskSpaceMessage, LagMessage, LagMessageMap, SlowDiskMessage } from './node-messages/lag.ts';
 import type {
   FlowMessage,
   FlowMessageMap,
   ProbeMessage,
   ProbeMessageMap,
   SteadyLinksMessage,
-} from './links.ts';
+} from './node-messages/links.ts';
 import { instanceValue } from './rows.ts';
-import type { StallsMessage } from './stalls.ts';
+import type { StallsMessage } from './node-messages/stalls.ts';
 
 /** Tells a peer the sender's `masterPriority` (packages/engine, leadership/priorities.ts). Replaces the last such message. */
 export interface PrioritiesMessage {

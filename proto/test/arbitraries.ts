@@ -26,7 +26,11 @@ import type {
   PairMessageMap,
 } from '@gaios/master';
 import fc, { type Arbitrary } from 'fast-check';
-import type { ForwardMessage, ForwardMessageKind, ForwardMessageMap } from '../src/forward-messages.ts';
+import type {
+  ForwardMessage,
+  ForwardMessageKind,
+  ForwardMessageMap,
+} from '../src/node-messages/forward-messages.ts';
 import type { PeerPayload } from '../src/index.ts';
 
 const INSTANCE_MAX = 2 ** 47 - 1;

@@ -58,15 +58,15 @@ import {
 import { GaiosError, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';
 import { copyOf } from '@gaios/sm-base/internal';
 import { sqliteVersion } from '@gaios/storage-sqlite/internal';
-import { checkStart } from './check-start.ts';
-import { discover, watchWait, type Discovered } from './discover.ts';
+import { checkStart } from './start/check-start.ts';
+import { discover, watchWait, type Discovered } from './start/discover.ts';
 import { examineCheckpoint } from './examine-checkpoint.ts';
 import type { GuardedEmitter } from './guarded-emitter.ts';
-import { closePorts, discoveredAddresses, openPorts } from './open-ports.ts';
+import { closePorts, discoveredAddresses, openPorts } from './start/open-ports.ts';
 import { warnOfNotices, warnProcess } from './process-warnings.ts';
 import { findReader } from './readers.ts';
 import { releasedMachines, type OpenedRelease } from './releases.ts';
-import { openWatchdog } from './open-watchdog.ts';
+import { openWatchdog } from './start/open-watchdog.ts';
 import { startWorker } from './threads.ts';
 import { version as gaiosVersion } from './version.ts';
 

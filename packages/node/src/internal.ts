@@ -2,7 +2,7 @@
 export { autopilotOf, replicaPosition } from './node.ts';
 export type { ReplicaPosition } from './replica-position.ts';
 export { ABORT_START } from './assembly.ts';
-export { checkStart } from './check-start.ts';
+export { checkStart } from './start/check-start.ts';
 export { nodeLoader } from './release-loader.ts';
 export { examineCheckpoint, restorePorts } from './examine-checkpoint.ts';
 export { systemClock, ThreadPool, WATCH_LOSS, type WorkerData, WorkerSide } from '@gaios/engine/internal';

@@ -9,7 +9,7 @@ import { SqliteLogStorage } from '@gaios/storage-sqlite';
 import { Node } from 'gaios';
 import { freePorts } from '../../../test/support/ports.ts';
 import { Authority } from '../../transport-ws/test/certificates.ts';
-import { checkStart } from '../src/check-start.ts';
+import { checkStart } from '../src/start/check-start.ts';
 import { closeAll, closesLater } from './alone.ts';
 import { until } from './sockets.ts';
 

@@ -53,4 +53,5 @@ export {
   type DiscoveryOptions,
   type DiscoveryPorts,
   type NodeFolder,
-} from './discovery.ts';
+} from './cluster/discovery.ts';
+export { assign, type Demand, type Site } from './cluster/assignment.ts';

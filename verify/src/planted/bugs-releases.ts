@@ -94,8 +94,8 @@ export const releaseBugs = {
     probe('openPeers'),
     {
       file: services('api/service-options'),
-      find: '!(nodes?.length > 1)',
-      replace: '!(nodes?.length > 2)',
+      find: '!(nodes?.length > 1 ||',
+      replace: '!(nodes?.length > 2 ||',
     },
   ),
 

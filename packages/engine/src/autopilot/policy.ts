@@ -8,10 +8,9 @@
  */
 
 import type { TargetMember } from '@gaios/config-sm';
-import { assign, type Demand } from '@gaios/config-sm/internal';
 import type { Order } from '@gaios/proto';
 import { isSameAddress } from '@gaios/sm-base';
-import { vacatedAddress } from '@gaios/sm-base/internal';
+import { assign, vacatedAddress, type Demand } from '@gaios/sm-base/internal';
 import { NODES_MAX } from '../api/limits.ts';
 import { Cluster, membersOf, type Facts, type GroupFacts, type NodeFacts } from './facts.ts';
 

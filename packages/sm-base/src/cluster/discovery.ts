@@ -1,6 +1,6 @@
 /** What a node with the option `discover` needs besides the ports of ports.ts, before it has an id and afterwards. */
 
-import type { LogStorage } from './ports.ts';
+import type { LogStorage } from '../ports.ts';
 
 /** Questions between processes that need not be members. Both sides prove the cluster's name and credentials. */
 export interface DiscoveryNetwork {

@@ -24,10 +24,10 @@ import {
 } from '@gaios/operations/internal';
 import { GaiosError, printable, type Clock } from '@gaios/sm-base';
 import type { DiscoveryPorts } from '@gaios/sm-base/internal';
-import { restorePorts } from './examine-checkpoint.ts';
+import { restorePorts } from '../examine-checkpoint.ts';
 import { discoveryPorts } from './open-ports.ts';
-import { warnProcess } from './process-warnings.ts';
-import type { OpenedRelease } from './releases.ts';
+import { warnProcess } from '../process-warnings.ts';
+import type { OpenedRelease } from '../releases.ts';
 
 export interface Discovered {
   readonly arrival: Arrival;

@@ -9,7 +9,7 @@ import { checkOptions, type CheckedNodeOptions, type NodeOptions } from '@gaios/
 import { checkPerformers, tlsOf } from '@gaios/services/internal';
 import { GaiosError, isSameAddress, parseAddress } from '@gaios/sm-base';
 import { checkPorts } from './open-ports.ts';
-import { fittedTo, openRelease, type OpenedRelease } from './releases.ts';
+import { fittedTo, openRelease, type OpenedRelease } from '../releases.ts';
 
 export interface CheckedStart {
   /** Those that were given, with the defaults that follow from the release. */
