@@ -20,8 +20,8 @@ import type { CheckedOptions } from '../api/options.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { ClusterIdentity } from '../identity/cluster-identity.ts';
 import { decodeRecord, NodeRecordKeeper } from '../identity/node-record.ts';
-import { removedReason } from '../identity/notices.ts';
 import { storedIncarnation } from '../recovery/bootstrap.ts';
+import { emptyFolderAdvice } from '../util/advice.ts';
 import { FORGOTTEN, type Answer, type MemberCard } from './cards.ts';
 import { Discovery } from './discovery.ts';
 import { allOrUntil, EmptyNode } from './empty-node.ts';
@@ -111,8 +111,10 @@ class Arriving {
     const answers = replies.flatMap(({ answer }) => answer ?? []);
     const standing = answers.find((answer) => answer.standing !== undefined)?.standing;
     const { nodeId } = disk.card;
-    if (standing === 'removed')
-      throw new GaiosError('NOT_A_MEMBER', removedReason(nodeId), { facts: { nodeId } });
+    if (standing === 'removed') {
+      const detail = `node ${nodeId} was removed from its cluster by an operator. To let it join as a new node, ${emptyFolderAdvice(nodeId)}`;
+      throw new GaiosError('NOT_A_MEMBER', detail, { facts: { nodeId } });
+    }
     if (standing !== 'forgotten') return this.#arrival(disk, disk.group0?.members ?? [], { answers });
     telemetry.log('warn', 'the cluster has replaced this node, so it sets its data aside, and joins anew', {
       nodeId,
