@@ -2,7 +2,7 @@
 
 import type { Container } from './format.ts';
 import type { KeyBudget } from './key-budget.ts';
-import { stepOf } from './path.ts';
+import { stepOf, type Nested } from './path.ts';
 
 type Properties = Record<string, unknown>;
 
@@ -25,7 +25,9 @@ const create = (kind: Container, entries: number): object => {
 const beginsWithDigit = (key: string): boolean =>
   key.length > 0 && key.charCodeAt(0) >= 0x30 && key.charCodeAt(0) <= 0x39;
 
-export class Builder {
+export class Builder implements Nested<Builder> {
+  readonly outer: Builder | undefined;
+  readonly depth: number;
   kind: Container;
   target: object;
   /** References may exist to the target, so it cannot be replaced. */
@@ -42,11 +44,21 @@ export class Builder {
   /** Where the container begins in the input. */
   readonly start: number;
   private key: unknown;
+  /** The object has that key already, or inherits it. */
+  private hasKey = false;
   /** The keys in the order of the input, once that may differ from the order in which the object lists them. */
   private order: string[] | undefined;
   private readonly budget: KeyBudget | undefined;
 
-  constructor(kind: Container, entries: number, start: number, budget: KeyBudget | undefined) {
+  constructor(
+    outer: Builder | undefined,
+    kind: Container,
+    entries: number,
+    start: number,
+    budget: KeyBudget | undefined,
+  ) {
+    this.outer = outer;
+    this.depth = (outer?.depth ?? 0) + 1;
     this.budget = budget;
     this.kind = kind;
     this.target = create(kind, entries);
@@ -89,11 +101,12 @@ export class Builder {
       this.becomeMap();
     }
     this.key = key;
+    this.hasKey = this.kind !== 'map' && (key as string) in this.target;
     if (this.isTrusted) return undefined;
     const isRepeated =
       this.kind === 'map'
         ? (this.target as Map<unknown, unknown>).has(key)
-        : Object.hasOwn(this.target, key as string);
+        : this.hasKey && Object.hasOwn(this.target, key as string);
     return isRepeated ? 'a key occurs twice in a map' : undefined;
   }
 
@@ -126,7 +139,7 @@ export class Builder {
     }
     this.order?.push(key);
     // Assigning to an inherited name would call the setter of `__proto__`, or fail if the prototype is frozen.
-    if (key in Object.prototype)
+    if (this.hasKey)
       Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
     else object[key] = value;
   }

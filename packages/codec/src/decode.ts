@@ -5,7 +5,7 @@ import { Builder } from './builder.ts';
 import * as cbor from './format.ts';
 import { KeyBudget } from './key-budget.ts';
 import { isBytes } from './kinds.ts';
-import { pathOf } from './path.ts';
+import { framesOf, pathOf } from './path.ts';
 import { Reader } from './reader.ts';
 
 /** Stands for a container whose items follow. */
@@ -20,7 +20,8 @@ export class Decoder {
    */
   budget: KeyBudget | undefined;
   private readonly reader: Reader;
-  private readonly open: Builder[] = [];
+  /** The innermost container that is open. */
+  private open: Builder | undefined;
   /** The items that references may name. Only a state has them. */
   private readonly shared: unknown[] | undefined;
   /** Gets each object that is made. */
@@ -34,17 +35,18 @@ export class Decoder {
 
   /** Reads one item with all that it holds. If the reader throws, a further call goes on from where the reader stands. */
   item(): unknown {
-    const { open, reader } = this;
+    const { reader } = this;
     for (;;) {
+      const builder = this.open;
       let item: unknown;
-      if (open.length > 0 && this.isComplete(open[open.length - 1]!)) {
-        const builder = open.pop()!;
+      if (builder !== undefined && this.isComplete(builder)) {
+        this.open = builder.outer;
         item = builder.finish();
         reader.start = builder.start;
       } else item = this.read();
       if (item === OPENED) continue;
-      if (open.length === 0) return item;
-      const refusal = open[open.length - 1]!.add(item);
+      if (this.open === undefined) return item;
+      const refusal = this.open.add(item);
       if (refusal !== undefined) reader.refuse(refusal);
     }
   }
@@ -74,7 +76,7 @@ export class Decoder {
   /** A container is noted while it is still empty, because its own items may refer to it. */
   private note(item: unknown, isShared: boolean): unknown {
     if (!isShared) return item;
-    const builder = item === OPENED ? this.open.at(-1) : undefined;
+    const builder = item === OPENED ? this.open : undefined;
     if (builder !== undefined) builder.isShared = true;
     this.shared?.push(builder === undefined ? item : builder.target);
     return item;
@@ -133,9 +135,9 @@ export class Decoder {
 
   private begin(kind: cbor.Container, initial: number): typeof OPENED {
     const { open, reader } = this;
-    if (this.shared === undefined && open.length === cbor.VALUE_DEPTH_MAX) {
+    if (this.shared === undefined && open?.depth === cbor.VALUE_DEPTH_MAX) {
       const limit = cbor.VALUE_DEPTH_MAX;
-      const path = pathOf('value', open, ({ step }) => step);
+      const path = pathOf('value', framesOf(open), ({ step }) => step);
       throw new GaiosError(
         'VALUE_TOO_LARGE',
         `value is too large at ${path}: the limit is ${limit} levels of nesting`,
@@ -144,9 +146,9 @@ export class Decoder {
         },
       );
     }
-    const builder = new Builder(kind, reader.count(initial), reader.start, this.budget);
+    const builder = new Builder(open, kind, reader.count(initial), reader.start, this.budget);
     builder.isTrusted = !reader.isBounded;
-    open.push(builder);
+    this.open = builder;
     this.made(builder.target);
     return OPENED;
   }

@@ -9,6 +9,7 @@ import { Writer } from './writer.ts';
 
 const EXACT = { dates: 'keep', buffers: 'keep' } as const;
 const PLAIN = { dates: 'refuse', buffers: 'flatten' } as const;
+const OWN = { name: 'value', isChecked: true, ...PLAIN } as const;
 
 /**
  * Encodes a value as a tree: an object that occurs twice is written twice. `bytesMax` bounds the result, by default to
@@ -29,6 +30,10 @@ export const encodeValue = (
  */
 export const encodePooled = (value: unknown, options?: ValueOptions, headerBytes = 0): Uint8Array =>
   written(value, options).finishPooled(headerBytes);
+
+/** Like `encodePooled`, for plain data that Gaios has made itself. It has no limit of size, and its properties are not inspected. */
+export const encodeOwn = (value: unknown, headerBytes: number): Uint8Array =>
+  new Encoder(new Writer(Infinity), OWN).encode(value).finishPooled(headerBytes);
 
 type ValueOptions = Parameters<typeof encodeValue>[1];
 

@@ -17,7 +17,7 @@ import {
   type Pinned,
 } from './lazy.ts';
 import type { Overlaps } from './overlaps.ts';
-import { pathOf, stepOf } from './path.ts';
+import { framesOf, pathOf, stepOf, type Nested } from './path.ts';
 import type { Sharing } from './sharing.ts';
 import { LimitExceeded, type Writer } from './writer.ts';
 
@@ -50,7 +50,7 @@ export interface EncoderOptions {
 }
 
 /** A container that is being written. */
-interface Frame {
+interface Frame extends Nested<Frame> {
   readonly kind: cbor.Container;
   readonly source: object;
   /** The elements of an array, or the keys of an object. */
@@ -83,7 +83,8 @@ const keysOf = (object: object): readonly unknown[] => {
 
 export class Encoder {
   hasDates = false;
-  private readonly frames: Frame[] = [];
+  /** The innermost container. */
+  private frame: Frame | undefined;
   private readonly writer: Writer;
   private readonly options: EncoderOptions;
   /** The pieces of an item that is too long for one. They come before the next item. */
@@ -98,16 +99,15 @@ export class Encoder {
 
   /** For a writer with bounds, which it returns. */
   encode(root: unknown): Writer {
-    const { frames } = this;
     try {
       this.write(root);
-      while (frames.length > 0) this.advance();
+      while (this.frame !== undefined) this.advance(this.frame);
       return this.writer;
     } catch (error) {
       if (!(error instanceof LimitExceeded)) throw error;
       const { name } = this.options;
-      const path = pathOf(name, frames, stepInto);
-      const where = frames.length === 0 ? '' : ` at ${path}`;
+      const path = pathOf(name, framesOf(this.frame), stepInto);
+      const where = this.frame === undefined ? '' : ` at ${path}`;
       throw new GaiosError('VALUE_TOO_LARGE', `${name} is too large${where}: ${error.message}`, {
         facts: { path, limit: error.limit },
       });
@@ -134,21 +134,19 @@ export class Encoder {
       left > 0 && this.writer.length < PIECE_BYTES && this.long === undefined;
       left--
     ) {
-      if (this.frames.length > 0) this.advance();
+      if (this.frame !== undefined) this.advance(this.frame);
       else if (waiting.length > 0) this.write(waiting.pop());
       else return false;
     }
     return true;
   }
 
-  private advance(): void {
-    const { frames } = this;
-    const frame = frames[frames.length - 1]!;
+  private advance(frame: Frame): void {
     if (frame.changes !== this.changes) {
       frame.kept ??= this.keptOf(frame.source);
       frame.changes = this.changes;
     }
-    if (++frame.index >= frame.count) frames.pop();
+    if (++frame.index >= frame.count) this.frame = frame.outer;
     else if (frame.kept !== undefined) this.writeKept(frame, frame.kept);
     else if (frame.iterator !== undefined) this.writeNext(frame, frame.iterator);
     else if (frame.kind === 'array') this.writeElement(frame);
@@ -270,9 +268,9 @@ export class Encoder {
   }
 
   private checkNesting(object: object): void {
-    for (const { source } of this.frames)
-      if (source === object) this.refuse('it contains itself; refer to it by an id');
-    if (this.frames.length === cbor.VALUE_DEPTH_MAX && this.writer.isBounded)
+    for (let frame = this.frame; frame !== undefined; frame = frame.outer)
+      if (frame.source === object) this.refuse('it contains itself; refer to it by an id');
+    if (this.frame?.depth === cbor.VALUE_DEPTH_MAX && this.writer.isBounded)
       throw new LimitExceeded(cbor.VALUE_DEPTH_MAX, 'levels of nesting');
   }
 
@@ -280,7 +278,7 @@ export class Encoder {
     const { length } = kept.values;
     this.writeHead(kind, length);
     this.push(kind, source, kind === 'map' ? 2 * length : length, kept.keys);
-    this.frames.at(-1)!.kept = kept;
+    this.frame!.kept = kept;
   }
 
   private openArray(array: readonly unknown[]): void {
@@ -316,8 +314,21 @@ export class Encoder {
     items: readonly unknown[],
     iterator?: Iterator<unknown>,
   ): void {
-    const { frames, changes } = this;
-    frames.push({ kind, source, items, iterator, count, index: -1, entry: NONE, kept: undefined, changes });
+    const { frame: outer, changes } = this;
+    const depth = (outer?.depth ?? 0) + 1;
+    this.frame = {
+      outer,
+      depth,
+      kind,
+      source,
+      items,
+      iterator,
+      count,
+      index: -1,
+      entry: NONE,
+      kept: undefined,
+      changes,
+    };
   }
 
   private writeHead(kind: cbor.Container, count: number): void {
@@ -332,7 +343,7 @@ export class Encoder {
   }
 
   private refuse(reason: string): never {
-    const path = pathOf(this.options.name, this.frames, stepInto);
+    const path = pathOf(this.options.name, framesOf(this.frame), stepInto);
     throw new GaiosError('NOT_ENCODABLE', `${path} cannot be encoded: ${reason}`, { facts: { path } });
   }
 }

@@ -1,5 +1,6 @@
 /** `@gaios/codec/internal`: for the other packages of Gaios. It may change in any release. */
 export { decodeArgument, decodeLoggedState } from './decode.ts';
+export { encodeOwn } from './encode.ts';
 export { Encoded } from './encoded.ts';
 export { KeyBudget } from './key-budget.ts';
 export { measurePinned } from './encode-pieces.ts';

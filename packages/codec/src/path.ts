@@ -29,6 +29,20 @@ export const stepOf = (kind: Container, index: number, key: unknown): string => 
   return name.length <= KEY_LENGTH_MAX && /^[A-Za-z_$][\w$]*$/.test(name) ? `.${name}` : `[${quote(name)}]`;
 };
 
+/** A container on a stack. The stack is a linked list, since V8 would give an array room for 17 of them. */
+export interface Nested<Frame> {
+  readonly outer: Frame | undefined;
+  /** 1 for the root. */
+  readonly depth: number;
+}
+
+/** The frames of a stack, the root first. */
+export const framesOf = <Frame extends Nested<Frame>>(innermost: Frame | undefined): Frame[] => {
+  const frames: Frame[] = [];
+  for (let frame = innermost; frame !== undefined; frame = frame.outer) frames.push(frame);
+  return frames.toReversed();
+};
+
 export const pathOf = <Frame>(
   root: string,
   frames: readonly Frame[],

@@ -15,6 +15,8 @@ export class LimitExceeded extends Error {
 }
 
 export const INITIAL_BYTES = 8192;
+/** Up to this length, a loop copies faster than a view can be made. */
+const COPY_LOOP_MAX = 64;
 const float = new DataView(new ArrayBuffer(8));
 
 /** Allocating a buffer takes longer than encoding a small value, so one is kept. A writer that uses it takes it away. */
@@ -48,7 +50,8 @@ export class Writer {
   finishPooled(headerBytes: number): Uint8Array {
     if (this.bytes.length === INITIAL_BYTES) spare = this.bytes;
     const copy = allocatePooled(headerBytes + this.length);
-    copy.set(this.bytes.subarray(0, this.length), headerBytes);
+    if (this.length > COPY_LOOP_MAX) copy.set(this.bytes.subarray(0, this.length), headerBytes);
+    else for (let at = 0; at < this.length; at++) copy[headerBytes + at] = this.bytes[at]!;
     return copy;
   }
 

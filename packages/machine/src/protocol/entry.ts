@@ -5,7 +5,8 @@
  * from looking like a newer format, which would stall the group.
  */
 
-import { decodeValue, encodePooled } from '@gaios/codec';
+import { decodeValue } from '@gaios/codec';
+import { encodeOwn } from '@gaios/codec/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { format1, format2 } from './entry-kinds.ts';
 import type { AnyRow, CommandEntry, CommandsEntry, Entry, Kind } from './entry-kinds.ts';
@@ -14,13 +15,12 @@ import { revisionOf, SQL_REVISION } from './revisions.ts';
 /** The highest format that this version of Gaios reads. */
 export const ENTRY_FORMAT = 3;
 
-const MAGIC = [0xff, 0x47, 0x4d];
+const MAGIC = Uint8Array.of(0xff, 0x47, 0x4d);
 const FORMAT_AT = 3;
 const KIND_AT = 4;
 const NONCE_AT = 5;
 const SEED_AT = NONCE_AT + 16;
 const SEED_END = SEED_AT + 16;
-const UNBOUNDED = { bytesMax: Infinity };
 
 interface Format {
   readonly number: number;
@@ -52,7 +52,7 @@ export const encodeEntry = (entry: Entry, random: { nextInteger(): number }): Ui
   const { number, rows, kinds, fieldsAt } = version === undefined ? FORMAT_1 : strict;
   const own = (rows[kind] as AnyRow).fields(entry);
   const fields = number === 1 ? own : number === 2 ? [version, ...own] : [version, revision, ...own];
-  const value = encodePooled(fields, UNBOUNDED, fieldsAt);
+  const value = encodeOwn(fields, fieldsAt);
   value.set(MAGIC);
   value[FORMAT_AT] = number;
   value[KIND_AT] = kinds.indexOf(kind);
