@@ -67,8 +67,8 @@ export const releaseBugs = {
   ),
   'chance-shared': bug('releases', "a tracer draws a handler's random numbers", probe('ownChance'), {
     file: machine('determinism/agreed-globals'),
-    find: '(agreed.ofProcess ?? agreed.random)().next()',
-    replace: 'agreed.random().next()',
+    find: 'agreed.streams.ofProcess.next()',
+    replace: 'agreed.streams.globals.next()',
   }),
 
   // W2

@@ -471,9 +471,9 @@ export const strictBugs = {
     'the statements of a handler draw the same numbers',
     onSqlite,
     {
-      file: TRANSACTIONS,
-      find: 'statements++',
-      replace: 'statements',
+      file: machine('determinism/handler-streams'),
+      find: 'this.#statements++',
+      replace: 'this.#statements',
     },
   ),
   'new-rule-before-its-entry': bug(

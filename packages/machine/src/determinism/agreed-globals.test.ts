@@ -5,10 +5,10 @@ import { SeededRandom } from './seeded-random.ts';
 
 const NOW_MS = 1_000_000_000_000;
 const generator = (stream = 'globals') => new SeededRandom(Uint8Array.of(1, 2, 3), stream);
-const always = (random) => () => random;
+const always = (random) => ({ globals: random, ofProcess: random });
 const clone = ((...given: unknown[]) => ['cloned', ...given]) as typeof structuredClone;
 const agreed = <T>(body: () => T): T =>
-  withAgreedGlobals({ nowMs: NOW_MS, random: always(generator()) }, clone, body);
+  withAgreedGlobals({ nowMs: NOW_MS, streams: always(generator()) }, clone, body);
 
 const globals = (): unknown[] => [
   Date,
@@ -83,7 +83,7 @@ test('an inner call has its own values, and the outer one goes on afterwards', (
   const before = globals();
   const draw = () => [Date.now(), Math.random(), structuredClone(0)];
   const inner = () =>
-    withAgreedGlobals({ nowMs: 7, random: always(generator('inner')) }, (value) => value, draw);
+    withAgreedGlobals({ nowMs: 7, streams: always(generator('inner')) }, (value) => value, draw);
   const twin = generator();
   expect(agreed(() => [draw(), inner(), draw()])).toEqual([
     [NOW_MS, twin.next(), ['cloned', 0]],
@@ -95,7 +95,7 @@ test('an inner call has its own values, and the outer one goes on afterwards', (
 
 test('a kept reference gives real values afterwards, and agreed ones in the next call', () => {
   const random = generator();
-  const kept = withAgreedGlobals({ nowMs: 7, random: () => random }, clone, () => ({
+  const kept = withAgreedGlobals({ nowMs: 7, streams: always(random) }, clone, () => ({
     Date,
     now: Date.now,
     random: Math.random,

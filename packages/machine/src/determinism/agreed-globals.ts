@@ -7,19 +7,14 @@
  */
 
 import { redirectCalendars } from './other-clocks.ts';
+import type { HandlerStreams } from './handler-streams.ts';
 import type { SeededRandom } from './seeded-random.ts';
 
 interface Agreed {
   readonly nowMs: number;
-  /** The source of agreed random numbers. Without it, only the clock is replaced. */
-  readonly random?: () => SeededRandom;
-  /**
-   * The random stream for the rest of the process, such as a tracer that wraps `console`. It is set if the code draws
-   * through `agreedRandom`.
-   */
-  readonly ofProcess?: (() => SeededRandom) | undefined;
-  /** Reserves a stream for one SQL statement. The result starts that stream, also after the body has ended. */
-  readonly nextStream?: (step?: number) => () => SeededRandom;
+  /** The sources of agreed random numbers. Without them, only the clock is replaced. */
+  readonly streams?: Pick<HandlerStreams, 'globals' | 'ofProcess'> &
+    Partial<Pick<HandlerStreams, 'ofNextStatement'>>;
 }
 
 type Uuid = Crypto['randomUUID'];
@@ -31,7 +26,7 @@ let clone: typeof structuredClone | undefined;
 let areCalendarsRedirected = false;
 
 /** The random stream for the `Math` and `crypto` of a release. Undefined while no body runs. */
-export const agreedRandom = (): SeededRandom | undefined => agreed?.random?.();
+export const agreedRandom = (): SeededRandom | undefined => agreed?.streams?.globals;
 
 /** The agreed time and random stream, for SQL. Undefined while no body runs. */
 export const agreedValues = (): Agreed | undefined => agreed;
@@ -69,15 +64,15 @@ const dateFor = replacer<DateConstructor>((real) => {
 const nowFor = replacer<() => number>((real) => () => (agreed === undefined ? real() : agreed.nowMs));
 
 const randomFor = replacer<() => number>(
-  (real) => () => (agreed?.random === undefined ? real() : (agreed.ofProcess ?? agreed.random)().next()),
+  (real) => () => (agreed?.streams === undefined ? real() : agreed.streams.ofProcess.next()),
 );
 
 const uuidFor = replacer<Uuid>(
   (real) =>
     (...given) =>
-      agreed?.random === undefined
+      agreed?.streams === undefined
         ? real.apply(crypto, given)
-        : ((agreed.ofProcess ?? agreed.random)().uuid() as ReturnType<Uuid>),
+        : (agreed.streams.ofProcess.uuid() as ReturnType<Uuid>),
 );
 
 const cloneFor = replacer<typeof structuredClone>(
@@ -97,7 +92,7 @@ const uuidOwner = (): Crypto | undefined => {
 /**
  * Runs `body`, and restores the globals before it returns or throws. Meanwhile `Date.now()`, `new Date()`, `Date()`,
  * `Intl.DateTimeFormat` and `Temporal.Now` tell `values.nowMs`; `Math.random()` and the global `crypto.randomUUID()` draw
- * from `values.random`; and `structuredClone` calls `cloneValue`. Calls may nest.
+ * from `values.streams`; and `structuredClone` calls `cloneValue`. Calls may nest.
  *
  * A reference that was taken before, such as `const { random } = Math` or a subclass of `Date` at the top of a module,
  * still gives real values.

@@ -24,7 +24,7 @@ export const initialStateVaries = (machineClass: Class, isInEntry: boolean): boo
 const initialAt = (machineClass: Class, nowMs: number): Uint8Array => {
   const random = new SeededRandom(new Uint8Array(16), `initial state ${nowMs}`);
   const { state } = withAgreedGlobals(
-    { nowMs, random: () => random },
+    { nowMs, streams: { globals: random, ofProcess: random } },
     structuredClone,
     () => new machineClass(),
   );

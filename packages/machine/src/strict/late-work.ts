@@ -6,7 +6,7 @@
  * Late work never changes a verdict: a library may start some on one replica and not on another.
  *
  * `AsyncLocalStorage` would slow down every promise of the process, and cannot catch errors. These hooks are installed only
- * while a handler runs, or one of its promises is pending.
+ * from a handler until the next microtask, and while one of its promises is pending.
  */
 
 import { types } from 'node:util';
@@ -38,12 +38,14 @@ interface Frame {
   readonly work: Work;
   readonly isLate: boolean;
   readonly outer: Frame | undefined;
-  readonly restore: (() => void) | undefined;
+  /** Only in the outermost frame. */
+  readonly replaced: Schedulers | undefined;
   promises: Promise<unknown>[] | undefined;
 }
 
 // Hooks and globals belong to the process, so these cannot be kept in an instance.
 let frame: Frame | undefined;
+let stopInitHook: (() => void) | undefined;
 let stopCallbackHooks: (() => void) | undefined;
 const pending = new WeakMap<Promise<unknown>, Work>();
 let pendingCount = 0;
@@ -78,14 +80,14 @@ export const followLateWork = <T>(run: Run, handler: () => T): T => {
 };
 
 const enter = (work: Work, isLate: boolean): void => {
-  frame = { work, isLate, outer: frame, restore: frame ? undefined : install(), promises: undefined };
+  frame = { work, isLate, outer: frame, replaced: frame ? undefined : install(), promises: undefined };
 };
 
 const leave = (): void => {
-  const { work, outer, restore, promises } = frame!;
+  const { work, outer, replaced, promises } = frame!;
   // The promises that `awaitEnd` makes belong to no handler.
   frame = undefined;
-  restore?.();
+  if (replaced !== undefined) restore(replaced);
   if (promises !== undefined) for (const promise of promises) void awaitEnd(promise, work);
   frame = outer;
 };
@@ -103,11 +105,24 @@ const report = (work: Work, thrown: unknown): void => {
 
 // Promises
 
+const SETTLED = Promise.resolve();
+
 const onInit = (promise: Promise<unknown>): void => {
   if (frame === undefined) return;
   frame.work.hasLeftWork = true;
   frame.work.label ??= labelOf?.();
   (frame.promises ??= []).push(promise);
+};
+
+/** To install the hook takes longer than a small handler, so it stays for the handlers that follow at once. */
+const installInitHook = (): void => {
+  stopInitHook = v8.promiseHooks.onInit(onInit) as () => void;
+  void SETTLED.then(removeInitHook);
+};
+
+export const removeInitHook = (): void => {
+  stopInitHook?.();
+  stopInitHook = undefined;
 };
 
 /** V8 calls these around each callback, with the promise that `then` or `await` has made for it. */
@@ -180,23 +195,27 @@ const microtaskFor = replacer({ countsAsWork: true });
 /** Each `console.log` calls it. */
 const tickFor = replacer({ countsAsWork: false });
 
-/** Returns the function that undoes it. */
-const install = (): (() => void) => {
+type Schedulers = Pick<typeof globalThis, 'setTimeout' | 'setInterval' | 'setImmediate' | 'queueMicrotask'> &
+  Pick<NodeJS.Process, 'nextTick'>;
+
+/** Returns what it has replaced. */
+const install = (): Schedulers => {
   const { setTimeout, setInterval, setImmediate, queueMicrotask } = globalThis;
   // oxlint-disable-next-line typescript/unbound-method
   const { nextTick } = process;
-  const stopHook = v8.promiseHooks.onInit(onInit) as () => void;
+  if (stopInitHook === undefined) installInitHook();
   globalThis.setTimeout = timeoutFor(setTimeout);
   globalThis.setInterval = intervalFor(setInterval);
   globalThis.setImmediate = immediateFor(setImmediate);
   globalThis.queueMicrotask = microtaskFor(queueMicrotask);
   process.nextTick = tickFor(nextTick);
-  return () => {
-    stopHook();
-    globalThis.setTimeout = setTimeout;
-    globalThis.setInterval = setInterval;
-    globalThis.setImmediate = setImmediate;
-    globalThis.queueMicrotask = queueMicrotask;
-    process.nextTick = nextTick;
-  };
+  return { setTimeout, setInterval, setImmediate, queueMicrotask, nextTick };
+};
+
+const restore = ({ setTimeout, setInterval, setImmediate, queueMicrotask, nextTick }: Schedulers): void => {
+  globalThis.setTimeout = setTimeout;
+  globalThis.setInterval = setInterval;
+  globalThis.setImmediate = setImmediate;
+  globalThis.queueMicrotask = queueMicrotask;
+  process.nextTick = nextTick;
 };

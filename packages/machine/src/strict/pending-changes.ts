@@ -85,6 +85,7 @@ export class PendingChanges implements Changes {
   apply(): void {
     const { store, header } = this.#operation;
     header.limits = this.#limits;
+    if ((this.#timers ?? this.#effects ?? this.#messages ?? this.#events) === undefined) return;
     for (const { name, key, dueMs, payload, isDuration } of this.#timers?.values() ?? []) {
       stopWaiting(store, header, name, key);
       cancelDuration(store, header, name, key);

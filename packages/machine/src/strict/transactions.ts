@@ -3,9 +3,8 @@
 import { types } from 'node:util';
 import { GaiosError } from '@gaios/sm-base';
 import { withAgreedGlobals } from '../determinism/agreed-globals.ts';
+import { HandlerStreams } from '../determinism/handler-streams.ts';
 import { runtimeFailure, throwIfRuntimeFailure } from '../determinism/runtime-failure.ts';
-import { SeededRandom } from '../determinism/seeded-random.ts';
-import { seedOf } from '../protocol/entry.ts';
 import { featuresOf } from '../protocol/features.ts';
 import type { StrictContext } from '../protocol/members.ts';
 import { MESSAGE_BYTES_MAX } from '../protocol/messages.ts';
@@ -218,40 +217,18 @@ export const report = (observer: Observer, verdict: Verdict, reply?: Reply): voi
   if (verdict.status === 'failed') observer.failed(verdict.failure, reply);
 };
 
-/**
- * Runs `body` with the agreed time and random numbers. Each handler of an entry has its own streams. The globals have
- * one more, so that a library which draws a number for itself does not change what `at.random` gives. From API
- * `level` 2, a release has that stream to itself.
- */
+/** Runs `body` with the agreed time and random numbers. Each handler of an entry has its own streams. `level`: the API level of its release. */
 export const withContext = <T>(
   { value, header: { nowMs } }: { readonly value: Uint8Array; readonly header: { readonly nowMs: number } },
   number: number,
   body: (at: StrictContext) => T,
   level?: number,
 ): T => {
-  // Most handlers draw nothing.
-  let own: SeededRandom | undefined;
-  let globals: SeededRandom | undefined;
-  const ownStream = (): SeededRandom => (own ??= new SeededRandom(seedOf(value), `at ${number}`));
-  const random = (): SeededRandom => (globals ??= new SeededRandom(seedOf(value), `globals ${number}`));
-  const at = { nowMs, random: () => ownStream().next(), uuid: () => ownStream().uuid() };
-  let others: SeededRandom | undefined;
-  const ofProcess = featuresOf(1, level).ownGlobal
-    ? () => (others ??= new SeededRandom(seedOf(value), `process ${number}`))
-    : undefined;
-  let statements = 0;
-  let seed: Uint8Array | undefined;
-  let lastStep: number | undefined;
-  const nextStream = (step?: number): (() => SeededRandom) => {
-    // Each step of a migration counts anew: a node that still has a `SqliteMachine` ran the first steps at its start.
-    if (step !== lastStep) [lastStep, statements] = [step, 0];
-    const part = step === undefined ? number : `step ${step}`;
-    const statement = statements++;
-    return () => new SeededRandom((seed ??= Uint8Array.from(seedOf(value))), `sql ${part} ${statement}`);
-  };
+  const streams = new HandlerStreams(value, number, featuresOf(1, level).ownGlobal);
+  const at = { nowMs, random: () => streams.own.next(), uuid: () => streams.own.uuid() };
   let hasBegun = false;
   try {
-    return withAgreedGlobals({ nowMs, random, ofProcess, nextStream }, cloneDraft, () => {
+    return withAgreedGlobals({ nowMs, streams }, cloneDraft, () => {
       hasBegun = true;
       return body(at);
     });

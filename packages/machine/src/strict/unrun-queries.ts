@@ -32,24 +32,25 @@ export const noteQuery = (query: BuiltQuery): (() => void) => {
 export const watchingQueries = <T>(handler: () => T, found: (query: BuiltQuery) => void): T => {
   const outer = current;
   const own: NonNullable<typeof current> = (current = {});
-  const report = (outcome: unknown): void => {
-    for (const query of own.unused ?? [])
-      if (query.kind === 'subquery' && isIn(outcome, query.built)) found({ ...query, kind: 'read' });
-      // A rejection would have undone the write. But it may rest on a read that only looked true.
-      else if (query.kind !== 'write' || !isRejection(outcome)) found(query);
-  };
   let result: T;
   try {
     result = handler();
   } catch (thrown) {
-    if (own.unused !== undefined && isRejection(thrown)) report(thrown);
+    if (own.unused !== undefined && isRejection(thrown)) report(own.unused, thrown, found);
     throw thrown;
   } finally {
     current = outer;
   }
   // An async handler fails with better advice.
-  if (own.unused !== undefined && !types.isPromise(result)) report(result);
+  if (own.unused !== undefined && !types.isPromise(result)) report(own.unused, result, found);
   return result;
+};
+
+const report = (unused: Set<BuiltQuery>, outcome: unknown, found: (query: BuiltQuery) => void): void => {
+  for (const query of unused)
+    if (query.kind === 'subquery' && isIn(outcome, query.built)) found({ ...query, kind: 'read' });
+    // A rejection would have undone the write. But it may rest on a read that only looked true.
+    else if (query.kind !== 'write' || !isRejection(outcome)) found(query);
 };
 
 /** Looks one level deep. A query further down fails the call too, when the result is encoded. */

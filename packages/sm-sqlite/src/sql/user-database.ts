@@ -239,14 +239,14 @@ export class UserDatabase implements MachineDatabase {
    * redone by itself.
    */
   #sourceOf({ sql, isAboutRows }: Summary): Source | undefined {
-    const { nowMs = 0, nextStream } = agreedValues() ?? {};
-    if (nextStream === undefined) return undefined;
+    const { nowMs = 0, streams } = agreedValues() ?? {};
+    if (streams?.ofNextStatement === undefined) return undefined;
     const own = this.#own;
     const dates =
       this.#storedDates ?? own.cache.schema?.storedDates ?? new StoredDates(own.value(DEFINITIONS) as string);
     this.#storedDates = isAboutRows ? dates : undefined;
     const mayStore = (name: string, count: number): boolean => dates.mayStore(sql, isAboutRows, name, count);
-    return { nowMs, random: nextStream(this.#step), mayStore };
+    return { nowMs, random: streams.ofNextStatement(this.#step), mayStore };
   }
 
   #execute({ sql, control, definition }: Summary): void {
