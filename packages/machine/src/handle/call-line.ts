@@ -34,7 +34,7 @@ export class CallLine<C extends Call = Call> extends CallQueue<C> {
   /** Whether a new call need not wait. */
   isOpen(): boolean {
     if (this.first !== undefined) return false;
-    if (this.#throttle.stands) this.#throttle.relax(this.underWay, this.#nowMs);
+    if (this.#throttle.stands) this.#throttle.relax(this.underWay, this.#nowMs());
     return !this.#throttle.stands;
   }
 
@@ -47,7 +47,7 @@ export class CallLine<C extends Call = Call> extends CallQueue<C> {
   next(admits?: (call: C) => boolean): C | undefined {
     const throttle = this.#throttle;
     for (let call = this.first; call !== undefined; call = this.first) {
-      if (throttle.stands && this.underWay >= throttle.limit(this.#nowMs)) break;
+      if (throttle.stands && this.underWay >= throttle.limit(this.#nowMs())) break;
       if (admits?.(call) === false && !call.isOver) break;
       this.shift();
       call.line = undefined;
@@ -57,24 +57,24 @@ export class CallLine<C extends Call = Call> extends CallQueue<C> {
   }
 
   refusesLate(call: Call): boolean {
-    const isLate = !call.isUnaccounted && this.#throttle.isLate(call, this.#nowMs);
+    const isLate = !call.isUnaccounted && this.#throttle.isLate(call, this.#nowMs());
     if (isLate) this.#refuse(call);
     return isLate;
   }
 
   /** The time of a call has run out in this line. It is refused if other calls are the reason. */
   timedOut(call: Call): void {
-    if (this.#throttle.isMoving(call, this.#nowMs)) this.#refuse(call);
+    if (this.#throttle.isMoving(call, this.#nowMs())) this.#refuse(call);
   }
 
   sent(call: Call): void {
-    call.enteredMs = this.#nowMs;
+    call.enteredMs = this.#nowMs();
     call.count = ++this.underWay;
   }
 
   answered(call: Call): void {
     this.underWay--;
-    this.#throttle.answered(call, call, this.#nowMs);
+    this.#throttle.answered(call, call, this.#nowMs());
     this.#throttle.served();
   }
 
@@ -82,19 +82,19 @@ export class CallLine<C extends Call = Call> extends CallQueue<C> {
   failed(call: Call, error?: unknown): boolean {
     this.underWay--;
     if (!(error instanceof GaiosError)) return false;
-    if (error.code === 'ABORTED') this.#throttle.left(call, this.#nowMs);
+    if (error.code === 'ABORTED') this.#throttle.left(call, this.#nowMs());
     if (!isTooLate(error)) return false;
     this.#throttle.stands = true;
     // With this fact, the time of the attempt was up. That of the call may be much longer.
     return error.facts['timeoutMs'] === undefined || 3 * call.leftMs < call.timeoutMs;
   }
 
-  get #nowMs(): number {
+  #nowMs(): number {
     return this.#parts.clock.monotonicMs();
   }
 
   #refuse(call: Call): void {
-    const atMs = this.#nowMs;
+    const atMs = this.#nowMs();
     if (this.#last === undefined || atMs - this.#last.atMs > ERROR_KEPT_MS) {
       const error = tooLate(this.#throttle.expectedWaitMs(call, atMs));
       this.#last = { error: new CallError(error, 'not-executed'), atMs };

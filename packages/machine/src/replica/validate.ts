@@ -35,23 +35,29 @@ export const validate = (
       facts: { name },
     });
   }
-  const conclude = (result: SchemaResult<unknown>): Uint8Array => {
-    if (!result.issues) return encodePooled(result.value, { name: 'argument', exact });
-    throw refusal(name, result.issues);
-  };
-  const failed = (cause: unknown): never => {
-    // A schema may try to encode a value, and its caller then gets the same error as without that.
-    if (cause instanceof GaiosError && cause.code === 'NOT_ENCODABLE') throw cause;
-    throw refusal(name, [{ message: cause instanceof Error ? cause.message : 'the schema threw' }], cause);
-  };
   let result: SchemaResult<unknown> | Promise<SchemaResult<unknown>>;
   try {
     guardZodPromises(schema);
     result = schema['~standard'].validate(value);
   } catch (cause) {
-    return failed(cause);
+    return failed(name, cause);
   }
-  return 'then' in result ? result.then(conclude, failed) : conclude(result);
+  if (!('then' in result)) return outputOf(name, result, exact);
+  return result.then(
+    (settled) => outputOf(name, settled, exact),
+    (cause: unknown) => failed(name, cause),
+  );
+};
+
+const outputOf = (name: string, result: SchemaResult<unknown>, exact: boolean): Uint8Array => {
+  if (!result.issues) return encodePooled(result.value, { name: 'argument', exact });
+  throw refusal(name, result.issues);
+};
+
+const failed = (name: string, cause: unknown): never => {
+  // A schema may try to encode a value, and its caller then gets the same error as without that.
+  if (cause instanceof GaiosError && cause.code === 'NOT_ENCODABLE') throw cause;
+  throw refusal(name, [{ message: cause instanceof Error ? cause.message : 'the schema threw' }], cause);
 };
 
 const refusal = (name: string, all: readonly SchemaIssue[], cause?: unknown): GaiosError => {

@@ -102,7 +102,7 @@ export class LocalMachine {
   }
 
   /** Whether the group is stalled only because a transaction did not fit on the disk. That was rolled back, so the state is sound. */
-  get #lacksRoom(): boolean {
+  #lacksRoom(): boolean {
     const { isStopped, executor } = this.group;
     const error = executor.stall?.error;
     const isFull = error instanceof GaiosError && error.code === 'STORAGE_FULL';
@@ -114,7 +114,7 @@ export class LocalMachine {
   /** Whether the machine has a version. Only a strict machine needs an entry for that. */
   get isBegun(): boolean {
     const hasEntry = (replica: MachineReplica, at: number): boolean => !isNew(replica.header(at));
-    return (this.#isBegun ||= this.#lacksRoom
+    return (this.#isBegun ||= this.#lacksRoom()
       ? hasEntry(this.replica, this.group.groupIdx)
       : this.peek(hasEntry) === true);
   }
@@ -134,7 +134,7 @@ export class LocalMachine {
 
   /** The version in force; undefined for a new strict machine. @throws GaiosError if the group refuses reads */
   inForce(): Definition | undefined {
-    if (!this.#lacksRoom) this.check();
+    if (!this.#lacksRoom()) this.check();
     return this.replica.inForce(this.group.groupIdx);
   }
 
@@ -153,24 +153,13 @@ export class LocalMachine {
   }
 
   /** See `UserCode.batched`. */
-  batched<T>(
-    kind: 'schema' | 'performer',
-    name: string,
-    body: () => T,
-    of?: Definition,
-  ): T | Promise<Awaited<T>> {
+  batched<T>(kind: 'performer', name: string, body: () => T, of?: Definition): T | Promise<Awaited<T>> {
     const run = { groupIdx: this.group.groupIdx, smId: this.replica.smId, kind, name };
     return this.shared.userCode.batched(run, body, of?.release?.hash);
   }
 
   /** See `UserCode.runAsync`. */
-  runAsyncCode<T>(
-    kind: 'schema' | 'performer',
-    name: string,
-    input: Input,
-    body: () => T,
-    of?: Definition,
-  ): T {
+  runAsyncCode<T>(kind: 'performer', name: string, input: Input, body: () => T, of?: Definition): T {
     const run = { groupIdx: this.group.groupIdx, smId: this.replica.smId, kind, name };
     return this.shared.userCode.runAsync(run, input, body, of?.release?.hash);
   }
@@ -182,19 +171,17 @@ export class LocalMachine {
     name: string,
     argument: Uint8Array,
   ): Uint8Array | Promise<Uint8Array> {
-    const input: Input = () => [definition.release?.hash, argument];
+    const { userCode } = this.shared;
+    const release = definition.release?.hash;
+    const run = { groupIdx: this.group.groupIdx, smId: this.replica.smId, kind: 'schema', name } as const;
+    const input: Input = () => [release, argument];
     const check = (): Uint8Array | Promise<Uint8Array> =>
-      this.runAsyncCode('schema', name, input, () => definition.check(kind, name, argument), definition);
-    const failed = (error: unknown): never => {
-      if (!(error instanceof Stopped)) throw error;
-      const detail = `the schema of ${definition.name}.${name} has not checked the argument: ${error.message}`;
-      throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { name, reason: 'TIME_LIMIT' } });
-    };
+      userCode.runAsync(run, input, () => definition.check(kind, name, argument), release);
     try {
-      const output = this.batched('schema', name, check, definition);
-      return isThenable(output) ? output.catch(failed) : output;
+      const output = userCode.batched(run, check, release);
+      return isThenable(output) ? output.catch((error) => schemaFailed(definition, name, error)) : output;
     } catch (error) {
-      return failed(error);
+      return schemaFailed(definition, name, error);
     }
   }
 
@@ -255,7 +242,7 @@ export class LocalMachine {
     lane?: ProposeCall['lane'],
   ): Promise<ReadResult> {
     // Only a local read may show the last state. Another replica may have had the room, and have answered.
-    if (options.consistency !== 'local' || !this.#lacksRoom) this.check();
+    if (options.consistency !== 'local' || !this.#lacksRoom()) this.check();
     if (query !== undefined) this.group.viewed();
     return this.group.read(options, query === undefined ? 0 : this.replica.smId, query, lane);
   }
@@ -318,6 +305,12 @@ export class LocalMachine {
     return this.peek((replica, groupIdx) => replica.header(groupIdx).eventsEmitted) ?? -1;
   }
 }
+
+const schemaFailed = (definition: Definition, name: string, error: unknown): never => {
+  if (!(error instanceof Stopped)) throw error;
+  const detail = `the schema of ${definition.name}.${name} has not checked the argument: ${error.message}`;
+  throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { name, reason: 'TIME_LIMIT' } });
+};
 
 /** A database from another node may hold the entry already. The session has the reply, which a repeat fetches. */
 const replyOf = ({ result }: ProposeResult<Reply | typeof EXECUTED_BEFORE>): Reply => {

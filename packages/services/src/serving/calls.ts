@@ -17,6 +17,7 @@ import { checkGroup } from './derived-keys.ts';
 import { idempotencyOf, withFirstAnswer } from '../machines/idempotency.ts';
 import { keyRefusal, proposeLegacy } from '../machines/legacy/commands.ts';
 import { readNearby } from '../machines/nearby.ts';
+import { GroupQuery } from '../machines/views/group-query.ts';
 import { checkBesideOwn } from '../releases/new-arguments.ts';
 import { refuseJobsOnCopy } from '../machines/commands/effects-off.ts';
 import type { CallRequest, Guard, NodeAnswer, NodeRequest, RequestOptions } from '../machines/requests.ts';
@@ -148,10 +149,11 @@ const checkCall = (
   request: Unchecked,
   left: TimeLeft,
   guard: Guard | undefined,
-): Checked | Promise<Checked> =>
-  andThen(authorize(validateArgument(machine, request, left), guard), (checked) =>
-    checkKey(machine, request, checked),
-  );
+): Checked | Promise<Checked> => {
+  const valid = validateArgument(machine, request, left);
+  if (guard === undefined && !isThenable(valid)) return checkKey(machine, request, valid);
+  return andThen(authorize(valid, guard), (checked) => checkKey(machine, request, checked));
+};
 
 /** Rejects a call whose derived key belongs to another group. */
 const checkKey = (
@@ -180,25 +182,38 @@ const validateArgument = (
 ): Checked | Promise<Checked> => {
   const { kind, name, argument, checkedBy } = request;
   if (checkedBy !== undefined) return { definition: checkerOf(machine, request), argument };
-  const by = (definition: Definition): Checked | Promise<Checked> =>
-    andThen(
-      isOwnCodeWaiting(machine, definition, request)
-        ? checkBesideOwn(machine, definition, request)
-        : machine.checkArgument(definition, kind, name, argument),
-      (output) => ({ definition, argument: output }),
-    );
-  const afterBarrier = (): Promise<Checked> => machine.rollout.prepare(kind, name, left()).then(by);
   const definition = machine.rollout.readyFor(kind, name);
-  if (definition === undefined) return afterBarrier();
-  if (definition === machine.replica.definition) return by(definition);
+  if (definition === undefined) return validateAfterBarrier(machine, request, left);
+  if (definition === machine.replica.definition) return validateBy(machine, definition, request);
   // If this replica lags, a later version may be in force, whose schema takes the argument.
   try {
-    const checked = by(definition);
-    return isThenable(checked) ? checked.catch(afterBarrier) : checked;
+    const checked = validateBy(machine, definition, request);
+    return isThenable(checked) ? checked.catch(() => validateAfterBarrier(machine, request, left)) : checked;
   } catch {
-    return afterBarrier();
+    return validateAfterBarrier(machine, request, left);
   }
 };
+
+const validateAfterBarrier = (
+  machine: MachineEndpoint,
+  request: Unchecked,
+  left: TimeLeft,
+): Promise<Checked> =>
+  machine.rollout
+    .prepare(request.kind, request.name, left())
+    .then((definition) => validateBy(machine, definition, request));
+
+const validateBy = (
+  machine: MachineEndpoint,
+  definition: Definition,
+  request: Unchecked,
+): Checked | Promise<Checked> =>
+  andThen(
+    isOwnCodeWaiting(machine, definition, request)
+      ? checkBesideOwn(machine, definition, request)
+      : machine.checkArgument(definition, request.kind, request.name, request.argument),
+    (argument) => ({ definition, argument }),
+  );
 
 const isOwnCodeWaiting = (
   { replica, rollout }: MachineEndpoint,
@@ -330,20 +345,11 @@ const confirmSession = async (
   if (gid !== machine.group.gid) throw new GaiosError('FOREIGN_SESSION', undefined, { facts: machine.facts });
 };
 
-/** The gid is read when the query runs, since a node that has just joined does not know it before. */
 const queryOf = (
   { group }: MachineEndpoint,
   { name, caller }: CallRequest,
   { definition, argument }: Checked,
-): ViewQuery => ({
-  name,
-  caller,
-  argument,
-  version: definition.version,
-  get gid() {
-    return group.gid;
-  },
-});
+): ViewQuery => new GroupQuery(group, { name, caller, argument, version: definition.version });
 
 const CHECKS_TIMED_OUT =
   'the call timed out while waiting for its schema, for the schema of an earlier command, or for clients.authorize if that is set';

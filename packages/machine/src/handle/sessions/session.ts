@@ -255,15 +255,17 @@ export class Session implements Sender {
         call.attempt(),
       )
       .then(
-        (reply) => this.#settle(slot, () => this.#replied(slot, reply)),
-        (error: unknown) => this.#settle(slot, () => this.#failed(call, error)),
+        (reply) => this.#settle(slot, reply),
+        (error: unknown) => this.#settle(slot, undefined, error),
       );
   }
 
-  #settle(slot: Slot, conclude: () => void): void {
+  /** An attempt has ended, with a reply or an error. */
+  #settle(slot: Slot, reply: Reply | undefined, error?: unknown): void {
     slot.isUnderWay = false;
     this.#bytesUnderWay -= slot.call.argument.length;
-    conclude();
+    if (reply === undefined) this.#failed(slot.call, error);
+    else this.#replied(slot, reply);
     if (!slot.call.isOver) {
       this.#mustRepeat = true;
       slot.call.wait(this.advance);

@@ -10,6 +10,7 @@ import type { Lane, TimeLeft } from '@gaios/engine/internal';
 import type { MachinesContext } from '../context.ts';
 import type { HandlerTimes } from '../load/handler-times.ts';
 import type { LocalMachine } from '../local-machine.ts';
+import { GroupQuery } from './group-query.ts';
 import { ReaderPool, type JobEnd } from './reader-pool.ts';
 import { SlowViews } from './slow-views.ts';
 import { replyOf, type ViewAnswer, type ViewJob } from './view-job.ts';
@@ -210,7 +211,7 @@ export class Views {
     file: SharedFile,
   ): Promise<JobEnd> {
     const { clock } = this.#context;
-    const job: ViewJob = { source: file.source, query: { ...query } };
+    const job: ViewJob = { source: file.source, query: { ...query, gid: query.gid } };
     let beganMs: number | undefined;
     let answer: ViewAnswer | undefined;
     try {
@@ -238,12 +239,9 @@ const nameOf = ({ definition, query }: ViewCall): string => `the view ${definiti
 const onNode = ({ machine, left, now, lane }: ViewCall, query: ViewQuery): Promise<Answered> =>
   now === undefined ? machine.read(left(), query, lane) : Promise.resolve({ result: now(query) });
 
-/**
- * Runs a view on the node, inside `around`. It derives from the query and does not copy it, because the query's `gid`
- * is read only when it runs.
- */
+/** Runs a view on the node, inside `around`. */
 const readAround = (call: ViewCall, around: ViewQuery['around']): Promise<Answered> =>
-  onNode(call, Object.create(call.query, { around: { value: around } }));
+  onNode(call, new GroupQuery(call.machine.group, call.query, around));
 
 const failed = (call: ViewCall, what: string, reason: string): GaiosError =>
   new GaiosError('MACHINE_QUERY_FAILED', `${nameOf(call)} ${what}`, {
