@@ -3,8 +3,10 @@
  * given a `Clock` and a `Random`, and behaves the same way if these do.
  */
 
-import { randomBytes } from 'node:crypto';
+import { randomFillSync } from 'node:crypto';
+import { openSync, readSync } from 'node:fs';
 import { uptime } from 'node:os';
+import { performance } from 'node:perf_hooks';
 // Not the globals: if a handler calls the node, Gaios must not take all that follows for the late work of that handler.
 import { setImmediate, setTimeout } from 'node:timers';
 import type { Clock, Random } from '@gaios/sm-base';
@@ -13,10 +15,29 @@ import { uptimeOf } from './uptime.ts';
 const monotonicMs = (): number => performance.now();
 const wallMs = (): number => Date.now();
 
+/** Undefined until the first reading, and null if the file cannot be read. It stays open, as it does in `top`. */
+let procUptime: number | null | undefined;
+const procText = Buffer.alloc(32);
+
+/** On Linux, `os.uptime()` opens and closes /proc/uptime each time, and each linearizable read needs the uptime. */
+const uptimeSeconds = (): number => {
+  if (procUptime === null || process.platform !== 'linux') return uptime();
+  try {
+    procUptime ??= openSync('/proc/uptime', 'r');
+    const length = readSync(procUptime, procText, 0, procText.length, 0);
+    const seconds = Number.parseFloat(procText.toString('latin1', 0, length));
+    if (seconds > 0) return seconds;
+  } catch {
+    // `os.uptime()` has another source.
+  }
+  procUptime = null;
+  return uptime();
+};
+
 export const systemClock: Clock = {
   monotonicMs,
   wallMs,
-  ...uptimeOf({ name: process.platform, monotonicMs, wallMs, uptimeSeconds: uptime }),
+  ...uptimeOf({ name: process.platform, monotonicMs, wallMs, uptimeSeconds }),
   setTimer(delayMs, callback) {
     const timer = setTimeout(callback, delayMs);
     timer.unref();
@@ -32,17 +53,16 @@ export const systemClock: Clock = {
  * profile.
  */
 class SystemRandom implements Random {
-  #pool = Buffer.alloc(0);
-  #at = 0;
+  readonly #pool = new Uint32Array(1024);
+  #at = this.#pool.length;
 
   nextInteger(): number {
-    if (this.#at + 8 > this.#pool.length) {
-      this.#pool = randomBytes(4096);
+    if (this.#at === this.#pool.length) {
+      randomFillSync(this.#pool);
       this.#at = 0;
     }
-    const high = this.#pool.readUInt32LE(this.#at) & 0x1f_ffff;
-    const low = this.#pool.readUInt32LE(this.#at + 4);
-    this.#at += 8;
+    const high = this.#pool[this.#at++]! & 0x1f_ffff;
+    const low = this.#pool[this.#at++]!;
     return high * 2 ** 32 + low;
   }
 
