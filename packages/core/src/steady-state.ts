@@ -70,7 +70,7 @@ export class SteadyState implements ReplicaSteps {
     const { proposer, learner } = this.#state;
     const { acceptor, pipeline, pending, replication } = this.#parts;
     const { ports, tuning } = this.#options;
-    if (!this.#mayPropose) return undefined;
+    if (!this.#mayPropose()) return undefined;
     const { ballot } = proposer;
     const proposals = pending.allFor(ballot, Math.min(tuning.batchBytes, bytesMax), tuning.batchCount);
     const [first] = proposals;
@@ -117,7 +117,7 @@ export class SteadyState implements ReplicaSteps {
     if (flight === undefined || proposer.changeAt !== 0 || gid !== configuration.gid) return undefined;
     if (learner.checksum !== checksum) return undefined;
     for (const voter of voters) if (!mayVote(configuration, voter)) return undefined;
-    if (proposer.queue.length > 0 || forwarding.isDue || this.#hasOtherWork) return undefined;
+    if (proposer.queue.length > 0 || forwarding.isDue || this.#hasOtherWork()) return undefined;
     this.#state.heardGid = gid;
     for (const { nodeId } of voters) {
       replication.acknowledged(nodeId, instanceId - 1);
@@ -143,10 +143,10 @@ export class SteadyState implements ReplicaSteps {
   }
 
   /** Whether a leader has nothing to do but to propose its own pending proposals. */
-  get #mayPropose(): boolean {
+  #mayPropose(): boolean {
     const { proposer, acceptor } = this.#state;
     const { tuning, drainBeforePropose } = this.#options;
-    if (!this.#parts.pipeline.isReady || this.#hasOtherWork) return false;
+    if (!this.#parts.pipeline.isReady || this.#hasOtherWork()) return false;
     if (proposer.inflight.size + proposer.queue.length + acceptor.accepted.size > 0) return false;
     return !proposer.regathering && !drainBeforePropose && tuning.batchDelayMs === 0;
   }
@@ -158,7 +158,7 @@ export class SteadyState implements ReplicaSteps {
       return false;
     if (acceptor.promisedTo !== from.storageId || gid === 0 || gid !== configuration.gid) return false;
     if ((disks.get(from.nodeId) ?? from.storageId) !== from.storageId) return false;
-    if (proposer.role !== 'follower' || lease.passedOver !== 0 || this.#hasOtherWork) return false;
+    if (proposer.role !== 'follower' || lease.passedOver !== 0 || this.#hasOtherWork()) return false;
     if (this.#parts.forwarding.isDue) return false;
     return this.#parts.lease.isFortifiedBy(from, ballot) && mayVote(configuration, this.#options.self);
   }
@@ -174,7 +174,7 @@ export class SteadyState implements ReplicaSteps {
     return held.ballot === ballot && !held.chosen && !this.#options.ports.changesConfiguration(held.value);
   }
 
-  get #hasOtherWork(): boolean {
+  #hasOtherWork(): boolean {
     const { stopped, proposer } = this.#state;
     return (
       stopped !== undefined ||

@@ -291,8 +291,9 @@ export class Node extends GuardedEmitter implements NodeApi {
     smIdOrSMCtx: TypedSmId<R, never, never, unknown> | SMCtx<unknown, R> | SMCtx = 0,
     options: ProposeOptions = NO_OPTIONS,
   ): Promise<ProposeResult<R>> {
-    const refusal = this.#runtime.services.rawRefusal(smIdOrSMCtx);
-    return refusal ? Promise.reject(refusal) : this.#calls.propose(groupIdx, value, smIdOrSMCtx, options);
+    const { services, calls } = this.#assembly.runtime;
+    const refusal = services.rawRefusal(smIdOrSMCtx);
+    return refusal ? Promise.reject(refusal) : calls.propose(groupIdx, value, smIdOrSMCtx, options);
   }
 
   /**

@@ -23,8 +23,8 @@ export const executionBugs = {
     change: [
       {
         file: engine('execution/execution-queue'),
-        find: 'if (isNext && this.#hasRoom)',
-        replace: 'if ((isNext || this.#bytes === 0) && this.#hasRoom)',
+        find: 'if (isNext && this.#hasRoom())',
+        replace: 'if ((isNext || this.#bytes === 0) && this.#hasRoom())',
       },
     ],
     // Little memory and slow reads of the log.

@@ -197,5 +197,8 @@ export interface GroupMessage {
 const FRAME_BYTES = 16;
 const PROPOSAL_BYTES = 48;
 
-export const unitBytes = (unit: readonly { readonly payload: Uint8Array }[]): number =>
-  unit.reduce((sum, { payload }) => sum + payload.length + PROPOSAL_BYTES, FRAME_BYTES);
+export const unitBytes = (unit: readonly { readonly payload: Uint8Array }[]): number => {
+  let bytes = FRAME_BYTES;
+  for (const { payload } of unit) bytes += payload.length + PROPOSAL_BYTES;
+  return bytes;
+};

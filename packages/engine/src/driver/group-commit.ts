@@ -163,7 +163,7 @@ export class GroupCommit {
     if (this.#failed) return;
     const { storage, clock } = this.#parts;
     const count = this.#underWay.length;
-    if (this.#hasNothing) {
+    if (this.#hasNothing()) {
       if (count === 0) for (const idle of this.#whenIdle.splice(0)) idle();
       return;
     }
@@ -198,7 +198,7 @@ export class GroupCommit {
 
   /** Resolves when everything is written, or when nothing will ever be written again. */
   idle(): Promise<void> {
-    if (this.#failed || (this.#underWay.length === 0 && this.#hasNothing)) return Promise.resolve();
+    if (this.#failed || (this.#underWay.length === 0 && this.#hasNothing())) return Promise.resolve();
     return new Promise((resolve) => this.#whenIdle.push(resolve));
   }
 
@@ -211,7 +211,7 @@ export class GroupCommit {
     for (const idle of this.#whenIdle.splice(0)) idle();
   }
 
-  get #hasNothing(): boolean {
+  #hasNothing(): boolean {
     return this.#gathering.length === 0 && this.#record === undefined && this.#drops.size === 0;
   }
 

@@ -54,7 +54,7 @@ export class ExecutionQueue {
     const isNext = instanceId === this.#queuedUpTo + 1;
     this.#availableUpTo = instanceId;
     // Otherwise the value is read from the log in its turn, because memory is full or lacks an earlier instance.
-    if (isNext && this.#hasRoom) this.#push(value);
+    if (isNext && this.#hasRoom()) this.#push(value);
   }
 
   take(): QueuedValue | undefined {
@@ -97,7 +97,7 @@ export class ExecutionQueue {
   }
 
   /** An empty queue takes one value in any case, so that a group which keeps up never has to read its log. */
-  get #hasRoom(): boolean {
+  #hasRoom(): boolean {
     return this.#bytes === 0 || (this.#bytes < this.#bytesMax && !this.#budget.isUsedUp);
   }
 

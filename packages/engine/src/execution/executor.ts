@@ -334,7 +334,7 @@ export class Executor {
   }
 
   query(query: Query): void {
-    if (this.#refusesQueries) query.fail(this.stalledError());
+    if (this.#refusesQueries()) query.fail(this.stalledError());
     else this.#queries.add(query);
   }
 
@@ -520,7 +520,8 @@ export class Executor {
       return this.#fail(first, error, first.smId === AUDIT_SM_ID ? 'checkpoint' : undefined);
     }
     this.#countLeft -= operations.length - 1;
-    if (!isThenable(answer)) return this.#settle(feeder.resultsOf(answer));
+    if (!isThenable(answer))
+      return feeder.takesBatches ? this.#settle(feeder.resultsOf(answer)) : this.#settleStep(first, answer);
     // A batch may have used up the time slice before it returned the promise.
     if (feeder.takesBatches) slice.read();
     return this.#await(answer, first, feeder);
@@ -580,6 +581,12 @@ export class Executor {
     this.#next++;
     this.#conclude(operation, result, answered);
     return true;
+  }
+
+  /** Ends the next operation, for which the machine was called alone. */
+  #settleStep(operation: Operation, result: unknown): true {
+    this.#parts.proposals.stepEnded?.(1, false);
+    return this.#settleOne(operation, result);
   }
 
   /** Ends as many of the next operations as there are results. */
@@ -674,7 +681,7 @@ export class Executor {
    * Whether the group is stalled in a way that lets no query run: its state is wrong, or it stopped within an instance,
    * during a restore, or in an operation that does not answer.
    */
-  get #refusesQueries(): boolean {
+  #refusesQueries(): boolean {
     if (!this.isStalled) return false;
     if (this.#stalls.isForked || this.#mismatch !== undefined) return true;
     return (
@@ -683,7 +690,7 @@ export class Executor {
   }
 
   #endWaiting(): void {
-    if (this.#refusesQueries) this.#queries.failAll(this.stalledError());
+    if (this.#refusesQueries()) this.#queries.failAll(this.stalledError());
     if (this.isStalled) this.#barriers.giveUp(this.stalledError());
   }
 

@@ -12,15 +12,18 @@ const LANES_MAX = 4096;
 class Average {
   cost = 0;
   weight = 0;
-
-  get value(): number {
-    return this.cost > 0 ? this.cost / this.weight : 0;
-  }
+  value = 0;
 
   /** `kept`: the share of the earlier samples that still counts. */
   add(cost: number, weight: number, kept: number): void {
     this.cost = kept * this.cost + cost;
     this.weight = kept * this.weight + weight;
+    this.value = this.cost > 0 ? this.cost / this.weight : 0;
+  }
+
+  halve(): void {
+    this.cost /= 2;
+    this.value /= 2;
   }
 }
 
@@ -89,7 +92,7 @@ export class CallCosts {
   lower(lane: LaneCost): void {
     if (this.#mean.weight === 0) return;
     this.#measuredLoad -= lane.inFlight * lane.value;
-    for (const average of [lane, this.#mean, this.#error]) average.cost /= 2;
+    for (const average of [lane, this.#mean, this.#error]) average.halve();
     this.#measuredLoad += lane.inFlight * lane.value;
   }
 

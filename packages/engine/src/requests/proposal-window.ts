@@ -48,10 +48,10 @@ class SlowStart {
   untilMs = -Infinity;
 }
 
-/** The proposals of one call. */
+/** The proposals of one call, or of several calls in a row that differ in nothing else. */
 interface InFlight extends Waiter {
   readonly laneCost: LaneCost;
-  readonly lastSeq: number;
+  lastSeq: number;
   /** The number of users' calls in each proposal. */
   readonly weight: number;
   readonly enteredMs: number;
@@ -130,8 +130,8 @@ export class ProposalWindow {
     if (this.size + count <= STEPS_MIN) return true;
     if (this.#costs.load + weight * this.costOf(lane.id) > 1) return false;
     // Slow start is only a precaution, so a call that has no time for further rounds is exempt.
-    const roundMs = Math.max(this.#roundTripMs, this.#costs.isMeasured(lane.id) ? this.delayMs : 0);
-    if (leftMs < 3 * roundMs) return true;
+    if (leftMs < 3 * this.#roundTripMs || (leftMs < 3 * this.delayMs && this.#costs.isMeasured(lane.id)))
+      return true;
     const slowStart = this.#slowStartOf(lane);
     return slowStart.entered - slowStart.executed + count <= this.#limitOf(slowStart, nowMs);
   }
@@ -147,14 +147,31 @@ export class ProposalWindow {
     const slowStart = this.#slowStartOf(call.lane);
     slowStart.entered += count;
     this.#lastSeq += count;
+    const { startMs, timeoutMs } = call;
+    const laneCost = this.#costs.entered(call.lane.id, call.weight);
+    const weight = call.weight / count;
+    const isUnqueued = !this.hasGap && (isAheadSmall || size < FEW_CALLS);
+    const last = this.#calls.last;
+    if (
+      last?.enteredMs === nowMs &&
+      last.startMs === startMs &&
+      last.timeoutMs === timeoutMs &&
+      last.laneCost === laneCost &&
+      last.weight === weight &&
+      last.isUnqueued === isUnqueued &&
+      last.slowStart === slowStart &&
+      last.executedBefore === slowStart.executed &&
+      last.choosingMs === this.#choosingMs
+    )
+      return void (last.lastSeq = this.#lastSeq);
     this.#calls.push({
-      startMs: call.startMs,
-      timeoutMs: call.timeoutMs,
-      laneCost: this.#costs.entered(call.lane.id, call.weight),
+      startMs,
+      timeoutMs,
+      laneCost,
       lastSeq: this.#lastSeq,
-      weight: call.weight / count,
+      weight,
       enteredMs: nowMs,
-      isUnqueued: !this.hasGap && (isAheadSmall || size < FEW_CALLS),
+      isUnqueued,
       slowStart,
       executedBefore: slowStart.executed,
       choosingMs: this.#choosingMs,
@@ -278,9 +295,10 @@ export class ProposalWindow {
 
   #measureCost(call: InFlight): void {
     const { laneCost, enteredMs, weight } = call;
-    const [beganMs, endedMs, roundTripMs] = [this.#beganMsFor(call), this.#stepEndedMs, this.#roundTripMs];
+    const beganMs = this.#beganMsFor(call);
     if (beganMs === undefined) return this.#costs.lower(laneCost);
-    const stepMs = endedMs - beganMs;
+    const roundTripMs = this.#roundTripMs;
+    const stepMs = this.#stepEndedMs - beganMs;
     // A step may include the wait for a full link. That part does shrink with the window, so it needs no `STEPS_MIN`.
     const linkMs = stepMs > roundTripMs ? (this.#chosenMs(enteredMs) ?? 0) - beganMs - roundTripMs : 0;
     const othersMs = this.#othersStep.endedMs > enteredMs ? this.#othersStep.ms : 0;

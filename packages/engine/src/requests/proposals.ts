@@ -195,6 +195,8 @@ export class Proposals implements Due, WaitingProposals {
   #urgent = 0;
   #bytes = 0;
   #ended = false;
+  /** Whether any call has had an `SMCtx`. Most programs use none. */
+  #hasHadContexts = false;
   #chosenTimes: ChosenTimes | undefined;
   /** The `firstSeq` of the last call that has left the queue. Calls leave it in order. */
   #sentSeq = 0;
@@ -278,6 +280,7 @@ export class Proposals implements Due, WaitingProposals {
       pending.resolve = resolve;
       pending.reject = reject;
     });
+    this.#hasHadContexts ||= pending.contexts.length > 0;
     if (pending.isBackground) this.#background++;
     if (pending.isUrgent) this.#urgent++;
     signal?.addEventListener('abort', pending, { once: true });
@@ -297,6 +300,7 @@ export class Proposals implements Due, WaitingProposals {
 
   /** The proposer's own object for `execute`. */
   contextOf(seq: number): SMCtx | undefined {
+    if (!this.#hasHadContexts) return undefined;
     const pending = this.#find(seq);
     return pending?.contexts[seq - pending.firstSeq];
   }
@@ -309,7 +313,7 @@ export class Proposals implements Due, WaitingProposals {
   /** Called at the end of a turn. Notes which calls have left the queue. Without a leader, they wait for a quorum. */
   turned(): void {
     if (this.#count === 0) this.#admitWaiting();
-    if (!this.#isTiming) return;
+    if (!this.#isTiming()) return;
     const { replica, group, driver } = this.#parts;
     const handed = this.#handed;
     for (let at = indexAfter(handed, this.#sentSeq); at < handed.length; at++) {
@@ -324,7 +328,7 @@ export class Proposals implements Due, WaitingProposals {
   chosen(instances: readonly ChosenInstance[]): void {
     const { group, clock, gate } = this.#parts;
     gate.chosen(group.groupIdx);
-    if (!this.#isTiming && this.#window.size === 0) return;
+    if (!this.#isTiming() && this.#window.size === 0) return;
     this.#chosenTimes ??= new ChosenTimes();
     this.#chosenTimes.chosen(
       instances.at(-1)?.instanceId ?? 0,
@@ -469,7 +473,8 @@ export class Proposals implements Due, WaitingProposals {
 
   #windowTakes(lane: Lane, count: number, weight: number, leftMs: number, nowMs: number): boolean {
     const window = this.#window;
-    const [allCount, allWeight] = [this.#gated.length + count, this.#gatedWeight + weight];
+    const allCount = this.#gated.length + count;
+    const allWeight = this.#gatedWeight + weight;
     // Behind a gap, a call would only wait. If its caller left there, it would make another gap.
     const isBlocked = this.#line.size > 0 && window.hasGap;
     if (!isBlocked && window.takes(lane, allCount, allWeight, leftMs, nowMs)) return true;
@@ -661,7 +666,7 @@ export class Proposals implements Due, WaitingProposals {
     slowProposals.report(this.#timelineOf(pending, endMs), facts);
   }
 
-  get #isTiming(): boolean {
+  #isTiming(): boolean {
     return this.#count > 0 && (this.#parts.slowProposals !== undefined || this.onExecuted !== undefined);
   }
 

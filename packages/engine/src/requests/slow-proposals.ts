@@ -145,9 +145,7 @@ export class ChosenTimes {
    */
   since(sentMs: number, executedUpTo: number): number | undefined {
     const marks = this.#marks;
-    const found = marks.find(({ upTo, atMs }) => upTo > executedUpTo && atMs >= sentMs);
-    return (
-      found?.atMs ?? (marks.length >= MARKS_MAX && marks.at(-1)!.upTo > executedUpTo ? sentMs : undefined)
-    );
+    for (const { upTo, atMs } of marks) if (upTo > executedUpTo && atMs >= sentMs) return atMs;
+    return marks.length >= MARKS_MAX && marks.at(-1)!.upTo > executedUpTo ? sentMs : undefined;
   }
 }

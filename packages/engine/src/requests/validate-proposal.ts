@@ -130,8 +130,8 @@ const withConditions = (
 export const isBytes = (value: unknown): value is Uint8Array =>
   ArrayBuffer.isView(value) &&
   (value as Uint8Array).BYTES_PER_ELEMENT === 1 &&
-  'subarray' in value &&
-  (value.byteLength > 0 || !isDetached(value.buffer));
+  (value as Partial<Uint8Array>).subarray !== undefined &&
+  ((value as Uint8Array).length > 0 || !isDetached(value.buffer));
 
 /**
  * Whether the memory was transferred, for example to another thread. Such an array looks empty and cannot be copied.

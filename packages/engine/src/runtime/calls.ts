@@ -91,12 +91,9 @@ export class Calls {
       const call = { requests, contexts, options: checked, single: true, mayLeave };
       const smId = smIdOf(smIdOrSMCtx);
       const { requestId } = checked;
-      if (requestId === undefined) return this.#proposeValue(group, smId, value, call);
-      const request = { requestId, smId, context: contexts[0], options: checked as WithTimeout };
-      const proposed = withFirstResult(group, this.#components.node.clock, request, () =>
-        this.#proposeValue(group, smId, value, call),
-      );
-      return proposed as Promise<ProposeResult<R>>;
+      return requestId === undefined
+        ? this.#proposeValue(group, smId, value, call)
+        : this.#proposeRequest(group, smId, value, call, requestId);
     } catch (error) {
       return Promise.reject(notExecuted(error));
     }
@@ -215,8 +212,24 @@ export class Calls {
     return this.#propose(group, call, this.#admit(group, smId, [value], call.options));
   }
 
+  #proposeRequest<T>(
+    group: Group,
+    smId: number,
+    value: Uint8Array,
+    call: ProposeCall,
+    requestId: RequestId,
+  ): Promise<T> {
+    const request = { requestId, smId, context: call.contexts[0], options: call.options as WithTimeout };
+    const propose = (): Promise<ProposeResult> => this.#proposeValue(group, smId, value, call);
+    return withFirstResult(group, this.#components.node.clock, request, propose) as Promise<T>;
+  }
+
   #propose<T>(group: Group, call: ProposeCall, admitted: Admitted): Promise<T> {
-    if (admitted === undefined && !this.#held.has(group)) return this.#start(group, call);
+    const mustWait = admitted !== undefined || this.#held.has(group);
+    return mustWait ? this.#hold(group, call, admitted) : this.#start(group, call);
+  }
+
+  #hold<T>(group: Group, call: ProposeCall, admitted: Admitted): Promise<T> {
     const load = {
       values: call.requests.map(({ payload }) => payload),
       waitForRoom: call.options.waitForRoom,

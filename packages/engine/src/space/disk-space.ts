@@ -116,7 +116,16 @@ export class DiskSpace {
 
   /** The error for a user's command, if the group would need a full disk to store it. */
   refusal(group: GuardedGroup, smId: number, value: CommandValue, name = ''): GaiosError | undefined {
-    if (this.#reports.size === 0 && this.status?.level !== 'full') return undefined;
+    const isAnyFull = this.#reports.size > 0 || this.status?.level === 'full';
+    return isAnyFull ? this.#refusalWhileFull(group, smId, value, name) : undefined;
+  }
+
+  #refusalWhileFull(
+    group: GuardedGroup,
+    smId: number,
+    value: CommandValue,
+    name: string,
+  ): GaiosError | undefined {
     const { groupIdx, view } = group;
     const { node, peers } = this.#parts;
     const up = votersOf(view.configuration).filter((id) => id === node.nodeId || peers.liveness.isUp(id));

@@ -65,14 +65,14 @@ export class CommitQueue {
   #enqueue(commit: Omit<WaitingCommit, 'resolve' | 'reject'>): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#waiting.push({ resolve, reject, ...commit });
-      if (this.#toRun > 0 || !this.#hasRoom) return;
+      if (this.#toRun > 0 || !this.#hasRoom()) return;
       this.#toRun++;
       // A microtask, so that further commits of this turn join the same transaction.
       queueMicrotask(this.#run);
     });
   }
 
-  get #hasRoom(): boolean {
+  #hasRoom(): boolean {
     if (this.#inFlight === 0) return true;
     if (this.#isAlone || this.#waiting[0]?.instead !== undefined) return false;
     return this.#inFlight < this.#backend.commitsAtOnce;
@@ -85,7 +85,7 @@ export class CommitQueue {
       if (this.#inFlight === 0 && this.#toRun === 0) this.#whenIdle();
       return;
     }
-    if (!this.#hasRoom) return;
+    if (!this.#hasRoom()) return;
     this.#inFlight++;
     const batch = this.#waiting.splice(0, batchLength(this.#waiting));
     this.#write(batch).then(

@@ -130,7 +130,7 @@ export class Engine {
     this.#memtable = new Memtable(this.#tables);
     this.#encoder = new FrameEncoder({ salt, tailOf: (groupIdx) => this.#memtable.tailOf(groupIdx) });
     this.#sync = new LogSync(calls);
-    this.#background = new Background(calls, this.#isDurable, (error) => this.#fail(error));
+    this.#background = new Background(calls, this.#isDurable(), (error) => this.#fail(error));
     this.#compaction = new Compaction(this.#tables, this.#memtable, sizes);
     this.#reclaimable = new Reclaimable(this.#tables);
     const { journalBytesMax: bytesMax, fileBytesMax, synchronous } = options;
@@ -216,7 +216,7 @@ export class Engine {
     if (writes.length === 0 && nodeRecord === undefined) return;
     try {
       const frame = this.#append(writes, nodeRecord);
-      if (this.#isDurable) this.#sync.now(this.#journal.descriptorOf(frame));
+      if (this.#isDurable()) this.#sync.now(this.#journal.descriptorOf(frame));
       this.#settle(frame);
       this.#witness.record(frame.commit);
     } catch (error) {
@@ -240,7 +240,7 @@ export class Engine {
       return done(this.#fail(error));
     }
     const synced = this.#inFlight.begin(frame, done);
-    if (this.#isDurable) this.#sync.run(this.#journal.descriptorOf(frame), synced);
+    if (this.#isDurable()) this.#sync.run(this.#journal.descriptorOf(frame), synced);
     else synced(undefined);
   }
 
@@ -250,7 +250,7 @@ export class Engine {
    * the subject of another commit in flight.
    */
   get commitsAtOnce(): number {
-    const isOne = !this.#sync.isSlow || this.#compaction.isBusy || this.#isToTurn;
+    const isOne = !this.#sync.isSlow || this.#compaction.isBusy || this.#isToTurn();
     return isOne ? 1 : this.#sizes.commitsAtOnceMax;
   }
 
@@ -290,7 +290,7 @@ export class Engine {
       this.#reclaimable.review(() => this.#segmentBytes);
       const isReclaiming = this.#reclaimable.isDue;
       if (isReclaiming) this.#background.hurry(() => this.maintain());
-      if (this.#inFlight.last !== undefined || !this.#isToTurn) return;
+      if (this.#inFlight.last !== undefined || !this.#isToTurn()) return;
       this.#background.finish();
       this.#journal.turn(this.#beginFlush().behind);
       this.#shortage = undefined;
@@ -327,7 +327,7 @@ export class Engine {
   }
 
   #beginPurge(): PurgeProgress {
-    this.#journal.empty((descriptor) => this.#isDurable && this.#sync.now(descriptor));
+    this.#journal.empty((descriptor) => this.#isDurable() && this.#sync.now(descriptor));
     const compaction = new Compaction(this.#tables, this.#memtable, this.#sizes);
     compaction.beginAll();
     this.#purge = { segment: this.#tables.journal.nextSegment - 1, compaction };
@@ -355,7 +355,7 @@ export class Engine {
   /** Records the boot in the marker, so that its loss is noticed from now on. */
   #begin(): void {
     this.#witness.record(this.#lastCommit);
-    if (this.#isDurable) this.#witness.sync();
+    if (this.#isDurable()) this.#witness.sync();
     this.#recordIdentity(0, 0);
   }
 
@@ -397,10 +397,10 @@ export class Engine {
     const leaving = marked === undefined ? {} : { leaving: marked };
     const about = replaced === undefined ? leaving : { replaced, ...leaving };
     const mark = measure(database);
-    writeFolderIdentity(path, { storageId, mark, closedBoot, closedCommit, ...about }, this.#isDurable);
+    writeFolderIdentity(path, { storageId, mark, closedBoot, closedCommit, ...about }, this.#isDurable());
   }
 
-  get #isDurable(): boolean {
+  #isDurable(): boolean {
     return this.#options.synchronous !== 'off';
   }
 
@@ -431,7 +431,7 @@ export class Engine {
       buffer,
     );
     // This thread may wait for the write only if it is going to wait for the sync anyway.
-    const mayWait = this.#isDurable && !this.#sync.isSlow;
+    const mayWait = this.#isDurable() && !this.#sync.isSlow;
     if (isInSegment && mayWait) this.#sync.ahead(() => this.#journal.append(frame, true));
     else this.#journal.append(frame);
     return frame;
@@ -451,7 +451,7 @@ export class Engine {
   /**
    * This buffer may grow while the previous one is still being flushed. Waiting for the flush would block all commits.
    */
-  get #isToTurn(): boolean {
+  #isToTurn(): boolean {
     const isDue = this.#fill >= 1 || this.#reclaimable.isDue;
     return isDue && (!this.#background.isBusy || this.#journal.isFull);
   }
@@ -509,7 +509,7 @@ export class Engine {
     try {
       this.#flushAll();
       this.#witness.record(this.#lastCommit);
-      if (this.#isDurable) this.#witness.sync();
+      if (this.#isDurable()) this.#witness.sync();
     } catch (error) {
       this.#fail(error);
     }
