@@ -411,7 +411,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     clients: ['harness', 'cluster', 'peers', 'machine'],
     shop: ['harness', 'peers', 'clients', 'http', 'start'],
     zones: ['harness', 'peers', 'clients', 'http', 'shop'],
-    bank: ['harness', 'peers', 'clients'],
+    bank: ['harness', 'bare', 'peers', 'clients'],
     live: ['harness', 'cluster', 'clients'],
     jobs: ['harness', 'peers', 'clients'],
     http: ['harness', 'cluster', 'peers', 'clients'],

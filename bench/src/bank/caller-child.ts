@@ -1,9 +1,10 @@
-/** The callers of `bench bank`: one process outside the cluster, the same for Gaios and for PostgreSQL. */
+/** The callers of `bench bank`: one process outside the cluster, the same for all sides. */
 
 import { runLoad, runWrites, type LoadOptions } from '../harness/load.ts';
 import { serveChild } from '../harness/serve-child.ts';
 import { auditedCount, transfersOf, type Spread, type Transfer } from './accounts.ts';
 import { readBalance, type Bank } from './bank.ts';
+import { openBare, type BareTarget } from './bare.ts';
 import { openGaios, type GaiosTarget } from './gaios.ts';
 import { openPostgres, type PostgresTarget } from './postgres.ts';
 
@@ -20,10 +21,12 @@ let accounts = 0;
 let draws: Record<Spread, () => Transfer>;
 
 serveChild({
-  start: async (target: (GaiosTarget | PostgresTarget) & { accounts: number }) => {
+  start: async (target: (GaiosTarget | PostgresTarget | BareTarget) & { accounts: number }) => {
     ({ accounts } = target);
     draws = { even: transfersOf('even', accounts), hot: transfersOf('hot', accounts) };
-    bank = await (target.system === 'Gaios' ? openGaios(target, accounts) : openPostgres(target, accounts));
+    if (target.system === 'bare') bank = await openBare(target);
+    else
+      bank = await (target.system === 'Gaios' ? openGaios(target, accounts) : openPostgres(target, accounts));
   },
   load: ({ spread, sharesClient = false, reads = false, ...options }: LoadOptions & Work) =>
     reads

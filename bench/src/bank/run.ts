@@ -1,4 +1,4 @@
-/** `bench bank`: transfers between accounts and reads of them, in memory and on SQLite, in turns with PostgreSQL. */
+/** `bench bank`: transfers between accounts and reads of them, in memory and on SQLite, in turns with PostgreSQL and bare Node.js. */
 
 import { serverWithCallers, withCallers, type Callers } from '../clients/callers.ts';
 import type { Build } from '../harness/builds.ts';
@@ -7,6 +7,7 @@ import type { Plan } from '../harness/plan.ts';
 import { compareInTurns, ownSides, type Running, type Side } from '../harness/turns.ts';
 import { postgresOf, startPostgres } from '../peers/postgres.ts';
 import { CALLERS_MAX } from './bank.ts';
+import { startBare } from './bare.ts';
 import type { Work } from './caller-child.ts';
 import type { GaiosTarget } from './gaios.ts';
 import type { PostgresTarget } from './postgres.ts';
@@ -16,6 +17,7 @@ interface Row extends Work {
   readonly clients: number;
   readonly stores: readonly GaiosTarget['store'][];
   readonly ways: readonly PostgresTarget['way'][];
+  readonly hasBareSide?: boolean;
 }
 
 const ACCOUNTS = 100_000;
@@ -27,15 +29,17 @@ const USUAL = { spread: 'even', clients: CALLERS_MAX, stores: ['memory', 'sqlite
 const HOT: Row = { ...USUAL, id: 'bank/hot', spread: 'hot' };
 const ROWS: readonly Row[] = [
   HOT,
-  { ...USUAL, id: 'bank/even', stores: STORES },
+  { ...USUAL, id: 'bank/even', stores: STORES, hasBareSide: true },
   { ...USUAL, id: 'bank/shared', sharesClient: true, ways: ['procedure'] },
-  { ...USUAL, id: 'bank/one', clients: 1 },
+  { ...USUAL, id: 'bank/one', clients: 1, hasBareSide: true },
   { ...USUAL, id: 'bank/read', reads: true, ways: ['statements'] },
 ];
 
+const accountsOf = ({ quick }: Plan): number => (quick ? ACCOUNTS_QUICK : ACCOUNTS);
+
 const callersOf = (plan: Plan, target: object): Callers<Row> => ({
   program: new URL('caller-child.js', import.meta.url),
-  start: { ...target, accounts: plan.quick ? ACCOUNTS_QUICK : ACCOUNTS },
+  start: { ...target, accounts: accountsOf(plan) },
   warmRow: HOT,
 });
 
@@ -68,10 +72,20 @@ const postgresSide = (
 ): Side<Row> => ({
   name: `PostgreSQL, ${way}`,
   isPeer: true,
-  measures: ({ ways }) => ways.includes(way),
+  measures: ({ ways }) => ways.includes(way) && (way === 'procedure' || !plan.isHeadline),
   start: async () => {
     const { servers, address } = await startPostgres(program, packages, plan.folder);
     return withCallers(plan, servers, callersOf(plan, { system: 'PostgreSQL', way, ...address }));
+  },
+});
+
+const bareSide = (plan: Plan): Side<Row> => ({
+  name: 'bare Node.js',
+  isPeer: true,
+  measures: ({ hasBareSide = false }) => hasBareSide && !plan.alone,
+  start: async () => {
+    const { servers, target } = await startBare(plan.folder, accountsOf(plan));
+    return withCallers(plan, servers, callersOf(plan, target));
   },
 });
 
@@ -87,6 +101,7 @@ export const runBank = async (
   const sides = [
     ...STORES.flatMap((store) => gaiosSides(plan, builds, store)),
     ...(peer === undefined ? [] : WAYS.map((way) => postgresSide(plan, peer.program, peer.packages, way))),
+    bareSide(plan),
   ];
   await compareInTurns(plan, rows, sides, comparisons);
   return remarks;

@@ -21,7 +21,7 @@ const HEAD_BYTES = 12;
 const VALUE_BYTES = 100;
 const LENGTH_BYTES = 4;
 
-class Log {
+export class Log {
   readonly #descriptor: number;
   #at = 0;
 

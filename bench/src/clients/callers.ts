@@ -52,7 +52,14 @@ export const withCallers = async <Row extends { readonly clients: number }>(
     },
   };
   await orStop(running, callers.ask('start', start, ASK_MS));
-  await orStop(running, load(warmRow, (build === undefined ? PEER_WARM_TIMES : WARM_TIMES) * plan.warmMs));
+  const warmUp = async (): Promise<void> => {
+    const rates: number[] = [];
+    for (let times = build === undefined ? PEER_WARM_TIMES : WARM_TIMES; times > 0; times--)
+      rates.push(Math.round((await load(warmRow, plan.warmMs)).rate));
+    if (build !== undefined)
+      plan.say(`  ${build.name} warms up, in steps of ${plan.warmMs} ms: ${rates.join(', ')} a second`);
+  };
+  await orStop(running, warmUp());
   return running;
 };
 

@@ -15,7 +15,7 @@ const NODE_IDS = [1, 2, 3];
 const addressOf = (port: number): string => `127.0.0.1:${port}`;
 
 const answers = async (address: string): Promise<boolean> => {
-  await (await connect(address, { timeoutMs: 100 })).close();
+  await (await connect(address, { timeoutMs: 1_000 })).close();
   return true;
 };
 

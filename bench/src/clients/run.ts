@@ -87,8 +87,7 @@ export const runClients = async (
   const remarks = leftOut(plan, 'etcd', ['etcd']);
   const { etcd, h2load } = plan.peers;
   if (etcd !== undefined) {
-    if (!plan.isHeadline || h2load === undefined || !rows.every(suitsH2load))
-      sides.push(etcdSide(plan, etcd, callers));
+    sides.push(etcdSide(plan, etcd, callers));
     if (h2load !== undefined) sides.push(h2loadSide(plan, etcd, h2load));
     remarks.push(`etcd ${programVersion(etcd)}: three members with their defaults, asked at the leader.`);
     if (rows.some(suitsH2load)) remarks.push(...leftOut(plan, 'etcd under a native client', ['h2load']));

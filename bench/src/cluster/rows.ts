@@ -30,7 +30,7 @@ const BATCH = 10;
 export const SETTLE_MS = 100;
 /**
  * The number of clients that warm up a fresh cluster, and for how many times the usual warm-up. V8 goes on compiling
- * for ten seconds or more. In the first seconds, 100 clients reach only half of the later rate of a group. A single
+ * for up to twenty seconds. In the first seconds, 100 clients reach only half of the later rate of a group. A single
  * client makes too few calls to get there at all.
  */
 export const WARM_CLIENTS = 100;

@@ -99,6 +99,7 @@ const aims: Readonly<Record<string, readonly Aim[]>> = {
     ['bank/one/memory', 'rate', 1],
     ['bank/one/sqlite', 'rate', 0.8],
   ],
+  'bare Node.js': ['even', 'one'].map((work) => [`bank/${work}/memory`, 'rate', 0.5]),
   RedisRaft: [
     ['kv/g1/set/c1', 'rate', 0.8],
     ['kv/g1/set/c100', 'rate', 1.2],

@@ -47,6 +47,7 @@ export interface Plan {
   /** The turns of each side of a comparison, per row and round. */
   readonly turns: number;
   readonly turnMs: number;
+  /** A fresh cluster is loaded for ten times as long before it is measured. */
   readonly warmMs: number;
   /** The start of a turn that is not measured, for callers outside the cluster. */
   readonly settleMs: number;
@@ -89,15 +90,15 @@ export interface Plan {
 export const usage = `pnpm bench [headline] [${suites.join('] [')}] [options]
   Without a suite or a row: the published rows in turns with the last release, and the
   bounds of behaviour, in ten minutes at most.
-  headline: the tables of docs/benchmarks.md, in about twenty-five minutes.
+  headline: the tables of docs/benchmarks.md, in about seven minutes.
   --quick         a smoke run; targets are printed, not judged
   --only ROW      only rows whose name contains ROW, or ends with it if a $ follows;
                   may be repeated. memory: 1,000 clients for five minutes
   --json FILE     write all measurements and a description of the machine to FILE
   --markdown      print tables in markdown, as in docs/benchmarks.md
-  --rounds N      repetitions, default 3; 1 with --only and in the default run
+  --rounds N      repetitions, default 3; 1 with --only, for headline and in the default run
   --seconds N     how long each side of a row is measured in each round. Default: 8 for rows in
-                  turns and 2 for others; half of that in the default run; 3 for headline
+                  turns and 2 for others; half of that in the default run; 4 for headline
   --groups LIST   numbers of groups for cluster, default 1,20,50,100
   --cpu-prof FOLDER  write CPU profiles of Gaios's processes to FOLDER; name one row with --only
   --pin           cluster and kv: keep the node with the clients on one core (taskset)
@@ -135,8 +136,8 @@ const LIMIT_MS = 590_000;
 const paces = {
   quick: { turns: 1, turnMs: 150, measureMs: 300, warmMs: 150, rowWarmMs: 150, settleMs: 75 },
   default: { turns: 8, turnMs: 500, measureMs: 1_000, warmMs: 500, rowWarmMs: 2_000, settleMs: 250 },
-  named: { turns: 8, turnMs: 1_000, measureMs: 2_000, warmMs: 1_000, rowWarmMs: 4_000, settleMs: 500 },
-  headline: { turns: 4, turnMs: 750, measureMs: 3_000, warmMs: 800, rowWarmMs: 1_500, settleMs: 100 },
+  named: { turns: 8, turnMs: 1_000, measureMs: 2_000, warmMs: 2_000, rowWarmMs: 4_000, settleMs: 500 },
+  headline: { turns: 4, turnMs: 1_000, measureMs: 4_000, warmMs: 2_000, rowWarmMs: 1_500, settleMs: 100 },
 };
 
 const published = [
@@ -148,19 +149,10 @@ const published = [
 export const headline: readonly (readonly string[])[] = [
   ['shop/order/c50', 'shop/list/c50', 'shop/order/c1', 'shop/list/c1'],
   [
-    ...['hot', 'even', 'shared', 'one', 'read'].flatMap((work) => [
-      `bank/${work}/memory`,
-      `bank/${work}/sqlite`,
-    ]),
-    'bank/even/drizzle',
+    ...['hot', 'even', 'one'].flatMap((work) => [`bank/${work}/memory`, `bank/${work}/sqlite`]),
     'bank/even/prepared',
   ],
-  ['jobs/w4', 'jobs/w50'],
-  ['clients/set/c100', 'clients/get/c100'],
-  ['machine/strict/c100'],
-  ['machine/release/c100', 'machine/watchdog/c100', 'machine/tracing/c100'],
-  ['machine/report/c100', 'machine/live/memory/c100', 'machine/live/sqlite/c100'],
-  ['master/kill'],
+  ['cluster/g1/c1', 'cluster/g1/c100', 'cluster/g1/c1000'],
 ];
 /** The rows of `cluster` that suit phxpaxos. */
 const near = ['cluster/g20/c100/near', 'cluster/g100/c100/near'];
@@ -215,6 +207,7 @@ export const parsePlan = (args: readonly string[], variables: NodeJS.ProcessEnv 
   const isInTurns = (suite: 'cluster' | 'kv'): boolean =>
     against !== undefined ||
     nodes.length > 0 ||
+    (suite === 'cluster' && isHeadline) ||
     (suite === 'kv' ? peers.redisraft !== undefined : peers.phxpaxos !== undefined || alone);
   const wants = (row: string): boolean => {
     if (only.length > 0) return only.some((part) => isMeant(row, part));
@@ -236,7 +229,9 @@ export const parsePlan = (args: readonly string[], variables: NodeJS.ProcessEnv 
     limitMs: named || values.rounds !== undefined || values.seconds !== undefined ? undefined : LIMIT_MS,
     turnMs: (secondsOr(pace.turns * pace.turnMs) * 1000) / pace.turns,
     quick,
-    rounds: Math.ceil(positive('rounds', values.rounds, quick || !named || only.length > 0 ? 1 : 3)),
+    rounds: Math.ceil(
+      positive('rounds', values.rounds, quick || !named || isHeadline || only.length > 0 ? 1 : 3),
+    ),
     measureMs: secondsOr(pace.measureMs) * 1000,
     baselineMs: quick ? 200 : 700,
     memoryMinutes: 5,

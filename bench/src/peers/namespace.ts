@@ -10,7 +10,9 @@ import { isCommit } from '../harness/builds.ts';
 import type { Plan } from '../harness/plan.ts';
 import { buildRelease } from '../harness/release.ts';
 
-const UNSHARE = ['--map-root-user', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
+/** The user stays the same, since PostgreSQL would not run as a mapped root. */
+const AS_USER = process.getuid?.() === 0 ? [] : ['--map-current-user', '--keep-caps'];
+const UNSHARE = [...AS_USER, '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
 
 export const needsNamespace = ({ peers }: Plan): boolean =>
   (peers.phxpaxos !== undefined || peers.restate !== undefined) &&

@@ -196,17 +196,17 @@ describe('the command line', () => {
     expect(['cluster/g1/c1', 'cluster/g1/c10'].map(plan.wants)).toEqual([true, false]);
   });
 
-  test('headline has a step for each table, the template first, and three rounds of three seconds', () => {
+  test('headline has a step for each table, the template first, and one round of four seconds', () => {
     const { steps, rounds, turns, turnMs, measureMs } = parsePlan(['headline']);
     const rows = [...headline.flat(), 'cluster/g20/c100', 'machine/idle/cpu'];
     expect(steps.map(({ wants }) => rows.filter(wants))).toEqual(headline);
     expect(steps[0]?.suite).toBe('shop');
-    expect([rounds, turns * turnMs, measureMs]).toEqual([3, 3_000, 3_000]);
+    expect([rounds, turns * turnMs, measureMs]).toEqual([1, 4_000, 4_000]);
   });
 
   test('beside headline, a named suite is measured whole, and only once', () => {
-    const { steps } = parsePlan(['headline', 'machine']);
-    const counts = ['machine/strict/c100', 'machine/idle/cpu', 'jobs/w4'].map(
+    const { steps } = parsePlan(['headline', 'bank']);
+    const counts = ['bank/one/memory', 'bank/read/memory', 'shop/list/c1'].map(
       (row) => steps.filter(({ suite, wants }) => row.startsWith(suite) && wants(row)).length,
     );
     expect(counts).toEqual([1, 1, 1]);
