@@ -167,7 +167,10 @@ export class StatefulSet {
         .filter((pod) => !isAvailable(pod))
         .map(({ placement, process }) => `${placement.name}:\n${process.out.slice(-3000)}${process.err}`)
         .join('\n');
-    await until('all pods are available', () => this.pods.every(isAvailable) || hasEnded(), { facts });
+    await until('all pods are available', () => this.pods.every(isAvailable) || hasEnded(), {
+      facts,
+      limitMs: 120_000,
+    });
     if (hasEnded()) throw new Error(`a pod has ended:\n${facts()}`);
   }
 }
