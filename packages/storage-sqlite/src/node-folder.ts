@@ -4,7 +4,7 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { NodeFolder } from '@gaios/sm-base/internal';
 import { toStorageError } from './base/errors.ts';
-import { exists, folderPaths, makeFolder, segmentsIn, type FolderPaths } from './folder/files.ts';
+import { exists, folderPaths, makeFolder, replaceFile, segmentsIn, type FolderPaths } from './folder/files.ts';
 import { emptyFolderIdentity, readFolderIdentity, writeFolderIdentity } from './folder/identity.ts';
 import { FolderLock } from './folder/lock.ts';
 import { lostMarker, readMarker } from './folder/marker.ts';
@@ -14,6 +14,8 @@ import { SqliteLogStorage, type SqliteStorageOptions } from './sqlite-storage.ts
 
 /** The subfolder in which a disk is restored. */
 const WORKPLACE = 'gaios.restore';
+/** The file that says that a cluster exists. */
+const MET = 'gaios.met';
 
 export class SqliteNodeFolder implements NodeFolder {
   readonly #options: Omit<SqliteStorageOptions, 'nodeId'>;
@@ -56,6 +58,20 @@ export class SqliteNodeFolder implements NodeFolder {
           (name) => /^\d+$/.test(name) && readdirSync(join(checkpoints, name)).length > 0,
         ))
     );
+  }
+
+  hasMet(): boolean {
+    return exists(join(this.#paths.folder, MET));
+  }
+
+  noteMet(): void {
+    const { folder } = this.#paths;
+    if (this.hasMet()) return;
+    try {
+      replaceFile(join(folder, MET), 'The node of this folder has met a cluster, and founds no other.\n', true);
+    } catch (error) {
+      throw toStorageError(error, { folder });
+    }
   }
 
   open(nodeId: number): Promise<SqliteLogStorage> {

@@ -98,3 +98,15 @@ test('checkpoints without a log count as data that is set aside', () => {
   mkdirSync(join(dataDir, 'checkpoints', '0', '17'), { recursive: true });
   expect(look()).toEqual([undefined, true]);
 });
+
+test('a folder remembers that its node has met a cluster, and is still empty', async () => {
+  const first = folderAt();
+  expect([first.nodeId(), first.hasMet()]).toEqual([undefined, false]);
+  first.noteMet();
+  first.release();
+  const second = folderAt();
+  expect([...look(second), second.hasMet()]).toEqual([undefined, false, true]);
+  const storage = await second.open(7);
+  expect(storage.created).toBe(true);
+  await storage.close();
+});

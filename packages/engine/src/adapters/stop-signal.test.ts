@@ -16,10 +16,10 @@ const run = (body) => {
     setTimeout(() => {}, 30_000);
     ${body};
     stop();`;
-  const { stdout, status, signal } = spawnSync(process.execPath, ['--input-type=module', '-e', program], {
+  const { stdout, stderr, status, signal } = spawnSync(process.execPath, ['--input-type=module', '-e', program], {
     encoding: 'utf8',
   });
-  return `${stdout}${signal ?? status}`;
+  return `${stdout}${stderr.includes('Await node.close()') ? 'warned ' : ''}${signal ?? status}`;
 };
 
 test.each([
@@ -36,6 +36,7 @@ test.each([
     `process.once('SIGTERM', () => say('own')); node('a', 10, done)`,
     'own a 7',
   ],
+  ['an exit during the hand-over is warned of', `node('a', 20_000); process.on('SIGTERM', done)`, 'warned 7'],
   ['a later one, too', `node('a', 10, done); process.on('SIGTERM', () => say('own'))`, 'own a 7'],
   ['a second signal ends the process at once', `process.once('SIGTERM', stop); node('a', 20_000)`, 'SIGTERM'],
 ])('%s', (_, body, expected) => {

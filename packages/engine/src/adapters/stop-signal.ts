@@ -20,12 +20,20 @@ export const onStopSignal = (handOver: HandOver): (() => void) => {
   };
 };
 
+/** A logger or a warning of the process would come too late. */
+const warnOfExit = (): void =>
+  console.error(
+    'Gaios: the process exits while its node hands over its votes, so the cluster may lose data. Await node.close() before you call process.exit',
+  );
+
 /** The listener comes first and only once. So it sees all others, and they find what they would find without it. */
 const listen = (): Listener => {
   const nodes = new Set<HandOver>();
   const stop = async (): Promise<void> => {
     const isHandled = process.listenerCount('SIGTERM') > 0;
+    process.once('exit', warnOfExit);
     await Promise.allSettled([...nodes].map(async (handOver) => handOver()));
+    process.off('exit', warnOfExit);
     if (!isHandled) process.kill(process.pid, 'SIGTERM');
   };
   const listener = Object.assign(() => void stop(), { [NODES]: nodes });

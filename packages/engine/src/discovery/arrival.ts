@@ -136,6 +136,7 @@ class Arriving {
       discovery: this.#discovery,
       address: this.#address,
       veto,
+      folder,
       signal: this.#parts.signal,
       hasBackups: async () => (await backups?.find()) === true,
       onWait: (why) => onWait(why && printable(why)),

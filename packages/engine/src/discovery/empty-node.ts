@@ -1,6 +1,7 @@
 /** Asks the discovered nodes round after round, until this empty node may join their cluster, or found one. */
 
 import type { Clock } from '@gaios/sm-base';
+import type { NodeFolder } from '@gaios/sm-base/internal';
 import type { CheckedOptions } from '../api/options.ts';
 import { sleep } from '../util/sleep.ts';
 import type { Answer, Card, EmptyCard } from './cards.ts';
@@ -13,8 +14,9 @@ export interface EmptyNodeParts {
   readonly discovery: Discovery;
   readonly address: string;
   readonly veto: string | undefined;
-  /** Resolves with whether there are backups to found the cluster from. Rejects if there are some that must not be used. */
+  readonly folder: Pick<NodeFolder, 'hasMet' | 'noteMet'>;
   readonly signal?: AbortSignal | undefined;
+  /** Resolves with whether there are backups to found the cluster from. Rejects if there are some that must not be used. */
   readonly hasBackups: () => Promise<boolean>;
   /** Called in each round, with undefined if the wait is about to end. */
   readonly onWait: (why: string | undefined) => void;
@@ -30,7 +32,7 @@ const ROUNDS = 20;
 const REMEMBERED = 3;
 
 const MET_WITHOUT_BACKUPS =
-  'no cluster is founded, because a node has met one whose nodes are all gone now, or has found its backups, and this node has no backup to start from. All nodes need the same destination. If a data folder is left, start its node. To begin again without the data, restart all nodes';
+  'no cluster is founded, because a node has met one whose nodes are all gone now, or has found its backups, and this node has no backup to start from. All nodes need the same destination. If a data folder is left, start its node. To begin again without the data, start all nodes on empty folders';
 
 export class EmptyNode {
   readonly #parts: EmptyNodeParts;
@@ -43,7 +45,7 @@ export class EmptyNode {
 
   constructor(parts: EmptyNodeParts) {
     this.#parts = parts;
-    this.#empty = { veto: parts.veto };
+    this.#empty = { veto: parts.veto, hasMet: parts.folder.hasMet?.() };
   }
 
   /** Rejects as `hasBackups` does. */
@@ -109,6 +111,8 @@ export class EmptyNode {
     if (choice.kind === 'back' && choice.isUnanimous) return this.#agree(choice, beganMs);
     this.#agreed = undefined;
     if (choice.kind === 'join') return this.#join(choice);
+    // The last nodes with data may be stopped for a repair, and this one may be restarted meanwhile.
+    if (this.#empty.hasMet === true) this.#parts.folder.noteMet?.();
     this.#parts.onWait(
       choice.kind === 'wait' ? choice.why : 'the empty nodes do not all discover each other',
     );

@@ -1,9 +1,11 @@
 /** The choice of an empty node, for all replies of a few addresses and all lists that four nodes may discover. */
 
 import { expect, test } from '@jest/globals';
+import { VirtualClock } from '../../../testkit/src/ports/virtual-clock.ts';
 import type { Card } from '../../src/discovery/cards.ts';
 import { choose } from '../../src/discovery/choice.ts';
 import type { Reply } from '../../src/discovery/discovery.ts';
+import { EmptyNode } from '../../src/discovery/empty-node.ts';
 
 const tuples = <T>(values: readonly T[], length: number): T[][] =>
   length === 0 ? [[]] : tuples(values, length - 1).flatMap((rest) => values.map((value) => [value, ...rest]));
@@ -80,4 +82,35 @@ test('two nodes both found only if their lists share no node', () => {
     counts.add(founders.length);
   }
   expect([...counts].toSorted()).toEqual([0, 1, 2]);
+});
+
+test('a node that has waited for a cluster founds none after a restart on its folder', async () => {
+  const start = async (folder, others: Reply[]) => {
+    const clock = new VirtualClock();
+    const own = cardOf(0, {});
+    let [outcome, why]: unknown[] = [];
+    const discovery = {
+      token: own.token,
+      answerWith: () => {},
+      lookUp: () => Promise.resolve({ addresses: [own, ...others].map(({ address }) => address) }),
+      ask: (address, card) => Promise.resolve(others.find((each) => each.address === address) ?? replyOf(card)),
+    };
+    const node = new EmptyNode({
+      options: { replicas: 1, tuning: { silentAfterMs: 1_000 } },
+      clock,
+      discovery,
+      address: own.address,
+      folder,
+      hasBackups: () => Promise.resolve(false),
+      onWait: (reason) => (why = reason),
+    } as never);
+    void node.run().then(({ kind }) => (outcome = kind));
+    await clock.advance(10_000);
+    return outcome ?? why;
+  };
+  let hasMet = false;
+  const folder = { hasMet: () => hasMet, noteMet: () => (hasMet = true) };
+  expect(await start(folder, [])).toBe('found');
+  expect(await start(folder, [replyOf(cardOf(1, { member }))])).toContain('has no leader');
+  expect(await start(folder, [])).toContain('start all nodes on empty folders');
 });
