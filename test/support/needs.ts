@@ -57,6 +57,19 @@ const requirements = {
   xfs_io: program('xfsprogs', 'xfs_io', '-V'),
   'mkfs.ext4': program('e2fsprogs', 'mkfs.ext4', '-V'),
   loop: { ...program('mount', 'losetup', '--find'), remedy: 'run on Linux, with access to loop devices' },
+  namespaces: {
+    ...program(
+      'util-linux',
+      'unshare',
+      '--map-root-user',
+      '--net',
+      '--pid',
+      '--fork',
+      '--mount-proc',
+      'true',
+    ),
+    remedy: 'run on Linux, with the right to make user namespaces',
+  },
   history: {
     isMet: () => spawnSync('git', ['cat-file', '-e', 'd9f09a4'], { stdio: 'ignore' }).status === 0,
     remedy: 'use a clone that is not shallow',

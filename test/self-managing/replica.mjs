@@ -1,0 +1,22 @@
+/** `replica.mjs FOLDER HABIT`: the program of each replica. At SIGTERM it `closes` its node, `ignores` it, or has `no listener`. */
+import { Node } from '../../packages/node/dist/index.js';
+import { LockMachine } from '../../packages/recipes/dist/index.js';
+import { Counter, TOKEN } from './counter.mjs';
+
+const [dataDir, habit] = process.argv.slice(2);
+const node = await Node.run({
+  discover: 'app:7100',
+  secret: 'the secret of the replicas',
+  dataDir,
+  groupCount: 2,
+  stateMachines: () => [new Counter(), new LockMachine()],
+  clients: { address: '0.0.0.0:7300', token: TOKEN },
+  // On a busy machine, a replica may get a twentieth of a core.
+  tuning: { handOverMs: 60_000 },
+  logger: {
+    log: (_level, message, facts) => process.send({ message, facts: JSON.stringify(facts) }, () => {}),
+  },
+});
+if (habit === 'closes') process.once('SIGTERM', () => void node.close().then(() => process.exit(0)));
+if (habit === 'ignores') process.on('SIGTERM', () => {});
+process.on('disconnect', () => process.exit(1)).send({ clientUrl: node.clientUrl });

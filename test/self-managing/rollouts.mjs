@@ -1,0 +1,69 @@
+/** `rollouts.mjs FOLDER`: replaces each of three replicas five times under load, and prints what the clients have seen. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { connect } from '../../packages/client/dist/index.js';
+import { Locks } from '../../packages/recipes/dist/client.js';
+import { Counter, TOKEN } from './counter.mjs';
+import { Platform } from './platform.mjs';
+
+/** For each version of the program: its habit, and how it is rolled over. With a `surge`, a new replica starts first. */
+const VERSIONS = [
+  { habit: 'closes', surge: true },
+  { habit: 'no listener', surge: false },
+  { habit: 'ignores', surge: true },
+  { habit: 'closes', surge: false, killsOne: true },
+  { habit: 'ignores', surge: false },
+  { habit: 'no listener' },
+];
+
+/** Those that ignore SIGTERM are killed together, this long after the last has got it. */
+const GRACE_MS = 10_000;
+
+const platform = new Platform(process.argv[2]);
+process.on('exit', () => writeFileSync(join(platform.folder, 'log'), platform.lines.join('\n')));
+process.stdin.on('end', () => process.exit(1)).resume();
+
+let replicas = await Promise.all([1, 2, 3].map(() => platform.start(VERSIONS[0].habit)));
+const all = [...replicas];
+
+const use = async (addresses, groupIdx) => {
+  const client = await connect(addresses, { token: TOKEN, timeoutMs: 30_000 });
+  const counter = client.machine(Counter, { groupIdx });
+  const lock = await new Locks(client, { groupIdx }).acquire('lock', { ttlMs: 15_000 });
+  const counts = [];
+  let isOver = false;
+  // A call that fails ends this process.
+  const counted = (async () => {
+    for (; !isOver; await sleep(100)) counts.push(await counter.add());
+  })();
+  return async () => {
+    isOver = true;
+    await counted;
+    return { counts, total: await counter.total(), isLockHeld: lock.isHeld() };
+  };
+};
+const firstAddresses = replicas.map(({ ip }) => `${ip}:7300`);
+const users = await Promise.all([use('app:7300', 0), use(firstAddresses, 1)]);
+
+for (const [at, { habit, surge, killsOne }] of VERSIONS.slice(0, -1).entries()) {
+  const next = [];
+  const start = async () => next.push(await platform.start(VERSIONS[at + 1].habit));
+  for (const old of replicas) {
+    if (surge) await start();
+    old.kill(killsOne && next.length === 1 ? 'SIGKILL' : 'SIGTERM');
+    // Like a Deployment, the platform does not wait until the old replica has ended.
+    if (!surge) await start();
+  }
+  if (habit === 'ignores') for (const old of replicas) setTimeout(() => old.kill('SIGKILL'), GRACE_MS);
+  // The next rollout begins when this one is complete, as after `kubectl rollout status`.
+  await Promise.all(replicas.map(({ ended }) => ended));
+  replicas = next;
+  all.push(...next);
+}
+
+const clients = await Promise.all(users.map((finish) => finish()));
+// All stop at once, so nobody takes their votes.
+for (const replica of replicas) replica.kill('SIGTERM');
+const ended = await Promise.all(all.map(async (each) => ({ ...each, ended: await each.ended })));
+process.stdout.write(JSON.stringify({ clients, replicas: ended }), () => process.exit(0));
