@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { expectCopy, expectCutTexts, expectDiaries, expectHandlerGivenUp } from './diaries-checks.ts';
 import { expectImportContinued, expectTags, expectTrialNotRepeated } from './diaries-checks.ts';
+import { returnForgotten } from './autopilot-archive.ts';
 import { foundByMajority } from './founders.ts';
 import { expectContinued, expectReadmitted, expectSeen } from './ledgers-checks.ts';
 import { upgradeRecipes } from './ledgers-service.ts';
@@ -256,6 +257,11 @@ const expectByKind = {
     for (const name of readdirSync(folder)) await adopt(join(folder, name), written);
     const voters = written.members.map((member) => ({ ...member, role: 'voter' }));
     expect(await foundByMajority(thisCheckout, folder)).toEqual([voters, voters]);
+  },
+
+  async autopilot(folder, written) {
+    for (const name of readdirSync(folder)) await adopt(join(folder, name), written);
+    expect(await returnForgotten(thisCheckout, folder)).toEqual({ state: 'paused', areNew: [true, true] });
   },
 
   async machines(folder, written) {

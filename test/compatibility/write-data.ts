@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ServerProcess } from '../../packages/cli/test/server-process.ts';
 import { AGE_KEYS } from '../support/age-keys.ts';
+import { writeAutopilot } from './autopilot-archive.ts';
 import { writeCutTexts, writeDiaries, writeHang, writeStaging, writeTrial } from './diaries-archive.ts';
 import { writeFounders } from './founders.ts';
 import { writeLedgers, writeLedgersBackup, writeReadmitted } from './ledgers-archive.ts';
@@ -269,6 +270,7 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'ledgers-backup': (folder) => writeLedgersBackup(checkout, folder),
   readmitted: (folder) => writeReadmitted(checkout, folder),
   founders: (folder) => writeFounders(checkout, folder),
+  autopilot: (folder) => writeAutopilot(checkout, folder),
   'wallets-log': (folder) => writeWallets(checkout, folder, false),
   'wallets-checkpoints': (folder) => writeWallets(checkout, folder, true),
   'wallets-backup': (folder) => writeWalletsBackup(checkout, folder),
