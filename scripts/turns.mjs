@@ -43,7 +43,7 @@ export const secondsOf = (rows, turn) =>
 /** The number in `.ci/turn`, which grows by one with each landing. */
 export const committedNumber = () => Number(readFileSync(join(root, '.ci/turn'), 'utf8'));
 
-/** With six turns, the number 8 means turn 2 of cycle 1. Cycles count from 0. */
+/** With seven turns, the number 9 means turn 2 of cycle 1. Cycles count from 0. */
 export const positionOf = (number, rows = readTable()) => {
   const count = turnsOf(rows).length;
   return { turn: ((number - 1) % count) + 1, cycle: Math.floor((number - 1) / count), count };

@@ -4,7 +4,14 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { NodeFolder } from '@gaios/sm-base/internal';
 import { toStorageError } from './base/errors.ts';
-import { exists, folderPaths, makeFolder, replaceFile, segmentsIn, type FolderPaths } from './folder/files.ts';
+import {
+  exists,
+  folderPaths,
+  makeFolder,
+  replaceFile,
+  segmentsIn,
+  type FolderPaths,
+} from './folder/files.ts';
 import { emptyFolderIdentity, readFolderIdentity, writeFolderIdentity } from './folder/identity.ts';
 import { FolderLock } from './folder/lock.ts';
 import { lostMarker, readMarker } from './folder/marker.ts';
@@ -68,7 +75,11 @@ export class SqliteNodeFolder implements NodeFolder {
     const { folder } = this.#paths;
     if (this.hasMet()) return;
     try {
-      replaceFile(join(folder, MET), 'The node of this folder has met a cluster, and founds no other.\n', true);
+      replaceFile(
+        join(folder, MET),
+        'The node of this folder has met a cluster, and founds no other.\n',
+        true,
+      );
     } catch (error) {
       throw toStorageError(error, { folder });
     }

@@ -16,9 +16,13 @@ const run = (body) => {
     setTimeout(() => {}, 30_000);
     ${body};
     stop();`;
-  const { stdout, stderr, status, signal } = spawnSync(process.execPath, ['--input-type=module', '-e', program], {
-    encoding: 'utf8',
-  });
+  const { stdout, stderr, status, signal } = spawnSync(
+    process.execPath,
+    ['--input-type=module', '-e', program],
+    {
+      encoding: 'utf8',
+    },
+  );
   return `${stdout}${stderr.includes('Await node.close()') ? 'warned ' : ''}${signal ?? status}`;
 };
 

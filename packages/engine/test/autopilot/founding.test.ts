@@ -93,7 +93,8 @@ test('a node that has waited for a cluster founds none after a restart on its fo
       token: own.token,
       answerWith: () => {},
       lookUp: () => Promise.resolve({ addresses: [own, ...others].map(({ address }) => address) }),
-      ask: (address, card) => Promise.resolve(others.find((each) => each.address === address) ?? replyOf(card)),
+      ask: (address, card) =>
+        Promise.resolve(others.find((each) => each.address === address) ?? replyOf(card)),
     };
     const node = new EmptyNode({
       options: { replicas: 1, tuning: { silentAfterMs: 1_000 } },
