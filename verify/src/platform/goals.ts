@@ -4,6 +4,7 @@ import type { Configuration } from '@gaios/core';
 import { violated } from '@gaios/testkit/internal';
 import { describe, votersIn } from './history.ts';
 import type { Platform } from './platform.ts';
+import type { Pod } from './pod.ts';
 
 /** How long the cluster may take for a step, after the platform's last action. */
 const STEP_MS = 45_000;
@@ -129,22 +130,30 @@ const lackOfPlace = (platform: Platform, groupIdx: number, group: Configuration)
       ({ program }) => program?.address !== member.address || program.volume !== history.volumeOf(member),
     ),
   );
-  if (moved !== undefined) return `${has}, and node ${moved.nodeId} is not at ${moved.address}`;
-  const zones = new Set(votersIn(group.members).map((voter) => history.volumeOf(voter)?.zone));
-  const possible = Math.min(replicas, new Set(pods.map(({ volume }) => volume.zone)).size);
-  return zones.size < possible ? `${has}, in only ${zones.size} of ${possible} zones` : undefined;
+  return moved && `${has}, and node ${moved.nodeId} is not at ${moved.address}`;
 };
 
-/** Zones count more than load, so only the nodes of one zone are compared. */
+/** Looks for a move that spreads a group over the zones, and then for a chain of moves that evens out the load. */
 const lackOfBalance = ({ history, pods }: Platform): string | undefined => {
-  const voters = [...history.groups.values()].flatMap(({ members }) => votersIn(members));
-  const loads = pods.map(({ name, volume }) => ({
-    name,
-    zone: volume.zone,
-    votes: voters.filter(({ storageId }) => storageId === volume.disk.storageId).length,
-  }));
-  return first(loads, (one) => {
-    const other = loads.find(({ zone, votes }) => zone === one.zone && votes > one.votes + 1);
-    return other && `${other.name} has ${other.votes} votes, and ${one.name} has ${one.votes}`;
+  const zoneOf = (pod: Pod): string => pod.volume.zone ?? pod.name;
+  const votes = new Map(pods.map((pod) => [pod, 0]));
+  /** The pods that could take a vote of each pod, without harm to the zones. */
+  const takers = new Map(pods.map((pod) => [pod, new Set<Pod>()]));
+  for (const [groupIdx, { members }] of history.groups) {
+    const voters = pods.filter(({ volume }) => votersIn(members).some((each) => history.volumeOf(each) === volume));
+    for (const from of voters) {
+      const beside = (pod: Pod): number => voters.filter((each) => each !== from && zoneOf(each) === zoneOf(pod)).length;
+      votes.set(from, votes.get(from)! + 1);
+      for (const to of pods.filter((pod) => !voters.includes(pod))) {
+        if (beside(to) < beside(from)) return `group ${groupIdx} has too many voters in ${zoneOf(from)}`;
+        if (beside(to) === beside(from)) takers.get(from)!.add(to);
+      }
+    }
+  }
+  return first(pods, (from) => {
+    const reached = new Set([from]);
+    for (const pod of reached) for (const taker of takers.get(pod)!) reached.add(taker);
+    const to = [...reached].find((pod) => votes.get(pod)! + 1 < votes.get(from)!);
+    return to && `${from.name} has ${votes.get(from)} votes, and ${to.name} has ${votes.get(to)}`;
   });
 };
