@@ -94,6 +94,7 @@ export class History {
     if (node?.showMembership(0).members.every(({ storageId }) => storageId !== volume.disk.storageId))
       this.#site.fail('ready', `${name} is ready, and has not executed the binding of its disk`);
     const goneMs = this.#site.nowMs - NOTICE_MS;
+    volume.reachedMs = goneMs;
     for (const [groupIdx, group] of this.groupsOf(volume) ?? []) {
       const volumes = votersIn(group.members).map((voter) => this.volumeOf(voter));
       if (!volumes.includes(volume) && volumes.some((each) => (each?.loss?.atMs ?? Infinity) < goneMs))
