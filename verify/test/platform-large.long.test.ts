@@ -26,7 +26,9 @@ test('it grows from three nodes, and replaces a lost one, by itself', async () =
   const platform = new Platform(site);
   const { controller, history, callers } = platform;
   const voterCount = () =>
-    new Set([...history.groups.values()].flatMap(({ members }) => votersIn(members).map(({ nodeId }) => nodeId))).size;
+    new Set(
+      [...history.groups.values()].flatMap(({ members }) => votersIn(members).map(({ nodeId }) => nodeId)),
+    ).size;
   try {
     controller.scale(3);
     expect(await settle(platform)).toBe('whole');

@@ -6,7 +6,16 @@ import { episodeNames } from '../src/platform/episodes.ts';
 import { runPlatform } from '../src/platform/workload.ts';
 
 const tuning = { heartbeatIntervalMs: 300, silentAfterMs: 5_000, replaceAfterMs: 15_000 };
-const SMALL = { replicas: 3, pods: 3, groupCount: 2, largeGroups: [], isOrderly: false, isSlow: false, hasBackups: true, tuning };
+const SMALL = {
+  replicas: 3,
+  pods: 3,
+  groupCount: 2,
+  largeGroups: [],
+  isOrderly: false,
+  isSlow: false,
+  hasBackups: true,
+  tuning,
+};
 
 test.each(episodeNames)(
   'a cluster that manages itself gets through this episode: %s',

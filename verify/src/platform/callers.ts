@@ -64,6 +64,7 @@ export class Callers {
         'a slow operation is executed',
         node.propose(0, new Uint8Array(1), SLOW.smId),
       );
+    this.#network.peers.bytesPerMs = plan.bytesPerMs;
     this.#keepCalling();
     this.#keepLock();
   }

@@ -140,9 +140,12 @@ const lackOfBalance = ({ history, pods }: Platform): string | undefined => {
   /** The pods that could take a vote of each pod, without harm to the zones. */
   const takers = new Map(pods.map((pod) => [pod, new Set<Pod>()]));
   for (const [groupIdx, { members }] of history.groups) {
-    const voters = pods.filter(({ volume }) => votersIn(members).some((each) => history.volumeOf(each) === volume));
+    const voters = pods.filter(({ volume }) =>
+      votersIn(members).some((each) => history.volumeOf(each) === volume),
+    );
     for (const from of voters) {
-      const beside = (pod: Pod): number => voters.filter((each) => each !== from && zoneOf(each) === zoneOf(pod)).length;
+      const beside = (pod: Pod): number =>
+        voters.filter((each) => each !== from && zoneOf(each) === zoneOf(pod)).length;
       votes.set(from, votes.get(from)! + 1);
       for (const to of pods.filter((pod) => !voters.includes(pod))) {
         if (beside(to) < beside(from)) return `group ${groupIdx} has too many voters in ${zoneOf(from)}`;

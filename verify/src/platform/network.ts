@@ -4,6 +4,7 @@ import { GaiosError, parseAddress, type Clock } from '@gaios/sm-base';
 import type { DiscoveryNetwork } from '@gaios/sm-base/internal';
 import { MemoryClientNetwork } from '@gaios/testkit/internal';
 import { AddressedNetwork, type Endpoint } from '../identity/network.ts';
+import { FAST_BYTES_PER_MS } from './plan.ts';
 import type { Site } from './site.ts';
 import type { Volume } from './volume.ts';
 
@@ -49,7 +50,7 @@ export class Network {
   constructor(site: Site) {
     this.#site = site;
     this.peers = new AddressedNetwork(site.clock, site.random.fork(), () => {});
-    this.peers.bytesPerMs = site.plan.bytesPerMs;
+    this.peers.bytesPerMs = FAST_BYTES_PER_MS;
     this.clients = new MemoryClientNetwork(site.clock, site.random.fork());
   }
 

@@ -5,6 +5,8 @@ import type { SeededRandom } from '@gaios/testkit';
 /** Only this many groups have machines and callers, so that a run with many groups stays cheap. */
 export const USED_GROUPS = 5;
 
+export const FAST_BYTES_PER_MS = 20_000;
+
 export interface Plan {
   readonly replicas: number;
   /** The number of pods at first. */
@@ -12,7 +14,7 @@ export interface Plan {
   readonly groupCount: number;
   /** The groups that hold so much that the autopilot does not copy them at once. */
   readonly largeGroups: readonly number[];
-  /** The rate of each link. A large group takes one to four seconds to copy. */
+  /** The rate of each link, once the large groups are filled. A large group takes one to four seconds to copy. */
   readonly bytesPerMs: number;
   /** 0: the nodes have no zones. */
   readonly zones: number;
@@ -47,18 +49,19 @@ export const drawPlan = (random: SeededRandom): Plan => {
   const hasDisks = random.chance(0.35);
   const isLarge = random.chance(0.3);
   const hasCheckpoints = !isLarge && random.chance(0.4);
+  const closesAtSignal = random.chance(0.7);
   const hasBackups = random.chance(0.15);
   return {
     replicas,
     pods: replicas + random.pick([0, 0, 0, 1, 2]),
     groupCount,
     largeGroups: isLarge ? [random.below(groupCount)] : [],
-    bytesPerMs: isLarge ? random.pick([300, 1_000]) : 20_000,
+    bytesPerMs: isLarge ? random.pick([300, 1_000]) : FAST_BYTES_PER_MS,
     zones: random.pick([0, 0, 2, 3]),
     hasDisks,
     reusesAddresses: random.pick([0, 0.5, 1]),
-    closesAtSignal: random.chance(0.7),
-    graceMs: random.pick([20_000, 30_000]),
+    closesAtSignal,
+    graceMs: random.pick([30_000, closesAtSignal ? 90_000 : 20_000]),
     hasBackups,
     isSlow: !hasBackups && !hasCheckpoints && random.chance(0.25),
     asksNode: hasDisks || random.chance(0.5),

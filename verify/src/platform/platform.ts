@@ -1,15 +1,17 @@
 /** One run: the platform, its pods, their callers, and the checks that watch them. */
 
+import type { Member } from '@gaios/core';
 import type { GroupWrite } from '@gaios/sm-base';
 import type { Node } from 'gaios';
 import { Bucket } from './bucket.ts';
 import { Callers } from './callers.ts';
 import { Controller } from './controller.ts';
-import { describe, History } from './history.ts';
+import { describe, History, votersIn } from './history.ts';
 import { Network } from './network.ts';
 import type { Pod } from './pod.ts';
 import type { Program, Surroundings } from './program.ts';
 import type { Site } from './site.ts';
+import type { Volume } from './volume.ts';
 
 /** After this long without a fault, a process that runs is in touch with its cluster, or has learned that it is out. */
 const IN_TOUCH_MS = 12_000;
@@ -67,6 +69,20 @@ export class Platform implements Surroundings {
   isCut(a: number, b: number): boolean {
     for (const cut of this.cuts) if (cut(a, b)) return true;
     return false;
+  }
+
+  mayBeNeeded(volume: Volume): boolean {
+    const { site, history, pods } = this;
+    const staying = pods.flatMap((pod) => (pod.program && pod.terminatedMs === undefined ? pod.volume : []));
+    const sides = [...history.groups.values()].flatMap(({ members, outgoing = [] }) => [members, outgoing]);
+    const needs = (side: readonly Member[]): boolean => {
+      const volumes = votersIn(side).map((voter) => history.volumeOf(voter));
+      return (
+        volumes.includes(volume) &&
+        staying.filter((each) => volumes.includes(each)).length * 2 <= volumes.length
+      );
+    };
+    return site.nowMs < site.disturbedMs + IN_TOUCH_MS || sides.some(needs);
   }
 
   wrote(program: Program, writes: readonly GroupWrite[]): void {

@@ -9,8 +9,10 @@ const START_MS = [200, 3_000] as const;
 const PROBE_MS = 1_000;
 /** How many probes in a row must fail. */
 const FAILURES = 3;
-/** The default of `handOverMs`, and the time that a node takes to close without `discover`. */
-const STOP_MS = 15_000 + 8_000;
+/** The default of `handOverMs`. */
+const HAND_OVER_MS = 15_000;
+/** How long a node may take to close after its hand-over. */
+const CLOSE_MS = 8_000;
 
 const REFUSALS = ['NOT_A_MEMBER', 'BACKUPS_EXIST'];
 
@@ -63,11 +65,18 @@ export class Pod implements Container {
     const { program } = this;
     if (program === undefined) return this.#remove();
     program.terminate();
-    site.clock.setTimer(closesAtSignal ? STOP_MS : graceMs, () => {
-      if (this.program !== program) return;
-      if (closesAtSignal) site.fail('stop', `${this.name} has not closed ${STOP_MS} ms after SIGTERM`);
-      else site.count('killed after the grace period');
+    const unlessEnded = (afterMs: number, act: () => void): void =>
+      void site.clock.setTimer(afterMs, () => (this.program === program ? act() : undefined));
+    unlessEnded(graceMs, () => {
+      site.count('killed after the grace period');
       this.#remove();
+    });
+    if (!closesAtSignal) return;
+    unlessEnded(HAND_OVER_MS, () => {
+      const leftMs = (this.#around.mayBeNeeded(this.volume) ? 3 * HAND_OVER_MS : 0) + CLOSE_MS;
+      unlessEnded(leftMs, () =>
+        site.fail('stop', `${this.name} has not closed ${HAND_OVER_MS + leftMs} ms after SIGTERM`),
+      );
     });
   }
 

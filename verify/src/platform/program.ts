@@ -21,6 +21,8 @@ export interface Surroundings {
   readonly bucket: Bucket;
   /** Whether a fault of the network keeps these two hosts apart. */
   isCut(a: number, b: number): boolean;
+  /** Whether the node on this volume may believe that a quorum depends on it. */
+  mayBeNeeded(volume: Volume): boolean;
   wrote(program: Program, writes: readonly GroupWrite[]): void;
   /** `Node.run` has resolved in the process that has made the disk. */
   joined(program: Program): void;

@@ -304,7 +304,8 @@ export const optionRows = {
     default: 15_000,
     min: 0,
     max: 24 * hour,
-    reason: 'With `discover`: how long a node that stops may take to hand its votes to other nodes.',
+    reason:
+      'With `discover`: how long a node that stops may take to hand its votes to other nodes. It waits four times as long if a group would lose its quorum.',
     whenToChange:
       'Raise it if copying the data of a node takes longer. Keep it well below the time after which your platform kills the process.',
   },

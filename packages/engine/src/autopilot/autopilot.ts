@@ -18,6 +18,8 @@ import { Roster, type Presence } from './roster.ts';
 
 /** How many times as often the rounds come while something is under way. */
 const HURRY = 10;
+/** How many times `handOverMs` a node waits whose stop would cost a group its quorum. */
+const PATIENCE = 4;
 /** The most groups that a node names as unfit. With more, it takes no group at all. */
 const UNFIT_MAX = 256;
 
@@ -121,7 +123,8 @@ export class Autopilot implements Due {
       const isRecent = nowMs < (this.#orders?.atMs ?? -Infinity) + options.tuning.silentAfterMs;
       const mayReturn = isRecent && this.#roster.absent.some(({ hasStopped }) => !hasStopped);
       if (!this.#mayGetOrders && !mayReturn) return true;
-      if (nowMs < beganMs + options.tuning.handOverMs) return false;
+      const limitMs = options.tuning.handOverMs * (this.#isNeeded ? PATIENCE : 1);
+      if (nowMs < beganMs + limitMs) return false;
       const detail =
         'this node stops before it has handed over all its votes. If that is usual, raise tuning.handOverMs';
       telemetry.log('warn', detail, { waitsFor: orders?.heldFor });
@@ -206,6 +209,19 @@ export class Autopilot implements Due {
     const { state, phase } =
       leader === undefined ? { state: 'down', phase: undefined } : this.#roster.factsOf(leader);
     return state !== 'up' || phase !== undefined;
+  }
+
+  /** Whether this node votes in a group that has no majority of voters which are up and do not stop. */
+  get #isNeeded(): boolean {
+    const { groups, node } = this.#context;
+    const needs = (side: readonly Member[] = []): boolean => {
+      const voters = side.filter(({ role }) => role === 'voter');
+      const staying = voters.filter((voter) => this.#roster.factsOf(voter).state === 'up');
+      return voters.some(({ nodeId }) => nodeId === node.nodeId) && staying.length * 2 <= voters.length;
+    };
+    return groups.all.some(
+      ({ view: { configuration } }) => needs(configuration.members) || needs(configuration.outgoing),
+    );
   }
 
   get #isBusy(): boolean {

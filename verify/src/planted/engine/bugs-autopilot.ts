@@ -60,12 +60,12 @@ export const autopilotBugs = {
   }),
   'hand-over-without-end': by(
     'all nodes stop',
-    { hasDisks: true, asksNode: true },
+    { hasDisks: true, asksNode: true, graceMs: 90_000 },
     'nodes that all stop at once wait for each other to take their votes',
     { file: gates, find: 'return isSomeoneComing || ', replace: 'return true || ' },
     {
       file: engine('autopilot/autopilot'),
-      find: 'if (nowMs < beganMs + options.tuning.handOverMs) return false;',
+      find: 'if (nowMs < beganMs + limitMs) return false;',
       replace: 'if (nowMs < Infinity) return false;',
     },
   ),
@@ -76,7 +76,7 @@ export const autopilotBugs = {
   }),
   'founding-beside-silence': by(
     'new nodes alone',
-    {},
+    { tuning: { ...TUNING, silentAfterMs: 2_000 } },
     'empty nodes found a cluster beside a silent address',
     {
       file: engine('discovery/choice'),
@@ -118,5 +118,11 @@ export const autopilotBugs = {
       find: 'if (!this.#mayGetOrders && !mayReturn) return true;',
       replace: 'if (orders === undefined || !this.#mayGetOrders) return true;',
     },
+  ),
+  'hand-over-cut-short': by(
+    'scale down',
+    { pods: 6, largeGroups: [0], bytesPerMs: 60, graceMs: 90_000 },
+    'two of three voters stop in the middle of a copy',
+    { file: engine('autopilot/autopilot'), find: '(this.#isNeeded ? PATIENCE : 1)', replace: '1' },
   ),
 } satisfies Record<string, PlantedBug>;
