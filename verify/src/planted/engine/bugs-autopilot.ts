@@ -86,7 +86,7 @@ export const autopilotBugs = {
   ),
   'ready-before-the-votes': by(
     'rollout',
-    { largeGroups: [0], bytesPerMs: 300 },
+    { groupCount: 2, largeGroups: [1], bytesPerMs: 300 },
     'a new node is ready before it holds the votes that were waiting for it',
     {
       file: gates,
