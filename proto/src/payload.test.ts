@@ -224,6 +224,52 @@ describe('round trip', () => {
     expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
   });
 
+  const autopilotMessages = [
+    {
+      kind: 'Presence',
+      address: '[::1]:7100',
+      zone: 'zöne',
+      phase: 'stopping',
+      unfit: [0, 65_535],
+      groups: [
+        {
+          groupIdx: 7,
+          version: 2 ** 40,
+          voters: [1, 2],
+          learners: [3],
+          outgoing: [65_535],
+          isChanging: true,
+          isSmall: false,
+          hasOldAddress: true,
+          problem: 'no quorum',
+        },
+      ],
+    },
+    {
+      kind: 'Orders',
+      orders: [
+        {
+          groupIdx: 0,
+          from: [1],
+          members: [
+            { nodeId: 1, address: 'a:1', role: 'learner' },
+            { nodeId: 2, address: 'b:1', role: 'voter' },
+          ],
+        },
+      ],
+      phase: 'new',
+      heldFor: '',
+      steps: [{ groupIdx: 0, reason: 'adding node 2' }],
+      stepsLeft: 500,
+      waitsFor: ['a leader'],
+    },
+  ] as const;
+
+  test.each(autopilotMessages)('$kind', (message) => {
+    const payload = { kind: 'autopilot', message } as const;
+    expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
+  });
+
   test('SlowDisk', () => {
     const payload = { kind: 'disk', message: { kind: 'SlowDisk', writeMs: 2_000 } } as const;
     expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
@@ -251,7 +297,7 @@ describe('round trip', () => {
       'SlowDisk',
       'SteadyLinks',
       'Priorities',
-      ...[...flowMessages, ...probeMessages].map(({ kind }) => kind),
+      ...[...flowMessages, ...probeMessages, ...autopilotMessages].map(({ kind }) => kind),
       ...anyCoalescedKind,
     ];
     expect(ofNodes.toSorted()).toEqual(nodeMessageKinds.toSorted());

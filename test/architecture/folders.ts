@@ -223,7 +223,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   'packages/machine/src': {
     protocol: [],
-    determinism: [],
+    determinism: ['protocol'],
     transaction: ['protocol'],
     hashes: [],
     replica: ['protocol', 'determinism', 'hashes', 'legacy'],
