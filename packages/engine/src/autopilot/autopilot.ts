@@ -119,6 +119,7 @@ export class Autopilot implements Due {
       const nowMs = clock.monotonicMs();
       const orders = this.#freshOrders;
       if (orders?.phase === 'stopping' && orders.heldFor === '') return true;
+      if (this.#context.groups.at(0)?.isRemoved === true) return true;
       // A quorum may soon be back, unless those who are missing have said that they stop.
       const isRecent = nowMs < (this.#orders?.atMs ?? -Infinity) + options.tuning.silentAfterMs;
       const mayReturn = isRecent && this.#roster.absent.some(({ hasStopped }) => !hasStopped);

@@ -30,7 +30,8 @@ export type Choice =
       readonly isUnanimous: boolean;
       readonly needsBackup: boolean;
     }
-  | { readonly kind: 'wait'; readonly why: string };
+  /** `isBesideData`: a node with data has answered. */
+  | { readonly kind: 'wait'; readonly why: string; readonly isBesideData?: true };
 
 export const choose = (round: Round): Choice => {
   const answers = round.replies.flatMap(({ answer }) =>
@@ -57,7 +58,7 @@ const amongMembers = (members: readonly Answer[]): Choice => {
   const [newest] = led.toSorted((a, b) => b.version - a.version);
   if (newest === undefined) {
     const why = `the node at ${members[0]?.address} has data, and its cluster has no leader. If most of its voters are gone for good, see docs/recovery.md, "A quorum is lost for good"`;
-    return { kind: 'wait', why };
+    return { kind: 'wait', why, isBesideData: true };
   }
   const other = led.find(({ member }) => areStrangers(member, newest.member));
   if (other === undefined) return { kind: 'join', clusterId: newest.member.clusterId, leader: newest.leader };

@@ -34,18 +34,23 @@ const REMEMBERED = 3;
 const MET_WITHOUT_BACKUPS =
   'no cluster is founded, because a node has met one whose nodes are all gone now, or has found its backups, and this node has no backup to start from. All nodes need the same destination. If a data folder is left, start its node. To begin again without the data, start all nodes on empty folders';
 
+const MET_SURVIVOR =
+  'has waited beside a node with data, which may be stopped for a repair. Start that node again. If its data is gone, start all nodes on empty folders';
+
 export class EmptyNode {
   readonly #parts: EmptyNodeParts;
   /** When each address was last discovered, or has last asked this node. */
   readonly #seenMs = new Map<string, number>();
   #empty: EmptyCard;
   #isDiscovered = false;
+  /** Since when a node with data has answered in every round, whose cluster has no leader. */
+  #besideDataSinceMs = Infinity;
   /** The founder that all nodes have backed in every round since that time. */
   #agreed: { readonly founder: string; readonly sinceMs: number; hasBackups?: boolean } | undefined;
 
   constructor(parts: EmptyNodeParts) {
     this.#parts = parts;
-    this.#empty = { veto: parts.veto, hasMet: parts.folder.hasMet?.() };
+    this.#empty = { veto: this.#veto };
   }
 
   /** Rejects as `hasBackups` does. */
@@ -108,15 +113,31 @@ export class EmptyNode {
 
   async #act(choice: Choice, beganMs: number): Promise<Outcome | undefined> {
     this.#empty = { ...this.#empty, backs: choice.kind === 'back' ? choice.founder : undefined };
+    this.#noteData(choice, beganMs);
     if (choice.kind === 'back' && choice.isUnanimous) return this.#agree(choice, beganMs);
     this.#agreed = undefined;
     if (choice.kind === 'join') return this.#join(choice);
-    // The last nodes with data may be stopped for a repair, and this one may be restarted meanwhile.
-    if (this.#empty.hasMet === true) this.#parts.folder.noteMet?.();
     this.#parts.onWait(
       choice.kind === 'wait' ? choice.why : 'the empty nodes do not all discover each other',
     );
     return undefined;
+  }
+
+  /**
+   * The survivors of a lost quorum have newer data than any backup, and their repair stops them. So a node that has waited
+   * beside them founds nothing, even after a restart. A node that has only seen its cluster stop may still restore it.
+   */
+  #noteData(choice: Choice, nowMs: number): void {
+    const { folder, options } = this.#parts;
+    const isBesideData = choice.kind === 'wait' && choice.isBesideData === true;
+    this.#besideDataSinceMs = isBesideData ? Math.min(this.#besideDataSinceMs, nowMs) : Infinity;
+    if (nowMs < this.#besideDataSinceMs + options.tuning.silentAfterMs) return;
+    folder.noteMet?.();
+    this.#empty = { ...this.#empty, veto: this.#veto };
+  }
+
+  get #veto(): string | undefined {
+    return this.#parts.veto ?? (this.#parts.folder.hasMet?.() === true ? MET_SURVIVOR : undefined);
   }
 
   async #join({ clusterId, leader }: Choice & { kind: 'join' }): Promise<Outcome | undefined> {

@@ -84,7 +84,7 @@ test('two nodes both found only if their lists share no node', () => {
   expect([...counts].toSorted()).toEqual([0, 1, 2]);
 });
 
-test('a node that has waited for a cluster founds none after a restart on its folder', async () => {
+test('a node that has waited for a cluster founds none after a restart on its folder, not even from backups', async () => {
   const start = async (folder, others: Reply[]) => {
     const clock = new VirtualClock();
     const own = cardOf(0, {});
@@ -102,7 +102,7 @@ test('a node that has waited for a cluster founds none after a restart on its fo
       discovery,
       address: own.address,
       folder,
-      hasBackups: () => Promise.resolve(false),
+      hasBackups: () => Promise.resolve(true),
       onWait: (reason) => (why = reason),
     } as never);
     void node.run().then(({ kind }) => (outcome = kind));
