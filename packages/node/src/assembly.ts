@@ -336,6 +336,9 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     });
     const adminOptions = { ...options, adminShowsValues: checked.adminShowsValues };
     this.admin ??= await openAdmin(adminOptions, this.#certificate?.tls, ports);
+    // These two also serve a node without an admin port: the simulator moves groups, and peers ask for the load.
+    const placement = new Placement(this.#node, this.runtime, this.runtime.calls);
+    const load = clusterLoadOf(this.runtime);
     this.admin?.serve(this.#node, {
       nodesOnRecord: () => [
         ...checked.nodes,
@@ -351,13 +354,13 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
         skips: this.runtime.services.skips.records.filter((skip) => skip.groupIdx === groupIdx),
       }),
       metrics: (which) => this.#metrics.text(which),
-      load: clusterLoadOf(this.runtime),
+      load,
       service: this.runtime.services.service,
       changes: this.runtime.changes,
       space: this.runtime.space,
       autopilot: this.runtime.autopilot,
       underWay: () => this.runtime.node.longOperations.list(),
-      placement: new Placement(this.#node, this.runtime, this.runtime.calls),
+      placement,
       console:
         options.adminAddress === undefined ? undefined : new NodeConsole(this.runtime, () => this.#own),
     });
