@@ -121,7 +121,7 @@ export const autopilotBugs = {
   ),
   'hand-over-cut-short': by(
     'scale down',
-    { pods: 6, largeGroups: [0], bytesPerMs: 60, graceMs: 90_000 },
+    { pods: 6, groupCount: 2, largeGroups: [1], bytesPerMs: 40, graceMs: 90_000 },
     'two of three voters stop in the middle of a copy',
     { file: engine('autopilot/autopilot'), find: '(this.#isNeeded ? PATIENCE : 1)', replace: '1' },
   ),
