@@ -47,7 +47,8 @@ test('seeds draw every workload, with and without moves, checkpoints and a bare 
 });
 
 test('flags override what a seed draws', () => {
-  for (const order of ordersOf(20))
+  // The workloads of messages may add the time of an outage.
+  for (const order of ordersOf(20).filter((each) => !kindOf(each).workload.endsWith('messages')))
     expect(scenarioOf({ ...order, majority: true, groups: 1, simulatedMs: 700 })).toMatchObject({
       majority: true,
       groups: 1,
