@@ -65,7 +65,7 @@ needs('git')(
       await writers.progress();
     };
     const roll = async (checkout, placeOf) => {
-      for (const nodeId of [...running.keys()].toSorted()) {
+      for (const nodeId of [...running.keys()].toSorted((a, b) => a - b)) {
         await Promise.all([writers.progress(), stop(nodeId, 'close')]);
         await start(nodeId, checkout, placeOf(nodeId));
         await compare();

@@ -30,10 +30,10 @@ dns.lookup = (name, options, last) => {
   });
 };
 
-dns.promises.lookup = (name, options = {}) =>
+dns.promises.lookup = (name, options) =>
   new Promise((resolve, reject) => {
     dns.lookup(name, { all: true }, (error, all) =>
-      error ? reject(error) : resolve(options.all ? all : all[0]),
+      error ? reject(error) : resolve(options?.all ? all : all[0]),
     );
   });
 

@@ -32,13 +32,13 @@ const use = async (addresses, groupIdx) => {
   const counter = client.machine(Counter, { groupIdx });
   const lock = await new Locks(client, { groupIdx }).acquire('lock', { ttlMs: 15_000 });
   const counts = [];
-  let isOver = false;
+  const counting = new AbortController();
   // A call that fails ends this process.
   const counted = (async () => {
-    for (; !isOver; await sleep(100)) counts.push(await counter.add());
+    for (; !counting.signal.aborted; await sleep(100)) counts.push(await counter.add());
   })();
   return async () => {
-    isOver = true;
+    counting.abort();
     await counted;
     return { counts, total: await counter.total(), isLockHeld: lock.isHeld() };
   };

@@ -18,6 +18,7 @@ class Tally extends SnapshotStateMachine<number> {
   beginSnapshot() {
     const copy = Buffer.from(`${this.total}`);
     return {
+      // oxlint-disable-next-line typescript/require-await -- the port wants an asynchronous iterator
       bytes: (async function* () {
         yield copy;
       })(),
@@ -66,10 +67,11 @@ const begin = async (code) => {
     pods.add(Object.assign(pod, own));
     const discovery = {
       network: {
-        resolve: async () => [...pods].map((each) => each.host),
-        ownHost: async () => host,
-        listen: async (_address, answer) => void (pod.answer = answer),
-        ask: async (address, question) => [...pods].find((each) => each.address === address).answer(question),
+        resolve: () => Promise.resolve([...pods].map((each) => each.host)),
+        ownHost: () => Promise.resolve(host),
+        listen: (_address, answer) => Promise.resolve(void (pod.answer = answer)),
+        ask: (address, question) =>
+          Promise.resolve().then(() => [...pods].find((each) => each.address === address).answer(question)),
       },
       folder: {
         nodeId: () => disk.nodeId || undefined,

@@ -41,7 +41,7 @@ test('it grows from three nodes, and replaces a lost one, by itself', async () =
     expect([history.groups.size, voterCount()]).toEqual([GROUPS, NODES]);
 
     callers.orderlySinceMs = Infinity;
-    platform.pods[0]!.destroy([0, 0]);
+    platform.pods[0].destroy([0, 0]);
     controller.scale(NODES - 1);
     expect(await settle(platform)).toBe('whole');
     await spread(platform);

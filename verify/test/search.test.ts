@@ -47,8 +47,8 @@ test('seeds draw every workload, with and without moves, checkpoints and a bare 
 });
 
 test('flags override what a seed draws', () => {
-  // The workloads of messages may add the time of an outage.
-  for (const order of ordersOf(20).filter((each) => !kindOf(each).workload.endsWith('messages')))
+  // The workloads of the bank may add the time of an outage.
+  for (const order of ordersOf(20).filter((each) => !/messages$|^archive$/.test(kindOf(each).workload)))
     expect(scenarioOf({ ...order, majority: true, groups: 1, simulatedMs: 700 })).toMatchObject({
       majority: true,
       groups: 1,

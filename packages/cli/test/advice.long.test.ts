@@ -426,7 +426,7 @@ test('a node of four is gone for good, and is drained and removed as the status 
   await succeeds(/then `gaios ([^`]+)/.exec(status)![1].split(' '));
   await expectHealthy(['first']);
   for (const { members } of node(1).showGroups())
-    expect(members.map(({ nodeId }) => nodeId).toSorted()).toEqual([1, 2, 4]);
+    expect(members.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)).toEqual([1, 2, 4]);
 });
 
 test('a group that cannot be founded is destroyed, and created again', async () => {

@@ -19,7 +19,7 @@ const serve = async (answer, host = '127.0.0.1', port = 0) => {
 };
 
 /** Each group has three voters, and the other nodes are learners of group 0. `gone` are learners of group 0, too. */
-const statuses = ({ nodes, groups, dead = [], gone = [], autopilot = undefined }) => {
+const statuses = ({ nodes, groups, dead = [], gone = [], autopilot }) => {
   const [ids, down] = [range(nodes, 1), [...dead, ...gone]];
   const all = range(groups).map((groupIdx) => {
     const voters = range(3).map((at) => ((groupIdx + at * (1 + (groupIdx % 2) * 3)) % nodes) + 1);
@@ -127,7 +127,7 @@ test('a name with several addresses stands for each node that answers, once', as
   await serve(node(1), '127.0.0.2', port);
   await serve(node(1), '127.0.0.3', port);
   const at = async (...hosts) => {
-    const resolve = async () => hosts.map((host) => ({ address: `127.0.0.${host}`, family: 4 }));
+    const resolve = () => Promise.resolve(hosts.map((host) => ({ address: `127.0.0.${host}`, family: 4 })));
     return (await clientsAt(`nodes.test:${port}`, {}, resolve)).map(({ address }) => address.split(':')[0]);
   };
   expect(await at(1, 2, 3, 4)).toEqual(['127.0.0.3', '127.0.0.1']);

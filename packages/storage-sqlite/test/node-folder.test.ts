@@ -75,7 +75,9 @@ test.each([
   for (const name of readdirSync(dataDir)) if (name.match(`^${pattern}`)) rmSync(join(dataDir, name));
   const before = readdirSync(dataDir);
   const folder = folderAt();
-  await expect((async () => folder.open(folder.nodeId() ?? 8))()).rejects.toMatchObject({ code });
+  await expect(Promise.resolve().then(() => folder.open(folder.nodeId() ?? 8))).rejects.toMatchObject({
+    code,
+  });
   expect(readdirSync(dataDir)).toEqual(expect.arrayContaining(before));
 });
 

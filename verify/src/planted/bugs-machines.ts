@@ -24,8 +24,8 @@ export const machineBugs = {
     change: [
       {
         file: machine('replica/validate'),
-        find: 'return encodePooled(result.value,',
-        replace: 'return encodePooled(value,',
+        find: "if (!('then' in result)) return outputOf(name, result, exact);",
+        replace: "if (!('then' in result)) return outputOf(name, result.issues ? result : { value }, exact);",
       },
     ],
     detectors: [probe('schema')],

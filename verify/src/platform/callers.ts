@@ -123,6 +123,7 @@ export class Callers {
         } catch (error) {
           site.fail('acknowledged', `${who}: ${(error as Error).message}`);
         }
+        return undefined;
       },
       (error: unknown) => {
         if (beganMs >= this.orderlySinceMs) site.fail('orderly', `${who} has failed: ${String(error)}`);

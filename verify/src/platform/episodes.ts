@@ -184,7 +184,8 @@ export const episodes = {
     play: async (platform) => {
       const { site } = platform;
       const pod = votersFirst(platform)[0]!;
-      const heal = site.random.chance(0.5) ? isolate(platform, [pod.host]) : void pod.powerOff();
+      const heal = site.random.chance(0.5) ? isolate(platform, [pod.host]) : undefined;
+      if (heal === undefined) pod.powerOff();
       await site.pass(site.plan.tuning.replaceAfterMs - 2_000, site.plan.tuning.replaceAfterMs + 8_000);
       if (heal === undefined) switchOn(platform, [pod], site.random.chance(0.5));
       heal?.();
@@ -279,7 +280,8 @@ export const episodes = {
         site.random.pick([3_000, 12_000]),
       ];
       for (let flap = 0; flap < 6; flap++) {
-        const heal = isCut ? isolate(platform, [pod.host]) : void pod.powerOff();
+        const heal = isCut ? isolate(platform, [pod.host]) : undefined;
+        if (heal === undefined) pod.powerOff();
         await site.pass(downMs * 0.7, downMs);
         if (heal === undefined) pod.powerOn();
         heal?.();

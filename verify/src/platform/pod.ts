@@ -114,7 +114,7 @@ export class Pod implements Container {
 
   ended(error: unknown): void {
     const { site } = this.#around;
-    site.tell(`${this.name} ends${error === undefined ? '' : `: ${String(error)}`}`);
+    site.tell(`${this.name} ends${error === undefined ? '' : `: ${(error as Error).message}`}`);
     const code = error instanceof GaiosError ? error.code : '';
     if (REFUSALS.includes(code)) this.refusal = this.volume.marked === undefined ? code : undefined;
     else if (error !== undefined) site.fail('start', `${this.name} fails: ${(error as Error).stack}`);

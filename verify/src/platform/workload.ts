@@ -24,8 +24,14 @@ export interface PlatformOptions extends Pick<RunOptions, 'print'> {
 export const platformSituations = [
   ...episodeNames,
   ...faultNames,
-  ...['reused address', 'killed after the grace period', 'forgotten node', 'disk set aside'],
-  ...['ends whole', 'ends lost', 'ends split', 'ends anew'],
+  'reused address',
+  'killed after the grace period',
+  'forgotten node',
+  'disk set aside',
+  'ends whole',
+  'ends lost',
+  'ends split',
+  'ends anew',
 ];
 
 const drawEpisodes = ({ random, plan }: Site): EpisodeName[] => {

@@ -17,7 +17,6 @@ import {
   makeMachines,
   nodeFolder,
   type LogFolder,
-  type Start,
 } from '@gaios/operations/restore/internal';
 import { restorePorts } from 'gaios/internal';
 import { usageError } from '../failure.ts';

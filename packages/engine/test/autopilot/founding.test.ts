@@ -41,7 +41,7 @@ test('a node agrees to found only if it is discovered, and enough nodes all say 
   const agreed = [0, 1, 2, 3].flatMap((length) =>
     tuples(Object.keys(REPLIES), length).flatMap((kinds) =>
       tuples([true, false], 2).flatMap(([isDiscovered, hasAddresses]) => {
-        const replies = [replyOf(own), ...kinds.map((kind, at) => REPLIES[kind]!(at + 1))];
+        const replies = [replyOf(own), ...kinds.map((kind, at) => REPLIES[kind](at + 1))];
         const problem = hasAddresses ? undefined : 'no such name';
         const choice = choose({ own, replicas: 3, problem, isDiscovered: isDiscovered!, replies });
         return choice.kind === 'back' && choice.isUnanimous ? [[...kinds, isDiscovered, hasAddresses]] : [];
@@ -60,12 +60,12 @@ test('two nodes both found only if their lists share no node', () => {
   for (const masks of tuples([0, 1, 2, 3, 4, 5, 6, 7], 4)) {
     const lists = all.map((at) => [
       at,
-      ...all.filter((other) => other !== at).filter((_, bit) => (masks[at]! >> bit) & 1),
+      ...all.filter((other) => other !== at).filter((_, bit) => (masks[at] >> bit) & 1),
     ]);
     const round = (cards: Card[]) =>
       all.map((at) => {
-        const replies = lists[at]!.map((other) => replyOf(cards[other]!));
-        return choose({ own: cards[at]!, replicas: 2, problem: undefined, isDiscovered: true, replies });
+        const replies = lists[at].map((other) => replyOf(cards[other]));
+        return choose({ own: cards[at], replicas: 2, problem: undefined, isDiscovered: true, replies });
       });
     const firsts = round(all.map((at) => cardOf(at, { empty: {} })));
     const seconds = round(
@@ -74,14 +74,14 @@ test('two nodes both found only if their lists share no node', () => {
       ),
     );
     const founders = all.filter((at) => {
-      const choice = seconds[at]!;
+      const choice = seconds[at];
       return choice.kind === 'back' && choice.isUnanimous && choice.founder === `t${at}`;
     });
-    const listed = founders.flatMap((at) => lists[at]!);
+    const listed = founders.flatMap((at) => lists[at]);
     if (new Set(listed).size < listed.length) throw new Error(`two founders with ${JSON.stringify(lists)}`);
     counts.add(founders.length);
   }
-  expect([...counts].toSorted()).toEqual([0, 1, 2]);
+  expect([...counts].toSorted((a, b) => a - b)).toEqual([0, 1, 2]);
 });
 
 test('a node that has waited for a cluster founds none after a restart on its folder, not even from backups', async () => {

@@ -30,7 +30,7 @@ function* successors(facts: Facts, rollout: Rollout): Generator<Facts> {
       groups,
     );
   const withGroup = (from: Facts, groupIdx: number, change: Partial<GroupFacts>) =>
-    factsOf(from.nodes, from.groups.with(groupIdx, { ...from.groups[groupIdx]!, ...change }));
+    factsOf(from.nodes, from.groups.with(groupIdx, { ...from.groups[groupIdx], ...change }));
   const active = nodes.filter(({ state }) => state === 'up');
   const ready = active.filter(({ phase }) => phase === 'serving');
   if (nodes.length < old + fresh && active.length < wanted + maxSurge)
@@ -49,7 +49,7 @@ function* successors(facts: Facts, rollout: Rollout): Generator<Facts> {
   }
   for (const step of plan(facts).steps) {
     const next = applied(facts, [step]);
-    const movesVote = String(next.groups[step.groupIdx]!.voters) !== String(step.from);
+    const movesVote = String(next.groups[step.groupIdx].voters) !== String(step.from);
     yield movesVote ? withGroup(next, step.groupIdx, { isChanging: true, outgoing: step.from }) : next;
   }
   for (const { groupIdx, isChanging } of groups)

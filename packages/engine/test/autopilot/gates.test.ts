@@ -11,7 +11,7 @@ const isHeld = (...others: NodeState[]) => {
     nodeOf(1, { state: 'stopping', phase: 'stopping' }),
     ...others.map((state, at) => nodeOf(at + 2, { state })),
   ];
-  return whyHeld(new Cluster(factsOf(nodes, [groupOf(0, [1, 2, 3])])), nodes[0]!) !== undefined;
+  return whyHeld(new Cluster(factsOf(nodes, [groupOf(0, [1, 2, 3])])), nodes[0]) !== undefined;
 };
 
 test('it waits for a spare or a quorum that may return, but not once they are silent', () => {

@@ -74,6 +74,6 @@ export const show = ({ nodes, groups }: Facts): string =>
     ),
     ...groups.map(
       ({ voters, learners, outgoing, isSmall, isChanging }) =>
-        `${isSmall ? 'small' : 'large'} [${voters}] [${learners}]${isChanging ? ` after [${outgoing}]` : ''}`,
+        `${isSmall ? 'small' : 'large'} [${voters.join()}] [${learners.join()}]${isChanging ? ` after [${outgoing.join()}]` : ''}`,
     ),
   ].join('; ');

@@ -25,17 +25,19 @@ interface Type {
 const VOTERS = (groupIdx: number) => (groupIdx === 0 ? [1, 3] : [2, 3]);
 
 function* casts(types: Type[], size: number, from = 0, chosen: Type[] = []): Generator<Type[]> {
-  const counts = [...types[0]!.roles].map((_, at) => chosen.filter(({ roles }) => roles[at] === 'v').length);
+  const counts = types[0].roles
+    .split('')
+    .map((_, at) => chosen.filter(({ roles }) => roles[at] === 'v').length);
   if (counts.some((count) => count > 3)) return;
   if (chosen.length < size)
-    for (let at = from; at < types.length; at++) yield* casts(types, size, at, [...chosen, types[at]!]);
+    for (let at = from; at < types.length; at++) yield* casts(types, size, at, [...chosen, types[at]]);
   else if (counts.every((count, groupIdx) => VOTERS(groupIdx).includes(count))) yield chosen;
 }
 
-function* states(nodeCount: number, groupCount: number): Generator<Facts> {
+function* situations(nodeCount: number, groupCount: number): Generator<Facts> {
   let roles = ['v', 'l'];
-  while (roles[0]!.length < groupCount)
-    roles = roles.flatMap((some) => [...'vl-'].map((role) => some + role));
+  while (roles[0].length < groupCount)
+    roles = roles.flatMap((some) => ['v', 'l', '-'].map((role) => some + role));
   const types = roles.flatMap((each) => CONDITIONS.map((condition) => ({ condition, roles: each })));
   for (const cast of casts(types, nodeCount)) {
     const having = (groupIdx: number, role: string) =>
@@ -64,7 +66,7 @@ const must = (holds: boolean, rule: string, facts: Facts): void => {
 /** The rules in the head of policy.ts. */
 const checkStep = (facts: Facts, step: Step): void => {
   const { nodes, groups } = facts;
-  const group = groups[step.groupIdx]!;
+  const group = groups[step.groupIdx];
   const stateOf = (id: number) => nodes.find(({ nodeId }) => nodeId === id)?.state;
   const voters = idsIn(step, 'voter');
   const promoted = nodes.filter(({ nodeId }) => voters.includes(nodeId) && !group.voters.includes(nodeId));
@@ -132,7 +134,7 @@ const checkEnd = (facts: Facts): void => {
     facts,
   );
   const loads = nodes.map(({ nodeId }) => groups.filter(({ voters }) => voters.includes(nodeId)).length);
-  must(nodes[0]!.zone !== undefined || Math.max(...loads) - Math.min(...loads) <= 1, 'uneven load', facts);
+  must(nodes[0].zone !== undefined || Math.max(...loads) - Math.min(...loads) <= 1, 'uneven load', facts);
 };
 
 /** Follows every order in which the steps can be completed, and plans anew after each. */
@@ -145,7 +147,7 @@ const explore = (facts: Facts, ends: Set<string>, path: string[] = []): void => 
   for (const step of steps) {
     checkStep(facts, step);
     // Orders need a leader of group 0.
-    if (facts.groups[0]!.leader !== 0) explore(applied(facts, [step]), ends, [...path, key]);
+    if (facts.groups[0].leader !== 0) explore(applied(facts, [step]), ends, [...path, key]);
   }
   ends.add(key);
 };
@@ -161,8 +163,8 @@ test.each(SIZES.slice(0, share(2, 4)))(
   'with %d nodes and %d groups, every step keeps the rules, and the steps end where nothing is left to do',
   (nodeCount, groupCount) => {
     let count = 0;
-    for (const facts of states(nodeCount, groupCount)) {
-      if (facts.groups[0]!.leader === 0) continue;
+    for (const facts of situations(nodeCount, groupCount)) {
+      if (facts.groups[0].leader === 0) continue;
       explore(facts, new Set());
       count++;
     }

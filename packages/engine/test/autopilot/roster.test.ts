@@ -30,7 +30,7 @@ const setUp = (count = 1) => {
     up.delete(nodeId);
     pass(0);
   };
-  return { pass, say, connect, disconnect, facts: (nodeId = 1) => roster.factsOf(members[nodeId - 1]!) };
+  return { pass, say, connect, disconnect, facts: (nodeId = 1) => roster.factsOf(members[nodeId - 1]) };
 };
 
 test('a node is down, then silent, then lost', () => {

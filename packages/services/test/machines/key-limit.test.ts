@@ -35,7 +35,7 @@ test.each([
   await numbers.add(0);
   const { setTimeout } = globalThis;
   const limits = jest.spyOn(TimeLimit.prototype, 'run');
-  const given = Array.from({ length: 100 }, (_, at) => at + 1);
+  const given = Array.from({ length: 100 }, (_item, at) => at + 1);
   const ends = await Promise.allSettled(given.map((number) => numbers.add(number, { timeoutMs: 60_000 })));
   const failed = ends.flatMap((end, at) => (end.status === 'rejected' ? [[given[at], end.reason.code]] : []));
   expect(failed).toEqual([

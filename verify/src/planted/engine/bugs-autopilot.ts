@@ -81,7 +81,7 @@ export const autopilotBugs = {
     {
       file: engine('discovery/choice'),
       find: 'if (silent !== undefined)',
-      replace: 'if (silent === null)',
+      replace: 'if (silent !== undefined && replicas < 0)',
     },
   ),
   'ready-before-the-votes': by(

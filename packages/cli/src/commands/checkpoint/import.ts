@@ -14,7 +14,6 @@ import {
   type ImportOptions,
   type Point,
   type Restored,
-  type Start,
 } from '@gaios/operations/restore/internal';
 import { restorePorts } from 'gaios/internal';
 import { ProgressBar } from '../../checkpoint/bar.ts';
