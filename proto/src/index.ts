@@ -21,13 +21,5 @@ export {
   type StoredMachine,
   type StoredResult,
 } from './framework-state.ts';
-export { SENTENCE_LENGTH_MAX } from './node-messages/autopilot.ts';
-export type {
-  AutopilotMessage,
-  AutopilotMessageOf,
-  GroupReport,
-  Order,
-  Phase,
-} from './node-messages/autopilot.ts';
 export type { StallReport } from './node-messages/stalls.ts';
 export { WireError } from './wire-error.ts';

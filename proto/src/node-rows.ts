@@ -8,13 +8,9 @@ import type { CheckpointMessage, CheckpointMessageMap, FailReason } from '@gaios
 import type { FactMessage, FactMessageMap } from '@gaios/config-sm';
 import type { CoalescedMessage, RowMessage, RowMessageMap } from '@gaios/core';
 import type { LeadMessage, LeadMessageMap, PairMessage, PairMessageMap } from '@gaios/master';
+import { SENTENCE_LENGTH_MAX } from '@gaios/sm-base/internal';
 import { gaios } from '#proto';
-import {
-  type AutopilotMessage,
-  type AutopilotMessageMap,
-  type Phase,
-  SENTENCE_LENGTH_MAX,
-} from './node-messages/autopilot.ts';
+import { type AutopilotMessage, type AutopilotMessageMap, type Phase } from './node-messages/autopilot.ts';
 import { type Body, bodyOf } from './bodies.ts';
 import type { ClientUrlMessage } from './node-messages/client-url.ts';
 import { coalescedCodecs } from './coalesced-codecs.ts';

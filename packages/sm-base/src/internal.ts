@@ -48,6 +48,7 @@ export { formatDate, parseDate } from './dates.ts';
 export const version: string = '0.9.0';
 export {
   OPEN_DISCOVERY,
+  SENTENCE_LENGTH_MAX,
   vacatedAddress,
   type DiscoveryNetwork,
   type DiscoveryOptions,

@@ -63,6 +63,3 @@ export type AutopilotMessageOf<K extends keyof AutopilotMessageMap> = {
   readonly kind: K;
 } & AutopilotMessageMap[K];
 export type AutopilotMessage = AutopilotMessageOf<'Presence'> | AutopilotMessageOf<'Orders'>;
-
-/** The longest sentence in these messages. */
-export const SENTENCE_LENGTH_MAX = 1_000;

@@ -4,7 +4,6 @@
  */
 
 import { boundStorage, type Member } from '@gaios/core';
-import type { AutopilotMessage, Phase } from '@gaios/proto';
 import { GaiosError, type Identity } from '@gaios/sm-base';
 import type { AutopilotStatus } from '../api/autopilot-types.ts';
 import type { CallOptions } from '../api/types.ts';
@@ -15,6 +14,7 @@ import { LedGroups } from './led-groups.ts';
 import { Neighbours } from './neighbours.ts';
 import { Pilot, type Orders } from './pilot.ts';
 import { Roster, type Presence } from './roster.ts';
+import type { AutopilotMessage, Phase } from './messages.ts';
 
 /** How many times as often the rounds come while something is under way. */
 const HURRY = 10;

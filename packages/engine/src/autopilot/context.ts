@@ -1,7 +1,7 @@
 /** What the classes of this folder need from the rest of the node. */
 
 import type { GroupDirectory } from '@gaios/config-sm';
-import { SENTENCE_LENGTH_MAX } from '@gaios/proto';
+import { SENTENCE_LENGTH_MAX } from '@gaios/sm-base/internal';
 import type { Tuning } from '../api/tuning.ts';
 import type { CheckpointManager } from '../checkpoints/manager.ts';
 import type { NodeContext } from '../context/node-context.ts';

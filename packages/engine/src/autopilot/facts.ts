@@ -1,6 +1,6 @@
 /** What the leader of group 0 knows when it decides, and the rules that follow from it for one group. Pure. */
 
-import type { GroupReport, Phase } from '@gaios/proto';
+import type { GroupReport, Phase } from './messages.ts';
 
 /**
  * - `stopping`: up, and has announced that it stops.

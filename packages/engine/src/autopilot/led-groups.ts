@@ -2,13 +2,13 @@
 
 import type { TargetMember } from '@gaios/config-sm';
 import { boundStorage, type Member } from '@gaios/core';
-import type { GroupReport, Order } from '@gaios/proto';
 import { isSameAddress } from '@gaios/sm-base';
 import { vacatedAddress } from '@gaios/sm-base/internal';
 import type { Group } from '../group/group.ts';
 import { reasonOf } from '../util/errors.ts';
 import { BY_PROGRESS } from '../util/with-timeout.ts';
 import { haveSameIds, sentence, type AutopilotContext } from './context.ts';
+import type { GroupReport, Order } from './messages.ts';
 
 interface Attempt {
   /** The order, as JSON. */

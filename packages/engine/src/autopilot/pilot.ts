@@ -5,7 +5,6 @@
 
 import type { DirectoryCommand } from '@gaios/config-sm';
 import type { Member } from '@gaios/core';
-import type { AutopilotMessageOf, GroupReport } from '@gaios/proto';
 import { isSameAddress } from '@gaios/sm-base';
 import { haveSameIds, roundMs, sentence, validMs, type AutopilotContext } from './context.ts';
 import { Cluster, type Facts, type GroupFacts } from './facts.ts';
@@ -13,6 +12,7 @@ import { whyHeld } from './gates.ts';
 import { idsOf } from './led-groups.ts';
 import { plan, type Plan, type Step } from './policy.ts';
 import type { Roster } from './roster.ts';
+import type { AutopilotMessageOf, GroupReport } from './messages.ts';
 
 export type Orders = AutopilotMessageOf<'Orders'>;
 

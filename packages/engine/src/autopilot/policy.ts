@@ -8,11 +8,11 @@
  */
 
 import type { TargetMember } from '@gaios/config-sm';
-import type { Order } from '@gaios/proto';
 import { isSameAddress } from '@gaios/sm-base';
 import { assign, vacatedAddress, type Demand } from '@gaios/sm-base/internal';
 import { NODES_MAX } from '../api/limits.ts';
 import { Cluster, membersOf, type Facts, type GroupFacts, type NodeFacts } from './facts.ts';
+import type { Order } from './messages.ts';
 
 export interface Step extends Order {
   readonly reason: string;

@@ -1,11 +1,11 @@
 /** Keeps what each member has said of itself, and measures for how long it has been up or silent. */
 
 import type { Member } from '@gaios/core';
-import type { AutopilotMessageOf } from '@gaios/proto';
 import type { Identity } from '@gaios/sm-base';
 import type { AutopilotStatus } from '../api/autopilot-types.ts';
 import type { Tuning } from '../api/tuning.ts';
 import type { NodeFacts, NodeState } from './facts.ts';
+import type { AutopilotMessageOf } from './messages.ts';
 
 export type Presence = AutopilotMessageOf<'Presence'>;
 

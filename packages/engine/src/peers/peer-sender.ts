@@ -5,13 +5,7 @@ import type { CoalescedMessage, RowMessage } from '@gaios/core';
 import type { CheckpointMessage } from '@gaios/checkpoint';
 import type { FactMessage } from '@gaios/config-sm';
 import type { LeadMessage } from '@gaios/master';
-import {
-  encodePayload,
-  type AutopilotMessage,
-  type ForwardMessage,
-  type PeerPayload,
-  type StallReport,
-} from '@gaios/proto';
+import { encodePayload, type ForwardMessage, type PeerPayload, type StallReport } from '@gaios/proto';
 import type { Links } from '../links/links.ts';
 
 export class PeerSender {
@@ -48,7 +42,7 @@ export class PeerSender {
     );
   }
 
-  autopilot(to: number, message: AutopilotMessage): void {
+  autopilot(to: number, message: Extract<PeerPayload, { kind: 'autopilot' }>['message']): void {
     this.#transport.send(to, 'consensus', encodePayload({ kind: 'autopilot', message }));
   }
 

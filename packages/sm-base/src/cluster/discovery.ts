@@ -57,3 +57,6 @@ export interface DiscoveryPorts {
 
 /** The address on record for a member whose address another node has taken. Nobody dials a host in `.invalid` (RFC 6761). */
 export const vacatedAddress = (nodeId: number): string => `gone.invalid:${nodeId}`;
+
+/** The longest sentence that the nodes of such a cluster send each other. */
+export const SENTENCE_LENGTH_MAX = 1_000;
