@@ -43,7 +43,7 @@ test('a node agrees to found only if it is discovered, and enough nodes all say 
       tuples([true, false], 2).flatMap(([isDiscovered, hasAddresses]) => {
         const replies = [replyOf(own), ...kinds.map((kind, at) => REPLIES[kind](at + 1))];
         const problem = hasAddresses ? undefined : 'no such name';
-        const choice = choose({ own, replicas: 3, problem, isDiscovered: isDiscovered!, replies });
+        const choice = choose({ own, replicas: 3, problem, isDiscovered, replies });
         return choice.kind === 'back' && choice.isUnanimous ? [[...kinds, isDiscovered, hasAddresses]] : [];
       }),
     ),
