@@ -289,7 +289,6 @@ export const optionRows = {
     max: 366 * 24 * hour,
     reason:
       'With `discover`: how long a node may be silent before all its replicas are copied to other nodes, and the cluster forgets it. A node that returns must be up this long before it gets its share of the groups back.',
-    whenToChange: 'Raise it if your computers take longer to come back with their disks.',
   },
   smallGroupBytes: {
     unit: 'bytes',
