@@ -80,6 +80,7 @@ test(
     const project = await nest();
     expect(await project.run('npx --no -- tsc && node dist/main.js')).toBe('99\n');
     project.write('serve.js', `require('gaios').readOptions({ args: ['--data-dir'] });`);
+    await project.run('npm install -D esbuild');
     await project.run(command(INSTALLING, 'npx esbuild'));
     expect(await project.run('node out/serve.mjs 2>&1 || true')).toContain("code: 'INVALID_OPTIONS'");
   },
