@@ -51,7 +51,7 @@ function isIntact(path: string): boolean {
 }
 
 /** Undefined if the database has no tables. The folder must be locked. */
-export function ownerOf(paths: FolderPaths): Tables['store'] | undefined {
+export function ownerOf(paths: FolderPaths): { nodeId: number; storageId: string } | undefined {
   bringBackLog(paths.wal);
   const database = openDatabase(paths.database, offlineSettings);
   const segments = new Segments(paths.folder, false);
