@@ -19,6 +19,7 @@ export interface PeerParts extends Omit<LinkParts, 'channel'> {
   /** Returns why the peer is refused if this node remembers more of the peer's disk than the disk has now. */
   readonly refuses: (hello: Hello) => string | undefined;
   readonly hasOtherDisk: (hello: Hello) => boolean;
+  readonly boots: Boots;
 }
 
 /** The last process that was admitted on a disk. */
@@ -28,6 +29,9 @@ interface Admitted {
   readonly rank: number;
 }
 
+/** For each storageId the highest boot seen, and the process that had it. Least recently seen first. */
+export type Boots = Map<string, Admitted>;
+
 export class Peer {
   readonly nodeId: number;
   readonly consensus: Link;
@@ -35,8 +39,7 @@ export class Peer {
   /** Whether the last hello to this peer had an introduction. */
   isIntroduced = false;
   readonly #parts: PeerParts;
-  /** For each storageId the highest boot seen, and the process that had it. Least recently seen first. */
-  readonly #boots = new Map<string, Admitted>();
+  readonly #boots: Boots;
   /** The processes that came while another one was connected and alive. */
   readonly #secondRunIds = new Set<string>();
   /** The process because of which the connected one is being probed. */
@@ -49,6 +52,7 @@ export class Peer {
     this.nodeId = parts.peerId;
     this.#address = address;
     this.#parts = parts;
+    this.#boots = parts.boots;
     this.consensus = new Link({ channel: 'consensus', ...parts });
     this.bulk = new Link({ channel: 'bulk', ...parts });
   }

@@ -39,7 +39,7 @@ import {
   type TransportTls,
   type TransportTuning,
 } from './options.ts';
-import { Peer } from './peer.ts';
+import { Peer, type Boots } from './peer.ts';
 import { Questions } from './questions.ts';
 import { Renewals } from './renewals.ts';
 import { Resolver } from './resolver.ts';
@@ -79,6 +79,8 @@ export class WebSocketTransport implements Transport {
   readonly #listener: Listener;
   readonly #resolver: Resolver;
   readonly #peers = new Map<number, Peer>();
+  /** By node id. They outlast a peer, because a node that learns old configurations drops its peers for a moment. */
+  readonly #boots = new Map<number, Boots>();
   /** Every WebSocket that is not closed yet. */
   readonly #open = new Set<WebSocket>();
   /** Accepted connections that are not authenticated yet, oldest first. */
@@ -256,7 +258,10 @@ export class WebSocketTransport implements Transport {
       return;
     }
     const { clock, random } = this.#ports;
+    const boots: Boots = this.#boots.get(nodeId) ?? new Map();
+    this.#boots.set(nodeId, boots);
     const peer = new Peer(address, {
+      boots,
       selfId: this.#self!.nodeId,
       peerId: nodeId,
       otherAddress: this.#options.peers.find((each) => each.nodeId === nodeId)?.address,

@@ -192,6 +192,12 @@ test('does not check the commits again in a late hello of a process that was adm
   const bulk = await connectRaw({ ...process, channel: 'bulk' });
   for (const { ws } of [bulk, consensus]) ws.close();
   await Promise.all([bulk.closed, consensus.closed]);
+  // That also holds if the node has not been a peer for a moment.
+  one.transport.setPeers([]);
+  one.transport.setPeers([{ nodeId: 2, address: '127.0.0.1:1' }]);
+  const again = await connectRaw(process);
+  again.ws.close();
+  await again.closed;
   await expect(connectRaw({ ...process, self: identity(2, 4), session: 'b'.repeat(32) })).rejects.toThrow(
     reason,
   );
