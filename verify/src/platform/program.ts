@@ -143,6 +143,8 @@ export class Program implements Station {
           folder: {
             nodeId: () => volume.nodeId,
             hasSetAside: () => (volume.marked ?? volume.replaced) !== undefined,
+            hasMet: () => volume.hasMet,
+            noteMet: () => void (volume.hasMet = true),
             open: (nodeId) => this.#open(nodeId),
           },
           onStop: (handOver) => {

@@ -17,6 +17,8 @@ export class Volume {
   marked: string | undefined;
   /** The disk that was last set aside. */
   replaced: { readonly storageId: string; readonly why: string; readonly keptIn: string } | undefined;
+  /** An empty node has waited here for a cluster that exists. */
+  hasMet = false;
   loss: Loss | undefined;
   /** When its node was last known to run, with nothing in the way of its peers. */
   reachedMs = -Infinity;

@@ -132,12 +132,12 @@ export class EmptyNode {
     const isBesideData = choice.kind === 'wait' && choice.isBesideData === true;
     this.#besideDataSinceMs = isBesideData ? Math.min(this.#besideDataSinceMs, nowMs) : Infinity;
     if (nowMs < this.#besideDataSinceMs + options.tuning.silentAfterMs) return;
-    folder.noteMet?.();
+    folder.noteMet();
     this.#empty = { ...this.#empty, veto: this.#veto };
   }
 
   get #veto(): string | undefined {
-    return this.#parts.veto ?? (this.#parts.folder.hasMet?.() === true ? MET_SURVIVOR : undefined);
+    return this.#parts.veto ?? (this.#parts.folder.hasMet() ? MET_SURVIVOR : undefined);
   }
 
   async #join({ clusterId, leader }: Choice & { kind: 'join' }): Promise<Outcome | undefined> {

@@ -39,8 +39,8 @@ export interface NodeFolder {
   /** Whether the folder keeps a disk that was set aside, or is about to be. */
   hasSetAside(): boolean;
   /** Whether an empty node on this folder has waited for a cluster that exists. `noteMet` makes that true for good. */
-  hasMet?(): boolean;
-  noteMet?(): void;
+  hasMet(): boolean;
+  noteMet(): void;
   open(nodeId: number): Promise<LogStorage>;
   /** Takes the disk that `build` makes below a new folder, and whose path it gives. After a crash, all of it is there, or none. */
   fill?(build: (workplace: string) => Promise<string>): Promise<void>;
