@@ -97,6 +97,19 @@ test('an empty node says why the cluster refuses it', async () => {
   await waiting;
 }, 60_000);
 
+test('a node warns if it stops although a group has no quorum without it', async () => {
+  const { run } = await prepare(3, { replicas: 3 });
+  const warned = [];
+  const start = (name) =>
+    run(name, {
+      logger: { log: (_level, message) => message.includes('Keep its data folder') && warned.push(name) },
+    });
+  const [a, b] = await Promise.all(['a', 'b', 'c'].map(start));
+  await a.close();
+  await b.close();
+  expect(warned).toEqual(['b']);
+}, 60_000);
+
 test('without credentials, only loopback may be discovered', async () => {
   const check = (discover) => checkStart({ discover, dataDir: tmpdir() });
   await expect(check('192.0.2.1:7100')).rejects.toMatchObject({ code: 'TRANSPORT_INSECURE' });

@@ -23,6 +23,9 @@ const PATIENCE = 4;
 /** The most groups that a node names as unfit. With more, it takes no group at all. */
 const UNFIT_MAX = 256;
 
+const STILL_NEEDED =
+  'this node stops with votes that no other node has taken, and a group has no quorum without it. Keep its data folder';
+
 export class Autopilot implements Due {
   dueMs = Infinity;
   heapIndex = -1;
@@ -132,7 +135,9 @@ export class Autopilot implements Due {
       return true;
     };
     if (this.#handOver !== undefined) return this.#handOver;
-    this.#handOver = this.#until(isOver);
+    this.#handOver = this.#until(isOver).then(() => {
+      if (options.replicas > 1 && !this.#isClosed && this.#isNeeded) telemetry.log('warn', STILL_NEEDED);
+    });
     // The peers must hear of the stop, even if there is nothing to wait for.
     if (!this.#isClosed) this.onDue(beganMs);
     return this.#handOver;
