@@ -25,13 +25,13 @@ const withAgreedSql = (source) =>
   );
 
 const skipOverflow = async (served, client) => {
-  const outcome = client
-    .machine(5, { groupIdx: 1 })
-    .nest(-1)
-    .catch(({ code }) => code);
+  const nester = client.machine(5, { groupIdx: 1 });
+  const outcome = nester.nest(-1).catch(({ code }) => code);
   await served.untilStatus('the handler is given up', ({ groups }) => groups[1].givenUp?.length > 0);
-  await served.admin(['machine', 'skip']);
-  expect(await outcome).toBe('COMMAND_FAILED');
+  expect(await served.admin(['machine', 'skip'])).toContain('skipped the command Nester.nest');
+  // A client stops waiting when all nodes have reported the stall for two seconds, and the skip may take longer.
+  expect(['COMMAND_FAILED', 'GROUP_STALLED']).toContain(await outcome);
+  expect(await nester.nest(3)).toBe(3);
 };
 
 /** The cluster goes to this build and back while it holds upgrades, and then there with a migration. */
