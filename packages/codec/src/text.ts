@@ -95,19 +95,17 @@ export const readUtf8 = (bytes: Uint8Array, start: number, end: number): string 
  * has seen.
  */
 const recent: string[] = Array.from({ length: 1024 }, () => '');
+/** The slot of a string depends on so many of its last bytes. */
+const HASHED_MAX = 8;
 const unitsByLength = Array.from({ length: READ_LOOP_MAX + 1 }, (_, length) =>
   Array.from({ length }, () => 0),
 );
 
 const readAscii = (bytes: Uint8Array, start: number, end: number): string | undefined => {
   const length = end - start;
-  let hash = 0;
-  let bits = 0;
-  for (let at = start; at < end; at++) {
-    bits |= bytes[at]!;
+  let hash = length;
+  for (let at = Math.max(start, end - HASHED_MAX); at < end; at++)
     hash = (Math.imul(31, hash) + bytes[at]!) | 0;
-  }
-  if (bits >= 0x80) return undefined;
   const slot = hash & (recent.length - 1);
   const known = recent[slot]!;
   let isSame = known.length === length;
@@ -115,7 +113,9 @@ const readAscii = (bytes: Uint8Array, start: number, end: number): string | unde
     isSame = known.charCodeAt(index) === bytes[start + index];
   if (isSame) return known;
   const units = unitsByLength[length]!;
-  for (let index = 0; index < length; index++) units[index] = bytes[start + index]!;
+  let bits = 0;
+  for (let index = 0; index < length; index++) bits |= units[index] = bytes[start + index]!;
+  if (bits >= 0x80) return undefined;
   return (recent[slot] = String.fromCharCode.apply(null, units));
 };
 

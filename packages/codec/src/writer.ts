@@ -2,7 +2,7 @@
 
 import * as cbor from './format.ts';
 import { allocatePooled } from './pool.ts';
-import { byteLengthOf, hasLoneSurrogate, writeUtf8, writeWtf8 } from './text.ts';
+import { byteLengthOf, hasLoneSurrogate, WRITE_LOOP_MAX, writeUtf8, writeWtf8 } from './text.ts';
 
 /** Thrown where the path is not known. The encoder turns it into a `GaiosError`. */
 export class LimitExceeded extends Error {
@@ -116,7 +116,7 @@ export class Writer {
   }
 
   string(text: string): void {
-    if (text.length < 24 && this.tryShortAscii(text)) return;
+    if (text.length <= WRITE_LOOP_MAX && this.tryShortAscii(text)) return;
     // A string that cannot fit is refused before it is read.
     this.requireRoom(text.length);
     const length = byteLengthOf(text);
@@ -134,15 +134,16 @@ export class Writer {
     if (this.length + count > this.bytesMax) throw new LimitExceeded(this.bytesMax, 'bytes');
   }
 
-  /** Most strings are short ASCII, whose head is one byte and is known without measuring them first. */
+  /** Most strings are short ASCII, whose head is known without measuring them first. */
   private tryShortAscii(text: string): boolean {
     const { length } = text;
-    const at = this.reserve(1 + length);
+    const before = this.length;
+    this.head(cbor.TEXT, length);
+    const at = this.reserve(length);
     const { bytes } = this;
-    bytes[at] = cbor.TEXT | length;
     let bits = 0;
-    for (let index = 0; index < length; index++) bits |= bytes[at + 1 + index] = text.charCodeAt(index);
-    if (bits >= 0x80) this.length = at;
+    for (let index = 0; index < length; index++) bits |= bytes[at + index] = text.charCodeAt(index);
+    if (bits >= 0x80) this.length = before;
     return bits < 0x80;
   }
 
