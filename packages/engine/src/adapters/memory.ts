@@ -40,8 +40,9 @@ export const ofCopy = <T>(
   read: (memory: Uint8Array, at: number, size: number) => T,
 ): T => {
   const size = bytes.length;
-  if (size > POOL_BYTES / 2) return read(new Uint8Array(bytes), 0, size);
-  const at = reserve(size);
-  pool.set(bytes, at);
-  return read(pool, at, size);
+  const isPooled = size <= POOL_BYTES / 2;
+  const at = isPooled ? reserve(size) : 0;
+  const memory = isPooled ? pool : uncleared(size);
+  memory.set(bytes, at);
+  return read(memory, at, size);
 };

@@ -53,7 +53,7 @@ export const systemClock: Clock = {
  * profile.
  */
 class SystemRandom implements Random {
-  readonly #pool = new Uint32Array(1024);
+  readonly #pool = new Uint32Array(8192);
   #at = this.#pool.length;
 
   nextInteger(): number {

@@ -29,12 +29,20 @@ class Average {
 
 /** The cost of a lane's calls. Its `weight` is 0 until the first is measured. */
 export class LaneCost extends Average {
+  readonly id: string;
   inFlight = 0;
+
+  constructor(id: string) {
+    super();
+    this.id = id;
+  }
 }
 
 export class CallCosts {
   readonly #lanes = new Map<string, LaneCost>();
   #lanesMax = LANES_MAX;
+  /** The lane of the last call, which most often is that of the next. */
+  #latest: LaneCost | undefined;
   /** The cost of all recent calls. It stands in for lanes that are not measured yet. */
   #mean = new Average();
   /** By how much cheap lanes exceed their estimates. If all operations become slow, the lanes need not find out one by one. */
@@ -51,23 +59,24 @@ export class CallCosts {
   }
 
   isMeasured(laneId: string): boolean {
-    return this.#mean.weight > 0 && (this.#lanes.get(laneId)?.weight ?? 0) > 0;
+    return this.#mean.weight > 0 && (this.#find(laneId)?.weight ?? 0) > 0;
   }
 
   /** The cost of one call of a lane. */
   of(laneId: string): number {
     if (this.#mean.weight === 0) return 0;
-    const lane = this.#lanes.get(laneId);
+    const lane = this.#find(laneId);
     return lane === undefined || lane.weight === 0 ? this.#mean.value : lane.value + this.#error.value;
   }
 
   /** So many calls are in flight from now on. Returns the lane for the methods below. */
   entered(laneId: string, weight: number): LaneCost {
-    let lane = this.#lanes.get(laneId);
+    let lane = this.#find(laneId);
     if (lane === undefined) {
       if (this.#lanes.size >= this.#lanesMax) this.#forgetIdleLanes();
-      this.#lanes.set(laneId, (lane = new LaneCost()));
+      this.#lanes.set(laneId, (lane = new LaneCost(laneId)));
     }
+    this.#latest = lane;
     this.#count(lane, weight);
     return lane;
   }
@@ -102,8 +111,13 @@ export class CallCosts {
     // A lone caller keeps its empty entry, which spares each of its calls an allocation.
     if (this.#mean.weight === 0 && this.#lanes.size <= 1) return;
     this.#lanes.clear();
+    this.#latest = undefined;
     this.#mean = new Average();
     this.#error = new Average();
+  }
+
+  #find(laneId: string): LaneCost | undefined {
+    return this.#latest?.id === laneId ? this.#latest : this.#lanes.get(laneId);
   }
 
   #count(lane: LaneCost, weight: number): void {

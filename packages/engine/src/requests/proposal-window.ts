@@ -210,6 +210,8 @@ export class ProposalWindow {
     const call = this.#removeUpTo(seq);
     if (call === undefined) return;
     this.#isStepOwn = true;
+    // An untimed step tells nothing new, so the last proposal of the call stands for it.
+    if (this.skippedSteps > 0 && seq < call.lastSeq) return;
     this.shedder.finished(call, call.enteredMs, nowMs);
     if (this.shedder.stands) this.#keepsCostsUntilMs = nowMs + KEPT_DELAYS * this.shedder.delayMs;
     if (call.enteredMs !== this.#sampledMs) this.#measureRoundTrip(call, nowMs);
