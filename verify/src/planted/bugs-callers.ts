@@ -59,8 +59,8 @@ export const callerBugs = {
   ),
   'replies-by-part': bug('callers', 'a caller gets the reply of another in its entry', inMemory, {
     file: services('machines/commands/batches'),
-    find: 'const index = batch.commands++;',
-    replace: 'const index = (batch.commands++, (batch.parts.at(-1)?.commands.length ?? 1) - 1);',
+    find: 'reply.replies?.[index] ?? reply',
+    replace: 'reply.replies?.[index % (batch.parts[0]?.commands.length ?? 1)] ?? reply',
   }),
 
   // A2

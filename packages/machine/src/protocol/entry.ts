@@ -94,10 +94,10 @@ export const decodeEntry = (value: Uint8Array): Entry | undefined => {
   const revision = format === 2 ? 1 : revisionIn(fields.shift());
   const entry = revision === undefined ? undefined : row.entry(fields);
   if (entry === undefined || (kind === 'switch' && format === 2)) return undefined;
-  return Object.assign(
-    entry,
-    format === 2 ? { version: version as number } : { version: version as number, revision },
-  );
+  const versioned: { version?: number | undefined; revision?: number | undefined } = entry;
+  versioned.version = version as number;
+  if (format > 2) versioned.revision = revision;
+  return entry;
 };
 
 /** @throws GaiosError MACHINE_VERSION_NEWER */

@@ -68,13 +68,20 @@ export const standIns = <D extends Sized>(
   return (draft) => new StandIn(draft);
 };
 
+const [mapSize, setSize] = [Map, Set].map(
+  // oxlint-disable-next-line typescript/unbound-method
+  ({ prototype }) => Object.getOwnPropertyDescriptor(prototype, 'size')!.get,
+) as [Method, Method];
+
 /**
  * A stand-in has no traps, so it learns only now what was done past its methods.
  * @throws GaiosError NOT_ENCODABLE
  */
 export const checkStandIn = ({ visible, kind, parent, at }: Draft): void => {
-  if (Reflect.ownKeys(visible).length > 0) throw notEncodable(parent, at, reasons.namedProperty(kind));
-  if (Reflect.get(kind === 'map' ? Map.prototype : Set.prototype, 'size', visible) !== 1)
+  // `Reflect.ownKeys` takes three times as long.
+  if (Object.getOwnPropertyNames(visible).length + Object.getOwnPropertySymbols(visible).length > 0)
+    throw notEncodable(parent, at, reasons.namedProperty(kind));
+  if ((kind === 'map' ? mapSize : setSize).call(visible) !== 1)
     throw notEncodable(
       parent,
       at,

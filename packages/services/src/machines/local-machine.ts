@@ -6,6 +6,7 @@ import { entryVersionOf } from '@gaios/machine/internal';
 import { EXECUTED_BEFORE, GaiosError, type ErrorCode } from '@gaios/sm-base';
 import {
   isThenable,
+  type Lane,
   type ServedGroup,
   notExecuted,
   type ProposeCall,
@@ -220,7 +221,9 @@ export class LocalMachine {
   proposeCommands(
     entry: Entry,
     options: CommandOptions,
-    turn: Pick<ProposeCall, 'lane' | 'weight' | 'skipsLine'>,
+    lane: Lane,
+    weight = 1,
+    skipsLine = false,
   ): Promise<Reply> {
     const requests = [this.#requestOf(this.encode(entry), options)];
     const call = {
@@ -229,7 +232,9 @@ export class LocalMachine {
       single: true,
       options,
       mayLeave: options.mayLeave === true,
-      ...turn,
+      lane,
+      weight,
+      skipsLine,
     };
     const result = this.group.proposals.start(call);
     return (result as Promise<ProposeResult<Reply>>).then(replyOf);

@@ -43,12 +43,11 @@ interface Batch {
   readonly openedMs: number;
   readonly firstTimeoutMs: number;
   timeoutMs: number;
-  commands: number;
   bytes: number;
   /** Whether it may have several parts. Only found out when a second one comes. */
   mayMix: boolean | undefined;
-  readonly reply: Promise<Reply>;
-  readonly resolve: (reply: Promise<Reply>) => void;
+  /** One for each command. */
+  readonly callers: { resolve(reply: Reply): void; reject(error: unknown): void }[];
 }
 
 export class CommandBatches implements BatchHolder {
@@ -57,7 +56,7 @@ export class CommandBatches implements BatchHolder {
   /** The names of the commands whose last run was quick. */
   readonly #quick = new Set<string>();
   /** The batches that are not proposed yet. Only the last one takes further commands. */
-  readonly #open: Batch[] = [];
+  #open: Batch[] = [];
   #openCommands = 0;
   readonly #ofGroup: OpenBatches;
   /** The batches that have no reply yet. */
@@ -66,6 +65,7 @@ export class CommandBatches implements BatchHolder {
   #lastSession: string | undefined;
   #lastHadCompany = false;
   #isLingering = false;
+  #isSettling = false;
   #beganMs = 0;
 
   constructor(machine: LocalMachine, explained: (reply: Reply) => Reply) {
@@ -99,7 +99,7 @@ export class CommandBatches implements BatchHolder {
     if (!hasRoom || isAlone || lane.isUrgent === true || !this.#quick.has(command.name)) {
       this.flush();
       const entry: Entry = { kind: 'commands', commands: [command], ...origin };
-      return this.#machine.proposeCommands(entry, options, { lane }).then(this.#explained);
+      return this.#machine.proposeCommands(entry, options, lane).then(this.#explained);
     }
     this.#flushLater(command.session);
     // The caller's commands for another machine may have entered the line since the batch was opened.
@@ -113,12 +113,10 @@ export class CommandBatches implements BatchHolder {
       batch.laneIds.push(lane.id);
     }
     if (signal !== undefined && !batch.skipsLine) (batch.signals ??= []).push(signal);
-    const index = batch.commands++;
     this.#openCommands++;
     batch.bytes += bytesOf(command, origin);
     batch.timeoutMs = Math.min(batch.timeoutMs, options.timeoutMs);
-    // An entry that is void has one reply for all.
-    return batch.reply.then((reply) => this.#explained(reply.replies?.[index] ?? reply));
+    return new Promise((resolve, reject) => void batch.callers.push({ resolve, reject }));
   }
 
   flush(): void {
@@ -126,27 +124,24 @@ export class CommandBatches implements BatchHolder {
     const nowMs = this.#machine.shared.clock.monotonicMs();
     this.#openCommands = 0;
     this.#ofGroup.flushed(this);
-    for (const batch of this.#open.splice(0)) {
-      const {
-        version,
-        parts,
-        lane,
-        skipsLine,
-        commands: weight,
-        openedMs,
-        signals,
-        mayLeave,
-        resolve,
-      } = batch;
+    const batches = this.#open;
+    this.#open = [];
+    for (const batch of batches) {
+      const { version, parts, lane, skipsLine, callers, openedMs, signals, mayLeave } = batch;
       const timeoutMs = Math.max(1, Math.ceil(openedMs + batch.timeoutMs - nowMs));
+      const { commands, owner, caller } = parts[0] as Part;
       const entry: Entry =
-        parts.length === 1 ? { version, ...(parts[0] as Part) } : { version, kind: 'shared', parts };
+        parts.length === 1
+          ? { kind: 'commands', commands, version, owner, caller }
+          : { version, kind: 'shared', parts };
       try {
         const options = { timeoutMs, signal: signals && AbortSignal.any(signals), mayLeave };
-        const reply = this.#machine.proposeCommands(entry, options, { lane, weight, skipsLine });
-        resolve(signals === undefined ? reply : reply.catch(asDropped));
+        this.#machine.proposeCommands(entry, options, lane, callers.length, skipsLine).then(
+          (reply) => this.#replied(batch, reply),
+          (error: unknown) => this.#failed(batch, signals === undefined ? error : asDropped(error)),
+        );
       } catch (error) {
-        resolve(Promise.reject(notExecuted(error)));
+        this.#failed(batch, notExecuted(error));
       }
     }
   }
@@ -175,10 +170,14 @@ export class CommandBatches implements BatchHolder {
       linger.arrived();
       if (!this.#isLingering) linger.hold(this.#lingered);
       this.#isLingering = true;
-    } else if (this.#open.length === 0) void Promise.resolve().then(this.#settled);
+    } else if (this.#open.length === 0 && !this.#isSettling) {
+      this.#isSettling = true;
+      void Promise.resolve().then(this.#settled);
+    }
   }
 
   readonly #settled = (): void => {
+    this.#isSettling = false;
     if (!this.#isLingering) this.flush();
   };
 
@@ -187,7 +186,22 @@ export class CommandBatches implements BatchHolder {
     this.flush();
   };
 
-  readonly #ended = (): void => void this.#underWay--;
+  #replied(batch: Batch, reply: Reply): void {
+    this.#underWay--;
+    batch.callers.forEach((caller, index) => {
+      try {
+        // An entry that is void has one reply for all.
+        caller.resolve(this.#explained(reply.replies?.[index] ?? reply));
+      } catch (error) {
+        caller.reject(error);
+      }
+    });
+  }
+
+  #failed({ callers }: Batch, error: unknown): void {
+    this.#underWay--;
+    for (const caller of callers) caller.reject(error);
+  }
 
   #fits(
     batch: Batch,
@@ -197,7 +211,7 @@ export class CommandBatches implements BatchHolder {
   ): boolean {
     return (
       (batch.skipsLine || mayLeave === batch.mayLeave) &&
-      batch.commands < COMMANDS_MAX &&
+      batch.callers.length < COMMANDS_MAX &&
       batch.bytes + bytesOf(command, origin) <= BYTES_MAX &&
       origin.version === batch.version &&
       Math.abs(timeoutMs - batch.firstTimeoutMs) <= TIMEOUT_SHARE * batch.firstTimeoutMs &&
@@ -220,8 +234,6 @@ export class CommandBatches implements BatchHolder {
     lane: Lane,
     skipsLine: boolean,
   ): Batch {
-    let resolve!: Batch['resolve'];
-    const reply = new Promise<Reply>((settle) => (resolve = settle));
     const batch: Batch = {
       version,
       parts: [],
@@ -233,24 +245,21 @@ export class CommandBatches implements BatchHolder {
       openedMs: this.#machine.shared.clock.monotonicMs(),
       firstTimeoutMs: timeoutMs,
       timeoutMs,
-      commands: 0,
       bytes: 0,
       mayMix: undefined,
-      reply,
-      resolve,
+      callers: [],
     };
     if (this.#open.push(batch) === 1) this.#ofGroup.opened(this);
     this.#underWay++;
-    void reply.then(this.#ended, this.#ended);
     return batch;
   }
 }
 
 /** Only one command of the entry was cancelled, so the others get an error after which their handle sends them again. */
-const asDropped = (error: unknown): never => {
-  if (!(error instanceof GaiosError) || error.code !== 'ABORTED') throw error;
+const asDropped = (error: unknown): unknown => {
+  if (!(error instanceof GaiosError) || error.code !== 'ABORTED') return error;
   const detail = 'a command in the same entry was cancelled';
-  throw new GaiosError('NOT_EXECUTED', detail, { facts: error.facts, outcome: error.outcome ?? 'unknown' });
+  return new GaiosError('NOT_EXECUTED', detail, { facts: error.facts, outcome: error.outcome ?? 'unknown' });
 };
 
 /** The owner is a part of the caller, so it is at most as long. */

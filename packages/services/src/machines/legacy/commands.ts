@@ -24,5 +24,5 @@ export const proposeLegacy = (
   if (one.number - one.floor >= SESSION_WINDOW) return Promise.resolve({ status: 'early', value: NO_BYTES });
   const entry =
     one.ignoresBacklog === true ? ({ kind: 'commands', commands: [one], version: 0 } as const) : one;
-  return machine.proposeCommands(entry, options, { lane });
+  return machine.proposeCommands(entry, options, lane);
 };
