@@ -11,8 +11,6 @@ const node = await Node.run({
   groupCount: 2,
   stateMachines: () => [new Counter(), new LockMachine()],
   clients: { address: '0.0.0.0:7300', token: TOKEN },
-  // On a busy machine, a replica may get a twentieth of a core.
-  tuning: { handOverMs: 60_000 },
   logger: {
     log: (_level, message, facts) => process.send({ message, facts: JSON.stringify(facts) }, () => {}),
   },

@@ -56,8 +56,6 @@ for (const [at, { habit, surge, killsOne }] of VERSIONS.slice(0, -1).entries()) 
     if (!surge) await start();
   }
   if (habit === 'ignores') for (const old of replicas) setTimeout(() => old.kill('SIGKILL'), GRACE_MS);
-  // The next rollout begins when this one is complete, as after `kubectl rollout status`.
-  await Promise.all(replicas.map(({ ended }) => ended));
   replicas = next;
   all.push(...next);
 }
