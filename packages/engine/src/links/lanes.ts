@@ -59,6 +59,8 @@ export class Lane {
   transmissions: Transmission[] = [];
   /** The highest number in the spans of its transmissions. */
   highest = 0;
+  /** The peer has refused messages, as it does when one channel overtakes the other. So all use one channel until the lane is idle. */
+  staysOnBulk = false;
   /** The bytes that are left of the lane's turn, and the virtual time at which the turn ends. */
   turnBytes = 0;
   finish = 0;

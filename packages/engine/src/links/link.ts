@@ -17,7 +17,7 @@ import type { Deadlines, Due } from '../util/deadlines.ts';
 import { Lanes, type Transmission, type Item, type Lane, type LaneKind } from './lanes.ts';
 import { BYTES_MIN, SEGMENT_BYTES_MIN, SendWindow } from './send-window.ts';
 import { StandingQueue } from './standing-queue.ts';
-import { MESSAGE_BYTES, spanOf, valueBytes, without } from './values.ts';
+import { fillsGap, MESSAGE_BYTES, spanOf, valueBytes, without } from './values.ts';
 import type { FlowMessage, FlowMessageOf } from './messages.ts';
 
 /** The most bytes that wait for one peer. Further messages are dropped, as the default transport does at the same size. */
@@ -151,7 +151,8 @@ export class Link implements Due {
   /** Whether so many bytes of values may go on the consensus channel. If so, the caller must send them in this turn. */
   admits(groupIdx: number, kind: LaneKind, values: number): boolean {
     const nowMs = this.#parts.clock.monotonicMs();
-    if (!this.#fits(values, nowMs) || this.#lanes.at(groupIdx, kind)?.isBusy === true) return false;
+    const lane = this.#lanes.at(groupIdx, kind);
+    if (!this.#fits(values, nowMs) || (lane !== undefined && (lane.isBusy || lane.staysOnBulk))) return false;
     this.#window.sent('consensus', MESSAGE_BYTES + values, nowMs);
     return true;
   }
@@ -176,12 +177,19 @@ export class Link implements Due {
     this.#pump();
   }
 
-  /** The peer has not taken forwarded proposals of the group, so they may be sent again. */
-  refused(groupIdx: number): void {
-    const lane = this.#lanes.at(groupIdx, 'SendNewValue');
+  /**
+   * The peer has not taken forwarded proposals of a group, so they may be sent again. That does not hold for a missing proposal
+   * that is still on its way, or for those behind it: one reordering causes many answers, and needs only one repetition.
+   */
+  refused(answer: GroupMessage): void {
+    const lane = this.#lanes.at(answer.groupIdx, 'SendNewValue');
     if (lane === undefined) return;
-    this.#lanes.shorten(lane);
-    lane.transmissions = [];
+    lane.staysOnBulk = true;
+    const first = lane.transmissions.findIndex(
+      ({ span, arrivedMs }) => arrivedMs === Infinity && fillsGap(span, answer),
+    );
+    if (first < 0) this.#lanes.shorten(lane);
+    lane.transmissions = first < 0 ? [] : lane.transmissions.slice(first);
   }
 
   heartbeatAnswered(roundTripMs: number): void {

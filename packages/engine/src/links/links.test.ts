@@ -32,10 +32,15 @@ const success = (chosenUpTo: number): Message => ({
   chosenUpTo,
   checksum: 0,
 });
-const forwarded = (bytes = 500): Message => {
-  const proposal = { ...peer, nodeId: 1, seq: 1, floor: 1, smId: 1, payload: new Uint8Array(bytes) };
-  return { kind: 'SendNewValue', boot: 1, units: [[proposal]] };
+const forwarded = (bytes = 500, seqs = [1]): Message => {
+  const proposal = { ...peer, nodeId: 1, floor: 1, smId: 1, payload: new Uint8Array(bytes) };
+  return { kind: 'SendNewValue', boot: 1, units: seqs.map((seq) => [{ ...proposal, seq }]) };
 };
+const refusal = (verdict, expected) => ({
+  groupIdx: 0,
+  gid: 1,
+  message: { kind: 'SendNewValueReply', boot: 1, verdict, expected, leader: 2, ballot: 65_537 },
+});
 
 /** The sending side of the link to a peer, whose answers the test gives. */
 class Rig {
@@ -167,8 +172,25 @@ describe('repetitions', () => {
     const rig = new Rig();
     rig.turn([0, forwarded()]);
     expect(rig.kinds([0, forwarded()])).toEqual([]);
-    rig.links.at(2)?.refused(0);
+    rig.links.at(2)?.refused(refusal('full', 1));
     expect(rig.kinds([0, forwarded()])).toEqual(['bulk: SendNewValue', 'bulk: Mark']);
+  });
+
+  test('of proposals that were overtaken are sent once, and later ones stay on the bulk channel', () => {
+    const rig = new Rig();
+    const sent = ['bulk: SendNewValue', 'bulk: Mark'];
+    expect(rig.kinds([0, forwarded(10, [1, 2])])).toEqual(['consensus: SendNewValue']);
+    expect(rig.kinds([0, forwarded(500, [3])])).toEqual(sent);
+    rig.links.at(2)?.refused(refusal('gap', 1));
+    expect(rig.kinds([0, forwarded(500, [1, 2, 3])])).toEqual(sent);
+    rig.links.at(2)?.refused(refusal('gap', 2));
+    expect(rig.kinds([0, forwarded(500, [2, 3])])).toEqual([]);
+    // The repetition is lost if it is still missing after its mark.
+    rig.ack(2);
+    rig.links.at(2)?.refused(refusal('gap', 3));
+    expect(rig.kinds([0, forwarded(500, [3])])).toEqual(sent);
+    rig.ack(3);
+    expect(rig.kinds([0, forwarded(10, [4])])).toEqual(sent);
   });
 });
 

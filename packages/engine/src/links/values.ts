@@ -37,6 +37,11 @@ export interface Span {
 
 const seqOf = (unit: ProposalUnit | undefined): number => unit?.[0]?.seq ?? 0;
 
+const seriesOf = (
+  gid: number,
+  { origin = 0, boot }: MessageOf<'SendNewValue' | 'SendNewValueReply'>,
+): string => `${gid} ${origin} ${boot}`;
+
 export const spanOf = ({ gid, message }: GroupMessage): Span | undefined => {
   if (message.kind === 'Accept') {
     const { ballot, entries } = message;
@@ -44,9 +49,16 @@ export const spanOf = ({ gid, message }: GroupMessage): Span | undefined => {
     return { series: `${gid} ${ballot}`, from, to };
   }
   if (message.kind !== 'SendNewValue') return undefined;
-  const { origin, boot, units } = message;
-  return { series: `${gid} ${origin} ${boot}`, from: seqOf(units[0]), to: seqOf(units.at(-1)) };
+  return { series: seriesOf(gid, message), from: seqOf(message.units[0]), to: seqOf(message.units.at(-1)) };
 };
+
+/** Whether the span has the proposal that this answer of the leader reports as missing. */
+export const fillsGap = (span: Span | undefined, { gid, message }: GroupMessage): boolean =>
+  message.kind === 'SendNewValueReply' &&
+  message.verdict === 'gap' &&
+  span?.series === seriesOf(gid, message) &&
+  span.from <= message.expected &&
+  message.expected <= span.to;
 
 /** The message without the values in these spans of its series; undefined: none is left. */
 export const without = (message: Message, spans: readonly Span[]): Message | undefined => {

@@ -86,7 +86,7 @@ export class Inbound {
   /** Handles a message of one group. */
   single(from: Identity, groupMessage: GroupMessage): void {
     const { groupIdx, life = 0, gid, message } = groupMessage;
-    if (message.kind === 'SendNewValueReply') this.#components.links.at(from.nodeId)?.refused(groupIdx);
+    if (message.kind === 'SendNewValueReply') this.#components.links.at(from.nodeId)?.refused(groupMessage);
     if (message.kind === 'SendNewValue') this.#components.linkComparison.forwarded();
     const group = this.#components.groups.at(groupIdx);
     const asksForPromise = message.kind === 'PrepareDryRun' || message.kind === 'Prepare';
