@@ -32,6 +32,7 @@ describe.each([
   ['urgent calls on a long route', 1426, /the median call takes/],
   ['large values on a long route', 1104, /the 95th percentile is/],
   ['forwarded commands on a long route', 2010, /the 95th percentile is/],
+  ['a burst of forwarded values on a narrow link', 2226, /calls fail: {"OVERLOADED"/],
   ['a leader behind a throttled port', 1027, /long after the trouble began: .* calls fail/],
   ['a throttled leader with small values', 1132, /long after the trouble began: .* calls fail/],
   ['a leader that loses large packets', 1082, /long after the trouble began: .* calls fail/],
@@ -46,3 +47,7 @@ describe.each([
     expect(await reportOf(current, seed)).toBeUndefined();
   }, 300_000);
 });
+
+test('a client leaves a former leader whose values do not reach the new one', async () => {
+  expect(await reportOf(current, 2299)).toBeUndefined();
+}, 300_000);

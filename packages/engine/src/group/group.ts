@@ -343,6 +343,9 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
     const needsState = executor.lacksLog || executor.isRestoring || view.needsFrom > 0 || this.lacksState;
     if (needsState || !this.hasReplayed) return `it is still joining group ${this.groupIdx}`;
     const { driver, liveness } = this.#shared;
+    const link = driver.outbox.links.at(view.leader);
+    if (link?.isStuck === true && link.isSending(this.groupIdx, 'SendNewValue'))
+      return `its link to node ${view.leader}, which leads group ${this.groupIdx}, is stuck`;
     const slowDisk = driver.commits.whyTooSlow(this.tuning);
     return slowDisk !== undefined && liveness.disks.isOutrun ? slowDisk : undefined;
   }
