@@ -223,15 +223,16 @@ export const episodes = {
       const pod = votersFirst(platform)[0]!;
       const { nodeId, storageId } = pod.volume.disk;
       pod.powerOff();
+      // From then on, the cluster may forget the node before the operator removes it.
+      const lostMs = site.nowMs + site.plan.tuning.replaceAfterMs;
       await site.pass(0, 3_000);
       history.removing = storageId;
-      const forgotten = site.happened['forgotten node'];
       let isRemoved = false;
       for (const groupIdx of groupIdxsOf(platform).toReversed()) {
         await operate(platform, `node ${nodeId} is out of group ${groupIdx}`, async (node) => {
           if (history.groups.get(groupIdx)?.members.every((member) => member.nodeId !== nodeId)) return;
           const { steps } = await node.removeMember(groupIdx, nodeId);
-          isRemoved = groupIdx === 0 && steps.length > 0 && forgotten === site.happened['forgotten node'];
+          isRemoved = groupIdx === 0 && steps.length > 0 && site.nowMs < lostMs;
         });
       }
       await site.pass(1_000, 5_000);
@@ -239,10 +240,8 @@ export const episodes = {
       switchOn(platform, [pod], site.random.chance(0.5));
       await site.pass(15_000);
       history.removing = undefined;
-      if (!isRemoved) return;
-      if (pod.refusal !== 'NOT_A_MEMBER')
-        violated('removal', `node ${nodeId} was removed, and does not say so`);
-      pod.destroy([0, 0]);
+      if (pod.refusal === 'NOT_A_MEMBER') pod.destroy([0, 0]);
+      else if (isRemoved) violated('removal', `node ${nodeId} was removed, and does not say so`);
     },
   },
 
