@@ -223,8 +223,11 @@ const causeOf = (cluster: Cluster, group: GroupFacts): string | undefined => {
   const { absent, missing } = cluster.needOf(group);
   if (absent.length + missing === 0) return undefined;
   if (group.leader === 0) return 'lacks a voter, and waits for a leader';
-  return missing === 0 && cluster.facts.nodes.some((node) => cluster.canTake(node, group))
-    ? 'lacks a voter, and is large. It is copied when a new node starts, or after `tuning.replaceAfterMs`'
+  const { nodes, joining } = cluster.facts;
+  if (missing === 0 && nodes.some((node) => cluster.canTake(node, group)))
+    return 'lacks a voter, and is large. It is copied when a new node starts, or after `tuning.replaceAfterMs`';
+  return joining.length > 0 || nodes.some(({ state, isBound }) => state === 'up' && !isBound)
+    ? 'lacks a voter, and waits for a node that is joining'
     : 'lacks a voter, and no node can take its place. Start another node';
 };
 
