@@ -27,6 +27,15 @@ test('lanes take turns, each in its own order, and urgent lanes come first', () 
   expect([line.size, line.next(0)]).toEqual([0, undefined]);
 });
 
+test('a flood of urgent calls leaves the others a quarter of the time, and cheap urgent calls wait for nothing', () => {
+  const line = new Line((id) => (id === 'renewal' ? 0 : 1 / 4));
+  add(line, lane('a'), 9);
+  add(line, lane('u', { isUrgent: true }), 10);
+  expect(serve(line, 13)).toBe('u1 u2 u3 u4 a1 u5 u6 u7 a2 u8 u9 u10 a3');
+  add(line, lane('renewal', { isUrgent: true }), 1000);
+  expect(serve(line, 1000)).not.toMatch(/\ba\d/);
+});
+
 test('a call takes as many turns as it has commands', () => {
   const line = new Line(() => 1);
   add(line, lane('a'), 2, 3);

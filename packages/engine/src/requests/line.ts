@@ -2,7 +2,7 @@
  * The admission queue of one group: the calls that wait for room in the log, or for the queries before them
  * (docs/overload.md). Here a caller that leaves costs nothing. Each caller has a *lane*. The invariants:
  *
- * 1. Urgent lanes come before all others.
+ * 1. Urgent lanes come before all others. Once they have kept the others waiting for a whole window, they leave them a share.
  * 2. Lanes that wait get equal shares of the group's time. So cheap calls do not queue up behind another caller's slow ones.
  * 3. A lane that promises an order is served in that order.
  *
@@ -14,6 +14,9 @@ import { Heap, InvariantViolation, type HeapItem } from '@gaios/sm-base';
 
 /** Even a call that seems to cost nothing advances the virtual time, so that no lane waits for ever. */
 const COST_MIN = 1e-4;
+
+/** Under a flood of urgent calls, these get so many times as much of the group's time as the ordinary ones. */
+const URGENT_WEIGHT = 3;
 
 export interface Lane {
   /** Calls with the same id share a lane. */
@@ -68,6 +71,8 @@ export class Line<T extends InLine> {
   readonly #urgent = new Turns<T>();
   readonly #ordinary = new Turns<T>();
   #tickets = 0;
+  /** The cost of the urgent calls that have passed ordinary ones, less the share that those have got for it. */
+  #passedCost = 0;
 
   /** `costOf` estimates the cost of one call of a lane, where 1 is a full window. */
   constructor(costOf: (laneId: string) => number = () => 0) {
@@ -101,7 +106,8 @@ export class Line<T extends InLine> {
 
   /** The call whose turn it is. It stays in the line until it is served or removed. */
   next(nowMs: number): T | undefined {
-    const lane = this.#urgent.lanes.first ?? this.#ordinary.lanes.first;
+    const [urgent, ordinary] = [this.#urgent.lanes.first, this.#ordinary.lanes.first];
+    const lane = this.#passedCost < 1 ? (urgent ?? ordinary) : (ordinary ?? urgent);
     if (lane === undefined) return undefined;
     return nowMs < lane.newestFirstUntilMs ? lane.calls.at(-1) : lane.calls[lane.head];
   }
@@ -112,6 +118,10 @@ export class Line<T extends InLine> {
     if (call.lane.order !== 'none' && call !== lane.calls[lane.head])
       throw new InvariantViolation('the calls of a lane are served in order');
     lane.turns.virtualTime = lane.dueAt;
+    const passedCost =
+      this.#passedCost + (lane.turns === this.#urgent ? 1 : -URGENT_WEIGHT) * this.#cost(call);
+    const compete = this.#urgent.lanes.size > 0 && this.#ordinary.lanes.size > 0;
+    this.#passedCost = compete ? Math.max(0, passedCost) : 0;
     this.remove(call);
     if (lane.size > 0) this.#schedule(lane, lane.calls[lane.head] as T);
   }
@@ -148,9 +158,13 @@ export class Line<T extends InLine> {
   }
 
   #schedule(lane: Queued<T>, call: T): void {
-    lane.dueAt = lane.turns.virtualTime + call.weight * Math.max(COST_MIN, this.#costOf(call.lane.id));
+    lane.dueAt = lane.turns.virtualTime + this.#cost(call);
     lane.ticket = this.#tickets++;
     lane.turns.lanes.set(lane, lane.dueAt);
+  }
+
+  #cost({ weight, lane }: T): number {
+    return weight * Math.max(COST_MIN, this.#costOf(lane.id));
   }
 
   #laneOf({ lane }: T): Queued<T> {
