@@ -77,13 +77,14 @@ export const episodes = {
   'scale down': {
     kind: 'orderly',
     play: async (platform) => {
-      const { site, controller } = platform;
+      const { site, controller, history } = platform;
       const { replicas } = site.plan;
       if (controller.wanted === replicas) {
         scaleUp(platform);
+        // New pods do not get ready if a fault has cost a group its quorum. `settle` judges that loss.
         await site.until(
           'healing',
-          () => controller.lack,
+          () => (history.lost.size > 0 ? undefined : controller.lack),
           () => site.touchedMs + 90_000,
         );
         await site.pass(0, 10_000);

@@ -94,8 +94,9 @@ const lackOfAlarm = ({ nodes }: Platform): string | undefined =>
 
 /** Waits until the lost nodes are forgotten, and the groups are spread. @throws SimViolation */
 export const spread = async (platform: Platform): Promise<void> => {
-  const { site, history } = platform;
+  const { site, history, controller } = platform;
   const lack = (): string | undefined =>
+    controller.lack ??
     first([...history.groups], ([groupIdx, each]) => lackOfPlace(platform, groupIdx, each)) ??
     lackOfBalance(platform) ??
     first(platform.nodes, (node) => {
