@@ -399,7 +399,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       await Promise.race([autopilot.joined(), ...aborted]).finally(stopWatching);
       // A platform may take the end of the start for readiness, and this node will never be ready.
       const { storageError } = this.runtime;
-      if (autopilot.whyJoining !== undefined && storageError instanceof Error) throw storageError;
+      if (storageError instanceof Error) throw storageError;
       if (found?.isRestored === true && this.backups.archiver !== undefined)
         await this.backups.awaitFirst(signal);
       if (signal?.aborted === true) await autopilot.handOver();
