@@ -35,3 +35,14 @@ test('a seed repeats its run, with its faults', async () => {
   expect(first.failure).toBeUndefined();
   expect(second.traceHash).toBe(first.traceHash);
 }, 120_000);
+
+test.each([
+  ['a node that is forgotten while it starts does not run', 179884270287],
+  ['a flapping voter of a large group has one copy begun', 179884270452],
+])(
+  '%s',
+  async (_, seed) => {
+    expect((await runPlatform({ seed })).failure).toBeUndefined();
+  },
+  120_000,
+);

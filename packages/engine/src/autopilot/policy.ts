@@ -116,15 +116,19 @@ const costsOf = (cluster: Cluster, group: GroupFacts, able: readonly NodeFacts[]
   return new Map(able.map(({ nodeId }) => [nodeId, costOf(nodeId)]));
 };
 
-/** A node without a vote keeps its replica while it stops, or while the replica may still save a large copy. */
+/**
+ * A node without a vote keeps its replica while it stops, or while the replica may still save a large copy. It also does while a
+ * voter is not steady, or a flapping voter would have a copy begun and dropped again and again.
+ */
 const staysLearner = (
   cluster: Cluster,
-  { isSmall }: GroupFacts,
+  { isSmall, voters }: GroupFacts,
   nodeId: number,
   isCalm: boolean,
 ): boolean => {
   const state = cluster.stateOf(nodeId);
-  if (state === 'up') return !isCalm || (!isSmall && cluster.node(nodeId)?.isSteady === false);
+  const isUnsteady = (id: number): boolean => cluster.node(id)?.isSteady === false;
+  if (state === 'up') return !isCalm || (!isSmall && isUnsteady(nodeId)) || voters.some(isUnsteady);
   return state === 'silent' ? !isSmall : state !== 'lost';
 };
 
