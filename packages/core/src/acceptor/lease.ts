@@ -9,7 +9,7 @@
 
 import { ballotNode, type Ballot } from '../protocol/ballot.ts';
 import { boundStorage, isInitial, membersOf, type Configuration } from '../protocol/configuration.ts';
-import { linksOf } from '../protocol/links.ts';
+import { answerMs, linksOf } from '../protocol/links.ts';
 import type { MessageMap, Speaker } from '../protocol/messages.ts';
 import type { EffectBuffer } from '../state/effect-buffer.ts';
 import { mayVote, quorumSystem } from '../protocol/quorum.ts';
@@ -231,7 +231,8 @@ export class Lease {
 
   /**
    * Whether this leader has had neither the lease nor a quorum that confirmed its ballot for as long as support lasts.
-   * It must then give up, since followers may be bound to it although it cannot lead. Halfway, it asks them.
+   * It must then give up, since followers may be bound to it although it cannot lead. Halfway, it asks them, or
+   * sooner if their answers could not be back in time.
    */
   isForlorn(): boolean {
     const { lease, proposer, nowMs } = this.#state;
@@ -244,7 +245,7 @@ export class Lease {
     if (this.#areAnswersQueued) this.confirmed();
     const sinceMs = Math.max(lease.withoutSinceMs, lease.confirmedMs);
     if (nowMs >= sinceMs + support.durationMs) return true;
-    if (nowMs >= sinceMs + support.durationMs / 2 && lease.probedMs <= sinceMs) this.#probe();
+    if (nowMs >= sinceMs + this.#askAfterMs(support.durationMs) && lease.probedMs <= sinceMs) this.#probe();
     return false;
   }
 
@@ -271,7 +272,11 @@ export class Lease {
     const { lease, proposer } = this.#state;
     if (proposer.role !== 'leader' || lease.withoutSinceMs === Infinity) return Infinity;
     const sinceMs = Math.max(lease.withoutSinceMs, lease.confirmedMs);
-    return sinceMs + (lease.probedMs <= sinceMs ? durationMs / 2 : durationMs);
+    return sinceMs + (lease.probedMs <= sinceMs ? this.#askAfterMs(durationMs) : durationMs);
+  }
+
+  #askAfterMs(durationMs: number): number {
+    return Math.max(durationMs / 8, durationMs - answerMs(linksOf(this.#options), durationMs / 2));
   }
 
   // ---------------------------------------------------------------- release
