@@ -81,7 +81,8 @@ export const encodeBatch = (
   for (const proposal of batch.proposals) size += ENTRY_BYTES + proposal.payload.length;
   const bytes = allocate(size);
   const view = viewOf(bytes);
-  let at = bytes.byteOffset;
+  const start = bytes.byteOffset;
+  let at = start;
   view.setUint8(at, VERSION);
   view.setUint8(at + 1, flagsOf(batch.proposals));
   view.setFloat64(at + 2, batch.timeMs, true);
@@ -90,7 +91,7 @@ export const encodeBatch = (
   at += HEADER_BYTES;
   for (const origin of origins) {
     view.setUint16(at, origin.nodeId, true);
-    writeHex(bytes, at + 2 - bytes.byteOffset, origin.storageId);
+    writeHex(bytes, at + 2 - start, origin.storageId);
     view.setUint32(at + 18, origin.boot, true);
     at += ORIGIN_BYTES;
   }
@@ -100,9 +101,10 @@ export const encodeBatch = (
     view.setFloat64(at + 2, proposal.seq, true);
     view.setFloat64(at + 10, proposal.floor, true);
     view.setUint32(at + 18, proposal.smId, true);
-    view.setUint32(at + 22, proposal.payload.length, true);
-    bytes.set(proposal.payload, at + ENTRY_BYTES - bytes.byteOffset);
-    at += ENTRY_BYTES + proposal.payload.length;
+    const { length } = proposal.payload;
+    view.setUint32(at + 22, length, true);
+    bytes.set(proposal.payload, at + ENTRY_BYTES - start);
+    at += ENTRY_BYTES + length;
   }
   return bytes;
 };

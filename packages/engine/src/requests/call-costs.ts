@@ -21,6 +21,10 @@ class Average {
     this.value = this.cost > 0 ? this.cost / this.weight : 0;
   }
 
+  clear(): void {
+    this.cost = this.weight = this.value = 0;
+  }
+
   halve(): void {
     this.cost /= 2;
     this.value /= 2;
@@ -44,9 +48,9 @@ export class CallCosts {
   /** The lane of the last call, which most often is that of the next. */
   #latest: LaneCost | undefined;
   /** The cost of all recent calls. It stands in for lanes that are not measured yet. */
-  #mean = new Average();
+  readonly #mean = new Average();
   /** By how much cheap lanes exceed their estimates. If all operations become slow, the lanes need not find out one by one. */
-  #error = new Average();
+  readonly #error = new Average();
   /** The calls in flight: how many there are, how many of them are of measured lanes, and the estimates of those lanes. */
   #inFlight = 0;
   #measuredInFlight = 0;
@@ -108,12 +112,12 @@ export class CallCosts {
   /** Forgets all estimates. No call may be in flight. */
   clear(): void {
     this.#inFlight = this.#measuredInFlight = this.#measuredLoad = 0;
+    this.#mean.clear();
+    this.#error.clear();
     // A lone caller keeps its empty entry, which spares each of its calls an allocation.
-    if (this.#mean.weight === 0 && this.#lanes.size <= 1) return;
+    if (this.#lanes.size <= 1) return this.#latest?.clear();
     this.#lanes.clear();
     this.#latest = undefined;
-    this.#mean = new Average();
-    this.#error = new Average();
   }
 
   #find(laneId: string): LaneCost | undefined {

@@ -61,7 +61,7 @@ export interface ProposalsParts {
   readonly slowProposals: SlowProposals | undefined;
 }
 
-/** One call of `propose` or `batchPropose`. */
+/** One call of `propose` or `batchPropose`. A field without `declare` would first be set to undefined, for each call. */
 export class PendingProposal implements Due, InLine {
   heapIndex = -1;
   isInLine = false;
@@ -70,29 +70,29 @@ export class PendingProposal implements Due, InLine {
   /** When it left the queue, if calls are timed. */
   sentMs = Infinity;
   /** How many of its proposals have not ended; 0: the call has ended. */
-  left: number;
-  readonly requests: readonly ProposalRequest[];
-  readonly contexts: readonly (SMCtx | undefined)[];
+  declare left: number;
+  declare readonly requests: readonly ProposalRequest[];
+  declare readonly contexts: readonly (SMCtx | undefined)[];
   /** For `batchPropose`. */
-  readonly results: ProposeResult[] | undefined;
-  readonly bytes: number;
-  readonly startMs: number;
-  readonly dueMs: number;
-  readonly timeoutMs: number;
-  readonly signal: AbortSignal | undefined;
-  readonly confirmation: Confirmation | undefined;
-  readonly isBackground: boolean;
-  readonly lane: Lane;
-  readonly weight: number;
+  declare readonly results: ProposeResult[] | undefined;
+  declare readonly bytes: number;
+  declare readonly startMs: number;
+  declare readonly dueMs: number;
+  declare readonly timeoutMs: number;
+  declare readonly signal: AbortSignal | undefined;
+  declare readonly confirmation: Confirmation | undefined;
+  declare readonly isBackground: boolean;
+  declare readonly lane: Lane;
+  declare readonly weight: number;
   /**
    * Gaios's own work, an operator's command, or a call that keeps something alive. It goes first, and is not refused
    * because of ordinary calls. This is the one place that tells the two kinds apart.
    */
-  readonly isUrgent: boolean;
-  readonly mayLeave: boolean;
-  readonly waitsForRoom: boolean;
+  declare readonly isUrgent: boolean;
+  declare readonly mayLeave: boolean;
+  declare readonly waitsForRoom: boolean;
   /** It has `ifMasterVersion`, so it would fail if a later handover overtook it. */
-  readonly isFenced: boolean;
+  declare readonly isFenced: boolean;
   resolve!: (results: unknown) => void;
   reject!: (error: GaiosError) => void;
   readonly #owner: Proposals;

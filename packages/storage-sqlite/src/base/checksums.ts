@@ -4,6 +4,7 @@ import { crc32 } from 'node:zlib';
 
 /** Each number is summed as eight bytes. The longest row has eleven. */
 const scratch = Buffer.alloc(16 * 8);
+const firstNumber = scratch.subarray(0, 8);
 
 /** `tag` distinguishes the tables. */
 export function checksumOf(
@@ -16,7 +17,7 @@ export function checksumOf(
   let checksum = crc32(scratch.subarray(0, at));
   for (const part of rest) {
     scratch.writeDoubleLE(part.length, 0); // so that bytes cannot move from one part to the next
-    checksum = extend(crc32(scratch.subarray(0, 8), checksum), part);
+    checksum = extend(crc32(firstNumber, checksum), part);
   }
   return checksum;
 }
@@ -34,7 +35,7 @@ function extend(checksum: number, part: string | Uint8Array): number {
 
 function lengthChecksum(length: number): number {
   scratch.writeDoubleLE(length, 0);
-  return crc32(scratch.subarray(0, 8));
+  return crc32(firstNumber);
 }
 
 /**
