@@ -35,7 +35,9 @@ const whyNotStop = (cluster: Cluster, { nodeId }: NodeFacts): string | undefined
   const needs = (group: GroupFacts): boolean => {
     if (group.isChanging) return membersOf(group).includes(nodeId);
     if (!group.voters.includes(nodeId) || !cluster.hasMajority(group, 'up', 'stopping', 'down')) return false;
-    return isSomeoneComing || cluster.needOf(group).candidates.length > 0;
+    // Without a report of its leader, the size of a group is not known.
+    const sized = { ...group, isSmall: group.isSmall || group.leader === 0 };
+    return isSomeoneComing || cluster.needOf(sized).candidates.length > 0;
   };
   const group = groups.find(needs);
   return group && `its vote in group ${group.groupIdx} is moving to another node`;

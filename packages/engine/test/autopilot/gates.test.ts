@@ -22,3 +22,12 @@ test('it waits for a spare or a quorum that may return, but not once they are si
 test('it does not wait if all nodes stop', () => {
   expect(isHeld('stopping', 'stopping', 'stopping')).toBe(false);
 });
+
+test('it waits for the report of a group that a voter of other groups might take', () => {
+  const nodes = [nodeOf(1, { state: 'stopping', phase: 'stopping' }), nodeOf(2), nodeOf(3), nodeOf(4)];
+  const isHeldWith = (leader: number) => {
+    const groups = [groupOf(0, [2, 3, 4]), groupOf(1, [1, 2, 3], { leader, isSmall: false })];
+    return whyHeld(new Cluster(factsOf(nodes, groups)), nodes[0]) !== undefined;
+  };
+  expect([isHeldWith(0), isHeldWith(2)]).toEqual([true, false]);
+});
