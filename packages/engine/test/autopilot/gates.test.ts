@@ -26,8 +26,8 @@ test('it does not wait if all nodes stop', () => {
 test('it waits for the report of a group that a voter of other groups might take', () => {
   const nodes = [nodeOf(1, { state: 'stopping', phase: 'stopping' }), nodeOf(2), nodeOf(3), nodeOf(4)];
   const isHeldWith = (leader: number) => {
-    const groups = [groupOf(0, [2, 3, 4]), groupOf(1, [1, 2, 3], { leader, isSmall: false })];
-    return whyHeld(new Cluster(factsOf(nodes, groups)), nodes[0]) !== undefined;
+    const groups = [groupOf(0, [2, 3, 4], { leader: 2 }), groupOf(1, [1, 2, 3], { leader, isSmall: false })];
+    return whyHeld(new Cluster({ ...factsOf(nodes, []), groups }), nodes[0]) !== undefined;
   };
   expect([isHeldWith(0), isHeldWith(2)]).toEqual([true, false]);
 });
