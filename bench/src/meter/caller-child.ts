@@ -1,5 +1,6 @@
 /** The callers of three nodes: clients of the bank, or users of the template's routes. Each has its own connections. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { transfersOf } from '../bank/accounts.ts';
 import { CALLERS_MAX, type Bank } from '../bank/bank.ts';
 import { openGaios } from '../bank/gaios.ts';
@@ -14,6 +15,7 @@ export type ClusterWork = keyof typeof calls;
 const READERS = 50;
 /** A server closes an idle connection after five seconds, and the other sides may take as long for their turns. */
 const IDLE_MS = 2_000;
+const REPEAT_MS = 100;
 
 const drawTransfer = transfersOf('even', ACCOUNTS);
 let bank: Bank;
@@ -22,9 +24,19 @@ let asks: Ask[] = [];
 let connections: HttpConnection[][] = [];
 let usedMs = -Infinity;
 
+/** With all processes on one core, a side may refuse orders. The repeats are a part of its cost. */
+const order = async (caller: number, user: number): Promise<unknown> => {
+  try {
+    return await placeOrder(asks[caller]!, user);
+  } catch (error) {
+    if (!String(error).includes('OVERLOADED')) throw error;
+    return sleep(REPEAT_MS).then(() => order(caller, user));
+  }
+};
+
 const calls = {
   transfer: (caller: number) => bank.transfer(drawTransfer(), caller, false),
-  order: (caller: number) => placeOrder(asks[caller]!, READERS + draw(shop.users - READERS)),
+  order: (caller: number) => order(caller, READERS + draw(shop.users - READERS)),
   list: (caller: number) => readList(asks[caller]!, draw(READERS)),
 };
 
@@ -44,7 +56,7 @@ serveChild({
     connectToShop(CALLERS_MAX);
     let count = 0;
     const turn = { callers: CALLERS_MAX, calls: READERS * LISTED_ORDERS };
-    await makeCalls((caller) => placeOrder(asks[caller]!, count++ % READERS), turn);
+    await makeCalls((caller) => order(caller, count++ % READERS), turn);
   },
   turn: async ({ work, ...turn }: Turn & { readonly work: ClusterWork }) => {
     connectToShop(turn.callers);
