@@ -135,9 +135,10 @@ export class Autopilot implements Due {
       return true;
     };
     if (this.#handOver !== undefined) return this.#handOver;
-    this.#handOver = this.#until(isOver).then(() => {
+    const warnIfNeeded = (): void => {
       if (options.replicas > 1 && !this.#isClosed && this.#isNeeded) telemetry.log('warn', STILL_NEEDED);
-    });
+    };
+    this.#handOver = this.#until(isOver).then(warnIfNeeded);
     // The peers must hear of the stop, even if there is nothing to wait for.
     if (!this.#isClosed) this.onDue(beganMs);
     return this.#handOver;
