@@ -35,7 +35,7 @@ const MET_WITHOUT_BACKUPS =
   'no cluster is founded, because a node has met one whose nodes are all gone now, or has found its backups, and this node has no backup to start from. All nodes need the same destination. If a data folder is left, start its node. To begin again without the data, start all nodes on empty folders';
 
 const MET_SURVIVOR =
-  'has waited beside a node with data, which may be stopped for a repair. Start that node again. If its data is gone, start all nodes on empty folders';
+  'has waited beside a node with data, which may be stopped for a repair. Start that node again. If no node has data any more, start all nodes on empty folders';
 
 export class EmptyNode {
   readonly #parts: EmptyNodeParts;
