@@ -52,3 +52,18 @@ describe.each([
 test('a client leaves a former leader whose values do not reach the new one', async () => {
   expect(await reportOf(current, 2299)).toBeUndefined();
 }, 300_000);
+
+test.each([
+  ['a throttled node that has lost the lead does not ask for it again at once', 3239],
+  ['a link counts as stuck although the transport keeps replacing its connection', 3246],
+  ['a leader gives up although its own links hide half of the voters from it', 3396],
+])(
+  '%s',
+  async (_, seed) => {
+    const { results } = await playWorld({ version: current, releases: [], flags: '' }, seed);
+    const [, late] = results.get(current).periods;
+    expect(late.flatMap(({ failures }) => Object.keys(failures))).toEqual([]);
+    expect(Math.max(...late.map(({ medianMs }) => medianMs))).toBeLessThan(1_000);
+  },
+  300_000,
+);

@@ -5,8 +5,21 @@ import type { TroubleRun } from './run.ts';
 
 const KiB = 1024;
 
-/** With the first two faults, the other voters would do better than node 1. With the last two, nobody would. */
-export const linkFaults = ['throttled port', 'wrong MTU', 'all ports throttled', 'own values'] as const;
+/** With these faults, the other voters would do better than node 1. With the rest, nobody would. */
+const OF_THE_LEADER = ['throttled port', 'wrong MTU', 'wrong MTU of one link'] as const;
+export const linkFaults = [
+  ...OF_THE_LEADER,
+  'all ports throttled',
+  'own values',
+  'wrong MTU of a follower',
+] as const;
+
+/** The directions in which a fault loses large packets. */
+const LOSES: Partial<Record<PoorLinks['fault'], (from: number, to: number) => boolean>> = {
+  'wrong MTU': (from) => from === 1,
+  'wrong MTU of one link': (from, to) => from === 1 && to === 2,
+  'wrong MTU of a follower': (_, to) => to === 3,
+};
 
 export interface PoorLinks {
   readonly fault: (typeof linkFaults)[number];
@@ -51,7 +64,8 @@ export const poorLinks = async (run: TroubleRun, given: Partial<PoorLinks> = {})
   for (const other of others)
     cluster.network.setLink(1, other, { delayMs: [roundTripMs / 4, roundTripMs / 4] });
   const port = { bytesPerMs: plan.mbit * 125, queueMs: 20 };
-  if (fault !== 'wrong MTU')
+  const loses = LOSES[fault];
+  if (loses === undefined)
     for (const nodeId of fault === 'all ports throttled' ? cluster.nodeIds : [1])
       wires.ports.set(nodeId, port);
   await cluster.advance(10 * electionTimeoutMs);
@@ -65,26 +79,27 @@ export const poorLinks = async (run: TroubleRun, given: Partial<PoorLinks> = {})
     calls.push(call);
     return call;
   };
-  if (fault === 'wrong MTU') {
+  if (loses !== undefined) {
     // The link breaks while the followers have yet to hear that the last large values are chosen.
     const first = write(BULK_BYTES);
     for (let count = 1; count < 4 * groups; count++) void write(BULK_BYTES);
     await cluster.complete(first);
-    wires.losesLargePackets.add(1);
+    for (const from of cluster.nodeIds)
+      for (const to of cluster.nodeIds) if (loses(from, to)) wires.losesLargePackets.add(`${from}>${to}`);
     for (let count = 0; count < groups; count++) void write(BULK_BYTES);
   }
   const { timeouts, roundTrips, slackMs } = FAIL_OVER;
   const endMs = run.nowMs + timeouts * electionTimeoutMs + roundTrips * roundTripMs + slackMs;
-  const named = new RegExp(`^the link to node \\d+ is ${fault === 'wrong MTU' ? 'stuck' : 'full'}`);
+  const named = new RegExp(`^the link to node \\d+ is ${loses === undefined ? 'full' : 'stuck'}`);
   const everyMs = plan.valueBytes / (LOAD * port.bytesPerMs);
   let isNamed = false;
   while (run.nowMs < endMs) {
-    void write(fault === 'wrong MTU' ? 100 : plan.valueBytes);
+    void write(loses === undefined ? plan.valueBytes : 100);
     await cluster.advance(everyMs);
     isNamed ||= [leader, writer].some((node) => node.status().notices.some((line) => named.test(line)));
   }
 
-  if (fault === 'throttled port' || fault === 'wrong MTU') {
+  if (OF_THE_LEADER.some((each) => each === fault)) {
     checker.leadHasLeft(1);
     await checker.succeed('the writes under the new leaders', calls, 10 * roundTripMs + 1_000);
   } else checker.leadersStay();

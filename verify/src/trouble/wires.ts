@@ -74,8 +74,8 @@ export class Wires {
   bandwidth: Bandwidth = { bytesPerMs: Infinity, queueMs: Infinity };
   /** The nodes that have a port, each with its bandwidth. */
   readonly ports = new Map<number, Bandwidth>();
-  /** The nodes behind a wrong MTU. A connection delivers nothing from their first large payload on, until `mend` is called. */
-  readonly losesLargePackets = new Set<number>();
+  /** The directions with a wrong MTU, as `from>to`. A connection delivers nothing from its first large payload on, until `mend` is called. */
+  readonly losesLargePackets = new Set<string>();
   readonly #wires = new Map<string, Wire>();
   readonly #stuck = new Map<string, (() => void)[]>();
 
@@ -88,7 +88,11 @@ export class Wires {
       const carry = (to: number, channel: Channel, bytes: number, crossed: () => void): void => {
         const from = transport.self?.nodeId ?? 0;
         const connection = `${from}>${to} ${channel}`;
-        if (bytes > PACKET_BYTES && this.losesLargePackets.has(from) && !this.#stuck.has(connection))
+        if (
+          bytes > PACKET_BYTES &&
+          this.losesLargePackets.has(`${from}>${to}`) &&
+          !this.#stuck.has(connection)
+        )
           this.#stuck.set(connection, []);
         if (this.#stuck.get(connection)?.push(crossed) !== undefined) return;
         const bandwidth = (): Bandwidth => this.ports.get(from) ?? this.bandwidth;

@@ -11,7 +11,7 @@ import {
 import type { Balanced } from '../leadership/balancer.ts';
 import type { Candidate } from '../leadership/elections.ts';
 import type { ExecutionProgress } from '../leadership/backlog.ts';
-import type { Judged } from '../peers/link-comparison.ts';
+import type { Judged, PoorPeers } from '../peers/link-comparison.ts';
 import type { Executing } from '../leadership/machine-lag.ts';
 import type { GroupShared } from './types.ts';
 import type { StateAndReason } from './state.ts';
@@ -158,6 +158,7 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
     const hasStopped = this.#led && !this.leads;
     this.#led = this.leads;
     if (hasStopped) this.#yieldIfFlapping();
+    if (hasStopped) this.#restIfOutbid();
     // A leader may have handed over to this node without knowing that it cannot execute. Reads would wait for it.
     if (this.leads && this.#wasBlocked) this.resign('it cannot execute anything');
     this.#shared.listener.leadershipChanged(this);
@@ -172,6 +173,13 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
     const nowMs = this.nowMs();
     if (nowMs < this.#lostQuorumMs + FLAPPING * electionTimeoutMs) this.#standAside();
     this.#lostQuorumMs = nowMs;
+  }
+
+  /** Poor links may cost this node the lead before it has judged them. It must not ask for the group as soon as they are idle. */
+  #restIfOutbid(): void {
+    const { ballot, highestSeen } = this.view;
+    if (highestSeen > ballot && this.#needs(this.#shared.driver.outbox.links.waiting))
+      this.#restsUntilMs = this.nowMs() + RESTING * this.#group.tuning.executeLagMs;
   }
 
   /** Execution may have come to a halt, or go on again. */
@@ -230,22 +238,35 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
     return !quorumSystem(configuration).isQuorum(new Set(reached));
   }
 
-  rivals(poor: readonly number[]): readonly number[] {
-    if (!this.#needs(poor) || this.#wasOutreached) return [];
+  #votersAmong(nodeIds: readonly number[]): number[] {
+    return votersOf(this.view.configuration).filter((nodeId) => nodeIds.includes(nodeId));
+  }
+
+  rivals({ poor, stuck }: PoorPeers): readonly number[] {
+    const isHampered = this.#needs(poor) || this.#votersAmong(stuck).length > 0;
+    if (!isHampered || this.#wasOutreached) return [];
     const { configuration } = this.view;
-    const others = votersOf(configuration).filter((nodeId) => this.isUp(nodeId));
+    const { liveness, self } = this.#shared;
+    // A voter may be down here only because of this node's own links.
+    const others = votersOf(configuration).filter(
+      (nodeId) => nodeId !== self.nodeId && (this.isUp(nodeId) || liveness.isReachedByPeer(nodeId)),
+    );
     return quorumSystem(configuration).isQuorum(new Set(others)) ? others : [];
   }
 
   /**
    * Invariant: a leader is judged by what it gets chosen. If it needs a link that is lossy, full or slow, and a quorum without
-   * it has good links, it gives up. A hand-over would need the poor links, so the others hold an election.
+   * it has good links, it gives up. It also gives up if that quorum reaches the voters to which its own links are stuck, since all
+   * calls at those voters fail. A hand-over would need the poor links, so the others hold an election.
    */
-  outreachedBy(nodeIds: readonly number[], poor: readonly number[]): void {
+  outreachedBy(nodeIds: readonly number[], peers: PoorPeers): void {
+    const { poor, stuck } = peers;
     const { configuration, ballot } = this.view;
-    const [first = 0] = nodeIds;
+    const [first = 0, ...reached] = nodeIds;
     const isBetter =
-      this.rivals(poor).includes(first) && quorumSystem(configuration).isQuorum(new Set(nodeIds));
+      this.rivals(peers).includes(first) &&
+      quorumSystem(configuration).isQuorum(new Set(nodeIds)) &&
+      (this.#needs(poor) || this.#votersAmong(stuck).every((nodeId) => reached.includes(nodeId)));
     if (!isBetter || this.peerLags(first)) return;
     const facts = { groupIdx: this.groupIdx, peers: poor };
     this.#shared.telemetry.log(

@@ -74,6 +74,7 @@ export interface GroupShared extends NodeContext {
   readonly liveness: Pick<
     PeerLiveness,
     | 'isUp'
+    | 'isReachedByPeer'
     | 'speaker'
     | 'leaseReading'
     | 'hasSlept'

@@ -115,9 +115,9 @@ export class Links {
     });
   }
 
-  /** Whether values wait for any link at this moment. */
-  get isWaiting(): boolean {
-    return [...this.#links.values()].some((link) => link.isWaiting);
+  /** The peers for whose links values wait at this moment. */
+  get waiting(): number[] {
+    return [...this.#links].flatMap(([nodeId, link]) => (link.isWaiting ? nodeId : []));
   }
 
   ship(): void {

@@ -134,5 +134,24 @@ test('an acknowledgement settles the requests before it as skipped, and counts o
     [1, true],
     [2, false],
   ]);
-  expect(window.stalledMs(50)).toBe(40);
+  expect(window.deliveredBytes).toBe(200);
+});
+
+test('a stall outlasts a connection that has lost its values, and ends with a delivery or a rest', () => {
+  const window = new SendWindow({ electionTimeoutMs: 3_000 });
+  const send = (ids, nowMs) => {
+    for (const id of ids) {
+      window.sent('bulk', 100, nowMs);
+      window.requested('bulk', id, nowMs, () => {});
+    }
+  };
+  send([1, 2], 1_000);
+  window.acknowledged(2, 9_000);
+  send([3, 4, 5], 9_000);
+  expect(window.stalledMs(11_000)).toBe(10_000);
+  window.acknowledged(3, 11_000);
+  expect(window.stalledMs(11_500)).toBe(500);
+  window.acknowledged(5, 19_000);
+  send([6], 30_000);
+  expect(window.stalledMs(30_100)).toBe(100);
 });

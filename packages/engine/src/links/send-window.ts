@@ -65,6 +65,11 @@ class Progress {
   acked = 0;
   /** When `acked` last moved, or when the channel ceased to be idle. */
   ackedMs = 0;
+  /**
+   * Like `ackedMs`, without the acknowledgements that have skipped a request. A transport replaces a connection that is stuck, and
+   * the first mark on the new connection passes, although all values before it are lost.
+   */
+  deliveredMs = 0;
   /** The requests in flight, oldest first. */
   readonly requests: AckRequest[] = [];
 
@@ -124,10 +129,10 @@ export class SendWindow {
     return RAMP_ROUND_TRIPS * Math.min(this.#shortestMs, this.#limits.electionTimeoutMs);
   }
 
-  /** For how long the bulk channel has been waiting for any acknowledgement; 0: it waits for none. */
+  /** For how long the bulk channel has delivered nothing; 0: nothing is in flight. */
   stalledMs(nowMs: number): number {
-    const { requests, ackedMs } = this.#channels.bulk;
-    return requests.length === 0 ? 0 : nowMs - ackedMs;
+    const { requests, deliveredMs } = this.#channels.bulk;
+    return requests.length === 0 ? 0 : nowMs - deliveredMs;
   }
 
   /** For how long the oldest request of the bulk channel has been in flight; 0: none is. */
@@ -155,7 +160,12 @@ export class SendWindow {
 
   sent(channel: Channel, bytes: number, nowMs: number): void {
     const progress = this.#channels[channel];
-    if (progress.inFlight === 0) progress.ackedMs = nowMs;
+    if (progress.inFlight === 0) {
+      const followsLoss = progress.deliveredMs < progress.ackedMs;
+      if (!followsLoss || nowMs - progress.ackedMs > this.#limits.electionTimeoutMs)
+        progress.deliveredMs = nowMs;
+      progress.ackedMs = nowMs;
+    }
     progress.sent += bytes;
   }
 
@@ -191,6 +201,7 @@ export class SendWindow {
         throw new InvariantViolation('acked <= requested <= sent', { acked, upTo: request.upTo, requested });
       progress.acked = request.upTo;
       progress.ackedMs = nowMs;
+      if (passed.length === 1) progress.deliveredMs = nowMs;
       this.#measure(request, nowMs);
       for (const each of passed) each.settled(each !== request);
     }

@@ -16,17 +16,23 @@ import type { Due } from '../util/deadlines.ts';
 
 type ProbeMessage = Extract<PeerPayload, { kind: 'probe' }>['message'];
 
-/** A group that this node leads. `poor`: the peers to which this node has a poor link. */
+/** The peers to which this node has a poor link, and those of them whose link is stuck. */
+export interface PoorPeers {
+  readonly poor: readonly number[];
+  readonly stuck: readonly number[];
+}
+
+/** A group that this node leads. */
 export interface Judged {
-  /** The voters that could go on without this node, if this node needs a poor link for its quorum. */
-  rivals(poor: readonly number[]): readonly number[];
+  /** The voters that could go on without this node, if this node needs a poor link for its quorum, or has a stuck one to a voter. */
+  rivals(peers: PoorPeers): readonly number[];
   /** The first of these nodes has good links to the others. */
-  outreachedBy(nodeIds: readonly number[], poor: readonly number[]): void;
+  outreachedBy(nodeIds: readonly number[], peers: PoorPeers): void;
 }
 
 export interface ComparedPeers {
   readonly clientUrls: Pick<ClientUrls, 'servesClients'>;
-  readonly liveness: Pick<PeerLiveness, 'roundTrips'>;
+  readonly liveness: Pick<PeerLiveness, 'roundTrips' | 'loss'>;
 }
 
 /** A voter must deliver this many times as much as the leader. */
@@ -65,9 +71,22 @@ export class LinkComparison implements Due {
   received(from: number, message: ProbeMessage): void {
     if (message.kind === 'AskForProbe') this.#probe(from, message);
     // A burst may have ended during the probe.
-    if (message.kind !== 'ProbeResult' || !this.#links.isWaiting) return;
-    const poor = this.#poor.map(({ nodeId }) => nodeId);
-    for (const group of this.#led()) group.outreachedBy([from, ...message.nodeIds], poor);
+    if (message.kind !== 'ProbeResult' || this.#links.waiting.length === 0) return;
+    const peers = this.#peersOf(this.#poor);
+    for (const group of this.#led()) group.outreachedBy([from, ...message.nodeIds], peers);
+  }
+
+  /** The peer reaches these nodes without loss, but not this node. That proves no rate, so full links do not count. */
+  steadyLinks(from: number, nodeIds: readonly number[]): void {
+    const { lossy } = this.#peers.liveness.loss;
+    if (!lossy.includes(from)) return;
+    for (const group of this.#led()) group.outreachedBy([from, ...nodeIds], { poor: lossy, stuck: [] });
+  }
+
+  /** The peers behind these links, and those behind lossy links. One fault can make some links stuck, and others lossy. */
+  #peersOf(links: readonly PoorLink[]): PoorPeers {
+    const poor = [...new Set([...links.map(({ nodeId }) => nodeId), ...this.#peers.liveness.loss.lossy])];
+    return { poor, stuck: links.flatMap(({ nodeId, isStuck }) => (isStuck ? nodeId : [])) };
   }
 
   /** Asks once in an election timeout while a link is poor, so a lost question or answer only costs time. */
@@ -75,8 +94,8 @@ export class LinkComparison implements Due {
     if (this.#links.poor.length === 0) return;
     this.#node.deadlines.set(this, nowMs + this.#node.options.tuning.electionTimeoutMs);
     const poor = this.#poor;
-    const poorIds = poor.map(({ nodeId }) => nodeId);
-    const nodeIds = [...new Set(this.#led().flatMap((group) => group.rivals(poorIds)))];
+    const peers = this.#peersOf(poor);
+    const nodeIds = [...new Set(this.#led().flatMap((group) => group.rivals(peers)))];
     const bytesPerSecond = Math.ceil(1000 * Math.max(0, ...poor.map((link) => link.nodeBytesPerMs)));
     for (const to of nodeIds) this.#send(to, { kind: 'AskForProbe', bytesPerSecond, nodeIds });
   }

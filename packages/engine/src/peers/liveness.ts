@@ -136,10 +136,7 @@ export class PeerLiveness implements Due {
       ...parts,
       nodeId: self.nodeId,
       speaker: (nodeId) => this.speaker(nodeId),
-      isReachedByPeer: (nodeId) =>
-        this.nodeIds.some(
-          (peer) => this.isUp(peer) && this.support.supports(peer, nodeId, clock.monotonicMs()),
-        ),
+      isReachedByPeer: (nodeId) => this.isReachedByPeer(nodeId),
     });
   }
 
@@ -186,6 +183,12 @@ export class PeerLiveness implements Due {
 
   isUp(nodeId: number): boolean {
     return this.#peers.get(nodeId)?.up ?? false;
+  }
+
+  /** Whether a peer that is up reaches that node. */
+  isReachedByPeer(nodeId: number): boolean {
+    const nowMs = this.#parts.clock.monotonicMs();
+    return this.nodeIds.some((peer) => this.isUp(peer) && this.support.supports(peer, nodeId, nowMs));
   }
 
   /** Why a peer refuses the connection, if it does. Such a peer runs, but does not count as up. */

@@ -39,7 +39,8 @@ export class Inbound {
     if (decoded.kind === 'lead') return balancer.received(from.nodeId, decoded.message);
     if (decoded.kind === 'lag') return this.#components.lag.received(from.nodeId, decoded.message);
     if (decoded.kind === 'priorities') return this.#components.priorities.received(from, decoded.message);
-    if (decoded.kind === 'links') return this.#steadyLinks(from, decoded.message.nodeIds);
+    if (decoded.kind === 'links')
+      return this.#components.linkComparison.steadyLinks(from.nodeId, decoded.message.nodeIds);
     if (decoded.kind === 'probe')
       return this.#components.linkComparison.received(from.nodeId, decoded.message);
     if (decoded.kind === 'autopilot') return this.#components.autopilot?.received(from, decoded.message);
@@ -98,15 +99,6 @@ export class Inbound {
       this.#unknown(from, groupIdx);
     } else if (group.bootstrap.life !== life) this.#foreign(from, group, life);
     else group.receive(from, message, gid);
-  }
-
-  /** The peer reaches these nodes without loss, but not this one. */
-  #steadyLinks({ nodeId }: Identity, nodeIds: readonly number[]): void {
-    const { peers, groups } = this.#components;
-    const { lossy } = peers.liveness.loss;
-    if (!lossy.includes(nodeId)) return;
-    for (const group of groups.all)
-      if (group.leads) group.leadership.outreachedBy([nodeId, ...nodeIds], lossy);
   }
 
   /** A peer sent a message of an initial group that does not run here. */

@@ -163,6 +163,20 @@ export const linkBugs = {
     probe('lateEverywhere'),
     { file: comparison, find: '.isOftenLate(nodeId)', replace: '.isOftenLate(-nodeId)' },
   ),
+  'voter-stays-behind-a-stuck-link': byPoorLinks(
+    { fault: 'wrong MTU of one link' },
+    'a leader keeps the lead while all calls at one voter fail, although another leader would reach that voter',
+    engine('group/leadership'),
+    'this.#votersAmong(stuck).length > 0',
+    'this.#votersAmong(stuck).length < 0',
+  ),
+  'unreachable-voter-moves-the-lead': byPoorLinks(
+    { fault: 'wrong MTU of a follower' },
+    'a leader gives up because of a voter that no other leader would reach either',
+    engine('group/leadership'),
+    'reached.includes(nodeId)',
+    '[first, ...reached].includes(nodeId)',
+  ),
   'successor-waits-for-a-stuck-link': byPoorLinks(
     { fault: 'wrong MTU', roundTripMs: 30 },
     "the candidates wait to learn the log over the old leader's stuck links",
