@@ -1,5 +1,6 @@
 /** Follows docs/upgrading.md from a release, with `gaios serve` under load. Its data have releases, skips and a purge. */
 
+import { randomUUID } from 'node:crypto';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
@@ -26,11 +27,13 @@ const withAgreedSql = (source) =>
 
 const skipOverflow = async (served, client) => {
   const nester = client.machine(5, { groupIdx: 1 });
-  const outcome = nester.nest(-1).catch(({ code }) => code);
+  const once = { idempotencyKey: randomUUID() };
+  // As with a real operator, the skip comes only after the client has given up.
+  await expect(nester.nest(-1, once)).rejects.toMatchObject({ code: 'GROUP_STALLED' });
   await served.untilStatus('the handler is given up', ({ groups }) => groups[1].givenUp?.length > 0);
   expect(await served.admin(['machine', 'skip'])).toContain('skipped the command Nester.nest');
-  // A client stops waiting when all nodes have reported the stall for two seconds, and the skip may take longer.
-  expect(['COMMAND_FAILED', 'GROUP_STALLED']).toContain(await outcome);
+  await served.untilStatus('the stall has ended', ({ groups }) => groups[1].stall === undefined);
+  await expect(nester.nest(-1, once)).rejects.toMatchObject({ code: 'COMMAND_FAILED' });
   expect(await nester.nest(3)).toBe(3);
 };
 
@@ -63,7 +66,7 @@ export const expectUpgradeFrom = async (commit) => {
     await served.roll(code(release, second));
     await served.untilVersion(2);
     await purge(1);
-    await skipOverflow(served, client);
+    await load.throughStall(() => skipOverflow(served, client));
 
     // Node 1 replays the skip, and node 2 needs checkpoints. Each build directs a purge of the other.
     const held = code(THIS_CHECKOUT, second, { GAIOS_HOLD_UPGRADES: 'true' });
@@ -71,7 +74,7 @@ export const expectUpgradeFrom = async (commit) => {
     await purge(1);
     await served.restart(2, held, wipe(2));
     await purge(3);
-    await skipOverflow(served, client);
+    await load.throughStall(() => skipOverflow(served, client));
     await served.restart(3, held);
     await purge(2);
 

@@ -183,6 +183,8 @@ export class Load {
   readonly #ended: Promise<unknown>;
   readonly #waits: Waits;
   #isOver = false;
+  /** The end of a stall that the test has caused. */
+  #stall: Promise<void> | undefined;
 
   constructor(client: Client, waits = IN_REAL_TIME) {
     this.#waits = waits;
@@ -190,13 +192,32 @@ export class Load {
     this.sales = tills.map(() => []);
     const sell = async (till: (typeof tills)[number], at: number): Promise<void> => {
       for (let id = 1; !this.#isOver; id++) {
-        this.sales[at].push([id, await till['sell']({ id, cents: PRICE })]);
+        this.sales[at].push([id, await this.#sell(till, id)]);
         await waits.pause();
       }
     };
     this.#ended = Promise.all(
       tills.map((till, at) => sell(till, at).catch((error) => this.failures.push(error))),
     );
+  }
+
+  /** After an intended stall, the caller reads whether its sale was made, as the manual advises for an unknown outcome. */
+  async #sell(till, id: number): Promise<number> {
+    try {
+      return await till.sell({ id, cents: PRICE });
+    } catch (error) {
+      if (error.code !== 'GROUP_STALLED' || this.#stall === undefined) throw error;
+      await this.#stall;
+      const sale = (await till.sales()).find(([each]) => each === id);
+      return sale?.[1] ?? till.sell({ id, cents: PRICE });
+    }
+  }
+
+  /** `stall` stalls a group, and resolves when the group runs again. At any other time, `GROUP_STALLED` is a failure. */
+  async throughStall(stall: () => Promise<void>): Promise<void> {
+    await (this.#stall = stall());
+    await this.progress();
+    this.#stall = undefined;
   }
 
   /** Waits until each caller has made some more sales. */
