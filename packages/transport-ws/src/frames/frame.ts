@@ -15,8 +15,9 @@
  * there is no MAC, because TLS has its own. Unauthenticated loopback connections have only the CRC.
  */
 
-import { createHmac, timingSafeEqual, type KeyObject } from 'node:crypto';
+import { timingSafeEqual, type KeyObject } from 'node:crypto';
 import { crc32 } from 'node:zlib';
+import { mac } from './mac.ts';
 
 export const frameVersion = 1;
 
@@ -135,10 +136,4 @@ export class FrameOpener {
     const expected = mac(key, frame.subarray(0, plainHeaderBytes), nothing, body).subarray(0, macBytes);
     return timingSafeEqual(expected, frame.subarray(plainHeaderBytes, this.#headerBytes));
   }
-}
-
-function mac(key: KeyObject, header: Uint8Array, prefix: Uint8Array, body: Uint8Array): Buffer {
-  const hmac = createHmac('sha256', key).update(header);
-  if (prefix.length > 0) hmac.update(prefix);
-  return hmac.update(body).digest();
 }
