@@ -5,7 +5,7 @@
 
 import { markAsUntransferable } from 'node:worker_threads';
 
-/** As much as the pool of `Buffer`. A user who keeps a single value keeps all of it. */
+/** A user who keeps a single value keeps its whole pool. */
 const POOL_BYTES = 8 * 1024;
 const ALIGNMENT = 8;
 
@@ -27,9 +27,12 @@ const reserve = (size: number): number => {
   return at;
 };
 
-/** The memory is not cleared. */
+/** The memory is not cleared. A larger size comes from the pool of `Buffer`, where that pool is large enough. */
 export const allocateUnsafe = (size: number): Uint8Array => {
-  if (size > POOL_BYTES / 2) return uncleared(size);
+  if (size > POOL_BYTES / 2) {
+    const { buffer, byteOffset } = Buffer.allocUnsafe(size);
+    return new Uint8Array(buffer, byteOffset, size);
+  }
   const at = reserve(size);
   return new Uint8Array(pool.buffer, at, size);
 };

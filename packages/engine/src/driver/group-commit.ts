@@ -36,8 +36,6 @@ interface UnderWay {
 /** A write that takes this long is too slow, however patient the callers are. */
 const SLOW_MAX_MS = 10_000;
 
-const NO_DROPS: readonly [groupIdx: number, done: () => void][] = [];
-
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
 export interface GroupCommitParts {
@@ -164,17 +162,22 @@ export class GroupCommit {
     const { storage, clock } = this.#parts;
     const count = this.#underWay.length;
     if (this.#hasNothing()) {
-      if (count === 0) for (const idle of this.#whenIdle.splice(0)) idle();
+      if (count === 0 && this.#whenIdle.length > 0) for (const idle of this.#whenIdle.splice(0)) idle();
       return;
     }
     if (count > 0 && count >= (storage.commitsAtOnce ?? 1)) return;
     const gathered = this.#gathering;
     const record = this.#record;
-    const drops = this.#drops.size === 0 ? NO_DROPS : [...this.#drops];
-    if (drops.length > 0) this.#drops.clear();
+    const done = this.#whenDurable;
     this.#gathering = [];
     this.#record = undefined;
-    const writes: GroupWrite[] = drops.map(([groupIdx]) => ({ groupIdx, drop: true }));
+    this.#whenDurable = [];
+    const writes: GroupWrite[] = [];
+    for (const [groupIdx, dropped] of this.#drops) {
+      writes.push({ groupIdx, drop: true });
+      done.push(dropped);
+      this.#drops.delete(groupIdx);
+    }
     for (const { group, meta, records, deleteBelow } of gathered) {
       group.gathered = undefined;
       const write: Writable<GroupWrite> = { groupIdx: group.groupIdx, records };
@@ -182,12 +185,7 @@ export class GroupCommit {
       if (deleteBelow !== undefined) write.deleteBelow = deleteBelow;
       writes.push(write);
     }
-    const done = [
-      ...this.#whenDurable,
-      ...drops.map(([, dropped]) => dropped),
-      ...(record ? [record.done] : []),
-    ];
-    this.#whenDurable = [];
+    if (record !== undefined) done.push(record.done);
     const sinceMs = clock.monotonicMs();
     if (gathered.length > 0) this.wroteAtMs = sinceMs;
     this.#underWay.push({ gathered, sinceMs, done });

@@ -7,6 +7,7 @@
  * that takes much longer than the first. After a wait in vain, it stays open until a whole round has been quick again.
  */
 
+import { appended, NONE } from '@gaios/core';
 import type { Clock } from '@gaios/sm-base';
 import type { Tuning } from '../api/tuning.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
@@ -15,7 +16,7 @@ import type { Deadlines, Due } from '../util/deadlines.ts';
 const GROUPS_MIN = 8;
 /** How long the first group may take. If it takes longer, the network or the disks limit the rate, and not the CPU. */
 const FIRST_MAX_MS = 10;
-/** How many times as long as the first group the last may take. Those that other nodes lead take several times as long. */
+/** The slowest group of a round may take this many times as long as the fastest. Groups that other nodes lead need that time. */
 const SLOWER_MAX = 5;
 
 export interface ProposalGateParts {
@@ -38,8 +39,8 @@ export class ProposalGate implements Due {
   heapIndex = -1;
   readonly #parts: ProposalGateParts;
   readonly #waiting: (() => void)[] = [];
-  /** The groups that have proposed in this turn. */
-  #proposing = new Set<number>();
+  /** The groups that have proposed in this turn. A group may occur more than once. */
+  #proposing: readonly number[] = NONE;
   #round: Round | undefined;
   /** Whether the last round ended in time. */
   #wasQuick = false;
@@ -58,7 +59,8 @@ export class ProposalGate implements Due {
   }
 
   proposed(groupIdx: number): void {
-    if (this.#round === undefined) this.#proposing.add(groupIdx);
+    if (this.#round === undefined && this.#proposing.at(-1) !== groupIdx)
+      this.#proposing = appended(this.#proposing, groupIdx);
   }
 
   chosen(groupIdx: number): void {
@@ -73,10 +75,10 @@ export class ProposalGate implements Due {
   turnEnded(): void {
     if (this.#round?.awaited.size === 0) {
       this.#wasQuick = true;
-      this.open();
-    } else if (this.#proposing.size >= GROUPS_MIN && this.#parts.tuning.announceDelayMs > 0)
-      this.#beginRound();
-    else if (this.#proposing.size > 0) this.#proposing.clear();
+      return this.open();
+    }
+    if (this.#proposing.length >= GROUPS_MIN) this.#beginRound(new Set(this.#proposing));
+    this.#proposing = NONE;
   }
 
   onDue(): void {
@@ -91,11 +93,11 @@ export class ProposalGate implements Due {
     for (const opened of this.#waiting.splice(0)) opened();
   }
 
-  #beginRound(): void {
-    const { clock, deadlines } = this.#parts;
+  #beginRound(awaited: Set<number>): void {
+    const { clock, deadlines, tuning } = this.#parts;
+    if (awaited.size < GROUPS_MIN || tuning.announceDelayMs === 0) return;
     const startMs = clock.monotonicMs();
-    this.#round = { startMs, groupCount: this.#proposing.size, awaited: this.#proposing };
-    this.#proposing = new Set();
+    this.#round = { startMs, groupCount: awaited.size, awaited };
     deadlines.set(this, startMs + FIRST_MAX_MS);
   }
 }

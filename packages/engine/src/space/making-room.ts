@@ -50,7 +50,7 @@ export const checkpointSizes = (
 
 /**
  * Has the groups make the checkpoints that free more than they take. On a full disk any checkpoint may help, since a few
- * entries can keep a whole segment. `disk` holds the log. `smallBytes`: what all groups together need not bother with.
+ * entries can keep a whole segment. `disk` holds the log. A gain below a group's equal share of `smallBytes` is not worth a checkpoint.
  */
 export const makeRoom = (
   manager: CheckpointManager,

@@ -9,7 +9,7 @@ import type { LogPosition, Nearby } from '../protocol/service.ts';
 export class Seen {
   /** Counts the answers that `#position` may not cover. A linearizable read that begins after them does. */
   unplaced = 0;
-  /** So many of those are covered by now. */
+  /** How many of the unplaced answers a linearizable read has covered. */
   #covered = 0;
   #position: LogPosition = { gid: 0, instanceId: 0 };
 

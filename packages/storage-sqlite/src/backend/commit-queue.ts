@@ -20,7 +20,7 @@ interface WaitingCommit {
   readonly nodeRecord: Uint8Array | undefined;
   readonly valueBytes: number;
   /** See `alone`. */
-  readonly instead?: () => Promise<void>;
+  readonly instead: (() => Promise<void>) | undefined;
   readonly resolve: () => void;
   readonly reject: (error: GaiosError) => void;
 }
@@ -45,12 +45,12 @@ export class CommitQueue {
 
   /** Resolves when the commit is durable. Commits resolve in call order. */
   add(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): Promise<void> {
-    return this.#enqueue({ writes, nodeRecord, valueBytes: valueBytesOf(writes) });
+    return this.#enqueue(writes, nodeRecord);
   }
 
   /** Runs `instead` in its turn, with nothing else in flight. For writes that depend on the stored state. */
   alone(instead: () => Promise<void>): Promise<void> {
-    return this.#enqueue({ writes: [], nodeRecord: undefined, valueBytes: Infinity, instead });
+    return this.#enqueue([], undefined, instead);
   }
 
   /** Resolves when nothing waits or is in flight. Nothing may be added after this call, and a shortage is final. */
@@ -62,13 +62,18 @@ export class CommitQueue {
     });
   }
 
-  #enqueue(commit: Omit<WaitingCommit, 'resolve' | 'reject'>): Promise<void> {
+  #enqueue(
+    writes: readonly GroupWrite[],
+    nodeRecord?: Uint8Array,
+    instead?: () => Promise<void>,
+  ): Promise<void> {
+    const valueBytes = instead === undefined ? valueBytesOf(writes) : Infinity;
     return new Promise((resolve, reject) => {
-      this.#waiting.push({ resolve, reject, ...commit });
+      this.#waiting.push({ writes, nodeRecord, valueBytes, instead, resolve, reject });
       if (this.#toRun > 0 || !this.#hasRoom()) return;
       this.#toRun++;
       // A microtask, so that further commits of this turn join the same transaction.
-      queueMicrotask(this.#run);
+      void Promise.resolve().then(this.#run);
     });
   }
 
