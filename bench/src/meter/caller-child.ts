@@ -13,16 +13,14 @@ export type ClusterWork = keyof typeof calls;
 
 /** The first users only read their lists, and the others only order. */
 const READERS = 50;
-/** A server closes an idle connection after five seconds, and the other sides may take as long for their turns. */
-const IDLE_MS = 2_000;
+/** The readers' orders are placed by a few callers, since the servers are still cold, and a repeat would lengthen a list. */
+const FIRST_CALLERS = 5;
 const REPEAT_MS = 100;
 
 const drawTransfer = transfersOf('even', ACCOUNTS);
 let bank: Bank;
 let shop = { addresses: [] as readonly string[], users: 0 };
 let asks: Ask[] = [];
-let connections: HttpConnection[][] = [];
-let usedMs = -Infinity;
 
 /** With all processes on one core, a side may refuse orders. The repeats are a part of its cost. */
 const order = async (caller: number, user: number): Promise<unknown> => {
@@ -40,11 +38,17 @@ const calls = {
   list: (caller: number) => readList(asks[caller]!, draw(READERS)),
 };
 
-const connectToShop = (callers: number): void => {
-  if (asks.length === callers && performance.now() - usedMs < IDLE_MS) return;
-  for (const connection of connections.flat()) connection.close();
-  connections = Array.from({ length: callers }, () => shop.addresses.map((each) => new HttpConnection(each)));
-  asks = connections.map(askerOf);
+/** A server closes an idle connection after five seconds, and the other sides may take as long for their turns. */
+const reopening = (address: string): Pick<HttpConnection, 'request'> => {
+  let connection = new HttpConnection(address);
+  return {
+    request: (...request) =>
+      connection.request(...request).catch((error: unknown) => {
+        if (!connection.isClosed) throw error;
+        connection = new HttpConnection(address);
+        return connection.request(...request);
+      }),
+  };
 };
 
 serveChild({
@@ -53,14 +57,10 @@ serveChild({
   },
   shop: async (given: typeof shop) => {
     shop = given;
-    connectToShop(CALLERS_MAX);
+    asks = Array.from({ length: CALLERS_MAX }, (_, caller) => askerOf(shop.addresses.map(reopening), caller));
     let count = 0;
-    const turn = { callers: CALLERS_MAX, calls: READERS * LISTED_ORDERS };
+    const turn = { callers: FIRST_CALLERS, calls: READERS * LISTED_ORDERS };
     await makeCalls((caller) => order(caller, count++ % READERS), turn);
   },
-  turn: async ({ work, ...turn }: Turn & { readonly work: ClusterWork }) => {
-    connectToShop(turn.callers);
-    usedMs = performance.now();
-    await makeCalls(calls[work], turn);
-  },
+  turn: ({ work, ...turn }: Turn & { readonly work: ClusterWork }) => makeCalls(calls[work], turn),
 });

@@ -26,6 +26,8 @@ export interface Row extends Turn {
   readonly id: string;
   readonly start: Starter;
   readonly work: NodeWork | ClusterWork;
+  /** For a row whose turns have so few calls that V8 is still compiling after the usual warm-up. */
+  readonly warmTurns?: number;
   /** Other processes of this checkout, whose time for the same calls limits that of the row. */
   readonly beside?: { readonly name: string; readonly start: Starter; readonly limit: Limit };
 }
@@ -82,7 +84,7 @@ export const ROWS: readonly Row[] = [
   { id: 'two/transfer/c50', start: oneNode('two'), work: 'transfer', callers: 50, calls: 600 },
   { id: 'release/transfer/c50', start: oneNode('release'), work: 'transfer', callers: 50, calls: 600 },
   { id: 'nodes/transfer/c50', start: threeNodes, work: 'transfer', callers: 50, calls: 250 },
-  { id: 'nodes/transfer/c1', start: threeNodes, work: 'transfer', callers: 1, calls: 30 },
+  { id: 'nodes/transfer/c1', start: threeNodes, work: 'transfer', callers: 1, calls: 30, warmTurns: 240 },
   { id: 'template/order/c50', start: template, work: 'order', callers: 50, calls: 50 },
   { id: 'template/order/c1', start: template, work: 'order', callers: 1, calls: 6 },
   { id: 'template/list/c50', start: template, work: 'list', callers: 50, calls: 150 },

@@ -28,6 +28,8 @@ interface Pace {
   readonly turns: number;
 }
 
+const WARM_TURNS = 80;
+
 const startSide = async (build: Build, start: Starter, folder: string, limit = NOISE): Promise<Side> => {
   const probes = new Probes(folder);
   // Without V8's helper threads, collecting and compiling happen within the turn that causes them.
@@ -87,7 +89,7 @@ export const runMeter = async (args: readonly string[]): Promise<number> => {
     },
   });
   const { quick, dir } = values;
-  const pace = { warmTurns: quick ? 1 : 80, turns: positive('turns', values.turns, quick ? 2 : 120) };
+  const turns = positive('turns', values.turns, quick ? 2 : 120);
   const rows = ROWS.filter(({ id }) => values.only.some((part) => isMeant(id, part)));
   if (rows.length === 0) throw new RangeError('no row is selected: --only takes a part of the name of a row');
   const own: Build = { name: 'Gaios', cpuProfiles: values['cpu-prof'] };
@@ -106,7 +108,10 @@ export const runMeter = async (args: readonly string[]): Promise<number> => {
     if (beside !== undefined)
       sides.push(await startSide({ name: beside.name }, beside.start, dir, beside.limit));
     for (const row of sharing) {
-      const [ours = [], ...theirs] = await takeTurns(row, sides, pace);
+      const [ours = [], ...theirs] = await takeTurns(row, sides, {
+        warmTurns: quick ? 1 : (row.warmTurns ?? WARM_TURNS),
+        turns,
+      });
       if (theirs.length === 0) printRow(row.id, medianOf(ours));
       for (const [at, { name, limit }] of sides.slice(1).entries()) {
         const line = lineOf(ours, theirs[at]!, limit);

@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { Cluster } from '../cluster/cluster.ts';
 import { Child } from '../harness/child.ts';
 import { stepsPerMs } from '../threads/machines.ts';
+import { hostSpeed } from './host-speed.ts';
 import { RECOVERY_MS, type Offered } from './offer.ts';
 
 const SHARE_MIN = 0.65;
@@ -81,6 +82,7 @@ export const runOverload = async (args: readonly string[]): Promise<number> => {
   print(
     'row',
     'capacity before, after (calls/s)',
+    'speed of the host',
     'offered',
     'succeeded',
     'median wait (ms)',
@@ -88,7 +90,7 @@ export const runOverload = async (args: readonly string[]): Promise<number> => {
     'failed attempts',
     'verdict',
   );
-  print(...Array.from({ length: 8 }, () => '---'));
+  print(...Array.from({ length: 9 }, () => '---'));
   let isBroken = false;
   for (const target of chosen) {
     const nodeChild = new URL('node-child.js', import.meta.url);
@@ -101,26 +103,28 @@ export const runOverload = async (args: readonly string[]): Promise<number> => {
         { ...target, steps, address: `127.0.0.1:${cluster.port}`, ...more },
         burstMs + calmMs + ASK_MS,
       );
+    const saturate = (): Promise<[capacity: number, speed: number]> =>
+      Promise.all([ask<number>('saturate', { measureMs }), hostSpeed(measureMs / 2, measureMs)]);
     try {
       // Fresh processes are slower, until V8 has compiled their code.
-      await ask('saturate', { measureMs });
-      let capacity = await ask<number>('saturate', { measureMs });
+      await saturate();
+      let [capacity, speed] = await saturate();
       for (const { habit, attempts } of habitsOf(target.name)) {
         const isBeside = habit === 'beside-bulk';
-        const burst = await ask<Offered>(isBeside ? 'offerBeside' : 'offer', {
-          capacity,
-          attempts,
-          burstMs,
-          calmMs,
-        });
-        // The speed of a host drifts, so a burst is compared with the capacity on both sides of it.
-        const before = capacity;
-        capacity = await ask<number>('saturate', { measureMs });
-        const share = (2 * before) / (before + capacity);
+        const [burst, speedInBurst] = await Promise.all([
+          ask<Offered>(isBeside ? 'offerBeside' : 'offer', { capacity, attempts, burstMs, calmMs }),
+          hostSpeed(isBeside ? burstMs / 2 : 0, burstMs),
+        ]);
+        // A burst is compared with the capacity on both sides of it, at the speed that the host had during the burst.
+        const [before, speedBefore] = [capacity, speed];
+        [capacity, speed] = await saturate();
+        const drift = (2 * speedInBurst) / (speedBefore + speed);
+        const share = (2 * before) / (before + capacity) / drift;
         const result = { ...burst, offered: burst.offered * share, succeeded: burst.succeeded * share };
         const { offered, succeeded, medianMs, lateFailures, lateCalls, failures } = result;
         const ends = Object.entries(failures).map(([code, count]) => `${code}: ${count}`);
         const figures = [
+          drift.toFixed(2),
           offered.toFixed(2),
           succeeded.toFixed(2),
           Math.round(medianMs),

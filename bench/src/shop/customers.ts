@@ -26,7 +26,7 @@ export const draw = (count: number): number => Math.floor(Math.random() * count)
 
 /** Uses the connections in turn, and begins with that at `next`. */
 export const askerOf =
-  (connections: readonly HttpConnection[], next: number): Ask =>
+  (connections: readonly Pick<HttpConnection, 'request'>[], next: number): Ask =>
   async (user, path, json) => {
     const connection = connections[next++ % connections.length]!;
     const { status, body } = await connection.request(path, json, `authorization: Bearer ${tokenOf(user)}`);
