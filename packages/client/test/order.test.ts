@@ -39,6 +39,7 @@ const listOf = (smId) =>
       this.state.items.push(item);
     });
     has = this.view(unchecked(), (item) => this.state.items.includes(item));
+    all = this.view(() => this.state.items);
   };
 const [Rows, Jobs] = [listOf(2), listOf(3)];
 
@@ -224,4 +225,24 @@ test('the first call of one machine is not overtaken by a later call of another'
   await cluster.complete(client.machine(Jobs).add(''));
   await cluster.complete(Promise.all([client.machine(Rows).add('cold'), client.machine(Jobs).add('warm')]));
   expect([...seen]).toEqual(['', 'cold', 'warm']);
+});
+
+test('the gaps of refused commands cost the others one repeat in all, and keep their order', async () => {
+  const { rows } = await start();
+  cluster.network.setBehaviour({ delayMs: [50, 50] });
+  validate = (value) => (value % 2 === 0 ? { issues: [{ message: 'it is even' }] } : { value });
+  const items = Array.from({ length: 60 }, (_, at) => at);
+  await cluster.complete(Promise.allSettled(items.map((item) => rows.add(item, { timeoutMs: 1_000 }))));
+  expect([...seen]).toEqual(['', ...items.filter((item) => item % 2 === 1)]);
+});
+
+test('a command whose reply is lost keeps its number beside a gap', async () => {
+  const { leader, rows } = await start();
+  cluster.network.setBehaviour({ delayMs: [50, 50] });
+  validate = (value) => (value === 'wrong' ? { issues: [{ message: 'it is wrong' }] } : { value });
+  const calls = Promise.allSettled(['first', 'wrong', 'last'].map((item) => rows.add(item)));
+  await cluster.advance(30);
+  cluster.clientNetwork.reset(leader.nodeId, 'client');
+  await cluster.complete(calls);
+  expect(await cluster.complete(rows.all())).toEqual(['', 'first', 'last']);
 });

@@ -1,7 +1,7 @@
 /**
  * The caller's side of a session (docs/internals/machines.md, "Sessions"). It numbers commands in call order and keeps a
  * window of them under way. After a failure it lets the attempts under way end, and then sends all that are unanswered
- * again, in order and under the same numbers.
+ * again, in order. A command that may have run keeps its number.
  */
 
 import { GaiosError, InvariantViolation, type Timer } from '@gaios/sm-base';
@@ -180,14 +180,29 @@ export class Session implements Sender {
   #begin(call: Call): void {
     if (call.position <= this.#lastNumbered)
       throw new InvariantViolation('H1: commands are numbered in call order');
-    if (call.isUnaccounted)
-      throw new InvariantViolation('H2: a command that may have run gets no new number');
     this.#lastNumbered = call.position;
-    const slot = { floor: this.#floor(), number: this.#nextNumber++, call, isUnderWay: false };
-    call.number = slot.number;
+    const slot = this.#nextSlot(call, this.#floor());
     call.onUnknown = this.#unknown;
     this.#slots.push(slot);
     this.#send(slot);
+  }
+
+  #nextSlot(call: Call, floor: number): Slot {
+    if (call.isUnaccounted)
+      throw new InvariantViolation('H2: a command that may have run gets no new number');
+    call.number = this.#nextNumber++;
+    return { floor, number: call.number, call, isUnderWay: false };
+  }
+
+  /**
+   * Each number that was given up holds back the commands behind it for a round trip. So if no command may have run, all get
+   * new numbers without gaps. Their floor makes the old numbers void.
+   */
+  #closeGaps(): void {
+    const floor = this.#nextNumber;
+    const hasGap = this.#floor() + this.#slots.length < floor;
+    if (hasGap && this.#slots.every(({ call }) => !call.isUnaccounted))
+      this.#slots = this.#slots.map(({ call }) => this.#nextSlot(call, floor));
   }
 
   readonly #repeat = (): void => {
@@ -198,6 +213,7 @@ export class Session implements Sender {
     this.#slots = this.#slots.filter(({ call }) => !call.isOver && !this.#queue.refusesLate(call));
     this.#first = 0;
     if (this.#ended !== undefined) this.#leave(this.#ended);
+    this.#closeGaps();
     const floor = this.#floor();
     for (const [index, slot] of this.#slots.entries()) {
       // A command behind a number that was given up would be early, until the floor has passed that number. So
