@@ -84,7 +84,7 @@ export class CallLine<C extends Call = Call> extends CallQueue<C> {
     if (!(error instanceof GaiosError)) return false;
     if (error.code === 'ABORTED') this.#throttle.left(call, this.#nowMs());
     if (!isTooLate(error)) return false;
-    this.#throttle.stands = true;
+    this.#throttle.refused(call, this.#nowMs());
     // The fact `timeoutMs` means that the attempt has run out of time. The call may still have enough time for a repeat.
     return error.facts['timeoutMs'] === undefined || 3 * call.leftMs < call.timeoutMs;
   }

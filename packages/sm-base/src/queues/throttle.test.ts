@@ -59,3 +59,29 @@ test('callers that leave affect only those without a timeout, and only if they l
   inTurn.relax(0, 1100);
   expect(late(inTurn)).toEqual([false, false]);
 });
+
+test('a refusal halves the limit once for all calls that were under way', () => {
+  const throttle = busy(2000);
+  for (const count of [100, 101, 102]) throttle.refused({ enteredMs: 900, count }, 1000);
+  expect([throttle.stands, throttle.limit(1000)]).toEqual([true, 50]);
+});
+
+test('soon after a refusal, a long delay lowers the limit; later it counts as a longer route', () => {
+  const limitAfterRoundAt = (enteredMs) => {
+    const throttle = busy(2000);
+    throttle.refused({ enteredMs: 900, count: 100 }, 1000);
+    for (let count = 1; count <= 50; count++)
+      throttle.answered({ startMs: enteredMs, timeoutMs: 2000 }, { enteredMs, count }, enteredMs + 900);
+    return throttle.limit(enteredMs + 900);
+  };
+  expect(limitAfterRoundAt(1000)).toBeLessThan(50);
+  expect(limitAfterRoundAt(3000)).toBeGreaterThan(100);
+});
+
+test('a caller whose very first call is refused still measures its route', () => {
+  const throttle = new Throttle();
+  throttle.refused({ enteredMs: 0, count: 1 }, 400);
+  for (let count = 1; count <= 50; count++)
+    throttle.answered({ startMs: 400, timeoutMs: 60_000 }, { enteredMs: 400, count }, 800);
+  expect(throttle.limit(800)).toBeGreaterThan(100);
+});

@@ -21,6 +21,9 @@ export const KEPT_DELAYS = 4;
 /** How long a caller is assumed to wait if it has only a signal. A node of Gaios 0.8.0 does not hear when it leaves. */
 const ASSUMED_PATIENCE_MS = 1_000;
 
+/** For how long a refusal shows that the stage has a queue. A longer route goes unnoticed for this time. */
+const AFTER_REFUSAL_MS = 2_000;
+
 /** The way of one call through the stage. */
 export interface Passage {
   readonly enteredMs: number;
@@ -32,6 +35,7 @@ export class Throttle extends LoadShedder {
   #limit = INITIAL_WINDOW;
   #keptUntilMs = -Infinity;
   #fixedMs = 0;
+  #refusedMs = -Infinity;
 
   limit(nowMs: number): number {
     return nowMs < this.#keptUntilMs ? this.#limit : INITIAL_WINDOW;
@@ -44,7 +48,9 @@ export class Throttle extends LoadShedder {
 
   /** The stage has finished a call, whether or not its caller still waits. */
   answered(call: Waiter, { enteredMs, count }: Passage, nowMs: number): void {
-    const isFixed = count <= FEW_CALLS || !this.isMoving(call, nowMs);
+    // After a refusal, even a lone call waits behind other callers. If that wait counted as fixed, overload would raise the limit.
+    const hasQueue = this.#fixedMs > 0 && nowMs - this.#refusedMs < AFTER_REFUSAL_MS;
+    const isFixed = !hasQueue && (count <= FEW_CALLS || !this.isMoving(call, nowMs));
     const isUnsure = call.mayLeave === true && call.timeoutMs > ASSUMED_PATIENCE_MS;
     this.finished(
       isUnsure ? { startMs: call.startMs, timeoutMs: ASSUMED_PATIENCE_MS } : call,
@@ -61,6 +67,13 @@ export class Throttle extends LoadShedder {
     if (growth >= 1 && limit < this.limit(nowMs)) return;
     this.#limit = limit;
     this.#keptUntilMs = nowMs + KEPT_DELAYS * Math.max(targetMs, delayMs);
+  }
+
+  /** The stage has refused a call for its wait. That proves a queue, so the limit is halved, as TCP's window is after a loss. */
+  refused({ count }: Passage, nowMs: number): void {
+    this.stands = true;
+    this.#refusedMs = nowMs;
+    this.#limit = Math.min(this.#limit, Math.max(FEW_CALLS, Math.ceil(count / 2)));
   }
 
   /** The line is empty. Forgets the overload, unless the stage is still full with its `count` calls. */
