@@ -9,6 +9,9 @@ import type { Locator } from './locator.ts';
 import type { NodeRequest, NodeService, PeerHandler } from './requests.ts';
 import type { MachinesContext } from './context.ts';
 
+/** About this many commands are remembered, to recognize a copy. */
+const RECENT_IDS = 1024;
+
 export class ForwardedRequests {
   /** By topic. */
   readonly handlers = new Map<string, PeerHandler>();
@@ -17,6 +20,8 @@ export class ForwardedRequests {
   readonly #locator: Locator;
   /** The commands that their senders may still cancel, by `from/id`. */
   readonly #cancellable = new Map<string, AbortController>();
+  /** The sender and the id of recent commands. A process counts its ids from a random number, and the id selects the place. */
+  readonly #recent = new Float64Array(2 * RECENT_IDS);
   #calls = 0;
   #bytes = 0;
 
@@ -53,7 +58,18 @@ export class ForwardedRequests {
     this.#bytes -= body.length;
   }
 
-  /** Returns undefined for a cancellation, which has no answer of its own. */
+  /**
+   * A transport must deliver no payload twice, but the network of a test may. A second copy must not run after the first was
+   * answered as not executed, since the caller may then send the command under another number.
+   */
+  #isCopy(from: number, id: number): boolean {
+    const at = 2 * (id % RECENT_IDS);
+    if (this.#recent[at] === from && this.#recent[at + 1] === id) return true;
+    this.#recent.set([from, id], at);
+    return false;
+  }
+
+  /** Returns undefined for a cancellation or a copy, which have no answer of their own. */
   #start(
     from: number,
     id: number,
@@ -66,6 +82,7 @@ export class ForwardedRequests {
         this.#cancellable.get(`${from}/${request.id}`)?.abort();
         return undefined;
       }
+      if (request.kind === 'command' && this.#isCopy(from, id)) return undefined;
       if (this.#calls > FORWARDED_CALLS_MAX || this.#bytes > FORWARDED_BYTES_MAX)
         throw new GaiosError(
           'OVERLOADED',

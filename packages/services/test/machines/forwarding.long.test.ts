@@ -69,6 +69,16 @@ test('a command whose answer is lost is repeated at another node, and runs once'
   expect([answers, await cluster.complete(queue.size())]).toEqual([2, 2]);
 });
 
+test('a command that the network delivers twice is taken once', async () => {
+  const queue = await start();
+  let answers = 0;
+  cluster.network.filter = ({ payload }) => kindOf(payload) !== 'ForwardedAnswer' || ++answers > 0;
+  cluster.network.setBehaviour({ duplicateRate: 1 });
+  expect(await cluster.complete(queue.add('second'))).toBe(2);
+  await cluster.advance(20);
+  expect(answers).toBe(1);
+});
+
 test.each(['crash', 'stop'] as const)('calls survive the %s of the node that has them', async (how) => {
   const queue = await start();
   const added = Promise.all([queue.add('a'), queue.add('b')]);

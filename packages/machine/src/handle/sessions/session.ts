@@ -196,7 +196,7 @@ export class Session implements Sender {
 
   /**
    * Each number that was given up holds back the commands behind it for a round trip. So if no command may have run, all get
-   * new numbers without gaps. Their floor makes the old numbers void.
+   * new numbers without gaps. Their old copies have all been answered, so none of those can still run.
    */
   #closeGaps(): void {
     const floor = this.#nextNumber;
