@@ -78,8 +78,8 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
   readonly #shared: GroupShared;
   /** `#isBlocked` when leadership was last considered. */
   #wasBlocked = true;
-  /** `leads` when leadership was last considered. */
-  #led = false;
+  /** The ballot of this node's reign when leadership was last considered; 0: it did not lead. */
+  #ledBallot = 0;
   #lostQuorumMs = -Infinity;
   #restsUntilMs = -Infinity;
   /** The last reign that this node gave up because of its links. By `electedMs`, the others should have a new leader. */
@@ -155,10 +155,11 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
   /** The group may have lost or found its leader. */
   changed(): void {
     this.#wasBlocked = this.#isBlocked;
-    const hasStopped = this.#led && !this.leads;
-    this.#led = this.leads;
+    const ledBallot = this.#ledBallot;
+    const hasStopped = ledBallot !== 0 && !this.leads;
+    this.#ledBallot = this.leads ? this.view.ballot : 0;
     if (hasStopped) this.#yieldIfFlapping();
-    if (hasStopped) this.#restIfOutbid();
+    if (hasStopped) this.#restIfOutbid(ledBallot);
     // A leader may have handed over to this node without knowing that it cannot execute. Reads would wait for it.
     if (this.leads && this.#wasBlocked) this.resign('it cannot execute anything');
     this.#shared.listener.leadershipChanged(this);
@@ -176,9 +177,9 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
   }
 
   /** Poor links may cost this node the lead before it has judged them. It must not ask for the group as soon as they are idle. */
-  #restIfOutbid(): void {
-    const { ballot, highestSeen } = this.view;
-    if (highestSeen > ballot && this.#needs(this.#shared.driver.outbox.links.waiting))
+  #restIfOutbid(ledBallot: number): void {
+    const { promised, highestSeen } = this.view;
+    if (Math.max(promised, highestSeen) > ledBallot && this.#needs(this.#shared.driver.outbox.links.waiting))
       this.#restsUntilMs = this.nowMs() + RESTING * this.#group.tuning.executeLagMs;
   }
 
@@ -256,8 +257,9 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
 
   /**
    * Invariant: a leader is judged by what it gets chosen. If it needs a link that is lossy, full or slow, and a quorum without
-   * it has good links, it gives up. It also gives up if that quorum reaches the voters to which its own links are stuck, since all
-   * calls at those voters fail. A hand-over would need the poor links, so the others hold an election.
+   * it has good links, it gives up. A hand-over would need the poor links, so the others hold an election.
+   *
+   * All calls at a voter behind a stuck link fail. So a leader with a good quorum hands over to a node that reaches that voter.
    */
   outreachedBy(nodeIds: readonly number[], peers: PoorPeers): void {
     const { poor, stuck } = peers;
@@ -279,7 +281,7 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
     const electedMs =
       this.nowMs() + NOT_STANDING * electionTimeoutMs + PRIORITY_MAX * electionPriorityMs + campaignTimeoutMs;
     this.#outreached = { ballot, electedMs, restsUntilMs: this.nowMs() + RESTING * executeLagMs };
-    this.#group.replica.drop(electedMs);
+    if (this.#needs(poor) || !this.transfer(first)) this.#group.replica.drop(electedMs);
   }
 
   get #wasOutreached(): boolean {

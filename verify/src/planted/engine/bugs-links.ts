@@ -171,11 +171,11 @@ export const linkBugs = {
     'this.#votersAmong(stuck).length < 0',
   ),
   'unreachable-voter-moves-the-lead': byPoorLinks(
-    { fault: 'wrong MTU of a follower' },
+    { fault: 'wrong MTU of a follower', voters: 5 },
     'a leader gives up because of a voter that no other leader would reach either',
     engine('group/leadership'),
     'reached.includes(nodeId)',
-    '[first, ...reached].includes(nodeId)',
+    'first !== nodeId && reached.length > 0',
   ),
   'successor-waits-for-a-stuck-link': byPoorLinks(
     { fault: 'wrong MTU', roundTripMs: 30 },
