@@ -25,13 +25,15 @@ export const endOf = async (act: () => unknown): Promise<unknown> => {
 };
 
 /** Runs `act` as in a runtime that has no hooks for promises. */
-export const withoutPromiseHooks = <T>(act: () => T): T => {
+export const withoutPromiseHooks = async <T>(act: () => T): Promise<T> => {
+  // The hook of an earlier handler stays installed until the next microtask.
+  await Promise.resolve();
   const { onInit } = v8.promiseHooks;
   v8.promiseHooks.onInit = () => {
     throw new Error('not implemented');
   };
   try {
-    return act();
+    return await act();
   } finally {
     v8.promiseHooks.onInit = onInit;
   }
