@@ -49,6 +49,10 @@ describe.each([
   }, 300_000);
 });
 
+test('a leader whose links get stuck one after the other does not wait for a hand-over', async () => {
+  expect(await reportOf(current, 4163)).toBeUndefined();
+}, 300_000);
+
 test('a client leaves a former leader whose values do not reach the new one', async () => {
   expect(await reportOf(current, 2299)).toBeUndefined();
 }, 300_000);

@@ -259,7 +259,8 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
    * Invariant: a leader is judged by what it gets chosen. If it needs a link that is lossy, full or slow, and a quorum without
    * it has good links, it gives up. A hand-over would need the poor links, so the others hold an election.
    *
-   * All calls at a voter behind a stuck link fail. So a leader with a good quorum hands over to a node that reaches that voter.
+   * All calls at a voter behind a stuck link fail. So even a leader with a quorum gives up, if another node reaches that voter.
+   * It does not hand over then either, since its other links may be about to get stuck, too.
    */
   outreachedBy(nodeIds: readonly number[], peers: PoorPeers): void {
     const { poor, stuck } = peers;
@@ -281,7 +282,7 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
     const electedMs =
       this.nowMs() + NOT_STANDING * electionTimeoutMs + PRIORITY_MAX * electionPriorityMs + campaignTimeoutMs;
     this.#outreached = { ballot, electedMs, restsUntilMs: this.nowMs() + RESTING * executeLagMs };
-    if (this.#needs(poor) || !this.transfer(first)) this.#group.replica.drop(electedMs);
+    this.#group.replica.drop(electedMs);
   }
 
   get #wasOutreached(): boolean {
