@@ -17,12 +17,17 @@ interface PaddedKeys {
 
 const paddedKeys = new WeakMap<KeyObject, PaddedKeys>();
 const innerInput = new Uint8Array(blockBytes + copiedBytesMax);
-const outerInput = Buffer.alloc(blockBytes + digestBytes);
+const outerInput = new Uint8Array(blockBytes + digestBytes);
+
+/** The digest comes as a string, since a buffer from `hash` would have memory of its own, outside the pool. */
+function sha256(bytes: Uint8Array): Buffer {
+  return Buffer.from(hash('sha256', bytes, 'binary'), 'binary');
+}
 
 function pad(key: KeyObject): PaddedKeys {
   const bytes = key.export();
   const block = new Uint8Array(blockBytes);
-  block.set(bytes.length > blockBytes ? hash('sha256', bytes, 'buffer') : bytes);
+  block.set(bytes.length > blockBytes ? sha256(bytes) : bytes);
   const padded = { inner: block.map((byte) => byte ^ 0x36), outer: block.map((byte) => byte ^ 0x5c) };
   paddedKeys.set(key, padded);
   return padded;
@@ -39,7 +44,6 @@ export function mac(key: KeyObject, header: Uint8Array, prefix: Uint8Array, body
   innerInput.set(prefix, blockBytes + header.length);
   innerInput.set(body, bodyAt);
   outerInput.set(outer);
-  // The digests are strings, since a buffer would need memory outside the heap.
-  outerInput.write(hash('sha256', innerInput.subarray(0, end), 'binary'), blockBytes, 'binary');
-  return Buffer.from(hash('sha256', outerInput, 'binary'), 'binary');
+  outerInput.set(sha256(innerInput.subarray(0, end)), blockBytes);
+  return sha256(outerInput);
 }
