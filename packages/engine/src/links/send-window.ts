@@ -66,7 +66,7 @@ class Progress {
   /** When `acked` last moved, or when the channel ceased to be idle. */
   ackedMs = 0;
   /**
-   * Like `ackedMs`, without the acknowledgements that have skipped a request. A transport replaces a connection that is stuck, and
+   * Like `ackedMs`, without the acknowledgements that have skipped values. A transport replaces a connection that is stuck, and
    * the first mark on the new connection passes, although all values before it are lost.
    */
   deliveredMs = 0;
@@ -201,7 +201,8 @@ export class SendWindow {
         throw new InvariantViolation('acked <= requested <= sent', { acked, upTo: request.upTo, requested });
       progress.acked = request.upTo;
       progress.ackedMs = nowMs;
-      if (passed.length === 1) progress.deliveredMs = nowMs;
+      const skippedUpTo = passed.at(-2)?.upTo ?? acked;
+      if (skippedUpTo === acked) progress.deliveredMs = nowMs;
       this.#measure(request, nowMs);
       for (const each of passed) each.settled(each !== request);
     }
