@@ -76,6 +76,8 @@ const begin = async (code) => {
       folder: {
         nodeId: () => disk.nodeId || undefined,
         hasSetAside: () => false,
+        hasMet: () => disk.hasMet === true,
+        noteMet: () => (disk.hasMet = true),
         open: (nodeId) => MemoryLogStorage.open(disk, { nodeId, clock: own.clock, random: random.fork() }),
       },
       onStop: () => () => {},
