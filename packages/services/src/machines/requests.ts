@@ -11,7 +11,7 @@ import type {
 import type { AttemptOptions, MachineAnswer, MachineRequest, Reply } from '@gaios/machine/caller';
 import type { MachineTarget, RequestKind } from '@gaios/machine/caller';
 import type { SqlValue, SwitchTrial } from '@gaios/machine/internal';
-import type { GaiosError, RequestId } from '@gaios/sm-base';
+import type { GaiosError, Outcome, RequestId } from '@gaios/sm-base';
 import type { SkipChoices, SkipResult } from '../api/skip-types.ts';
 import type { Listing } from '../catalog/catalog.ts';
 
@@ -250,3 +250,7 @@ export interface NodeService {
     options: RequestOptions,
   ): Promise<NodeAnswer<K>>;
 }
+
+/** The outcome of a request whose answer is missing. */
+export const outcomeOf = (kind: NodeKind | 'peer'): Outcome =>
+  kind !== 'peer' && requestRows[kind].effect === 'reads' ? 'not-executed' : 'unknown';

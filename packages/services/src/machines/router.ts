@@ -15,7 +15,7 @@ import { decodeError, encodeRequest, NOT_UNDERSTOOD, type Forwarded } from './fo
 import { GuardedCalls } from './guarded-calls.ts';
 import type { Locator } from './locator.ts';
 import {
-  requestRows,
+  outcomeOf,
   type CallRequest,
   type Guard,
   type NodeAnswer,
@@ -65,8 +65,6 @@ export class Router implements NodeService {
   readonly #local: NodeService;
   readonly #locator: Locator;
   readonly #waiting = new Map<number, Waiting>();
-  /** The functions that end the calls which wait at a learner on this node, by group. */
-  readonly #atLearners = new Map<number, Set<(error: GaiosError) => void>>();
   readonly #guarded: GuardedCalls;
   readonly #guardOf: GuardOf;
   #bytes = 0;
@@ -101,14 +99,8 @@ export class Router implements NodeService {
     request: NodeRequest<K> & { readonly kind: K },
     options: RequestOptions,
   ): Promise<NodeAnswer<K>> {
-    const { groupIdx } = request;
     const to = this.#isClosed ? undefined : this.#peerFor(request);
-    if (to === undefined) {
-      const answer = this.#local.request(request, options);
-      return this.#context.groups.at(groupIdx)?.view.votes === false
-        ? this.#atLearner(request, answer)
-        : answer;
-    }
+    if (to === undefined) return this.#local.request(request, options);
     const guard = this.#guardOf(request, options.guard);
     if (guard === undefined) return this.ask(to, request, options);
     const peer: NodeService = { request: (each, attempt) => this.ask(to, each, attempt) };
@@ -148,13 +140,6 @@ export class Router implements NodeService {
     call.resolve(decodeValue(body));
   }
 
-  /** If this learner stalled for lack of the new code, fails its calls now so that they retry on a voter. */
-  stalled(groupIdx: number): void {
-    if (this.#locator.serves(groupIdx)) return;
-    const error = new GaiosError('UNAVAILABLE', `this node lacks the code that group ${groupIdx} now runs`);
-    for (const end of this.#atLearners.get(groupIdx) ?? []) end(error);
-  }
-
   peerDown(nodeId: number): void {
     for (const call of this.#waiting.values())
       if (call.to === nodeId) this.#lose(call, 'UNAVAILABLE', `node ${nodeId} has gone down`);
@@ -164,19 +149,6 @@ export class Router implements NodeService {
     this.#isClosed = true;
     for (const { reject, outcome } of this.#waiting.values())
       reject(new GaiosError('CLOSED', undefined, { outcome }));
-  }
-
-  #atLearner<Answer>({ groupIdx, kind }: NodeRequest, answer: Promise<Answer>): Promise<Answer> {
-    const calls = this.#atLearners.get(groupIdx) ?? new Set();
-    return new Promise((resolve, reject) => {
-      const end = ({ code, message }: GaiosError): void =>
-        reject(new GaiosError(code, message, { facts: { groupIdx }, outcome: outcomeOf(kind) }));
-      this.#atLearners.set(groupIdx, calls.add(end));
-      void answer.then(resolve, reject).finally(() => {
-        calls.delete(end);
-        if (calls.size === 0) this.#atLearners.delete(groupIdx);
-      });
-    });
   }
 
   #forward(
@@ -295,10 +267,6 @@ const untilWithdrawn = (answer: Promise<unknown>, signal: AbortSignal): Promise<
     signal.addEventListener('abort', abort);
     void answer.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
   });
-
-/** The outcome of a request whose answer is missing. */
-const outcomeOf = (kind: NodeKind | 'peer'): Outcome =>
-  kind !== 'peer' && requestRows[kind].effect === 'reads' ? 'not-executed' : 'unknown';
 
 /** A request that nobody repeats gets all the time for its one attempt. */
 const attemptMsOf = (request: NodeRequest | PeerRequest, timeoutMs: number): number => {

@@ -36,6 +36,7 @@ import { TrialMarkers } from '../machines/trials/markers.ts';
 import { UpgradeTrials } from '../machines/trials/upgrade-trials.ts';
 import { ForwardedRequests } from '../machines/forwarded.ts';
 import { guardingFields } from '../releases/new-arguments.ts';
+import { LearnerCalls } from '../machines/learner-calls.ts';
 import { Router } from '../machines/router.ts';
 import type { SharedServices } from '../machines/local-machine.ts';
 import { withForwardSpans } from '../machines/load/followed-calls.ts';
@@ -99,6 +100,7 @@ export class MachineServices implements Services {
   readonly #receivers: Receivers;
   readonly #views: Views;
   readonly #locator: Locator;
+  readonly #learnerCalls: LearnerCalls;
   readonly #router: Router;
   readonly #forwarded: ForwardedRequests;
   readonly #deployments: Deployments;
@@ -123,7 +125,8 @@ export class MachineServices implements Services {
       (request) => this.#byteMachineFor(request),
     );
     this.#locator = new Locator(context);
-    this.#router = new Router(context, local, this.#locator, (request, guard) => {
+    this.#learnerCalls = new LearnerCalls(context, local, this.#locator);
+    this.#router = new Router(context, this.#learnerCalls, this.#locator, (request, guard) => {
       // Every node runs group 0, which has all machines of its release.
       const own = released?.isTarget === false ? this.#running.get(0) : undefined;
       const machine = own?.find((each) => each.machine.replica.smId === request.smId)?.machine;
@@ -131,7 +134,7 @@ export class MachineServices implements Services {
         ? guardingFields(machine, request, guard)
         : guard;
     });
-    this.#forwarded = new ForwardedRequests(context, local, this.#locator);
+    this.#forwarded = new ForwardedRequests(context, this.#learnerCalls, this.#locator);
     this.#deployments = new Deployments(context, this.#router);
     this.#recordedGroups = new RecordedGroups(context.groups);
     this.answerPeers(VERSION_TOPIC, this.#deployments);
@@ -414,7 +417,7 @@ export class MachineServices implements Services {
   }
 
   stalled(groupIdx: number): void {
-    this.#router.stalled(groupIdx);
+    this.#learnerCalls.stalled(groupIdx);
     if (groupIdx === 0 && this.skips.status(0).givenUp !== undefined) this.#context.directory.startGroups();
   }
 
