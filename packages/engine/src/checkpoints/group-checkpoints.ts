@@ -6,7 +6,7 @@
 import { CHECKPOINT_SM_ID, GaiosError } from '@gaios/sm-base';
 import type { StoredReplica } from '@gaios/core';
 import { Alarm, needsReplay, type StoredCheckpoint } from '@gaios/checkpoint';
-import { HOLDERS, internalsOf, TIMEOUTS, withPin } from '@gaios/checkpoint/internal';
+import { HOLDERS, internalsOf, pinFor, TIMEOUTS, withPin } from '@gaios/checkpoint/internal';
 import type { LocalCheckpoint } from '../execution/installation.ts';
 import { isDamagedCheckpoint } from '../execution/restore.ts';
 import type { CheckpointStatus } from '../api/checkpoint-types.ts';
@@ -96,7 +96,13 @@ export class GroupCheckpoints {
       if (instanceId > this.#replayTo) group.audit.comparison.checkpointRounds.heard(report);
     };
     group.audit.attach(distrust);
-    this.#start.begin(stored, opened, () => this.#begun());
+    // The end of any hold applies `checkpointKeep`. So the start's own holds would cost the checks their fallback.
+    const oldest = this.#usable.at(-1);
+    const fallback = oldest && pinFor(shared.store, oldest, { holder: 'check' });
+    this.#start.begin(stored, opened, () => {
+      this.#begun();
+      if (this.#hasBegun) fallback?.release();
+    });
   }
 
   get purge(): GroupPurge {

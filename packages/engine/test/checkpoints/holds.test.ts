@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { afterEach, expect, jest, test } from '@jest/globals';
+import { EXAMINER } from '@gaios/sm-base/internal';
 import { MemoryFiles } from '../../../testkit/src/index.ts';
 import { CheckpointCluster, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
 
@@ -49,6 +50,41 @@ test('a node that always restarts within cleanSettleMs still deletes its log', a
     expect(world.minChosen(1)).toBe(instanceId + 1);
   }
 });
+
+test.each([1, 2])(
+  'a restart keeps the last checked checkpoint beyond checkpointKeep: %d',
+  async (checkpointKeep) => {
+    let mayExamine = true;
+    const examiner = {
+      open: () => {},
+      watch: () => {},
+      examineCheckpoint: () => (mayExamine ? Promise.resolve() : Promise.reject(new Error('no room'))),
+    };
+    await start({ checkpointKeep }, { voters: 1 }, () =>
+      Object.assign(new LogMachine(), { [EXAMINER]: () => examiner }),
+    );
+    const stored = () =>
+      node()
+        .listCheckpoints(0)
+        .map(({ instanceId }) => instanceId);
+    const make = async () => {
+      await world.propose(1, 3);
+      const { instanceId } = await checkpoint();
+      await world.cluster.advance(1_000);
+      return instanceId;
+    };
+    const made = [await make()];
+    mayExamine = false;
+    while (made.length <= checkpointKeep) made.push(await make());
+    await world.cluster.restart(1, 'kept');
+    await world.cluster.advance(1_000);
+    expect(stored()).toEqual(made);
+
+    mayExamine = true;
+    made.push(await make());
+    expect(stored()).toEqual(made.slice(-checkpointKeep));
+  },
+);
 
 test('a restart does not put off a timed checkpoint', async () => {
   await start({ checkpointEveryMs: 60_000 }, { voters: 1 });
