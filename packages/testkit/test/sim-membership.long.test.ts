@@ -153,6 +153,22 @@ describe('the outcome that callers receive', () => {
     expect(() => changes.ended(1, refusal)).toThrow(/proposed/);
   });
 
+  test.each([
+    [1, 2],
+    [2, 1],
+  ])(
+    'of two equal calls with one proposal, call %d may be refused, but then call %d may not',
+    (first, second) => {
+      const changes = begun();
+      changes.began({ ...call, id: 2 });
+      changes.progress('1.1', 0, { kind: 'planned', plan: { target: [member(1), member(2)] } });
+      changes.progress('1.1', 0, { kind: 'proposing', step: 'dropVoter', fromVersion: 5 });
+      const refusal = { kind: 'failed', code: 'CHANGE_UNDER_WAY', done: [] };
+      expect(() => changes.ended(first, refusal)).not.toThrow();
+      expect(() => changes.ended(second, refusal)).toThrow(/proposed/);
+    },
+  );
+
   test('a successful change has the requested members', () => {
     const members = [member(1), member(2), member(3)];
     expect(() => begun().ended(1, { kind: 'ok', version: 6, members })).toThrow(/members are/);

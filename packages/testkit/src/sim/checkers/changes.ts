@@ -33,8 +33,10 @@ export type ChangeEnd =
   | { readonly kind: 'failed'; readonly code: string; readonly done: readonly string[] };
 
 interface Open extends ChangeCall {
-  /** The versions from which the call has proposed something, with the proposed steps. */
+  /** The versions from which the call may have proposed something, with the proposed steps. */
   readonly proposedFrom: Map<number, string>;
+  /** For each proposal that may be of this call, all calls that may have made it. */
+  readonly suspects: Set<number>[];
   done: readonly string[];
 }
 
@@ -71,7 +73,7 @@ export class Changes {
   readonly #interrupted: Open[] = [];
   /** The target of the last plan, by life and group. */
   readonly #targets = new Map<string, Target>();
-  /** The calls that proposed something from a version, by life, group and version. */
+  /** The calls that may have proposed something from a version, by life, group and version. */
   readonly #proposers = new Map<string, Set<number>>();
   readonly #done: { readonly call: Open; readonly version: number; readonly members: readonly Member[] }[] =
     [];
@@ -81,12 +83,12 @@ export class Changes {
   }
 
   began(call: ChangeCall): void {
-    this.#open.set(call.id, { ...call, proposedFrom: new Map(), done: [] });
+    this.#open.set(call.id, { ...call, proposedFrom: new Map(), suspects: [], done: [] });
   }
 
   /**
-   * A process runs one change per group at a time. Other calls may be open meanwhile, since a call for group 0 first asks for
-   * the members of all groups. So a proposal belongs to the latest open call that wants the target of the last plan.
+   * A process runs one change per group at a time. Other calls may be open meanwhile, since some first ask other nodes, and
+   * get their turns in any order. So a proposal belongs to one of the open calls that want the target of the last plan.
    * A call that removes a node which is no member fits every target, so it comes last.
    */
   progress(life: string, groupIdx: number, event: ProgressEvent): void {
@@ -98,10 +100,12 @@ export class Changes {
     const before = this.#logs[groupIdx]?.madeAt(event.fromVersion)?.members;
     const removesStranger = ({ operation }: Open): boolean =>
       operation.kind === 'removeMember' && before !== undefined && isAsAsked(operation, before);
-    const call = fitting.findLast((each) => !removesStranger(each)) ?? fitting.at(-1) ?? open.at(-1);
-    if (call === undefined)
+    const calls =
+      [fitting.filter((each) => !removesStranger(each)), fitting, open].find(({ length }) => length > 0) ??
       violated('changes', `${life} proposes a change of group ${groupIdx} that nobody requested`);
-    else {
+    const suspects = new Set(calls.map(({ id }) => id));
+    for (const call of calls) {
+      call.suspects.push(suspects);
       call.proposedFrom.set(event.fromVersion, event.step);
       const name = `${life}/${groupIdx}/${event.fromVersion}`;
       const proposers = this.#proposers.get(name) ?? new Set();
@@ -123,14 +127,13 @@ export class Changes {
     // Before a node leaves all groups, the directory is read.
     if (code === 'NO_QUORUM' && call.isPart && call.groupIdx === 0) return;
     // Before its turn comes, the directory may take a group from the node, and be about to give it back.
-    if (code === 'UNKNOWN_GROUP' && call.isPart && call.groupIdx !== 0 && call.proposedFrom.size === 0)
-      return;
+    if (code === 'UNKNOWN_GROUP' && call.isPart && call.groupIdx !== 0 && this.#ruleOut(call)) return;
     // Whether a voter is in group 0 may change while another group does.
     if (INTERRUPTIONS.has(code) || (code === 'LAST_VOTER' && call.groupIdx !== 0)) {
       if (!call.isPart) this.#interrupted.push({ ...call, done });
     } else if (!REFUSALS.has(code)) {
       violated('changes', `${name} fails with ${code}`);
-    } else if (call.proposedFrom.size > 0 && !call.isPart) {
+    } else if (!call.isPart && !this.#ruleOut(call)) {
       violated('changes', `${name} is refused with ${code}, but has proposed something`);
     }
   }
@@ -158,6 +161,14 @@ export class Changes {
         );
     }
     for (const call of this.#interrupted) this.#hasDoneNothingElse(call);
+  }
+
+  /** Notes that a refused call has made no proposal. Returns false if no other call can have made one of them. */
+  #ruleOut({ id, life, groupIdx, proposedFrom, suspects }: Open): boolean {
+    for (const version of proposedFrom.keys())
+      this.#proposers.get(`${life}/${groupIdx}/${version}`)?.delete(id);
+    for (const ids of suspects) ids.delete(id);
+    return suspects.every(({ size }) => size > 0);
   }
 
   #isDone(call: Open, { version, members }: Extract<ChangeEnd, { kind: 'ok' }>): void {
