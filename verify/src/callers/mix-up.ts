@@ -1,5 +1,6 @@
 /** A fault of a proxy: it passes the commands of one client on through the connection of another subject. */
 
+import { decodeValue } from '@gaios/codec';
 import {
   CLIENT_VERSION,
   answerFromWire,
@@ -14,7 +15,7 @@ import type { MemoryClientNetwork } from '@gaios/testkit/internal';
 export const commandsIn = (frame: Uint8Array): WireRequest[] =>
   decodeClientFrame(frame).requests.filter(({ session, name }) => session !== '' && name !== '');
 
-/** Calls `answered` with the status of each reply. */
+/** Calls `answered` for each reply: with its status, or with its error code if it has failed. */
 export const mixUp = (
   network: MemoryClientNetwork,
   {
@@ -22,13 +23,20 @@ export const mixUp = (
     token,
     requests,
   }: { readonly nodeId: number; readonly token: string; readonly requests: WireRequest[] },
-  answered: (status: string) => void,
+  answered: (ending: string, request: WireRequest) => void,
 ): void => {
   const socket = network.opener('proxy')(network.urlOf(nodeId), {
     received: (frame) => {
       const { welcome, answers } = decodeNodeFrame(frame);
       if (welcome) socket.send(encodeClientFrame({ requests }));
-      for (const answer of answers) if (!answer.failure) answered(answerFromWire('command', answer).status);
+      for (const answer of answers.filter(({ failure }) => !failure)) {
+        const { status, value } = answerFromWire('command', answer);
+        const [ending] = status === 'failed' ? (decodeValue(value) as [string]) : [status];
+        answered(
+          ending,
+          requests.find(({ id }) => id === answer.id)!,
+        );
+      }
       if (answers.length > 0) socket.close();
     },
     closed: () => {},

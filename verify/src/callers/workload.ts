@@ -1,6 +1,7 @@
 /** Clients of several subjects, whose tokens keep expiring. An operation of the scenario starts a task of one of them. */
 
 import { CallError } from '@gaios/client';
+import type { WireRequest } from '@gaios/proto/client';
 import type { SeededRandom } from '@gaios/testkit';
 import { runWithOutsiders, violated, type Outsiders, type World } from '@gaios/testkit/internal';
 import { drawScenario } from '@gaios/testkit/sim';
@@ -202,11 +203,14 @@ class Workload extends HostWorkload<Task> {
     if (requests.length === 0 || !random.chance(MIX_UPS)) return;
     const subject = random.pick(SUBJECTS.filter((each) => each !== subjectOf(host)));
     const { clock, nodeIds, watcher } = this.world;
-    const answered = (status: string): void => {
+    const answered = (ending: string, { groupIdx, idempotencyKey: key }: WireRequest): void => {
       this.count('mixed up');
-      if (status !== 'expired')
+      // A node that refuses a command looks its key up among those of the subject. `checkKeys` proves that it is there.
+      if (ending === 'IDEMPOTENCY_KEY_REUSED')
+        (this.#groups[groupIdx] as Seen).sent.push({ subject, id: 'mixed up', key, ending });
+      else if (ending !== 'expired')
         watcher.check(() =>
-          violated('callers', `${subject} has got a reply (${status}) from the session of ${host.name}`),
+          violated('callers', `${subject} has got a reply (${ending}) from the session of ${host.name}`),
         );
     };
     const nodeId = random.pick(nodeIds);
