@@ -97,6 +97,7 @@ test.each([
 ])('whom a sender owes its log in a purge or an upgrade, if %s', (_how, having, keptFor) => {
   const log = {
     configuration: { members: [{ nodeId: 1 }, { nodeId: 2 }] },
+    applied: [],
     chosenUpTo: () => 9,
     hasConcluded: (_nodeId, storageId) => storageId === having,
   };
@@ -117,12 +118,16 @@ test.each([
 });
 
 test.each([
-  ['a member', [1, 2], 0, true],
-  ['a node whose removal is chosen, but not reported yet', [1], 0, false],
-  ['a node that has taken a checkpoint after its removal was reported', [1], 5, true],
-])('whether a sender owes its log to %s', (_whom, nodeIds, reported, isOwed) => {
-  const members = nodeIds.map((nodeId) => ({ nodeId }));
-  const log = { configuration: { version: 5, members } };
+  ['a member', [[1, 2]], 0, true],
+  ['a node whose removal is chosen, but not reported yet', [[1]], 0, false],
+  ['a node that is added again before its removal is reported', [[1], [1, 2]], 0, false],
+  ['a node that has taken a checkpoint after its removal was reported', [[1]], 5, true],
+])('whether a sender owes its log to %s', (_whom, history, reported, isOwed) => {
+  const applied = history.map((nodeIds, at) => ({
+    after: { version: 5 + at, members: nodeIds.map((nodeId) => ({ nodeId })) },
+  }));
+  const { members } = applied[0].after;
+  const log = { applied };
   const shipping = new Shipping({ nowMs: () => 0, holdMs: 1_000, clocksGoOn: true });
   const watcher = new CheckpointWatcher({ logs: [log as LogChecker], shipping, tell() {}, fail() {} });
   const sender = { ...nodeOf(1), disk: { storageId: 's', checkpoints: () => [9], isDamaged: () => false } };

@@ -78,6 +78,8 @@ export class CheckpointWatcher {
     this.#disks.set(node.disk.storageId, nodeId);
     this.#trusts(node, running);
     const tell = (text: string): void => this.#parts.tell(nodeId, text);
+    for (const { groupIdx, membershipVersion } of running.status().groups)
+      this.#versions.set(`${life}/${groupIdx}`, membershipVersion);
     running.on('membershipChange', ({ groupIdx, members, version }) => {
       this.#versions.set(`${life}/${groupIdx}`, version);
       this.#parts.shipping.members(life, groupIdx, idsOf(members));
@@ -160,9 +162,9 @@ export class CheckpointWatcher {
     }
     if (isInstallation) return;
     // A sender lets go of a node when its removal is chosen, but reports the removal only when it is executed.
-    const { version, members, outgoing = [] } = log.configuration;
-    if (version > (this.#versions.get(`${node.life}/${groupIdx}`) ?? 0))
-      shipping.members(node.life, groupIdx, idsOf([...members, ...outgoing]));
+    const reported = this.#versions.get(`${node.life}/${groupIdx}`) ?? 0;
+    for (const { version, members, outgoing = [] } of log.applied.map(({ after }) => after))
+      if (version > reported) shipping.members(node.life, groupIdx, idsOf([...members, ...outgoing]));
     if (this.excuses.has('purge', [nodeId], groupIdx))
       shipping.members(node.life, groupIdx, this.#membersWithout(nodeId, groupIdx, deleteBelow - 1));
     shipping.cleaned(node, groupIdx, deleteBelow);
