@@ -246,3 +246,27 @@ test('a command whose reply is lost keeps its number beside a gap', async () => 
   await cluster.complete(calls);
   expect(await cluster.complete(rows.all())).toEqual(['', 'first', 'last']);
 });
+
+test.each(['rows', 'slow'])(
+  'a command of %s survives the loss of its connection while its session is being closed',
+  async (name) => {
+    const { leader, slow, rows, jobs } = await start();
+    const add = (item, timeoutMs) =>
+      name === 'rows' ? rows.add(item, { timeoutMs }) : slow.propose(Buffer.from(item), { timeoutMs });
+    costMs = 3_000;
+    const busy = leader.propose(0, Buffer.from(''), 1);
+    await cluster.advance(300);
+    costMs = 1;
+    const [hasty, patient] = [add('hasty', 100), add('patient', 30_000)];
+    expect(await outcomeOf(hasty)).toBe('unknown');
+    const calls = Promise.all([jobs.has(''), patient, busy]);
+    calls.catch(() => {});
+    await cluster.advance(1_900);
+    cluster.clientNetwork.block(leader.nodeId, 'client');
+    await cluster.advance(200);
+    cluster.clientNetwork.reset(leader.nodeId, 'client');
+    await cluster.complete(calls);
+    await cluster.complete(add('next', 5_000));
+    expect([...seen]).toEqual(['', 'hasty', 'patient', 'next']);
+  },
+);

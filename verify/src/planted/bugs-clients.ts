@@ -48,9 +48,9 @@ export const clientBugs = {
   ),
   'repeat-renumbered': bug('clients', 'a command is repeated under a new number', probe('lostReply'), {
     file: machine('handle/sessions/session'),
-    find: '    if (this.#ended !== undefined) this.#leave(this.#ended);\n',
+    find: '    this.#closeGaps();\n',
     replace:
-      '    if (this.#ended !== undefined) this.#leave(this.#ended);\n    this.#slots = this.#slots.map((slot) => ({ ...slot, number: this.#nextNumber++ }));\n',
+      '    this.#closeGaps();\n    this.#slots = this.#slots.map((slot) => ({ ...slot, number: this.#nextNumber++ }));\n',
   }),
   'sent-not-executed': bug(
     'clients',

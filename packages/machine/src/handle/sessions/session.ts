@@ -123,6 +123,11 @@ export class Session implements Sender {
     return this.#slots[this.#first]?.number ?? this.#nextNumber;
   }
 
+  /** Whether it awaits a command that may have run. */
+  get #isRepeating(): boolean {
+    return this.#slots.some(({ call }) => !call.isOver && call.isUnaccounted);
+  }
+
   #hasRoom(): boolean {
     if (this.#id === undefined || this.#mustRepeat || this.#due.length > 0) return false;
     const { inDoubt } = this;
@@ -212,7 +217,8 @@ export class Session implements Sender {
     this.#mustRepeat = false;
     this.#slots = this.#slots.filter(({ call }) => !call.isOver && !this.#queue.refusesLate(call));
     this.#first = 0;
-    if (this.#ended !== undefined) this.#leave(this.#ended);
+    if (this.#ended !== undefined || (this.#isRetired && !this.#isRepeating)) this.#leave();
+    this.#mustRepeat ||= this.#isRetired;
     this.#closeGaps();
     const floor = this.#floor();
     for (const [index, slot] of this.#slots.entries()) {
@@ -226,9 +232,9 @@ export class Session implements Sender {
   };
 
   /** A command that may have run in the old session must not run again in a new one. */
-  #leave(why: GaiosError): void {
+  #leave(): void {
     const calls = this.#slots.map(({ call }) => call);
-    for (const call of calls) if (call.isUnaccounted) call.fail(why);
+    for (const call of calls) if (call.isUnaccounted) call.fail(this.#ended);
     // The next session's commands wait for those in doubt like any other call.
     if (this.#isRetired) this.inDoubt = undefined;
     else this.inDoubt?.settle();
@@ -330,7 +336,7 @@ export class Session implements Sender {
       clock: this.#clock,
       order: this.#order,
       isInUse: () => isCurrent() && this.#floor() < this.#nextNumber,
-      isRepeating: () => isCurrent() && this.#slots.some(({ call }) => !call.isOver && call.isUnaccounted),
+      isRepeating: () => isCurrent() && this.#isRepeating,
       close: (options) => {
         if (isCurrent()) this.#retire();
         return this.#service.request({ kind: 'close', ...this.#target, session }, options);
@@ -340,9 +346,11 @@ export class Session implements Sender {
     commands.add(number);
   };
 
-  /** The session is about to be closed, so its commands move to a new one as if it had expired. */
+  /**
+   * The session is about to be closed, so its commands move to a new one. Those that lose their answers meanwhile are first
+   * repeated in this one, since the request to close it has probably been lost, too.
+   */
   #retire(): void {
-    this.#ended = new GaiosError('SESSION_EXPIRED');
     this.#isRetired = true;
     this.#mustRepeat = true;
     this.#order.changed();
