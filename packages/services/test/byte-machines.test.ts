@@ -12,7 +12,7 @@ import {
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { SessionTable } from '../../engine/src/execution/session-table.ts';
 import { groupOfKey, StrictMachine, type Node } from '../../node/src/index.ts';
-import { VERSION_TOPIC } from '../src/bytes/deployments.ts';
+import { Deployments, VERSION_TOPIC } from '../src/bytes/deployments.ts';
 import { ForwardedRequests } from '../src/machines/forwarded.ts';
 import { requestRows } from '../src/machines/requests.ts';
 
@@ -262,6 +262,33 @@ test.each([
   await cluster.complete(cluster.node(1).stateMachine(SUM).propose(ONE));
   expect(execute.mock.calls.length > 0).toBe(writes);
   execute.mockRestore();
+});
+
+test.each([
+  ['gets the table when that member returns', {}, 3],
+  ['gets no table if that member returns with holdUpgrades', { holdUpgrades: true }, 0],
+])('a session that has opened while a member was down %s', async (_, options, executions) => {
+  await startEchoes();
+  cluster.crash(3);
+  await cluster.advance(5_000);
+  const use = async () => {
+    for (let round = 0; round < 3; round++) {
+      await cluster.complete(
+        Promise.all([1, 2, 3].map(() => cluster.node(1).stateMachine(SUM).propose(ONE))),
+      );
+      await cluster.advance(1_000);
+    }
+  };
+  await use();
+  const execute = jest.spyOn(SessionTable.prototype, 'execute');
+  const survey = jest.spyOn(Deployments.prototype, 'attempt');
+  await use();
+  await cluster.complete(cluster.boot(3, options));
+  await cluster.waitForConvergence();
+  await use();
+  const counts = [execute, survey].map(({ mock }) => mock.calls.length);
+  jest.restoreAllMocks();
+  expect(counts).toEqual([executions, 1]);
 });
 
 test.each([

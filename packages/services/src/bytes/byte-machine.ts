@@ -150,7 +150,10 @@ export class ByteMachine {
       mayLeave: request.mayLeave === true,
     });
     return (proposed as Promise<ProposeResult>).then(
-      ({ result }) => commandReply(result, true),
+      ({ result }) => {
+        if (sequence !== undefined) this.#sessions.used();
+        return commandReply(result, true);
+      },
       (error: GaiosError) => {
         if (error.code === 'REQUEST_EXPIRED') return EXPIRED;
         if (error.code !== 'RESULT_LOST') throw error;

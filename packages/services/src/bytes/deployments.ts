@@ -112,16 +112,23 @@ export class Deployments implements PeerHandler {
   #refuseEarly(group: DeployedGroup, smId: number, version: number): void {
     const survey = this.#surveys.get(group)?.get(smId);
     if (survey === undefined || version <= usableVersion(group, smId)) return;
+    const lacking = this.knownToLack(group, smId, version);
+    if (lacking.length === 0) return;
+    void this.attempt(group, smId);
+    throw notDeployed(group, smId, version, lacking, survey);
+  }
+
+  /** The members that lacked this version at the last survey, and cannot have it now. */
+  knownToLack(group: DeployedGroup, smId: number, version: number): number[] {
+    const survey = this.#surveys.get(group)?.get(smId);
+    if (survey === undefined) return [];
     const { nodeId: self, peers } = this.#context;
     // A member that is up and has not answered, or that lacked the machine, may have the version by now without a restart.
     const stillLacks = (nodeId: number, has = 0): boolean =>
       has < version && (has > 0 || (nodeId !== self && !peers.liveness.isUp(nodeId)));
-    const lacking = awaitedMembers(this.#context, group).filter(
+    return awaitedMembers(this.#context, group).filter(
       (nodeId) => survey.has(nodeId) && stillLacks(nodeId, survey.get(nodeId)),
     );
-    if (lacking.length === 0) return;
-    void this.attempt(group, smId);
-    throw notDeployed(group, smId, version, lacking, survey);
   }
 
   status(groupIdx: number): Pick<MachinesStatus, 'versions' | 'minGaiosVersion'> {

@@ -12,6 +12,7 @@ import { limited, SESSION_PREFIX, sessionEntryOf, timeLeft } from '@gaios/engine
 import type { ServedGroup, SessionEntry } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';
 import { nodesInWords } from '../machines/peer-code.ts';
+import { OWN_WORK } from '../machines/rollout.ts';
 import type { Router } from '../machines/router.ts';
 import type { DeployedGroup, Deployments, Holds } from './deployments.ts';
 
@@ -21,6 +22,11 @@ const RANDOM_DIGITS = 10;
 const OWNER_LENGTH = 16;
 /** How long the opening of a session waits for a member that is up, but silent, ms. */
 const ASK_MS = 500;
+
+const TABLE_VERSION = 2;
+
+/** The replicas that are trying to put their table in force. */
+const upgrading = new WeakSet<DeployedGroup>();
 
 const hex = (value: number, digits: number): string =>
   value.toString(16).padStart(digits, '0').slice(-digits);
@@ -82,6 +88,29 @@ export class ByteSessions {
     if (this.#isInForce) await this.#propose({ kind: 'close', clientId: clientIdOf(id, owner) }, left());
   }
 
+  /**
+   * Call when a value of a session has run. Puts the table in force if a member was silent or old when the session opened.
+   * Only the table makes a value in doubt void, and a group may never see another `open`.
+   */
+  used(): void {
+    const group = this.#group;
+    if (this.#isInForce || upgrading.has(group)) return;
+    if (!this.#isDeclared && this.#deployments.knownToLack(group, SESSIONS_SM_ID, TABLE_VERSION).length > 0)
+      return;
+    upgrading.add(group);
+    // After a failure, the next value leads to another attempt.
+    void this.#upgrade()
+      .catch(() => {})
+      .finally(() => upgrading.delete(group));
+  }
+
+  async #upgrade(): Promise<void> {
+    if (!this.#isDeclared) await this.#declare('heeds holds', OWN_WORK);
+    // Any entry puts the table in force. This one names no session.
+    if (this.#isDeclared && !this.#isInForce)
+      await this.#propose({ kind: 'close', clientId: SESSION_PREFIX }, OWN_WORK);
+  }
+
   requestIdOf(
     { session: { id }, number, floor }: Sequence,
     owner: string | undefined,
@@ -136,7 +165,7 @@ export class ByteSessions {
       facts: { groupIdx: group.groupIdx },
       ...left(),
     });
-    return [...survey].filter(([, version = 0]) => version < 2);
+    return [...survey].filter(([, version = 0]) => version < TABLE_VERSION);
   }
 
   async #propose(entry: SessionEntry, { timeoutMs, signal }: AttemptOptions): Promise<void> {
