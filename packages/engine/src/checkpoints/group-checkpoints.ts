@@ -97,7 +97,7 @@ export class GroupCheckpoints {
     };
     group.audit.attach(distrust);
     // The end of any hold applies `checkpointKeep`. So the start's own holds would cost the checks their fallback.
-    const oldest = this.#usable.at(-1);
+    const oldest = this.#oldestUsable;
     const fallback = oldest && pinFor(shared.store, oldest, { holder: 'check' });
     this.#start.begin(stored, opened, () => {
       this.#begun();
@@ -277,7 +277,7 @@ export class GroupCheckpoints {
     void this.creation.countTimeFrom(this.#newest);
     this.cleaning.begin();
     // This process does not know which checkpoints were checked. The later ones may all be copies of a damaged file.
-    const oldest = this.#usable.at(-1);
+    const oldest = this.#oldestUsable;
     if (oldest !== undefined) this.checks.relyOn(oldest);
     const damaged = this.#shared.store.damaged(this.group.groupIdx);
     if (damaged.length > 0) this.creation.oweLater();
@@ -340,6 +340,10 @@ export class GroupCheckpoints {
   /** The checkpoints from which the log continues, newest first. */
   get #usable(): readonly StoredCheckpoint[] {
     return candidates(this.#shared.store.list(this.group.groupIdx), this.group.view).usable;
+  }
+
+  get #oldestUsable(): StoredCheckpoint | undefined {
+    return this.#usable.at(-1);
   }
 
   get #newest(): number {
