@@ -169,6 +169,24 @@ describe('the outcome that callers receive', () => {
     },
   );
 
+  test('of two equal calls that time out, one admits the proposal that took effect', () => {
+    const target = [member(1), member(2)];
+    const applied = [
+      { before: { version: 5, members: [...target, member(3)] }, after: { members: target }, by: call },
+    ];
+    const finish = (done) => {
+      const changes = new Changes([{ madeAt: () => {}, applied }]);
+      for (const id of [1, 2]) changes.began({ ...call, id });
+      changes.progress('1.1', 0, { kind: 'planned', plan: { target } });
+      changes.progress('1.1', 0, { kind: 'proposing', step: 'dropVoter', fromVersion: 5 });
+      changes.ended(1, { kind: 'failed', code: 'TIMEOUT', done });
+      changes.ended(2, { kind: 'failed', code: 'TIMEOUT', done: [] });
+      changes.finish();
+    };
+    expect(() => finish(['dropVoter'])).not.toThrow();
+    expect(() => finish([])).toThrow(/but it did/);
+  });
+
   test('a successful change has the requested members', () => {
     const members = [member(1), member(2), member(3)];
     expect(() => begun().ended(1, { kind: 'ok', version: 6, members })).toThrow(/members are/);

@@ -190,18 +190,17 @@ export class Changes {
   }
 
   #hasDoneNothingElse(call: Open): void {
-    const { groupIdx, id, proposedFrom, done } = call;
+    const { groupIdx, id, proposedFrom } = call;
     for (const [fromVersion, step] of proposedFrom) {
       const change = this.#logs[groupIdx]?.applied.find(({ before }) => before.version === fromVersion);
-      // The proposal may belong to an earlier call that stopped waiting for it.
-      const proposers = this.#proposers.get(`${call.life}/${groupIdx}/${fromVersion}`);
-      if (
-        change === undefined ||
-        (proposers?.size ?? 0) > 1 ||
-        !isBy(change, call) ||
-        isDuty(change) ||
-        done.includes(step)
-      )
+      // The proposal may belong to an equal call, or to an earlier one that stopped waiting for it.
+      const proposers = this.#proposers.get(`${call.life}/${groupIdx}/${fromVersion}`) ?? [];
+      const denies = (proposer: number): boolean =>
+        this.#interrupted.some(
+          (each) =>
+            each.id === proposer && each.proposedFrom.get(fromVersion) === step && !each.done.includes(step),
+        );
+      if (change === undefined || ![...proposers].every(denies) || !isBy(change, call) || isDuty(change))
         continue;
       violated(
         'changes',
