@@ -240,6 +240,21 @@ test('a session from before the table goes on in it, and a purge then erases its
   expect(echoes.slice(1).map(({ count }) => count)).toEqual([7, 7, 7]);
 });
 
+test('a busy group asks members of an older release for the table less and less often', async () => {
+  asOfOlderRelease();
+  await startEchoes();
+  const handle = cluster.node(1).stateMachine(SUM);
+  await cluster.complete(handle.propose(ONE));
+  const survey = jest.spyOn(Deployments.prototype, 'attempt');
+  for (let count = 0; count < 100; count++) {
+    await cluster.complete(handle.propose(ONE));
+    await cluster.advance(100);
+  }
+  const { length } = survey.mock.calls;
+  jest.restoreAllMocks();
+  expect(length).toBe(6);
+});
+
 test('a purge keeps the results that are newer than its age', async () => {
   const repeat = await (await startEchoes()).loseAnswer(Buffer.from('new'));
   await cluster.complete(cluster.node(1).purge({ olderThanMs: 3_600_000 }));

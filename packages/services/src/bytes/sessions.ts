@@ -12,7 +12,7 @@ import { limited, SESSION_PREFIX, sessionEntryOf, timeLeft } from '@gaios/engine
 import type { ServedGroup, SessionEntry } from '@gaios/engine/internal';
 import type { MachinesContext } from '../machines/context.ts';
 import { nodesInWords } from '../machines/peer-code.ts';
-import { OWN_WORK } from '../machines/rollout.ts';
+import { ASK_AGAIN_MS, OWN_WORK } from '../machines/rollout.ts';
 import type { Router } from '../machines/router.ts';
 import type { DeployedGroup, Deployments, Holds } from './deployments.ts';
 
@@ -25,8 +25,8 @@ const ASK_MS = 500;
 
 const TABLE_VERSION = 2;
 
-/** The replicas that are trying to put their table in force. */
-const upgrading = new WeakSet<DeployedGroup>();
+/** When each replica may next try to put its table in force, and the pause after that attempt. */
+const upgrades = new WeakMap<DeployedGroup, { readonly dueMs: number; readonly pauseMs: number }>();
 
 const hex = (value: number, digits: number): string =>
   value.toString(16).padStart(digits, '0').slice(-digits);
@@ -93,15 +93,23 @@ export class ByteSessions {
    * Only the table makes a value in doubt void, and a group may never see another `open`.
    */
   used(): void {
+    if (this.#isInForce) return;
     const group = this.#group;
-    if (this.#isInForce || upgrading.has(group)) return;
+    const { clock } = this.#context;
+    const { dueMs = -Infinity, pauseMs = ASK_AGAIN_MS.min } = upgrades.get(group) ?? {};
+    if (clock.monotonicMs() < dueMs) return;
     if (!this.#isDeclared && this.#deployments.knownToLack(group, SESSIONS_SM_ID, TABLE_VERSION).length > 0)
       return;
-    upgrading.add(group);
-    // After a failure, the next value leads to another attempt.
+    upgrades.set(group, { dueMs: Infinity, pauseMs });
+    // After a failure, a later value leads to another attempt.
     void this.#upgrade()
       .catch(() => {})
-      .finally(() => upgrading.delete(group));
+      .finally(() =>
+        upgrades.set(group, {
+          dueMs: clock.monotonicMs() + pauseMs,
+          pauseMs: Math.min(ASK_AGAIN_MS.max, 2 * pauseMs),
+        }),
+      );
   }
 
   async #upgrade(): Promise<void> {
