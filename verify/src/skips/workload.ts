@@ -127,6 +127,7 @@ class Workload extends Tally implements Outsiders {
     this.#isHealed = true;
   }
 
+  /** The skips of all nodes. If the only member has lost its file, no single node may have them all. */
   async skips(): Promise<ReturnType<typeof decodeSkips>> {
     const all = [];
     for (const { disk } of this.#world.living) {
@@ -138,7 +139,7 @@ class Workload extends Tally implements Outsiders {
       for (let at = 0; at < size;) at += await file.read(bytes.subarray(at), at);
       all.push(decodeSkips(bytes, SKIPS_FILE));
     }
-    return all.toSorted((a, b) => b.length - a.length)[0] ?? [];
+    return all.flat();
   }
 
   checkNotes(groupIdx: number, notes: readonly string[]): void {
