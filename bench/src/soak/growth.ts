@@ -21,6 +21,11 @@ export interface Use extends ProcessUse {
 /** By how much each floor may rise. The log is freed in segments of 64 MiB. */
 const SLACK: Use = { heap: 24, resident: 150, descriptors: 24, timers: 200, disk: 256, archive: 2 };
 
+export const BACKUPS_KEPT = 2;
+
+/** Up to these values, a figure is still warming up. Backups follow the clock, so a short run can make its first ones late. */
+const WARM: Partial<Use> = { archive: BACKUPS_KEPT };
+
 export const figures = Object.keys(SLACK) as (keyof Use)[];
 
 export interface Growth {
@@ -37,6 +42,6 @@ export const growthOf = (samples: readonly Use[]): Growth[] => {
   return figures.map((figure) => {
     const floorOf = (some: readonly Use[]): number => Math.min(...some.map((sample) => sample[figure]));
     const [from, to] = [floorOf(samples.slice(-2 * third, -third)), floorOf(samples.slice(-third))];
-    return { figure, from, to, isLeak: to - from > SLACK[figure] };
+    return { figure, from, to, isLeak: to - Math.max(from, WARM[figure] ?? 0) > SLACK[figure] };
   });
 };

@@ -9,7 +9,7 @@ import { QueueMachine } from '@gaios/recipes';
 import { StrictMachine, type Node } from 'gaios';
 import { serveNode } from '../cluster/serve-node.ts';
 import { Activities } from './activities.ts';
-import type { ProcessUse } from './growth.ts';
+import { BACKUPS_KEPT, type ProcessUse } from './growth.ts';
 import { archiveIn, machinesIn, SHOP, STORE, STORE_GROUP, type Shop } from './project.ts';
 import { followTimers } from './timers.ts';
 
@@ -95,7 +95,7 @@ serveNode({
     backups: {
       to: archiveIn(dirname(dataDir)),
       everyMs: BACKUP_EVERY_MS,
-      keep: 2,
+      keep: BACKUPS_KEPT,
       logEveryMs: 1_000,
     },
     tuning: {
