@@ -216,7 +216,7 @@ const operate = async (cluster) => {
   if (words.includes('gaios disk mend-marker'))
     return does('mends the marker', async () => {
       const mended = await gaios(['disk', 'mend-marker', '--yes', folder]);
-      expect(mended).toMatchObject({ code: 0 });
+      expect(mended).toMatchObject({ code: 0, err: '' });
     });
   if (cluster.ids.length === 1 && [words, ...(status?.notices ?? [])].join().includes('restore a backup'))
     return does('restores a backup', () => restore(cluster));
@@ -287,7 +287,7 @@ const { cycle } = positionOf(committedNumber());
 const sample = CASES_BY_TARGET.map((cases, at) => cases[(7 * (at + cycle)) % cases.length]);
 const chosen = wanted ? all.filter(({ name }) => new RegExp(wanted).test(name)) : share(sample, all);
 
-test.concurrent.each(chosen.map((each) => [each.name, each]))('%s', async (_name, each) => {
+test.each(chosen.map((each) => [each.name, each]))('%s', async (_name, each) => {
   const cluster = await prepare(each.role);
   try {
     await (each.isValue && each.role === 'a single node' ? goUnnoticed : play)(cluster, each);
