@@ -8,8 +8,8 @@ import { promisify } from 'node:util';
 
 /** The commit of Gaios 0.1.0. */
 export const FIRST_RELEASE = 'd9f09a4';
-/** The commit of Gaios 0.8.0. */
-export const LAST_RELEASE = '98342ec5';
+/** The commit of Gaios 0.9.0. */
+export const LAST_RELEASE = '2864887b';
 
 const thisCheckout = fileURLToPath(new URL('../../..', import.meta.url));
 const run = promisify(execFile);
