@@ -43,7 +43,7 @@ needs('ip', 'namespaces')(
     expect(replicas.map(({ ended }) => ended).join(' ')).toBe(
       '0 0 0 SIGTERM SIGTERM SIGTERM SIGKILL SIGKILL SIGKILL 0 SIGKILL 0 SIGKILL SIGKILL SIGKILL SIGTERM SIGTERM SIGTERM',
     );
-    expect(log.filter((line) => line.includes('this node founds the cluster'))).toHaveLength(1);
+    expect(log.filter((line) => line.includes('this node bootstraps the cluster'))).toHaveLength(1);
   },
   LIMIT_MS + 30_000,
 );

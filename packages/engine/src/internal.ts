@@ -3,7 +3,7 @@ export { chainChecksum } from './adapters/checksum.ts';
 export { onStopSignal } from './adapters/stop-signal.ts';
 export { systemClock, systemRandom } from './adapters/system-ports.ts';
 export type { AutopilotStatus } from './api/autopilot-types.ts';
-export { arrive, type Arrival, type ArrivalParts, type FoundingBackups } from './discovery/arrival.ts';
+export { findCluster, type Startup, type StartupParts, type BootstrapBackups } from './discovery/startup.ts';
 export { NO_OPTIONS } from './api/call-options.ts';
 export type {
   CheckpointEvents,

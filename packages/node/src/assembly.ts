@@ -141,7 +141,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
         ? undefined
         : await assembly.#discover(quiet, checked, whyUnknown, release);
     const ports = found?.ports ?? (await openPorts(quiet, checked, whyUnknown, tls));
-    const place = found?.arrival.options;
+    const place = found?.startup.options;
     if (place !== undefined) setOwnId(options.logger, place.nodeId);
     try {
       await assembly.#start({ ...quiet, ...place }, { ...checked, ...place }, ports, release, found);
@@ -316,7 +316,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       },
       stored,
       nodeRecord,
-      arrival: found?.arrival,
+      startup: found?.startup,
       checkpoints,
       version: gaiosVersion,
       filesAreGiven: options.ports?.files !== undefined,

@@ -35,7 +35,7 @@ export interface QuestionParts {
 /** The other side has another secret, or no TLS. */
 const TRY_NEXT = Symbol('try the next credential');
 
-const cardBytesMax = 64 * 1024;
+const messageBytesMax = 64 * 1024;
 /** More than `discover` may give. */
 const askedMax = 1_024;
 /** The hello of a question names no node, so it tells a stranger nothing. Its `kind` keeps it from passing for a peer's. */
@@ -205,7 +205,7 @@ export class Questions implements DiscoveryNetwork {
       ws,
       socket,
       handshake,
-      tuning: { ...tuning, consensusPayloadBytesMax: cardBytesMax },
+      tuning: { ...tuning, consensusPayloadBytesMax: messageBytesMax },
       clock,
       owner: { ...owner, onFault: () => {}, onUnknownType: () => {} },
     });

@@ -176,7 +176,7 @@ describe('on the way', () => {
   });
 });
 
-test('a card has at most 64 KiB, and an answerer that throws lives on', async () => {
+test('a message has at most 64 KiB, and an answerer that throws lives on', async () => {
   const { address } = await listening({}, (question) => (question === 'throw' ? JSON.parse('') : question));
   const { ask } = make();
   await expect(ask(address, 'x'.repeat(65_537))).rejects.toThrow('bad frame: size');

@@ -7,7 +7,7 @@ import { boundStorage, type Member } from '@gaios/core';
 import { GaiosError, type Identity } from '@gaios/sm-base';
 import type { AutopilotStatus } from '../api/autopilot-types.ts';
 import type { CallOptions } from '../api/types.ts';
-import type { Arrival } from '../discovery/arrival.ts';
+import type { Startup } from '../discovery/startup.ts';
 import type { Due } from '../util/deadlines.ts';
 import { roundMs, validMs, type AutopilotContext } from './context.ts';
 import { LedGroups } from './led-groups.ts';
@@ -46,7 +46,7 @@ export class Autopilot implements Due {
   #waiters: (() => boolean)[] = [];
   #isClosed = false;
 
-  constructor(context: AutopilotContext, arrival: Arrival) {
+  constructor(context: AutopilotContext, startup: Startup) {
     const { node, peers } = context;
     this.#context = context;
     this.#roster = new Roster(node.options.tuning, (nodeId) =>
@@ -55,11 +55,11 @@ export class Autopilot implements Due {
     this.#led = new LedGroups(context);
     this.#neighbours = new Neighbours(
       context,
-      arrival,
+      startup,
       () => this.hurry(),
       () => this.status.waitsFor,
     );
-    if (arrival.isNew) peers.record.change({ isNew: true });
+    if (startup.isNew) peers.record.change({ isNew: true });
   }
 
   start(): void {

@@ -1,14 +1,14 @@
 /**
- * Discovery on a running node. It answers the nodes that arrive, and keeps asking the discovered addresses at which it has
+ * Discovery on a running node. It answers the nodes that start, and keeps asking the discovered addresses at which it has
  * no peer. So it finds members that have moved, other clusters, and the news that it was forgotten.
  */
 
 import { boundStorage, memberOf, type Configuration } from '@gaios/core';
 import { GaiosError, isSameAddress, printable, type PeerAddress } from '@gaios/sm-base';
-import type { Arrival } from '../discovery/arrival.ts';
-import { FORGOTTEN, type Answer, type Card, type MemberCard } from '../discovery/cards.ts';
+import type { Startup } from '../discovery/startup.ts';
+import { FORGOTTEN, type Answer, type ProcessInfo, type MemberInfo } from '../discovery/process-info.ts';
 import type { Discovery } from '../discovery/discovery.ts';
-import { areFellows, areStrangers } from '../identity/cluster-identity.ts';
+import { shareCluster, areStrangers } from '../identity/cluster-identity.ts';
 import { roundMs, validMs, type AutopilotContext } from './context.ts';
 import { JOINING_MAX } from './policy.ts';
 
@@ -32,7 +32,7 @@ export class Neighbours {
   /** The addresses of the nodes that ask to join. Until a call to its address has reached a node, it is not proven. */
   readonly #joining = new Map<string, { isProven: boolean; problem?: string; untilMs: number }>();
   /** The member that has answered at each discovered address. */
-  #answered = new Map<string, MemberCard>();
+  #answered = new Map<string, MemberInfo>();
   #stranger: { readonly address: string; readonly untilMs: number } | undefined;
   /** What the address book was told last, as JSON. */
   #inBook = '';
@@ -42,21 +42,21 @@ export class Neighbours {
 
   constructor(
     context: AutopilotContext,
-    arrival: Arrival,
+    startup: Startup,
     onJoining: () => void,
     waitsFor: () => readonly string[],
   ) {
-    this.address = arrival.address;
+    this.address = startup.address;
     this.#context = context;
-    this.#discovery = arrival.discovery;
+    this.#discovery = startup.discovery;
     this.#onJoining = onJoining;
     this.#waitsFor = waitsFor;
-    for (const answer of arrival.answers) this.#learn(answer);
+    for (const answer of startup.answers) this.#learn(answer);
     this.#updateBook();
   }
 
   start(): void {
-    this.#discovery.answerWith((card) => this.#answer(card));
+    this.#discovery.answerWith((info) => this.#answer(info));
   }
 
   /** The addresses of the nodes that should be added. Only the leader of group 0 has any. */
@@ -90,7 +90,7 @@ export class Neighbours {
     this.#updateBook();
     const zero = groups.at(0);
     const isCutOff = zero?.leadership.isKnown !== true || zero.isRemoved;
-    // Empty nodes that discover only each other found a cluster after `silentAfterMs`, unless a member asks them before.
+    // Empty nodes that discover only each other bootstrap a cluster after `silentAfterMs`, unless a member asks them before.
     const intervalMs = isCutOff ? roundMs(tuning) : tuning.silentAfterMs / 2;
     if (this.#isSearching || nowMs < this.#searchedMs + intervalMs) return;
     this.#searchedMs = nowMs;
@@ -106,7 +106,7 @@ export class Neighbours {
     return this.#context.groups.at(0)?.view.configuration;
   }
 
-  get #card(): Card & { readonly member: MemberCard } {
+  get #info(): ProcessInfo & { readonly member: MemberInfo } {
     const { node, groups, peers } = this.#context;
     const { nodeId, storageId } = node.self;
     const isBound = groups.all.some(({ view }) => boundStorage(view.configuration, nodeId) === storageId);
@@ -144,12 +144,12 @@ export class Neighbours {
   async #search(asksAll: boolean): Promise<void> {
     const { liveness } = this.#context.peers;
     const { addresses } = await this.#discovery.lookUp();
-    const answered = new Map<string, MemberCard>();
+    const answered = new Map<string, MemberInfo>();
     const ask = async (address: string): Promise<void> => {
       const known = this.#answered.get(address);
       const isPeer = known !== undefined && liveness.speaker(known.nodeId)?.storageId === known.storageId;
       if (isPeer && !asksAll) return void answered.set(address, known);
-      const { answer } = await this.#discovery.ask(address, this.#card);
+      const { answer } = await this.#discovery.ask(address, this.#info);
       if (answer === undefined) return;
       if (answer.member !== undefined) answered.set(address, answer.member);
       this.#learn(answer);
@@ -195,19 +195,19 @@ export class Neighbours {
     this.#context.storageFailed(new GaiosError('NOT_A_MEMBER', FORGOTTEN_LINE));
   }
 
-  #answer(asker: Card): Answer {
-    const card = this.#card;
+  #answer(asker: ProcessInfo): Answer {
+    const info = this.#info;
     const zero = this.#context.groups.at(0);
     this.#learn(asker);
-    if (zero === undefined || card.member.boundAt === 0) return card;
-    if (asker.member !== undefined && !areFellows(card.member, asker.member)) return card;
+    if (zero === undefined || info.member.boundAt === 0) return info;
+    if (asker.member !== undefined && !shareCluster(info.member, asker.member)) return info;
     const members = this.#nodes;
     const leader = zero.leadership.isKnown
       ? members.find(({ nodeId }) => nodeId === zero.view.leader)
       : undefined;
-    const isJoining = zero.leads && asker.joins === card.member.clusterId;
+    const isJoining = zero.leads && asker.joins === info.member.clusterId;
     return {
-      ...card,
+      ...info,
       members,
       version: zero.view.configuration.version,
       leader: leader?.address,
@@ -217,7 +217,7 @@ export class Neighbours {
   }
 
   /** Undefined if the node is a member, or if this node cannot prove that it is none. */
-  #standingOf({ nodeId, storageId, isBound }: MemberCard, address: string): Answer['standing'] {
+  #standingOf({ nodeId, storageId, isBound }: MemberInfo, address: string): Answer['standing'] {
     const { groups, directory } = this.#context;
     const zero = groups.at(0);
     if (zero === undefined) return undefined;
@@ -232,7 +232,7 @@ export class Neighbours {
   }
 
   /** A node that joins asks again and again, until the policy has added a member at its address. */
-  #admit({ address, token }: Card): Pick<Answer, 'nodeId' | 'waitsFor'> {
+  #admit({ address, token }: ProcessInfo): Pick<Answer, 'nodeId' | 'waitsFor'> {
     const known = this.#joining.get(address);
     if (known === undefined && this.#joining.size >= JOINING_MAX)
       return { waitsFor: 'many nodes are joining' };
@@ -248,7 +248,7 @@ export class Neighbours {
   /** An address that the others cannot reach would make a useless member, and might displace a real one. */
   async #prove(address: string, token: string, untilMs: number): Promise<void> {
     this.#joining.set(address, { isProven: false, untilMs });
-    const { answer, problem = 'another node answers there' } = await this.#discovery.ask(address, this.#card);
+    const { answer, problem = 'another node answers there' } = await this.#discovery.ask(address, this.#info);
     const isProven = answer?.token === token;
     this.#joining.set(address, {
       isProven,

@@ -1,17 +1,17 @@
 /**
- * Decides what an empty node does about the replies of one round: join a cluster, agree to found one, or wait. Pure.
+ * Decides what an empty node does about the replies of one round: join a cluster, agree to bootstrap one, or wait. Pure.
  *
- * A cluster is founded only on proof that there is none. So every address must answer, and say that it is empty. Each node
- * then backs the lowest token that it has seen, and a node founds only with the backing of all that it has seen. Two nodes
- * with different lists therefore cannot both found, as long as their lists share a node.
+ * A cluster is bootstrapped only on proof that there is none. So every address must answer, and say that it is empty. Each node
+ * then backs the lowest token that it has seen, and a node bootstraps only with the backing of all that it has seen. Two nodes
+ * with different lists therefore cannot both bootstrap, as long as their lists share a node.
  */
 
 import { areStrangers } from '../identity/cluster-identity.ts';
-import type { Answer, Card } from './cards.ts';
+import type { Answer, ProcessInfo } from './process-info.ts';
 import type { Reply } from './discovery.ts';
 
 export interface Round {
-  readonly own: Card;
+  readonly own: ProcessInfo;
   readonly replicas: number;
   /** Why `discover` has given no addresses. */
   readonly problem: string | undefined;
@@ -23,10 +23,10 @@ export interface Round {
 
 export type Choice =
   | { readonly kind: 'join'; readonly clusterId: number; readonly leader: string }
-  /** `isUnanimous`: all nodes back the same founder. `needsBackup`: one of them has met a cluster. */
+  /** `isUnanimous`: all nodes back the same candidate. `needsBackup`: one of them has met a cluster. */
   | {
       readonly kind: 'back';
-      readonly founder: string;
+      readonly candidate: string;
       readonly isUnanimous: boolean;
       readonly needsBackup: boolean;
     }
@@ -39,15 +39,15 @@ export const choose = (round: Round): Choice => {
   );
   const members = answers.filter(({ member }) => member !== undefined);
   if (members.length > 0) return amongMembers(members);
-  const cards = [...new Map([round.own, ...answers].map((card) => [card.token, card])).values()];
-  const why = whyNotFound(round, cards);
+  const nodes = [...new Map([round.own, ...answers].map((info) => [info.token, info])).values()];
+  const why = whyNoBootstrap(round, nodes);
   if (why !== undefined) return { kind: 'wait', why };
-  const [founder = ''] = cards.map(({ token }) => token).toSorted();
+  const [candidate = ''] = nodes.map(({ token }) => token).toSorted();
   return {
     kind: 'back',
-    founder,
-    isUnanimous: cards.every(({ empty }) => empty?.backs === founder),
-    needsBackup: cards.some(({ empty }) => empty?.hasMet === true),
+    candidate,
+    isUnanimous: nodes.every(({ empty }) => empty?.backs === candidate),
+    needsBackup: nodes.some(({ empty }) => empty?.hasMet === true),
   };
 };
 
@@ -66,25 +66,25 @@ const amongMembers = (members: readonly Answer[]): Choice => {
   return { kind: 'wait', why };
 };
 
-const whyNotFound = (
+const whyNoBootstrap = (
   { replicas, problem, isDiscovered, replies }: Round,
-  cards: readonly Card[],
+  nodes: readonly ProcessInfo[],
 ): string | undefined => {
   if (problem !== undefined) return `\`discover\` gives no addresses: ${problem}`;
   const manual = replies.find(({ isManual }) => isManual);
   if (manual !== undefined)
     return `the node at ${manual.address} runs without \`discover\`. Restart it with that option`;
-  const busy = cards.find(({ empty }) => empty === undefined);
+  const busy = nodes.find(({ empty }) => empty === undefined);
   if (busy !== undefined) return `the node at ${busy.address} is opening or restoring its data`;
   const silent = replies.find(({ answer }) => answer === undefined);
   if (silent !== undefined)
-    return `${silent.address} does not answer (${silent.problem}). It may have the data of a cluster, so no new one is founded`;
-  const vetoed = cards.find(({ empty }) => empty?.veto !== undefined);
+    return `${silent.address} does not answer (${silent.problem}). It may have the data of a cluster, so no new one is bootstrapped`;
+  const vetoed = nodes.find(({ empty }) => empty?.veto !== undefined);
   if (vetoed !== undefined)
-    return `no cluster is founded, because the node at ${vetoed.address} ${vetoed.empty?.veto}`;
+    return `no cluster is bootstrapped, because the node at ${vetoed.address} ${vetoed.empty?.veto}`;
   if (!isDiscovered)
     return '`discover` does not name this node yet. It must name nodes that are not ready, too. On Kubernetes, use a headless Service with `publishNotReadyAddresses: true`';
-  if (cards.length < replicas)
-    return `founding a cluster takes ${replicas} nodes (the option \`replicas\`), and ${cards.length} ${cards.length === 1 ? 'is' : 'are'} running`;
+  if (nodes.length < replicas)
+    return `bootstrapping a cluster takes ${replicas} nodes (the option \`replicas\`), and ${nodes.length} ${nodes.length === 1 ? 'is' : 'are'} running`;
   return undefined;
 };

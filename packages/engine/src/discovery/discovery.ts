@@ -1,4 +1,4 @@
-/** Turns the option `discover` into addresses, and exchanges cards with the processes there. */
+/** Turns the option `discover` into addresses, and asks the processes there. */
 
 import { formatAddress, GaiosError, parseAddress, type Clock, type Random } from '@gaios/sm-base';
 import type { DiscoveryNetwork } from '@gaios/sm-base/internal';
@@ -6,7 +6,7 @@ import { isAddress, type Discover } from '../api/engine-options.ts';
 import { NODES_MAX } from '../api/limits.ts';
 import { reasonOf } from '../util/errors.ts';
 import { limited } from '../util/with-timeout.ts';
-import { decodeCard, type Answer, type Card } from './cards.ts';
+import { decodeInfo, type Answer, type ProcessInfo } from './process-info.ts';
 
 export interface Found {
   readonly addresses: readonly string[];
@@ -34,7 +34,7 @@ export class Discovery {
   readonly #timeoutMs: number;
   /** A lookup cannot be cancelled, so there is only one at a time. */
   #lookup: Promise<readonly string[]> | undefined;
-  #answer: ((asker: Card) => Answer) | undefined;
+  #answer: ((asker: ProcessInfo) => Answer) | undefined;
 
   constructor(
     discover: Discover,
@@ -52,15 +52,15 @@ export class Discovery {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Rejects as `DiscoveryNetwork.listen` does. Until `answerWith`, whoever asks gets no card. */
+  /** Rejects as `DiscoveryNetwork.listen` does. Until `answerWith`, whoever asks gets an empty answer. */
   listen(address: string): Promise<void> {
     return this.#network.listen(address, (question) => {
-      const asker = decodeCard(question);
+      const asker = decodeInfo(question);
       return asker === undefined ? '' : (JSON.stringify(this.#answer?.(asker)) ?? '');
     });
   }
 
-  answerWith(answer: (asker: Card) => Answer): void {
+  answerWith(answer: (asker: ProcessInfo) => Answer): void {
     this.#answer = answer;
   }
 
@@ -81,11 +81,11 @@ export class Discovery {
   }
 
   /** Never rejects. */
-  async ask(address: string, card: Card): Promise<Reply> {
+  async ask(address: string, info: ProcessInfo): Promise<Reply> {
     try {
-      const text = await this.#network.ask(address, JSON.stringify(card), this.#timeoutMs);
+      const text = await this.#network.ask(address, JSON.stringify(info), this.#timeoutMs);
       if (text === undefined) return { address, isManual: true, problem: 'it runs without `discover`' };
-      const answer = decodeCard(text);
+      const answer = decodeInfo(text);
       return answer === undefined ? { address, problem: 'it is starting' } : { address, answer };
     } catch (error) {
       return { address, problem: reasonOf(error) };

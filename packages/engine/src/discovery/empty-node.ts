@@ -1,10 +1,10 @@
-/** Asks the discovered nodes round after round, until this empty node may join their cluster, or found one. */
+/** Asks the discovered nodes round after round, until this empty node may join their cluster, or bootstrap one. */
 
 import type { Clock } from '@gaios/sm-base';
 import type { NodeFolder } from '@gaios/sm-base/internal';
 import type { CheckedOptions } from '../api/options.ts';
 import { sleep } from '../util/sleep.ts';
-import type { Answer, Card, EmptyCard } from './cards.ts';
+import type { Answer, ProcessInfo, EmptyInfo } from './process-info.ts';
 import { choose, type Choice } from './choice.ts';
 import { ADDRESSES_MAX, type Discovery } from './discovery.ts';
 
@@ -16,7 +16,7 @@ export interface EmptyNodeParts {
   readonly veto: string | undefined;
   readonly folder: Pick<NodeFolder, 'hasMet' | 'noteMet'>;
   readonly signal?: AbortSignal | undefined;
-  /** Resolves with whether there are backups to found the cluster from. Rejects if there are some that must not be used. */
+  /** Resolves with whether there are backups to bootstrap the cluster from. Rejects if there are some that must not be used. */
   readonly hasBackups: () => Promise<boolean>;
   /** Called in each round, with undefined if the wait is about to end. */
   readonly onWait: (why: string | undefined) => void;
@@ -24,7 +24,7 @@ export interface EmptyNodeParts {
 
 export type Outcome =
   | { readonly kind: 'joined'; readonly nodeId: number; readonly answer: Answer }
-  | { readonly kind: 'found'; readonly fromBackups: boolean };
+  | { readonly kind: 'bootstrap'; readonly fromBackups: boolean };
 
 /** How many rounds there are in `silentAfterMs`. */
 const ROUNDS = 20;
@@ -32,7 +32,7 @@ const ROUNDS = 20;
 const REMEMBERED = 3;
 
 const MET_WITHOUT_BACKUPS =
-  'no cluster is founded, because a node has met one whose nodes are all gone now, or has found its backups, and this node has no backup to start from. All nodes need the same destination. If a data folder is left, start its node. To begin again without the data, start all nodes on empty folders';
+  'no cluster is bootstrapped, because a node has met one whose nodes are all gone now, or has found its backups, and this node has no backup to start from. All nodes need the same destination. If a data folder is left, start its node. To begin again without the data, start all nodes on empty folders';
 
 const MET_SURVIVOR =
   'has waited beside a node with data, which may be stopped for a repair. Start that node again. If no node has data any more, start all nodes on empty folders';
@@ -41,12 +41,12 @@ export class EmptyNode {
   readonly #parts: EmptyNodeParts;
   /** When each address was last discovered, or has last asked this node. */
   readonly #seenMs = new Map<string, number>();
-  #empty: EmptyCard;
+  #empty: EmptyInfo;
   #isDiscovered = false;
   /** Since when a node with data has answered in every round, whose cluster has no leader. */
   #besideDataSinceMs = Infinity;
-  /** The founder that all nodes have backed in every round since that time. */
-  #agreed: { readonly founder: string; readonly sinceMs: number; hasBackups?: boolean } | undefined;
+  /** The candidate that all nodes have backed in every round since that time. */
+  #agreed: { readonly candidate: string; readonly sinceMs: number; hasBackups?: boolean } | undefined;
 
   constructor(parts: EmptyNodeParts) {
     this.#parts = parts;
@@ -59,7 +59,7 @@ export class EmptyNode {
     discovery.answerWith((asker) => {
       this.#saw(asker.address);
       this.#heard(asker);
-      return this.#card;
+      return this.#info;
     });
     for (;;) {
       this.#parts.signal?.throwIfAborted();
@@ -70,7 +70,7 @@ export class EmptyNode {
     }
   }
 
-  get #card(): Card {
+  get #info(): ProcessInfo {
     return { token: this.#parts.discovery.token, address: this.#parts.address, empty: this.#empty };
   }
 
@@ -79,8 +79,8 @@ export class EmptyNode {
       this.#seenMs.set(address, this.#parts.clock.monotonicMs());
   }
 
-  /** A node that is not empty ends this node's backing at once, since a founder may be asking just now. */
-  #heard({ empty, member }: Card): void {
+  /** A node that is not empty ends this node's backing at once, since a candidate may be asking just now. */
+  #heard({ empty, member }: ProcessInfo): void {
     if (empty !== undefined) return;
     this.#empty = { ...this.#empty, backs: undefined, ...(member !== undefined && { hasMet: true }) };
     this.#agreed = undefined;
@@ -93,7 +93,7 @@ export class EmptyNode {
     for (const [address, seenMs] of this.#seenMs) if (seenMs < sinceMs) this.#seenMs.delete(address);
     for (const address of addresses) this.#saw(address);
     // An address that is silent must not hold up a node that can join.
-    const asked = [...this.#seenMs.keys()].map((address) => discovery.ask(address, this.#card));
+    const asked = [...this.#seenMs.keys()].map((address) => discovery.ask(address, this.#info));
     const replies = await allOrUntil(asked, ({ answer }) => answer?.leader !== undefined, {
       clock,
       graceMs: options.tuning.silentAfterMs / ROUNDS,
@@ -103,7 +103,7 @@ export class EmptyNode {
       else if (answer !== undefined) this.#heard(answer);
     }
     return choose({
-      own: this.#card,
+      own: this.#info,
       replicas: options.replicas,
       problem,
       isDiscovered: this.#isDiscovered,
@@ -112,7 +112,7 @@ export class EmptyNode {
   }
 
   async #act(choice: Choice, beganMs: number): Promise<Outcome | undefined> {
-    this.#empty = { ...this.#empty, backs: choice.kind === 'back' ? choice.founder : undefined };
+    this.#empty = { ...this.#empty, backs: choice.kind === 'back' ? choice.candidate : undefined };
     this.#noteData(choice, beganMs);
     if (choice.kind === 'back' && choice.isUnanimous) return this.#agree(choice, beganMs);
     this.#agreed = undefined;
@@ -125,7 +125,7 @@ export class EmptyNode {
 
   /**
    * The survivors of a lost quorum have newer data than any backup, and their repair stops them. So a node that has waited
-   * beside them founds nothing, even after a restart. A node that has only seen its cluster stop may still restore it.
+   * beside them bootstraps nothing, even after a restart. A node that has only seen its cluster stop may still restore it.
    */
   #noteData(choice: Choice, nowMs: number): void {
     const { folder, options } = this.#parts;
@@ -141,7 +141,7 @@ export class EmptyNode {
   }
 
   async #join({ clusterId, leader }: Choice & { kind: 'join' }): Promise<Outcome | undefined> {
-    const { answer, problem } = await this.#parts.discovery.ask(leader, { ...this.#card, joins: clusterId });
+    const { answer, problem } = await this.#parts.discovery.ask(leader, { ...this.#info, joins: clusterId });
     if (answer?.nodeId !== undefined) return { kind: 'joined', nodeId: answer.nodeId, answer };
     this.#parts.onWait(
       problem === undefined ? answer?.waitsFor : `the leader at ${leader} cannot add this node: ${problem}`,
@@ -150,24 +150,24 @@ export class EmptyNode {
   }
 
   async #agree(
-    { founder, needsBackup }: Choice & { kind: 'back' },
+    { candidate, needsBackup }: Choice & { kind: 'back' },
     beganMs: number,
   ): Promise<Outcome | undefined> {
     const { clock, options, discovery, onWait } = this.#parts;
     const { silentAfterMs } = options.tuning;
-    if (this.#agreed?.founder !== founder) this.#agreed = { founder, sinceMs: clock.monotonicMs() };
+    if (this.#agreed?.candidate !== candidate) this.#agreed = { candidate, sinceMs: clock.monotonicMs() };
     const agreed = this.#agreed;
     // The backups may take long to answer, so a further round follows.
     if (agreed.hasBackups === undefined) return void (agreed.hasBackups = await this.#parts.hasBackups());
-    // The founder may have a destination of its own, in which it finds nothing.
+    // The candidate may have a destination of its own, in which it finds nothing.
     if (agreed.hasBackups) this.#empty = { ...this.#empty, hasMet: true };
     const isLost = needsBackup && !agreed.hasBackups;
     onWait(isLost ? MET_WITHOUT_BACKUPS : undefined);
     // A process that was paused in this round has old replies.
     const isProven =
       beganMs >= agreed.sinceMs + silentAfterMs && clock.monotonicMs() < beganMs + silentAfterMs;
-    if (isLost || !isProven || founder !== discovery.token) return undefined;
-    return { kind: 'found', fromBackups: agreed.hasBackups };
+    if (isLost || !isProven || candidate !== discovery.token) return undefined;
+    return { kind: 'bootstrap', fromBackups: agreed.hasBackups };
   }
 }
 

@@ -27,9 +27,9 @@ export const listen = async (
   if (address !== undefined) return address;
   // A host name outlasts the IP address, and a certificate may have it. So a node keeps the name that still leads to it.
   if (onRecord !== undefined && isName(onRecord) && !isSameAddress(onRecord, bound)) {
-    const card = { token: discovery.token, address: onRecord };
-    discovery.answerWith(() => card);
-    if ((await discovery.ask(onRecord, card)).answer?.token === card.token) return onRecord;
+    const info = { token: discovery.token, address: onRecord };
+    discovery.answerWith(() => info);
+    if ((await discovery.ask(onRecord, info)).answer?.token === info.token) return onRecord;
   }
   const { host, port } = parseAddress(bound)!;
   if (!ALL_INTERFACES.includes(host)) return bound;

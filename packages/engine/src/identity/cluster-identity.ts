@@ -18,12 +18,12 @@ export const isBeforeRepair = (node: Affiliation, other: Affiliation): boolean =
   node.boundAt === 0 && other.formerIds.includes(node.clusterId);
 
 /** Whether two nodes are known to belong to the same cluster. */
-export const areFellows = (a: Affiliation, b: Affiliation): boolean =>
+export const shareCluster = (a: Affiliation, b: Affiliation): boolean =>
   a.clusterId !== 0 && (a.clusterId === b.clusterId || isBeforeRepair(a, b) || isBeforeRepair(b, a));
 
 /** Whether two nodes are known to belong to different clusters. */
 export const areStrangers = (a: Affiliation, b: Affiliation): boolean =>
-  a.clusterId !== 0 && b.clusterId !== 0 && !areFellows(a, b);
+  a.clusterId !== 0 && b.clusterId !== 0 && !shareCluster(a, b);
 
 export class ClusterIdentity {
   readonly #self: Identity;

@@ -8,7 +8,7 @@
 
 import { isSameAddress, type Identity, type Meeting, type RefusalKind, type Verdict } from '@gaios/sm-base';
 import type { NodeContext } from '../context/node-context.ts';
-import { areFellows, areStrangers, isBeforeRepair, type ClusterIdentity } from './cluster-identity.ts';
+import { shareCluster, areStrangers, isBeforeRepair, type ClusterIdentity } from './cluster-identity.ts';
 import { rankOf, UNKNOWN, type KnownConfigurations } from './disk-rank.ts';
 import { decodeGreeting, encodeGreeting, type Greeting } from './greeting.ts';
 import {
@@ -293,6 +293,6 @@ export class Handshakes {
 
   #rank({ peer, greeting }: Greeted): number {
     const { cluster, host } = this.#parts;
-    return rankOf(peer, areFellows(cluster.affiliation, greeting) ? greeting.boundAt : 0, host);
+    return rankOf(peer, shareCluster(cluster.affiliation, greeting) ? greeting.boundAt : 0, host);
   }
 }

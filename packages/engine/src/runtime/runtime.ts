@@ -9,7 +9,7 @@ import { CheckpointManager, type CheckpointFiles } from '../checkpoints/manager.
 import { nodeContext, type NodeContext, type RuntimePorts } from '../context/node-context.ts';
 import { absentLearners } from '../group/absent-learners.ts';
 import { DirectoryManager } from '../directory/manager.ts';
-import type { Arrival } from '../discovery/arrival.ts';
+import type { Startup } from '../discovery/startup.ts';
 import { Coalescing } from '../driver/coalescing.ts';
 import { Driver } from '../driver/driver.ts';
 import { GroupCommit } from '../driver/group-commit.ts';
@@ -51,7 +51,7 @@ export interface RuntimeParts<S extends Services> extends GroupCallbacks, Stored
   readonly telemetry: Telemetry;
   readonly nodeRecord: StoredRecord;
   /** What a node with the option `discover` has found. */
-  readonly arrival: Arrival | undefined;
+  readonly startup: Startup | undefined;
   readonly services: (context: ServicesContext<ControlledGroup>) => S;
 }
 
@@ -203,7 +203,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       this.services.release();
       throw error;
     }
-    this.autopilot = parts.arrival && new Autopilot(this, parts.arrival);
+    this.autopilot = parts.startup && new Autopilot(this, parts.startup);
     if (this.autopilot === undefined) this.#reportMismatches(stored);
   }
 

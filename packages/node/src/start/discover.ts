@@ -1,11 +1,11 @@
 /** The second stage of a start with the option `discover`: the node finds its cluster, and then opens its ports. */
 
 import {
-  arrive,
+  findCluster,
   systemClock,
   systemRandom,
-  type Arrival,
-  type ArrivalParts,
+  type Startup,
+  type StartupParts,
   type Runtime,
   type RuntimePorts,
   type Telemetry,
@@ -30,8 +30,8 @@ import { warnProcess } from '../process-warnings.ts';
 import type { OpenedRelease } from '../releases.ts';
 
 export interface Discovered {
-  readonly arrival: Arrival;
-  /** This node was there when the cluster was founded from its backups. */
+  readonly startup: Startup;
+  /** This node was there when the cluster was bootstrapped from its backups. */
   readonly isRestored: boolean;
   readonly ports: RuntimePorts;
   readonly onStop: DiscoveryPorts['onStop'];
@@ -42,7 +42,7 @@ export const discover = async (
   options: NodeOptions,
   checked: CheckedNodeOptions,
   parts: Pick<Runtime, 'whyUnknown' | 'telemetry'> &
-    Pick<ArrivalParts, 'signal' | 'onWait'> & {
+    Pick<StartupParts, 'signal' | 'onWait'> & {
       readonly tls: TlsSource | undefined;
       readonly release: OpenedRelease | undefined;
     },
@@ -52,11 +52,11 @@ export const discover = async (
   const { transport, ...ports } = discoveryPorts(options, checked, { clock, random, ...parts }, parts.tls);
   const { telemetry } = parts;
   const stopWatching = watchWait(() => waitsFor, checked, clock, telemetry);
-  const backups = foundingBackups(options, checked, { ...parts, folder: ports.folder });
+  const backups = bootstrapBackups(options, checked, { ...parts, folder: ports.folder });
   let waitsFor: string | undefined;
   let isRestored = false;
   try {
-    const arrival = await arrive({
+    const startup = await findCluster({
       ...ports,
       options: checked,
       discover: checked.discover!,
@@ -73,9 +73,9 @@ export const discover = async (
       onWait: (why) => parts.onWait((waitsFor = why)),
     });
     return {
-      arrival,
+      startup,
       isRestored,
-      ports: { clock, random, transport, storage: arrival.storage },
+      ports: { clock, random, transport, storage: startup.storage },
       onStop: ports.onStop,
     };
   } catch (error) {
@@ -87,14 +87,14 @@ export const discover = async (
   }
 };
 
-const foundingBackups = (
+const bootstrapBackups = (
   options: NodeOptions,
   { clusterName }: CheckedNodeOptions,
-  parts: Pick<ArrivalParts, 'signal' | 'folder'> & {
+  parts: Pick<StartupParts, 'signal' | 'folder'> & {
     readonly telemetry: Telemetry;
     readonly release: OpenedRelease | undefined;
   },
-): ArrivalParts['backups'] => {
+): StartupParts['backups'] => {
   if (options.backups === undefined) return undefined;
   const { to, s3, restore } = options.backups;
   const { folder, telemetry, signal = new AbortController().signal } = parts;

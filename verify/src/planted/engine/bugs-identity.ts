@@ -14,7 +14,7 @@ export const identityBugs = {
     'partly restored',
     'a node of another cluster takes the place of a member that is down',
     engine('identity/cluster-identity'),
-    'a.clusterId !== 0 && b.clusterId !== 0 && !areFellows(a, b)',
+    'a.clusterId !== 0 && b.clusterId !== 0 && !shareCluster(a, b)',
     'a.clusterId < 0 && b.clusterId < 0',
   ),
   'client-led-elsewhere': by(

@@ -2,7 +2,7 @@
  * The start of a node with the option `discover`, before its engine runs: it finds its address, its id and its cluster
  * (docs/internals/subsystems.md, "Discovery"). The result takes the place of the options `nodeId` and `nodes`.
  *
- * A cluster is founded by one node, as its only voter. The others join it like any later node, so the founders need no
+ * A cluster is bootstrapped by one node, as its only voter. The others join it like any later node, so the first nodes need no
  * agreement on a list. No node is ready before the groups have more voters (autopilot/gates.ts).
  */
 
@@ -22,36 +22,36 @@ import { ClusterIdentity } from '../identity/cluster-identity.ts';
 import { decodeRecord, NodeRecordKeeper } from '../identity/node-record.ts';
 import { storedIncarnation } from '../recovery/bootstrap.ts';
 import { emptyFolderAdvice } from '../util/advice.ts';
-import { FORGOTTEN, type Answer, type MemberCard } from './cards.ts';
+import { FORGOTTEN, type Answer, type MemberInfo } from './process-info.ts';
 import { Discovery } from './discovery.ts';
 import { allOrUntil, EmptyNode } from './empty-node.ts';
 import { listen, type AddressOptions } from './own-address.ts';
 
-/** The backups of the cluster, as a node sees them that may found it. */
-export interface FoundingBackups {
-  /** Resolves with whether the cluster is to be founded from them. Rejects if it must not be founded beside them. */
+/** The backups of the cluster, as a node sees them that may bootstrap it. */
+export interface BootstrapBackups {
+  /** Resolves with whether the cluster is to be bootstrapped from them. Rejects if it must not be bootstrapped beside them. */
   find(): Promise<boolean>;
   /** Fills the empty folder from them, with this node as the only member of every group. */
   restore(self: PeerAddress): Promise<void>;
 }
 
-export interface ArrivalParts extends DiscoveryPorts, AddressOptions {
+export interface StartupParts extends DiscoveryPorts, AddressOptions {
   readonly options: CheckedOptions;
   readonly clock: Clock;
   readonly random: Random;
   readonly telemetry: Pick<Telemetry, 'log'>;
-  readonly backups: FoundingBackups | undefined;
+  readonly backups: BootstrapBackups | undefined;
   /** Ends the wait of an empty node, which then rejects with its reason. */
   readonly signal?: AbortSignal | undefined;
   /** Tells why the node waits, or that it has no reason worth telling. */
   readonly onWait: (why: string | undefined) => void;
 }
 
-export interface Arrival {
+export interface Startup {
   readonly options: Pick<CheckedOptions, 'nodeId' | 'nodes' | 'bootstrap'>;
   readonly storage: LogStorage;
   readonly address: string;
-  /** The node has joined or founded its cluster at this start. */
+  /** The node has joined or bootstrapped its cluster at this start. */
   readonly isNew: boolean;
   /** What members have answered. */
   readonly answers: readonly Answer[];
@@ -64,58 +64,58 @@ interface Disk {
   /** Undefined if the disk has nothing of the log of group 0. */
   readonly group0: Configuration | undefined;
   readonly isEmpty: boolean;
-  readonly card: MemberCard;
+  readonly info: MemberInfo;
 }
 
 /** May wait for ever. If it rejects, the storage is closed, and the caller has to close the transport. */
-export const arrive = async (parts: ArrivalParts): Promise<Arrival> => {
-  const arriving = new Arriving(parts);
+export const findCluster = async (parts: StartupParts): Promise<Startup> => {
+  const starting = new StartingNode(parts);
   try {
-    return await arriving.run();
+    return await starting.run();
   } catch (error) {
-    await arriving.disk?.storage.close().catch(() => {});
+    await starting.disk?.storage.close().catch(() => {});
     throw error;
   }
 };
 
-class Arriving {
+class StartingNode {
   disk: Disk | undefined;
-  readonly #parts: ArrivalParts;
+  readonly #parts: StartupParts;
   readonly #discovery: Discovery;
   #address = '';
 
-  constructor(parts: ArrivalParts) {
+  constructor(parts: StartupParts) {
     this.#parts = parts;
     this.#discovery = new Discovery(parts.discover, parts, parts.options.tuning.silentAfterMs / 2);
   }
 
-  async run(): Promise<Arrival> {
+  async run(): Promise<Startup> {
     const { folder, network } = this.#parts;
     const nodeId = folder.nodeId();
     const disk = nodeId === undefined ? undefined : await this.#open(nodeId);
-    const onRecord = disk?.group0 && memberOf(disk.group0, disk.card.nodeId)?.address;
+    const onRecord = disk?.group0 && memberOf(disk.group0, disk.info.nodeId)?.address;
     this.#address = await listen(this.#discovery, network, this.#parts, onRecord);
     return (disk?.group0 === undefined ? undefined : await this.#return(disk)) ?? this.#beginEmpty();
   }
 
   /** A node with data does not wait for its cluster. Undefined: the cluster has forgotten it, and the data is set aside. */
-  async #return(disk: Disk): Promise<Arrival | undefined> {
+  async #return(disk: Disk): Promise<Startup | undefined> {
     const { clock, telemetry } = this.#parts;
-    const card = this.#introduceAs(disk.card);
+    const info = this.#introduceAs(disk.info);
     const { addresses } = await this.#discovery.lookUp();
-    const asked = addresses.map((address) => this.#discovery.ask(address, card));
+    const asked = addresses.map((address) => this.#discovery.ask(address, info));
     const replies = await allOrUntil(asked, ({ answer }) => answer?.leader !== undefined, {
       clock,
       graceMs: 0,
     });
     const answers = replies.flatMap(({ answer }) => answer ?? []);
     const standing = answers.find((answer) => answer.standing !== undefined)?.standing;
-    const { nodeId } = disk.card;
+    const { nodeId } = disk.info;
     if (standing === 'removed') {
       const detail = `node ${nodeId} was removed from its cluster by an operator. To let it join as a new node, ${emptyFolderAdvice(nodeId)}`;
       throw new GaiosError('NOT_A_MEMBER', detail, { facts: { nodeId } });
     }
-    if (standing !== 'forgotten') return this.#arrival(disk, disk.group0?.members ?? [], { answers });
+    if (standing !== 'forgotten') return this.#startup(disk, disk.group0?.members ?? [], { answers });
     telemetry.log('warn', 'the cluster has replaced this node, so it sets its data aside, and joins anew', {
       nodeId,
     });
@@ -123,7 +123,7 @@ class Arriving {
     return undefined;
   }
 
-  async #beginEmpty(): Promise<Arrival> {
+  async #beginEmpty(): Promise<Startup> {
     const { options, clock, folder, backups, telemetry, onWait } = this.#parts;
     const veto = !options.bootstrap
       ? 'has `bootstrap: false`'
@@ -143,33 +143,37 @@ class Arriving {
     }).run();
     onWait(undefined);
     this.#introduceAs(undefined);
-    const nodeId = outcome.kind === 'joined' ? outcome.nodeId : (this.disk?.card.nodeId ?? 1);
-    const fromBackups = outcome.kind === 'found' && outcome.fromBackups;
+    const nodeId = outcome.kind === 'joined' ? outcome.nodeId : (this.disk?.info.nodeId ?? 1);
+    const fromBackups = outcome.kind === 'bootstrap' && outcome.fromBackups;
     // An earlier start may have ended between getting an id and learning anything.
     const isUsable =
-      this.disk?.card.nodeId === nodeId && (outcome.kind === 'found' ? !fromBackups : this.disk.isEmpty);
+      this.disk?.info.nodeId === nodeId && (outcome.kind === 'bootstrap' ? !fromBackups : this.disk.isEmpty);
     if (!isUsable) await this.#setAside('its node had not finished joining');
     const self = { nodeId, address: this.#address };
-    if (outcome.kind === 'found') {
-      telemetry.log('info', `this node founds the cluster${fromBackups ? ' from its backups' : ''}`, self);
+    if (outcome.kind === 'bootstrap') {
+      telemetry.log(
+        'info',
+        `this node bootstraps the cluster${fromBackups ? ' from its backups' : ''}`,
+        self,
+      );
       if (fromBackups) await backups?.restore(self);
     } else telemetry.log('info', 'this node joins the cluster', self);
     const disk = this.disk ?? (await this.#open(nodeId));
-    if (outcome.kind === 'found')
-      return this.#arrival(disk, [{ ...self, role: 'voter' }], { isNew: true, bootstrap: !fromBackups });
+    if (outcome.kind === 'bootstrap')
+      return this.#startup(disk, [{ ...self, role: 'voter' }], { isNew: true, bootstrap: !fromBackups });
     // The roles follow from the log. Until this node has that, any of the others may be the one to learn it from.
     const members = (outcome.answer.members ?? []).map((member) => ({
       ...member,
       role: member.nodeId === nodeId ? ('learner' as const) : ('voter' as const),
     }));
-    return this.#arrival(disk, members, { isNew: true, answers: [outcome.answer] });
+    return this.#startup(disk, members, { isNew: true, answers: [outcome.answer] });
   }
 
-  #arrival(
-    { storage, card: { nodeId } }: Disk,
+  #startup(
+    { storage, info: { nodeId } }: Disk,
     members: CheckedOptions['nodes'],
     { isNew = false, bootstrap = false, answers = [] as readonly Answer[] },
-  ): Arrival {
+  ): Startup {
     const address = this.#address;
     const role = members.find((member) => member.nodeId === nodeId)?.role ?? 'learner';
     const others = members.filter((member) => member.nodeId !== nodeId);
@@ -188,11 +192,11 @@ class Arriving {
     };
   }
 
-  /** Answers with this card until the engine runs, and returns it. */
-  #introduceAs(member: MemberCard | undefined): Answer {
-    const card = { token: this.#discovery.token, address: this.#address, member };
-    this.#discovery.answerWith(() => card);
-    return card;
+  /** Answers with this info until the engine runs, and returns it. */
+  #introduceAs(member: MemberInfo | undefined): Answer {
+    const info = { token: this.#discovery.token, address: this.#address, member };
+    this.#discovery.answerWith(() => info);
+    return info;
   }
 
   async #open(nodeId: number): Promise<Disk> {
@@ -234,6 +238,6 @@ const describe = async (storage: LogStorage): Promise<Disk> => {
     storage,
     group0: affiliation.hasLog ? zero : undefined,
     isEmpty: rows.length === 0 && affiliation.clusterId === 0,
-    card: { nodeId, storageId, isBound, ...affiliation },
+    info: { nodeId, storageId, isBound, ...affiliation },
   };
 };

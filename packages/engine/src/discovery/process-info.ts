@@ -1,5 +1,5 @@
 /**
- * What discovered processes tell each other (docs/internals/subsystems.md, "Discovery"). A question is the asker's card,
+ * What discovered processes tell each other (docs/internals/subsystems.md, "Discovery"). A question is the asker's info,
  * and an answer adds to the answerer's. Both are JSON, so that fields can be added.
  */
 
@@ -9,35 +9,35 @@ import { isAddress } from '../api/engine-options.ts';
 import { isObject } from '../api/option-rows.ts';
 import type { Affiliation } from '../identity/greeting.ts';
 
-export interface MemberCard extends Affiliation {
+export interface MemberInfo extends Affiliation {
   readonly nodeId: number;
   readonly storageId: string;
   /** Some group has bound the disk, according to the disk itself. */
   readonly isBound: boolean;
 }
 
-/** What an empty node says about founding a cluster. */
-export interface EmptyCard {
-  /** Why no cluster may be founded beside this node. */
+/** What an empty node says about bootstrapping a cluster. */
+export interface EmptyInfo {
+  /** Why no cluster may be bootstrapped beside this node. */
   readonly veto?: string | undefined;
   /** The node has met a cluster, so a new one may begin only from its backups. */
   readonly hasMet?: boolean | undefined;
-  /** The token of the node that should found the cluster, if this node sees no reason against it. */
+  /** The token of the node that should bootstrap the cluster, if this node sees no reason against it. */
   readonly backs?: string | undefined;
 }
 
-export interface Card {
+export interface ProcessInfo {
   /** Random for each process. It tells nodes apart that have no id, and lets a node recognize itself. */
   readonly token: string;
   readonly address: string;
   /** A node that has neither of these two is opening or restoring its data. */
-  readonly empty?: EmptyCard | undefined;
-  readonly member?: MemberCard | undefined;
+  readonly empty?: EmptyInfo | undefined;
+  readonly member?: MemberInfo | undefined;
   /** The identity of the cluster that an empty node asks to join. */
   readonly joins?: number | undefined;
 }
 
-export interface Answer extends Card {
+export interface Answer extends ProcessInfo {
   /** The members of group 0, as of `version`. */
   readonly members?: readonly PeerAddress[] | undefined;
   readonly version?: number | undefined;
@@ -53,8 +53,8 @@ export interface Answer extends Card {
 /** Why the disk of a forgotten node is set aside. */
 export const FORGOTTEN = 'the cluster had replaced its node';
 
-/** Undefined if the text is no card. */
-export const decodeCard = (text: string): Answer | undefined => {
+/** Undefined if the text is not valid. */
+export const decodeInfo = (text: string): Answer | undefined => {
   try {
     const value = parseJson(text);
     return isAnswer(value) ? (value as Answer) : undefined;

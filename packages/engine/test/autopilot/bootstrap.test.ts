@@ -2,7 +2,7 @@
 
 import { expect, test } from '@jest/globals';
 import { VirtualClock } from '../../../testkit/src/ports/virtual-clock.ts';
-import type { Card } from '../../src/discovery/cards.ts';
+import type { ProcessInfo } from '../../src/discovery/process-info.ts';
 import { choose } from '../../src/discovery/choice.ts';
 import type { Reply } from '../../src/discovery/discovery.ts';
 import { EmptyNode } from '../../src/discovery/empty-node.ts';
@@ -10,12 +10,12 @@ import { EmptyNode } from '../../src/discovery/empty-node.ts';
 const tuples = <T>(values: readonly T[], length: number): T[][] =>
   length === 0 ? [[]] : tuples(values, length - 1).flatMap((rest) => values.map((value) => [value, ...rest]));
 
-const cardOf = (at: number, rest: Partial<Card>): Card => ({
+const infoOf = (at: number, rest: Partial<ProcessInfo>): ProcessInfo => ({
   token: `t${at}`,
   address: `host-${at}:7100`,
   ...rest,
 });
-const replyOf = (answer: Card): Reply => ({ address: answer.address, answer });
+const replyOf = (answer: ProcessInfo): Reply => ({ address: answer.address, answer });
 const member = {
   nodeId: 1,
   storageId: 'a',
@@ -27,17 +27,17 @@ const member = {
 };
 
 const REPLIES: Record<string, (at: number) => Reply> = {
-  empty: (at) => replyOf(cardOf(at, { empty: { backs: 't0' } })),
-  undecided: (at) => replyOf(cardOf(at, { empty: {} })),
-  veto: (at) => replyOf(cardOf(at, { empty: { veto: 'has `bootstrap: false`' } })),
-  opening: (at) => replyOf(cardOf(at, {})),
-  data: (at) => replyOf(cardOf(at, { member })),
+  empty: (at) => replyOf(infoOf(at, { empty: { backs: 't0' } })),
+  undecided: (at) => replyOf(infoOf(at, { empty: {} })),
+  veto: (at) => replyOf(infoOf(at, { empty: { veto: 'has `bootstrap: false`' } })),
+  opening: (at) => replyOf(infoOf(at, {})),
+  data: (at) => replyOf(infoOf(at, { member })),
   silent: (at) => ({ address: `host-${at}:7100`, problem: 'no answer' }),
   manual: (at) => ({ address: `host-${at}:7100`, isManual: true }),
 };
 
-test('a node agrees to found only if it is discovered, and enough nodes all say that they are empty and back it', () => {
-  const own = cardOf(0, { empty: { backs: 't0' } });
+test('a node agrees to bootstrap only if it is discovered, and enough nodes all say that they are empty and back it', () => {
+  const own = infoOf(0, { empty: { backs: 't0' } });
   const agreed = [0, 1, 2, 3].flatMap((length) =>
     tuples(Object.keys(REPLIES), length).flatMap((kinds) =>
       tuples([true, false], 2).flatMap(([isDiscovered, hasAddresses]) => {
@@ -54,7 +54,7 @@ test('a node agrees to found only if it is discovered, and enough nodes all say 
   ]);
 });
 
-test('two nodes both found only if their lists share no node', () => {
+test('two nodes both bootstrap only if their lists share no node', () => {
   const all = [0, 1, 2, 3];
   const counts = new Set<number>();
   for (const masks of tuples([0, 1, 2, 3, 4, 5, 6, 7], 4)) {
@@ -62,39 +62,39 @@ test('two nodes both found only if their lists share no node', () => {
       at,
       ...all.filter((other) => other !== at).filter((_, bit) => (masks[at] >> bit) & 1),
     ]);
-    const round = (cards: Card[]) =>
+    const round = (nodes: ProcessInfo[]) =>
       all.map((at) => {
-        const replies = lists[at].map((other) => replyOf(cards[other]));
-        return choose({ own: cards[at], replicas: 2, problem: undefined, isDiscovered: true, replies });
+        const replies = lists[at].map((other) => replyOf(nodes[other]));
+        return choose({ own: nodes[at], replicas: 2, problem: undefined, isDiscovered: true, replies });
       });
-    const firsts = round(all.map((at) => cardOf(at, { empty: {} })));
+    const firsts = round(all.map((at) => infoOf(at, { empty: {} })));
     const seconds = round(
       firsts.map((choice, at) =>
-        cardOf(at, { empty: { backs: choice.kind === 'back' ? choice.founder : undefined } }),
+        infoOf(at, { empty: { backs: choice.kind === 'back' ? choice.candidate : undefined } }),
       ),
     );
-    const founders = all.filter((at) => {
+    const candidates = all.filter((at) => {
       const choice = seconds[at];
-      return choice.kind === 'back' && choice.isUnanimous && choice.founder === `t${at}`;
+      return choice.kind === 'back' && choice.isUnanimous && choice.candidate === `t${at}`;
     });
-    const listed = founders.flatMap((at) => lists[at]);
-    if (new Set(listed).size < listed.length) throw new Error(`two founders with ${JSON.stringify(lists)}`);
-    counts.add(founders.length);
+    const listed = candidates.flatMap((at) => lists[at]);
+    if (new Set(listed).size < listed.length) throw new Error(`two candidates with ${JSON.stringify(lists)}`);
+    counts.add(candidates.length);
   }
   expect([...counts].toSorted((a, b) => a - b)).toEqual([0, 1, 2]);
 });
 
-test('a node that has waited for a cluster founds none after a restart on its folder, not even from backups', async () => {
+test('a node that has waited for a cluster bootstraps none after a restart on its folder, not even from backups', async () => {
   const start = async (folder, others: Reply[]) => {
     const clock = new VirtualClock();
-    const own = cardOf(0, {});
+    const own = infoOf(0, {});
     let [outcome, why]: unknown[] = [];
     const discovery = {
       token: own.token,
       answerWith: () => {},
       lookUp: () => Promise.resolve({ addresses: [own, ...others].map(({ address }) => address) }),
-      ask: (address, card) =>
-        Promise.resolve(others.find((each) => each.address === address) ?? replyOf(card)),
+      ask: (address, info) =>
+        Promise.resolve(others.find((each) => each.address === address) ?? replyOf(info)),
     };
     const node = new EmptyNode({
       options: { replicas: 1, tuning: { silentAfterMs: 1_000 } },
@@ -111,7 +111,7 @@ test('a node that has waited for a cluster founds none after a restart on its fo
   };
   let hasMet = false;
   const folder = { hasMet: () => hasMet, noteMet: () => (hasMet = true) };
-  expect(await start(folder, [])).toBe('found');
-  expect(await start(folder, [replyOf(cardOf(1, { member }))])).toContain('has no leader');
+  expect(await start(folder, [])).toBe('bootstrap');
+  expect(await start(folder, [replyOf(infoOf(1, { member }))])).toContain('has no leader');
   expect(await start(folder, [])).toContain('start all nodes on empty folders');
 });
