@@ -194,12 +194,13 @@ their own, and so do [its calls for state machines on bytes](engine.md). ${NOTE}
             name: 'TestCluster',
             members:
               words(`start node connect complete advance until crash restart stop loseDisk partition heal leaderOf
-              waitForLeaders waitForConvergence close`),
+              scale rollOut waitForLeaders waitForConvergence close`),
           },
           {
             name: 'TestClusterOptions',
-            members: words('stateMachines seed voters learners groupCount clients node'),
+            members: words('stateMachines seed voters learners discover groupCount clients node'),
           },
+          'RollOutOptions',
         ],
       },
     ],

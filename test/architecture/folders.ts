@@ -268,6 +268,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
   'packages/testkit/src': {
     ports: [],
     conformance: ['ports'],
+    platform: ['ports'],
     lab: ['ports'],
     transcript: ['lab'],
     'sim/checkers': ['lab'],
@@ -291,6 +292,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     ],
     '.': [
       'unit',
+      'platform',
       'ports',
       'conformance',
       'lab',

@@ -5,15 +5,19 @@ import { connect, type Client, type ConnectOptions } from '@gaios/client';
 import { importMachines, moduleUrl } from '@gaios/engine/internal';
 import { REPLICA } from '@gaios/machine';
 import { buildOwnRelease } from '@gaios/releases/internal';
-import { GaiosError, type StateMachine } from '@gaios/sm-base';
-import { EXAMINER } from '@gaios/sm-base/internal';
-import { Node, type ClientsOptions, type NodeAddress, type NodeOptions } from 'gaios';
+import { GaiosError, type LogStorage, type StateMachine } from '@gaios/sm-base';
+import { EXAMINER, type DiscoveryPorts } from '@gaios/sm-base/internal';
+import { Node, type ClientListener, type NodeAddress, type NodeOptions } from 'gaios';
 import { nodeLoader } from 'gaios/internal';
+import type { DeployOptions, RollOutOptions, TestClusterOptions } from './cluster-options.ts';
+import { addressOf, DNS_NAME, MemoryDiscovery, type HostProcess } from './platform/discovery.ts';
+import { MemoryFolder, type MountedFolder } from './platform/folder.ts';
+import { TestPlatform, type PodProcess, type TestPod } from './platform/test-platform.ts';
 import { MemoryClientNetwork } from './ports/memory-clients.ts';
-import { MemoryVolume, type MemoryFiles } from './ports/memory-files.ts';
+import { MemoryVolume } from './ports/memory-files.ts';
 import { MemoryDisk, type UnderWay } from './ports/memory-disk.ts';
 import { MemoryLogStorage } from './ports/memory-storage.ts';
-import { MemoryNetwork } from './ports/memory-transport.ts';
+import { isCut, MemoryNetwork } from './ports/memory-transport.ts';
 import { SeededRandom } from './ports/seeded-random.ts';
 import { VirtualClock, type ClockView } from './ports/virtual-clock.ts';
 import { runsOwnRelease } from './sim/typed/release-status.ts';
@@ -21,77 +25,34 @@ import { RealFiles } from './sim/machine/real-files.ts';
 import { UserStores } from './sim/machine/user-stores.ts';
 import { inFolder, release } from './sim/typed/objects.ts';
 
-export interface TestClusterOptions {
-  /** Determines every random choice. Default 1. */
-  readonly seed?: number;
-  /** Number of voters, with ids from 1. Default 3. */
-  readonly voters?: number;
-  /** Number of learners, with the ids after the voters. Default 0. */
-  readonly learners?: number;
-  /** Default: the highest `static groups` of `machines`, or else 1. */
-  readonly groupCount?: number;
-  /** The module that exports your machines, as for `Node.run`. Those on SQLite get temporary folders. */
-  readonly machines?: NodeOptions['machines'];
-  /** The option `threads` of `Node.run`. Here the machines run on the thread of the test, and get temporary folders. */
-  readonly threads?: NodeOptions['threads'];
-  /**
-   * Gets `(groupIdx, nodeId, kind, life)`, and returns new machines for that group. It is called at each start of a
-   * node.
-   */
-  readonly stateMachines?: (groupIdx: number, nodeId: number, kind: string, life: number) => StateMachine[];
-  /** Called like the callback of the same name in `NodeOptions`, with the id of the calling node first. */
-  readonly onMasterChange?: (nodeId: number, groupIdx: number, node: number, version: number) => void;
-  readonly onMembershipChange?: (
-    nodeId: number,
-    groupIdx: number,
-    members: readonly NodeAddress[],
-    version: number,
-  ) => void;
-  /** Range of the time that a commit takes, ms. Default: 0.2 to 1. */
-  readonly diskMs?: readonly [number, number];
-  /** Opens the client port of every node, in memory, for `connect`. `{}` is enough. */
-  readonly clients?: Pick<ClientsOptions, 'token' | 'authenticate' | 'authorize' | 'expose'>;
-  /** Further options for every node. */
-  readonly node?: Partial<
-    Pick<
-      NodeOptions,
-      | 'performers'
-      | 'holdUpgrades'
-      | 'tuning'
-      | 'timeoutMs'
-      | 'logger'
-      | 'metrics'
-      | 'changeValueBeforePropose'
-      | 'largeValueMode'
-      | 'leaseReads'
-      | 'balanceMasters'
-      | 'masterPriority'
-      | 'useMaster'
-      | 'groupKinds'
-      | 'checkpoints'
-      | 'useCheckpointReplayer'
-    >
-  >;
-}
+export type { DeployOptions, RollOutOptions, TestClusterOptions };
 
 /** One process of a node, from its start to its end. */
 interface Life {
+  /** 0 while a node with `discover` looks for its cluster. */
+  nodeId: number;
   readonly clock: ClockView;
-  readonly files: MemoryFiles;
+  readonly files: MountedFolder['files'];
   /** The objects that it has made of released classes. */
   readonly machines: StateMachine[];
   node: Node | undefined;
   hasCrashed?: true;
+  ended?(): void;
 }
 
-/** Further options for the nodes that get the code. */
-export interface DeployOptions extends Partial<NodeOptions> {
-  /** The nodes that get the code. Default: all, and those that are added later. */
-  readonly nodeIds?: readonly number[];
+/** A process with `discover`. */
+interface PodLife extends Life, HostProcess, PodProcess {
+  readonly clock: ClockView;
+  node: Node | undefined;
+  waitsFor: string | undefined;
 }
+
+type Pod = TestPod<TestClusterOptions>;
 
 /** The longest virtual time that the helpers wait, ms. Far above any timeout of a healthy cluster. */
 const LIMIT_MS = 60_000;
+/** The options that a rollout can change. */
+const OF_IMAGE = ['machines', 'stateMachines', 'threads', 'groupCount', 'node'];
 
 /**
  * A cluster of real `Node`s in one thread. Your machines run as in production, but time passes only when the test lets
@@ -124,20 +85,30 @@ export class TestCluster {
   /** The real folder that belongs to a disk, for machines on SQLite. */
   readonly #folders = new WeakMap<MemoryDisk, string>();
   /** The options with which nodes start, unless they have their own in `#deployed`. */
-  #deployedToAll: Partial<NodeOptions>;
+  #deployedToAll: Partial<NodeOptions> = {};
   readonly #deployed = new Map<number, Partial<NodeOptions>>();
   readonly #built = new Map<URL | string, Promise<Uint8Array>>();
+  readonly #discovery: MemoryDiscovery<PodLife>;
+  /** Set with the option `discover`. */
+  readonly #platform: TestPlatform<TestClusterOptions> | undefined;
 
   constructor(options: TestClusterOptions = {}) {
     const { seed = 1, voters = 3, learners = 0 } = options;
     this.#options = options;
-    this.#deployedToAll = { machines: options.machines };
     this.random = new SeededRandom(seed);
     this.network = new MemoryNetwork(this.clock, this.random.fork());
     // With numbers of its own, so that a seed gives the same cluster with and without clients.
     this.#clientRandom = new SeededRandom(seed + 1);
     this.clientNetwork = new MemoryClientNetwork(this.clock, this.#clientRandom.fork());
-    this.nodeIds = Array.from({ length: voters + learners }, (_, i) => i + 1);
+    this.#discovery = new MemoryDiscovery(this.clock, this.random);
+    if (options.discover)
+      this.#platform = new TestPlatform(voters + learners, options, {
+        newFolder: () => this.#newFolder(),
+        start: (pod) => this.#bootPod(pod),
+        removed: (pod) => this.#removed(pod),
+        advance: (ms) => this.advance(ms),
+      });
+    this.nodeIds = Array.from({ length: options.discover ? 0 : voters + learners }, (_, i) => i + 1);
     this.#addresses = this.nodeIds.map((nodeId) => ({
       nodeId,
       address: `memory:${nodeId}`,
@@ -213,11 +184,13 @@ export class TestCluster {
 
   /** The address of a node, for calls that take one. */
   addressOf(nodeId: number): string {
-    return `memory:${nodeId}`;
+    const pod = this.#podOf(nodeId);
+    return pod === undefined ? `memory:${nodeId}` : addressOf(pod.host);
   }
 
   /** Starts one more node on an empty disk. It is a learner by its own options, and a member once the others add it. */
   async addNode(nodeId: number, more: Partial<NodeOptions> = {}): Promise<Node> {
+    this.#refuseWithDiscover('addNode', 'scale');
     this.#disks.set(nodeId, this.#newDisk());
     this.#volumes.delete(nodeId);
     const others = this.nodeIds.filter((id) => id !== nodeId);
@@ -232,6 +205,7 @@ export class TestCluster {
 
   /** Starts a node on the given disk, for example an old copy of its own. */
   bootOn(nodeId: number, disk: MemoryDisk): Promise<Node> {
+    this.#refuseWithDiscover('bootOn', 'restart');
     this.#disks.set(nodeId, disk);
     return this.boot(nodeId);
   }
@@ -239,73 +213,61 @@ export class TestCluster {
   /** Stops a node for good and removes it from `nodeIds`. */
   async retire(nodeId: number): Promise<void> {
     if (this.isRunning(nodeId)) await this.stop(nodeId);
-    this.nodeIds.splice(this.nodeIds.indexOf(nodeId), 1);
+    const pod = this.#podOf(nodeId);
+    if (pod === undefined) this.nodeIds.splice(this.nodeIds.indexOf(nodeId), 1);
+    else this.#platform?.remove(pod);
   }
 
   async startAll(): Promise<void> {
+    if (this.#platform !== undefined) return this.#platform.scale();
     await this.complete(Promise.all(this.nodeIds.map((nodeId) => this.boot(nodeId))));
   }
 
   /** Starts a node on its disk. Time has to pass until it is up: `await cluster.complete(cluster.boot(1))`. */
   async boot(nodeId: number, more: Partial<NodeOptions> = {}): Promise<Node> {
-    const { groupCount, stateMachines = () => [], node: common } = this.#options;
-    const { onMasterChange, onMembershipChange, clients } = this.#options;
+    if (this.#platform !== undefined) {
+      const pod = this.#podOf(nodeId);
+      if (pod === undefined) throw new GaiosError('INVALID_ARGUMENT', `there is no node ${nodeId}`);
+      return this.#bootPod(pod, more);
+    }
     const files = this.volume(nodeId).open();
-    const life: Life = { clock: this.clock.view(), files, machines: [], node: undefined };
+    const life: Life = { nodeId, clock: this.clock.view(), files, machines: [], node: undefined };
     this.#lives.set(nodeId, life);
-    const {
-      machines,
-      ports,
-      threads = this.#options.threads,
-      ...own
-    } = { ...(this.#deployed.get(nodeId) ?? this.#deployedToAll), ...more };
-    const code = machines === undefined ? {} : { machines: await this.#build(machines) };
-    const ofThreads =
-      threads && (await this.#files.hold(importMachines(moduleUrl(threads.module), threads.options)));
-    const storage = await MemoryLogStorage.open(this.disk(nodeId), {
-      nodeId,
-      clock: life.clock,
-      random: this.random.fork(),
-    });
-    const transport = this.network.transport();
-    const node = await Node.run({
+    return this.#run(life, this.#options, {
       nodeId,
       nodes: this.#joiners.get(nodeId) ?? this.#addresses,
-      ...(groupCount !== undefined && { groupCount }),
-      development: true,
-      stateMachines: (groupIdx, kind, nth) => {
-        const given = stateMachines(groupIdx, nodeId, kind, nth);
-        // The node explains a result that is no array.
-        if (!Array.isArray(given)) return given;
-        const all = [
-          ...given,
-          ...(ofThreads?.(join(this.#folderOf(nodeId), `${groupIdx}-${nth}`), kind) ?? []),
-        ];
-        return ports?.files === undefined ? all.map((machine) => this.#adapted(machine, life)) : all;
-      },
-      onMasterChange: (...change) => onMasterChange?.(nodeId, ...change),
-      onMembershipChange: (...change) => onMembershipChange?.(nodeId, ...change),
-      ports: {
-        storage,
-        transport,
-        clock: life.clock,
-        random: this.random.fork(),
-        files,
-        clients: this.clientNetwork.listener(nodeId),
-        releasedMachine: (groupIdx, _smId, make, nth) => {
-          const machine = inFolder(make, join(this.#folderOf(nodeId), `${groupIdx}-${nth}`));
-          life.machines.push(machine);
-          return this.#files.adapt(machine, life);
-        },
-        ...ports,
-      },
-      clients,
-      ...common,
-      ...own,
-      ...code,
+      ...(this.#deployed.get(nodeId) ?? this.#deployedToAll),
+      ...more,
     });
-    life.node = node;
-    return node;
+  }
+
+  /**
+   * Starts new nodes, or stops the oldest ones with SIGTERM, and waits until `count` nodes run and are ready. It also starts
+   * the nodes that have crashed. Needs the option `discover`. Rejects as `rollOut` does.
+   */
+  async scale(count: number): Promise<void> {
+    if (!Number.isInteger(count) || count < 0)
+      throw new GaiosError('INVALID_ARGUMENT', '`scale` takes the number of nodes, such as 5');
+    return this.#platformFor('scale').scale(count);
+  }
+
+  /**
+   * Replaces all nodes, one at a time. Without `keepDisks`, a new node starts on an empty disk, and an old one gets SIGTERM
+   * when the new one is ready. Needs the option `discover`.
+   *
+   * Rejects with the reason if a node fails to start, or does not get ready. Another `rollOut` then replaces that node first.
+   */
+  async rollOut({ keepDisks = false, ...change }: RollOutOptions = {}): Promise<void> {
+    const platform = this.#platformFor('rollOut');
+    const unknown = Object.keys(change).find((name) => !OF_IMAGE.includes(name));
+    if (unknown !== undefined) {
+      const detail = `\`rollOut\` has no option \`${unknown}\`. It takes keepDisks, ${OF_IMAGE.join(', ')}`;
+      throw new GaiosError('INVALID_ARGUMENT', detail);
+    }
+    const image = { ...platform.image, ...change, node: { ...platform.image.node, ...change.node } };
+    if (change.machines !== undefined && isModule(change.machines))
+      image.machines = await buildOwnRelease(change.machines, nodeLoader());
+    return platform.rollOut(image, keepDisks);
   }
 
   /**
@@ -316,6 +278,7 @@ export class TestCluster {
     machines: NonNullable<NodeOptions['machines']>,
     { nodeIds, ...more }: DeployOptions = {},
   ): Promise<void> {
+    this.#refuseWithDiscover('deploy', 'rollOut');
     // Throws for an unknown node, before any other has changed.
     for (const nodeId of nodeIds ?? []) this.disk(nodeId);
     const options = {
@@ -345,6 +308,7 @@ export class TestCluster {
     if (life === undefined) return;
     this.#lives.delete(nodeId);
     life.hasCrashed = true;
+    life.ended?.();
     life.clock.stop();
     life.files.stop();
     this.volume(nodeId).crash();
@@ -366,17 +330,22 @@ export class TestCluster {
   /** Closes a node in an orderly way. */
   async stop(nodeId: number): Promise<void> {
     await this.complete(this.node(nodeId).close());
+    this.#lives.get(nodeId)?.ended?.();
     this.#lives.delete(nodeId);
   }
 
   /** Deletes the checkpoints of a node that does not run. Its log remains. */
   wipeFiles(nodeId: number): void {
     this.#volumes.delete(nodeId);
+    const pod = this.#podOf(nodeId);
+    if (pod !== undefined) pod.folder.files = this.volume(nodeId);
   }
 
-  /** Crashes a node and replaces its disk with an empty one. */
+  /** Crashes a node and replaces its disk with an empty one. With `discover`, the node gets a new id at its next start. */
   loseDisk(nodeId: number): void {
     this.crash(nodeId);
+    const pod = this.#podOf(nodeId);
+    if (pod !== undefined) pod.folder = this.#newFolder();
     this.#disks.set(nodeId, this.#newDisk());
     this.#volumes.delete(nodeId);
   }
@@ -472,8 +441,157 @@ export class TestCluster {
   /** Stops all nodes. Call it at the end of a test. */
   async close(): Promise<void> {
     for (const nodeId of this.nodeIds) if (this.isRunning(nodeId)) await this.stop(nodeId);
+    await this.#platform?.scale(0);
     await this.#stores.closeCrashed();
     this.#files.remove();
+  }
+
+  async #run(life: Life, image: TestClusterOptions, given: Partial<NodeOptions>): Promise<Node> {
+    const { groupCount, stateMachines = () => [], node: common } = image;
+    const { onMasterChange, onMembershipChange, clients } = image;
+    const { machines, ports, threads = image.threads, ...own } = { machines: image.machines, ...given };
+    const code = machines === undefined ? {} : { machines: await this.#build(machines) };
+    const ofThreads =
+      threads && (await this.#files.hold(importMachines(moduleUrl(threads.module), threads.options)));
+    const storage = this.#platform === undefined && { storage: await this.#openDisk(life) };
+    const options: Partial<NodeOptions> = {
+      ...(groupCount !== undefined && { groupCount }),
+      development: true,
+      stateMachines: (groupIdx, kind, nth) => {
+        const made = stateMachines(groupIdx, life.nodeId, kind, nth);
+        // The node explains a result that is no array.
+        if (!Array.isArray(made)) return made;
+        const all = [
+          ...made,
+          ...(ofThreads?.(join(this.#folderOf(life.nodeId), `${groupIdx}-${nth}`), kind) ?? []),
+        ];
+        return ports?.files === undefined ? all.map((machine) => this.#adapted(machine, life)) : all;
+      },
+      onMasterChange: (...change) => onMasterChange?.(life.nodeId, ...change),
+      onMembershipChange: (...change) => onMembershipChange?.(life.nodeId, ...change),
+      ports: {
+        ...storage,
+        transport: this.network.transport(),
+        clock: life.clock,
+        random: this.random.fork(),
+        files: life.files,
+        clients: this.#listenerOf(life),
+        releasedMachine: (groupIdx, _smId, make, nth) => {
+          const machine = inFolder(make, join(this.#folderOf(life.nodeId), `${groupIdx}-${nth}`));
+          life.machines.push(machine);
+          return this.#files.adapt(machine, life);
+        },
+        ...ports,
+      },
+      clients,
+      ...common,
+      ...own,
+      ...code,
+    };
+    return (life.node = await Node.run(options as NodeOptions));
+  }
+
+  #openDisk({ nodeId, clock }: Life): Promise<LogStorage> {
+    return MemoryLogStorage.open(this.disk(nodeId), { nodeId, clock, random: this.random.fork() });
+  }
+
+  /** The port opens when the node knows its id. */
+  #listenerOf(life: Life): ClientListener {
+    const listener = (): ClientListener => this.clientNetwork.listener(life.nodeId);
+    return {
+      get url() {
+        return listener().url;
+      },
+      listen: (accept) => listener().listen(accept),
+      close: () => listener().close(),
+    };
+  }
+
+  #bootPod(pod: Pod, more: Partial<NodeOptions> = {}): Promise<Node> {
+    const { folder, files } = pod.folder.mount((nodeId) => {
+      this.#setId(pod, (life.nodeId = nodeId));
+      this.#lives.set(nodeId, life);
+      return this.#openDisk(life);
+    });
+    let handOver: (() => Promise<void>) | undefined;
+    const ended = (): void => {
+      this.#discovery.close(life);
+      if (pod.process === life) pod.process = undefined;
+    };
+    const life: PodLife = {
+      nodeId: 0,
+      host: pod.host,
+      clock: this.clock.view(),
+      files,
+      machines: [],
+      node: undefined,
+      waitsFor: undefined,
+      reaches: (other) => !isCut(this.network, life.nodeId, other.nodeId),
+      terminate: async () => void (await Promise.all([handOver?.(), life.node?.close()])),
+      ended,
+    };
+    pod.process = life;
+    const discovery: DiscoveryPorts = {
+      folder,
+      network: this.#discovery.networkOf(life, () => this.#platform?.pods.map(({ host }) => host) ?? []),
+      onStop: (listener) => {
+        handOver = listener;
+        return () => (handOver = undefined);
+      },
+    };
+    const { logger = pod.image.node?.logger } = more;
+    const started = this.#run(life, pod.image, {
+      discover: DNS_NAME,
+      replicas: pod.image.voters ?? 3,
+      ...more,
+      logger: {
+        log: (level, message, facts) => {
+          if (message === 'this node waits for its cluster') life.waitsFor = facts?.['reason'] as string;
+          logger?.log(level, message, facts);
+        },
+      },
+      ports: { discovery, ...more.ports },
+    });
+    started.catch(ended);
+    return started;
+  }
+
+  #podOf(nodeId: number): Pod | undefined {
+    return this.#platform?.pods.find((pod) => pod.nodeId === nodeId);
+  }
+
+  #setId(pod: Pod, nodeId: number): void {
+    pod.nodeId = nodeId;
+    this.#disks.set(nodeId, pod.folder.disk);
+    this.#volumes.set(nodeId, pod.folder.files);
+    this.#listPods();
+  }
+
+  #removed({ nodeId }: Pod): void {
+    if (nodeId !== undefined) this.crash(nodeId, 'kept');
+    this.#listPods();
+  }
+
+  #listPods(): void {
+    const nodeIds = this.#platform?.pods.flatMap(({ nodeId }) => nodeId ?? []) ?? [];
+    this.nodeIds.splice(0, Infinity, ...nodeIds.toSorted((a, b) => a - b));
+  }
+
+  #platformFor(method: string): TestPlatform<TestClusterOptions> {
+    if (this.#platform !== undefined) return this.#platform;
+    throw new GaiosError('INVALID_ARGUMENT', `\`${method}\` needs a TestCluster with \`discover: true\``);
+  }
+
+  #refuseWithDiscover(method: string, instead: string): void {
+    if (this.#platform === undefined) return;
+    throw new GaiosError(
+      'INVALID_ARGUMENT',
+      `with \`discover\`, call \`${instead}\` instead of \`${method}\``,
+    );
+  }
+
+  #newFolder(): MemoryFolder {
+    return new MemoryFolder(() => this.#newDisk());
   }
 
   /** Lets a machine on bytes keep real files. */

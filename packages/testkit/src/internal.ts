@@ -1,6 +1,9 @@
 /** `@gaios/testkit/internal`: what `verify/` needs beyond the public entries. Not published. */
 
 export { decodeSkips, SKIPS_FILE } from '@gaios/services/internal';
+export { reconcile, type Strategy } from './platform/deployment.ts';
+export { addressOf, DNS_NAME, ipOf, MemoryDiscovery } from './platform/discovery.ts';
+export { MemoryFolder, type MountedFolder } from './platform/folder.ts';
 export { MemoryClientNetwork } from './ports/memory-clients.ts';
 export { bothSides } from './sim/checkers/memberships.ts';
 export { checkOverlaps } from './sim/checkers/overlaps.ts';

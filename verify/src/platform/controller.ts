@@ -1,16 +1,9 @@
-/**
- * Keeps the wanted number of pods of the newest revision, by the rules of a Kubernetes Deployment. With disks, it waits
- * for the volume of an old pod, as a StatefulSet does. All that it knows of a pod is whether it is ready.
- */
+/** Creates and stops pods by the rules of a Kubernetes Deployment, and notes what excuses the loss of their volumes. */
 
+import { reconcile, type Strategy } from '@gaios/testkit/internal';
 import { Pod } from './pod.ts';
 import type { Surroundings } from './program.ts';
 import { Volume, type Loss } from './volume.ts';
-
-export interface Strategy {
-  readonly maxSurge: number;
-  readonly maxUnavailable: number;
-}
 
 const RECONCILE_MS = 100;
 /** For how long after a fault the cluster may still be recovering from it. */
@@ -62,25 +55,13 @@ export class Controller {
   #reconcile(): void {
     const { random, plan } = this.#around.site;
     const { maxSurge, maxUnavailable } = this.#strategy;
-    const active = this.pods.filter(({ terminatedMs }) => terminatedMs === undefined);
-    const fresh = active.filter(({ revision }) => revision === this.#revision);
-    const old = active.filter((pod) => !fresh.includes(pod));
-    const room = this.#wanted + maxSurge - (plan.hasDisks ? this.pods : active).length;
-    for (let left = Math.min(room, this.#wanted - fresh.length); left > 0; left--) this.#create();
-    if (old.length === 0 && fresh.length <= this.#wanted) return;
-    const unreadyFirst = (pods: readonly Pod[]): Pod[] =>
-      (random.chance(0.5) ? pods : pods.toReversed()).toSorted(
-        (a, b) => Number(a.isReady) - Number(b.isReady),
-      );
-    for (const pod of unreadyFirst(fresh).slice(0, Math.max(0, fresh.length - this.#wanted)))
-      this.#terminate(pod, false);
-    const availableMin = this.#wanted - maxUnavailable;
-    let spare = active.length - availableMin - fresh.filter(({ isReady }) => !isReady).length;
-    let available = active.filter(({ isReady }) => isReady).length;
-    for (const pod of unreadyFirst(old)) {
-      if (spare-- <= 0 || (pod.isReady && available-- <= availableMin)) return;
-      this.#terminate(pod, maxSurge + maxUnavailable === 1);
-    }
+    const { missing, surplus, outdated } = reconcile(
+      { ...this.#strategy, wanted: this.#wanted, revision: this.#revision, hasDisks: plan.hasDisks },
+      random.chance(0.5) ? this.pods : this.pods.toReversed(),
+    );
+    for (let left = missing; left > 0; left--) this.#create();
+    for (const pod of surplus) this.#terminate(pod, false);
+    for (const pod of outdated) this.#terminate(pod, maxSurge + maxUnavailable === 1);
   }
 
   /** `isAlone`: the platform stops no further pod until a new one is ready. Then no fault excuses a loss. */

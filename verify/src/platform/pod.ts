@@ -1,7 +1,7 @@
 /** A pod, as a kubelet runs it: it starts the program, probes it, starts it again when it ends, and stops it on request. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { ipOf } from './network.ts';
+import { ipOf } from '@gaios/testkit/internal';
 import { Program, type Container, type Surroundings } from './program.ts';
 import type { Loss, Volume } from './volume.ts';
 
@@ -47,6 +47,10 @@ export class Pod implements Container {
     around.site.touch(`${name} is created at ${ipOf(this.host)} ${volume.zone ?? ''}`);
     this.#startLater();
     this.#probeLater();
+  }
+
+  get isTerminating(): boolean {
+    return this.terminatedMs !== undefined;
   }
 
   /** Whether it can be switched on. */

@@ -1,15 +1,16 @@
 /** One run of the user's program: a process that starts a node with `discover`, and knows nothing else about the cluster. */
 
 import { StrictLockMachine } from '@gaios/recipes';
-import type { FileSystem, GroupWrite, LogStorage, Transport } from '@gaios/sm-base';
+import type { GroupWrite, LogStorage, Transport } from '@gaios/sm-base';
 import type { DiscoveryPorts } from '@gaios/sm-base/internal';
-import { MemoryLogStorage, type ClockView, type MemoryFiles } from '@gaios/testkit';
+import { MemoryLogStorage, type ClockView } from '@gaios/testkit';
+import { addressOf, DNS_NAME, type MountedFolder } from '@gaios/testkit/internal';
 import { Node } from 'gaios';
 import { List } from '../identity/computer.ts';
 import type { AddressedTransport } from '../identity/network.ts';
 import type { Bucket } from './bucket.ts';
 import { Ballast, Slow } from './machines.ts';
-import { ipOf, NAME, type Look, type Network, type Station } from './network.ts';
+import type { Look, Network, Station } from './network.ts';
 import { USED_GROUPS } from './plan.ts';
 import type { Site } from './site.ts';
 import type { Volume } from './volume.ts';
@@ -54,7 +55,7 @@ export class Program implements Station {
   readonly #around: Surroundings;
   readonly #container: Container;
   readonly #transport: AddressedTransport;
-  #files: MemoryFiles;
+  readonly #mounted: MountedFolder;
   #handOver: (() => Promise<void>) | undefined;
   #isDead = false;
 
@@ -63,11 +64,11 @@ export class Program implements Station {
     this.#around = around;
     this.#container = container;
     ({ name: this.name, host: this.host, volume: this.volume } = container);
-    this.address = `${ipOf(this.host)}:7100`;
+    this.address = addressOf(this.host);
     this.startedMs = site.nowMs;
     this.clock = site.clock.view();
     this.#transport = network.peers.transport(this);
-    this.#files = this.volume.files.open();
+    this.#mounted = this.volume.mount((nodeId, isReplaced) => this.#open(nodeId, isReplaced));
     this.#run().catch((error: unknown) => this.#end(error));
   }
 
@@ -97,7 +98,7 @@ export class Program implements Station {
     const { site, network } = this.#around;
     this.isEnding = this.#isDead = true;
     this.clock.stop();
-    this.#files.stop();
+    this.#mounted.files.stop();
     this.volume.files.crash();
     this.volume.disk.crash(site.random.pick(['lost', 'kept'] as const));
     if (isSilent) this.#transport.vanish();
@@ -115,7 +116,7 @@ export class Program implements Station {
     const { replicas, groupCount, tuning } = site.plan;
     const { clock, volume } = this;
     const node = await Node.run({
-      discover: NAME,
+      discover: DNS_NAME,
       replicas,
       groupCount,
       tuning,
@@ -136,17 +137,11 @@ export class Program implements Station {
         clock,
         random: site.random.fork(),
         transport: this.#watched(this.#transport),
-        files: this.#presentFiles,
+        files: this.#mounted.files,
         clients: network.clients.listener(this.host),
         discovery: {
           network: network.discoveryOf(this),
-          folder: {
-            nodeId: () => volume.nodeId,
-            hasSetAside: () => (volume.marked ?? volume.replaced) !== undefined,
-            hasMet: () => volume.hasMet,
-            noteMet: () => void (volume.hasMet = true),
-            open: (nodeId) => this.#open(nodeId),
-          },
+          folder: this.#mounted.folder,
           onStop: (handOver) => {
             this.#handOver = handOver;
             return () => (this.#handOver = undefined);
@@ -163,16 +158,6 @@ export class Program implements Station {
     if (node.status().state === 'storage-failed') this.#end(new Error('the storage has failed'));
   }
 
-  /** The files beside the present disk. They are set aside together with it. */
-  get #presentFiles(): FileSystem {
-    return new Proxy(this.#files, {
-      get: (_first, name: keyof MemoryFiles) => {
-        const member: unknown = this.#files[name];
-        return typeof member === 'function' ? (member.bind(this.#files) as unknown) : member;
-      },
-    });
-  }
-
   #watched(transport: AddressedTransport): Transport {
     const [start, close] = [transport.start.bind(transport), transport.close.bind(transport)];
     return Object.assign(transport, {
@@ -187,23 +172,17 @@ export class Program implements Station {
     });
   }
 
-  async #open(nodeId: number): Promise<LogStorage> {
+  async #open(nodeId: number, isReplaced: boolean): Promise<LogStorage> {
     const { volume, clock } = this;
     const { site } = this.#around;
-    const isReplaced = volume.setAsideIfMarked();
-    if (isReplaced) {
-      site.count('disk set aside');
-      this.#files = volume.files.open();
-    }
+    if (isReplaced) site.count('disk set aside');
     const storage = await MemoryLogStorage.open(volume.disk, { nodeId, clock, random: site.random.fork() });
     const commit = storage.commit.bind(storage);
     return Object.assign(storage, {
-      setAside: (why: string) => void (volume.marked = why),
       commit: (writes: readonly GroupWrite[], nodeRecord?: Uint8Array) => {
         if (!this.#isDead) this.#around.wrote(this, writes);
         return commit(writes, nodeRecord);
       },
-      ...(isReplaced && volume.replaced && { replaced: volume.replaced }),
     });
   }
 

@@ -68,6 +68,8 @@ export interface PayloadSeen {
 
 /** `MemoryNetwork.#flushMs`, for the simulator. A method would be part of the public API. */
 export let flushMs: (network: MemoryNetwork, from: number, to: number) => number;
+/** Whether a fault keeps two nodes apart, in either direction. It is no method for the same reason. */
+export let isCut: (network: MemoryNetwork, a: number, b: number) => boolean;
 
 export class MemoryNetwork {
   readonly #clock: VirtualClock;
@@ -257,6 +259,10 @@ export class MemoryNetwork {
 
   static {
     flushMs = (network, from, to) => network.#flushMs(from, to);
+    isCut = (network, a, b) =>
+      network.#disconnected.has(pair(a, b)) ||
+      network.#blocked.has(direction(a, b)) ||
+      network.#blocked.has(direction(b, a));
   }
 
   /** How long it takes until everything that `from` has sent to a peer has arrived. */

@@ -1,0 +1,77 @@
+/** The options of `TestCluster` and of its methods. */
+
+import type { StateMachine } from '@gaios/sm-base';
+import type { ClientsOptions, NodeAddress, NodeOptions } from 'gaios';
+
+export interface TestClusterOptions {
+  /** Determines every random choice. Default 1. */
+  readonly seed?: number;
+  /** Number of voters, with ids from 1. Default 3. */
+  readonly voters?: number;
+  /** Number of learners, with the ids after the voters. Default 0. */
+  readonly learners?: number;
+  /**
+   * Lets the cluster manage itself, as the option `discover` of `Node.run` does, so that you can `scale` and `rollOut`. Each
+   * group gets `voters` voters, and `learners` is the number of further nodes at the start. The cluster gives out the ids.
+   */
+  readonly discover?: boolean;
+  /** Default: the highest `static groups` of `machines`, or else 1. */
+  readonly groupCount?: number;
+  /** The module that exports your machines, as for `Node.run`. Those on SQLite get temporary folders. */
+  readonly machines?: NodeOptions['machines'];
+  /** The option `threads` of `Node.run`. Here the machines run on the thread of the test, and get temporary folders. */
+  readonly threads?: NodeOptions['threads'];
+  /**
+   * Gets `(groupIdx, nodeId, kind, life)`, and returns new machines for that group. It is called at each start of a
+   * node.
+   */
+  readonly stateMachines?: (groupIdx: number, nodeId: number, kind: string, life: number) => StateMachine[];
+  /** Called like the callback of the same name in `NodeOptions`, with the id of the calling node first. */
+  readonly onMasterChange?: (nodeId: number, groupIdx: number, node: number, version: number) => void;
+  readonly onMembershipChange?: (
+    nodeId: number,
+    groupIdx: number,
+    members: readonly NodeAddress[],
+    version: number,
+  ) => void;
+  /** Range of the time that a commit takes, ms. Default: 0.2 to 1. */
+  readonly diskMs?: readonly [number, number];
+  /** Opens the client port of every node, in memory, for `connect`. `{}` is enough. */
+  readonly clients?: Pick<ClientsOptions, 'token' | 'authenticate' | 'authorize' | 'expose'>;
+  /** Further options for every node. */
+  readonly node?: Partial<
+    Pick<
+      NodeOptions,
+      | 'performers'
+      | 'holdUpgrades'
+      | 'tuning'
+      | 'timeoutMs'
+      | 'logger'
+      | 'metrics'
+      | 'changeValueBeforePropose'
+      | 'largeValueMode'
+      | 'leaseReads'
+      | 'balanceMasters'
+      | 'masterPriority'
+      | 'useMaster'
+      | 'groupKinds'
+      | 'checkpoints'
+      | 'useCheckpointReplayer'
+    >
+  >;
+}
+
+/** Further options for the nodes that get the code. */
+export interface DeployOptions extends Partial<NodeOptions> {
+  /** The nodes that get the code. Default: all, and those that are added later. */
+  readonly nodeIds?: readonly number[];
+}
+
+/** What the new nodes of a rollout get. They keep whatever is left out here. */
+export interface RollOutOptions extends Pick<
+  TestClusterOptions,
+  'machines' | 'stateMachines' | 'threads' | 'groupCount' | 'node'
+> {
+  /** Whether each new node gets the data folder of an old one, as in a StatefulSet. Default false. */
+  readonly keepDisks?: boolean;
+}
