@@ -82,6 +82,14 @@ class Wallets extends Stage<Wallet> {
     await this.cluster.complete(this.cluster.boot(nodeId, more));
   }
 
+  async replaceDisks(make: () => Wallet): Promise<void> {
+    for (const nodeId of this.cluster.nodeIds) {
+      this.cluster.loseDisk(nodeId);
+      await this.deploy(nodeId, make);
+      await this.cluster.advance(10 * SOON_MS);
+    }
+  }
+
   /** Whether the node is ready at any time in the next seconds. */
   getsReady(nodeId: number): Promise<boolean> {
     return this.cluster.clock.runUntil(() => this.cluster.node(nodeId).readiness().ready, 3_000);
@@ -103,6 +111,28 @@ const oddOne =
 
 const strict = (): Wallet => new Strict();
 const withFee = (): Wallet => new Strict({ fee: 75 });
+
+/** The replicas have had different fees, and an operator keeps the state of node 2. Later processes have yet another fee. */
+const resolved =
+  (probe: (stage: Wallets) => Promise<void>, cleanSettleMs: number, down?: number) => (): Promise<void> =>
+    new Wallets().run(
+      (nodeId) => new Released({ fee: nodeId }),
+      { node: { tuning: { compareIntervalMs: TUNING.compareIntervalMs, cleanSettleMs } } },
+      async (stage) => {
+        const { cluster } = stage;
+        if (down !== undefined) await cluster.stop(down);
+        await stage.pay(SOON_MS);
+        for (const nodeId of [1, 3])
+          if (nodeId !== down) await cluster.complete(cluster.node(nodeId).reloadState(0, 2));
+        await cluster.complete(cluster.node(2).keepState(0));
+        await cluster.advance(10 * SOON_MS);
+        await probe(stage);
+      },
+    );
+
+const withLaterFee = (): Wallet => new Released({ fee: 75 });
+/** As `cleanSettleMs`, this keeps the whole log. */
+const LONG_MS = 600_000;
 
 export const forkProbes = {
   ...releaseForkProbes,
@@ -189,6 +219,29 @@ export const forkProbes = {
       await cluster.advance(SOON_MS);
       expectEqual('the forks after the choice', stage.forks, []);
     },
+  ),
+
+  logBeforeChoice: resolved(async (stage) => {
+    const whole = stage.cluster.nodeIds.filter((nodeId) => stage.group(nodeId).minChosen === 1);
+    expectEqual('the nodes that keep the log from before the choice', whole, []);
+    await stage.replaceDisks(withLaterFee);
+    expectEqual('the states on new disks', [stage.cents, stage.forks], [[102, 102, 102], []]);
+  }, 0),
+
+  newDisksAfterChoice: resolved(async (stage) => {
+    expectEqual('the first instance of the log', stage.group(2).minChosen, 1);
+    await stage.replaceDisks(withLaterFee);
+    expectEqual('the states on new disks', [stage.cents, stage.forks], [[102, 102, 102], []]);
+  }, LONG_MS),
+
+  absentAtChoice: resolved(
+    async (stage) => {
+      await stage.deploy(3, withLaterFee);
+      await stage.cluster.advance(10 * SOON_MS);
+      expectEqual('the states after the return', [stage.cents, stage.forks], [[102, 102, 102], []]);
+    },
+    LONG_MS,
+    3,
   ),
 
   changedPast: staged(strict, async (stage) => {

@@ -133,6 +133,21 @@ export const forkBugs = {
     ],
     'repairedLog',
   ),
+  'replay-across-choice': bug(
+    'a new disk replays the log across a resolved fork',
+    [engine('audits/group-audit'), '!this.#hasMissed(instanceId, atMs)', 'atMs > 0'],
+    'newDisksAfterChoice',
+  ),
+  'absent-member-replays': bug(
+    'a member that was down replays the log across a resolved fork',
+    [engine('audits/group-audit'), 'atMs < this.#startedMs', 'atMs < 0'],
+    'absentAtChoice',
+  ),
+  'log-before-choice-kept': bug(
+    'the log from before a resolved fork stays',
+    [engine('checkpoints/distrust'), 'this.#parts.replaceLog(instanceId);', 'void instanceId;'],
+    'logBeforeChoice',
+  ),
   'way-is-hashed': bug(
     'a timer that a handler sets twice counts twice',
     [machine('replica/outcomes'), 'set === undefined ? mixText(0, both) : -set', 'mixText(set ?? 0, both)'],

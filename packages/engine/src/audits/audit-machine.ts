@@ -47,6 +47,8 @@ export interface AuditHooks {
    * @throws GaiosError REPLICA_DIFFERS if the report proves that this replica differs
    */
   heard(round: AuditRound, verdict: Verdict, instanceId: number): void;
+  /** An operator has resolved a fork at that time. @throws GaiosError REPLICA_DIFFERS if this replica has missed that */
+  kept?(instanceId: number, atMs: number): void;
   /** Concerns only waiting callers, and no state. */
   results(results: GotResults): void;
   /** Concerns no state either. The next operations wait until this has settled. Must not reject. */
@@ -67,10 +69,11 @@ export class AuditMachine extends StateMachine<void> implements FrameworkMachine
     this.#voters = voters;
   }
 
-  execute(value: Uint8Array, { instanceId }: ExecuteContext): void | Promise<void> {
+  execute(value: Uint8Array, { instanceId, nowMs }: ExecuteContext): void | Promise<void> {
     const said = decodeAudit(value);
     if (said?.kind === 'look') return this.#beginRound(instanceId);
     if (said?.kind === 'results') return this.hooks?.results(said);
+    if (said?.kind === 'kept') return this.hooks?.kept?.(instanceId, nowMs);
     if (said === undefined) return;
     if (said.kind !== 'found') return this.hooks?.compared?.(said, instanceId);
     const at = this.#rounds.findIndex((each) => each.instanceId === said.instanceId);

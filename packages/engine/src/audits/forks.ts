@@ -342,6 +342,8 @@ export class Forks implements Due {
       this.#reloadedMs = clock.monotonicMs();
       telemetry.count('gaios_fork_reloads_total');
     }
+    // The checkpoint may have taken this replica past the record of the operator's choice.
+    if (this.#wasChosen) this.#checkpoints?.replaceLog(group.executor.executedUpTo);
     this.#clear();
   }
 

@@ -54,8 +54,13 @@ export class GroupAudit implements AuditHooks {
   #isAsked = false;
   /** For each round, the differences that were reported to the user. */
   readonly #reported = new Map<number, Set<string>>();
+  readonly #startedMs: number;
+  #checkpoints: AuditedCheckpoints | undefined;
+  /** Whether an operator has chosen the state of this replica since its start. */
+  #wasKept = false;
 
   constructor(parts: AuditParts) {
+    this.#startedMs = parts.clock.wallMs();
     this.#parts = parts;
     this.confirmations = new Confirmations(parts.group, parts.self.nodeId, parts.clock);
     this.forks = new Forks(parts);
@@ -65,6 +70,7 @@ export class GroupAudit implements AuditHooks {
 
   /** Call before the group executes anything. */
   attach(checkpoints: AuditedCheckpoints): void {
+    this.#checkpoints = checkpoints;
     this.forks.attach(checkpoints);
     this.comparison.attach(checkpoints);
   }
@@ -109,6 +115,7 @@ export class GroupAudit implements AuditHooks {
   /** The operator says that this replica's state is right. Resolves when it executes again. */
   keep(): Promise<void> {
     this.#repairedUpTo = this.#parts.group.view.chosenUpTo;
+    this.#wasKept = true;
     this.comparison.overruled();
     return this.forks.keep();
   }
@@ -116,6 +123,30 @@ export class GroupAudit implements AuditHooks {
   /** Records in the log that the state was kept. Call after `keep`. */
   async recordKept(options: CallOptions): Promise<void> {
     await this.#parts.group.proposals.propose(keptState(), { ...options, waitForRoom: true });
+  }
+
+  /**
+   * The log before this instance does not lead to the chosen state. So the replicas delete that log. A replica that has
+   * learned it nonetheless, for example from an earlier Gaios, drops its state and loads a later checkpoint.
+   */
+  kept(instanceId: number, atMs: number): void {
+    if (this.#checkpoints?.areOffered !== true) return;
+    if (this.#wasKept || this.#wasBeyond(instanceId) || !this.#hasMissed(instanceId, atMs))
+      return this.#checkpoints.replaceLog(instanceId);
+    const { groupIdx } = this.#parts.group;
+    const detail = `an operator has resolved a fork at instance ${instanceId} without this replica, which now loads the chosen state`;
+    throw new GaiosError('REPLICA_DIFFERS', detail, { facts: { groupIdx, instanceId } });
+  }
+
+  /**
+   * Whether this replica was absent when an instance was chosen. The members show that for a new disk. Only the time shows
+   * it for a member that was down, or that has left the group and returned.
+   */
+  #hasMissed(instanceId: number, atMs: number): boolean {
+    const { group, self, replayTo } = this.#parts;
+    const { members } = group.membership.machine.configuration;
+    const wasMember = members.some(({ storageId }) => storageId === self.storageId);
+    return !wasMember || (instanceId > replayTo && atMs < this.#startedMs);
   }
 
   /** Further instances were executed. */

@@ -1,6 +1,6 @@
 /**
  * The value by which the log records that an operator has resolved a fork. The replicas' state then no longer follows
- * from the log, so nothing may be replayed across this value. Replicas ignore it, in every release.
+ * from the log, so nothing may be replayed across this value. Replicas of Gaios 0.9.0 and earlier ignore it.
  */
 
 import type { ProposalRequest } from '@gaios/core';

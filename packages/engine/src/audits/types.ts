@@ -98,6 +98,8 @@ export interface AuditedCheckpoints {
   writeNote(note: { readonly isSuspect: boolean } | undefined): void;
   /** Lets this node use its own checkpoints again. Resolves when the machines have the state of this node. */
   trust(): Promise<void>;
+  /** Replaces the log up to this instance by a checkpoint, as soon as no peer is reading that log. */
+  replaceLog(instanceId: number): void;
   /** Has all replicas make a checkpoint at the same instance. */
   request(): void;
   /** Gives access to a machine's folder in the checkpoint that was made at a marker. */

@@ -36,17 +36,18 @@ export interface GotResults {
   readonly results: readonly GotResult[];
 }
 
-export type AuditValue = { readonly kind: 'look' } | Report | GotResults | ComparisonValue;
+export type AuditValue =
+  { readonly kind: 'look' } | { readonly kind: 'kept' } | Report | GotResults | ComparisonValue;
 
 export const decodeAudit = (bytes: Uint8Array): AuditValue | undefined =>
   decodeJson(bytes, (value: Said | null): AuditValue | undefined => {
-    if (value?.kind === 'look') return { kind: 'look' };
+    if (value?.kind === 'look' || value?.kind === 'kept') return { kind: value.kind };
     if (value?.kind === 'results') return isResults(value) ? value : undefined;
     if (value?.kind === 'found') return toReport(value);
     return isComparisonValue(value) ? value : undefined;
   });
 
-type Said = Partial<Report> | Partial<GotResults> | { readonly kind: 'look' } | ComparisonValue;
+type Said = Partial<Report> | Partial<GotResults> | Exclude<AuditValue, Report | GotResults>;
 
 const isResults = (value: Partial<GotResults>): value is GotResults =>
   isCount(value.nodeId) &&

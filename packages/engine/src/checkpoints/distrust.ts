@@ -17,6 +17,7 @@ interface DistrustParts {
   readonly transfer: CheckpointTransfer;
   /** Gives the machines the state of this node's own checkpoint and log. */
   readonly load: () => Promise<void>;
+  readonly replaceLog: (instanceId: number) => void;
 }
 
 export class GroupDistrust implements AuditedCheckpoints {
@@ -58,6 +59,10 @@ export class GroupDistrust implements AuditedCheckpoints {
   async trust(): Promise<void> {
     this.#record(0);
     if (this.#group.condition.now.disk === 'unloaded') await this.#parts.load();
+  }
+
+  replaceLog(instanceId: number): void {
+    this.#parts.replaceLog(instanceId);
   }
 
   request(): void {

@@ -38,8 +38,8 @@ export class GroupCheckpoints {
   readonly #start: GroupStart;
   readonly #replayTo: number;
   #hasBegun = false;
-  /** The instance of an upgrade that still has to be dealt with, or 0. */
-  #upgradedAt = 0;
+  /** The instance up to which the log is still to be replaced by a checkpoint, or 0. */
+  #obsoleteUpTo = 0;
   /** The instance of the checkpoint that an earlier process has received in part. */
   #partialAt: number;
   #members: readonly number[];
@@ -84,7 +84,14 @@ export class GroupCheckpoints {
       isLost,
     }));
     const load = (): Promise<void> => this.#start.load();
-    const distrust = (this.distrust = new GroupDistrust(shared, group, { creation, transfer, load }));
+    // The call may come from within an operation or an installation.
+    const replaceLog = (instanceId: number): void => shared.clock.defer(() => this.replaceLog(instanceId));
+    const distrust = (this.distrust = new GroupDistrust(shared, group, {
+      creation,
+      transfer,
+      load,
+      replaceLog,
+    }));
     this.#start = new GroupStart(shared, group, { replay, distrust, installation, checks });
     this.cleaning = new GroupCleaning(shared, group, replay, checks);
     const marker = group.machines.get(CHECKPOINT_SM_ID) as CheckpointMarker;
@@ -155,23 +162,24 @@ export class GroupCheckpoints {
     this.replay.advance();
     this.cleaning.executed();
     this.creation.executed();
-    if (this.#upgradedAt > 0) this.#replaceOldLog();
+    if (this.#obsoleteUpTo > 0) this.#replaceOldLog();
     const { groupIdx, executor } = this.group;
     // The group has got past the checkpoint that was received in part.
     if (executor.executedUpTo >= this.#partialAt && this.#shared.removals.removePartial(groupIdx))
       this.#partialAt = Infinity;
   }
 
-  /** The log up to this instance needs an older version of a machine, which the user will want to delete. */
-  upgraded(instanceId: number): void {
-    this.#upgradedAt = Math.max(this.#upgradedAt, instanceId);
+  /** The log up to this instance must not be replayed: it needs an older version of a machine, or it has led to a fork. */
+  replaceLog(instanceId: number): void {
+    if (this.#stopped) return;
+    this.#obsoleteUpTo = Math.max(this.#obsoleteUpTo, instanceId);
     this.executed();
   }
 
   #replaceOldLog(): void {
-    const instanceId = this.#upgradedAt;
+    const instanceId = this.#obsoleteUpTo;
     if (this.group.executor.executedUpTo < instanceId) return;
-    this.#upgradedAt = 0;
+    this.#obsoleteUpTo = 0;
     if (this.#newest < instanceId) this.creation.owe();
     this.cleaning.release(instanceId);
   }

@@ -190,7 +190,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     );
     this.healing = new HealingManager(node, this.checkpoints);
     const upgraded = (groupIdx: number, instanceId: number): void =>
-      this.checkpoints.at(groupIdx)?.upgraded(instanceId);
+      this.checkpoints.at(groupIdx)?.replaceLog(instanceId);
     const wantsCheckpoint = (groupIdx: number, instanceId: number): void =>
       this.checkpoints.at(groupIdx)?.creation.owe(instanceId);
     const checkpointsOf: ServicesContext['checkpointsOf'] = (idx) => this.checkpoints.at(idx)?.status;
