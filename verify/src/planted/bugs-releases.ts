@@ -394,5 +394,16 @@ export const releaseBugs = {
       find: "error.code === 'GROUP_STALLED' && voters.length > 1",
       replace: 'voters.length > 1',
     },
+    { file: LOCAL_TRIAL, find: '!retries && runner !== undefined', replace: 'runner === 0' },
+  ),
+  'fatal-trial-lost-in-rollout': bug(
+    'releases',
+    'a new node is not told of a fatal trial',
+    probe('fatalTrialWithoutDisk'),
+    {
+      file: services('machines/trials/trial-records'),
+      find: 'unfinished.length > 0',
+      replace: 'unfinished.length < 0',
+    },
   ),
 } as const satisfies Readonly<Record<string, PlantedBug>>;

@@ -102,6 +102,36 @@ const progressOf = async (cluster: TestCluster, afterMs: number): Promise<unknow
 };
 
 export const releaseProbes = {
+  fatalTrialWithoutDisk: () =>
+    onCluster({ machines: tillWith() }, async (cluster) => {
+      const next = tillWith('static migrations = { same: (state) => state };');
+      let trials = 0;
+      const watchdog = {
+        unfinished: undefined,
+        began: () => {},
+        ended: () => {},
+        beganOther: ({ name }: { readonly name: string }) => {
+          if (name === 'trial' && ++trials === 1) cluster.crash(3);
+        },
+      };
+      const start = (nodeId: number, machines = next): Promise<Node> =>
+        cluster.complete(cluster.boot(nodeId, { machines, ports: { watchdog } }));
+      await add(cluster);
+      for (const nodeId of [3, 2, 1]) await cluster.stop(nodeId).then(() => start(nodeId));
+      await cluster.until('the trial ends its process', () => trials > 0);
+      // The deployment goes back, and then forward again.
+      for (const machines of [tillWith(), next])
+        for (const nodeId of [3, 2, 1]) {
+          cluster.loseDisk(nodeId);
+          await start(nodeId, machines);
+          await cluster.advance(15_000);
+        }
+      const { waiting } = cluster.leaderOf(0)?.status().releases ?? {};
+      expectEqual('the trials after all disks were replaced', [trials, waiting?.isInterrupted], [1, true]);
+      const number = await cluster.complete(cluster.node(1).machineAdmin(1).upgrade());
+      expectEqual("the trials after the operator's order", [trials, number], [2, 2]);
+    }),
+
   foreignCode: async () => {
     const runsAtOnce = tillWith("static { throw Object.assign(new Error(), { code: 'RUNS' }); }");
     const end = await ByHand.underRelease().switchTo(runsAtOnce, hashOf(tillWith(WITH_FEE)));

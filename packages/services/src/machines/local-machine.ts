@@ -25,6 +25,7 @@ import type { PeerCode } from './peer-code.ts';
 import type { PerformerCalls } from './performer-calls.ts';
 import type { NodeService } from './requests.ts';
 import type { TrialMarkers } from './trials/markers.ts';
+import type { TrialRecords } from './trials/trial-records.ts';
 import type { UpgradeTrials } from './trials/upgrade-trials.ts';
 import type { Input } from './hangs/async-runs.ts';
 import { Stopped, type UserCode } from './hangs/user-code.ts';
@@ -50,6 +51,7 @@ export interface SharedServices extends MachinesContext {
   readonly peerCode: PeerCode;
   readonly liveQueues: LiveQueues;
   readonly trialMarkers: TrialMarkers;
+  readonly trialRecords: TrialRecords;
   readonly upgradeTrials: UpgradeTrials;
   /** The `static groups` of each class that declares it, by smId. */
   readonly staticGroups: Map<number, number>;

@@ -33,6 +33,7 @@ import type { ReleasedMachines } from '../releases/released-machines.ts';
 import { AdoptingSwitches } from '../previous/adoption.ts';
 import { Targets } from '../releases/targets.ts';
 import { TrialMarkers } from '../machines/trials/markers.ts';
+import { TrialRecords, TRIALS_TOPIC } from '../machines/trials/trial-records.ts';
 import { UpgradeTrials } from '../machines/trials/upgrade-trials.ts';
 import { ForwardedRequests } from '../machines/forwarded.ts';
 import { guardingFields } from '../releases/new-arguments.ts';
@@ -164,6 +165,7 @@ export class MachineServices implements Services {
     }
     this.#shared = {
       trialMarkers: new TrialMarkers(skips.folder),
+      trialRecords: new TrialRecords(context, this.#router),
       upgradeTrials: new UpgradeTrials(groups),
       staticGroups: this.staticGroups,
       derivingKeys: this.derivingKeys,
@@ -179,6 +181,7 @@ export class MachineServices implements Services {
       loggedFailures: new Map(),
       ...context,
     };
+    this.answerPeers(TRIALS_TOPIC, this.#shared.trialRecords);
   }
 
   // Groups of other nodes
@@ -210,6 +213,7 @@ export class MachineServices implements Services {
   peerUp(nodeId: number): void {
     this.skips.peerUp(nodeId);
     this.#shared.peerCode.peerUp(nodeId);
+    this.#shared.trialRecords.peerUp(nodeId);
     this.#askAgain();
   }
 

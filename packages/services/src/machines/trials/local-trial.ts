@@ -59,7 +59,7 @@ export class LocalTrial {
     const { hash } = wanted.release;
     // This comes first, because a replica that reports a stall passes the trial on to the next voter.
     if (!retries && (await shared.trialMarkers.wasInterrupted(facts, hash)))
-      return interrupted(shared.nodeId);
+      return interrupted(`the process of node ${shared.nodeId} ended during the trial`);
     await this.#machine.read(options);
     const checked = await this.check(wanted);
     if (checked.needsTrial !== true) return checked;
@@ -68,6 +68,9 @@ export class LocalTrial {
     const kept = this.#kept?.key === key ? this.#kept : undefined;
     if (kept !== undefined && kept.verdict.error === undefined) return kept.verdict;
     if (kept?.isSlow === true && !retries && shared.clock.monotonicMs() < kept.retryAtMs) return kept.verdict;
+    const runner = await shared.trialRecords.unfinishedBy(facts, hash);
+    if (!retries && runner !== undefined)
+      return interrupted(`node ${runner} began the trial, and has not finished it`);
     const isQuiet = kept?.isSlow === false;
     if (!isQuiet) {
       await this.#handOver();
@@ -76,8 +79,8 @@ export class LocalTrial {
         hash,
       });
     }
-    const verdict = await shared.trialMarkers.around(facts, hash, () =>
-      group.executor.between(() => this.#migrate(wanted, key)),
+    const verdict = await shared.trialRecords.around(facts, hash, () =>
+      shared.trialMarkers.around(facts, hash, () => group.executor.between(() => this.#migrate(wanted, key))),
     );
     if (verdict.error === undefined)
       shared.telemetry.log('info', 'the trial of a migration has passed', {
@@ -118,11 +121,11 @@ export class LocalTrial {
   }
 }
 
-const interrupted = (nodeId: number): SwitchTrial => ({
+const interrupted = (finding: string): SwitchTrial => ({
   version: 0,
   migrations: 0,
   isInterrupted: true,
   error:
-    `the process of node ${nodeId} ended during the trial. Its log shows whether it ran out of memory or time. ` +
+    `${finding}. Its log shows whether it ran out of memory or time. ` +
     'Deploy a corrected release, or repeat the trial with `gaios machine upgrade`',
 });
