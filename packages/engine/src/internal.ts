@@ -98,7 +98,7 @@ export type { TypedMachines } from './audits/types.ts';
 export type { GroupCheckpoints } from './checkpoints/group-checkpoints.ts';
 export type { LogHold } from './checkpoints/types.ts';
 export { currentGroups, currentMembers } from './directory/members.ts';
-export { endOf } from './checkpoints/ahead-of-log.ts';
+export { endOf } from './recovery/bootstrap.ts';
 export { dataFolderOf, openCheckpoints } from './checkpoints/manager.ts';
 export { OfflineDirectory, OfflineState, usableCheckpoints } from './checkpoints/offline-replay.ts';
 export { groupsEntry, versionEntry, VERSIONS_SM_ID, whyTooOld } from './execution/declarations.ts';

@@ -119,6 +119,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     this.#node = makeNode(this);
     this.#metrics = metrics;
     this.telemetry = new Telemetry(this.#node, clock, options.logger, options.metrics);
+    if (clock === systemClock) this.telemetry.onWarning = warnProcess;
     this.#certificate = certificate;
   }
 
@@ -164,9 +165,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
   /** The admin port answers until everything else is closed, so that operators can see that this node is closing. */
   close(): Promise<void> {
     this.releaseCallbacks();
-    this.#closing ??= this.#close();
-    this.runtime.calls.isClosed = true;
-    return this.#closing;
+    return (this.#closing ??= this.#close());
   }
 
   /** The program has called the node, so the callbacks that wait until it has the node need not wait any longer. */
@@ -193,6 +192,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       replica?.emptied();
       throw error;
     }
+    this.runtime.sharedMachines.check(groupIdx, [machine]);
     group.audit.comparison.machines.changed();
     group.executor.machineAdded(machine);
     this.runtime.services.added(group, machine);
@@ -422,13 +422,9 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
 
   /** A node without a logger tells the process what needs a person. */
   #startWarnings(): void {
-    const { logs } = this.telemetry;
     const voters = this.runtime.group0?.members.filter(({ role }) => role === 'voter');
-    if (voters?.length === 2 && this.runtime.autopilot === undefined) {
-      if (logs) this.telemetry.log('warn', TWO_VOTERS, {});
-      else warnProcess(TWO_VOTERS);
-    }
-    if (logs) return;
+    if (voters?.length === 2 && this.runtime.autopilot === undefined) this.telemetry.warn(TWO_VOTERS);
+    if (this.telemetry.logs) return;
     this.#stopWarnings = warnOfNotices(systemClock, () => [
       ...this.#own.notices.filter((notice) => notice !== EFFECTS_OFF),
       ...this.runtime.groups.all.flatMap(({ groupIdx, state: { state, reason } }) =>
@@ -449,7 +445,10 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     this.clients?.drain();
     const { archiver } = this.backups;
     try {
-      await this.runtime.close(archiver && (() => archiver.finish()));
+      const closed = this.runtime.close(archiver && (() => archiver.finish()));
+      // Only now, since the tasks of masters have run until here.
+      this.runtime.calls.isClosed = true;
+      await closed;
     } finally {
       this.backups.stopArchiving();
       await this.#threads?.close();

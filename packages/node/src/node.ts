@@ -597,7 +597,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * @throws GaiosError UNKNOWN_GROUP, MASTER_NOT_USED
    */
   getMaster(groupIdx: number): number {
-    return this.#changes.masterOf(groupIdx).known.node;
+    return this.getMasterWithVersion(groupIdx).node;
   }
 
   /**
@@ -605,19 +605,19 @@ export class Node extends GuardedEmitter implements NodeApi {
    * each new reign and each new process.
    */
   getMasterWithVersion(groupIdx: number): KnownMaster {
-    return this.#changes.masterOf(groupIdx).known;
+    return this.#changes.masterOf(groupIdx)?.known ?? { node: 0, version: 0 };
   }
 
   /**
    * Whether this process is master of a group at this moment: it holds the lease at the ballot that is recorded in the
    * log, and `onMasterChange` has been called. No other process gets true at the same time, as long as all clocks keep
    * `maxClockDriftPpm`. The answer holds for the moment of the call only. Use `ifMasterVersion` for anything that must
-   * be fenced for longer.
+   * be fenced for longer. For a group that runs only on other nodes, the answer is false.
    * @throws GaiosError UNKNOWN_GROUP, MASTER_NOT_USED
    */
   isMaster(groupIdx: number): boolean {
     this.#assembly.releaseCallbacks();
-    return this.#changes.masterOf(groupIdx).isMine;
+    return this.#changes.masterOf(groupIdx)?.isMine ?? false;
   }
 
   /**
@@ -638,7 +638,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    */
   dropMaster(groupIdx: number): void {
     this.#changes.masterOf(groupIdx);
-    this.#calls.group(groupIdx).leadership.drop();
+    this.#calls.groupIfHere(groupIdx)?.leadership.drop();
   }
 
   /**
@@ -657,7 +657,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * and with `leaseReads` this node answers linearizable reads without asking the others.
    */
   holdsLease(groupIdx: number): boolean {
-    return this.#calls.group(groupIdx).leadership.holdsLease();
+    return this.#calls.groupIfHere(groupIdx)?.leadership.holdsLease() ?? false;
   }
 
   // Checkpoints
@@ -821,6 +821,8 @@ export class Node extends GuardedEmitter implements NodeApi {
    * Stops this node. It refuses new calls, gives calls under way up to `closeDrainMs` to finish, and rejects the rest
    * with CLOSED and their outcome. It hands over the groups that it leads, and closes transport and storage. May be
    * called more than once; never rejects.
+   *
+   * With `discover`, it first hands over its votes, and goes on serving meanwhile.
    */
   close(): Promise<void> {
     return this.#assembly.close();

@@ -84,9 +84,12 @@ export abstract class SnapshotStateMachine<R = unknown> extends StateMachine<R> 
     // If loading fails halfway, the state belongs to no instance.
     this.#loaded.delete(groupIdx);
     const loading = this.loadSnapshot(groupIdx, bytes, slices, at);
-    const note = (): void => void this.#loaded.set(groupIdx, instanceId);
-    // In plain JavaScript, it may have returned anything.
-    return typeof loading?.then === 'function' ? loading.then(note) : note();
+    // In plain JavaScript, it may have returned anything, also a sign of failure, which the caller checks.
+    const note = <T>(result: T): T => {
+      this.#loaded.set(groupIdx, instanceId);
+      return result;
+    };
+    return typeof loading?.then === 'function' ? loading.then(note) : note(loading);
   }
 }
 

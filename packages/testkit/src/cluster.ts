@@ -36,6 +36,8 @@ interface Life {
   /** The objects that it has made of released classes. */
   readonly machines: StateMachine[];
   node: Node | undefined;
+  /** One object that the user gives to several groups stays one object for the node. */
+  adapted?: WeakMap<StateMachine, StateMachine>;
   hasCrashed?: true;
   ended?(): void;
 }
@@ -598,11 +600,10 @@ export class TestCluster {
   #adapted(machine: StateMachine, life: Life): StateMachine {
     if (REPLICA in Object(machine)) return machine;
     if (EXAMINER in Object(machine)) return this.#files.adapt(machine, life);
-    return this.#stores.adapt(machine, {
-      ...life,
-      hasCrashed: () => life.hasCrashed === true,
-      takesTime: false,
-    });
+    const host = { ...life, hasCrashed: () => life.hasCrashed === true, takesTime: false };
+    const adapted = life.adapted?.get(machine) ?? this.#stores.adapt(machine, host);
+    if (adapted !== machine) (life.adapted ??= new WeakMap()).set(machine, adapted);
+    return adapted;
   }
 
   /** A module is built once, so a restart does not deploy an edit. */

@@ -114,6 +114,8 @@ const REJECTED_EVERY_MS = 10_000;
 export class Telemetry {
   /** Hears each event that is logged. It is no listener, since users may count and remove those. */
   onLogged: ((name: string, event: object) => void) | undefined;
+  /** Takes the place of the logger in `warn`, if the node has none. */
+  onWarning: ((message: string) => void) | undefined;
   readonly #emitter: Listeners;
   readonly #logger: Logger | undefined;
   readonly #metrics: Metrics | undefined;
@@ -170,6 +172,12 @@ export class Telemetry {
 
   log(level: LogLevel, message: string, facts?: Readonly<Record<string, unknown>>): void {
     this.#logger?.log(level, message, facts);
+  }
+
+  /** Logs a warning that a person must see, even if the node has no logger. */
+  warn(message: string, facts: Readonly<Record<string, unknown>> = {}): void {
+    if (this.#logger === undefined) this.onWarning?.(message);
+    else this.#logger.log('warn', message, facts);
   }
 
   get logs(): boolean {

@@ -4,24 +4,35 @@
  * by another cluster. Nothing tells which. So the state cannot be used, since it lacks what the log has under the same
  * instances. It cannot be deleted either, since it may be the last copy.
  *
- * There is one exception: a state that was loaded with a checkpoint. A machine that goes on while its checkpoint is
+ * There are two exceptions. One is a state that was loaded with a checkpoint. A machine that goes on while its checkpoint is
  * copied is at a later instance there than the checkpoint itself, and a slow disk may not have written the end of the
  * log yet. The node is then ahead of its log until it has learned that log. This is known as long as the checkpoint is
- * on this disk.
+ * on this disk. The other is the state of a machine without `removeGroup`, whose group has left this node and returns.
+ * The node has noted the end of the log that it deleted.
  */
 
 import { existsSync } from 'node:fs';
-import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import { GaiosError, SnapshotStateMachine, StateMachine } from '@gaios/sm-base';
 import type { StoredReplica } from '@gaios/core';
 import type { StoredCheckpoint } from '@gaios/checkpoint';
 import { checkpointInstanceOf, wrongAnswer } from '../api/machine-results.ts';
+import { endOf } from '../recovery/bootstrap.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 type Machines = Pick<CheckpointedGroup, 'groupIdx' | 'machines' | 'executor'>;
 
-/** The last instance of which this disk has anything; 0: the log is empty. */
-export const endOf = ({ stored, tail }: StoredReplica): number =>
-  Math.max(stored?.meta.chosenUpTo ?? 0, tail.at(-1)?.instanceId ?? 0);
+/** What the disk had of a group at the start of its replica. */
+export interface StoredGroup extends StoredReplica {
+  /** An earlier replica of the same group had the log up to here, and its machines have kept their files. */
+  readonly formerEnd?: number | undefined;
+}
+
+/** Whether the machine may keep files of a group that leaves its node, since it can neither delete nor move them. */
+export const keepsFiles = (machine: StateMachine): boolean =>
+  machine.removeGroup === undefined &&
+  machine.setAsideGroup === undefined &&
+  machine.getCheckpointInstanceId !== StateMachine.prototype.getCheckpointInstanceId &&
+  machine.getCheckpointInstanceId !== SnapshotStateMachine.prototype.getCheckpointInstanceId;
 
 /**
  * Refuses a machine that is added later and is ahead of the log, before anything else of the group knows it.
@@ -56,10 +67,10 @@ const aheadOfLog = (groupIdx: number, smId: number, instanceId: number): GaiosEr
  */
 export const machinesAhead = (
   { groupIdx, machines }: Machines,
-  stored: StoredReplica,
+  stored: StoredGroup,
   checkpoints: readonly StoredCheckpoint[],
 ): StateMachine[] => {
-  const end = endOf(stored);
+  const end = Math.max(endOf(stored), stored.formerEnd ?? 0);
   const loaded = checkpoints.flatMap(({ manifest }) => manifest.machines);
   return machines.users().filter((machine) => {
     const instanceId = checkpointInstanceOf(machine, groupIdx);

@@ -38,7 +38,8 @@ import { type EngineOptions, engineRows } from '../api/engine-options.ts';
 import type { CallOptions, DiskStatus } from '../api/types.ts';
 import { isByProgress, limited } from '../util/with-timeout.ts';
 import type { Telemetry } from '../api/telemetry.ts';
-import { checkAdded, endOf, machinesAhead, setAsideAhead } from './ahead-of-log.ts';
+import { endOf } from '../recovery/bootstrap.ts';
+import { checkAdded, keepsFiles, machinesAhead, setAsideAhead, type StoredGroup } from './ahead-of-log.ts';
 import type { CheckpointInfo, CheckpointStatus } from '../api/checkpoint-types.ts';
 import type { NewTemporaryFolder } from './creation.ts';
 import { GroupCheckpoints } from './group-checkpoints.ts';
@@ -197,13 +198,13 @@ export class CheckpointManager {
   }
 
   /** Call when a group begins to run, before it executes anything. */
-  add(group: CheckpointedGroup, stored: StoredReplica): void {
+  add(group: CheckpointedGroup, stored: StoredGroup): void {
     const { groupIdx } = group;
     const { telemetry } = this.#node;
     const lifecycle = new MachineLifecycle(group, telemetry, this.#mayOpen);
     const { opened } = lifecycle;
     this.#left.delete(groupIdx);
-    this.#begun.set(groupIdx, { lifecycle, end: endOf(stored) });
+    this.#begun.set(groupIdx, { lifecycle, end: Math.max(endOf(stored), stored.formerEnd ?? 0) });
     if (this.#shared !== undefined) {
       this.#groups.set(groupIdx, new GroupCheckpoints(this.#shared, group, stored, opened));
       return;
@@ -286,8 +287,8 @@ export class CheckpointManager {
     this.#closeMachines(groupIdx);
   }
 
-  /** Deletes everything that is kept of a destroyed group, before its log is deleted. */
-  async forget(groupIdx: number): Promise<void> {
+  /** Deletes everything that is kept of a destroyed group, before its log is deleted. Returns whether a machine may keep files. */
+  async forget(groupIdx: number): Promise<boolean> {
     // Waits only for a limited time for a machine that is giving its checkpoint, since it may never finish. A replay
     // must have ended.
     const group = this.#ending.get(groupIdx);
@@ -298,12 +299,15 @@ export class CheckpointManager {
     await group?.replay.stop();
     this.#shared?.aside.keepUnclaimed(groupIdx);
     await this.#deleting(groupIdx, () => this.#shared?.store.removeGroup(groupIdx));
-    const own = this.#begun.get(groupIdx)?.lifecycle.group;
+    let machines: readonly StateMachine[] | undefined = this.#begun
+      .get(groupIdx)
+      ?.lifecycle.group.machines.users();
     // If the group has not run since the start, an earlier process had begun to delete it. Machines that are still at work
     // get their call afterwards.
     if (![...this.#closing.keys()].some((each) => each.group.groupIdx === groupIdx))
-      await this.removeStates(groupIdx, () => own?.machines.users() ?? this.#machinesOf(groupIdx));
+      await this.removeStates(groupIdx, () => (machines ??= this.#machinesOf(groupIdx)));
     this.#begun.delete(groupIdx);
+    return machines?.some(keepsFiles) === true;
   }
 
   /** Deletes the checkpoint that an earlier process has received in part, for a group that does not run here. */

@@ -47,7 +47,9 @@ export const localCheckpoint = async (
       // The load verifies the checkpoint before it replaces anything.
       if (!mayDelete({ kind: 'state', isOutvoted }, { kind: 'successor', instanceId, isChecked: true }))
         await setAsideOutvoted(shared, group, machine);
-      await loadMachine(store, checkpoint, machine, slices, snapshots?.get(smId), at);
+      await loadMachine(store, checkpoint, machine, slices, snapshots?.get(smId), at, (message) =>
+        shared.telemetry.warn(message, { groupIdx: group.groupIdx, smId }),
+      );
     },
   }));
   return { base, state, loads: [...loads, ...newcomers(group.machines.users(), checkpoint)] };

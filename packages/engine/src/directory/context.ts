@@ -1,6 +1,6 @@
 /** What the classes of this folder share, and what they need from the rest of the node. */
 
-import type { GroupDirectory } from '@gaios/config-sm';
+import type { GroupDirectory, GroupEntry } from '@gaios/config-sm';
 import type { StoredReplica } from '@gaios/core';
 import type { GroupInfo } from '../api/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
@@ -17,6 +17,12 @@ export interface DirectoryContext extends NodeContext {
   readonly group0: Group0;
 }
 
+/** The log of a replica that is deleted. */
+export interface DroppedLog {
+  readonly gid: number;
+  readonly chosenUpTo: number;
+}
+
 /** Carries out what the directory means for this node. */
 export interface GroupHost {
   /** @throws what the user's `stateMachines` throws */
@@ -25,12 +31,14 @@ export interface GroupHost {
   started(group: Group): void;
   /** The group no longer runs. */
   ended(group: Group): void;
+  /** The group has ended here because of this entry, which its replica may not have reached. */
+  left(group: Group, entry: GroupEntry): void;
   /** Waits for the group's machines, but not for ever. Returns false if they are still busy. */
   idle(group: Group): Promise<boolean>;
   /** Waits for the group's machines as long as it takes, and deletes what they left. */
   outlast(group: Group): Promise<void>;
   /** Deletes everything that the disk has of the group. Calls `dropped` when that is durable. */
-  drop(groupIdx: number, dropped: () => void): Promise<void>;
+  drop(groupIdx: number, log: DroppedLog | undefined, dropped: () => void): Promise<void>;
   /** Deletes a checkpoint of the group that an earlier process has received in part. */
   dropPartial(groupIdx: number): void;
   /** The directory has a new entry for some group of the cluster. */

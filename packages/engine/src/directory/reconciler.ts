@@ -16,6 +16,7 @@ import type { Group } from '../group/group.ts';
 import type { EndCode } from '../group/types.ts';
 import {
   bootstrapOf,
+  endOf,
   foundedCount,
   initialCount,
   isSameIncarnation,
@@ -25,7 +26,7 @@ import {
 import type { GroupTable } from '../group/table.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { isShortage } from '../util/errors.ts';
-import type { GroupHost } from './context.ts';
+import type { DroppedLog, GroupHost } from './context.ts';
 
 export interface GroupReconcilerParts {
   readonly nodeId: number;
@@ -269,7 +270,8 @@ export class GroupReconciler {
     if (entry.state === 'destroyed') return void this.#failed.delete(groupIdx);
     if (disk !== undefined && hasLeft(entry, this.#parts.nodeId, disk.configuration)) {
       const isSettled = !this.#isRemovalUnreported(entry, disk.configuration);
-      if (this.#drop(groupIdx, { kind: 'removal', isSettled })) return;
+      const log = { gid: disk.gid, chosenUpTo: stored === undefined ? 0 : endOf(stored) };
+      if (this.#drop(groupIdx, { kind: 'removal', isSettled }, log)) return;
       // Only a group that runs can ask the members.
       this.#parts.reconcileLater(groupIdx);
     }
@@ -348,30 +350,31 @@ export class GroupReconciler {
     this.#numbers.set(groupIdx, group.view.numbers);
     this.#parts.table.delete(groupIdx);
     this.#parts.host.ended(group);
+    if (!isGone) this.#parts.host.left(group, entry);
     void this.#delete(group);
   }
 
   async #delete(group: Group): Promise<void> {
     const { groupIdx } = group;
     const { host, telemetry } = this.#parts;
-    if (await host.idle(group)) return void this.#drop(groupIdx, SETTLED);
+    if (await host.idle(group)) return void this.#drop(groupIdx, SETTLED, group.view);
     this.#lingering.add(groupIdx);
     const detail =
       'a state machine is still busy for a group that has ended: the next group with this index has to wait';
     telemetry.log('warn', detail, { groupIdx });
-    await new Promise<void>((resolve) => void this.#drop(groupIdx, SETTLED, resolve));
+    await new Promise<void>((resolve) => void this.#drop(groupIdx, SETTLED, group.view, resolve));
     await host.outlast(group);
     this.#lingering.delete(groupIdx);
     this.reconcile(groupIdx);
   }
 
   /** Returns false if the gate refuses. */
-  #drop(groupIdx: number, proof: Proof, dropped?: () => void): boolean {
+  #drop(groupIdx: number, proof: Proof, log?: DroppedLog, dropped?: () => void): boolean {
     if (!mayDelete({ kind: 'replica' }, proof)) return false;
     if (this.#parts.table.at(groupIdx) !== undefined)
       throw new InvariantViolation('a group is deleted only after it has ended', { groupIdx });
     this.#leaving.add(groupIdx);
-    void this.#parts.host.drop(groupIdx, () => {
+    void this.#parts.host.drop(groupIdx, log, () => {
       this.#onDisk.delete(groupIdx);
       this.#leaving.delete(groupIdx);
       this.reconcile(groupIdx);

@@ -96,3 +96,7 @@ export const isSameIncarnation = (
 /** The members of the initial groups, as the options name them. */
 export const initialMembers = ({ nodes }: Pick<CheckedOptions, 'nodes'>): Member[] =>
   nodes.map((node) => ({ ...node, storageId: '' }));
+
+/** The last instance of which this disk has anything; 0: the log is empty. */
+export const endOf = ({ stored, tail }: StoredReplica): number =>
+  Math.max(stored?.meta.chosenUpTo ?? 0, tail.at(-1)?.instanceId ?? 0);

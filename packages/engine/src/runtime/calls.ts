@@ -76,6 +76,14 @@ export class Calls {
     throw this.#components.directory.absence(groupIdx);
   }
 
+  /** Undefined if the group exists, and does not run here. @throws GaiosError UNKNOWN_GROUP */
+  groupIfHere(groupIdx: number): Group | undefined {
+    const { groups, directory } = this.#components;
+    const group = groups.at(groupIdx);
+    if (group !== undefined || (Number.isInteger(groupIdx) && directory.exists(groupIdx))) return group;
+    throw directory.absence(groupIdx);
+  }
+
   propose<R = unknown>(
     groupIdx: number,
     value: Uint8Array,

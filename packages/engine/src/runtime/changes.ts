@@ -134,10 +134,11 @@ export class Changes {
     );
   }
 
-  masterOf(groupIdx: number): GroupMaster {
-    const { master } = this.#calls.group(groupIdx);
-    master.check();
-    return master;
+  /** Undefined if the group exists, and does not run here. @throws GaiosError UNKNOWN_GROUP, MASTER_NOT_USED */
+  masterOf(groupIdx: number): GroupMaster | undefined {
+    const master = this.#calls.groupIfHere(groupIdx)?.master;
+    if (master?.isUsed ?? this.#components.node.options.useMaster(groupIdx)) return master;
+    throw new GaiosError('MASTER_NOT_USED', undefined, { facts: { groupIdx } });
   }
 
   setMasterLease(groupIdx: number, leaseMs: number): void {
@@ -154,7 +155,8 @@ export class Changes {
   }
 
   async transferMaster(groupIdx: number, nodeId: number, options: CallOptions): Promise<void> {
-    const master = this.masterOf(groupIdx);
+    const { master } = this.#calls.group(groupIdx);
+    master.check();
     const refusal = this.#calls.group(groupIdx).refusal(false);
     if (refusal !== undefined) throw refusal;
     await master.transfer(nodeId, this.#calls.check(options));

@@ -20,6 +20,7 @@ import type { ProposalGate } from '../requests/proposal-gate.ts';
 import type { SlowProposals } from '../requests/slow-proposals.ts';
 import type { DiskSpace } from '../space/disk-space.ts';
 import type { Services } from './services.ts';
+import type { SharedMachines } from './shared-machines.ts';
 
 export interface Components {
   readonly node: NodeContext;
@@ -46,6 +47,7 @@ export interface Components {
   /** Undefined without the option `discover`. */
   readonly autopilot: Autopilot | undefined;
   /** With `discover`: the peers that are down, and have a vote in no group. */
+  readonly sharedMachines: SharedMachines;
   readonly absentLearners: readonly number[];
   /** A write or read of the log has failed. */
   storageFailed(error: unknown): void;

@@ -1,15 +1,16 @@
 /** Makes the groups that the directory wants on this node, and tells the other components what becomes of them. */
 
 import type { CheckpointStore } from '@gaios/checkpoint';
-import type { Member, StoredReplica } from '@gaios/core';
+import { toTarget, type GroupEntry } from '@gaios/config-sm';
+import { memberOf, type Member, type StoredReplica } from '@gaios/core';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import { abandon } from '../api/hooks.ts';
 import { whatIs } from '../api/option-rows.ts';
 import { invalidOptions } from '../api/options.ts';
-import type { GroupInfo } from '../api/types.ts';
+import type { EngineEvents, GroupInfo } from '../api/types.ts';
 import { HashTurns } from '../util/hash-turns.ts';
 import { CheckpointMarker } from '../checkpoints/marker.ts';
-import type { GroupHost } from '../directory/context.ts';
+import type { DroppedLog, GroupHost } from '../directory/context.ts';
 import { budgetsOf } from '../group/budgets.ts';
 import { Group } from '../group/group.ts';
 import type { GroupListener, GroupShared } from '../group/types.ts';
@@ -22,7 +23,9 @@ import { LAST_WORK_MS, type Shutdown } from './shutdown.ts';
 
 /** The functions of the user and of the services that concern groups. */
 export interface GroupCallbacks
-  extends Pick<GroupListener, 'masterChanged' | 'membershipChanged'>, Pick<GroupShared, 'typedMachines'> {
+  extends Pick<GroupListener, 'masterChanged'>, Pick<GroupShared, 'typedMachines'> {
+  /** `ended` is the replica that the change has taken off this node. */
+  readonly membershipChanged: (change: EngineEvents['membershipChange'][0], ended?: Group) => void;
   readonly stateMachines: (groupIdx: number, kind: string, life: number) => readonly StateMachine[];
   readonly groupChanged: (group: GroupInfo) => void;
 }
@@ -129,7 +132,9 @@ export class GroupLifecycle implements GroupHost, GroupListener {
     const group = new Group({ groupIdx, shared: this.#shared, bootstrap, tuning, machines, stored });
     const complete = services.hasAllMachines(groupIdx);
     if (complete !== undefined) void group.executor.restore(complete);
-    checkpoints.add(group, stored);
+    this.#components.sharedMachines.check(groupIdx, machines);
+    const gid = this.#components.directory.entryOf(groupIdx)?.gid;
+    checkpoints.add(group, { formerEnd: this.#formerEnd(groupIdx, gid), ...stored });
     healing.add(group);
     // An older checkpoint of group 0 does not name this group. A failing disk shows at the next checkpoint.
     if (bootstrap.life > 0 || groupIdx >= this.#founded) this.#store?.addGroup(groupIdx).catch(() => {});
@@ -161,6 +166,12 @@ export class GroupLifecycle implements GroupHost, GroupListener {
     this.#shutdown.check();
   }
 
+  left(group: Group, { groupIdx, members, version }: GroupEntry): void {
+    const { configuration } = group.membership.machine;
+    if (configuration.version > 0 && memberOf(configuration, this.#shared.nodeId) !== undefined)
+      this.#user.membershipChanged({ groupIdx, members: toTarget(members), version }, group);
+  }
+
   async idle(group: Group): Promise<boolean> {
     const { checkpoints } = this.#components;
     await this.#shutdown.limited(Promise.resolve(checkpoints.closed(group)), LAST_WORK_MS);
@@ -173,9 +184,14 @@ export class GroupLifecycle implements GroupHost, GroupListener {
     await checkpoints.removeStates(group.groupIdx, () => group.machines.users());
   }
 
-  async drop(groupIdx: number, dropped: () => void): Promise<void> {
-    const { checkpoints, driver } = this.#components;
-    await checkpoints.forget(groupIdx);
+  async drop(groupIdx: number, log: DroppedLog | undefined, dropped: () => void): Promise<void> {
+    const { checkpoints, driver, peers } = this.#components;
+    const keepsFiles = await checkpoints.forget(groupIdx);
+    if (keepsFiles && log !== undefined && log.chosenUpTo > this.#formerEnd(groupIdx, log.gid)) {
+      // The record is written in the commit that deletes the log.
+      const { formerLogs } = peers.record.past;
+      peers.record.change({ formerLogs: { ...formerLogs, [groupIdx]: [log.gid, log.chosenUpTo] } });
+    }
     driver.commits.gatherDrop(groupIdx, dropped);
     driver.begin();
   }
@@ -248,6 +264,12 @@ export class GroupLifecycle implements GroupHost, GroupListener {
   }
 
   // ---------------------------------------------------------------- inside
+
+  /** The end of a log of this very group that was deleted here, while a machine kept its files. 0: there was none. */
+  #formerEnd(groupIdx: number, gid: number | undefined): number {
+    const [formerGid, end = 0] = this.#components.peers.record.past.formerLogs?.[groupIdx] ?? [];
+    return formerGid === gid ? end : 0;
+  }
 
   #countGroups(): void {
     const { groups, node } = this.#components;

@@ -17,8 +17,7 @@ export class ReportedVersions {
   }
 
   /** Returns false if this version or a later one was reported before. */
-  add(groupIdx: number, version: number): boolean {
-    const group = this.#groupAt(groupIdx);
+  add(groupIdx: number, version: number, group = this.#groupAt(groupIdx)): boolean {
     if (group === undefined) return true;
     const { life } = group.bootstrap;
     const { gid } = group.membership.machine.configuration;

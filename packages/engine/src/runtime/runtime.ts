@@ -43,6 +43,7 @@ import { GroupLifecycle, type GroupCallbacks, type StoredGroups } from './group-
 import { Inbound } from './inbound.ts';
 import { groupThatNeeds, lostQuorumLines } from './quorums.ts';
 import type { Services, ServicesContext } from './services.ts';
+import { SharedMachines } from './shared-machines.ts';
 import { Shutdown } from './shutdown.ts';
 
 export interface RuntimeParts<S extends Services> extends GroupCallbacks, StoredGroups, CheckpointFiles {
@@ -115,6 +116,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   readonly autopilot: Autopilot | undefined;
   readonly calls: Calls;
   readonly changes: Changes;
+  readonly sharedMachines: SharedMachines;
   readonly #inbound = new Inbound(this);
   readonly #shutdown = new Shutdown(this);
   readonly #lifecycle: GroupLifecycle;
@@ -130,6 +132,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     this.ports = ports;
     this.telemetry = telemetry;
     this.node = node;
+    this.sharedMachines = new SharedMachines(telemetry);
     this.calls = new Calls(this);
     this.changes = new Changes(this, this.calls);
 

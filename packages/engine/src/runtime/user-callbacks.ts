@@ -37,9 +37,9 @@ export const userCallbacks = (
       onMaster.call(groupIdx, [groupIdx, node, version]);
       telemetry.emit('masterChange', change);
     },
-    membershipChanged: (change) => {
+    membershipChanged: (change, ended) => {
       const { groupIdx, members, version } = change;
-      if (!memberships.add(groupIdx, version)) return;
+      if (!memberships.add(groupIdx, version, ended)) return;
       onMembership.call(groupIdx, [groupIdx, members, version]);
       telemetry.emit('membershipChange', change);
     },

@@ -217,7 +217,7 @@ export class ThreadMachine extends StateMachine {
           next: () => pieces.next(),
         });
         try {
-          await loaded;
+          return await loaded;
         } finally {
           await pieces.return?.();
         }

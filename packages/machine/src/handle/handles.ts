@@ -1,6 +1,6 @@
 /** The handles of one node or client. Those for the same machine share a session, so a handle is cheap to make. */
 
-import { GaiosError, RESERVED_SM_ID } from '@gaios/sm-base';
+import { GaiosError, RESERVED_SM_ID, SMCtx } from '@gaios/sm-base';
 import { staticGroupsOf } from '../protocol/classes.ts';
 import type { AnyMachine, MachineClass } from '../protocol/members.ts';
 import { isProbe } from '../protocol/probes.ts';
@@ -43,6 +43,9 @@ export interface HandlesParts {
   readonly refused?: () => void;
   readonly tracing?: OpenTelemetryApi | undefined;
 }
+
+const NO_SM_CTX =
+  'a handle takes an smId, not an SMCtx, since its calls may be executed on another node. Use the result of the call, or pass the SMCtx to `node.propose`';
 
 export class Handles {
   readonly #parts: HandlesParts;
@@ -160,6 +163,7 @@ export class Handles {
     const smId = typeof machine === 'number' ? machine : machine?.smId;
     if (!Number.isInteger(smId) || smId < 1 || smId >= RESERVED_SM_ID)
       throw new GaiosError('INVALID_ARGUMENT', `smId must be an integer from 1 to ${RESERVED_SM_ID - 1}`);
+    if (machine instanceof SMCtx) throw new GaiosError('INVALID_ARGUMENT', NO_SM_CTX);
     const { groupsOf, derivesKeys } = this.#parts;
     const name = typeof machine === 'number' ? `machine ${smId}` : machine.name;
     const declared = staticGroupsOf(machine) || groupsOf(smId);

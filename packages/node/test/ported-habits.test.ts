@@ -1,0 +1,142 @@
+/** Habits of programs that come from phxpaxos, and groups that leave their nodes. */
+
+import { json } from 'node:stream/consumers';
+import { afterEach, expect, test } from '@jest/globals';
+import { SMCtx, SnapshotStateMachine, StateMachine } from '@gaios/sm-base';
+import { TestCluster } from '../../testkit/src/cluster.ts';
+
+class Countdown extends SnapshotStateMachine {
+  smId = 1;
+  count = 0;
+  execute() {
+    return --this.count;
+  }
+  query() {
+    return this.count;
+  }
+  beginSnapshot() {
+    const copy = Buffer.from(`${this.count}`);
+    async function* bytes() {
+      yield await Promise.resolve(copy);
+    }
+    return { bytes: bytes(), abort() {} };
+  }
+  async loadSnapshot(_, bytes) {
+    return (this.count = await json(bytes));
+  }
+}
+
+let cluster;
+let warnings;
+afterEach(() => cluster.close());
+
+const start = async (options) => {
+  warnings = [];
+  const logger = { log: (level, message) => level === 'warn' && warnings.push(message) };
+  cluster = await TestCluster.start({ node: { logger }, ...options });
+};
+const propose = async (nodeId, groupIdx) =>
+  (await cluster.complete(cluster.node(nodeId).propose(groupIdx, Uint8Array.of(1), 1))).result;
+const create = (groupIdx, members) =>
+  cluster.complete(cluster.node(1).createGroup({ groupIdx, members, kind: '' }));
+
+test.each([
+  [true, 1],
+  [false, 0],
+])('one object for all groups: %s gives %d warning, and the node runs', async (isShared, count) => {
+  const one = new Countdown();
+  await start({ voters: 1, groupCount: 3, stateMachines: () => [isShared ? one : new Countdown()] });
+  expect(await propose(1, 2)).toBe(-1);
+  expect(warnings.filter((each) => each.includes('the same object'))).toHaveLength(count);
+});
+
+test.each([false, -1, 1])(
+  'a load that returns %s without reading stalls until it succeeds',
+  async (result) => {
+    let fails = true;
+    class Ported extends Countdown {
+      loadSnapshot(...given) {
+        return fails ? result : super.loadSnapshot(...given);
+      }
+    }
+    await start({ voters: 1, stateMachines: () => [new Ported()] });
+    await propose(1, 0);
+    await cluster.complete(cluster.node(1).checkpoint(0));
+    await cluster.restart(1);
+    await cluster.advance(5_000);
+    await expect(propose(1, 0)).rejects.toThrow('has not loaded the checkpoint');
+    fails = false;
+    await cluster.advance(60_000);
+    // This load returns its state, which looks like a failure, too.
+    expect(await propose(1, 0)).toBe(-2);
+    expect(warnings).toContainEqual(expect.stringContaining('returned -1, which counts as a success'));
+  },
+);
+
+test('a handle refuses an SMCtx', async () => {
+  await start({ voters: 1 });
+  expect(() => cluster.node(1).stateMachine(new SMCtx(1, {}))).toThrow('not an SMCtx');
+});
+
+test('a node is not the master of a group that runs elsewhere', async () => {
+  await start({});
+  await create(1, [2]);
+  const node = cluster.node(1);
+  node.dropMaster(1);
+  expect([node.isMaster(1), node.holdsLease(1), node.getMaster(1)]).toEqual([false, false, 0]);
+  for (const groupIdx of [2, 0.5]) expect(() => node.isMaster(groupIdx)).toThrow('there is no group');
+});
+
+test('a node whose replica lags is told that it has left the group', async () => {
+  const told = [];
+  await start({
+    onMembershipChange: (nodeId, groupIdx, members) =>
+      nodeId === 3 && groupIdx === 1 && told.push(members.map((member) => member.nodeId)),
+    stateMachines: (_, nodeId) => [
+      Object.assign(new Countdown(), {
+        execute: () => nodeId === 3 && new Promise((done) => void cluster.clock.setTimer(900, done)),
+      }),
+    ],
+  });
+  await create(1, [1, 2, { nodeId: 3, role: 'learner' }]);
+  await propose(1, 1);
+  await cluster.complete(cluster.node(1).removeMember(1, 3));
+  await cluster.advance(5_000);
+  expect(told).toEqual([
+    [1, 2, 3],
+    [1, 2],
+  ]);
+});
+
+test('a machine without removeGroup goes on with its files when its group returns, but not in another group', async () => {
+  const files = new Map();
+  class OnDisk extends StateMachine {
+    smId = 1;
+    constructor(name) {
+      super();
+      this.file = files.get(name) ?? files.set(name, { instanceId: 0, count: 0 }).get(name);
+    }
+    execute(_, { instanceId }) {
+      this.file.instanceId = instanceId;
+      return ++this.file.count;
+    }
+    getCheckpointInstanceId() {
+      return this.file.instanceId;
+    }
+  }
+  await start({
+    stateMachines: (groupIdx, nodeId, _, life) => [new OnDisk(`${nodeId}/${groupIdx}/${nodeId < 3 && life}`)],
+  });
+  await create(1, [1, 2, 3]);
+  await propose(3, 1);
+  await cluster.complete(cluster.node(1).removeMember(1, 3));
+  await cluster.advance(3_000);
+  await propose(1, 1);
+  await cluster.restart(3);
+  await cluster.complete(cluster.node(1).addMember(1, 3, cluster.addressOf(3)));
+  expect(await propose(3, 1)).toBe(3);
+
+  await cluster.complete(cluster.node(1).destroyGroup(1));
+  await create(1, [1, 2, 3]);
+  await expect(propose(3, 1)).rejects.toMatchObject({ cause: { code: 'MACHINE_AHEAD_OF_LOG' } });
+});
