@@ -2171,6 +2171,9 @@ export namespace gaios {
             /** Facts loadSteps. */
             loadSteps: number;
 
+            /** Facts storedUpTo. */
+            storedUpTo: number;
+
             /**
              * Encodes the specified Facts message. Does not implicitly {@link gaios.v1.Facts.verify|verify} messages.
              * @param message Facts message or plain object to encode
@@ -2224,6 +2227,9 @@ export namespace gaios {
 
                 /** Facts loadSteps */
                 loadSteps?: number;
+
+                /** Facts storedUpTo */
+                storedUpTo?: number;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6724,6 +6730,18 @@ export namespace gaios {
             /** Presence groups. */
             groups: gaios.v1.GroupReport[];
 
+            /** Presence isEverywhere. */
+            isEverywhere: boolean;
+
+            /** Presence hasFixedMachines. */
+            hasFixedMachines: boolean;
+
+            /** Presence groupCount. */
+            groupCount: number;
+
+            /** Presence groupLimit. */
+            groupLimit: number;
+
             /**
              * Encodes the specified Presence message. Does not implicitly {@link gaios.v1.Presence.verify|verify} messages.
              * @param message Presence message or plain object to encode
@@ -6762,6 +6780,18 @@ export namespace gaios {
 
                 /** Presence groups */
                 groups?: gaios.v1.GroupReport.$Properties[];
+
+                /** Presence isEverywhere */
+                isEverywhere?: boolean;
+
+                /** Presence hasFixedMachines */
+                hasFixedMachines?: boolean;
+
+                /** Presence groupCount */
+                groupCount?: number;
+
+                /** Presence groupLimit */
+                groupLimit?: number;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6817,6 +6847,18 @@ export namespace gaios {
             /** GroupReport problem. */
             problem: string;
 
+            /** GroupReport gid. */
+            gid: number;
+
+            /** GroupReport isStalled. */
+            isStalled: boolean;
+
+            /** GroupReport machines. */
+            machines: string;
+
+            /** GroupReport returning. */
+            returning: number[];
+
             /**
              * Encodes the specified GroupReport message. Does not implicitly {@link gaios.v1.GroupReport.verify|verify} messages.
              * @param message GroupReport message or plain object to encode
@@ -6868,6 +6910,18 @@ export namespace gaios {
                 /** GroupReport problem */
                 problem?: string;
 
+                /** GroupReport gid */
+                gid?: number;
+
+                /** GroupReport isStalled */
+                isStalled?: boolean;
+
+                /** GroupReport machines */
+                machines?: string;
+
+                /** GroupReport returning */
+                returning?: number[];
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -6913,6 +6967,9 @@ export namespace gaios {
             /** Orders waitsFor. */
             waitsFor: string[];
 
+            /** Orders samples. */
+            samples: number[];
+
             /**
              * Encodes the specified Orders message. Does not implicitly {@link gaios.v1.Orders.verify|verify} messages.
              * @param message Orders message or plain object to encode
@@ -6954,6 +7011,9 @@ export namespace gaios {
 
                 /** Orders waitsFor */
                 waitsFor?: string[];
+
+                /** Orders samples */
+                samples?: number[];
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -5442,6 +5442,7 @@ export const gaios = $root.gaios = (() => {
              * @property {number} [bytesDone] Facts bytesDone
              * @property {number} [bytesTotal] Facts bytesTotal
              * @property {number} [loadSteps] Facts loadSteps
+             * @property {number} [storedUpTo] Facts storedUpTo
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -5555,6 +5556,14 @@ export const gaios = $root.gaios = (() => {
             Facts.prototype.loadSteps = 0;
 
             /**
+             * Facts storedUpTo.
+             * @member {number} storedUpTo
+             * @memberof gaios.v1.Facts
+             * @instance
+             */
+            Facts.prototype.storedUpTo = 0;
+
+            /**
              * Encodes the specified Facts message. Does not implicitly {@link gaios.v1.Facts.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Facts
@@ -5590,6 +5599,8 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 9, wireType 1 =*/73).double(message.bytesTotal);
                 if (message.loadSteps != null && $Object.hasOwnProperty.call(message, "loadSteps") && !$Object.is(message.loadSteps, 0))
                     writer.uint32(/* id 10, wireType 1 =*/81).double(message.loadSteps);
+                if (message.storedUpTo != null && $Object.hasOwnProperty.call(message, "storedUpTo") && !$Object.is(message.storedUpTo, 0))
+                    writer.uint32(/* id 11, wireType 1 =*/89).double(message.storedUpTo);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -5727,6 +5738,15 @@ export const gaios = $root.gaios = (() => {
                                 message.loadSteps = value;
                             else
                                 delete message.loadSteps;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.storedUpTo = value;
+                            else
+                                delete message.storedUpTo;
                             continue;
                         }
                     }
@@ -17320,6 +17340,10 @@ export const gaios = $root.gaios = (() => {
              * @property {gaios.v1.Phase} [phase] Presence phase
              * @property {Array.<number>} [unfit] Presence unfit
              * @property {Array.<gaios.v1.GroupReport.$Properties>} [groups] Presence groups
+             * @property {boolean} [isEverywhere] Presence isEverywhere
+             * @property {boolean} [hasFixedMachines] Presence hasFixedMachines
+             * @property {number} [groupCount] Presence groupCount
+             * @property {number} [groupLimit] Presence groupLimit
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -17394,6 +17418,38 @@ export const gaios = $root.gaios = (() => {
             Presence.prototype.groups = $util.emptyArray;
 
             /**
+             * Presence isEverywhere.
+             * @member {boolean} isEverywhere
+             * @memberof gaios.v1.Presence
+             * @instance
+             */
+            Presence.prototype.isEverywhere = false;
+
+            /**
+             * Presence hasFixedMachines.
+             * @member {boolean} hasFixedMachines
+             * @memberof gaios.v1.Presence
+             * @instance
+             */
+            Presence.prototype.hasFixedMachines = false;
+
+            /**
+             * Presence groupCount.
+             * @member {number} groupCount
+             * @memberof gaios.v1.Presence
+             * @instance
+             */
+            Presence.prototype.groupCount = 0;
+
+            /**
+             * Presence groupLimit.
+             * @member {number} groupLimit
+             * @memberof gaios.v1.Presence
+             * @instance
+             */
+            Presence.prototype.groupLimit = 0;
+
+            /**
              * Encodes the specified Presence message. Does not implicitly {@link gaios.v1.Presence.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Presence
@@ -17420,6 +17476,14 @@ export const gaios = $root.gaios = (() => {
                 if (message.groups != null && message.groups.length)
                     for (let i = 0; i < message.groups.length; ++i)
                         $root.gaios.v1.GroupReport.encode(message.groups[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.isEverywhere != null && $Object.hasOwnProperty.call(message, "isEverywhere") && message.isEverywhere !== false)
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.isEverywhere);
+                if (message.hasFixedMachines != null && $Object.hasOwnProperty.call(message, "hasFixedMachines") && message.hasFixedMachines !== false)
+                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.hasFixedMachines);
+                if (message.groupCount != null && $Object.hasOwnProperty.call(message, "groupCount") && message.groupCount !== 0)
+                    writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.groupCount);
+                if (message.groupLimit != null && $Object.hasOwnProperty.call(message, "groupLimit") && message.groupLimit !== 0)
+                    writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.groupLimit);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -17513,6 +17577,42 @@ export const gaios = $root.gaios = (() => {
                             message.groups.push($root.gaios.v1.GroupReport.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isEverywhere = value;
+                            else
+                                delete message.isEverywhere;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasFixedMachines = value;
+                            else
+                                delete message.hasFixedMachines;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.groupCount = value;
+                            else
+                                delete message.groupCount;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.groupLimit = value;
+                            else
+                                delete message.groupLimit;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -17547,6 +17647,10 @@ export const gaios = $root.gaios = (() => {
              * @property {boolean} [isSmall] GroupReport isSmall
              * @property {boolean} [hasOldAddress] GroupReport hasOldAddress
              * @property {string} [problem] GroupReport problem
+             * @property {number} [gid] GroupReport gid
+             * @property {boolean} [isStalled] GroupReport isStalled
+             * @property {string} [machines] GroupReport machines
+             * @property {Array.<number>} [returning] GroupReport returning
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -17575,6 +17679,7 @@ export const gaios = $root.gaios = (() => {
                 this.voters = [];
                 this.learners = [];
                 this.outgoing = [];
+                this.returning = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -17654,6 +17759,38 @@ export const gaios = $root.gaios = (() => {
             GroupReport.prototype.problem = "";
 
             /**
+             * GroupReport gid.
+             * @member {number} gid
+             * @memberof gaios.v1.GroupReport
+             * @instance
+             */
+            GroupReport.prototype.gid = 0;
+
+            /**
+             * GroupReport isStalled.
+             * @member {boolean} isStalled
+             * @memberof gaios.v1.GroupReport
+             * @instance
+             */
+            GroupReport.prototype.isStalled = false;
+
+            /**
+             * GroupReport machines.
+             * @member {string} machines
+             * @memberof gaios.v1.GroupReport
+             * @instance
+             */
+            GroupReport.prototype.machines = "";
+
+            /**
+             * GroupReport returning.
+             * @member {Array.<number>} returning
+             * @memberof gaios.v1.GroupReport
+             * @instance
+             */
+            GroupReport.prototype.returning = $util.emptyArray;
+
+            /**
              * Encodes the specified GroupReport message. Does not implicitly {@link gaios.v1.GroupReport.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.GroupReport
@@ -17687,6 +17824,14 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 8, wireType 0 =*/64).bool(message.hasOldAddress);
                 if (message.problem != null && $Object.hasOwnProperty.call(message, "problem") && message.problem !== "")
                     writer.uint32(/* id 9, wireType 2 =*/74).string(message.problem);
+                if (message.gid != null && $Object.hasOwnProperty.call(message, "gid") && !$Object.is(message.gid, 0))
+                    writer.uint32(/* id 10, wireType 1 =*/81).double(message.gid);
+                if (message.isStalled != null && $Object.hasOwnProperty.call(message, "isStalled") && message.isStalled !== false)
+                    writer.uint32(/* id 11, wireType 0 =*/88).bool(message.isStalled);
+                if (message.machines != null && $Object.hasOwnProperty.call(message, "machines") && message.machines !== "")
+                    writer.uint32(/* id 12, wireType 2 =*/98).string(message.machines);
+                if (message.returning != null && message.returning.length)
+                    writer.uint32(/* id 13, wireType 2 =*/106).uint32s(message.returning);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -17827,6 +17972,47 @@ export const gaios = $root.gaios = (() => {
                                 delete message.problem;
                             continue;
                         }
+                    case 10: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.gid = value;
+                            else
+                                delete message.gid;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isStalled = value;
+                            else
+                                delete message.isStalled;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.machines = value;
+                            else
+                                delete message.machines;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType === 2) {
+                                if (!(message.returning && message.returning.length))
+                                    message.returning = [];
+                                reader.uint32s(message.returning);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.returning && message.returning.length))
+                                message.returning = [];
+                            message.returning.push(reader.uint32());
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -17858,6 +18044,7 @@ export const gaios = $root.gaios = (() => {
              * @property {Array.<gaios.v1.StepReport.$Properties>} [steps] Orders steps
              * @property {number} [stepsLeft] Orders stepsLeft
              * @property {Array.<string>} [waitsFor] Orders waitsFor
+             * @property {Array.<number>} [samples] Orders samples
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -17886,6 +18073,7 @@ export const gaios = $root.gaios = (() => {
                 this.orders = [];
                 this.steps = [];
                 this.waitsFor = [];
+                this.samples = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -17941,6 +18129,14 @@ export const gaios = $root.gaios = (() => {
             Orders.prototype.waitsFor = $util.emptyArray;
 
             /**
+             * Orders samples.
+             * @member {Array.<number>} samples
+             * @memberof gaios.v1.Orders
+             * @instance
+             */
+            Orders.prototype.samples = $util.emptyArray;
+
+            /**
              * Encodes the specified Orders message. Does not implicitly {@link gaios.v1.Orders.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Orders
@@ -17971,6 +18167,8 @@ export const gaios = $root.gaios = (() => {
                 if (message.waitsFor != null && message.waitsFor.length)
                     for (let i = 0; i < message.waitsFor.length; ++i)
                         writer.uint32(/* id 6, wireType 2 =*/50).string(message.waitsFor[i]);
+                if (message.samples != null && message.samples.length)
+                    writer.uint32(/* id 7, wireType 2 =*/58).uint32s(message.samples);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18064,6 +18262,20 @@ export const gaios = $root.gaios = (() => {
                             if (!(message.waitsFor && message.waitsFor.length))
                                 message.waitsFor = [];
                             message.waitsFor.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType === 2) {
+                                if (!(message.samples && message.samples.length))
+                                    message.samples = [];
+                                reader.uint32s(message.samples);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.samples && message.samples.length))
+                                message.samples = [];
+                            message.samples.push(reader.uint32());
                             continue;
                         }
                     }

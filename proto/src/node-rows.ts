@@ -130,6 +130,7 @@ const factSpecs: Specs<FactMessageMap> = {
     bytesDone: counterIfAny,
     bytesTotal: counterIfAny,
     loadSteps: counterIfAny,
+    storedUpTo: counterIfAny,
   },
 };
 
@@ -307,9 +308,17 @@ const autopilotSpecs: Specs<AutopilotMessageMap> = {
         isSmall: flag,
         hasOldAddress: flag,
         problem: sentence,
+        gid,
+        isStalled: flag,
+        machines: sentence,
+        returning: nodes,
       }),
       0,
     ),
+    isEverywhere: flag,
+    hasFixedMachines: flag,
+    groupCount: unsigned32,
+    groupLimit: unsigned32,
   },
   Orders: {
     orders: list(
@@ -325,6 +334,7 @@ const autopilotSpecs: Specs<AutopilotMessageMap> = {
     steps: list(struct({ groupIdx: group, reason: sentence }), 0),
     stepsLeft: unsigned32,
     waitsFor: list(sentence, 0),
+    samples: list(group, 0),
   },
 };
 

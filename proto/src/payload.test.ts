@@ -242,11 +242,20 @@ describe('round trip', () => {
           isSmall: false,
           hasOldAddress: true,
           problem: 'no quorum',
+          gid: 2 ** 50,
+          isStalled: true,
+          machines: '1@2',
+          returning: [3],
         },
       ],
+      isEverywhere: true,
+      hasFixedMachines: true,
+      groupCount: 8,
+      groupLimit: 9,
     },
     {
       kind: 'Orders',
+      samples: [0, 7],
       orders: [
         {
           groupIdx: 0,

@@ -236,18 +236,15 @@ export class MembershipChanger {
     const steps = this.#steps(configuration, target, facts.leader);
     this.#expect(configuration, steps);
     const [step] = steps;
-    if (step === undefined) return this.#settle(configuration, facts);
+    if (step === undefined) {
+      const ready = target.map(({ nodeId }) => nodeId);
+      return this.#readmits(configuration, { ready }, facts) ? undefined : this.#settle(configuration, facts);
+    }
     // The leader does these steps by itself.
     if (step.kind === 'handOver' || step.kind === 'leaveJoint') {
       return this.#tell({ kind: 'leaderToAct', step: step.kind });
     }
-    if (this.#flight !== undefined) return;
-    const readmission = readmissionOf(configuration, step, facts, this.#options.request.readmit ?? []);
-    if (readmission !== undefined) {
-      this.#propose = readmission;
-      this.#flight = { fromVersion: configuration.version, retryAtMs: Infinity };
-      return;
-    }
+    if (this.#flight !== undefined || this.#readmits(configuration, step, facts)) return;
     // A disk that this change will readmit is like one that was never bound.
     const { force, readmit = [] } = this.#options.request;
     const formerDisks = (configuration.formerDisks ?? []).filter((disk) => !readmit.includes(disk));
@@ -260,6 +257,15 @@ export class MembershipChanger {
     this.#proposed.set(shapeOf(step), step.kind);
     this.#undecided.add(step.kind);
     this.#tell({ kind: 'proposing', step: step.kind, fromVersion });
+  }
+
+  /** Binds the former disk of one of these nodes, if the request allows that. Returns whether that is under way. */
+  #readmits(configuration: Configuration, nodes: Pick<Step, 'ready'>, facts: GroupFacts): boolean {
+    const readmission = readmissionOf(configuration, nodes, facts, this.#options.request.readmit ?? []);
+    if (readmission === undefined) return false;
+    if (this.#flight === undefined) this.#propose = readmission;
+    this.#flight ??= { fromVersion: configuration.version, retryAtMs: Infinity };
+    return true;
   }
 
   /**

@@ -22,6 +22,8 @@ export interface FactMessageMap {
     readonly bytesTotal?: number | undefined;
     /** Counts the work of those loads that does not show in `bytesDone`. Since 0.5.0. */
     readonly loadSteps?: number | undefined;
+    /** A replica that its code stalls has stored the log up to here as chosen. Only with `discover`, since 0.10.0. */
+    readonly storedUpTo?: number | undefined;
   };
 }
 

@@ -126,12 +126,12 @@ export const rebindingOf = (from: Configuration, nodeId: number, storageId: stri
 };
 
 /**
- * Binds the former disk of a node that is to vote with this step; undefined: no such node is ready. The node must have
+ * Binds the former disk of one of the nodes in `ready`; undefined: no such node is ready. The node must have
  * executed the present configuration. Before that, old news of its removal could still make it delete its replica.
  */
 export const readmissionOf = (
   from: Configuration,
-  { ready }: Step,
+  { ready }: Pick<Step, 'ready'>,
   { nodes }: GroupFacts,
   allowed: readonly string[],
 ): ConfigurationChange | undefined => {

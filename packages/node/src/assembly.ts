@@ -67,6 +67,7 @@ import { warnOfNotices, warnProcess } from './process-warnings.ts';
 import { findReader } from './readers.ts';
 import { releasedMachines, type OpenedRelease } from './releases.ts';
 import { openWatchdog } from './start/open-watchdog.ts';
+import { StopRequest } from './start/stop-request.ts';
 import { startWorker } from './threads.ts';
 import { version as gaiosVersion } from './version.ts';
 
@@ -76,6 +77,10 @@ const EFFECTS_OFF =
 
 const TWO_VOTERS =
   'this cluster has two voters, so it stops if either of them fails. Add a third (docs/membership.md, "Add a node")';
+
+const NO_PLACEMENT =
+  'with more nodes than `replicas`, as in a rollout, a node runs only some of the groups. `propose`, `read` and the machines of this process then miss the others. ' +
+  "Set the option `placement` to 'everywhere', or to 'spread' if you use only handles (docs/scaling.md, \"Choosing a placement\")";
 
 /** The options whose objects stay the program's own, since they have methods and a state. The others are copied. */
 const SHARED_OPTIONS = ['logger', 'metrics', 'tracing', 'ports'];
@@ -105,8 +110,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
   #headroom: Headroom | undefined;
   #threads: ThreadPool | undefined;
   #stopWarnings: (() => void) | undefined;
-  /** Ends the wait for the signal to stop. */
-  #stopListening: (() => void) | undefined;
+  /** Set with the option `discover`. */
+  #stopRequest: StopRequest | undefined;
   #closing: Promise<void> | undefined;
 
   private constructor(
@@ -128,6 +133,20 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     given: NodeOptions,
     makeNode: (assembly: Assembly) => N,
   ): Promise<N> {
+    const stopRequest = given?.discover === undefined ? undefined : new StopRequest(given);
+    try {
+      return await Assembly.#open(given, makeNode, stopRequest);
+    } catch (error) {
+      stopRequest?.close();
+      throw error;
+    }
+  }
+
+  static async #open<N extends AssembledNode>(
+    given: NodeOptions,
+    makeNode: (assembly: Assembly) => N,
+    stopRequest: StopRequest | undefined,
+  ): Promise<N> {
     const { options, checked, release, certificate } = await checkStart(copyOf(given, SHARED_OPTIONS));
     const logger = options.logger && guardLogger(options.logger);
     const users = options.metrics && guardMetrics(options.metrics, logger);
@@ -135,6 +154,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     // From here on, and in transport and storage, only the guarded ones are known.
     const quiet = { ...options, logger, metrics: metrics.port };
     const assembly = new Assembly(quiet, metrics, certificate, makeNode);
+    assembly.#stopRequest = stopRequest;
     const whyUnknown: Runtime['whyUnknown'] = (peer) => assembly.runtime?.whyUnknown(peer);
     const tls = certificate?.tls;
     const found =
@@ -148,7 +168,6 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       await assembly.#start({ ...quiet, ...place }, { ...checked, ...place }, ports, release, found);
     } catch (error) {
       metrics.stop();
-      assembly.#stopListening?.();
       assembly.#headroom?.close();
       void assembly.backups?.close();
       assembly.backups?.stopArchiving();
@@ -252,7 +271,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
         tls,
         release,
         telemetry: this.telemetry,
-        signal: signalOf(options),
+        signal: signalOf(options) ?? this.#stopRequest?.signal,
         onWait,
       });
     } catch (error) {
@@ -373,7 +392,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       });
     await this.runtime.start();
     const { autopilot } = this.runtime;
-    this.#stopListening = autopilot && found?.onStop(() => autopilot.handOver());
+    this.#stopRequest?.attach(autopilot);
     this.#metrics.start({
       ...ports,
       readGauges: () => [
@@ -394,7 +413,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       this.runtime.services.perform(each[0], each[1], each[2], each[3]);
     if (autopilot !== undefined) {
       const stopWatching = watchWait(() => autopilot.whyJoining, checked, ports.clock, this.telemetry);
-      const signal = signalOf(options);
+      const signal =
+        signalOf(options) ?? (autopilot.whyJoining === undefined ? undefined : this.#stopRequest?.signal);
       const aborted = signal === undefined ? [] : [signal.aborted || once(signal, 'abort')];
       await Promise.race([autopilot.joined(), ...aborted]).finally(stopWatching);
       // A platform may take the end of the start for readiness, and this node will never be ready.
@@ -402,8 +422,9 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       if (storageError instanceof Error) throw storageError;
       if (found?.isRestored === true && this.backups.archiver !== undefined)
         await this.backups.awaitFirst(signal);
-      if (signal?.aborted === true) await autopilot.handOver();
+      if (signal?.aborted === true) await autopilot.handOver('close');
       signal?.throwIfAborted();
+      this.#warnOfPlacement();
     }
     this.clients = options.clients && new ClientPort(this.runtime, options.clients, gaiosVersion);
     if (this.clients !== undefined) await this.clients.open(options.ports?.clients);
@@ -420,6 +441,15 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     callbacks.nodeRuns(ports.clock);
   }
 
+  #warnOfPlacement(): void {
+    const { options, groups, directory } = this.runtime;
+    if (options.placement !== undefined || directory.machine.count < 2) return;
+    const hasMachineOnBytes = groups.all.some(({ machines }) =>
+      machines.users().some((each) => replicaOf(each) === undefined),
+    );
+    if (hasMachineOnBytes) this.telemetry.warn(NO_PLACEMENT);
+  }
+
   /** A node without a logger tells the process what needs a person. */
   #startWarnings(): void {
     const voters = this.runtime.group0?.members.filter(({ role }) => role === 'voter');
@@ -430,12 +460,13 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       ...this.runtime.groups.all.flatMap(({ groupIdx, state: { state, reason } }) =>
         state === 'stalled' || state === 'stopped' ? `group ${groupIdx} is ${state}: ${reason}` : [],
       ),
+      ...(this.runtime.autopilot?.quorumLines ?? []),
     ]);
   }
 
   async #close(): Promise<void> {
-    if (this.runtime.autopilot !== undefined) await this.runtime.autopilot.handOver();
-    this.#stopListening?.();
+    if (this.runtime.autopilot !== undefined) await this.runtime.autopilot.handOver('close');
+    this.#stopRequest?.close();
     const backupsEnded = this.backups.close();
     this.purges.close();
     this.#certificate?.stop();

@@ -110,8 +110,9 @@ export class Node extends GuardedEmitter implements NodeApi {
    * Opens the data folder, joins all groups, and resolves when the state machines have executed the log that this node
    * has on disk. The groups may not have a leader yet; `waitFor({ groupIdx, leader: true })` waits for one.
    *
-   * With `discover`, a node on an empty folder first waits until it has joined or founded a cluster, and has taken the
-   * votes that were waiting for it. That has no time limit. The log, or a warning of the process, says what it waits for.
+   * With `discover`, a node on an empty folder first waits until it has joined or bootstrapped a cluster, has shown that
+   * it can run the groups, and has taken the votes that were waiting for it. That has no time limit, and SIGTERM ends it with
+   * ABORTED. The log, or a warning of the process, says what it waits for.
    *
    * Rejects with INVALID_OPTIONS (`facts.violations` lists everything that is wrong), or with an error of the storage
    * or the transport (STORAGE_*, TRANSPORT_*), for example if the log is damaged.
@@ -416,6 +417,8 @@ export class Node extends GuardedEmitter implements NodeApi {
    */
   addStateMachine(groupIdx: number, machine: StateMachine): void {
     this.#assembly.addStateMachine(groupIdx, machine);
+    const { autopilot } = this.#runtime;
+    if (autopilot !== undefined) autopilot.hasFixedMachines = false;
   }
 
   // Membership

@@ -42,6 +42,7 @@ export interface TestClusterOptions {
   readonly node?: Partial<
     Pick<
       NodeOptions,
+      | 'placement'
       | 'performers'
       | 'holdUpgrades'
       | 'tuning'

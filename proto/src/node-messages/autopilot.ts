@@ -23,6 +23,14 @@ export interface GroupReport {
   readonly hasOldAddress: boolean;
   /** Why the last attempt at the group's order has failed, or ''. */
   readonly problem: string;
+  /** Gaios 0.9.0 sends none of the following fields, so its gid is 0. */
+  readonly gid: number;
+  /** All voters are stalled, and the leader only changes the members. */
+  readonly isStalled: boolean;
+  /** Names the machines that have executed something, with their versions. '' if there are none. */
+  readonly machines: string;
+  /** The learners whose disk has left the group before, and must be readmitted. */
+  readonly returning: readonly number[];
 }
 
 /** Asks the leader of a group for a change of its members. */
@@ -40,10 +48,18 @@ export interface AutopilotMessageMap {
     /** '' if the node has no zone. */
     readonly zone: string;
     readonly phase: Phase;
-    /** The groups that cannot execute on the sender. */
+    /** The groups that cannot execute on the sender, or in which it is outvoted. */
     readonly unfit: readonly number[];
     /** The groups that the sender leads. Only the leader of group 0 is told. */
     readonly groups: readonly GroupReport[];
+    /** The sender's `placement` is 'everywhere'. Gaios 0.9.0 sends none of these last four fields. */
+    readonly isEverywhere: boolean;
+    /** The sender's program has not called `addStateMachine`. */
+    readonly hasFixedMachines: boolean;
+    /** The sender's option `groupCount`. */
+    readonly groupCount: number;
+    /** The sender can make the machines of new groups below this index. If it has failed at the index, that is in `unfit`. */
+    readonly groupLimit: number;
   };
   /** From the leader of group 0 to each node. */
   Orders: {
@@ -52,6 +68,8 @@ export interface AutopilotMessageMap {
     readonly phase: Phase;
     /** Why the receiver should not become ready, or stop, yet. '' if it may. */
     readonly heldFor: string;
+    /** The groups in which a new receiver must prove fit before it becomes ready. Since 0.10.0. */
+    readonly samples: readonly number[];
     /** The rest is for the status. */
     readonly steps: readonly { readonly groupIdx: number; readonly reason: string }[];
     readonly stepsLeft: number;

@@ -26,15 +26,29 @@ const warnOfExit = (): void =>
     'Gaios: the process exits while its node hands over its votes, so the cluster may lose data. Await node.close() before you call process.exit',
   );
 
-/** The listener comes first and only once. So it sees all others, and they find what they would find without it. */
+/**
+ * The listeners of signal-exit, which execa and others use. They do not handle the signal, but raise it again if nobody
+ * else listens. Its versions 4 and 3 publish their numbers here.
+ */
+const exitHookCount = (): number => {
+  const emitters = [
+    Reflect.get(globalThis, Symbol.for('signal-exit emitter')),
+    Reflect.get(process, '__signal_exit_emitter__'),
+  ] as ({ readonly count?: number } | undefined)[];
+  return emitters.reduce((sum, emitter) => sum + (emitter?.count ?? 0), 0);
+};
+
+/** The listener comes first, so it sees all others. Another one stays until the hand-over is over, so no exit hook finds itself alone. */
 const listen = (): Listener => {
   const nodes = new Set<HandOver>();
   const stop = async (): Promise<void> => {
-    const isHandled = process.listenerCount('SIGTERM') > 0;
-    process.once('exit', warnOfExit);
+    let isHandled = process.listenerCount('SIGTERM') > exitHookCount();
+    const repeated = (): void => void (isHandled = process.listenerCount('SIGTERM') > exitHookCount() + 1);
+    process.prependListener('SIGTERM', repeated).once('exit', warnOfExit);
     await Promise.allSettled([...nodes].map(async (handOver) => handOver()));
-    process.off('exit', warnOfExit);
-    if (!isHandled) process.kill(process.pid, 'SIGTERM');
+    process.off('SIGTERM', repeated).off('exit', warnOfExit);
+    // The warnings of the hand-over are printed in the next tick.
+    if (!isHandled) process.nextTick(() => process.kill(process.pid, 'SIGTERM'));
   };
   const listener = Object.assign(() => void stop(), { [NODES]: nodes });
   process.prependOnceListener('SIGTERM', listener);

@@ -101,6 +101,18 @@ class EngineRows {
     flag: ['count', 'with --discover: the number of voters of each group'],
   };
   /**
+   * With `discover`: which groups this node runs. With `spread`, it runs its share of them, and only handles reach the
+   * others. With `everywhere`, it runs every group, so `propose`, `read` and its own machines work on any number of nodes.
+   * Default `spread`.
+   */
+  placement: Row<'spread' | 'everywhere'> = {
+    check: must.beOneOf('spread', 'everywhere'),
+    flag: [
+      'text',
+      'with --discover: spread (a node runs its share of the groups) or everywhere (all groups)',
+    ],
+  };
+  /**
    * With `discover`: the `host:port` at which the other nodes reach this one. Default: the discovered address that
    * belongs to this computer, or else the computer's IP address with the port of `discover`.
    */

@@ -15,6 +15,7 @@ import { optionRelations, optionRows, type OptionName, type OptionRow, type Tuni
 /** The options as the rest of the package uses them. */
 export interface CheckedOptions extends Omit<Defaulted<typeof engineRows>, 'masterPriority' | 'useMaster'> {
   readonly discover: Discover | undefined;
+  readonly placement: EngineOptions['placement'];
   /** With `discover`, this is 0 and `nodes` is empty until the node has found its cluster. */
   readonly nodeId: number;
   readonly nodes: readonly (NodeAddress & { readonly role: 'voter' | 'learner' })[];
@@ -71,6 +72,7 @@ export const checkEngineOptions = <Options extends EngineOptions>(
   return {
     ...withDefaults(engineRows, options),
     discover: options.discover,
+    placement: options.placement,
     balanceMasters:
       options.balanceMasters ?? (options.discover !== undefined && (options.groupCount ?? 1) > 1),
     nodeId: options.nodeId ?? 0,
@@ -229,7 +231,7 @@ const checkDiscover = (options: EngineOptions, report: Report): void => {
 };
 
 const checkNodes = (options: EngineOptions, report: Report): void => {
-  for (const name of ['replicas', 'address'] as const)
+  for (const name of ['replicas', 'placement', 'address'] as const)
     if (options[name] !== undefined) report(name, options[name], 'has an effect only with `discover`');
   const nodes = options.nodes ?? [];
   if (nodes.length < 1 || nodes.length > NODES_MAX)

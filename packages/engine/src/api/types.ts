@@ -486,8 +486,8 @@ export interface GroupInfo extends GroupEntry {
 export interface NewGroup {
   /** 1 … 65535. */
   readonly groupIdx: number;
-  /** Nodes of group 0. A plain node id stands for a voter. */
-  readonly members: readonly (number | NewGroupMember)[];
+  /** Nodes of group 0. A plain node id stands for a voter. Default: the voters of group 0. */
+  readonly members?: readonly (number | NewGroupMember)[];
   /** Passed to `stateMachines` to choose the machines of the group. At most 64 characters. */
   readonly kind: string;
 }

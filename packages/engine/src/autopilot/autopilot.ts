@@ -3,45 +3,48 @@
  * its peers about itself, and if it leads group 0, it gives them their orders. It also holds up its own start and stop.
  */
 
-import { boundStorage, type Member } from '@gaios/core';
+import type { Member } from '@gaios/core';
 import { GaiosError, type Identity } from '@gaios/sm-base';
 import type { AutopilotStatus } from '../api/autopilot-types.ts';
 import type { CallOptions } from '../api/types.ts';
 import type { Startup } from '../discovery/startup.ts';
 import type { Due } from '../util/deadlines.ts';
-import { roundMs, validMs, type AutopilotContext } from './context.ts';
+import { roundMs, type AutopilotContext } from './context.ts';
+import { Fitness } from './fitness.ts';
+import { HandOver } from './hand-over.ts';
+import { Joining } from './joining.ts';
+import { LastOrders } from './last-orders.ts';
 import { LedGroups } from './led-groups.ts';
 import { Neighbours } from './neighbours.ts';
-import { Pilot, type Orders } from './pilot.ts';
+import { GroupPreparation } from './new-groups.ts';
+import { Pilot } from './pilot.ts';
 import { Roster, type Presence } from './roster.ts';
 import type { AutopilotMessage, Phase } from './messages.ts';
 
 /** How many times as often the rounds come while something is under way. */
 const HURRY = 10;
-/** How many times `handOverMs` a node waits whose stop would cost a group its quorum. */
-const PATIENCE = 4;
 /** The most groups that a node names as unfit. With more, it takes no group at all. */
 const UNFIT_MAX = 256;
-
-const STILL_NEEDED =
-  'this node stops with votes that no other node has taken, and a group has no quorum without it. Keep its data folder';
 
 export class Autopilot implements Due {
   dueMs = Infinity;
   heapIndex = -1;
+  /** The program has not called `addStateMachine`. */
+  hasFixedMachines = true;
+  readonly newGroups: GroupPreparation;
   readonly #context: AutopilotContext;
   readonly #roster: Roster;
+  readonly #orders: LastOrders;
+  readonly #fitness: Fitness;
+  readonly #joining: Joining;
   readonly #led: LedGroups;
   readonly #neighbours: Neighbours;
   /** Only while this node leads group 0. */
   #pilot: Pilot | undefined;
-  #orders: (Orders & { readonly atMs: number }) | undefined;
   #roundMs = -Infinity;
   /** What all peers were told last, as JSON, and when. */
   #told = { text: '', atMs: -Infinity };
-  /** Since when nothing has kept this new node from being ready. */
-  #isFreeSinceMs = Infinity;
-  #handOver: Promise<void> | undefined;
+  #handOver: HandOver | undefined;
   /** Each is called after every round, until it returns true. */
   #waiters: (() => boolean)[] = [];
   #isClosed = false;
@@ -59,7 +62,16 @@ export class Autopilot implements Due {
       () => this.hurry(),
       () => this.status.waitsFor,
     );
-    if (startup.isNew) peers.record.change({ isNew: true });
+    this.#orders = new LastOrders(context, this.#roster);
+    this.#fitness = new Fitness(context);
+    this.newGroups = new GroupPreparation(context, this.#roster);
+    const parts = {
+      roster: this.#roster,
+      orders: this.#orders,
+      fitness: this.#fitness,
+      newGroups: this.newGroups,
+    };
+    this.#joining = new Joining(context, parts, startup.isNew);
   }
 
   start(): void {
@@ -80,8 +92,9 @@ export class Autopilot implements Due {
     const {
       steps = [],
       stepsLeft = 0,
-      waitsFor = [`the leader of group 0 ${leader}`],
-    } = this.#freshOrders ?? {};
+      waitsFor: ofLeader = [`the leader of group 0 ${leader}`],
+    } = this.#orders.fresh ?? {};
+    const waitsFor = ofLeader.concat(this.newGroups.whyPostponed ?? []);
     const doing = stepsLeft > 0 ? 'working' : waitsFor.length > 0 ? 'waiting' : 'idle';
     const state = directory.machine.autopilot.isPaused ? 'paused' : doing;
     return {
@@ -99,49 +112,39 @@ export class Autopilot implements Due {
     return this.#neighbours.lines;
   }
 
+  /** Names the first group whose quorum has stopped. Without persistent disks, this node has its last copy. */
+  get quorumLines(): readonly string[] {
+    const stopped = this.#roster.absent.flatMap(({ nodeId, hasStopped }) => (hasStopped ? nodeId : []));
+    const group = this.#context.groups.all.find(({ quorum }) =>
+      quorum.waitsFor?.some((id) => stopped.includes(id)),
+    );
+    if (group === undefined) return [];
+    return [
+      `group ${group.groupIdx} has no quorum, because its voters have stopped. If their disks are gone, keep this node running (docs/self-managing.md, "Without persistent disks")`,
+    ];
+  }
+
   /** Why this node is not ready yet, if it is new. */
   get whyJoining(): string | undefined {
-    if (this.#context.peers.record.past.isNew !== true) return undefined;
-    const why = this.#whyNotFree ?? 'it makes sure that no other node has just failed';
-    return [`this node is new, and ${why}`, ...this.status.waitsFor].join('; ');
+    return this.#joining.isNew ? [this.#joining.why, ...this.status.waitsFor].join('; ') : undefined;
   }
 
-  /** Resolves when this node is not new any more, or needs a person in order to go on. */
+  /** Resolves when this node is not new any more, or needs its program in order to go on. */
   joined(): Promise<void> {
-    const { groups } = this.#context;
-    const isStuck = (): boolean =>
-      groups.all.some(({ isStopped, stall }) => isStopped || stall !== undefined);
-    return this.#until(() => this.whyJoining === undefined || isStuck());
+    return this.#until(() => !this.#joining.isNew || this.#joining.awaitsMachines);
   }
 
-  /** Announces that this node stops, and resolves when its votes have moved, or cannot. Never rejects. */
-  handOver(): Promise<void> {
-    const { clock, options, telemetry } = this.#context.node;
-    const beganMs = clock.monotonicMs();
-    const isOver = (): boolean => {
-      const nowMs = clock.monotonicMs();
-      const orders = this.#freshOrders;
-      if (orders?.phase === 'stopping' && orders.heldFor === '') return true;
-      if (this.#context.groups.at(0)?.isRemoved === true) return true;
-      // A quorum may soon be back, unless those who are missing have said that they stop.
-      const isRecent = nowMs < (this.#orders?.atMs ?? -Infinity) + options.tuning.silentAfterMs;
-      const mayReturn = isRecent && this.#roster.absent.some(({ hasStopped }) => !hasStopped);
-      if (!this.#mayGetOrders && !mayReturn) return true;
-      const limitMs = options.tuning.handOverMs * (this.#isNeeded ? PATIENCE : 1);
-      if (nowMs < beganMs + limitMs) return false;
-      const detail =
-        'this node stops before it has handed over all its votes. If that is usual, raise tuning.handOverMs';
-      telemetry.log('warn', detail, { waitsFor: orders?.heldFor });
-      return true;
-    };
-    if (this.#handOver !== undefined) return this.#handOver;
-    const warnIfNeeded = (): void => {
-      if (options.replicas > 1 && !this.#isClosed && this.#isNeeded) telemetry.log('warn', STILL_NEEDED);
-    };
-    this.#handOver = this.#until(isOver).then(warnIfNeeded);
+  /**
+   * Announces that this node stops, and resolves when its votes have moved, or cannot. A later call decides again, within
+   * the time that is left. Never rejects.
+   */
+  handOver(cause: 'signal' | 'close'): Promise<void> {
+    const isFirst = this.#handOver === undefined;
+    const handOver = (this.#handOver ??= new HandOver(this.#context, this.#roster, this.#orders));
+    handOver.isSignalled ||= cause === 'signal';
     // The peers must hear of the stop, even if there is nothing to wait for.
-    if (!this.#isClosed) this.onDue(beganMs);
-    return this.#handOver;
+    if (isFirst && !this.#isClosed) this.onDue(this.#context.node.clock.monotonicMs());
+    return this.#until(() => handOver.check());
   }
 
   /** Rejects as `Node.propose` does. */
@@ -157,9 +160,10 @@ export class Autopilot implements Due {
     if (message.kind === 'Presence') {
       this.#roster.heard(from, message, nowMs);
       this.#neighbours.heard(from.nodeId, message.address);
+      if (message.groupCount > this.newGroups.limit) this.newGroups.heard(message.groupCount);
       if (this.#pilot !== undefined && message.phase !== 'serving') this.hurry();
     } else if (from.nodeId === this.#context.groups.at(0)?.view.leader) {
-      this.#orders = { atMs: nowMs, ...message };
+      this.#orders.received(message, nowMs);
       this.#led.obey(message.orders);
       if (this.#isBusy) this.hurry();
     }
@@ -187,72 +191,30 @@ export class Autopilot implements Due {
     node.deadlines.set(this, nowMs + intervalMs);
     this.#roster.update(members, watchedMs);
     this.#neighbours.round(nowMs);
+    this.#fitness.update();
+    this.#led.attendToStalls();
     this.#tell(zero?.view.leader ?? 0, nowMs);
     this.#pilot = zero?.leads === true ? (this.#pilot ?? new Pilot(this.#context, this.#roster)) : undefined;
     this.#giveOrders(members, nowMs);
-    if (this.#freshOrders === undefined) this.#led.obey([]);
-    this.#checkJoined(nowMs);
+    if (this.#orders.fresh === undefined) this.#led.obey([]);
+    if (this.#phase === 'new') this.#joining.check(nowMs);
     this.#wake();
     if (this.#isBusy) this.hurry();
   }
 
   get #phase(): Phase {
     if (this.#handOver !== undefined) return 'stopping';
-    return this.#context.peers.record.past.isNew === true ? 'new' : 'serving';
-  }
-
-  get #freshOrders(): (Orders & { readonly atMs: number }) | undefined {
-    const { clock, options } = this.#context.node;
-    return clock.monotonicMs() < (this.#orders?.atMs ?? -Infinity) + validMs(options.tuning)
-      ? this.#orders
-      : undefined;
-  }
-
-  /** Without a quorum in group 0, or with a leader that runs without `discover`, there will be none. */
-  get #mayGetOrders(): boolean {
-    const zero = this.#context.groups.at(0);
-    if (zero === undefined || zero.isStopped || zero.quorum.waitsFor !== undefined) return false;
-    const leader = zero.members.find(({ nodeId }) => nodeId === zero.view.leader);
-    const { state, phase } =
-      leader === undefined ? { state: 'down', phase: undefined } : this.#roster.factsOf(leader);
-    return state !== 'up' || phase !== undefined;
-  }
-
-  /** Whether this node votes in a group that has no majority of voters which are up and do not stop. */
-  get #isNeeded(): boolean {
-    const { groups, node } = this.#context;
-    const needs = (side: readonly Member[] = []): boolean => {
-      const voters = side.filter(({ role }) => role === 'voter');
-      const staying = voters.filter((voter) => this.#roster.factsOf(voter).state === 'up');
-      return voters.some(({ nodeId }) => nodeId === node.nodeId) && staying.length * 2 <= voters.length;
-    };
-    return groups.all.some(
-      ({ view: { configuration } }) => needs(configuration.members) || needs(configuration.outgoing),
-    );
+    return this.#joining.isNew ? 'new' : 'serving';
   }
 
   get #isBusy(): boolean {
-    return this.#waiters.length > 0 || this.#led.isBusy || (this.#freshOrders?.stepsLeft ?? 0) > 0;
-  }
-
-  get #whyNotFree(): string | undefined {
-    const { node, directory, groups } = this.#context;
-    const orders = this.#freshOrders;
-    const executed = groups.at(0)?.membership.machine.configuration;
-    const isCurrent = executed !== undefined && boundStorage(executed, node.nodeId) === node.self.storageId;
-    if (orders?.phase !== 'new' || !isCurrent) return 'it is learning group 0';
-    if (orders.heldFor !== '') return orders.heldFor;
-    for (let groupIdx = 0; groupIdx < node.options.groupCount; groupIdx++)
-      if (directory.machine.get(groupIdx) === undefined || directory.isUnfounded(groupIdx))
-        return `group ${groupIdx} is not founded yet`;
-    return undefined;
+    return this.#waiters.length > 0 || this.#led.isBusy || (this.#orders.fresh?.stepsLeft ?? 0) > 0;
   }
 
   #tell(leader: number, nowMs: number): void {
-    const { node, groups, peers } = this.#context;
-    const unfit = groups.all.flatMap(({ groupIdx, isStopped, stall }) =>
-      isStopped || stall ? groupIdx : [],
-    );
+    const { node, peers } = this.#context;
+    const { limit: groupLimit, hasFailed } = this.newGroups;
+    const unfit = [...this.#fitness.unfit, ...(hasFailed ? [groupLimit] : [])];
     const presence: Presence = {
       kind: 'Presence',
       address: this.#neighbours.address,
@@ -260,6 +222,10 @@ export class Autopilot implements Due {
       phase: this.#phase,
       unfit: unfit.length > UNFIT_MAX ? [0] : unfit,
       groups: [],
+      isEverywhere: node.options.placement === 'everywhere',
+      hasFixedMachines: this.hasFixedMachines,
+      groupCount: node.options.groupCount,
+      groupLimit,
     };
     if (leader !== 0) this.#send(leader, { ...presence, groups: this.#led.reports() });
     const text = JSON.stringify(presence);
@@ -278,16 +244,6 @@ export class Autopilot implements Due {
     const { node, peers } = this.#context;
     if (to === node.nodeId) this.received(node.self, message);
     else peers.sender.autopilot(to, message);
-  }
-
-  /** A node that the platform has just killed still seems to be up for an election timeout. */
-  #checkJoined(nowMs: number): void {
-    const { node, peers } = this.#context;
-    if (this.#phase !== 'new') return;
-    this.#isFreeSinceMs = this.#whyNotFree === undefined ? Math.min(this.#isFreeSinceMs, nowMs) : Infinity;
-    if (nowMs < this.#isFreeSinceMs + node.options.tuning.electionTimeoutMs) return;
-    peers.record.change({ isNew: undefined });
-    peers.record.write();
   }
 
   #until(isOver: () => boolean): Promise<void> {

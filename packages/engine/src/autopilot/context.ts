@@ -6,6 +6,7 @@ import type { Tuning } from '../api/tuning.ts';
 import type { CheckpointManager } from '../checkpoints/manager.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { DirectoryManager } from '../directory/manager.ts';
+import type { StalledReplicas } from '../group/stalled-replicas.ts';
 import type { GroupTable } from '../group/table.ts';
 import type { Peers } from '../peers/peers.ts';
 
@@ -13,11 +14,14 @@ export interface AutopilotContext {
   readonly node: NodeContext;
   readonly groups: GroupTable;
   readonly peers: Peers;
-  readonly directory: Pick<DirectoryManager, 'group0' | 'calls' | 'isUnfounded'> & {
+  readonly directory: Pick<DirectoryManager, 'group0' | 'calls' | 'isUnfounded' | 'reconciler'> & {
     readonly machine: GroupDirectory;
   };
   readonly checkpoints: Pick<CheckpointManager, 'at'>;
+  readonly stalls: Pick<StalledReplicas, 'facts'>;
   readonly space: { isFull(nodeId: number): boolean };
+  /** Makes the machines of a group that is about to be created. @throws what the user's `stateMachines` throws */
+  prepareGroup(groupIdx: number): void;
   storageFailed(error: unknown): void;
 }
 

@@ -24,14 +24,18 @@ export interface NodeFacts {
   readonly isBound: boolean;
   /** It has been up for so long that it should get its share of the groups. */
   readonly isSteady: boolean;
+  /** It serves, and if it was absent lately, it had announced that. So it is not flapping. */
+  readonly isReliable: boolean;
   readonly isFull: boolean;
-  /** The groups that cannot execute on it. */
+  /** It asks for every group. Undefined if the leader has not heard from it. */
+  readonly isEverywhere: boolean | undefined;
+  /** The groups that it cannot run. */
   readonly unfit: readonly number[];
   /** The directory names it as a member of another group. */
   readonly isListed: boolean;
 }
 
-export interface GroupFacts extends Omit<GroupReport, 'version' | 'problem'> {
+export interface GroupFacts extends Omit<GroupReport, 'version' | 'problem' | 'gid'> {
   readonly kind: string;
   /** 0 if no leader has reported. The members are then those of the directory. */
   readonly leader: number;
@@ -66,6 +70,8 @@ export class Cluster {
   readonly facts: Facts;
   readonly #nodes: ReadonlyMap<number, NodeFacts>;
   readonly #voters: ReadonlySet<number>;
+  readonly #samples = new Map<number, readonly number[]>();
+  #areAllVotersUp: boolean | undefined;
 
   constructor(facts: Facts) {
     this.facts = facts;
@@ -79,6 +85,13 @@ export class Cluster {
     const manual = this.facts.nodes.filter(({ state, phase }) => state === 'up' && phase === undefined);
     if (manual.length === 0) return undefined;
     return `node ${manual.map(({ nodeId }) => nodeId).join(', ')} runs without the option \`discover\`, and the autopilot works only if all nodes have it`;
+  }
+
+  /** In the groups that have a leader. */
+  get areAllVotersUp(): boolean {
+    return (this.#areAllVotersUp ??= this.facts.groups.every(
+      ({ leader, voters }) => leader === 0 || voters.every((nodeId) => this.stateOf(nodeId) === 'up'),
+    ));
   }
 
   node(nodeId: number): NodeFacts | undefined {
@@ -95,37 +108,87 @@ export class Cluster {
     return voters.filter((nodeId) => states.includes(this.stateOf(nodeId))).length * 2 > voters.length;
   }
 
+  /** Whether the node could get a replica of the group now. */
+  canRun(node: NodeFacts, group: GroupFacts): boolean {
+    const { state, isBound, isFull } = node;
+    return state === 'up' && isBound && !isFull && !isUnfit(node, group) && runsKind(node, group);
+  }
+
   /** Whether the node could become a voter of the group now. */
   canTake(node: NodeFacts, group: GroupFacts): boolean {
-    const { nodeId, state, isBound, isFull, unfit } = node;
-    const isFit =
-      state === 'up' && isBound && !isFull && !unfit.includes(0) && !unfit.includes(group.groupIdx);
-    return isFit && runsKind(node, group) && !group.voters.includes(nodeId);
+    return this.canRun(node, group) && !group.voters.includes(node.nodeId);
+  }
+
+  /** Whether the node needs a replica of the group, with or without a vote. */
+  wants(node: NodeFacts, group: GroupFacts): boolean {
+    return node.isEverywhere ? runsKind(node, group) : this.samplesOf(node).includes(group.groupIdx);
+  }
+
+  /** A learner whose disk has left the group before can propose only when that disk is bound again. */
+  awaitsReadmission(nodeId: number, group: GroupFacts): boolean {
+    const node = group.returning.includes(nodeId) ? this.node(nodeId) : undefined;
+    return node !== undefined && this.wants(node, group) && this.canRun(node, group);
   }
 
   /**
-   * A node that is only restarting should not cause a large copy. So a large group goes only to a node that has it
-   * already, or that is new or a spare, until its voter is lost or its quorum is about to be.
+   * The groups on which a new node proves its code, unless it runs all. Of the groups with the same kind and with data of
+   * the same machines, it takes the one that is cheapest to get.
    */
+  samplesOf(node: NodeFacts): readonly number[] {
+    if (node.phase !== 'new' || node.isEverywhere) return [];
+    const known = this.#samples.get(node.nodeId);
+    if (known !== undefined) return known;
+    const costOf = (group: GroupFacts): number =>
+      membersOf(group).includes(node.nodeId) ? 0 : group.isSmall ? 1 : 2;
+    const cheapest = new Map<string, GroupFacts>();
+    for (const group of this.facts.groups.filter((each) => each.machines !== '' && runsKind(node, each))) {
+      const key = `${group.machines} ${group.kind}`;
+      const other = cheapest.get(key);
+      if (other === undefined || costOf(group) < costOf(other)) cheapest.set(key, group);
+    }
+    const samples = Array.from(cheapest.values(), ({ groupIdx }) => groupIdx);
+    this.#samples.set(node.nodeId, samples);
+    return samples;
+  }
+
   needOf(group: GroupFacts): Need {
-    const { voters, learners, isSmall } = group;
+    const { voters, leader, isStalled } = group;
     const absent = URGENCY.flatMap((state) => voters.filter((nodeId) => this.stateOf(nodeId) === state));
     const missing = Math.max(0, this.facts.replicas - voters.length);
-    if (absent.length + missing === 0) return { absent, missing, candidates: [] };
+    // One voter that executes is enough to lead a stalled group again.
+    if (isStalled && absent.length + missing === 0)
+      absent.push(voters.find((id) => this.stateOf(id) === 'down') ?? leader);
+    return {
+      absent,
+      missing,
+      candidates: absent.length + missing === 0 ? [] : this.#candidates(group, absent, missing),
+    };
+  }
+
+  #candidates(group: GroupFacts, absent: readonly number[], missing: number): NodeFacts[] {
+    const able = this.facts.nodes.filter((node) => this.canTake(node, group));
+    const learns = ({ nodeId }: NodeFacts): boolean => group.learners.includes(nodeId);
+    // A node that serves with every group needs no copy at all.
+    const current = able.filter((node) => node.isEverywhere && node.phase === 'serving' && learns(node));
+    if (current.length >= absent.length + missing) return current;
+    // Only a new node may have other code. The others would copy a stalled group in vain.
+    if (group.isStalled) return able.filter((node) => node.phase === 'new' || learns(node));
     const isUrgent =
       missing > 0 ||
       absent.some((nodeId) => this.stateOf(nodeId) === 'lost') ||
       !this.hasMajority(group, 'up');
-    const isCheap = ({ nodeId, phase }: NodeFacts): boolean =>
-      isSmall || learners.includes(nodeId) || phase === 'new' || !this.#voters.has(nodeId);
-    const candidates = this.facts.nodes.filter(
-      (node) => this.canTake(node, group) && (isUrgent || isCheap(node)),
-    );
-    return { absent, missing, candidates };
+    if (isUrgent || group.isSmall) return able;
+    // A node that is only restarting should not cause a large copy, except to a new node or a spare.
+    return able.filter((node) => learns(node) || node.phase === 'new' || !this.#voters.has(node.nodeId));
   }
 }
 
-export const runsKind = ({ kinds }: NodeFacts, { kind }: GroupFacts): boolean =>
+export const isReached = ({ state }: NodeFacts): boolean => state === 'up' || state === 'stopping';
+
+export const isUnfit = ({ unfit }: NodeFacts, { groupIdx }: GroupFacts): boolean =>
+  unfit.includes(0) || unfit.includes(groupIdx);
+
+export const runsKind = ({ kinds }: Pick<NodeFacts, 'kinds'>, { kind }: Pick<GroupFacts, 'kind'>): boolean =>
   kind === '' || kinds?.includes(kind) !== false;
 
 export const membersOf = ({ voters, learners, outgoing }: GroupFacts): number[] => [

@@ -21,8 +21,19 @@ const whyNotReady = (cluster: Cluster, node: NodeFacts): string | undefined => {
     return voters.length < replicas || [...voters, ...outgoing].some((id) => cluster.stateOf(id) !== 'up');
   };
   if (!node.isBound) return 'it is learning group 0';
-  const group = groups.find(lacksVoter);
-  return group && `group ${group.groupIdx} lacks a voter`;
+  const lacking = groups.find(lacksVoter);
+  if (lacking !== undefined) return `group ${lacking.groupIdx} lacks a voter`;
+  // Nothing proves that this node could take over a group that does not execute.
+  const halted = groups.find((group) => runsKind(node, group) && (group.leader === 0 || group.isStalled));
+  if (halted !== undefined)
+    return `group ${halted.groupIdx} ${halted.isStalled ? 'is stalled' : 'has no leader'}`;
+  const has = (group: GroupFacts): boolean =>
+    membersOf(group).includes(node.nodeId) && !group.returning.includes(node.nodeId);
+  const awaited = groups.find((group) => cluster.wants(node, group) && !has(group));
+  return (
+    awaited &&
+    `it waits to be added to group ${awaited.groupIdx}${node.isFull ? ', but its disk is full' : ''}`
+  );
 };
 
 /** A node does not wait if nobody could take its votes, for example because all nodes stop at once. A node that is down may return. */

@@ -32,6 +32,18 @@ export class LedGroups {
     return this.#attempts.size > 0;
   }
 
+  /** A group that is stalled on all voters needs a leader, who gives a vote to the node that brings the cure. */
+  attendToStalls(): void {
+    const { groups, stalls, node } = this.#context;
+    // With that option, a leader proposes nothing before it has executed its whole log.
+    const canPropose = !node.options.changeValueBeforePropose;
+    for (const group of groups.all) {
+      group.leadership.mayLeadStalled =
+        canPropose && group.awaitsCure && stalls.facts(group)?.isEverywhere === true;
+      group.membership.followLog();
+    }
+  }
+
   reports(): GroupReport[] {
     const { groups, node } = this.#context;
     const addresses = new Map(groups.at(0)?.members.map(({ nodeId, address }) => [nodeId, address]));
@@ -40,7 +52,7 @@ export class LedGroups {
       return onRecord !== address && !isSameAddress(onRecord, address);
     };
     return groups.all.flatMap((group) => {
-      const { version, members, outgoing = [] } = group.membership.machine.configuration;
+      const { version, members, outgoing = [] } = group.membership.current;
       if (!group.leads || version === 0) return [];
       return {
         groupIdx: group.groupIdx,
@@ -52,6 +64,12 @@ export class LedGroups {
         isSmall: this.#bytesOf(group) <= node.options.tuning.smallGroupBytes,
         hasOldAddress: members.some(hasMoved),
         problem: this.#attempts.get(group.groupIdx)?.problem ?? '',
+        gid: group.gid,
+        isStalled: group.awaitsCure,
+        machines: machinesWithData(group),
+        returning: members.flatMap((each) =>
+          each.storageId === '' && this.#returningDisks(group, [each]).length > 0 ? each.nodeId : [],
+        ),
       };
     });
   }
@@ -94,11 +112,12 @@ export class LedGroups {
     if (group === undefined) return;
     const options = { timeoutMs: node.options.tuning.timeoutMs, signal };
     // Only a current group 0 proves that a former disk was not replaced.
-    if (this.#returningDisks(group, target).length > 0) await directory.group0.barrier(options);
-    const { version, members, outgoing } = group.membership.machine.configuration;
+    const mayReadmit = this.#returningDisks(group, target).length > 0 && directory.group0.mayPropose;
+    if (mayReadmit) await directory.group0.barrier(options);
+    const { version, members, outgoing } = group.membership.current;
     if (outgoing !== undefined || !haveSameIds(idsOf(members, 'voter'), from)) return;
     const limits = { ...options, version, [BY_PROGRESS]: true };
-    const readmit = this.#returningDisks(group, target);
+    const readmit = mayReadmit ? this.#returningDisks(group, target) : [];
     const next = withAddressesVacated(members, target) ?? target;
     await group.membership.change({ kind: 'changeMembership', target: next }, limits, { readmit });
   }
@@ -106,14 +125,14 @@ export class LedGroups {
   #returningDisks({ groupIdx, view }: Group, target: Order['members']): string[] {
     const zero = this.#context.groups.at(0)?.view.configuration;
     if (groupIdx === 0 || zero === undefined) return [];
-    const disks = idsOf(target, 'voter').map((nodeId) => boundStorage(zero, nodeId));
+    const disks = target.map(({ nodeId }) => boundStorage(zero, nodeId));
     return disks.filter((disk) => view.configuration.formerDisks?.includes(disk));
   }
 
   /** Until then, the group may still need the voters that it has just dropped (M5). */
   #isSettled(group: Group): boolean {
     const { membership, view } = group;
-    const { configuration } = membership.machine;
+    const configuration = membership.current;
     if (view.configuration.version !== configuration.version) return false;
     if (this.#settled.get(group) === configuration.version) return true;
     const isSettled = membership.isSettled(configuration);
@@ -131,6 +150,18 @@ export class LedGroups {
       : newest + (checkpoints?.creation.uncovered?.bytes ?? 0);
   }
 }
+
+const machinesWithData = ({ machines, executor }: Group): string => {
+  const smIds = machines
+    .users()
+    .flatMap(({ smId }) => (executor.lastOperationOf(smId) === undefined ? [] : smId));
+  return sentence(
+    smIds
+      .map((smId) => `${smId}@${executor.declarationOf(smId).version}`)
+      .toSorted()
+      .join(),
+  );
+};
 
 /**
  * A member that leaves stays until the end of the change, and no two members may have one address. So if its address is

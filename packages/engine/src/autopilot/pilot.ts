@@ -3,9 +3,10 @@
  * orders. Nothing of its progress is stored, so the next leader simply plans anew.
  */
 
-import type { DirectoryCommand } from '@gaios/config-sm';
+import { toTarget, type DirectoryCommand } from '@gaios/config-sm';
 import type { Member } from '@gaios/core';
-import { isSameAddress } from '@gaios/sm-base';
+import { InvariantViolation, isSameAddress } from '@gaios/sm-base';
+import { vacatedAddress } from '@gaios/sm-base/internal';
 import { haveSameIds, roundMs, sentence, validMs, type AutopilotContext } from './context.ts';
 import { Cluster, type Facts, type GroupFacts } from './facts.ts';
 import { whyHeld } from './gates.ts';
@@ -52,7 +53,8 @@ export class Pilot {
     const facts = this.#facts(members, joining, reports);
     const cluster = new Cluster(facts);
     const groups = new Map(facts.groups.map((group) => [group.groupIdx, group]));
-    this.#update(facts, groups, reports, nowMs);
+    this.#update(cluster, groups, reports, nowMs);
+    this.#relayMembers(cluster, reports);
     const steps = this.#underWay(members, cluster);
     const problems = steps.flatMap(({ groupIdx }) => {
       const problem = reports.get(groupIdx)?.problem ?? '';
@@ -81,6 +83,7 @@ export class Pilot {
         orders,
         phase,
         heldFor: whyHeld(cluster, node) ?? '',
+        samples: cluster.samplesOf(node),
         ...status,
       });
     }
@@ -122,6 +125,10 @@ export class Pilot {
         outgoing: report?.outgoing ?? [],
         isChanging: report?.isChanging ?? false,
         isSmall: report?.isSmall ?? false,
+        isStalled: report?.isStalled ?? false,
+        // Gaios 0.9.0 does not name the machines. Those of group 0 often differ from the others.
+        machines: report?.gid === 0 && groupIdx > 0 ? 'unknown' : (report?.machines ?? ''),
+        returning: report?.returning ?? [],
         hasOldAddress: groupIdx === 0 ? hasMoved : (report?.hasOldAddress ?? false),
       };
     });
@@ -137,8 +144,9 @@ export class Pilot {
   }
 
   /** Planning many groups takes a while, so while only the groups change, it is done once a round at most. */
-  #update(facts: Facts, groups: ReadonlyMap<number, GroupFacts>, reports: Reports, nowMs: number): void {
-    const open = this.#plan.steps.filter((step) => isOpen(step, groups.get(step.groupIdx)));
+  #update(cluster: Cluster, groups: ReadonlyMap<number, GroupFacts>, reports: Reports, nowMs: number): void {
+    const { facts } = cluster;
+    const open = this.#plan.steps.filter((step) => isOpen(cluster, step, groups.get(step.groupIdx)));
     const now = {
       nodes: JSON.stringify([facts.isPaused, facts.joining, facts.nodes]),
       groups: JSON.stringify(facts.groups),
@@ -147,11 +155,42 @@ export class Pilot {
     const isDue =
       open.length === 0 || nowMs >= this.#planned.atMs + roundMs(this.#context.node.options.tuning);
     const isStale = now.nodes !== this.#planned.nodes || (isDue && now.groups !== this.#planned.groups);
-    const { steps, waitsFor } = isStale ? plan(facts) : { ...this.#plan, steps: open };
+    const { steps, waitsFor } = isStale ? this.#checkedPlan(facts) : { ...this.#plan, steps: open };
     if (isStale) this.#planned = now;
     // A step that fails must not keep the others waiting.
     const hasFailed = ({ groupIdx }: Step): number => Number((reports.get(groupIdx)?.problem ?? '') !== '');
     this.#plan = { steps: steps.toSorted((a, b) => hasFailed(a) - hasFailed(b)), waitsFor };
+  }
+
+  /** A broken rule stops the autopilot, and not the groups. */
+  #checkedPlan(facts: Facts): Plan {
+    try {
+      return plan(facts);
+    } catch (error) {
+      if (!(error instanceof InvariantViolation)) throw error;
+      this.#context.node.telemetry.log('error', 'the autopilot has made an invalid plan', { error });
+      return { steps: [], waitsFor: [`the autopilot has a bug, and changes nothing: ${error.message}`] };
+    }
+  }
+
+  /** Tells the directory the members of the groups whose leaders cannot, because group 0 is stalled on their nodes. */
+  #relayMembers(cluster: Cluster, reports: Reports): void {
+    const { machine, group0 } = this.#context.directory;
+    const commands: DirectoryCommand[] = [];
+    for (const { groupIdx, leader, gid, version, voters, learners, isChanging } of reports.values()) {
+      if (groupIdx === 0 || isChanging || cluster.node(leader)?.unfit.includes(0) !== true) continue;
+      const entry = machine.get(groupIdx);
+      if (entry?.state !== 'live' || gid === 0 || (entry.gid || gid) !== gid || version <= entry.version)
+        continue;
+      const members = [...voters, ...learners].map((nodeId) => ({
+        nodeId,
+        address: cluster.node(nodeId)?.address ?? vacatedAddress(nodeId),
+        role: voters.includes(nodeId) ? ('voter' as const) : ('learner' as const),
+      }));
+      commands.push({ op: 'update', groupIdx, gid, version, members: toTarget(members) });
+    }
+    if (commands.length > 0 && group0.mayPropose)
+      this.#write(() => Promise.all(commands.map((command) => group0.propose(command, this.#allowance))));
   }
 
   #underWay(members: readonly Member[], cluster: Cluster): Step[] {
@@ -186,7 +225,7 @@ export class Pilot {
       const isRight = storageId === '' || forgotten.includes(storageId) === isForgotten;
       return isRight ? [] : [{ op: 'forget', storageId, isForgotten }];
     });
-    if (commands.length === 0) return true;
+    if (commands.length === 0 || cluster.facts.groups[0]?.isStalled === true) return true;
     const { group0 } = this.#context.directory;
     this.#write(() => Promise.all(commands.map((command) => group0.propose(command, this.#allowance))));
     return false;
@@ -208,10 +247,12 @@ export class Pilot {
 const isJoint = ({ outgoing }: GroupFacts): boolean => outgoing.length > 0;
 
 /** Whether the group still has the voters from which the step was planned, and not yet what the step asks for. */
-const isOpen = ({ from, members }: Step, group: GroupFacts | undefined): boolean => {
+const isOpen = (cluster: Cluster, { from, members }: Step, group: GroupFacts | undefined): boolean => {
   if (group === undefined || !haveSameIds(group.voters, from)) return false;
   const hasMembers =
     haveSameIds(group.voters, idsOf(members, 'voter')) &&
     haveSameIds(group.learners, idsOf(members, 'learner'));
-  return !hasMembers || group.hasOldAddress;
+  return (
+    !hasMembers || group.hasOldAddress || group.returning.some((id) => cluster.awaitsReadmission(id, group))
+  );
 };

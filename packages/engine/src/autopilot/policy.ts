@@ -1,18 +1,25 @@
 /**
- * Decides how a cluster that manages itself changes its members (docs/internals/subsystems.md, "The autopilot"). Pure.
- *
- * 1. No group gets fewer voters: a voter goes only in the change that gives its vote to another node.
- * 2. Only a group that has a leader is changed, and no change is forced.
- * 3. Votes move for balance only while all voters are up, and only to nodes that have been up for a while.
- * 4. A node leaves group 0 only when it is lost, and all groups have reported that they do not have it.
+ * Decides how a cluster that manages itself changes its members (docs/internals/subsystems.md, "The autopilot"). Each plan
+ * keeps the rules of rules.ts. Pure.
  */
 
 import type { TargetMember } from '@gaios/config-sm';
 import { isSameAddress } from '@gaios/sm-base';
 import { assign, vacatedAddress, type Demand } from '@gaios/sm-base/internal';
 import { NODES_MAX } from '../api/limits.ts';
-import { Cluster, membersOf, type Facts, type GroupFacts, type NodeFacts } from './facts.ts';
+import {
+  Cluster,
+  isReached,
+  isUnfit,
+  membersOf,
+  runsKind,
+  type Facts,
+  type GroupFacts,
+  type NodeFacts,
+} from './facts.ts';
 import type { Order } from './messages.ts';
+import { named, whyPromoted, whyUnrepaired } from './reasons.ts';
+import { assertRules } from './rules.ts';
 
 export interface Step extends Order {
   readonly reason: string;
@@ -30,51 +37,43 @@ export interface Plan {
 /** The most members that have joined, and have not caught up with group 0 yet. */
 export const JOINING_MAX = 16;
 
+/** @throws InvariantViolation */
 export const plan = (facts: Facts): Plan => {
   const cluster = new Cluster(facts);
+  // A pause, or a node without `discover`, stops everything.
   const { whyIdle } = cluster;
   if (whyIdle !== undefined) return { steps: [], waitsFor: [whyIdle] };
+
+  // Repairs come first. Only a cluster that needs none, and has all its voters, is balanced.
   const repairs = facts.groups.map((group) => repairOf(cluster, group));
-  const isCalm =
-    repairs.every(({ count }) => count === 0) &&
-    facts.groups.every(
-      ({ leader, voters }) => leader === 0 || voters.every((id) => cluster.stateOf(id) === 'up'),
-    );
+  const isCalm = repairs.every(({ count }) => count === 0) && cluster.areAllVotersUp;
   const voters = assign(facts.nodes, isCalm ? facts.groups.map((group) => shareOf(cluster, group)) : repairs);
+
+  // Each group gets these voters, and the learners that go with them.
   const joiners = admitted(cluster);
   const addresses = addressesOf(facts.nodes, joiners);
-  const steps = facts.groups.flatMap((group, at) => {
-    if (!mayChange(group)) return [];
-    const learners =
-      group.groupIdx === 0
-        ? [...facts.nodes.filter((node) => !isForgotten(cluster, node)), ...joiners].map(
-            ({ nodeId }) => nodeId,
-          )
-        : [...group.voters, ...group.learners].filter((nodeId) =>
-            staysLearner(cluster, group, nodeId, isCalm),
-          );
-    const member = (nodeId: number, role: TargetMember['role']): TargetMember => ({
-      nodeId,
-      address: addresses.get(nodeId) ?? vacatedAddress(nodeId),
-      role,
-    });
-    const members = [
-      ...voters[at]!.map((nodeId) => member(nodeId, 'voter')),
-      ...learners
-        .filter((nodeId) => !voters[at]!.includes(nodeId))
-        .map((nodeId) => member(nodeId, 'learner')),
-    ];
-    return stepTo(cluster, group, members) ?? [];
-  });
-  // Every other change needs group 0, and a group that has lost a voter is one failure closer to losing its data.
-  const rank = ({ groupIdx, from }: Step): number =>
-    groupIdx === 0 ? -Infinity : -from.filter((nodeId) => cluster.stateOf(nodeId) !== 'up').length;
-  const isFull = facts.joining.length > 0 && facts.nodes.length >= NODES_MAX;
-  return {
-    steps: steps.toSorted((a, b) => rank(a) - rank(b)),
-    waitsFor: [...whyUnrepaired(cluster, repairs), ...(isFull ? [FULL] : [])],
-  };
+  const steps: Step[] = [];
+  for (const [at, group] of facts.groups.entries()) {
+    if (!mayChange(group)) continue;
+    const replicas =
+      group.groupIdx === 0 ? clusterMembers(cluster, joiners) : replicasOf(cluster, group, isCalm);
+    const step = stepTo(cluster, group, targetOf(voters[at]!, replicas, addresses));
+    if (step === undefined) continue;
+    assertRules(cluster, group, step);
+    steps.push(step);
+  }
+
+  const waitsFor = whyUnrepaired(
+    cluster,
+    facts.groups.filter((_, at) => repairs[at]!.count === 0),
+  );
+  if (facts.joining.length > 0 && facts.nodes.length >= NODES_MAX) waitsFor.push(FULL);
+  return { steps: steps.toSorted((a, b) => urgencyOf(cluster, b) - urgencyOf(cluster, a)), waitsFor };
 };
+
+/** Every other change needs group 0, and a group that has lost a voter is one failure closer to losing its data. */
+const urgencyOf = (cluster: Cluster, { groupIdx, from }: Step): number =>
+  groupIdx === 0 ? Infinity : from.filter((nodeId) => cluster.stateOf(nodeId) !== 'up').length;
 
 const FULL = `no further node can join, because the cluster has ${NODES_MAX} members`;
 
@@ -88,7 +87,7 @@ const repairOf = (cluster: Cluster, group: GroupFacts): Demand => {
   const { absent, missing, candidates } = cluster.needOf(group);
   const replaced = absent.slice(0, candidates.length);
   const added = Math.min(missing, candidates.length - replaced.length);
-  // Two voters stop if either of them fails, so a single voter waits for both of its fellows.
+  // Two voters stop if either of them fails, so a single voter waits for two more.
   const isPair = group.voters.length + added === 2 && added < missing;
   return {
     fixed: group.voters.filter((nodeId) => !replaced.includes(nodeId)),
@@ -97,13 +96,21 @@ const repairOf = (cluster: Cluster, group: GroupFacts): Demand => {
   };
 };
 
-/** Lets the group have any of its voters, and any steady node. */
 const shareOf = (cluster: Cluster, group: GroupFacts): Demand => {
-  if (!mayChange(group)) return unchanged(group);
-  const able = cluster.facts.nodes.filter(
-    (node) => group.voters.includes(node.nodeId) || (node.isSteady && cluster.canTake(node, group)),
-  );
-  return { fixed: [], count: group.voters.length, costs: costsOf(cluster, group, able) };
+  const { nodes } = cluster.facts;
+  const voters = nodes.filter(({ nodeId }) => group.voters.includes(nodeId));
+  // The group may depend on the one voter that executes, and an operator may want the state of one that is outvoted.
+  if (!mayChange(group) || voters.some((voter) => isUnfit(voter, group))) return unchanged(group);
+  const inZone = (node: NodeFacts): number =>
+    voters.filter(({ zone }) => zone !== undefined && zone === node.zone).length;
+  const mostInZone = Math.max(...voters.map(inZone));
+  const mayVote = (node: NodeFacts): boolean => {
+    if (voters.includes(node)) return true;
+    if (!cluster.canTake(node, group)) return false;
+    // An even load can wait until a node that has restarted is steady. The zones should not.
+    return node.isSteady || (node.isReliable && inZone(node) + 1 < mostInZone);
+  };
+  return { fixed: [], count: group.voters.length, costs: costsOf(cluster, group, nodes.filter(mayVote)) };
 };
 
 /** As in `gaios rebalance`: the fewest new voters count most, then the fewest copies, then the leaders that stay. */
@@ -116,29 +123,48 @@ const costsOf = (cluster: Cluster, group: GroupFacts, able: readonly NodeFacts[]
   return new Map(able.map(({ nodeId }) => [nodeId, costOf(nodeId)]));
 };
 
-/**
- * A node without a vote keeps its replica while it stops, or while the replica may still save a large copy. It also does while a
- * voter is not steady, or a flapping voter would have a copy begun and dropped again and again.
- */
-const staysLearner = (
-  cluster: Cluster,
-  { isSmall, voters }: GroupFacts,
-  nodeId: number,
-  isCalm: boolean,
-): boolean => {
-  const state = cluster.stateOf(nodeId);
-  const isUnsteady = (id: number): boolean => cluster.node(id)?.isSteady === false;
-  if (state === 'up') return !isCalm || (!isSmall && isUnsteady(nodeId)) || voters.some(isUnsteady);
-  return state === 'silent' ? !isSmall : state !== 'lost';
+/** The nodes that have a replica of a group besides group 0, even without a vote. */
+const replicasOf = (cluster: Cluster, group: GroupFacts, isCalm: boolean): number[] => {
+  const members = membersOf(group);
+  const has = (node: NodeFacts): boolean =>
+    members.includes(node.nodeId)
+      ? keepsReplica(cluster, group, node, isCalm)
+      : cluster.wants(node, group) && cluster.canRun(node, group);
+  return cluster.facts.nodes.filter(has).map(({ nodeId }) => nodeId);
 };
 
-const isForgotten = ({ facts: { groups } }: Cluster, { nodeId, state, isListed }: NodeFacts): boolean =>
-  state === 'lost' &&
-  !isListed &&
-  groups.every(
+const keepsReplica = (cluster: Cluster, group: GroupFacts, node: NodeFacts, isCalm: boolean): boolean => {
+  if (node.state === 'lost') return false;
+  // It asks for every group, or may do so.
+  if (node.isEverywhere !== false && runsKind(node, group)) return true;
+  // It is proving its code.
+  if (node.phase === 'new' && node.state === 'up') return true;
+  // It serves until it has stopped, or has only just lost its connection.
+  if (node.state === 'stopping' || node.state === 'down') return true;
+  // The replica saves a large copy if its node returns.
+  if (node.state === 'silent') return !group.isSmall;
+  // The node may be about to get a vote, in a repair or as its share.
+  if (!isCalm || !node.isSteady) return true;
+  // A flapping voter would have a copy begun and dropped again and again.
+  return group.voters.some((nodeId) => cluster.node(nodeId)?.isSteady === false);
+};
+
+/** The members of group 0, which are all nodes. */
+const clusterMembers = (cluster: Cluster, joiners: readonly Joiner[]): number[] =>
+  [...cluster.facts.nodes.filter((node) => !isForgotten(cluster, node)), ...joiners].map(
+    ({ nodeId }) => nodeId,
+  );
+
+const isForgotten = ({ facts: { groups } }: Cluster, { nodeId, state, isListed }: NodeFacts): boolean => {
+  if (state !== 'lost' || isListed) return false;
+  // The directory has to note the disk first.
+  if (groups[0]?.isStalled === true) return false;
+  // Only its leader can tell that a group does not have the node.
+  return groups.every(
     (group) =>
       group.leader !== 0 && !(group.groupIdx === 0 ? group.voters : membersOf(group)).includes(nodeId),
   );
+};
 
 type Joiner = Pick<NodeFacts, 'nodeId' | 'address'>;
 
@@ -159,8 +185,6 @@ const admitted = ({ facts: { nodes, groups, joining, recentIds } }: Cluster): Jo
     });
 };
 
-const isReached = ({ state }: NodeFacts): boolean => state === 'up' || state === 'stopping';
-
 /** No two members may have one address, so a node that is not reached gives way. */
 const addressesOf = (nodes: readonly NodeFacts[], joiners: readonly Joiner[]): Map<number, string> => {
   const addresses = new Map<number, string>();
@@ -175,6 +199,17 @@ const addressesOf = (nodes: readonly NodeFacts[], joiners: readonly Joiner[]): M
   return addresses;
 };
 
+const targetOf = (
+  voters: readonly number[],
+  replicas: readonly number[],
+  addresses: ReadonlyMap<number, string>,
+): TargetMember[] =>
+  [...new Set([...voters, ...replicas])].map((nodeId) => ({
+    nodeId,
+    address: addresses.get(nodeId) ?? vacatedAddress(nodeId),
+    role: voters.includes(nodeId) ? 'voter' : 'learner',
+  }));
+
 /** Undefined if the group has these members already. */
 const stepTo = (cluster: Cluster, group: GroupFacts, members: readonly TargetMember[]): Step | undefined => {
   const { groupIdx, voters: from, isSmall, hasOldAddress } = group;
@@ -183,11 +218,13 @@ const stepTo = (cluster: Cluster, group: GroupFacts, members: readonly TargetMem
   const voters = members.flatMap(({ nodeId, role }) => (role === 'voter' ? nodeId : []));
   const promoted = voters.filter((nodeId) => !from.includes(nodeId));
   const demoted = from.filter((nodeId) => !voters.includes(nodeId));
-  const added = after.filter((nodeId) => !before.includes(nodeId));
+  const isArriving = (nodeId: number): boolean =>
+    !before.includes(nodeId) || cluster.awaitsReadmission(nodeId, group);
+  const added = after.filter((nodeId) => isArriving(nodeId) && !promoted.includes(nodeId));
   const removed = before.filter((nodeId) => !after.includes(nodeId) && !demoted.includes(nodeId));
   const reasons = [
-    groupIdx === 0 && added.length > 0 && `adding ${named(added)}`,
-    promoted.length > 0 && `giving a vote to ${named(promoted)}, ${whyPromoted(cluster, demoted)}`,
+    added.length > 0 && `adding ${groupIdx === 0 ? '' : 'a replica on '}${named(added)}`,
+    promoted.length > 0 && `giving a vote to ${named(promoted)}, ${whyPromoted(cluster, group, demoted)}`,
     removed.length > 0 &&
       `${groupIdx === 0 ? 'forgetting the lost' : 'dropping the replica on'} ${named(removed)}`,
     hasOldAddress && 'recording new addresses',
@@ -198,42 +235,6 @@ const stepTo = (cluster: Cluster, group: GroupFacts, members: readonly TargetMem
     from,
     members,
     reason: reasons.join('; '),
-    isLargeCopy: !isSmall && promoted.length > 0,
+    isLargeCopy: !isSmall && promoted.some((nodeId) => cluster.node(nodeId)?.isEverywhere !== true),
   };
 };
-
-const whyPromoted = (cluster: Cluster, demoted: readonly number[]): string => {
-  if (demoted.length === 0) return `so that the group has ${cluster.facts.replicas} voters`;
-  const absent = demoted.filter((nodeId) => cluster.stateOf(nodeId) !== 'up');
-  if (absent.length === 0) return `in place of ${named(demoted)}, to spread the groups`;
-  return `because ${absent.map((nodeId) => `node ${nodeId} is ${cluster.stateOf(nodeId)}`).join(' and ')}`;
-};
-
-/** One sentence for each cause, with the first group that it concerns. */
-const whyUnrepaired = (cluster: Cluster, repairs: readonly Demand[]): string[] => {
-  const byCause = new Map<string, number[]>();
-  for (const [at, group] of cluster.facts.groups.entries()) {
-    const cause = repairs[at]!.count > 0 || group.isChanging ? undefined : causeOf(cluster, group);
-    if (cause !== undefined) byCause.set(cause, [...(byCause.get(cause) ?? []), group.groupIdx]);
-  }
-  return [...byCause].map(([cause, [first, ...others]]) =>
-    others.length === 0 ? `group ${first} ${cause}` : `group ${first}, like ${others.length} more, ${cause}`,
-  );
-};
-
-const causeOf = (cluster: Cluster, group: GroupFacts): string | undefined => {
-  if (!cluster.hasMajority(group, 'up', 'stopping', 'down'))
-    return 'has no quorum, and waits for its voters. If they are gone for good, see docs/recovery.md, "A quorum is lost for good"';
-  const { absent, missing } = cluster.needOf(group);
-  if (absent.length + missing === 0) return undefined;
-  if (group.leader === 0) return 'lacks a voter, and waits for a leader';
-  const { nodes, joining } = cluster.facts;
-  if (missing === 0 && nodes.some((node) => cluster.canTake(node, group)))
-    return 'lacks a voter, and is large. It is copied when a new node starts, or after `tuning.replaceAfterMs`';
-  return joining.length > 0 || nodes.some(({ state, isBound }) => state === 'up' && !isBound)
-    ? 'lacks a voter, and waits for a node that is joining'
-    : 'lacks a voter, and no node can take its place. Start another node';
-};
-
-const named = (nodeIds: readonly number[]): string =>
-  `${nodeIds.length === 1 ? 'node' : 'nodes'} ${nodeIds.join(', ')}`;

@@ -20,6 +20,8 @@ interface Entry {
   lastedMs: number;
   /** This disk has been silent, or has stopped. */
   wasAbsent: boolean;
+  /** This disk has been silent without announcing it, and has not been steady since. */
+  hasFailed: boolean;
 }
 
 /** Beyond this many, the members that have been silent longest count as lost. Rollouts without disks leave one for each node. */
@@ -60,6 +62,8 @@ export class Roster {
       entry.lastedMs = entry.isUp === (process !== undefined) ? entry.lastedMs + watchedMs : 0;
       entry.isUp = process !== undefined;
       entry.wasAbsent ||= this.#isSilent(entry);
+      if (this.#isSilent(entry) && entry.presence?.phase !== 'stopping') entry.hasFailed = true;
+      else if (entry.isUp && entry.lastedMs >= this.#limits.replaceAfterMs) entry.hasFailed = false;
     }
     const silent = [...this.#entries.values()].filter((entry) => this.#isSilent(entry));
     this.#surplus = silent.toSorted((a, b) => a.lastedMs - b.lastedMs).slice(SILENT_MAX);
@@ -69,6 +73,18 @@ export class Roster {
   presenceOf(nodeId: number, sinceMs: number): Presence | undefined {
     const entry = this.#entries.get(nodeId);
     return entry?.isUp === true && entry.heardMs >= sinceMs ? entry.presence : undefined;
+  }
+
+  /** What the last process of a node has said, even if it has ended. */
+  lastPresenceOf(nodeId: number): Presence | undefined {
+    return this.#entries.get(nodeId)?.presence;
+  }
+
+  /** Whether some node that was heard since that time has not announced its stop. */
+  mayAnyStay(sinceMs: number): boolean {
+    return [...this.#entries.values()].some(
+      ({ presence, heardMs }) => heardMs >= sinceMs && presence?.phase !== 'stopping',
+    );
   }
 
   factsOf(member: Member): Omit<NodeFacts, 'kinds' | 'isFull' | 'isListed'> {
@@ -84,6 +100,8 @@ export class Roster {
       phase,
       isBound: member.storageId !== '',
       isSteady: isUp && phase === 'serving' && lastedMs >= (wasAbsent ? replaceAfterMs : silentAfterMs),
+      isReliable: isUp && phase === 'serving' && lastedMs >= silentAfterMs && !entry.hasFailed,
+      isEverywhere: presence?.isEverywhere,
       unfit: presence?.unfit ?? [],
     };
   }
@@ -97,7 +115,8 @@ export class Roster {
   #met(entry: Entry, process: Identity): void {
     const isSameDisk = entry.process?.storageId === process.storageId;
     if (isSameDisk && entry.process?.boot === process.boot) return;
-    Object.assign(entry, { ...UNMET, process, wasAbsent: isSameDisk && entry.wasAbsent });
+    const { wasAbsent, hasFailed } = isSameDisk ? entry : UNMET;
+    Object.assign(entry, { ...UNMET, process, wasAbsent, hasFailed });
   }
 
   #isSilent({ isUp, lastedMs, presence }: Entry): boolean {
@@ -123,4 +142,5 @@ const UNMET: Readonly<Entry> = {
   isUp: false,
   lastedMs: 0,
   wasAbsent: false,
+  hasFailed: false,
 };

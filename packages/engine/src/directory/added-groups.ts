@@ -93,6 +93,8 @@ export class AddedGroups implements Due {
     const voters = nodes.filter(({ role }) => role === 'voter');
     if (voters.length < Math.min(2, replicas))
       throw new GaiosError('NO_QUORUM', 'the founder is still alone');
+    if (this.#context.host.newGroups?.canCreateAll === false)
+      throw new GaiosError('NOT_DEPLOYED', 'some voter may lack the code of a new group');
     return voters;
   }
 

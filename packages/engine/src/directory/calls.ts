@@ -70,7 +70,7 @@ export class DirectoryCalls {
       op: 'create',
       groupIdx,
       gid: Math.max(1, this.#context.random.nextInteger()),
-      members: this.#membersOf(wanted),
+      members: this.#withLearners(this.#membersOf(wanted), kind),
       kind,
     } as const;
     encodeCommand(command); // throws for what could not be executed
@@ -204,14 +204,15 @@ export class DirectoryCalls {
    * A plain node id stands for a voter. Addresses are those of group 0.
    * @throws GaiosError UNKNOWN_MEMBER, INVALID_ARGUMENT
    */
-  #membersOf({ groupIdx, members }: NewGroup): Target {
+  #membersOf(wanted: NewGroup): Target {
     const nodes = this.#nodes();
+    const { groupIdx, members = nodes.filter(({ role }) => role === 'voter') } = wanted;
     if (!Array.isArray(members)) {
       throw new GaiosError('INVALID_ARGUMENT', 'the members of a group must be an array', {
         facts: { groupIdx },
       });
     }
-    return (members as NewGroup['members']).map((member): TargetMember => {
+    return (members as NonNullable<NewGroup['members']>).map((member): TargetMember => {
       const nodeId = typeof member === 'number' ? member : member?.nodeId;
       const node = nodes.find((each) => each.nodeId === nodeId);
       if (node === undefined) {
@@ -231,6 +232,15 @@ export class DirectoryCalls {
       const facts = { groupIdx, nodeId, address: member.address, known: address };
       throw new GaiosError('INVALID_ARGUMENT', `node ${nodeId} has another address in group 0`, { facts });
     });
+  }
+
+  /** A node that asks for every group has a new one from the start, as the voters do. */
+  #withLearners(members: Target, kind: string): Target {
+    const wanting = this.#context.host.newGroups?.wanting(kind) ?? [];
+    const others = this.#nodes().filter(
+      ({ nodeId }) => wanting.includes(nodeId) && members.every((member) => member.nodeId !== nodeId),
+    );
+    return [...members, ...others.map((node) => ({ ...node, role: 'learner' as const }))];
   }
 
   /**

@@ -15,6 +15,15 @@ export interface DirectoryContext extends NodeContext {
   readonly table: GroupTable;
   readonly directory: GroupDirectory;
   readonly group0: Group0;
+  readonly host: Pick<GroupHost, 'newGroups'>;
+}
+
+/** What the autopilot knows about a group that is about to be created. */
+export interface NewGroups {
+  /** Whether the voters of group 0 can make the machines of all groups in this node's `groupCount`. */
+  readonly canCreateAll: boolean;
+  /** The nodes that ask for every group of this kind. */
+  wanting(kind: string): readonly number[];
 }
 
 /** The log of a replica that is deleted. */
@@ -25,6 +34,8 @@ export interface DroppedLog {
 
 /** Carries out what the directory means for this node. */
 export interface GroupHost {
+  /** Set with the option `discover`. */
+  readonly newGroups: NewGroups | undefined;
   /** @throws what the user's `stateMachines` throws */
   make(groupIdx: number, bootstrap: GroupBootstrap, stored: StoredReplica): Group;
   /** The group runs from now on. */

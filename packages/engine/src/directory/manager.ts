@@ -58,7 +58,7 @@ export class DirectoryManager {
       replayedUpTo: this.#replayTo,
       onGroup: (entry) => this.#heard(entry),
     });
-    const context = { liveness, table, directory, group0: new Group0(table), ...node };
+    const context = { liveness, table, directory, group0: new Group0(table), host, ...node };
     this.machine = directory;
     this.group0 = context.group0;
     this.#context = context;
@@ -76,6 +76,7 @@ export class DirectoryManager {
       // A cluster that manages itself begins with one voter, and adds the other groups when it has more.
       groupCount: initialCount(options.discover === undefined ? options.groupCount : 1, stored),
       hadLog: storage.replaced !== undefined || !options.bootstrap,
+      isSpread: options.discover !== undefined && options.placement !== 'everywhere',
       stored,
       table,
       telemetry,

@@ -39,6 +39,8 @@ export interface GroupReconcilerParts {
    * forbid it.
    */
   readonly hadLog: boolean;
+  /** The autopilot gives this node only some of the groups. */
+  readonly isSpread: boolean;
   /** What was on the disk at the start. */
   readonly stored: ReadonlyMap<number, StoredReplica>;
   readonly table: GroupTable;
@@ -238,6 +240,11 @@ export class GroupReconciler {
     if (this.isOver(groupIdx, entry.life)) this.#drop(groupIdx, SETTLED);
   }
 
+  /** The groups whose machines could not be made for a lasting reason. */
+  get failed(): number[] {
+    return [...this.#failed].flatMap(([groupIdx, { error }]) => (isShortage(error) ? [] : groupIdx));
+  }
+
   /** Why a group does not run here. */
   absence(groupIdx: number): GaiosError {
     const { table, directory } = this.#parts;
@@ -251,9 +258,15 @@ export class GroupReconciler {
     const { state, gid, members } = entry;
     if (state === 'destroyed')
       return new GaiosError('UNKNOWN_GROUP', 'the group was destroyed', { facts: { groupIdx, state, gid } });
-    if (!isMember(entry, this.#parts.nodeId)) return notMember(entry);
+    if (!isMember(entry, this.#parts.nodeId)) return this.#notMember(entry);
     const detail = 'this node does not run the group yet';
     return new GaiosError('UNKNOWN_GROUP', detail, { facts: { groupIdx, state, gid, members } });
+  }
+
+  #notMember({ groupIdx, gid, members }: GroupEntry): GaiosError {
+    const advice = this.#parts.isSpread ? ", or give the nodes the option placement: 'everywhere'" : '';
+    const detail = `this node is not a member of group ${groupIdx}. Call the group through a handle, such as node.stateMachine(smId, { groupIdx })${advice}`;
+    return new GaiosError('NOT_A_MEMBER', detail, { facts: { groupIdx, gid, members } });
   }
 
   #reconcileDisk(entry: GroupEntry, directoryIsCurrent = false): void {
@@ -346,7 +359,7 @@ export class GroupReconciler {
     const facts = { groupIdx, gid: group.gid };
     // First, because whoever is told of the end calls `reconcile` again, and nothing may be deleted twice.
     this.#leaving.add(groupIdx);
-    group.retire(isGone ? new GaiosError(code, undefined, { facts }) : notMember(entry), code);
+    group.retire(isGone ? new GaiosError(code, undefined, { facts }) : this.#notMember(entry), code);
     this.#numbers.set(groupIdx, group.view.numbers);
     this.#parts.table.delete(groupIdx);
     this.#parts.host.ended(group);
@@ -399,6 +412,3 @@ const hasLeft = (entry: GroupEntry, nodeId: number, own: Configuration | undefin
   const isYounger = version > entry.version || formerEras.some(({ gid }) => gid === entry.gid);
   return !isYounger || ![...members, ...outgoing].some((member) => member.nodeId === nodeId);
 };
-
-const notMember = ({ groupIdx, gid, members }: GroupEntry): GaiosError =>
-  new GaiosError('NOT_A_MEMBER', undefined, { facts: { groupIdx, gid, members } });

@@ -11,7 +11,7 @@
  * up.
  */
 
-import { votersOf } from '@gaios/core';
+import { membersOf, votersOf } from '@gaios/core';
 import { GROUP_KINDS_MAX, toTarget, type DirectoryCommand, type GroupEntry } from '@gaios/config-sm';
 import { isUnfounded } from '@gaios/config-sm/internal';
 import type { Due } from '../util/deadlines.ts';
@@ -134,9 +134,9 @@ export class DirectoryReports implements Due {
   /**
    * Whether the founding of a group may be reported. From then on, a voter without the log waits to learn it. So a quorum
    * must know that instance 1 is chosen, which it does once it has voted on instance 2. And the caller of `createGroup`
-   * may then turn to any voter that is up, so the report waits a while for those.
+   * may then turn to any voter that is up, or to any node that runs every group, so the report waits a while for those.
    */
-  #hasBegun({ groupIdx, view, membership }: Group, nowMs: number): boolean {
+  #hasBegun({ groupIdx, view, membership, bootstrap }: Group, nowMs: number): boolean {
     const { liveness, nodeId: self, options } = this.#context;
     const sinceMs = this.#foundedSinceMs.get(groupIdx) ?? nowMs;
     this.#foundedSinceMs.set(groupIdx, sinceMs);
@@ -146,7 +146,9 @@ export class DirectoryReports implements Due {
       liveness.isUp(nodeId) &&
       (membership.answerOf(nodeId, -Infinity)?.chosenUpTo ?? 0) === 0;
     if (nowMs >= sinceMs + FOUNDING_PATIENCE * options.tuning.electionTimeoutMs) return true;
-    if (!votersOf(view.configuration).some(isAwaited)) return true;
+    const wanting = this.#context.host.newGroups?.wanting(bootstrap.kind) ?? [];
+    const learners = membersOf(view.configuration).filter((nodeId) => wanting.includes(nodeId));
+    if (![...votersOf(view.configuration), ...learners].some(isAwaited)) return true;
     membership.askHowFar();
     return false;
   }

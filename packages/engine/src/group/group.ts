@@ -286,6 +286,18 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
     return this.executor.isStalled ? this.executor.stalledError() : undefined;
   }
 
+  /** Whether this replica cannot execute, or a majority has another state. */
+  get isUnfit(): boolean {
+    return this.isStopped || this.executor.isStalled || this.condition.now.isOutvoted;
+  }
+
+  /** Whether its code stalls this replica, in a cluster that gets other code only on new nodes. Its state and log are sound. */
+  get awaitsCure(): boolean {
+    const { isStalled, stall } = this.executor;
+    if (!isStalled || this.isStopped || this.#shared.options.discover === undefined) return false;
+    return stall?.waitsFor === undefined || stall.waitsFor === 'machine';
+  }
+
   refusal(forProposal: boolean): GaiosError | undefined {
     const { groupIdx } = this;
     if (this.#stopped !== undefined) {

@@ -78,6 +78,7 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
   readonly #shared: GroupShared;
   /** `#isBlocked` when leadership was last considered. */
   #wasBlocked = true;
+  #mayLeadStalled = false;
   /** The ballot of this node's reign when leadership was last considered; 0: it did not lead. */
   #ledBallot = 0;
   #lostQuorumMs = -Infinity;
@@ -146,10 +147,27 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
     return state.state === 'running' && votes && bound && !isBehind && !this.#isBlocked;
   }
 
+  /** Whether this replica may lead although it is stalled, so that the members of the group can change. */
+  get mayLeadStalled(): boolean {
+    return this.#mayLeadStalled;
+  }
+
+  set mayLeadStalled(may: boolean) {
+    if (may === this.#mayLeadStalled) return;
+    this.#mayLeadStalled = may;
+    this.review();
+  }
+
   /** Whether nothing new can be executed until something else happens. */
   get #isBlocked(): boolean {
     const { isStalled, isRestoring, lacksLog } = this.#group.executor;
-    return isStalled || isRestoring || lacksLog || this.#group.lacksRow || this.#group.lacksState;
+    return (
+      (isStalled && !this.#mayLeadStalled) ||
+      isRestoring ||
+      lacksLog ||
+      this.#group.lacksRow ||
+      this.#group.lacksState
+    );
   }
 
   /** The group may have lost or found its leader. */

@@ -11,7 +11,7 @@ interface StallingGroup {
   readonly groupIdx: number;
   readonly executor: Pick<Executor, 'isStalled'>;
   readonly condition: Pick<ReplicaCondition, 'now' | 'stop'>;
-  readonly leadership: Pick<GroupLeadership, 'resign' | 'changed'>;
+  readonly leadership: Pick<GroupLeadership, 'resign' | 'changed' | 'mayLeadStalled'>;
   wake(): void;
 }
 
@@ -31,7 +31,7 @@ export const stallsHost = (
       group.wake();
       if (!group.executor.isStalled) return;
       listener.stallChanged(groupIdx, true);
-      group.leadership.resign('a state machine cannot execute');
+      if (!group.leadership.mayLeadStalled) group.leadership.resign('a state machine cannot execute');
       // An audit stops the replica from within an operation.
       if (stall.waitsFor === 'checkpoint' && serves(group.condition.now))
         group.condition.stop({ kind: 'stop', next: 'loading', disk: 'suspect' }, stall.instanceId);

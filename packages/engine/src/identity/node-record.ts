@@ -13,6 +13,8 @@ export interface Past {
   readonly runs?: readonly Run[];
   /** The node has joined through `discover`, and has not been ready yet. */
   readonly isNew?: true | undefined;
+  /** The node has last started with the placement 'everywhere'. */
+  readonly isEverywhere?: true | undefined;
   /** By group, the gid and the last instance of a deleted log whose machines have kept their files. */
   readonly formerLogs?: Readonly<Record<number, readonly [gid: number, end: number]>>;
   /** The cluster that this disk has joined before its log could tell. */

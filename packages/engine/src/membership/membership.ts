@@ -55,6 +55,8 @@ interface MembershipGroup {
   readonly bootstrap: GroupBootstrap;
   readonly tuning: { readonly heartbeatIntervalMs: number; readonly timeoutMs: number };
   readonly leads: boolean;
+  readonly awaitsCure: boolean;
+  readonly isUnfit: boolean;
   readonly view: ReplicaView;
   readonly replica: { campaign(mayStand: boolean): void };
   readonly executor: { readonly executedUpTo: number; readonly availableUpTo: number };
@@ -113,6 +115,8 @@ export class GroupMembership implements Due, MemberProbeHost {
   readonly #intervalMs: number;
   /** The directory, the option `followNodeId` or a peer has said that this node is to have the group. */
   #isPlaced: boolean;
+  /** The last configuration that this replica has followed without executing it. */
+  #stored: Configuration | undefined;
   #leads = false;
   #call: Call | undefined;
   #onCallEnded: (() => void) | undefined;
@@ -145,9 +149,34 @@ export class GroupMembership implements Due, MemberProbeHost {
       replayedUpTo: stored?.meta.chosenUpTo ?? 0,
       onMembershipChange: (groupIdx, members, version, configuration, isLoaded = false) => {
         shared.listener.membershipChanged({ groupIdx, members, version });
-        this.#configured(configuration, isLoaded);
+        if (version > (this.#stored?.version ?? 0)) this.#configured(configuration, isLoaded);
       },
     });
+  }
+
+  /** The configuration that this replica has executed, or a later one that it has followed. */
+  get current(): Configuration {
+    const { configuration } = this.machine;
+    return this.#stored !== undefined && this.#stored.version > configuration.version
+      ? this.#stored
+      : configuration;
+  }
+
+  /**
+   * Lets a replica that awaits a cure take part in changes. It takes each configuration from the core, as soon as the
+   * executor could have executed it (docs/internals/subsystems.md, "Curing a stalled group").
+   */
+  followLog(): void {
+    const { awaitsCure, view, executor } = this.#group;
+    const { configuration } = view;
+    if (
+      !awaitsCure ||
+      configuration.version <= this.current.version ||
+      configuration.version > executor.availableUpTo
+    )
+      return;
+    this.#stored = configuration;
+    this.#configured(configuration, true);
   }
 
   // ---------------------------------------------------------------- calls
@@ -226,7 +255,13 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   /** A replica that is kept waiting refuses every call, but knows enough to plan a change, or to confirm that it is done. */
   #refusal(proposes: boolean): GaiosError | undefined {
-    return this.without === undefined || proposes || this.#ended ? this.#group.refusal(proposes) : undefined;
+    return this.without === undefined || proposes || this.#ended ? this.#groupRefusal(proposes) : undefined;
+  }
+
+  #groupRefusal(proposes: boolean): GaiosError | undefined {
+    const { leads, awaitsCure } = this.#group;
+    const refusal = this.#group.refusal(proposes);
+    return leads && awaitsCure && refusal?.code === 'GROUP_STALLED' ? undefined : refusal;
   }
 
   /** The error for a node that has learned nothing of the group yet and is not one of its founders. */
@@ -265,7 +300,7 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   /** The configuration that this node has executed or, if it is kept waiting, has been told. */
   get known(): Configuration {
-    return this.without ?? this.machine.configuration;
+    return this.without ?? this.current;
   }
 
   /** What a replica that awaits its addition asks in place of the log. */
@@ -296,7 +331,7 @@ export class GroupMembership implements Due, MemberProbeHost {
       leadership.askedBy(from.nodeId);
       return this.#tell(from.nodeId, message.version);
     }
-    const { version } = this.machine.configuration;
+    const { version } = this.current;
     const lacked = (this.answerOf(from.nodeId, -Infinity)?.chosenUpTo ?? 0) < version;
     const sent = this.#probe.answered(from, message);
     if (this.awaitsAddition) {
@@ -307,8 +342,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     if (lacked && message.chosenUpTo >= version && !this.#probe.isAsking) this.#check();
     const { configuration: told } = this.#probe.facts();
     // Asks the other members which instances they know to be chosen.
-    if (told !== undefined && isRemoval(this.machine.configuration, told, this.self.nodeId))
-      replica.campaign(false);
+    if (told !== undefined && isRemoval(this.current, told, this.self.nodeId)) replica.campaign(false);
     this.#work();
   }
 
@@ -317,7 +351,7 @@ export class GroupMembership implements Due, MemberProbeHost {
    * one.
    */
   #tell(nodeId: number, version: number): void {
-    const { configuration } = this.machine;
+    const configuration = this.current;
     const isNews = configuration.version > version;
     this.#shared.sender.facts(nodeId, {
       ...this.own,
@@ -337,12 +371,12 @@ export class GroupMembership implements Due, MemberProbeHost {
   }
 
   peerUp(peer: Identity): void {
-    this.#notices.heard(this.machine.configuration, peer);
+    this.#notices.heard(this.current, peer);
     this.#check();
   }
 
   proposedBy(peer: Speaker): void {
-    this.#notices.heard(this.machine.configuration, peer);
+    this.#notices.heard(this.current, peer);
   }
 
   peerDown(nodeId: number): void {
@@ -366,7 +400,7 @@ export class GroupMembership implements Due, MemberProbeHost {
   /** Asks the other members that are up, outside of a round, and returns them. `answerOf` has what they say. */
   askHowFar(): readonly number[] {
     const { groupIdx, view } = this.#group;
-    const { configuration } = this.machine;
+    const configuration = this.current;
     if (this.#ended || view.gid === 0) return [];
     const asked = membersOf(configuration).filter((nodeId) => this.speaker(nodeId) !== undefined);
     for (const to of asked)
@@ -389,21 +423,21 @@ export class GroupMembership implements Due, MemberProbeHost {
   }
 
   /**
-   * Whether a quorum has executed the configuration, and so has stored that it is chosen. A voter that has only accepted
+   * Whether a quorum has stored that the configuration is chosen. A voter that has only accepted
    * it would need a quorum of the former members to find that out.
    */
   isSettled(configuration: Configuration): boolean {
     if (configuration.outgoing !== undefined) return false;
     const voters = votersOf(configuration);
-    return voters.filter((nodeId) => this.#hasExecuted(nodeId, configuration)).length * 2 > voters.length;
+    return voters.filter((nodeId) => this.#hasStored(nodeId, configuration)).length * 2 > voters.length;
   }
 
-  /** Whether the node has executed the configuration on its bound disk, according to its last answer. */
-  #hasExecuted(nodeId: number, configuration: Configuration): boolean {
+  /** Whether the node has executed or followed the configuration on its bound disk, according to its last answer. */
+  #hasStored(nodeId: number, configuration: Configuration): boolean {
     const facts = this.#probe.facts().nodes.get(nodeId);
-    return (
-      facts?.storageId === boundStorage(configuration, nodeId) && facts.executedUpTo >= configuration.version
-    );
+    if (facts?.storageId !== boundStorage(configuration, nodeId)) return false;
+    const answer = nodeId === this.self.nodeId ? this.own : this.answerOf(nodeId, -Infinity);
+    return (answer?.storedUpTo ?? facts.executedUpTo) >= configuration.version;
   }
 
   nowMs(): number {
@@ -419,8 +453,11 @@ export class GroupMembership implements Due, MemberProbeHost {
   }
 
   get own(): FactMessageOf<'Facts'> {
-    const { groupIdx, view, executor, leads } = this.#group;
-    const { executedUpTo, availableUpTo } = executor;
+    const { groupIdx, view, executor, leads, awaitsCure, isUnfit } = this.#group;
+    const { availableUpTo } = executor;
+    // A vote is given for what a learner has executed (M4). The autopilot would hear too late that this is worth nothing.
+    const isRefusingVote = isUnfit && !view.votes && this.#shared.options.discover !== undefined;
+    const executedUpTo = isRefusingVote ? 0 : executor.executedUpTo;
     const { gid, leader } = view;
     // A disk is bound for what it has, which a crash must not undo (M9).
     const chosenUpTo = view.bound ? view.chosenUpTo : availableUpTo;
@@ -434,6 +471,7 @@ export class GroupMembership implements Due, MemberProbeHost {
       executedUpTo,
       fortifiers,
       configuration: NO_BYTES,
+      ...(awaitsCure && { storedUpTo: availableUpTo }),
     };
   }
 
@@ -441,7 +479,7 @@ export class GroupMembership implements Due, MemberProbeHost {
    * The members that have fortified this leader. Each one is tested with a configuration in which it is the only voter.
    */
   #fortifiers(): number[] {
-    const { configuration } = this.machine;
+    const configuration = this.current;
     const { outgoing, ...rest } = configuration;
     const all = [...configuration.members, ...(outgoing ?? [])];
     return membersOf(configuration).filter((nodeId) => {
@@ -485,7 +523,7 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   /** Whether a leader has to keep asking for facts. It does not for a disk that it has refused. */
   #isBusy(): boolean {
-    const { members, outgoing, formerDisks = [], version } = this.machine.configuration;
+    const { members, outgoing, formerDisks = [], version } = this.current;
     if (version === 0) return false;
     if (outgoing !== undefined) return true;
     return members.some(({ nodeId, storageId }) => {
@@ -498,12 +536,9 @@ export class GroupMembership implements Due, MemberProbeHost {
   #ask(): void {
     if (this.#ended) return;
     const { gid } = this.#group.view;
-    const { version } = this.machine.configuration;
+    const { version } = this.current;
     const told = this.#probe.facts().configuration;
-    const nodeIds = new Set([
-      ...membersOf(this.machine.configuration),
-      ...(told === undefined ? [] : membersOf(told)),
-    ]);
+    const nodeIds = new Set([...membersOf(this.current), ...(told === undefined ? [] : membersOf(told))]);
     for (const to of this.#probe.ask([...nodeIds])) {
       this.#shared.sender.facts(to, { kind: 'AskForFacts', groupIdx: this.#group.groupIdx, gid, version });
     }
@@ -630,10 +665,10 @@ export class GroupMembership implements Due, MemberProbeHost {
   }
 
   async #start(payload: Uint8Array): Promise<unknown> {
-    const refusal = this.#group.refusal(true);
+    const refusal = this.#groupRefusal(true);
     if (refusal !== undefined) throw refusal;
     const options = { timeoutMs: this.#group.tuning.timeoutMs, waitForRoom: true };
-    return this.#group.proposals.propose({ smId: SYSTEM_SM_ID, payload }, options);
+    return this.#group.proposals.propose({ smId: SYSTEM_SM_ID, payload }, options, this.#group.awaitsCure);
   }
 
   /**
@@ -642,7 +677,7 @@ export class GroupMembership implements Due, MemberProbeHost {
    * that does not reach the leader has nothing to wait for.
    */
   #isCovered(change: ConfigurationChange): boolean {
-    const { configuration } = this.machine;
+    const configuration = this.current;
     const target: Configuration = { ...change, version: configuration.version };
     if (this.#group.leads) return this.#group.leadership.fortifiersCover(target);
     const { leader } = this.#probe.facts();

@@ -50,7 +50,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
   /** A start that is repeated takes the same machines, since some of them may have locked their files already. */
   readonly #unstarted = new Map<
     number,
-    { readonly life: number; readonly machines: readonly StateMachine[] }
+    { readonly kind: string; readonly life: number; readonly machines: readonly StateMachine[] }
   >();
   /** Whether the node has started. Until then, its groups take no part in elections. */
   #started = false;
@@ -117,16 +117,24 @@ export class GroupLifecycle implements GroupHost, GroupListener {
     return entry === undefined ? [] : this.#machinesOf(groupIdx, entry);
   }
 
+  /** The machines with which the group will start. @throws as `machinesFor` does */
+  prepare(groupIdx: number, { kind, life }: Pick<GroupBootstrap, 'kind' | 'life'>): readonly StateMachine[] {
+    const earlier = this.#unstarted.get(groupIdx);
+    if (earlier?.life === life && earlier.kind === kind) return earlier.machines;
+    const machines = this.#components.services.take(groupIdx, this.#machinesOf(groupIdx, { kind, life }));
+    this.#unstarted.set(groupIdx, { kind, life, machines });
+    return machines;
+  }
+
   // ---------------------------------------------------------------- what the directory decides
+
+  get newGroups(): GroupHost['newGroups'] {
+    return this.#components.autopilot?.newGroups;
+  }
 
   make(groupIdx: number, bootstrap: GroupBootstrap, stored: StoredReplica): Group {
     const { node, checkpoints, healing, services } = this.#components;
-    const earlier = this.#unstarted.get(groupIdx);
-    const machines =
-      earlier?.life === bootstrap.life
-        ? earlier.machines
-        : services.take(groupIdx, this.#machinesOf(groupIdx, bootstrap));
-    this.#unstarted.set(groupIdx, { life: bootstrap.life, machines });
+    const machines = this.prepare(groupIdx, bootstrap);
     for (const machine of machines) healing.open(groupIdx, machine);
     const tuning = { ...node.options.tuning };
     const group = new Group({ groupIdx, shared: this.#shared, bootstrap, tuning, machines, stored });

@@ -295,6 +295,10 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     }
   }
 
+  prepareGroup(groupIdx: number): void {
+    this.#lifecycle.prepare(groupIdx, { kind: '', life: 1 });
+  }
+
   flush(): void {
     this.proposalGate.open();
     this.driver.flushSoon();

@@ -12,6 +12,8 @@ export const nodeOf = (nodeId: number, given: Partial<NodeFacts> = {}): NodeFact
   phase: 'serving',
   isBound: true,
   isSteady: true,
+  isReliable: false,
+  isEverywhere: false,
   isFull: false,
   unfit: [],
   isListed: false,
@@ -28,6 +30,9 @@ export const groupOf = (groupIdx: number, voters: number[], given: Partial<Group
   isChanging: false,
   isSmall: true,
   hasOldAddress: false,
+  isStalled: false,
+  machines: '',
+  returning: [],
   ...given,
 });
 

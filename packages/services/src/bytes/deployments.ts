@@ -3,6 +3,7 @@
  * every member of a group has it, and keeps a value out of the log until the group has the code that the value needs.
  */
 
+import { votersOf } from '@gaios/core';
 import { replicaOf } from '@gaios/machine';
 import type { AttemptOptions } from '@gaios/machine/caller';
 import { invalid } from '@gaios/machine/internal';
@@ -280,7 +281,13 @@ export class Deployments implements PeerHandler {
     // If a peer comes up meanwhile, this survey is forgotten with the others.
     const surveys = this.#surveys.get(group) ?? new Map<number, Survey>();
     this.#surveys.set(group, surveys);
-    const survey = new Map(await Promise.all(asked));
+    const answers = await Promise.all(asked);
+    // With `discover`, any node may be a learner. One that is too slow to answer counts as absent.
+    const mayBeSlow = holds === undefined && this.#context.options.discover !== undefined;
+    const voters = votersOf(group.view.configuration);
+    const survey = new Map(
+      answers.filter(([nodeId, has]) => has !== undefined || !mayBeSlow || voters.includes(nodeId)),
+    );
     surveys.set(smId, survey);
     const version = Math.min(ownVersion(group, smId), ...Array.from(survey.values(), (has) => has ?? 0));
     if (version <= executor.declarationOf(smId).version || group.refusal(true) !== undefined) return survey;

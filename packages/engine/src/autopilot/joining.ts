@@ -1,0 +1,116 @@
+/** Holds up the start of a new node until it has proved fit, and the leader of group 0 lets it go (gates.ts). */
+
+import { boundStorage } from '@gaios/core';
+import type { AutopilotContext } from './context.ts';
+import { runsKind } from './facts.ts';
+import { hasCaughtUp, type Fitness } from './fitness.ts';
+import type { LastOrders } from './last-orders.ts';
+import type { GroupPreparation } from './new-groups.ts';
+import type { Roster } from './roster.ts';
+
+interface JoiningParts {
+  readonly roster: Roster;
+  readonly orders: LastOrders;
+  readonly fitness: Fitness;
+  readonly newGroups: GroupPreparation;
+}
+
+export class Joining {
+  readonly #context: AutopilotContext;
+  readonly #parts: JoiningParts;
+  /** Since when nothing has kept this new node from being ready. */
+  #isFreeSinceMs = Infinity;
+
+  /** A member that begins to ask for every group is new again, since it may lack some. */
+  constructor(context: AutopilotContext, parts: JoiningParts, isEmpty: boolean) {
+    const { record } = context.peers;
+    const isEverywhere = context.node.options.placement === 'everywhere' || undefined;
+    this.#context = context;
+    this.#parts = parts;
+    if (isEmpty || (isEverywhere && !record.past.isEverywhere)) record.change({ isNew: true });
+    if (isEverywhere !== record.past.isEverywhere) record.change({ isEverywhere });
+  }
+
+  get isNew(): boolean {
+    return this.#context.peers.record.past.isNew === true;
+  }
+
+  /** Why this new node is not ready yet. */
+  get why(): string {
+    return `this node is new, and ${this.#whyNotFree ?? 'it makes sure that no other node has just failed'}`;
+  }
+
+  /**
+   * Whether this node needs `addStateMachine`, which its program can call only after the start. An image that has lost a
+   * machine stalls in the same way, so that counts only if a peer's program has made such a call, or cannot tell.
+   */
+  get awaitsMachines(): boolean {
+    const { groups } = this.#context;
+    const lacksMachine = (groupIdx: number): boolean => {
+      const group = groups.at(groupIdx);
+      const stall = group?.executor.stall;
+      return stall?.waitsFor === 'machine' && group?.machines.get(stall.smId) === undefined;
+    };
+    const { unfit } = this.#parts.fitness;
+    if (unfit.length === 0 || !unfit.every(lacksMachine)) return false;
+    const hasAllGroups =
+      lacksMachine(0) || this.#needed.every((groupIdx) => groups.at(groupIdx) !== undefined);
+    const { members = [] } = groups.at(0) ?? {};
+    return (
+      hasAllGroups &&
+      members.some(({ nodeId }) => this.#parts.roster.lastPresenceOf(nodeId)?.hasFixedMachines === false)
+    );
+  }
+
+  /** A node that the platform has just killed still seems to be up for an election timeout. */
+  check(nowMs: number): void {
+    const { node, peers } = this.#context;
+    this.#isFreeSinceMs = this.#whyNotFree === undefined ? Math.min(this.#isFreeSinceMs, nowMs) : Infinity;
+    if (nowMs < this.#isFreeSinceMs + node.options.tuning.electionTimeoutMs) return;
+    peers.record.change({ isNew: undefined });
+    peers.record.write();
+  }
+
+  get #whyNotFree(): string | undefined {
+    const { node, directory, groups } = this.#context;
+    const { fitness, orders } = this.#parts;
+    const unfit = fitness.unfit.find(
+      (groupIdx) => groupIdx === 0 || directory.machine.get(groupIdx)?.state === 'live',
+    );
+    if (unfit !== undefined) return `it cannot run group ${unfit}: ${fitness.why(unfit)}`;
+    const executed = groups.at(0)?.membership.machine.configuration;
+    const isCurrent = executed !== undefined && boundStorage(executed, node.nodeId) === node.self.storageId;
+    // While `discover` is being turned on, nobody gives orders.
+    const hasOrders = orders.fresh?.phase === 'new' || orders.isLeaderManual;
+    if (!hasOrders || !isCurrent) return 'it is learning group 0';
+    if (orders.fresh?.heldFor) return orders.fresh.heldFor;
+    const missing = this.#missing;
+    if (missing !== undefined) return `group ${missing} is not bootstrapped yet`;
+    const behind = this.#needed.find((groupIdx) => !hasCaughtUp(groups.at(groupIdx)));
+    if (behind === undefined) return undefined;
+    return groups.at(behind) === undefined && orders.isLeaderOld
+      ? `it gets group ${behind} only when the other nodes have \`discover\` and Gaios 0.10.0 or later. Set \`placement\` after that`
+      : `it is learning group ${behind}`;
+  }
+
+  /** The first group of `groupCount` that is on its way. One that waits for the end of the rollout must not hold that up. */
+  get #missing(): number | undefined {
+    const { node, directory, groups } = this.#context;
+    const isPostponed = this.#parts.newGroups.whyPostponed !== undefined;
+    for (let groupIdx = 0; groupIdx < node.options.groupCount; groupIdx++) {
+      const exists = (directory.machine.get(groupIdx) ?? groups.at(groupIdx)) !== undefined;
+      if (exists ? directory.isUnfounded(groupIdx) : !isPostponed) return groupIdx;
+    }
+    return undefined;
+  }
+
+  /** The groups with which this node must have caught up. */
+  get #needed(): readonly number[] {
+    const { node, directory } = this.#context;
+    if (node.options.placement !== 'everywhere') return this.#parts.orders.fresh?.samples ?? [];
+    const kinds = node.options.groupKinds;
+    return directory.machine.entries.flatMap(({ groupIdx, state, kind }) =>
+      state === 'live' && !directory.isUnfounded(groupIdx) && runsKind({ kinds }, { kind }) ? groupIdx : [],
+    );
+  }
+}

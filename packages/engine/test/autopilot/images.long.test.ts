@@ -1,0 +1,100 @@
+/** Rollouts without disks that bring other code. */
+
+import { describe, expect, test } from '@jest/globals';
+import { add, cluster, Counter, Counter2, start, votersOf, warnings } from './cluster.ts';
+
+const POISON = Uint8Array.of(0);
+
+class Faulty extends Counter {
+  execute(value) {
+    if (value[0] === 0) throw new Error('it is poisoned');
+    return super.execute();
+  }
+}
+
+describe.each(['spread', 'everywhere'])('with the placement %s', (placement) => {
+  const node = { placement };
+  const only = (at, make) => ({ stateMachines: (groupIdx) => (groupIdx === at ? make() : []) });
+
+  test.each([
+    [0, 'has an older version', () => [new Counter()]],
+    [2, 'has an older version', () => [new Counter()]],
+    [2, 'lacks the machine', () => []],
+    [2, 'cannot make the machine', () => [JSON.parse('{')]],
+  ])('an image that, for group %d, %s never starts, and a good one follows', async (groupIdx, _, make) => {
+    const good = only(groupIdx, () => [new Counter2()]);
+    await start({ node, ...good });
+    await add(groupIdx, { minVersion: 2 });
+    await expect(cluster.rollOut(only(groupIdx, make))).rejects.toThrow(`it cannot run group ${groupIdx}`);
+    expect([cluster.isRunning(4), votersOf(groupIdx)]).toEqual([false, [1, 2, 3]]);
+    await cluster.rollOut(good);
+    expect(await add(groupIdx)).toBe(2);
+  });
+
+  test.each([[[0]], [[2]], [[0, 1, 2]]])(
+    'the cure arrives when the groups %j are stalled on all voters',
+    async (stalled) => {
+      await start({ node, stateMachines: () => [new Faulty()] });
+      for (const groupIdx of [0, 1, 2]) await add(groupIdx);
+      for (const groupIdx of stalled)
+        await expect(add(groupIdx, {}, POISON)).rejects.toMatchObject({ outcome: 'unknown' });
+      await cluster.rollOut({ stateMachines: () => [new Counter()] });
+      for (const groupIdx of [0, 1, 2])
+        expect([await add(groupIdx), votersOf(groupIdx)]).toEqual([
+          stalled.includes(groupIdx) ? 3 : 2,
+          [4, 5, 6],
+        ]);
+    },
+  );
+
+  test.each([true, false])(
+    'a group is added together with its code, with keepDisks: %s',
+    async (keepDisks) => {
+      const image = (table) => ({
+        groupCount: table.length,
+        stateMachines: (groupIdx) => [new table[groupIdx]()],
+      });
+      await start({ node, ...image([Counter]) });
+      await cluster.rollOut({ keepDisks, ...image([Counter, Counter]) });
+      expect(await add(1)).toBe(1);
+    },
+  );
+});
+
+test('a program that adds its machine after the start gets its node', async () => {
+  await start({ groupCount: 1, stateMachines: () => [] });
+  for (const node of cluster.nodes) node.addStateMachine(0, new Counter());
+  await add(0);
+  cluster.loseDisk(3);
+  const node = await cluster.restart(3);
+  expect(node.readiness({ forTraffic: true }).ready).toBe(false);
+  node.addStateMachine(0, new Counter());
+  await cluster.scale(3);
+  expect(await add(0)).toBe(2);
+});
+
+test('a group is copied only once to a node that cannot run it', async () => {
+  const copies = [];
+  const stateMachines = (groupIdx, nodeId) =>
+    nodeId === 4 && groupIdx > 0 ? (copies.push(groupIdx), [new Faulty()]) : [new Counter()];
+  await start({ stateMachines });
+  for (const groupIdx of [0, 1, 2]) await add(groupIdx, {}, POISON);
+  await cluster.scale(4);
+  await cluster.advance(40_000);
+  expect(copies.toSorted((a, b) => a - b)).toEqual([1, 2]);
+  expect(cluster.node(1).status().autopilot.waitsFor).toEqual([
+    expect.stringContaining('cannot run on node 4'),
+  ]);
+});
+
+test('two of three nodes that get SIGTERM wait for a minute and warn, but all three stop at once', async () => {
+  const timeOf = async (count) => {
+    await start({ groupCount: 1 });
+    const fromMs = cluster.clock.monotonicMs();
+    await cluster.scale(count);
+    return cluster.clock.monotonicMs() - fromMs;
+  };
+  expect(await timeOf(0)).toBeLessThan(3_000);
+  await expect(timeOf(1)).rejects.toThrow('no quorum');
+  expect(warnings).toContainEqual(expect.stringContaining('It waits for another node'));
+});

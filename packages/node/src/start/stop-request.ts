@@ -1,0 +1,40 @@
+/** Hears the platform's request to stop, from the first line of `Node.run` on, and passes it to the autopilot once that runs. */
+
+import { onStopSignal, type Runtime } from '@gaios/engine/internal';
+import type { NodeOptions } from '@gaios/operations/internal';
+import { GaiosError } from '@gaios/sm-base';
+import type { DiscoveryPorts } from '@gaios/sm-base/internal';
+
+export class StopRequest {
+  readonly #controller = new AbortController();
+  readonly #stopListening: () => void;
+  #autopilot: Runtime['autopilot'];
+  /** Set if the request has come before the autopilot. */
+  #handedOver: ((when: Promise<void> | undefined) => void) | undefined;
+
+  /** The options are not checked yet. */
+  constructor({ ports }: NodeOptions) {
+    const { onStop = onStopSignal } = (ports?.discovery ?? {}) as Partial<DiscoveryPorts>;
+    this.#stopListening = onStop(() => {
+      this.#controller.abort(
+        new GaiosError('ABORTED', 'the process has got SIGTERM before its node has joined the cluster'),
+      );
+      return this.#autopilot?.handOver('signal') ?? new Promise((resolve) => (this.#handedOver = resolve));
+    });
+  }
+
+  /** It ends the start of a new node, which can never become ready now. */
+  get signal(): AbortSignal {
+    return this.#controller.signal;
+  }
+
+  attach(autopilot: Runtime['autopilot']): void {
+    this.#autopilot = autopilot;
+    this.#handedOver?.(autopilot?.handOver('signal'));
+  }
+
+  close(): void {
+    this.#stopListening();
+    this.#handedOver?.(undefined);
+  }
+}
