@@ -200,6 +200,7 @@ const byFactKind: { readonly [K in FactMessageKind]: Arbitrary<FactMessageMap[K]
     bytesDone: upTo(1, 2 ** 50),
     bytesTotal: upTo(1, 2 ** 50),
     loadSteps: upTo(1, 2 ** 50),
+    storedUpTo: upTo(1, 2 ** 50),
   }),
 };
 

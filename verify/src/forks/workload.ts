@@ -4,54 +4,16 @@
  */
 
 import { replicaOf } from '@gaios/machine';
-import { CONTENTS, GaiosError, type Contents } from '@gaios/sm-base';
+import { GaiosError } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
 import { runWithOutsiders, violated, type Outsiders, type World } from '@gaios/testkit/internal';
 import { drawScenario } from '@gaios/testkit/sim';
 import type { PlannedOperation, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
-import { Machine, StrictMachine, type ForkStatus, type Node } from 'gaios';
+import type { ForkStatus, Node } from 'gaios';
 import { replicaPosition } from 'gaios/internal';
 import { callAt, type SimNode } from '../harness/operator.ts';
 import { nothingBeside, Tally, type Beside, type WorkloadReport } from '../harness/run.ts';
-
-interface State {
-  count: number;
-  flaw: number;
-}
-
-/** The simulator's own checkers would stop at the flaw, so `stateHash` leaves it out. */
-const hashOf = ({ count }: State): Uint8Array => new TextEncoder().encode(String(count));
-
-class Released extends Machine {
-  static readonly smId = 1;
-  state: State = { count: 0, flaw: 0 };
-  add = this.command(() => ++this.state.count);
-  override stateHash(): Uint8Array {
-    return hashOf(this.state);
-  }
-}
-
-class Strict extends StrictMachine {
-  static readonly smId = 1;
-  state: State = { count: 0, flaw: 0 };
-  add = this.command(() => ++this.state.count);
-  override stateHash(): Uint8Array {
-    return hashOf(this.state);
-  }
-}
-
-/** Claims to be so much work that only checkpoints compare it. */
-class Large extends Strict {
-  override [CONTENTS](): Contents {
-    const contents = super[CONTENTS]();
-    return {
-      *present() {
-        yield Infinity;
-        return yield* contents.present();
-      },
-    };
-  }
-}
+import { Large, Released, Strict, type State } from './machines.ts';
 
 const CLASSES = [Released, Strict, Large, Strict] as const;
 const LOOK_MS = 503;

@@ -15,7 +15,7 @@ import { drawBytesScenario, runBytes } from '../bytes/workload.ts';
 import { drawCallersScenario, runCallers } from '../callers/workload.ts';
 import { drawRecipesScenario, runRecipes } from '../clients/workload.ts';
 import { runIdentity } from '../identity/workload.ts';
-import { runPlatform } from '../platform/workload.ts';
+import { runOnPlatform } from '../platform-workloads/workloads.ts';
 import { attackLeases } from '../leases/attack.ts';
 import { drawDamageScenario, runDamage } from '../damage/workload.ts';
 import { drawForkScenario, runFork } from '../forks/workload.ts';
@@ -203,11 +203,11 @@ const hunters = {
       limits,
       async (seed) => (await runIdentity({ seed }, { only: mistake })).failure?.message,
     ),
-  platform: ({ episode, given }: ByPlatform, limits: HuntLimits) =>
+  platform: ({ workload, episode, given }: ByPlatform, limits: HuntLimits) =>
     bySeeds(
       FEW_SEEDS,
       limits,
-      async (seed) => (await runPlatform({ seed }, { only: [episode], given })).failure?.message,
+      async (seed) => (await runOnPlatform(workload, { seed }, { only: [episode], given })).failure?.message,
     ),
   callbacks: (_by: ByCallbacks, limits: HuntLimits) =>
     bySeeds(

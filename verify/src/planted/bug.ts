@@ -11,6 +11,7 @@ import type { SkipScenarioName } from '../model/skips.ts';
 import type { Mutation } from '../mutation/loader.ts';
 import type { MasterCheck } from '../leases/masters.ts';
 import type { OrderPlan } from '../order/workload.ts';
+import type { OnPlatform } from '../platform-workloads/workloads.ts';
 import type { EpisodeName } from '../platform/episodes.ts';
 import type { Plan } from '../platform/plan.ts';
 import type { ProbeName } from '../probes.ts';
@@ -164,6 +165,7 @@ export interface ByIdentity {
 /** Simulation of one episode of a cluster that manages itself: `pnpm sim --workload platform`. */
 export interface ByPlatform {
   readonly by: 'platform';
+  readonly workload?: OnPlatform;
   readonly episode: EpisodeName;
   readonly given: Partial<Plan>;
 }

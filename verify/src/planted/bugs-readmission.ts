@@ -75,7 +75,7 @@ export const readmissionBugs = {
     change: [
       {
         file: engine('membership/membership'),
-        find: 'this.#hasExecuted(nodeId, configuration)).length',
+        find: 'this.#hasStored(nodeId, configuration)).length',
         replace: 'nodeId > 0).length',
       },
     ],

@@ -2,12 +2,14 @@
 
 import { connect, type Client } from '@gaios/client';
 import { Locks, type Lock } from '@gaios/recipes';
-import { List } from '../identity/computer.ts';
+import { GaiosError } from '@gaios/sm-base';
 import { Ledger } from '../identity/ledger.ts';
+import type { Application } from './program.ts';
 import type { Controller } from './controller.ts';
-import { Ballast, SLOW } from './machines.ts';
+import { CANARY } from './images.ts';
+import { Ballast, SLOW, Writes } from './machines.ts';
 import type { Network } from './network.ts';
-import { USED_GROUPS } from './plan.ts';
+import { canaryGroupOf, USED_GROUPS } from './plan.ts';
 import type { Site } from './site.ts';
 
 /** Time between two calls, ms. */
@@ -24,12 +26,14 @@ export class Callers {
   readonly #site: Site;
   readonly #network: Network;
   readonly #controller: Controller;
+  readonly #application: Application | undefined;
   readonly #ledgers: readonly Ledger[];
   #client!: Client;
   #lock: Lock | undefined;
   #isStopped = false;
 
-  constructor(site: Site, network: Network, controller: Controller) {
+  constructor(site: Site, network: Network, controller: Controller, application: Application | undefined) {
+    this.#application = application;
     this.#site = site;
     this.#network = network;
     this.#controller = controller;
@@ -59,6 +63,8 @@ export class Callers {
         await this.#site.complete('a group grows', ballast.add(new Uint8Array(BALLAST.bytes)));
     }
     const node = this.#controller.pods[0]!.program!.node!;
+    const canary = node.stateMachine(CANARY, { groupIdx: canaryGroupOf(plan) });
+    await this.#site.complete('the canary has data', canary.propose(Uint8Array.of(0)));
     for (let left = plan.isSlow ? SLOW.operations : 0; left > 0; left--)
       await this.#site.complete(
         'a slow operation is executed',
@@ -89,7 +95,7 @@ export class Callers {
   async check(groupIdxs: readonly number[]): Promise<void> {
     const options = { timeoutMs: 30_000 };
     const checkGroup = async (groupIdx: number): Promise<void> => {
-      const [list, ledger] = [this.#client.machine(List, { groupIdx }), this.#ledgers[groupIdx]!];
+      const [list, ledger] = [this.#client.machine(Writes, { groupIdx }), this.#ledgers[groupIdx]!];
       const item = this.#nextItem();
       const acknowledged = ledger.begin(item);
       acknowledged(await list.add(item, options));
@@ -112,23 +118,27 @@ export class Callers {
     );
     const program = programs.length > 0 && site.random.chance(0.5) ? site.random.pick(programs) : undefined;
     const groupIdx = site.random.below(this.#ledgers.length);
-    const list = program?.node?.machine(List, { groupIdx }) ?? this.#client.machine(List, { groupIdx });
+    const list = program?.node?.machine(Writes, { groupIdx }) ?? this.#client.machine(Writes, { groupIdx });
     const [item, beganMs] = [this.#nextItem(), site.nowMs];
     const acknowledged = this.#ledgers[groupIdx]!.begin(item);
     const who = `a call of ${program?.name ?? 'the client'} to group ${groupIdx} at ${beganMs.toFixed(1)}`;
-    list.add(item).then(
-      (position) => {
-        try {
-          if (!this.#isStopped) acknowledged(position);
-        } catch (error) {
-          site.fail('acknowledged', `${who}: ${(error as Error).message}`);
-        }
-        return undefined;
-      },
-      (error: unknown) => {
-        if (beganMs >= this.orderlySinceMs) site.fail('orderly', `${who} has failed: ${String(error)}`);
-      },
-    );
+    const failed = (error: unknown): void => {
+      if (beganMs >= this.orderlySinceMs) site.fail('orderly', `${who} has failed: ${String(error)}`);
+    };
+    const node = program?.node;
+    if (node !== undefined && site.plan.isEverywhere) node.propose(groupIdx, new Uint8Array(1)).catch(failed);
+    if (node !== undefined)
+      this.#application?.call?.(node, groupIdx).catch((error: unknown) => {
+        if (!(error instanceof GaiosError) && !this.#isStopped) site.failWith(error);
+      });
+    list.add(item).then((position) => {
+      try {
+        if (!this.#isStopped) acknowledged(position);
+      } catch (error) {
+        site.fail('acknowledged', `${who}: ${(error as Error).message}`);
+      }
+      return undefined;
+    }, failed);
   }
 
   #keepLock(): void {

@@ -1,6 +1,7 @@
 /** Creates and stops pods by the rules of a Kubernetes Deployment, and notes what excuses the loss of their volumes. */
 
 import { reconcile, type Strategy } from '@gaios/testkit/internal';
+import { FIRST_IMAGE, type Image } from './images.ts';
 import { Pod } from './pod.ts';
 import type { Surroundings } from './program.ts';
 import { Volume, type Loss } from './volume.ts';
@@ -13,6 +14,9 @@ export class Controller {
   pods: readonly Pod[] = [];
   /** The volumes that have no pod, and still exist. */
   readonly kept: Volume[] = [];
+  image = FIRST_IMAGE;
+  /** How long it takes until a new pod has its image. */
+  pullMs = 0;
   readonly #around: Surroundings;
   #wanted = 0;
   #revision = 1;
@@ -41,8 +45,11 @@ export class Controller {
     this.#wanted = wanted;
   }
 
-  rollOut(strategy: Strategy): void {
-    this.#around.site.touch(`the platform rolls out with ${JSON.stringify(strategy)}`);
+  rollOut(strategy: Strategy, image: Image): void {
+    this.#around.site.touch(
+      `the platform rolls out ${JSON.stringify(image)} with ${JSON.stringify(strategy)}`,
+    );
+    this.image = image;
     this.#strategy = strategy;
     this.#revision++;
   }
@@ -50,6 +57,11 @@ export class Controller {
   /** As `kubectl drain` does, which may not know yet that another pod is dead. */
   evict(pod: Pod): void {
     pod.terminate(() => undefined);
+  }
+
+  /** As `kubectl delete pod` does, whatever happens to other pods. */
+  delete(pod: Pod): void {
+    this.#terminate(pod, false);
   }
 
   #reconcile(): void {
@@ -71,16 +83,21 @@ export class Controller {
     const isTooFew = this.#wanted < site.plan.replicas;
     pod.terminate(() => {
       if (isTooFew) return 'the platform has left fewer nodes than `replicas`';
-      return !isAlone && site.disturbedMs >= sinceMs
-        ? 'several nodes were stopped during a fault'
-        : undefined;
+      if (isAlone || pod.hasLeftEarly || site.disturbedMs < sinceMs) return undefined;
+      return 'several nodes were stopped, and a fault has kept their replacements away for as long as they lived';
     });
   }
 
   #create(): void {
     const volume = this.kept.pop() ?? new Volume(this.#emptiestZone);
     volume.loss = undefined;
-    const given = { name: `pod-${++this.#created}`, revision: this.#revision, volume };
+    const given = {
+      name: `pod-${++this.#created}`,
+      revision: this.#revision,
+      image: this.image,
+      pullMs: this.pullMs,
+      volume,
+    };
     this.pods = [...this.pods, new Pod(this.#around, given, (pod, loss) => this.#gone(pod, loss))];
   }
 

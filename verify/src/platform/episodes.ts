@@ -1,17 +1,22 @@
 /** What happens to a cluster in a run. Each episode begins with a cluster that is whole, and leaves the healing to it. */
 
 import { violated } from '@gaios/testkit/internal';
-import type { Node } from 'gaios';
 import { autopilotOf } from 'gaios/internal';
 import { isolate, spoilDns, switchOn } from './faults.ts';
 import { first, groupIdxsOf, lackOfVoters, spread } from './goals.ts';
 import { votersIn } from './history.ts';
+import { CANARY, type Image } from './images.ts';
+import { operate } from './operator.ts';
+import { canaryGroupOf } from './plan.ts';
 import type { Platform } from './platform.ts';
 import type { Pod } from './pod.ts';
 
 export interface Episode {
-  /** `orderly`: the platform's daily work, in which no call may fail. `exact`: its checks allow no further faults. */
-  readonly kind: 'orderly' | 'fault' | 'exact';
+  /**
+   * `orderly`: the platform's daily work, in which no call may fail. `mistake`: calls may fail, but it excuses no loss.
+   * `exact`: its checks allow no further faults.
+   */
+  readonly kind: 'orderly' | 'mistake' | 'fault' | 'exact';
   play(platform: Platform): void | Promise<void>;
 }
 
@@ -29,46 +34,76 @@ const votersFirst = ({ site, history, pods }: Platform): Pod[] => {
   return site.shuffled(pods).toSorted((a, b) => votes(b) - votes(a));
 };
 
-/** Repeats an operator's request, at any node that runs, until it has succeeded. */
-const operate = async (
-  platform: Platform,
-  what: string,
-  request: (node: Node) => Promise<unknown>,
-): Promise<void> => {
-  const { site } = platform;
-  let problem = '';
-  for (const endMs = site.nowMs + 90_000; site.nowMs < endMs; await site.pass(100, 500)) {
-    const [node] = site.shuffled(platform.nodes);
-    const failed =
-      node &&
-      (await site.complete(
-        what,
-        request(node).then(() => '', String),
-      ));
-    if (failed === '') return site.touch(what);
-    problem = failed ?? problem;
-  }
-  violated('operator', `waited in vain until ${what}: ${problem}`);
-};
-
 const scaleUp = ({ site, controller }: Platform): void =>
   controller.scale(Math.min(PODS_MAX, controller.wanted + site.random.pick([1, 1, 1, 2, 2, 3, 6])));
 
+/** Without an image, it brings the next good one. */
+const rollOut = ({ site, controller }: Platform, change?: Partial<Image>): void => {
+  const strategies = [
+    [1, 0],
+    [1, 0],
+    [0, 1],
+    [0, 1],
+    [1, 1],
+    [2, 1],
+    [controller.wanted, 0],
+  ] as const;
+  const [maxSurge, maxUnavailable] = site.plan.hasDisks ? [0, 1] : site.random.pick(strategies);
+  const { build, knows } = controller.image;
+  controller.rollOut({ maxSurge, maxUnavailable }, { build: change ? build : build + 1, knows, ...change });
+};
+
+/** The operator notices that the rollout does not go on, and takes it back. */
+const badImage = (flaw: NonNullable<Image['flaw']>): Episode => ({
+  kind: 'mistake',
+  play: async (platform) => {
+    rollOut(platform, { flaw });
+    await platform.site.pass(10_000, 30_000);
+    rollOut(platform, {});
+  },
+});
+
 export const episodes = {
-  rollout: {
+  rollout: { kind: 'orderly', play: (platform) => rollOut(platform) },
+
+  'incompatible image': badImage('incompatible'),
+
+  'crashing image': badImage('crashing'),
+
+  cure: {
+    kind: 'mistake',
+    play: async (platform) => {
+      const { site, controller, nodes } = platform;
+      const knows = controller.image.knows + 1;
+      const canary = nodes[0]?.stateMachine(CANARY, { groupIdx: canaryGroupOf(site.plan) });
+      canary?.propose(Uint8Array.of(knows)).catch(() => {});
+      await site.pass(1_000, 8_000);
+      rollOut(platform, { knows });
+    },
+  },
+
+  'deleted pods': {
+    kind: 'mistake',
+    play: async (platform) => {
+      const { site, controller } = platform;
+      controller.pullMs = site.random.pick([0, 6_000]);
+      for (const pod of votersFirst(platform).slice(0, (site.plan.replicas + 1) / 2)) {
+        if (!pod.isTerminating) controller.delete(pod);
+        await site.pass(site.random.pick([0, 2, 500]));
+      }
+      await site.pass(1_000);
+      controller.pullMs = 0;
+    },
+  },
+
+  'scale up and back': {
     kind: 'orderly',
-    play: ({ site, controller }) => {
-      const strategies = [
-        [1, 0],
-        [1, 0],
-        [0, 1],
-        [0, 1],
-        [1, 1],
-        [2, 1],
-        [controller.wanted, 0],
-      ] as const;
-      const [maxSurge, maxUnavailable] = site.plan.hasDisks ? [0, 1] : site.random.pick(strategies);
-      controller.rollOut({ maxSurge, maxUnavailable });
+    play: async (platform) => {
+      const { site, controller } = platform;
+      const { wanted } = controller;
+      scaleUp(platform);
+      await site.pass(1_000, 4_000);
+      controller.scale(wanted);
     },
   },
 

@@ -124,7 +124,10 @@ const lackOfPlace = (platform: Platform, groupIdx: number, group: Configuration)
   const { history, pods, site } = platform;
   const { replicas } = site.plan;
   const has = `group ${groupIdx} has ${describe(group)}`;
-  if (group.outgoing !== undefined || group.members.length !== (groupIdx === 0 ? pods.length : replicas))
+  if (
+    group.outgoing !== undefined ||
+    group.members.length !== (groupIdx === 0 || site.plan.isEverywhere ? pods.length : replicas)
+  )
     return `${has}, among ${pods.length} nodes`;
   const moved = group.members.find((member) =>
     pods.every(

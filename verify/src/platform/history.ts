@@ -6,6 +6,7 @@
 import { decodeConcluded, type Configuration, type Member } from '@gaios/core';
 import type { GroupWrite } from '@gaios/sm-base';
 import type { Bucket } from './bucket.ts';
+import { canaryGroupOf } from './plan.ts';
 import type { Program } from './program.ts';
 import type { Site } from './site.ts';
 import type { Volume } from './volume.ts';
@@ -37,6 +38,8 @@ export class History {
   readonly #site: Site;
   readonly #bucket: Bucket;
   readonly #volumes = new Map<string, Volume>();
+  /** The last process on each disk. */
+  readonly #programs = new Map<string, Program>();
   readonly #clusterOf = new WeakMap<Volume, Groups>();
   readonly #written = new WeakMap<Program, Map<number, Uint8Array>>();
 
@@ -79,6 +82,7 @@ export class History {
     const written = this.#written.get(program) ?? new Map<number, Uint8Array>();
     this.#written.set(program, written);
     this.#volumes.set(program.volume.disk.storageId, program.volume);
+    this.#programs.set(program.volume.disk.storageId, program);
     for (const { groupIdx, meta } of writes) {
       const bytes = meta?.configuration;
       if (bytes === undefined || bytes.length === 0 || written.get(groupIdx) === bytes) continue;
@@ -116,7 +120,22 @@ export class History {
     this.changes.push({ groupIdx, movesVote: leaving.length > 0 });
     if (voters.length < old.length - leaving.filter(({ storageId }) => storageId === this.removing).length)
       this.#site.fail('fewer voters', `group ${groupIdx} had ${describe(before)}, and has ${describe(now)}`);
-    if (groupIdx === 0) this.#checkMembers(before, now);
+    for (const voter of voters)
+      if (old.every(({ nodeId }) => nodeId !== voter.nodeId)) this.#checkPromotion(groupIdx, voter);
+    // With the placement 'everywhere', a node loses its other replicas no sooner than that of group 0.
+    if (groupIdx === 0 || this.#site.plan.isEverywhere) this.#checkMembers(before, now);
+  }
+
+  #checkPromotion(groupIdx: number, { storageId }: Member): void {
+    const { name, image, volume, isUnwanted } = this.#programs.get(storageId) ?? {};
+    if (isUnwanted === true)
+      this.#site.fail('stop', `${name} gets a vote in group ${groupIdx} after SIGTERM`);
+    if (
+      image?.flaw !== undefined &&
+      volume?.hasServed === false &&
+      groupIdx === canaryGroupOf(this.#site.plan)
+    )
+      this.#site.fail('bad image', `${name} gets a vote in group ${groupIdx}, which it cannot run`);
   }
 
   #founded(founder: Program, { gid }: Configuration): Groups {

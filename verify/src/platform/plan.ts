@@ -12,6 +12,9 @@ export interface Plan {
   /** The number of pods at first. */
   readonly pods: number;
   readonly groupCount: number;
+  readonly isEverywhere: boolean;
+  /** The group with the machine that a bad image cannot run, modulo the number of groups. */
+  readonly canaryAt: number;
   /** The groups that hold so much that the autopilot does not copy them at once. */
   readonly largeGroups: readonly number[];
   /** The rate of each link, once the large groups are filled. A large group takes one to four seconds to copy. */
@@ -73,5 +76,9 @@ export const drawPlan = (random: SeededRandom): Plan => {
       smallGroupBytes: 1_000_000,
       ...(hasCheckpoints && { checkpointEveryInstances: 40, holdLogCount: 10 }),
     },
+    isEverywhere: random.chance(0.5),
+    canaryAt: random.below(USED_GROUPS),
   };
 };
+
+export const canaryGroupOf = ({ canaryAt, groupCount }: Plan): number => canaryAt % groupCount;

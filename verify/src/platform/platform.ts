@@ -9,7 +9,7 @@ import { Controller } from './controller.ts';
 import { describe, History, votersIn } from './history.ts';
 import { Network } from './network.ts';
 import type { Pod } from './pod.ts';
-import type { Program, Surroundings } from './program.ts';
+import type { Application, Program, Surroundings } from './program.ts';
 import type { Site } from './site.ts';
 import type { Volume } from './volume.ts';
 
@@ -24,16 +24,18 @@ export class Platform implements Surroundings {
   readonly controller: Controller;
   readonly history: History;
   readonly callers: Callers;
+  readonly application: Application | undefined;
   /** Each says whether it keeps two hosts apart. */
   readonly cuts = new Set<(a: number, b: number) => boolean>();
 
-  constructor(site: Site) {
+  constructor(site: Site, makeApplication?: (platform: Platform) => Application) {
     this.site = site;
     this.network = new Network(site);
     this.bucket = new Bucket(site.clock);
     this.controller = new Controller(this);
     this.history = new History(site, this.bucket);
-    this.callers = new Callers(site, this.network, this.controller);
+    this.application = makeApplication?.(this);
+    this.callers = new Callers(site, this.network, this.controller, this.application);
     site.every(LOOK_MS, () => {
       for (const { volume, startedMs, isEnding } of this.programs)
         if (!isEnding && site.nowMs - Math.max(startedMs, site.disturbedMs) >= IN_TOUCH_MS)

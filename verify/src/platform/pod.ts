@@ -2,6 +2,7 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { ipOf } from '@gaios/testkit/internal';
+import type { Image } from './images.ts';
 import { Program, type Container, type Surroundings } from './program.ts';
 import type { Loss, Volume } from './volume.ts';
 
@@ -19,12 +20,15 @@ const REFUSALS = ['NOT_A_MEMBER', 'BACKUPS_EXIST'];
 export class Pod implements Container {
   readonly name: string;
   readonly revision: number;
+  readonly image: Image;
   readonly volume: Volume;
   host: number;
   program: Program | undefined;
   isReady = false;
   /** When it was sent SIGTERM. */
   terminatedMs: number | undefined;
+  /** Its node has ended by itself after SIGTERM, before its time was up. */
+  hasLeftEarly = false;
   /** The code with which its node has last refused to run on this folder. */
   refusal: string | undefined;
   readonly #around: Surroundings;
@@ -35,17 +39,24 @@ export class Pod implements Container {
 
   constructor(
     around: Surroundings,
-    { name, revision, volume }: Pick<Pod, 'name' | 'revision' | 'volume'>,
+    {
+      name,
+      revision,
+      image,
+      volume,
+      pullMs,
+    }: Pick<Pod, 'name' | 'revision' | 'image' | 'volume'> & { readonly pullMs: number },
     onGone: (pod: Pod, loss: Loss) => void,
   ) {
     this.#around = around;
     this.#onGone = onGone;
     this.name = name;
     this.revision = revision;
+    this.image = image;
     this.volume = volume;
     this.host = around.network.allocate();
     around.site.touch(`${name} is created at ${ipOf(this.host)} ${volume.zone ?? ''}`);
-    this.#startLater();
+    around.site.clock.setTimer(pullMs, () => this.#startLater());
     this.#probeLater();
   }
 
@@ -121,7 +132,9 @@ export class Pod implements Container {
     site.tell(`${this.name} ends${error === undefined ? '' : `: ${(error as Error).message}`}`);
     const code = error instanceof GaiosError ? error.code : '';
     if (REFUSALS.includes(code)) this.refusal = this.volume.marked === undefined ? code : undefined;
-    else if (error !== undefined) site.fail('start', `${this.name} fails: ${(error as Error).stack}`);
+    else if (error !== undefined && !(code === 'ABORTED' && this.isTerminating))
+      site.fail('start', `${this.name} fails: ${(error as Error).stack}`);
+    this.hasLeftEarly = site.nowMs < (this.terminatedMs ?? -Infinity) + 4 * HAND_OVER_MS;
     this.#restart();
   }
 

@@ -1,25 +1,40 @@
 /** One run of the user's program: a process that starts a node with `discover`, and knows nothing else about the cluster. */
 
 import { StrictLockMachine } from '@gaios/recipes';
-import type { GroupWrite, LogStorage, Transport } from '@gaios/sm-base';
+import type { GroupWrite, LogStorage, StateMachine, Transport } from '@gaios/sm-base';
 import type { DiscoveryPorts } from '@gaios/sm-base/internal';
 import { MemoryLogStorage, type ClockView } from '@gaios/testkit';
 import { addressOf, DNS_NAME, type MountedFolder } from '@gaios/testkit/internal';
-import { Node } from 'gaios';
-import { List } from '../identity/computer.ts';
+import { Node, type NodeOptions } from 'gaios';
 import type { AddressedTransport } from '../identity/network.ts';
 import type { Bucket } from './bucket.ts';
-import { Ballast, Slow } from './machines.ts';
+import { Canary, type Image } from './images.ts';
+import { Ballast, Slow, Writes } from './machines.ts';
 import type { Look, Network, Station } from './network.ts';
-import { USED_GROUPS } from './plan.ts';
+import { canaryGroupOf, USED_GROUPS } from './plan.ts';
 import type { Site } from './site.ts';
 import type { Volume } from './volume.ts';
+
+/** What another workload adds to the program, in order to run on the platform. */
+export interface Application {
+  /** Called once for each process. */
+  optionsOf?(program: Program): Partial<NodeOptions>;
+  machinesOf?(program: Program, groupIdx: number, life: number): StateMachine[];
+  started?(program: Program, node: Node): void;
+  /** One call of its load. It may reject with a `GaiosError`. */
+  call?(node: Node, groupIdx: number): Promise<unknown>;
+  /** Makes something happen that the cluster has to remember through the next episode. */
+  provoke?(): Promise<void>;
+  /** Called at the end, when the load has stopped and the cluster is whole and calm. @throws SimViolation */
+  check(): void | Promise<void>;
+}
 
 /** What the programs of a run share. */
 export interface Surroundings {
   readonly site: Site;
   readonly network: Network;
   readonly bucket: Bucket;
+  readonly application: Application | undefined;
   /** Whether a fault of the network keeps these two hosts apart. */
   isCut(a: number, b: number): boolean;
   /** Whether the node on this volume may believe that a quorum depends on it. */
@@ -33,6 +48,7 @@ export interface Container {
   readonly name: string;
   readonly host: number;
   readonly volume: Volume;
+  readonly image: Image;
   /** The process has ended by itself, or failed its liveness probe. */
   ended(error: unknown): void;
 }
@@ -43,6 +59,7 @@ export class Program implements Station {
   readonly address: string;
   readonly nodes = [];
   readonly volume: Volume;
+  readonly image: Image;
   readonly clock: ClockView;
   readonly looks: Look[] = [];
   readonly startedMs: number;
@@ -52,6 +69,8 @@ export class Program implements Station {
   node: Node | undefined;
   /** The program has begun to close its node, or is dead. */
   isEnding = false;
+  /** It has got SIGTERM before it had a disk. */
+  isUnwanted = false;
   readonly #around: Surroundings;
   readonly #container: Container;
   readonly #transport: AddressedTransport;
@@ -63,7 +82,7 @@ export class Program implements Station {
     const { site, network } = around;
     this.#around = around;
     this.#container = container;
-    ({ name: this.name, host: this.host, volume: this.volume } = container);
+    ({ name: this.name, host: this.host, volume: this.volume, image: this.image } = container);
     this.address = addressOf(this.host);
     this.startedMs = site.nowMs;
     this.clock = site.clock.view();
@@ -84,6 +103,7 @@ export class Program implements Station {
   /** A program that has no node yet has no handler for the signal, either. */
   terminate(): void {
     const { node } = this;
+    this.isUnwanted = this.volume.nodeId === undefined;
     const handedOver = this.#handOver?.();
     if (!this.#around.site.plan.closesAtSignal) return;
     this.isEnding = true;
@@ -91,6 +111,11 @@ export class Program implements Station {
       () => this.#end(undefined),
       (error: unknown) => this.#end(error),
     );
+  }
+
+  /** The process ends itself, once the present call has returned. */
+  crash(): void {
+    this.clock.defer(() => this.#end(undefined));
   }
 
   /** `isSilent`: the computer is gone, too, so nobody closes the connections. */
@@ -115,7 +140,11 @@ export class Program implements Station {
     const { site, network } = this.#around;
     const { replicas, groupCount, tuning } = site.plan;
     const { clock, volume } = this;
+    const { application } = this.#around;
+    const { ports, ...more } = application?.optionsOf?.(this) ?? {};
     const node = await Node.run({
+      ...(more as object),
+      ...(site.plan.isEverywhere && { placement: 'everywhere' }),
       discover: DNS_NAME,
       replicas,
       groupCount,
@@ -123,17 +152,10 @@ export class Program implements Station {
       zone: volume.zone,
       clients: {},
       backups: site.plan.hasBackups ? this.#around.bucket.option : undefined,
-      stateMachines: (groupIdx) =>
-        groupIdx < USED_GROUPS
-          ? [
-              new List(),
-              new Ballast(),
-              new StrictLockMachine(),
-              ...(site.plan.isSlow ? [new Slow(clock)] : []),
-            ]
-          : [],
+      stateMachines: (groupIdx, _kind, life) => this.#machinesOf(groupIdx, life),
       logger: { log: (level, message, facts) => this.#log(level, message, facts) },
       ports: {
+        ...ports,
         clock,
         random: site.random.fork(),
         transport: this.#watched(this.#transport),
@@ -153,9 +175,26 @@ export class Program implements Station {
     this.node = node;
     site.tell(`${this.name} runs as node ${node.nodeId}`);
     if (volume.disk.boot === 1) this.#around.joined(this);
+    if (this.image.flaw !== undefined && !volume.hasServed)
+      site.fail('bad image', `Node.run resolves on ${this.name}`);
+    volume.hasServed = true;
+    application?.started?.(this, node);
     node.on('divergence', () => site.fail('divergence', `${this.name} has another log than a peer`));
     node.on('storageError', ({ error }) => clock.setTimer(1_000, () => this.#end(error)));
     if (node.status().state === 'storage-failed') this.#end(new Error('the storage has failed'));
+  }
+
+  #machinesOf(groupIdx: number, life: number): StateMachine[] {
+    const { site, application } = this.#around;
+    if (groupIdx >= USED_GROUPS) return [];
+    return [
+      new Writes(),
+      new Ballast(),
+      new StrictLockMachine(),
+      ...(site.plan.isSlow ? [new Slow(this.clock)] : []),
+      ...(groupIdx === canaryGroupOf(site.plan) ? [new Canary(this.image, () => this.crash())] : []),
+      ...(application?.machinesOf?.(this, groupIdx, life) ?? []),
+    ];
   }
 
   #watched(transport: AddressedTransport): Transport {
@@ -188,6 +227,8 @@ export class Program implements Station {
 
   #log(level: string, message: string, facts: object = {}): void {
     const { print, nowMs } = this.#around.site;
+    if (message.includes('invalid plan'))
+      this.#around.site.fail('plan', String((facts as { error: Error }).error));
     if (print === undefined || level === 'debug' || this.#isDead) return;
     const text = JSON.stringify(facts, (_key, value: unknown) =>
       value instanceof Error || typeof value === 'bigint' ? String(value) : value,

@@ -61,6 +61,12 @@ export class Site extends Tally {
     this.tell(`FAILED ${this.failure.message}`);
   }
 
+  /** For a `SimViolation`, or any other error. */
+  failWith(error: unknown): void {
+    const { check = 'error', message, stack } = error as Error & { readonly check?: string };
+    this.fail(check, check === 'error' ? (stack ?? message) : message.replace(`${check}: `, ''));
+  }
+
   /** Calls back after a random time in this range. */
   after([fromMs, toMs]: readonly [number, number], callback: () => void): void {
     this.clock.setTimer(this.random.between(fromMs, toMs), callback);

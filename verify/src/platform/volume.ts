@@ -11,6 +11,8 @@ export interface Loss {
 
 export class Volume extends MemoryFolder {
   readonly zone: string | undefined;
+  /** `Node.run` has resolved on it. */
+  hasServed = false;
   loss: Loss | undefined;
   /** When its node was last known to run, with nothing in the way of its peers. */
   reachedMs = -Infinity;

@@ -6,6 +6,7 @@
 
 import type { RunOptions, Scenario } from '@gaios/testkit/sim';
 import { NOTHING_ELSE, type WorkloadReport } from '../harness/run.ts';
+import type { Application } from './program.ts';
 import { episodeNames, episodes, type Episode, type EpisodeName } from './episodes.ts';
 import { drawFaults, faultNames } from './faults.ts';
 import { groupIdxsOf, settle, stayCalm, type Outcome } from './goals.ts';
@@ -19,6 +20,8 @@ export interface PlatformOptions extends Pick<RunOptions, 'print'> {
   /** The episodes, in place of drawn ones. They get further faults only with `hasFaults`. */
   readonly only?: readonly EpisodeName[];
   readonly hasFaults?: boolean;
+  /** Another workload, which runs on the pods. */
+  readonly application?: (platform: Platform) => Application;
 }
 
 export const platformSituations = [
@@ -36,20 +39,31 @@ export const platformSituations = [
 
 const drawEpisodes = ({ random, plan }: Site): EpisodeName[] => {
   const orderly = episodeNames.filter((name) => episodes[name].kind === 'orderly');
-  const names = ['rollout', 'rollout', ...orderly, ...(plan.isOrderly ? [] : episodeNames)] as EpisodeName[];
+  const mistakes = episodeNames.filter((name) => episodes[name].kind === 'mistake');
+  const names = [
+    'rollout',
+    'rollout',
+    'rollout',
+    ...orderly,
+    ...(plan.isOrderly ? [] : [...mistakes, ...episodeNames]),
+  ] as EpisodeName[];
   return Array.from({ length: random.pick([1, 2, 2, 3]) }, () => random.pick(names));
 };
 
 const play = async (platform: Platform, name: EpisodeName, hasFaults: boolean): Promise<void> => {
   const { site, callers } = platform;
   const episode: Episode = episodes[name];
+  if (platform.application?.provoke !== undefined) {
+    callers.orderlySinceMs = Infinity;
+    await platform.application.provoke();
+  }
   const addsFaults = hasFaults && episode.kind !== 'exact';
   if (episode.kind === 'orderly' && !addsFaults) await callers.beginOrderly();
   else callers.orderlySinceMs = Infinity;
   site.touch(`episode: ${name}`);
   site.count(name);
   if (addsFaults) drawFaults(platform, site.random.pick([3_000, 10_000, 25_000]));
-  const over = episode.kind === 'orderly' ? undefined : site.disturb();
+  const over = episode.kind === 'orderly' || episode.kind === 'mistake' ? undefined : site.disturb();
   await episode.play(platform);
   over?.();
 };
@@ -75,6 +89,8 @@ const playAll = async (platform: Platform, { only, hasFaults }: PlatformOptions)
   }
   await stayCalm(platform);
   await platform.callers.check(groupIdxsOf(platform));
+  platform.callers.stop();
+  await platform.application?.check();
   return 'whole';
 };
 
@@ -83,14 +99,13 @@ export const runPlatform = async (
   options: PlatformOptions = {},
 ): Promise<WorkloadReport> => {
   const site = new Site(seed, options.given, options.print);
-  const platform = new Platform(site);
+  const platform = new Platform(site, options.application);
   const startMs = site.nowMs;
   site.tell(JSON.stringify(site.plan));
   try {
     site.count(`ends ${await playAll(platform, options)}`);
   } catch (error) {
-    const { check = 'error', message, stack } = error as Error & { readonly check?: string };
-    site.fail(check, check === 'error' ? (stack ?? message) : message.replace(`${check}: `, ''));
+    site.failWith(error);
   }
   if (site.failure !== undefined && site.print !== undefined)
     for (const line of platform.lines) site.print(line);

@@ -4,6 +4,7 @@ import type { SimulationReport } from '@gaios/testkit/sim';
 import { callbackSituations } from '../callbacks/workload.ts';
 import { mistakeNames } from '../identity/workload.ts';
 import { callerKinds, orderFaults } from '../order/workload.ts';
+import { namesOnPlatform, onPlatform } from '../platform-workloads/workloads.ts';
 import { platformSituations } from '../platform/workload.ts';
 import { hardships } from '../trouble/burst.ts';
 import { linkFaults } from '../trouble/poor-links.ts';
@@ -58,6 +59,7 @@ const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = 
   hours: ['expired session', 'expired key', 'erased answer', 'backups on schedule', 'purges on schedule'],
   identity: mistakeNames,
   platform: platformSituations,
+  ...Object.fromEntries(namesOnPlatform.map((name) => [name, [onPlatform[name].situation]])),
   callbacks: callbackSituations,
   order: [...callerKinds, ...orderFaults, 'seen after unknown', 'repeated after unknown'],
   trouble: [...causeNames, ...hardships, ...linkFaults, ...slowDiskKinds, ...fillers],

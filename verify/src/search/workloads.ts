@@ -16,6 +16,7 @@ import { drawIdentityScenario, runIdentity } from '../identity/workload.ts';
 import { drawJournalScenario, runJournal } from '../machines/workload.ts';
 import { drawBankScenario, runBank } from '../messages/workload.ts';
 import { runOrder } from '../order/workload.ts';
+import { namesOnPlatform, runOnPlatform, type OnPlatform } from '../platform-workloads/workloads.ts';
 import { runPlatform } from '../platform/workload.ts';
 import { withPurges } from '../purges/operator.ts';
 import { drawSkipScenario, runSkip } from '../skips/workload.ts';
@@ -98,6 +99,12 @@ export const workloads = {
   } as Workload,
   identity: { draw: drawIdentityScenario, run: runIdentity } as Workload,
   platform: { draw: drawIdentityScenario, run: runPlatform } as Workload,
+  ...(Object.fromEntries(
+    namesOnPlatform.map((name): [OnPlatform, Workload] => [
+      name,
+      { draw: drawIdentityScenario, run: runOnPlatform.bind(undefined, name) },
+    ]),
+  ) as Record<OnPlatform, Workload>),
   bytes: { draw: drawBytesScenario, run: runBytes } as Workload,
   trouble: { draw: drawTroubleScenario, run: runTrouble } as Workload,
   order: { draw: drawTroubleScenario, run: runOrder } as Workload,

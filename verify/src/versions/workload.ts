@@ -4,13 +4,7 @@
  * compares each result and state between the replicas. Other callers name the version that they need.
  */
 
-import {
-  GaiosError,
-  SnapshotStateMachine,
-  type ExecuteContext,
-  type Slices,
-  type StateContext,
-} from '@gaios/sm-base';
+import { GaiosError, type ExecuteContext } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
 import {
   RollingRestarts,
@@ -22,86 +16,11 @@ import {
 import { drawScenario, type RunOptions, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
 import { callAt, type SimNode } from '../harness/operator.ts';
 import { Tally, type WorkloadReport } from '../harness/run.ts';
+import { Account, AccountWithBonus, checkVersion, encode, SM_ID, type Deposit } from './account.ts';
 
-const SM_ID = 1;
 const CALL_EVERY_MS = 97;
 /** How long the node that returns keeps the old code. */
 const RETURN_MS = 1_500;
-
-interface Deposit {
-  readonly id: string;
-  readonly amount: number;
-  /** The new field. */
-  readonly bonus?: number;
-  /** Its caller has named version 2. Only the checks read this. */
-  readonly isCareful?: boolean;
-}
-
-const encode = (deposit: Deposit): Uint8Array => Buffer.from(JSON.stringify(deposit));
-const decode = (value: Uint8Array): Deposit => JSON.parse(Buffer.from(value).toString()) as Deposit;
-
-/** Hears of each operation, with the version of the code that executes it. */
-type Witness = (deposit: Deposit, context: ExecuteContext, own: number) => void;
-
-class Account extends SnapshotStateMachine<number> {
-  static readonly version: number = 1;
-  readonly smId = SM_ID;
-  protected balance = 0;
-  readonly #witness: Witness;
-
-  constructor(witness: Witness) {
-    super();
-    this.#witness = witness;
-  }
-
-  execute(value: Uint8Array, context: ExecuteContext): number {
-    const deposit = decode(value);
-    this.#witness(deposit, context, (this.constructor as typeof Account).version);
-    return (this.balance += deposit.amount);
-  }
-
-  override stateHash(): Uint8Array {
-    return Buffer.from(`${this.balance}`);
-  }
-
-  /** Each version of the code writes other bytes for the same state, which is no fork. */
-  beginSnapshot(
-    _groupIdx: number,
-    _slices?: Slices,
-    at?: StateContext,
-  ): ReturnType<SnapshotStateMachine['beginSnapshot']> {
-    const copy = Buffer.from(
-      `${this.balance} ${at?.version} ${(this.constructor as typeof Account).version}`,
-    );
-    async function* bytes(): AsyncGenerator<Uint8Array> {
-      yield await Promise.resolve(copy);
-    }
-    return { bytes: bytes(), abort: () => {} };
-  }
-
-  override async loadSnapshot(
-    _groupIdx: number,
-    bytes: AsyncIterable<Uint8Array>,
-    _slices?: Slices,
-    at?: StateContext,
-  ): Promise<void> {
-    const pieces: Uint8Array[] = [];
-    for await (const piece of bytes) pieces.push(Buffer.from(piece));
-    const [balance, version] = Buffer.concat(pieces).toString().split(' ').map(Number);
-    if (version !== at?.version)
-      violated('upgrade', `a snapshot of version ${version} is loaded as one of ${at?.version}`);
-    this.balance = balance!;
-  }
-}
-
-class AccountWithBonus extends Account {
-  static override readonly version = 2;
-
-  override execute(value: Uint8Array, context: ExecuteContext): number {
-    if ((context.version ?? 1) >= 2) this.balance += decode(value).bonus ?? 0;
-    return super.execute(value, context);
-  }
-}
 
 export const drawVersionsScenario = (options: ScenarioOptions): Scenario =>
   drawScenario({ mix: 'checkpoints', simulatedMs: 5_000, operationsPerSecond: 40, ...options });
@@ -190,9 +109,9 @@ class Workload extends Tally implements Outsiders {
     });
   }
 
-  #check({ id, isCareful }: Deposit, { groupIdx, version = 0 }: ExecuteContext, own: number): void {
-    if (version > own) violated('upgrade', `code of version ${own} executes ${id} under version ${version}`);
-    if (isCareful && version < 2) violated('upgrade', `${id} needs version 2, and runs under ${version}`);
+  #check(deposit: Deposit, context: ExecuteContext, own: number): void {
+    const { groupIdx, version = 0 } = context;
+    checkVersion(deposit, context, own);
     const voter = version < 2 ? undefined : this.#restarts.voterWithout(groupIdx, (stage) => stage > 0);
     if (voter !== undefined)
       violated('upgrade', `version 2 is in force, and voter ${voter.nodeId} has never had it`);

@@ -23,6 +23,7 @@ const PLAIN: Partial<Plan> = {
   isOrderly: false,
   hasBackups: false,
   isSlow: false,
+  isEverywhere: false,
   tuning: TUNING,
 };
 
@@ -31,6 +32,8 @@ const by = (episode: EpisodeName, given: Partial<Plan>, does: string, ...change:
 
 const policy = engine('autopilot/policy');
 const gates = engine('autopilot/gates');
+const handOver = engine('autopilot/hand-over');
+const joining = engine('autopilot/joining');
 
 export const autopilotBugs = {
   'dead-voter-dropped': by(
@@ -64,9 +67,9 @@ export const autopilotBugs = {
     'nodes that all stop at once wait for each other to take their votes',
     { file: gates, find: 'return isSomeoneComing || ', replace: 'return true || ' },
     {
-      file: engine('autopilot/autopilot'),
-      find: 'if (nowMs < beganMs + limitMs) return false;',
-      replace: 'if (nowMs < Infinity) return false;',
+      file: handOver,
+      find: 'nowMs < this.#beganMs + handOverMs',
+      replace: 'nowMs < Infinity + handOverMs',
     },
   ),
   'zones-forgotten': by('rollout', { pods: 5, zones: 3, groupCount: 2 }, 'votes move regardless of zones', {
@@ -104,25 +107,74 @@ export const autopilotBugs = {
     { isSlow: true },
     'a new node is ready while it still executes the log',
     {
-      file: engine('autopilot/autopilot'),
+      file: joining,
       find: ' || !isCurrent) return',
       replace: ') return',
     },
+    { file: joining, find: 'if (behind === undefined)', replace: 'if (behind !== -1)' },
   ),
   'stop-during-an-election': by(
     'stop after a loss',
     { pods: 4, tuning: { ...TUNING, silentAfterMs: 2_000 } },
     'a node that stops gives up its hand-over while group 0 elects a leader',
     {
-      file: engine('autopilot/autopilot'),
-      find: 'if (!this.#mayGetOrders && !mayReturn) return true;',
-      replace: 'if (orders === undefined || !this.#mayGetOrders) return true;',
+      file: handOver,
+      find: 'if (waits && nowMs',
+      replace: 'if (waits && this.#orders.fresh && this.#orders.mayCome && nowMs',
     },
   ),
   'hand-over-cut-short': by(
     'scale down',
     { pods: 6, groupCount: 2, largeGroups: [1], bytesPerMs: 40, graceMs: 90_000 },
     'two of three voters stop in the middle of a copy',
-    { file: engine('autopilot/autopilot'), find: '(this.#isNeeded ? PATIENCE : 1)', replace: '1' },
+    { file: handOver, find: '(needing.length > 0 ? PATIENCE : 1)', replace: '1' },
+  ),
+  'ready-without-a-sample': by(
+    'incompatible image',
+    { groupCount: 2, canaryAt: 1, pods: 4 },
+    'a new node is ready before it has run any group but group 0',
+    {
+      file: engine('autopilot/facts'),
+      find: "if (node.phase !== 'new' || node.isEverywhere) return [];",
+      replace: 'if (node.nodeId > 0) return [];',
+    },
+  ),
+  'stalled-node-runs': by('incompatible image', {}, 'Node.run resolves on a new node that has stalled', {
+    file: engine('autopilot/autopilot'),
+    find: 'this.#joining.awaitsMachines',
+    replace: 'this.#fitness.unfit.length > 0',
+  }),
+  'stalled-group-keeps-its-voters': by('cure', {}, 'a group that is stalled on all voters has no leader', {
+    file: engine('autopilot/led-groups'),
+    find: '!node.options.changeValueBeforePropose',
+    replace: 'node.nodeId < 0',
+  }),
+  'rollout-undoes-a-choice': bug(
+    'autopilot',
+    'the nodes of a rollout replay across a resolved fork',
+    { by: 'platform', workload: 'platform-fork', episode: 'rollout', given: PLAIN },
+    { file: engine('audits/group-audit'), find: '!this.#hasMissed(instanceId, atMs)', replace: 'atMs > 0' },
+    {
+      file: engine('checkpoints/distrust'),
+      find: 'this.#parts.replaceLog(instanceId);',
+      replace: 'void instanceId;',
+    },
+  ),
+  'needed-voter-leaves-early': by(
+    'deleted pods',
+    {},
+    'a voter that a quorum needs waits only for a replacement that it can see',
+    {
+      file: handOver,
+      find: ' || (isCostly && this.#mayBeReplaced(needing))',
+      replace: '',
+    },
+  ),
+  'replica-dropped-everywhere': by(
+    'scale up',
+    { groupCount: 2, isEverywhere: true },
+    'a node that asks for every group loses one',
+    { file: policy, find: 'node.isEverywhere !== false && ', replace: 'node.isEverywhere === undefined && ' },
+    { file: policy, find: 'assertRules(cluster, group, step);', replace: '' },
   ),
 } satisfies Record<string, PlantedBug>;
