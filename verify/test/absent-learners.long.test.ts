@@ -68,7 +68,7 @@ const begin = async (code) => {
     const discovery = {
       network: {
         resolve: () => Promise.resolve([...pods].map((each) => each.host)),
-        ownHost: () => Promise.resolve(host),
+        isOwn: (ip) => ip === host,
         listen: (_address, answer) => Promise.resolve(void (pod.answer = answer)),
         ask: (address, question) =>
           Promise.resolve().then(() => [...pods].find((each) => each.address === address).answer(question)),

@@ -4,7 +4,7 @@ import type { Overview } from 'gaios/console-data';
 import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { Charts } from './charts.tsx';
-import { Client, isUnauthorized } from './client.ts';
+import { Client, isUnauthorized, isWaiting } from './client.ts';
 import { Events } from './events.tsx';
 import { GroupCard } from './group.tsx';
 import { Groups } from './groups.tsx';
@@ -20,7 +20,8 @@ export const App = (): VNode => {
   const [client, setClient] = useState(() => new Client());
   const { data, error, atMs } = usePoll(() => client.json<Overview>('/console/overview'), [client]);
   const needsToken = isUnauthorized(error);
-  const state = error === undefined || needsToken ? data?.health.level : 'no answer';
+  const failure = isWaiting(error) ? 'waiting' : 'no answer';
+  const state = error === undefined || needsToken ? data?.health.level : failure;
   useEffect(() => {
     document.title = [state, data?.clusterName, 'Gaios'].filter(Boolean).join(' · ');
   }, [state, data?.clusterName]);

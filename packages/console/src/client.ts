@@ -7,14 +7,20 @@ const utf8 = new TextEncoder();
 /** The node has answered, but not with what was asked for. */
 export class Refusal extends Error {
   readonly status: number;
+  readonly code: string | undefined;
 
-  constructor(status: number, message: string) {
+  constructor(status: number, { message, code }: Reason) {
     super(message);
     this.status = status;
+    this.code = code;
   }
 }
 
 export const isUnauthorized = (error: unknown): boolean => error instanceof Refusal && error.status === 401;
+
+/** The node has not joined a cluster yet. */
+export const isWaiting = (error: unknown): boolean =>
+  error instanceof Refusal && error.code === 'NOT_A_MEMBER';
 
 export class Client {
   readonly #authorization: string | undefined;
@@ -65,15 +71,21 @@ const get = async (
   const headers = authorization === undefined ? {} : { authorization };
   const response = await fetch(`.${path}`, { headers, signal: AbortSignal.timeout(timeoutMs) });
   const text = await response.text();
-  if (!response.ok) throw new Refusal(response.status, messageOf(text) ?? `status ${response.status}`);
+  if (!response.ok)
+    throw new Refusal(response.status, reasonIn(text) ?? { message: `status ${response.status}` });
   return text;
 };
 
+interface Reason {
+  readonly message: string;
+  readonly code?: string;
+}
+
 /** Undefined if the answer is not the node's own, but that of a proxy, for example. */
-const messageOf = (body: string): string | undefined => {
+const reasonIn = (body: string): Reason | undefined => {
   try {
-    const { error } = JSON.parse(body) as { error: string | { message: string } };
-    return typeof error === 'string' ? error : error.message;
+    const { error } = JSON.parse(body) as { error: string | Reason };
+    return typeof error === 'string' ? { message: error } : error;
   } catch {
     return undefined;
   }

@@ -2,7 +2,7 @@
 
 import type { Overview } from 'gaios/console-data';
 import type { ComponentChildren, VNode } from 'preact';
-import { Refusal } from './client.ts';
+import { isWaiting, Refusal } from './client.ts';
 import { capital, clockTime } from './format.ts';
 import { Command, GroupLink, PasswordForm } from './parts.tsx';
 
@@ -66,6 +66,13 @@ export const Gone = (props: {
   lastMs: number | undefined;
 }): VNode => {
   const { nodeId, error, lastMs } = props;
+  if (isWaiting(error))
+    return (
+      <Banner state="degraded" sentence="This node waits for its cluster.">
+        <p>{capital(error.message)}.</p>
+        <p class="muted">The page shows the cluster as soon as the node has joined it.</p>
+      </Banner>
+    );
   const node = nodeId === undefined ? 'The node' : `Node ${nodeId}`;
   const why = error instanceof Refusal ? ` (${error.message})` : '';
   return (

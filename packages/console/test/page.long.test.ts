@@ -3,8 +3,10 @@
 import { expect } from '@jest/globals';
 import { Machine, StrictMachine, unchecked } from 'gaios';
 import { needs } from '../../../test/support/needs.ts';
+import { freePorts } from '../../../test/support/ports.ts';
 import { runAlone } from '../../node/test/alone.ts';
 import { Counter, COUNTER, text } from '../../node/test/machines.ts';
+import { until } from '../../node/test/sockets.ts';
 import { card, expectText, openConsole, TEST_MS } from './pages.ts';
 
 const SECRET = 'the secret of the nödes';
@@ -244,6 +246,44 @@ needs('chromium')(
     await page.getByLabel('Go to group').fill('10000');
     await page.keyboard.press('Enter');
     await expectText(card(page, 'Group 10000').locator('.error'), /group/i);
+  },
+  TEST_MS,
+);
+
+needs('chromium')(
+  'says why a node waits for its cluster, and then shows the cluster',
+  async () => {
+    const port = await freePorts(2);
+    const [address, adminAddress] = [`127.0.0.1:${port}`, `127.0.0.1:${port + 1}`];
+    let [hasAsked, isKnown] = [false, false];
+    const discover = () => {
+      hasAsked = true;
+      if (isKnown) return [address];
+      throw new Error(MARKUP);
+    };
+    const tuning = { silentAfterMs: 1_000 };
+    const running = runAlone({
+      nodeId: undefined,
+      nodes: undefined,
+      listenAddress: address,
+      discover,
+      replicas: 1,
+      tuning,
+      adminAddress,
+      adminToken: TOKEN,
+      stateMachines,
+    });
+    await until('the node has started', () => hasAsked);
+    const page = await openConsole(adminAddress);
+    await page.getByLabel('Admin token').fill(TOKEN);
+    await page.keyboard.press('Enter');
+    await expectText(
+      page.getByRole('status'),
+      /This node waits for its cluster.*gives no addresses: <img src=x/,
+    );
+    isKnown = true;
+    await running;
+    await expectText(card(page, 'Nodes'), address);
   },
   TEST_MS,
 );

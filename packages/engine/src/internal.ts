@@ -3,6 +3,8 @@ export { chainChecksum } from './adapters/checksum.ts';
 export { onStopSignal } from './adapters/stop-signal.ts';
 export { systemClock, systemRandom } from './adapters/system-ports.ts';
 export type { AutopilotStatus } from './api/autopilot-types.ts';
+export { keepAlive } from './adapters/keep-alive.ts';
+export { srvNameOf } from './api/engine-options.ts';
 export { findCluster, type Startup, type StartupParts, type BootstrapBackups } from './discovery/startup.ts';
 export { NO_OPTIONS } from './api/call-options.ts';
 export type {

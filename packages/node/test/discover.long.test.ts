@@ -1,6 +1,6 @@
 /** The option `discover` over real sockets and folders. */
 
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
@@ -11,6 +11,7 @@ import { freePorts } from '../../../test/support/ports.ts';
 import { Authority } from '../../transport-ws/test/certificates.ts';
 import { checkStart } from '../src/start/check-start.ts';
 import { closeAll, closesLater } from './alone.ts';
+import { serveSrv } from './dns-server.ts';
 import { until } from './sockets.ts';
 
 afterEach(closeAll);
@@ -115,3 +116,59 @@ test('without credentials, only loopback may be discovered', async () => {
   await expect(check('192.0.2.1:7100')).rejects.toMatchObject({ code: 'TRANSPORT_INSECURE' });
   await expect(check('127.0.0.1:7100')).resolves.toBeDefined();
 });
+
+test('nodes find each other by SRV records that come late, and again when all ports have changed', async () => {
+  let listed = [];
+  await serveSrv('_gaios._tcp.app.test', () => listed.map((address) => Number(address.split(':')[1])));
+  const reasons = [];
+  const { discover: addresses, run } = await prepare(6, {
+    discover: 'dnssrv+_gaios._tcp.app.test',
+    replicas: 3,
+    tls: new Authority().node(0, ['DNS:app.test']),
+    logger: { log: (_level, _message, facts) => reasons.push(facts?.reason) },
+  });
+  await expect(run('a')).rejects.toThrow('is required if `discover` is a function or uses SRV records');
+  const startAll = (some) => Promise.all(some.map((listenAddress, at) => run(`n${at}`, { listenAddress })));
+  const starting = startAll(addresses.slice(0, 3));
+  await until('a node says why it waits', () =>
+    reasons.join().includes('_gaios._tcp.app.test is unknown to DNS'),
+  );
+  listed = addresses.slice(0, 3);
+  const first = await starting;
+  expect(await append(first[0])).toBe(1);
+  await Promise.all(first.map(({ close }) => close()));
+
+  listed = addresses.slice(3);
+  const [moved] = await startAll(listed);
+  await until('the new ports are recorded', () =>
+    moved.node.showMembership(0).members.every(({ address }) => listed.includes(address)),
+  );
+  expect(await append(moved)).toBe(2);
+}, 60_000);
+
+test('an address at which nobody reaches a member is not recorded, and its peers say so', async () => {
+  const { discover, run } = await prepare(3);
+  const { node } = await run('a', { discover: discover.slice(0, 1) });
+  await (await run('b')).close();
+  await run('b', { listenAddress: discover[1], address: discover[2] });
+  await until('the peer says so', () =>
+    node.status().notices.join().includes(`node 2 advertises ${discover[2]}`),
+  );
+  expect(node.showMembership(0).members.map(({ address }) => address)).toEqual(discover.slice(0, 2));
+}, 60_000);
+
+test('clones say so, and a new node joins only when one is left', async () => {
+  const { scratch, discover, run } = await prepare(3, { ifMoved: 'trust' });
+  await (await run('a', { discover: discover.slice(0, 1) })).close();
+  cpSync(join(scratch, 'a'), join(scratch, 'b'), { recursive: true });
+  const [a, b] = [await run('a'), await run('b')];
+  const saysSo = ({ node }) => node.status().notices.join().includes('are clones');
+  await until('both say so', () => saysSo(a) && saysSo(b));
+  await Promise.all([append(a), append(b)]);
+  const reasons = [];
+  const joining = run('c', { logger: { log: (_level, _message, facts) => reasons.push(facts?.reason) } });
+  await until('the new node says so', () => reasons.join().includes('are clones'));
+  await b.close();
+  expect(await append(await joining)).toBe(2);
+  await until('the notice ends', () => !saysSo(a));
+}, 60_000);

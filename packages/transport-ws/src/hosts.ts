@@ -3,7 +3,7 @@
 import { createSocket } from 'node:dgram';
 import dns from 'node:dns/promises';
 import { once } from 'node:events';
-import { isIPv6 } from 'node:net';
+import { isIPv6, SocketAddress } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { formatAddress, GaiosError } from '@gaios/sm-base';
 import { failedLookup, isInvalidHost } from './resolver.ts';
@@ -13,37 +13,47 @@ const discardPort = 9;
 
 /** Of one family, since a node that has both would count twice. `lookup` also reads /etc/hosts, and the search domains. */
 export async function resolveAll(host: string): Promise<string[]> {
-  if (isInvalidHost(host)) throw new GaiosError('TRANSPORT_ADDRESS', `${host} is unknown to DNS`);
-  const all = await dns.lookup(host, { all: true }).catch((cause: NodeJS.ErrnoException) => {
-    throw new GaiosError('TRANSPORT_ADDRESS', failedLookup(host, cause), { cause });
-  });
+  const all = await query(host, () => dns.lookup(host, { all: true }));
   const ipv4 = all.filter(({ family }) => family === 4);
   return [...new Set((ipv4.length > 0 ? ipv4 : all).map(({ address }) => address))];
 }
 
-export async function ownHost(towards: string | undefined): Promise<string> {
-  const routed = towards === undefined ? undefined : await routedFrom(towards).catch(() => undefined);
-  const outer = interfaces().filter(({ internal, scopeid }) => !internal && !scopeid);
-  return routed ?? (outer.find(({ family }) => family === 'IPv4') ?? outer[0])?.address ?? '127.0.0.1';
+/** Every target counts, whatever its priority. The root as a target means that there is no service (RFC 2782). */
+export async function resolveSrv(service: string): Promise<string[]> {
+  const records = await query(service, () => dns.resolveSrv(service));
+  return records.flatMap(({ name, port }) => (/^\.?$/.test(name) ? [] : formatAddress({ host: name, port })));
 }
 
-/** With port 0. */
-export function interfaceAddresses(): string[] {
-  return interfaces().map(({ address }) => formatAddress({ host: address, port: 0 }));
+async function query<T>(name: string, ask: () => Promise<T>): Promise<T> {
+  if (isInvalidHost(name)) throw new GaiosError('TRANSPORT_ADDRESS', `${name} is unknown to DNS`);
+  return ask().catch((cause: NodeJS.ErrnoException) => {
+    throw new GaiosError('TRANSPORT_ADDRESS', failedLookup(name, cause), { cause });
+  });
 }
 
-function interfaces(): NonNullable<ReturnType<typeof networkInterfaces>[string]> {
-  return Object.values(networkInterfaces()).flatMap((each) => each ?? []);
+/** None in a sandbox that forbids netlink sockets, as systemd's `RestrictAddressFamilies` can. */
+export function interfaceIps(): string[] {
+  try {
+    return Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address));
+  } catch {
+    return [];
+  }
+}
+
+/** An IPv6 address has many spellings. This is the one that the system uses. */
+export function canonicalIp(ip: string): string {
+  return isIPv6(ip) ? new SocketAddress({ address: ip, family: 'ipv6' }).address : ip;
 }
 
 /** To connect a UDP socket sends nothing, but makes the kernel choose a route. */
-async function routedFrom(host: string): Promise<string> {
-  const [ip = host] = await resolveAll(host);
+export async function sourceFor(ip: string): Promise<string | undefined> {
   const socket = createSocket(isIPv6(ip) ? 'udp6' : 'udp4');
   try {
     socket.connect(discardPort, ip);
     await once(socket, 'connect');
     return socket.address().address;
+  } catch {
+    return undefined;
   } finally {
     socket.close();
   }

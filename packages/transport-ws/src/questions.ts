@@ -5,7 +5,7 @@
 
 import { randomBytes, X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { GaiosError, parseAddress, type Clock } from '@gaios/sm-base';
+import { formatAddress, GaiosError, parseAddress, type Clock } from '@gaios/sm-base';
 import type { DiscoveryNetwork, DiscoveryOptions } from '@gaios/sm-base/internal';
 import type { WebSocket } from 'ws';
 import { Connection, type Closed, type ConnectionOwner } from './connection.ts';
@@ -13,7 +13,7 @@ import { authOf, type Credential, type Credentials } from './credentials.ts';
 import { Dial } from './dial.ts';
 import { Handshake } from './handshake.ts';
 import { protocolVersions } from './hello.ts';
-import { interfaceAddresses, ownHost, resolveAll } from './hosts.ts';
+import { canonicalIp, interfaceIps, resolveAll, resolveSrv, sourceFor } from './hosts.ts';
 import { isSecured, type TransportOptions, type TransportTuning } from './options.ts';
 import type { Resolver } from './resolver.ts';
 import { questionPath } from './socket-options.ts';
@@ -43,8 +43,8 @@ const noId = '0'.repeat(32);
 const nobody = { kind: 'discovery', nodeId: 1, storageId: noId, boot: 1, commits: 0, session: noId } as const;
 
 export class Questions implements DiscoveryNetwork {
-  readonly resolve = resolveAll;
-  readonly ownHost = ownHost;
+  readonly resolveSrv = resolveSrv;
+  readonly sourceFor = sourceFor;
   readonly #options: DiscoveryOptions;
   readonly #parts: QuestionParts;
   /** For each exchange under way, the function that ends it. Oldest first. */
@@ -52,12 +52,27 @@ export class Questions implements DiscoveryNetwork {
   readonly #outgoing = new Set<() => void>();
   /** The addresses that this node has asked, the latest last. A certificate for one of their hosts is a node's. */
   readonly #asked = new Set<string>();
+  /** By host. The system cannot cancel a lookup, so repeats would pile up in libuv's thread pool. */
+  readonly #lookups = new Map<string, Promise<string[]>>();
+  /** Kept for one turn, in which all discovered addresses are checked. A host of containers has hundreds of interfaces. */
+  #ownIps: readonly string[] | undefined;
   #answer: (question: string) => string = () => '';
   #isClosed = false;
 
   constructor(options: DiscoveryOptions, parts: QuestionParts) {
     this.#options = options;
     this.#parts = parts;
+  }
+
+  resolve(host: string): Promise<string[]> {
+    const lookup = this.#lookups.get(host) ?? resolveAll(host).finally(() => this.#lookups.delete(host));
+    this.#lookups.set(host, lookup);
+    return lookup;
+  }
+
+  isOwn(ip: string): boolean {
+    if (this.#ownIps === undefined) queueMicrotask(() => (this.#ownIps = undefined));
+    return (this.#ownIps ??= interfaceIps()).includes(canonicalIp(ip));
   }
 
   async listen(address: string, answer: (question: string) => string): Promise<void> {
@@ -218,7 +233,9 @@ export class Questions implements DiscoveryNetwork {
     const certificate = new X509Certificate(cert);
     const { shared, nodeId: storedId } = this.#options;
     const nodeId = storedId() ?? 0;
-    const own = /^(0\.0\.0\.0|\[::\]):/.test(address) ? interfaceAddresses() : [address];
+    const own = /^(0\.0\.0\.0|\[::\]):/.test(address)
+      ? interfaceIps().map((host) => formatAddress({ host, port: 0 }))
+      : [address];
     if (namesNode(certificate, { nodeId, addresses: [...shared, ...own] })) return;
     if (nodeId !== 0 && !hasOwnUri(certificate)) return;
     const hosts = [...new Set([...shared, ...own].map((each) => parseAddress(each)?.host))].join(', ');

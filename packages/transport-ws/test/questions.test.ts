@@ -249,6 +249,8 @@ test('a name gives the addresses of one family', async () => {
   lookup.mockRejectedValueOnce(Object.assign(new Error('no'), { code: 'ENOTFOUND' }));
   await expect(network.resolve('app.internal')).rejects.toThrow('app.internal is unknown to DNS');
   lookup.mockResolvedValue([{ address: '127.0.0.1', family: 4 }]);
-  expect(await network.ownHost('127.0.0.1')).toBe('127.0.0.1');
-  expect(await network.ownHost('gone.invalid')).toBe(await network.ownHost(undefined));
+  await Promise.all([network.resolve('app.internal'), network.resolve('app.internal')]);
+  expect(lookup).toHaveBeenCalledTimes(4);
+  expect(await network.sourceFor('127.0.0.1')).toBe('127.0.0.1');
+  expect([network.isOwn('127.0.0.1'), network.isOwn('2001:DB8:0::1%lo')]).toEqual([true, false]);
 });

@@ -5,6 +5,7 @@ import { autopilotOf } from 'gaios/internal';
 import { isolate, spoilDns, switchOn } from './faults.ts';
 import { first, groupIdxsOf, lackOfVoters, spread } from './goals.ts';
 import { votersIn } from './history.ts';
+import { hostEpisodes } from './host-episodes.ts';
 import { CANARY, type Image } from './images.ts';
 import { operate } from './operator.ts';
 import { canaryGroupOf } from './plan.ts';
@@ -179,6 +180,8 @@ export const episodes = {
       await site.pass(5_000);
     },
   },
+
+  ...hostEpisodes,
 
   'all nodes stop': {
     kind: 'fault',

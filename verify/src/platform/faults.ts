@@ -1,5 +1,6 @@
 /** The faults that come on top of whatever the platform is doing. */
 
+import { hostFaults } from './host-faults.ts';
 import type { DnsFault } from './network.ts';
 import type { Platform } from './platform.ts';
 import type { Pod } from './pod.ts';
@@ -67,6 +68,7 @@ const faults = {
     );
   },
   'empty DNS': (platform) => spoilDns(platform, () => []),
+  ...hostFaults,
   'killed process': ({ site, pods }) => {
     site.shuffled(pods)[0]?.crash();
     return () => {};

@@ -2,8 +2,10 @@
 
 import type { Clock } from '@gaios/sm-base';
 import type { DiscoveryNetwork } from '@gaios/sm-base/internal';
-import { addressOf, ipOf, MemoryClientNetwork, MemoryDiscovery } from '@gaios/testkit/internal';
+import { MemoryClientNetwork, MemoryDiscovery } from '@gaios/testkit/internal';
 import { AddressedNetwork, type Endpoint } from '../identity/network.ts';
+import { AddressChecker } from './addresses.ts';
+import { Hosts } from './hosts.ts';
 import { FAST_BYTES_PER_MS } from './plan.ts';
 import type { Site } from './site.ts';
 import type { Volume } from './volume.ts';
@@ -32,6 +34,8 @@ const DNS_LAG_MS = [0, 2_000] as const;
 export class Network {
   readonly peers: AddressedNetwork<Station>;
   readonly clients: MemoryClientNetwork;
+  readonly hosts: Hosts;
+  readonly addresses: AddressChecker;
   dnsFault: DnsFault | undefined;
   /** The hosts that DNS has on record. */
   published: readonly number[] = [];
@@ -44,6 +48,8 @@ export class Network {
 
   constructor(site: Site) {
     this.#site = site;
+    this.hosts = new Hosts(site);
+    this.addresses = new AddressChecker(site);
     this.#discovery = new MemoryDiscovery(site.clock, site.random);
     this.peers = new AddressedNetwork(site.clock, site.random.fork(), () => {});
     this.peers.bytesPerMs = FAST_BYTES_PER_MS;
@@ -71,18 +77,25 @@ export class Network {
   }
 
   discoveryOf(station: Station): DiscoveryNetwork {
-    return this.#discovery.networkOf(station, () => {
+    const lookUp = (): readonly number[] => {
       const hosts = this.dnsFault?.(this.published, station.host) ?? this.published;
       station.looks.push({ atMs: this.#site.nowMs, obstacle: this.#obstacle(station, hosts) });
       return hosts;
-    });
+    };
+    const plain = this.#discovery.networkOf(station, lookUp);
+    const ask: DiscoveryNetwork['ask'] = (address, ...rest) => {
+      const other = this.#discovery.listenerAt(station, address)?.process;
+      if (other !== undefined && other !== station) this.addresses.reached(address, other.volume);
+      return plain.ask(address, ...rest);
+    };
+    return this.hosts.networkOf(station, { ...plain, ask }, lookUp);
   }
 
   #obstacle(asker: Station, hosts: readonly number[]): string | undefined {
     for (const host of hosts) {
-      const station = this.#discovery.listenerAt(asker, addressOf(host))?.process;
-      if (station === undefined) return `${ipOf(host)} was silent`;
-      if (station.volume.hasData) return `${ipOf(host)} had data`;
+      const station = this.#discovery.listenerAt(asker, this.hosts.addressOf(host))?.process;
+      if (station === undefined) return `${this.hosts.ipOf(host)} was silent`;
+      if (station.volume.hasData) return `${this.hosts.ipOf(host)} had data`;
     }
     return undefined;
   }

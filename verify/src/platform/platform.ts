@@ -89,6 +89,9 @@ export class Platform implements Surroundings {
 
   wrote(program: Program, writes: readonly GroupWrite[]): void {
     this.history.wrote(program, writes);
+    this.network.addresses.check(this.history.groupsOf(program.volume) ?? [], (member) =>
+      this.history.volumeOf(member),
+    );
     // Whether the second founding was right has been checked. What the callers see from now on proves nothing.
     if (this.history.clusters.size > 1) this.callers.stop();
   }

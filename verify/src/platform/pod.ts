@@ -1,7 +1,6 @@
 /** A pod, as a kubelet runs it: it starts the program, probes it, starts it again when it ends, and stops it on request. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { ipOf } from '@gaios/testkit/internal';
 import type { Image } from './images.ts';
 import { Program, type Container, type Surroundings } from './program.ts';
 import type { Loss, Volume } from './volume.ts';
@@ -55,7 +54,7 @@ export class Pod implements Container {
     this.image = image;
     this.volume = volume;
     this.host = around.network.allocate();
-    around.site.touch(`${name} is created at ${ipOf(this.host)} ${volume.zone ?? ''}`);
+    around.site.touch(`${name} is created at ${around.network.hosts.ipOf(this.host)} ${volume.zone ?? ''}`);
     around.site.clock.setTimer(pullMs, () => this.#startLater());
     this.#probeLater();
   }
@@ -112,7 +111,7 @@ export class Pod implements Container {
 
   powerOn(host = this.host): void {
     if (!this.isOff) return;
-    this.#around.site.touch(`${this.name} is switched on at ${ipOf(host)}`);
+    this.#around.site.touch(`${this.name} is switched on at ${this.#around.network.hosts.ipOf(host)}`);
     this.host = host;
     this.#state = 'on';
     this.#startLater();

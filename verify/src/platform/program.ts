@@ -4,7 +4,7 @@ import { StrictLockMachine } from '@gaios/recipes';
 import type { GroupWrite, LogStorage, StateMachine, Transport } from '@gaios/sm-base';
 import type { DiscoveryPorts } from '@gaios/sm-base/internal';
 import { MemoryLogStorage, type ClockView } from '@gaios/testkit';
-import { addressOf, DNS_NAME, type MountedFolder } from '@gaios/testkit/internal';
+import { DNS_NAME, type MountedFolder } from '@gaios/testkit/internal';
 import { Node, type NodeOptions } from 'gaios';
 import type { AddressedTransport } from '../identity/network.ts';
 import type { Bucket } from './bucket.ts';
@@ -83,7 +83,7 @@ export class Program implements Station {
     this.#around = around;
     this.#container = container;
     ({ name: this.name, host: this.host, volume: this.volume, image: this.image } = container);
-    this.address = addressOf(this.host);
+    this.address = network.hosts.addressOf(this.host);
     this.startedMs = site.nowMs;
     this.clock = site.clock.view();
     this.#transport = network.peers.transport(this);

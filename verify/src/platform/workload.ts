@@ -28,6 +28,7 @@ export const platformSituations = [
   ...episodeNames,
   ...faultNames,
   'reused address',
+  'IPv6',
   'killed after the grace period',
   'forgotten node',
   'disk set aside',

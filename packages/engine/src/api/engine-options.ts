@@ -25,10 +25,21 @@ export const isAddress = (value: unknown): value is string =>
 
 export type Discover = string | readonly string[] | (() => readonly string[] | Promise<readonly string[]>);
 
-const isDiscover = (value: unknown): boolean =>
-  typeof value === 'function' ||
-  isAddress(value) ||
-  (Array.isArray(value) && value.length > 0 && value.every(isAddress));
+/** The name in an entry of `discover` that asks for SRV records. The prefix is that of Thanos and Loki. */
+export const srvNameOf = (entry: unknown): string | undefined => {
+  const name = typeof entry === 'string' ? /^dnssrv\+([^:]+)$/.exec(entry)?.[1] : undefined;
+  return isAddress(`${name ?? ''}:1`) ? name : undefined;
+};
+
+export const usesSrv = (discover: unknown): boolean => [discover].flat().some((entry) => srvNameOf(entry));
+
+const isDiscover = (value: unknown): boolean => {
+  const entries = [value].flat();
+  return (
+    typeof value === 'function' ||
+    (entries.length > 0 && entries.every((each) => srvNameOf(each) ?? isAddress(each)))
+  );
+};
 
 const areObjects = (value: unknown): boolean => Array.isArray(value) && value.every(isObject);
 
@@ -78,21 +89,22 @@ const isThreads = (value: unknown): boolean => {
 class EngineRows {
   /**
    * Lets the cluster manage its own members, in place of `nodeId` and `nodes` (docs/self-managing.md). It says where the
-   * nodes are: a DNS name with the addresses of all of them, such as `app.internal:7100`, a list of addresses, or a
-   * function that returns such a list. It must include the nodes that are not ready yet.
+   * nodes are: a DNS name with the addresses of all of them, such as `app.internal:7100`, a name with SRV records, such as
+   * `dnssrv+app.service.consul`, a list of addresses, or a function that returns such a list.
+   * It must include the nodes that are not ready yet.
    */
   discover: Row<Discover> = {
     check: must.satisfy(
       isDiscover,
-      'must be host:port, a list of those, or a function that returns such a list',
+      'must be host:port, dnssrv+NAME, a list of those, or a function that returns a list of host:port',
     ),
     flag: [
       'texts',
-      'where to find the nodes of a cluster that manages itself: a DNS name with a port, or a list',
+      'where to find the nodes of a cluster that manages itself: a DNS name with a port, dnssrv+NAME, or a list',
     ],
   };
   /**
-   * With `discover`: how many voters each group gets, and how many nodes it takes to found a cluster. A group that has
+   * With `discover`: how many voters each group gets, and how many nodes it takes to bootstrap a cluster. A group that has
    * more voters keeps them. Default 3.
    */
   replicas: RowWithDefault<number> = {

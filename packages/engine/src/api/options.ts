@@ -3,7 +3,14 @@
 import { GaiosError, isSameAddress, parseAddress } from '@gaios/sm-base';
 import { countedMs } from '@gaios/master';
 import { reasonOf } from '../util/errors.ts';
-import { engineRows, nameRule, nodeIdRule, type Discover, type EngineOptions } from './engine-options.ts';
+import {
+  engineRows,
+  nameRule,
+  nodeIdRule,
+  usesSrv,
+  type Discover,
+  type EngineOptions,
+} from './engine-options.ts';
 import { NODES_MAX, PRIORITY_MAX, SLEEP_SLACK_MS } from './limits.ts';
 import type { NodeAddress } from './types.ts';
 import { abandon, callHook, guardLogger } from './hooks.ts';
@@ -224,8 +231,12 @@ const checkDiscover = (options: EngineOptions, report: Report): void => {
       'must be left out with `discover`. A node keeps the id that its data folder has',
     );
   }
-  if (typeof discover === 'function' && (address ?? listenAddress) === undefined)
-    report('listenAddress', undefined, 'is required if `discover` is a function, such as "0.0.0.0:7100"');
+  if ((typeof discover === 'function' || usesSrv(discover)) && (address ?? listenAddress) === undefined)
+    report(
+      'listenAddress',
+      undefined,
+      'is required if `discover` is a function or uses SRV records, such as "0.0.0.0:7100"',
+    );
   if (ports?.discovery === undefined && (ports?.storage ?? ports?.transport) !== undefined)
     report('discover', discover, 'works only with the storage and the transport of Gaios');
 };

@@ -52,8 +52,10 @@ export class Autopilot implements Due {
   constructor(context: AutopilotContext, startup: Startup) {
     const { node, peers } = context;
     this.#context = context;
-    this.#roster = new Roster(node.options.tuning, (nodeId) =>
-      nodeId === node.nodeId ? node.self : peers.liveness.speaker(nodeId),
+    this.#roster = new Roster(
+      node.options.tuning,
+      (nodeId) => (nodeId === node.nodeId ? node.self : peers.liveness.speaker(nodeId)),
+      (nodeId, address) => this.#neighbours.isProven(nodeId, address),
     );
     this.#led = new LedGroups(context);
     this.#neighbours = new Neighbours(
@@ -159,7 +161,7 @@ export class Autopilot implements Due {
     if (this.#isClosed) return;
     if (message.kind === 'Presence') {
       this.#roster.heard(from, message, nowMs);
-      this.#neighbours.heard(from.nodeId, message.address);
+      this.#neighbours.heard(from, message.address);
       if (message.groupCount > this.newGroups.limit) this.newGroups.heard(message.groupCount);
       if (this.#pilot !== undefined && message.phase !== 'serving') this.hurry();
     } else if (from.nodeId === this.#context.groups.at(0)?.view.leader) {

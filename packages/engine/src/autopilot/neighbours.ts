@@ -1,14 +1,16 @@
 /**
  * Discovery on a running node. It answers the nodes that start, and keeps asking the discovered addresses at which it has
- * no peer. So it finds members that have moved, other clusters, and the news that it was forgotten.
+ * no peer. So it finds members that have moved, other clusters, clones, and the news that it was forgotten.
  */
 
 import { boundStorage, memberOf, type Configuration } from '@gaios/core';
-import { GaiosError, isSameAddress, printable, type PeerAddress } from '@gaios/sm-base';
+import { GaiosError, isSameAddress, printable, type Identity, type PeerAddress } from '@gaios/sm-base';
 import type { Startup } from '../discovery/startup.ts';
 import { FORGOTTEN, type Answer, type ProcessInfo, type MemberInfo } from '../discovery/process-info.ts';
+import type { OwnAddress } from '../discovery/own-address.ts';
 import type { Discovery } from '../discovery/discovery.ts';
 import { shareCluster, areStrangers } from '../identity/cluster-identity.ts';
+import { AddressProofs } from './address-proofs.ts';
 import { roundMs, validMs, type AutopilotContext } from './context.ts';
 import { JOINING_MAX } from './policy.ts';
 
@@ -23,9 +25,10 @@ interface Sighting {
 const KEPT = 3;
 
 export class Neighbours {
-  readonly address: string;
   readonly #context: AutopilotContext;
   readonly #discovery: Discovery;
+  readonly #ownAddress: OwnAddress;
+  readonly #proofs: AddressProofs;
   readonly #onJoining: () => void;
   readonly #waitsFor: () => readonly string[];
   readonly #sightings = new Map<number, Sighting>();
@@ -33,7 +36,8 @@ export class Neighbours {
   readonly #joining = new Map<string, { isProven: boolean; problem?: string; untilMs: number }>();
   /** The member that has answered at each discovered address. */
   #answered = new Map<string, MemberInfo>();
-  #stranger: { readonly address: string; readonly untilMs: number } | undefined;
+  /** The notices about processes that should not be running. */
+  readonly #conflicts = new Map<'stranger' | 'clone', { readonly line: string; untilMs: number }>();
   /** What the address book was told last, as JSON. */
   #inBook = '';
   #searchedMs = -Infinity;
@@ -46,7 +50,11 @@ export class Neighbours {
     onJoining: () => void,
     waitsFor: () => readonly string[],
   ) {
-    this.address = startup.address;
+    this.#ownAddress = startup.ownAddress;
+    this.#proofs = new AddressProofs(
+      (address) => this.#discovery.ask(address, this.#info),
+      roundMs(context.node.options.tuning),
+    );
     this.#context = context;
     this.#discovery = startup.discovery;
     this.#onJoining = onJoining;
@@ -59,6 +67,10 @@ export class Neighbours {
     this.#discovery.answerWith((info) => this.#answer(info));
   }
 
+  get address(): string {
+    return this.#ownAddress.advertised;
+  }
+
   /** The addresses of the nodes that should be added. Only the leader of group 0 has any. */
   get joining(): string[] {
     return [...this.#joining].flatMap(([address, { isProven }]) =>
@@ -68,25 +80,35 @@ export class Neighbours {
 
   get lines(): readonly string[] {
     if (this.#isForgotten) return [FORGOTTEN_LINE];
-    const { address, untilMs = -Infinity } = this.#stranger ?? {};
-    if (this.#nowMs >= untilMs) return [];
-    return [
-      printable(
-        `the node at ${address} belongs to a different cluster with the same name and credentials. The two clusters never merge, and their data differs. Stop the nodes of one of them, and keep their folders (docs/self-managing.md, "Two clusters")`,
-      ),
-    ];
+    return [...Array.from(this.#conflicts.values(), ({ line }) => line), ...this.#proofs.lines];
   }
 
-  /** A peer has said where it is. */
-  heard(nodeId: number, address: string): void {
-    this.#saw({ nodeId, address }, 0);
+  /** A node has said where it is. That may be this node. */
+  heard(from: Identity, address: string): void {
+    const { nodeId } = from;
+    const isRecorded = isSameAddress(this.#group0 && memberOf(this.#group0, nodeId)?.address, address);
+    const needsProof = !isRecorded && nodeId !== this.#context.node.nodeId;
+    if (needsProof) this.#proofs.check(from, address, this.#nowMs);
+    else this.#proofs.keep((each) => each !== nodeId);
+    if (!needsProof || this.#proofs.has(nodeId, address)) this.#saw({ nodeId, address }, 0);
+  }
+
+  /** Whether another node has reached that node at its new address. A node that runs alone needs no proof. */
+  isProven(nodeId: number, address: string): boolean {
+    if (nodeId !== this.#context.node.nodeId) return this.#proofs.has(nodeId, address);
+    const runsAlone = this.#context.node.options.replicas === 1 && this.#group0?.members.length === 1;
+    return runsAlone || this.#discovery.reachedAt === address;
   }
 
   round(nowMs: number): void {
-    const { node, groups } = this.#context;
+    const { node, groups, peers } = this.#context;
     const { tuning } = node.options;
-    for (const map of [this.#sightings, this.#joining] as Map<unknown, { readonly untilMs: number }>[])
+    for (const map of [this.#sightings, this.#joining, this.#conflicts] as Map<
+      unknown,
+      { readonly untilMs: number }
+    >[])
       for (const [key, { untilMs }] of map) if (nowMs >= untilMs) map.delete(key);
+    this.#proofs.keep((nodeId) => peers.liveness.isUp(nodeId));
     this.#updateBook();
     const zero = groups.at(0);
     const isCutOff = zero?.leadership.isKnown !== true || zero.isRemoved;
@@ -143,7 +165,10 @@ export class Neighbours {
   /** Never rejects. */
   async #search(asksAll: boolean): Promise<void> {
     const { liveness } = this.#context.peers;
-    const { addresses } = await this.#discovery.lookUp();
+    await this.#discovery.lookup.refresh(asksAll ? 'urgent' : 'calm');
+    // Until its disk is bound, the cluster knows a node only by its address.
+    if (this.#info.member.isBound) await this.#ownAddress.update();
+    const { addresses } = this.#discovery.lookup;
     const answered = new Map<string, MemberInfo>();
     const ask = async (address: string): Promise<void> => {
       const known = this.#answered.get(address);
@@ -160,15 +185,12 @@ export class Neighbours {
   }
 
   /** Takes addresses from a node of this cluster, but never in place of a connection that works. */
-  #learn({ address, member, members = [], version = 0 }: Answer): void {
+  #learn({ token, address, member, members = [], version = 0 }: Answer): void {
     const { node, peers } = this.#context;
-    if (member === undefined || member.storageId === node.self.storageId) return;
-    const own = peers.cluster.affiliation;
-    if (areStrangers(own, member))
-      return void (this.#stranger = {
-        address,
-        untilMs: this.#nowMs + KEPT * node.options.tuning.silentAfterMs,
-      });
+    if (member === undefined || token === this.#discovery.token) return;
+    if (member.storageId === node.self.storageId) return this.#conflict('clone', cloneLine(address));
+    if (areStrangers(peers.cluster.affiliation, member))
+      return this.#conflict('stranger', strangerLine(address));
     const zero = this.#group0;
     const ownVersion = zero?.version ?? 0;
     const isKnown = zero !== undefined && boundStorage(zero, member.nodeId) === member.storageId;
@@ -180,6 +202,13 @@ export class Neighbours {
     ];
     for (const each of seen)
       if (each.nodeId !== node.nodeId && !peers.liveness.isUp(each.nodeId)) this.#saw(each, each.version);
+  }
+
+  #conflict(kind: 'stranger' | 'clone', text: string): void {
+    const { options, telemetry } = this.#context.node;
+    const line = printable(text);
+    if (!this.#conflicts.has(kind)) telemetry.log('warn', line, {});
+    this.#conflicts.set(kind, { line, untilMs: this.#nowMs + KEPT * options.tuning.silentAfterMs });
   }
 
   #forgotten(): void {
@@ -266,6 +295,12 @@ export class Neighbours {
     )?.nodeId;
   }
 }
+
+const strangerLine = (address: string): string =>
+  `the node at ${address} belongs to a different cluster with the same name and credentials. The two clusters never merge, and their data differs. Stop the nodes of one of them, and keep their folders (docs/self-managing.md, "Two clusters")`;
+
+const cloneLine = (address: string): string =>
+  `this node and the node at ${address} are clones: they run on copies of one data folder, and each may accept writes that the other never sees. Stop all clones but one, and keep their folders (docs/self-managing.md, "Two clusters")`;
 
 const FORGOTTEN_LINE =
   'this node was silent for so long that the cluster has replaced it. Restart this node: it then sets its data aside, and joins as a new node';

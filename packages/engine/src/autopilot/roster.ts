@@ -1,7 +1,8 @@
 /** Keeps what each member has said of itself, and measures for how long it has been up or silent. */
 
 import type { Member } from '@gaios/core';
-import type { Identity } from '@gaios/sm-base';
+import { isSameAddress, type Identity } from '@gaios/sm-base';
+import { vacatedAddress } from '@gaios/sm-base/internal';
 import type { AutopilotStatus } from '../api/autopilot-types.ts';
 import type { Tuning } from '../api/tuning.ts';
 import type { NodeFacts, NodeState } from './facts.ts';
@@ -30,11 +31,17 @@ const SILENT_MAX = 32;
 export class Roster {
   readonly #limits: Pick<Tuning, 'silentAfterMs' | 'replaceAfterMs'>;
   readonly #speaker: (nodeId: number) => Identity | undefined;
+  readonly #isProven: (nodeId: number, address: string) => boolean;
   readonly #entries = new Map<number, Entry>();
   #surplus: readonly Entry[] = [];
 
-  /** `speaker` gives the process that is up under a node id. */
-  constructor(limits: Tuning, speaker: (nodeId: number) => Identity | undefined) {
+  /** `speaker` gives the process that is up under a node id. `isProven`: another node has reached it at that address. */
+  constructor(
+    limits: Tuning,
+    speaker: (nodeId: number) => Identity | undefined,
+    isProven: (nodeId: number, address: string) => boolean,
+  ) {
+    this.#isProven = isProven;
     this.#limits = limits;
     this.#speaker = speaker;
   }
@@ -94,7 +101,7 @@ export class Roster {
     const phase = presence?.phase;
     return {
       nodeId: member.nodeId,
-      address: (isUp ? presence?.address : undefined) ?? member.address,
+      address: isUp ? this.#addressOf(member) : member.address,
       zone: presence?.zone || undefined,
       state: this.#stateOf(entry, member),
       phase,
@@ -110,6 +117,22 @@ export class Roster {
     return [...this.#entries].flatMap(([nodeId, { isUp, lastedMs, presence }]) =>
       isUp ? [] : { nodeId, silentMs: Math.round(lastedMs), hasStopped: presence?.phase === 'stopping' },
     );
+  }
+
+  /** A node keeps its recorded address until a new one is proven, or until another node is proven to have the old one. */
+  #addressOf({ nodeId, address }: Member): string {
+    const proven = this.#provenAddress(nodeId);
+    if (proven !== undefined) return proven;
+    for (const other of this.#entries.keys()) {
+      const taken = this.#provenAddress(other);
+      if (taken !== undefined && isSameAddress(taken, address)) return vacatedAddress(nodeId);
+    }
+    return address;
+  }
+
+  #provenAddress(nodeId: number): string | undefined {
+    const { isUp, presence } = this.#entries.get(nodeId) ?? UNMET;
+    return isUp && presence && this.#isProven(nodeId, presence.address) ? presence.address : undefined;
   }
 
   #met(entry: Entry, process: Identity): void {

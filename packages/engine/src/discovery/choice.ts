@@ -60,6 +60,13 @@ const amongMembers = (members: readonly Answer[]): Choice => {
     const why = `the node at ${members[0]?.address} has data, and its cluster has no leader. If most of its voters are gone for good, see docs/recovery.md, "A quorum is lost for good"`;
     return { kind: 'wait', why, isBesideData: true };
   }
+  const clone = led.find(
+    ({ member, leader }) => member.storageId === newest.member.storageId && leader !== newest.leader,
+  );
+  if (clone !== undefined) {
+    const why = `the nodes at ${newest.address} and ${clone.address} are clones of one data folder (docs/self-managing.md, "Two clusters")`;
+    return { kind: 'wait', why };
+  }
   const other = led.find(({ member }) => areStrangers(member, newest.member));
   if (other === undefined) return { kind: 'join', clusterId: newest.member.clusterId, leader: newest.leader };
   const why = `the nodes at ${newest.address} and ${other.address} belong to two different clusters. Stop the nodes of one of them (docs/self-managing.md, "Two clusters")`;
@@ -70,7 +77,7 @@ const whyNoBootstrap = (
   { replicas, problem, isDiscovered, replies }: Round,
   nodes: readonly ProcessInfo[],
 ): string | undefined => {
-  if (problem !== undefined) return `\`discover\` gives no addresses: ${problem}`;
+  if (problem !== undefined) return problem;
   const manual = replies.find(({ isManual }) => isManual);
   if (manual !== undefined)
     return `the node at ${manual.address} runs without \`discover\`. Restart it with that option`;

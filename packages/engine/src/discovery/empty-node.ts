@@ -6,13 +6,15 @@ import type { CheckedOptions } from '../api/options.ts';
 import { sleep } from '../util/sleep.ts';
 import type { Answer, ProcessInfo, EmptyInfo } from './process-info.ts';
 import { choose, type Choice } from './choice.ts';
-import { ADDRESSES_MAX, type Discovery } from './discovery.ts';
+import type { Discovery } from './discovery.ts';
+import { ADDRESSES_MAX, type LookupResult } from './lookup.ts';
+import type { OwnAddress } from './own-address.ts';
 
 export interface EmptyNodeParts {
   readonly options: Pick<CheckedOptions, 'replicas' | 'tuning'>;
   readonly clock: Clock;
   readonly discovery: Discovery;
-  readonly address: string;
+  readonly ownAddress: Pick<OwnAddress, 'advertised' | 'problem' | 'update'>;
   readonly veto: string | undefined;
   readonly folder: Pick<NodeFolder, 'hasMet' | 'noteMet'>;
   readonly signal?: AbortSignal | undefined;
@@ -26,8 +28,23 @@ export type Outcome =
   | { readonly kind: 'joined'; readonly nodeId: number; readonly answer: Answer }
   | { readonly kind: 'bootstrap'; readonly fromBackups: boolean };
 
+/** What a round has seen. */
+interface Evidence {
+  readonly beganMs: number;
+  /** The lookup whose addresses were asked. */
+  readonly lookup: LookupResult;
+  readonly others: readonly Answer[];
+}
+
+interface Backing {
+  readonly candidate: string;
+  readonly isUnanimous: boolean;
+  sinceMs: number;
+  hasBackups?: boolean;
+}
+
 /** How many rounds there are in `silentAfterMs`. */
-const ROUNDS = 20;
+export const ROUNDS = 20;
 /** For how many times `silentAfterMs` an address is still asked. DNS may leave out a node for a while. */
 const REMEMBERED = 3;
 
@@ -45,8 +62,10 @@ export class EmptyNode {
   #isDiscovered = false;
   /** Since when a node with data has answered in every round, whose cluster has no leader. */
   #besideDataSinceMs = Infinity;
-  /** The candidate that all nodes have backed in every round since that time. */
-  #agreed: { readonly candidate: string; readonly sinceMs: number; hasBackups?: boolean } | undefined;
+  /** What this node has chosen in every round since that time. */
+  #backing: Backing | undefined;
+  /** When the last round began. */
+  #roundMs = -Infinity;
 
   constructor(parts: EmptyNodeParts) {
     this.#parts = parts;
@@ -63,15 +82,18 @@ export class EmptyNode {
     });
     for (;;) {
       this.#parts.signal?.throwIfAborted();
-      const beganMs = clock.monotonicMs();
-      const outcome = await this.#act(await this.#round(), beganMs);
+      const outcome = await this.#round();
       if (outcome !== undefined) return outcome;
       await sleep(clock, options.tuning.silentAfterMs / ROUNDS);
     }
   }
 
   get #info(): ProcessInfo {
-    return { token: this.#parts.discovery.token, address: this.#parts.address, empty: this.#empty };
+    return {
+      token: this.#parts.discovery.token,
+      address: this.#parts.ownAddress.advertised,
+      empty: this.#empty,
+    };
   }
 
   #saw(address: string): void {
@@ -83,12 +105,15 @@ export class EmptyNode {
   #heard({ empty, member }: ProcessInfo): void {
     if (empty !== undefined) return;
     this.#empty = { ...this.#empty, backs: undefined, ...(member !== undefined && { hasMet: true }) };
-    this.#agreed = undefined;
+    this.#backing = undefined;
   }
 
-  async #round(): Promise<Choice> {
-    const { discovery, clock, options } = this.#parts;
-    const { addresses, problem } = await discovery.lookUp();
+  async #round(): Promise<Outcome | undefined> {
+    const { discovery, ownAddress, clock, options } = this.#parts;
+    const beganMs = clock.monotonicMs();
+    await discovery.lookup.refresh('urgent', options.tuning.silentAfterMs / ROUNDS);
+    await ownAddress.update();
+    const { addresses, latest: lookup, problem } = discovery.lookup;
     const sinceMs = clock.monotonicMs() - REMEMBERED * options.tuning.silentAfterMs;
     for (const [address, seenMs] of this.#seenMs) if (seenMs < sinceMs) this.#seenMs.delete(address);
     for (const address of addresses) this.#saw(address);
@@ -102,25 +127,54 @@ export class EmptyNode {
       if (answer?.token === discovery.token) this.#isDiscovered ||= addresses.includes(address);
       else if (answer !== undefined) this.#heard(answer);
     }
-    return choose({
+    const choice = choose({
       own: this.#info,
       replicas: options.replicas,
-      problem,
+      problem: addresses.length === 0 ? problem : undefined,
       isDiscovered: this.#isDiscovered,
       replies,
     });
+    const others = replies.flatMap(({ answer }) =>
+      answer && answer.token !== discovery.token ? answer : [],
+    );
+    return this.#act(choice, { beganMs, lookup, others });
   }
 
-  async #act(choice: Choice, beganMs: number): Promise<Outcome | undefined> {
-    this.#empty = { ...this.#empty, backs: choice.kind === 'back' ? choice.candidate : undefined };
-    this.#noteData(choice, beganMs);
-    if (choice.kind === 'back' && choice.isUnanimous) return this.#agree(choice, beganMs);
-    this.#agreed = undefined;
+  async #act(choice: Choice, evidence: Evidence): Promise<Outcome | undefined> {
+    this.#noteBacking(choice, evidence);
+    this.#noteData(choice, evidence.beganMs);
+    if (choice.kind === 'back' && choice.isUnanimous) return this.#agree(choice, evidence);
     if (choice.kind === 'join') return this.#join(choice);
-    this.#parts.onWait(
-      choice.kind === 'wait' ? choice.why : 'the empty nodes do not all discover each other',
-    );
+    this.#wait(choice.kind === 'wait' ? choice.why : 'the empty nodes do not all discover each other');
     return undefined;
+  }
+
+  /** A failing lookup or a port on loopback may be the cause of any other reason, so both are told, too. */
+  #wait(why: string | undefined): void {
+    const { discovery, ownAddress, onWait } = this.#parts;
+    const reasons = new Set([ownAddress.problem, discovery.lookup.problem, why].filter(Boolean));
+    onWait([...reasons].join('; ') || undefined);
+  }
+
+  /**
+   * An old answer of `discover` is good enough to back a candidate, but it may lack a node with data. So a backing is
+   * confirmed only by a lookup that began when the backing had lasted for `silentAfterMs`.
+   */
+  #noteBacking(choice: Choice, { beganMs, lookup }: Evidence): void {
+    const { silentAfterMs } = this.#parts.options.tuning;
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (choice.kind !== 'back') this.#backing = undefined;
+    else if (
+      this.#backing?.candidate !== choice.candidate ||
+      this.#backing.isUnanimous !== choice.isUnanimous
+    )
+      this.#backing = { ...choice, sinceMs: nowMs };
+    // A process that was paused gets old answers.
+    else if (Math.max(nowMs - beganMs, beganMs - this.#roundMs) >= silentAfterMs)
+      this.#backing.sinceMs = nowMs;
+    this.#roundMs = beganMs;
+    const isConfirmed = lookup.beganMs >= (this.#backing?.sinceMs ?? Infinity) + silentAfterMs;
+    this.#empty = { ...this.#empty, backs: this.#backing?.candidate, isConfirmed };
   }
 
   /**
@@ -143,7 +197,7 @@ export class EmptyNode {
   async #join({ clusterId, leader }: Choice & { kind: 'join' }): Promise<Outcome | undefined> {
     const { answer, problem } = await this.#parts.discovery.ask(leader, { ...this.#info, joins: clusterId });
     if (answer?.nodeId !== undefined) return { kind: 'joined', nodeId: answer.nodeId, answer };
-    this.#parts.onWait(
+    this.#wait(
       problem === undefined ? answer?.waitsFor : `the leader at ${leader} cannot add this node: ${problem}`,
     );
     return undefined;
@@ -151,23 +205,31 @@ export class EmptyNode {
 
   async #agree(
     { candidate, needsBackup }: Choice & { kind: 'back' },
-    beganMs: number,
+    evidence: Evidence,
   ): Promise<Outcome | undefined> {
-    const { clock, options, discovery, onWait } = this.#parts;
-    const { silentAfterMs } = options.tuning;
-    if (this.#agreed?.candidate !== candidate) this.#agreed = { candidate, sinceMs: clock.monotonicMs() };
-    const agreed = this.#agreed;
+    const agreed = this.#backing!;
     // The backups may take long to answer, so a further round follows.
     if (agreed.hasBackups === undefined) return void (agreed.hasBackups = await this.#parts.hasBackups());
     // The candidate may have a destination of its own, in which it finds nothing.
     if (agreed.hasBackups) this.#empty = { ...this.#empty, hasMet: true };
-    const isLost = needsBackup && !agreed.hasBackups;
-    onWait(isLost ? MET_WITHOUT_BACKUPS : undefined);
-    // A process that was paused in this round has old replies.
-    const isProven =
-      beganMs >= agreed.sinceMs + silentAfterMs && clock.monotonicMs() < beganMs + silentAfterMs;
-    if (isLost || !isProven || candidate !== discovery.token) return undefined;
-    return { kind: 'bootstrap', fromBackups: agreed.hasBackups };
+    const isDue = candidate === this.#parts.discovery.token && this.#empty.isConfirmed === true;
+    const unproven = isDue ? this.#whyUnproven(evidence) : undefined;
+    const why = needsBackup && !agreed.hasBackups ? MET_WITHOUT_BACKUPS : unproven;
+    this.#wait(why);
+    return isDue && why === undefined ? { kind: 'bootstrap', fromBackups: agreed.hasBackups } : undefined;
+  }
+
+  #whyUnproven({ lookup, others }: Evidence): string | undefined {
+    const { clock, options, discovery, ownAddress } = this.#parts;
+    const unsure = others.find(({ empty }) => empty?.isConfirmed === false);
+    if (unsure !== undefined) return `the node at ${unsure.address} needs a fresh answer of \`discover\``;
+    const isRecent = clock.monotonicMs() <= lookup.endedMs + options.tuning.silentAfterMs / 2;
+    if (!isRecent || lookup !== discovery.lookup.latest)
+      return 'this node needs a fresh answer of `discover`';
+    // Nodes of 0.9.0 ask at this address, too, but do not say so.
+    const hasWitness = others.some(({ empty }) => empty?.isConfirmed === true);
+    if (!hasWitness || discovery.reachedAt === ownAddress.advertised) return undefined;
+    return `no other node has reached this one at ${ownAddress.advertised}. If that address is wrong, set the option \`address\``;
   }
 }
 

@@ -24,6 +24,8 @@ export interface EmptyInfo {
   readonly hasMet?: boolean | undefined;
   /** The token of the node that should bootstrap the cluster, if this node sees no reason against it. */
   readonly backs?: string | undefined;
+  /** False until a fresh lookup has confirmed that backing. Absent in 0.9.0, where every backing rests on a fresh lookup. */
+  readonly isConfirmed?: boolean | undefined;
 }
 
 export interface ProcessInfo {
@@ -35,6 +37,8 @@ export interface ProcessInfo {
   readonly member?: MemberInfo | undefined;
   /** The identity of the cluster that an empty node asks to join. */
   readonly joins?: number | undefined;
+  /** In a question: the address to which it was sent. Absent in 0.9.0. */
+  readonly dialled?: string | undefined;
 }
 
 export interface Answer extends ProcessInfo {
@@ -82,7 +86,7 @@ const objectOf =
 const isAnswer = objectOf(
   { token: isText, address: isAddress },
   {
-    empty: objectOf({}, { veto: isText, hasMet: isFlag, backs: isText }),
+    empty: objectOf({}, { veto: isText, hasMet: isFlag, backs: isText, isConfirmed: isFlag }),
     member: objectOf({
       nodeId: isNodeId,
       storageId: isText,
@@ -93,6 +97,7 @@ const isAnswer = objectOf(
       boundAt: isCount,
     }),
     joins: isCount,
+    dialled: isText,
     members: listOf(objectOf({ nodeId: isNodeId, address: isAddress })),
     version: isCount,
     leader: isAddress,

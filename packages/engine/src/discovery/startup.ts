@@ -22,10 +22,11 @@ import { ClusterIdentity } from '../identity/cluster-identity.ts';
 import { decodeRecord, NodeRecordKeeper } from '../identity/node-record.ts';
 import { storedIncarnation } from '../recovery/bootstrap.ts';
 import { emptyFolderAdvice } from '../util/advice.ts';
+import { sleep } from '../util/sleep.ts';
 import { FORGOTTEN, type Answer, type MemberInfo } from './process-info.ts';
 import { Discovery } from './discovery.ts';
-import { allOrUntil, EmptyNode } from './empty-node.ts';
-import { listen, type AddressOptions } from './own-address.ts';
+import { allOrUntil, EmptyNode, ROUNDS } from './empty-node.ts';
+import { OwnAddress, type AddressOptions } from './own-address.ts';
 
 /** The backups of the cluster, as a node sees them that may bootstrap it. */
 export interface BootstrapBackups {
@@ -50,7 +51,7 @@ export interface StartupParts extends DiscoveryPorts, AddressOptions {
 export interface Startup {
   readonly options: Pick<CheckedOptions, 'nodeId' | 'nodes' | 'bootstrap'>;
   readonly storage: LogStorage;
-  readonly address: string;
+  readonly ownAddress: OwnAddress;
   /** The node has joined or bootstrapped its cluster at this start. */
   readonly isNew: boolean;
   /** What members have answered. */
@@ -82,27 +83,44 @@ class StartingNode {
   disk: Disk | undefined;
   readonly #parts: StartupParts;
   readonly #discovery: Discovery;
-  #address = '';
+  #ownAddress!: OwnAddress;
 
   constructor(parts: StartupParts) {
     this.#parts = parts;
-    this.#discovery = new Discovery(parts.discover, parts, parts.options.tuning.silentAfterMs / 2);
+    this.#discovery = new Discovery(parts.discover, parts, parts.options.tuning.silentAfterMs);
   }
 
   async run(): Promise<Startup> {
-    const { folder, network } = this.#parts;
-    const nodeId = folder.nodeId();
+    const nodeId = this.#parts.folder.nodeId();
     const disk = nodeId === undefined ? undefined : await this.#open(nodeId);
-    const onRecord = disk?.group0 && memberOf(disk.group0, disk.info.nodeId)?.address;
-    this.#address = await listen(this.#discovery, network, this.#parts, onRecord);
+    await this.#listen(disk);
     return (disk?.group0 === undefined ? undefined : await this.#return(disk)) ?? this.#beginEmpty();
+  }
+
+  async #listen(disk: Disk | undefined): Promise<void> {
+    const { clock, options, signal, onWait } = this.#parts;
+    const own = disk?.group0 && memberOf(disk.group0, disk.info.nodeId)?.address;
+    const others = disk?.group0?.members.flatMap(({ address }) => (address === own ? [] : address)) ?? [];
+    this.#ownAddress = new OwnAddress(
+      this.#discovery,
+      this.#parts,
+      own === undefined ? undefined : { own, others },
+    );
+    for (;;) {
+      await this.#discovery.lookup.refresh('urgent');
+      const why = await this.#ownAddress.whyUnknown();
+      onWait(why && printable(why));
+      if (why === undefined) return this.#ownAddress.listen();
+      await sleep(clock, options.tuning.silentAfterMs / ROUNDS);
+      signal?.throwIfAborted();
+    }
   }
 
   /** A node with data does not wait for its cluster. Undefined: the cluster has forgotten it, and the data is set aside. */
   async #return(disk: Disk): Promise<Startup | undefined> {
     const { clock, telemetry } = this.#parts;
     const info = this.#introduceAs(disk.info);
-    const { addresses } = await this.#discovery.lookUp();
+    const { addresses } = this.#discovery.lookup;
     const asked = addresses.map((address) => this.#discovery.ask(address, info));
     const replies = await allOrUntil(asked, ({ answer }) => answer?.leader !== undefined, {
       clock,
@@ -134,7 +152,7 @@ class StartingNode {
       options,
       clock,
       discovery: this.#discovery,
-      address: this.#address,
+      ownAddress: this.#ownAddress,
       veto,
       folder,
       signal: this.#parts.signal,
@@ -149,7 +167,7 @@ class StartingNode {
     const isUsable =
       this.disk?.info.nodeId === nodeId && (outcome.kind === 'bootstrap' ? !fromBackups : this.disk.isEmpty);
     if (!isUsable) await this.#setAside('its node had not finished joining');
-    const self = { nodeId, address: this.#address };
+    const self = { nodeId, address: this.#ownAddress.advertised };
     if (outcome.kind === 'bootstrap') {
       telemetry.log(
         'info',
@@ -174,18 +192,25 @@ class StartingNode {
     members: CheckedOptions['nodes'],
     { isNew = false, bootstrap = false, answers = [] as readonly Answer[] },
   ): Startup {
-    const address = this.#address;
+    const ownAddress = this.#ownAddress;
     const role = members.find((member) => member.nodeId === nodeId)?.role ?? 'learner';
     const others = members.filter((member) => member.nodeId !== nodeId);
-    const nodes = [...others, { nodeId, address, role }].map((each) => ({
-      nodeId: each.nodeId,
-      address: each.address,
-      role: each.role,
-    }));
+    const self = {
+      nodeId,
+      role,
+      // Each handshake reads this, and a later lookup may correct it.
+      get address(): string {
+        return ownAddress.advertised;
+      },
+    };
+    const nodes = [
+      ...others.map((each) => ({ nodeId: each.nodeId, address: each.address, role: each.role })),
+      self,
+    ];
     return {
       options: { nodeId, nodes, bootstrap },
       storage,
-      address,
+      ownAddress,
       isNew,
       answers,
       discovery: this.#discovery,
@@ -194,7 +219,7 @@ class StartingNode {
 
   /** Answers with this info until the engine runs, and returns it. */
   #introduceAs(member: MemberInfo | undefined): Answer {
-    const info = { token: this.#discovery.token, address: this.#address, member };
+    const info = { token: this.#discovery.token, address: this.#ownAddress.advertised, member };
     this.#discovery.answerWith(() => info);
     return info;
   }

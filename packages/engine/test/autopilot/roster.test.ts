@@ -6,7 +6,7 @@ import type { Identity } from '@gaios/sm-base';
 import type { Tuning } from '../../src/api/tuning.ts';
 import { Roster, type Presence } from '../../src/autopilot/roster.ts';
 
-const setUp = (count = 1) => {
+const setUp = (count = 1, isProven = (_nodeId: number) => true) => {
   const members: Member[] = Array.from({ length: count }, (_, at) => ({
     nodeId: at + 1,
     address: `host-${at + 1}:7100`,
@@ -14,14 +14,14 @@ const setUp = (count = 1) => {
     storageId: `disk-${at + 1}`,
   }));
   const up = new Map<number, Identity>();
-  const roster = new Roster({ silentAfterMs: 5_000, replaceAfterMs: 600_000 } as Tuning, (id) => up.get(id));
+  const roster = new Roster(
+    { silentAfterMs: 5_000, replaceAfterMs: 600_000 } as Tuning,
+    (id) => up.get(id),
+    isProven,
+  );
   const pass = (ms: number) => roster.update(members, ms);
-  const say = (phase: Presence['phase'], nodeId = 1) =>
-    roster.heard(
-      up.get(nodeId)!,
-      { kind: 'Presence', address: 'new:7100', zone: '', phase, unfit: [], groups: [] },
-      0,
-    );
+  const say = (phase: Presence['phase'], nodeId = 1, address = 'new:7100') =>
+    roster.heard(up.get(nodeId)!, { kind: 'Presence', address, zone: '', phase, unfit: [], groups: [] }, 0);
   const connect = (nodeId = 1, given: Partial<Identity> = {}) => {
     up.set(nodeId, { nodeId, storageId: `disk-${nodeId}`, boot: 1, ...given });
     pass(0);
@@ -32,6 +32,21 @@ const setUp = (count = 1) => {
   };
   return { pass, say, connect, disconnect, facts: (nodeId = 1) => roster.factsOf(members[nodeId - 1]) };
 };
+
+test('a node keeps its recorded address until its new one is proven, or another node has the old one', () => {
+  const proven = new Set<number>();
+  const { say, connect, facts } = setUp(2, (nodeId) => proven.has(nodeId));
+  const addresses = () => [facts(1).address, facts(2).address];
+  for (const nodeId of [1, 2]) {
+    connect(nodeId);
+    say('serving', nodeId, `host-${3 - nodeId}:7100`);
+  }
+  expect(addresses()).toEqual(['host-1:7100', 'host-2:7100']);
+  proven.add(2);
+  expect(addresses()).toEqual(['gone.invalid:1', 'host-1:7100']);
+  proven.add(1);
+  expect(addresses()).toEqual(['host-2:7100', 'host-1:7100']);
+});
 
 test('a node is down, then silent, then lost', () => {
   const { pass, say, connect, disconnect, facts } = setUp();

@@ -2,6 +2,7 @@
 
 import {
   findCluster,
+  keepAlive,
   systemClock,
   systemRandom,
   type Startup,
@@ -55,6 +56,8 @@ export const discover = async (
   const backups = bootstrapBackups(options, checked, { ...parts, folder: ports.folder });
   let waitsFor: string | undefined;
   let isRestored = false;
+  // An empty node opens no socket before its first lookup has succeeded.
+  const letExit = clock === systemClock ? keepAlive() : undefined;
   try {
     const startup = await findCluster({
       ...ports,
@@ -83,6 +86,7 @@ export const discover = async (
     await transport.close().catch(() => {});
     throw error;
   } finally {
+    letExit?.();
     stopWatching();
   }
 };

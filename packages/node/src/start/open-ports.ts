@@ -13,6 +13,7 @@ import {
   onStopSignal,
   type Runtime,
   type RuntimePorts,
+  srvNameOf,
   systemClock,
   systemRandom,
   type TlsSource,
@@ -77,9 +78,16 @@ export const discoveryPorts = (
   return { transport, network, folder, onStop: onStopSignal };
 };
 
-/** The addresses that are written in the option `discover`. */
+/** The addresses that are written in the option `discover`. For SRV records: the name without service and protocol, with any port. */
 export const discoveredAddresses = ({ discover = [] }: CheckedOptions): string[] =>
-  typeof discover === 'function' ? [] : [discover].flat();
+  typeof discover === 'function'
+    ? []
+    : [discover].flat().map(
+        (entry) =>
+          srvNameOf(entry)
+            ?.replace(/^(_[^.]+\.(?=.))*/, '')
+            .concat(':1') ?? entry,
+      );
 
 const storageOptions = ({
   dataDir = '',

@@ -35,8 +35,9 @@ interface ConsoleRequest {
 export const isForConsole = ({ headers }: IncomingMessage, path: string): boolean =>
   `${path}/`.startsWith('/console/') || (path === '/' && headers.accept?.includes('text/html') === true);
 
+/** While the node waits for its cluster, `source` is the answer that says why, which the page then shows. */
 export const answerConsole = async (
-  source: NodeConsole,
+  source: NodeConsole | Answer,
   rules: ReadingRules,
   { request, path, query }: ConsoleRequest,
 ): Promise<Answer> => {
@@ -52,7 +53,7 @@ export const answerConsole = async (
   if (file !== undefined) return { code: 200, body: file.text, type: file.type, headers: FILE_HEADERS };
   const refusal =
     path === '/console/values' ? refusesValues(rules, request) : rules.gate.refusesQuery(request);
-  return refusal ?? dataOf(source, rules, path, query);
+  return refusal ?? ('code' in source ? source : dataOf(source, rules, path, query));
 };
 
 const redirect = (location: string): Answer => ({ code: 302, body: { location }, headers: { location } });

@@ -157,14 +157,14 @@ export class AdminServer {
     const query = new URLSearchParams(at < 0 ? '' : url.slice(at + 1));
     try {
       const route = routes.get(path);
-      const shown = this.#node?.ports.console;
+      const waiting = this.#node ? undefined : answerWaiting(this.#gate, request, path, this.#whyWaiting());
+      const shown = waiting ?? this.#node?.ports.console;
       // A challenge is open to everybody, since it is worthless without the secret.
       if (path === '/challenge' && request.method === 'GET') this.#challenge(reply);
-      else if (this.#node === undefined)
-        reply.answer(answerWaiting(this.#gate, request, path, this.#whyWaiting()));
-      else if (route !== undefined && 'post' in route) await this.#act(route, request, response, reply);
       else if (shown !== undefined && isForConsole(request, path))
         reply.answer(await answerConsole(shown, this.#readingRules, { request, path, query }));
+      else if (waiting !== undefined) reply.answer(waiting);
+      else if (route !== undefined && 'post' in route) await this.#act(route, request, response, reply);
       else await this.#query(request, response, reply, path, query);
     } catch (error) {
       reply.failed(error);

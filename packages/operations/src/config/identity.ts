@@ -1,7 +1,7 @@
 /** The id of a node from its host name, and its peers from a pattern: so that all nodes can share one configuration. */
 
 import { parseAddress } from '@gaios/sm-base';
-import type { NodeAddress } from '@gaios/engine/internal';
+import { srvNameOf, type NodeAddress } from '@gaios/engine/internal';
 import { Unreadable } from './unreadable.ts';
 
 /**
@@ -24,11 +24,23 @@ export const checkReachable = (address: string): void => {
   if (address.includes('/')) refuse('must not be a URL');
   if (/^\d+\s*=/.test(address)) refuse('must not have a node id');
   if (/\s/.test(address)) refuse('has a space, but the items of a list are separated by commas');
+  if (address.includes(';')) refuse('has a semicolon, but the items of a list are separated by commas');
+  if (/["']|^\[[^\]]*$|^[^[]*\]/.test(address)) refuse('has a stray quote or bracket');
+  if (/^_[^:]*$/.test(address)) refuse('has no port, and a name with SRV records needs the prefix dnssrv+');
   if (/^[^[].*:.*:/.test(address)) refuse('has several colons, but an IPv6 address needs brackets');
   if (!/:\d+$/.test(address)) refuse('has no port');
   if (port === 0) refuse('is not a valid address');
   if (host === '0.0.0.0' || host === '::')
     refuse('names no computer; such an address belongs in listenAddress');
+};
+
+/** Checks an item of `discover`. @throws Unreadable */
+export const checkDiscovered = (entry: string): void => {
+  if (!entry.startsWith('dnssrv+')) return checkReachable(entry);
+  if (srvNameOf(entry) === undefined)
+    throw new Unreadable(
+      'must have a DNS name without a port after dnssrv+, as in dnssrv+app.service.consul',
+    );
 };
 
 /** The first `count` nodes are the voters. A later node adds itself as a learner, and waits to be made a member. */

@@ -17,7 +17,7 @@ const sizes = Object.fromEntries(
 ) as Quantity['factors'];
 
 const quantities = {
-  count: { factors: {}, example: 'a number, such as 1000' },
+  count: { factors: {}, example: 'a number in digits' },
   ms: {
     factors: { ms: 1, s: 1000, sec: 1000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000 },
     example: 'a time, such as 250ms, 5s, 2m or 1h',

@@ -358,6 +358,10 @@ describe('discover', () => {
     for (const sources of [
       ofFlags('--discover', list[0], '--discover', list[1]),
       { env: { GAIOS_DISCOVER: list.join(', ') } },
+      { env: { GAIOS_DISCOVER: JSON.stringify(list) } },
+      { env: { GAIOS_DISCOVER: JSON.stringify(list, undefined, 2) } },
+      { env: { GAIOS_DISCOVER: `[${list.join(', ')}]` } },
+      { env: { GAIOS_DISCOVER: `['${list.join("', '")}']` } },
       ofFile(`discover: ${JSON.stringify(list)}`),
     ])
       expect(read(sources).discover).toEqual(list);
@@ -376,6 +380,12 @@ describe('discover', () => {
     [ofFlags('--discover', 'a:1,2=b:1'), '--discover: item 2: must not have a node id'],
     [ofFlags('--discover', 'a:1 b:1'), 'separated by commas'],
     [ofFlags('--discover', 'fd00::1:7100'), 'an IPv6 address needs brackets'],
+    [ofFlags('--discover', 'a:1;b:1'), 'has a semicolon'],
+    [ofFlags('--discover', '["a:1","b:1"'), 'item 1: has a stray quote or bracket'],
+    [ofFlags('--discover', '[]'), '--discover: is empty'],
+    [ofFlags('--discover', '_gaios._tcp.app'), 'needs the prefix dnssrv+'],
+    [ofFlags('--discover', 'dnssrv+app:7100'), 'a DNS name without a port'],
+    [ofFlags('--discover', 'dnssrv+app'), 'is required if `discover` is a function or uses SRV records'],
     [ofFlags('--discover', 'a:0'), '--discover: is not a valid address'],
     [ofFlags('--discover', ','), '--discover: is empty'],
     [{ env: { ...local, GAIOS_ADDRESS: '0.0.0.0:7100' } }, 'GAIOS_ADDRESS: names no computer'],

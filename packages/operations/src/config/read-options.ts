@@ -15,7 +15,7 @@ import { checkOptions } from '../api/node-options.ts';
 import type { NodeOptions } from '../api/node-types.ts';
 import { fileEntries } from './file.ts';
 import { flagEntries, variableEntries } from './flags-and-variables.ts';
-import { checkReachable, idOfHost, nodesOfPattern } from './identity.ts';
+import { checkDiscovered, checkReachable, idOfHost, nodesOfPattern } from './identity.ts';
 import { attempt, CONFIG, optionOf, settingRows, type Complain, type Entry } from './settings.ts';
 import { valueOf } from './values.ts';
 
@@ -164,7 +164,7 @@ class Reading {
       attempt(
         this.#complain,
         entries.length === 1 ? discover.where : `${discover.where}: item ${at + 1}`,
-        () => checkReachable(entry),
+        () => checkDiscovered(entry),
       );
     return entries.length === 1 ? entries[0] : entries;
   }

@@ -27,6 +27,15 @@ const list = (written: Written): readonly Written[] => {
   throw new Unreadable('must be a list');
 };
 
+/** Terraform and Helm write a list into a variable as JSON, or in brackets without quotes. `[::1]:7100` is no list. */
+const texts = (written: Written): string[] => {
+  const [, inner] = (typeof written === 'string' && /^\s*\[(.*)\]\s*$/s.exec(written)) || [];
+  const items = list(inner ?? written).map(text);
+  return typeof written === 'string'
+    ? items.map((item) => text(item.replace(/^(["'])([^"'\\]*)\1$/, '$2')))
+    : items;
+};
+
 const boolean = (written: Written): boolean => {
   const word = text(written).toLowerCase();
   if (['true', 'yes', 'on', '1'].includes(word)) return true;
@@ -102,7 +111,7 @@ const level = (written: Written): string => {
 
 const parsers: Readonly<Record<SettingType, (written: Written, base: string) => unknown>> = {
   text,
-  texts: (written) => list(written).map(text),
+  texts,
   boolean,
   count: (written) => quantity('count', text(written)),
   ms: (written) => quantity('ms', text(written)),

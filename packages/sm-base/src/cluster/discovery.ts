@@ -6,8 +6,12 @@ import type { LogStorage } from '../ports.ts';
 export interface DiscoveryNetwork {
   /** The IP addresses of a host, of one family. Rejects if there are none. */
   resolve(host: string): Promise<readonly string[]>;
-  /** The IP address from which this computer would reach that host, or any other computer. */
-  ownHost(towards: string | undefined): Promise<string>;
+  /** The targets of a name's SRV records, as host:port. Rejects if there are none. */
+  resolveSrv(name: string): Promise<readonly string[]>;
+  /** Whether an interface of this computer has this IP address. */
+  isOwn(ip: string): boolean;
+  /** The IP address from which this computer would reach that one. Undefined if there is no route. */
+  sourceFor(ip: string): Promise<string | undefined>;
   /**
    * Opens the port for peers, which the transport takes over when it starts, and closes when it closes. Rejects as
    * `Transport.start` does, and may then be called with another address. `facts.code` is EADDRINUSE if the address is

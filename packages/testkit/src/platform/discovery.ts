@@ -14,6 +14,8 @@ export const addressOf = (host: number): string => `${ipOf(host)}:7100`;
 /** A process, as the network sees it. */
 export interface HostProcess {
   readonly host: number;
+  /** Where the others reach it. Default: `addressOf(host)`. */
+  readonly address?: string;
   readonly clock: Clock;
   reaches(other: this): boolean;
 }
@@ -45,13 +47,15 @@ export class MemoryDiscovery<P extends HostProcess> {
         if (hosts.length === 0) throw new Error('the name has no addresses');
         return hosts.map(ipOf);
       },
-      ownHost: () => Promise.resolve(ip),
+      resolveSrv: () => Promise.reject(new Error('the name has no SRV records')),
+      isOwn: (each) => each === ip,
+      sourceFor: () => Promise.resolve(ip),
       listen: (address, answer) => {
         if (![ip, '0.0.0.0'].includes(parseAddress(address)?.host ?? ''))
           return Promise.reject(
             new GaiosError('TRANSPORT_ADDRESS', undefined, { facts: { code: 'EADDRNOTAVAIL' } }),
           );
-        this.#listeners.set(addressOf(process.host), { process, answer });
+        this.#listeners.set(process.address ?? addressOf(process.host), { process, answer });
         return Promise.resolve();
       },
       ask: (address, question, timeoutMs) => this.#ask(process, address, question, timeoutMs),
@@ -59,7 +63,7 @@ export class MemoryDiscovery<P extends HostProcess> {
   }
 
   close(process: P): void {
-    const address = addressOf(process.host);
+    const address = process.address ?? addressOf(process.host);
     if (this.#listeners.get(address)?.process === process) this.#listeners.delete(address);
   }
 

@@ -87,6 +87,29 @@ export const autopilotBugs = {
       replace: 'if (silent !== undefined && replicas < 0)',
     },
   ),
+  'bootstrap-on-an-old-lookup': by(
+    'lookups end after a wrong answer',
+    {},
+    'empty nodes bootstrap a cluster without a fresh lookup',
+    {
+      file: engine('discovery/empty-node'),
+      find: 'isConfirmed = lookup.beganMs >=',
+      replace: 'isConfirmed = beganMs >=',
+    },
+    { file: engine('discovery/empty-node'), find: 'if (!isRecent || ', replace: 'if (' },
+  ),
+  'unproven-address-recorded': by(
+    'restart before DNS',
+    {},
+    'the cluster records whatever address a node advertises',
+    { file: engine('autopilot/roster'), find: ' && this.#isProven(nodeId, presence.address)', replace: '' },
+  ),
+  'guessed-address-kept': by(
+    'restart before DNS',
+    {},
+    'a member keeps the address that it has guessed without DNS',
+    { file: engine('autopilot/neighbours'), find: 'await this.#ownAddress.update();', replace: '{}' },
+  ),
   'ready-before-the-votes': by(
     'rollout',
     { groupCount: 2, largeGroups: [1], bytesPerMs: 300 },

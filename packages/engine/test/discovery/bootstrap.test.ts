@@ -6,6 +6,7 @@ import type { ProcessInfo } from '../../src/discovery/process-info.ts';
 import { choose } from '../../src/discovery/choice.ts';
 import type { Reply } from '../../src/discovery/discovery.ts';
 import { EmptyNode } from '../../src/discovery/empty-node.ts';
+import { Lookup } from '../../src/discovery/lookup.ts';
 
 const tuples = <T>(values: readonly T[], length: number): T[][] =>
   length === 0 ? [[]] : tuples(values, length - 1).flatMap((rest) => values.map((value) => [value, ...rest]));
@@ -92,7 +93,11 @@ test('a node that has waited for a cluster bootstraps none after a restart on it
     const discovery = {
       token: own.token,
       answerWith: () => {},
-      lookUp: () => Promise.resolve({ addresses: [own, ...others].map(({ address }) => address) }),
+      lookup: new Lookup(
+        () => [own, ...others].map(({ address }) => address),
+        { clock, network: { resolve: () => Promise.resolve(['10.0.0.1']) } } as never,
+        1_000,
+      ),
       ask: (address, info) =>
         Promise.resolve(others.find((each) => each.address === address) ?? replyOf(info)),
     };
@@ -100,7 +105,7 @@ test('a node that has waited for a cluster bootstraps none after a restart on it
       options: { replicas: 1, tuning: { silentAfterMs: 1_000 } },
       clock,
       discovery,
-      address: own.address,
+      ownAddress: { advertised: own.address, update: () => {} },
       folder,
       hasBackups: () => Promise.resolve(true),
       onWait: (reason) => (why = reason),
