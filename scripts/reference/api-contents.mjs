@@ -152,7 +152,7 @@ their own, and so do [its calls for state machines on bytes](engine.md). ${NOTE}
         from: 'gaios/recipes/client',
         names: [/Queue|Job|^(Add|Take|Repeat|Work)/],
       },
-      { heading: 'Maps', from: 'gaios/recipes/client', names: [/Map|^(Range|Set)/] },
+      { heading: 'Maps', from: 'gaios/recipes/client', names: [/Map|^(Increment|Range|Set)/] },
       { heading: 'For all recipes', from: 'gaios/recipes/client', names: [/./] },
     ],
   },

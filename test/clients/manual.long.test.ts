@@ -42,7 +42,7 @@ test(
     const [address] = /ws:\/\/\S+/.exec(await dev.prints(/ws:\/\/\S+\n/))!;
     project.write('main.mjs', codeBlocks('docs/recipes.md', 'js').join('\n'));
     expect(await project.run(`node main.mjs ${address}`)).toBe(
-      'true bigint\nundefined\n10.0.0.7:8080\nundefined\nann 1\nbob true\n10 set 20\n2 1\n',
+      'true bigint\nundefined\n10.0.0.7:8080\nundefined\nann 1\nbob true\n10 set 20\nann true\n1\n2 1\n',
     );
   },
   LONG_MS,

@@ -14,6 +14,7 @@ import { upgradeRecipes } from './ledgers-service.ts';
 import { AGE_KEYS } from '../support/age-keys.ts';
 import { expectArchivedLog } from './log-archive-checks.ts';
 import { expectMachines } from './machines-checks.ts';
+import { expectDatedMap, startMap } from './map-archive.ts';
 import { alone, gaios, killAll, ON_THREADS, run, Service, startKv, thisCheckout } from './processes.ts';
 import { expectSafes } from './safes-checks.ts';
 import { expectBackupRefuted, expectDamageNamed, expectRecovered, expectWholeTexts } from './texts-checks.ts';
@@ -267,6 +268,13 @@ const expectByKind = {
   async machines(folder, written) {
     await adopt(folder, written);
     await expectMachines(folder, written);
+  },
+
+  async datedMap(folder, written) {
+    if (!written.isBackup) await adopt(folder, written);
+    await expectDatedMap(
+      await startMap(thisCheckout, written.isBackup ? await restore(folder) : alone(folder)),
+    );
   },
 
   async kv(folder, written) {

@@ -13,6 +13,7 @@ import { writeCutTexts, writeDiaries, writeHang, writeStaging, writeTrial } from
 import { writeFounders } from './founders.ts';
 import { writeLedgers, writeLedgersBackup, writeReadmitted } from './ledgers-archive.ts';
 import { writeMachines } from './machines-archive.ts';
+import { writeDatedMap, writeDatedMapBackup } from './map-archive.ts';
 import {
   alone,
   EAGER_CLEANING,
@@ -286,6 +287,8 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   staging: (folder) => writeStaging(checkout, folder),
   hang: (folder) => writeHang(checkout, folder),
   trial: (folder) => writeTrial(checkout, folder),
+  'dated-map': (folder) => writeDatedMap(checkout, folder),
+  'dated-map-backup': (folder) => writeDatedMapBackup(checkout, folder),
   'cut-texts': (folder) => writeCutTexts(checkout, folder),
   'short-writes': (folder) => writeShortWrites(checkout, folder),
   'whole-texts': (folder) => writeWholeTexts(checkout, folder),

@@ -11,6 +11,7 @@ const KINDS = [
   ['break', 'delay', 'cut', 'pause', 'closed'],
   share([], ['cut all', 'die', 'long outage']),
   ['unknown', 'not-executed', 'lock lost', 'delivered again', 'too late', 'worked', 'ephemeral'],
+  ['incremented', 'renewed'],
 ].flat();
 
 // Any change of the runtime changes what a seed does, so the test takes seeds until everything has happened.

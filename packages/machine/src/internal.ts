@@ -12,6 +12,8 @@ export { NO_ENTRY, withContext } from './strict/transactions.ts';
 export { derivedKey, haveKeysJustChanged, haveOtherKeys, type KeyedCall } from './strict/key-functions.ts';
 export { fittedClassOf } from './strict/adapt.ts';
 export { changeInPlace } from './memory/strict-state.ts';
+export { presentMs, timerLeftMs } from './memory/time.ts';
+export { addedIn } from './replica/members.ts';
 export { featuresInForce } from './strict/features-in-force.ts';
 export type { SwitchEntry } from './protocol/entry-kinds.ts';
 export type {

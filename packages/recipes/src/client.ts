@@ -26,6 +26,7 @@ export {
 } from './callers/queue.ts';
 export {
   ReplicatedMap,
+  type IncrementOptions,
   type MapLimits,
   type MapPage,
   type MapTransaction,
@@ -34,6 +35,7 @@ export {
   type SetOptions,
 } from './callers/replicated-map.ts';
 export type { RunningJob, WorkOptions } from './callers/work.ts';
+export type { MapExpiry } from './machines/map-expiry.ts';
 export type { MapChange } from './machines/map-machine.ts';
 export type { StoredJob } from './machines/queue-machine.ts';
 export type { JobSettings, JobStatus, QueueLimits } from './machines/queue-state.ts';

@@ -87,6 +87,9 @@ test('no value in any field makes a handler throw or a checkpoint fail', async (
     [queue.revive, { queue: 'q', id: 1 }],
     [queue.deadLetters, { queue: 'q' }],
     [map.set, { key: 'k', value: 1, ttlMs: 50, ifVersion: undefined }],
+    [map.incrementCount, { key: 'c', by: 1, expiresAt: 3e12 }],
+    [map.setWithExpiry, { key: 'k', value: 1, expiresAt: 3e12, keepExpiry: true }],
+    [map.setKeyExpiry, { key: 'c', ttlMs: 50 }],
     [map.range, { prefix: '', after: '', limit: 5 }],
     [map.delete, { key: 'k', ifVersion: undefined }],
   ];

@@ -519,6 +519,18 @@ export const errorCodes = {
    */
   MACHINE_FULL: 'the machine is full',
   /**
+   * `increment` was called on a key of the map whose value is not a safe integer. Nothing was changed.
+   *
+   * What to do: Use another key for the counter, or set the key to an integer.
+   */
+  NOT_AN_INTEGER: 'the value of the key is not an integer, so it cannot be incremented',
+  /**
+   * `increment` would take a counter of the map beyond `Number.MAX_SAFE_INTEGER`, or below its negative. Nothing was changed.
+   *
+   * What to do: Reset the counter, or count in larger units.
+   */
+  COUNTER_OVERFLOW: 'the count would leave the range of safe integers',
+  /**
    * You no longer hold the lock: it was released, or could not be renewed in time. This is the reason of the lock's
    * signal `lost`.
    *

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { LockMachine, StrictLockMachine } from '@gaios/recipes';
 import { violated } from '@gaios/testkit/internal';
 import { checkLinearizable, type Model } from '@gaios/testkit/sim';
+import { keepsExpiry } from './counter-checker.ts';
 import { after, FOR_EVER, Leases, type Lifetime } from './lifetimes.ts';
 import type { Log, Machines, Step } from './log.ts';
 import type { LifeSeen, MapCall, Seen } from './seen.ts';
@@ -12,10 +13,16 @@ import type { LifeSeen, MapCall, Seen } from './seen.ts';
 const resultsOf = ({ map, queue }: Log): Map<number, unknown> => {
   const results = new Map<number, unknown>();
   for (const { name, argument, result } of [...map, ...queue]) {
-    const id = name === 'set' ? argument.value : name === 'addAll' ? argument.jobs[0]?.body : argument.body;
+    const isSet = name === 'set' || name === 'setWithExpiry';
+    const id = isSet
+      ? argument.value
+      : name === 'addAll'
+        ? argument.jobs[0]?.body
+        : (argument.body ?? argument.by);
     if (id === undefined) continue;
     if (results.has(id)) violated('commands', `command ${id} has run twice`);
-    results.set(id, name === 'addAll' ? (result as number[])[0] : result);
+    if (name === 'incrementCount') results.set(id, (result as { count: number }).count);
+    else results.set(id, name === 'addAll' ? (result as number[])[0] : result);
   }
   return results;
 };
@@ -87,13 +94,16 @@ export const checkMap = (log: Log, { mapCalls }: Seen): void => {
   }
   const [leases, lifetimes] = [new Leases(), new Map<string, Lifetime>()];
   for (const step of log.map) {
-    const { ticket, ttlMs } = step.argument;
+    const { ticket, ttlMs, expiresAt } = step.argument;
     leases.follow(step);
     for (const { type, key } of step.events) {
-      if (type === 'set')
-        lifetimes.set(key, ticket ? leases.lifetimeOf(ticket) : ttlMs ? after(ttlMs, step) : FOR_EVER);
-      else if (step.name !== 'delete' && lifetimes.get(key)?.(step) !== true)
-        violated('map', `the key ${key} expires before its time`);
+      if (type !== 'set') {
+        if (step.name !== 'delete' && lifetimes.get(key)?.(step) !== true)
+          violated('map', `the key ${key} expires before its time`);
+        lifetimes.delete(key);
+      } else if (lifetimes.has(key) && keepsExpiry(step.name, step.argument)) continue;
+      else if (expiresAt !== undefined) lifetimes.set(key, ({ nowMs }) => nowMs >= expiresAt);
+      else lifetimes.set(key, ticket ? leases.lifetimeOf(ticket) : ttlMs ? after(ttlMs, step) : FOR_EVER);
     }
   }
 };

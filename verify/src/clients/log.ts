@@ -20,6 +20,10 @@ export interface Argument extends Outcome {
   readonly value?: number;
   readonly body?: number;
   readonly ttlMs?: number;
+  readonly expiresAt?: number;
+  readonly keepExpiry?: boolean;
+  /** Of an increment, whose id it is. */
+  readonly by?: number;
   readonly name: string;
   readonly token: bigint;
   readonly id: number;

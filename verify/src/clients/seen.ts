@@ -52,6 +52,8 @@ export class Seen {
   readonly leasedTokens = new Set<bigint>();
   readonly commands: CommandSeen[] = [];
   readonly mapCalls: MapCallSeen[] = [];
+  /** What increments and reads have returned of the keys under `count/`. */
+  readonly counters: MapEntry<number>[] = [];
   readonly watches: WatchSeen[] = [];
   /** The locks that have not yet said that they are lost. Those of dead and paused clients are among them. */
   readonly locks = new Map<Lock, string>();

@@ -32,12 +32,15 @@ export interface Task {
   readonly waitMs: number | undefined;
   /** Otherwise the agreed time may stand for long, and delayed jobs with it. */
   readonly wallsAreRight: boolean;
+  /** The earliest of the nodes' wall clocks. */
+  readonly wallMs: () => number;
   /** Rises with each call, in all clients. Serves as ids, and as the time line of histories. */
   readonly next: () => number;
   readonly count: (what: string) => void;
 }
 
 const KEYS = ['key/a', 'key/b', 'key/c'];
+const COUNTERS = ['count/a', 'count/b'];
 
 const mapOf = ({ client, where }: Task): ReplicatedMap<number> => new ReplicatedMap(client, where);
 const queueOf = ({ client, where }: Task): Queue<number | Attachment> => new Queue(client, 'jobs', where);
@@ -100,6 +103,37 @@ export const set = async (task: Task): Promise<void> => {
 const setForAWhile = (task: Task): Promise<unknown> => {
   const [id, ttlMs] = [task.next(), task.random.pick([undefined, 50, 1_000])];
   return command(task, id, (options) => mapOf(task).set('passing', id, { ...options, ttlMs }));
+};
+
+const expiryOf = ({ random, wallMs }: Task): { ttlMs: number } | { expiresAt: number } => {
+  const ms = random.pick([50, 300, 1_500]);
+  return random.chance(0.3) ? { ttlMs: ms } : { expiresAt: wallMs() + ms };
+};
+
+const increment = (task: Task): Promise<unknown> => {
+  const [key, by] = [task.random.pick(COUNTERS), task.next()];
+  return command(task, by, async (options) => {
+    const { count, ...rest } = await mapOf(task).increment(key, { by, ...expiryOf(task), ...options });
+    task.seen.counters.push({ key, value: count, ...rest });
+    task.count('incremented');
+    return count;
+  });
+};
+
+/** Gives a counter an expiry, and reads it the moment its date has come. */
+const renew = async (task: Task): Promise<void> => {
+  const { seen, random, wallMs, count } = task;
+  const [map, key, id] = [mapOf(task), random.pick(COUNTERS), task.next()];
+  const terms = { keepExpiry: random.chance(0.5), expiresAt: wallMs() + 100 };
+  if (random.chance(0.5)) await command(task, id, (options) => map.set(key, id, { ...terms, ...options }));
+  else if (await map.setExpiry(key, expiryOf(task))) count('renewed');
+  const { expiresAt = 0 } = (await map.getExpiry(key)) ?? {};
+  await sleep(task, Math.min(1_500, Math.max(0, expiresAt - wallMs())));
+  const calledMs = wallMs();
+  const entry = await map.get(key);
+  if (entry !== undefined) seen.counters.push(entry);
+  if (task.wallsAreRight && (entry?.expiresAt ?? Infinity) <= calledMs)
+    violated('map', `a read returns the key ${key} after its date`);
 };
 
 /** The key must exist at the end if the client lives, however long it was cut off. */
@@ -167,7 +201,7 @@ const watch = async (task: Task): Promise<void> => {
   const { seen, random, count } = task;
   const after = (random.chance(0.5) ? seen.cursor : undefined) ?? (await range(task));
   const record: WatchSeen = {
-    prefix: random.pick(['', 'key/', 'key/a', 'own/']),
+    prefix: random.pick(['', 'key/', 'key/a', 'own/', 'count/']),
     after: parseCursor(after).number,
     events: [],
   };
@@ -301,6 +335,7 @@ export const tasks: readonly ((task: Task) => Promise<unknown>)[] = [
   [set, set, burst, setForAWhile, remove, get, get, watch],
   [setEphemeral, setPair, hold, hold, holdOwn],
   [add, add, addAll, take, take, work, cancel],
+  [increment, increment, renew],
   [intrude],
 ].flat();
 

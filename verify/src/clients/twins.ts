@@ -17,6 +17,7 @@ type Pick = <T>(...choices: readonly T[]) => T;
 type Commands<M> = (pick: Pick, machine: M) => Record<string, () => object>;
 
 const STEPS = 400;
+const START_MS = Date.UTC(2026, 0, 1) + 1_000;
 const OFTEN = ['openLease', 'claim', 'set', 'add', 'take'];
 const LEASES = ['a', 'b', 'c'];
 const TICKETS = [1, 2, 3].flatMap((number) => LEASES.map((lease) => `${lease}/${number}`));
@@ -55,7 +56,11 @@ const ofMaps: Commands<StrictMapMachine> = (pick, { state }) => {
   const key = (): object => ({ key: pick('p', 'q', 'r', 's') });
   const ifVersion = (): object => ({ ifVersion: pick(undefined, undefined, 0, state.version) });
   const setting = (): object => ({ value: pick(...VALUES), ttlMs: pick(undefined, 500), ...key() });
+  const expiry = (): object => pick({}, { ttlMs: 500 }, { expiresAt: START_MS + pick(0, 20_000, 50_000) });
   return {
+    incrementCount: () => ({ by: pick(1, Number.MAX_SAFE_INTEGER), ...key(), ...expiry() }),
+    setKeyExpiry: () => ({ ...key(), ...expiry() }),
+    setWithExpiry: () => ({ value: pick(...VALUES), keepExpiry: pick(true, false), ...key(), ...expiry() }),
     set: () => ({ ...setting(), ...ifVersion() }),
     setEphemeral: () => ({ value: pick(...VALUES), ...ticketFields(pick), ...key(), ...ifVersion() }),
     delete: () => ({ ...key(), ...ifVersion() }),
@@ -118,7 +123,7 @@ const compare = <M extends Recipe>(Class: new () => M, own: Commands<M>, seed: n
   const pick: Pick = (...choices) => choices[Math.floor(random.next() * choices.length)] as never;
   const [recipe, twin] = [new Class(), new (class extends (Class as new () => object) {})() as M];
   const replica = replicaOf(recipe) as MachineReplica;
-  let [instanceId, nowMs] = [0, 1_000];
+  let [instanceId, nowMs] = [0, START_MS];
   const execute = (entry: Entry, what: string = entry.kind): void => {
     const value = encodeEntry({ version: instanceId === 0 ? 0 : 2, ...entry }, random);
     const context = { groupIdx: 0, instanceId: ++instanceId, batchIndex: 0, nowMs };

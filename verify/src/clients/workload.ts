@@ -27,6 +27,7 @@ import {
   heldBy,
 } from './checkers.ts';
 import type { LockState, Trust } from './checkers.ts';
+import { checkCounters } from './counter-checker.ts';
 import { FailOver } from './fail-over.ts';
 import { logOf, type Machines } from './log.ts';
 import { checkQueue } from './queue-checker.ts';
@@ -163,7 +164,8 @@ class Workload extends HostWorkload<Task> {
       const log = checkOwners(
         logOf(history, groupIdx, (machines, executed) => checkClosed(machines, executed, seen)),
       );
-      for (const check of [checkCommands, checkMap, checkWatchers, checkLocks, checkQueue]) check(log, seen);
+      for (const check of [checkCommands, checkMap, checkCounters, checkWatchers, checkLocks, checkQueue])
+        check(log, seen);
       for (const { life } of this.hosts) checkLiving(seen.lives.get(life), log.machines);
     }
   }
@@ -230,6 +232,8 @@ class Workload extends HostWorkload<Task> {
       waitMs: this.#tooSoon() === undefined ? undefined : LONG_OUTAGE_MS + 4_000,
       trusts: this.#trustIn(seen),
       wallsAreRight: this.#wallsAreRight,
+      wallMs: () =>
+        Math.floor(Math.min(...this.world.nodes.map(({ machineClock }) => machineClock.wallMs()))),
       next: () => ++this.last,
       count,
     };

@@ -225,6 +225,16 @@ export const clientBugs = {
     find: 'return void this.expire.cancel(key);',
     replace: 'return;',
   }),
+  'map-increment-renews': bug('recipes', 'each increment gives its key a new expiry', recipes, {
+    file: recipe('machines/map-machine'),
+    find: '{ keepExpiry: true, ...expiry }',
+    replace: 'expiry',
+  }),
+  'map-shows-expired': bug('recipes', 'a read returns a key until its timer has fired', recipes, {
+    file: recipe('machines/map-machine'),
+    find: 'expiresAt <= presentMs(this, at)',
+    replace: 'expiresAt <= at.nowMs',
+  }),
   'job-dropped-at-timeout': bug('recipes', 'a job whose worker is too late is dropped', recipes, {
     file: recipe('machines/queue-machine'),
     find: '    this.#fail(job, undefined, at);\n',

@@ -90,6 +90,15 @@ export class Timestamps {
     return this.#latestMs;
   }
 
+  /** The voters' time, whether this node leads or not. Without a majority, it is the node's own wall clock. */
+  presentMs(): number {
+    const { clock, group, log, liveness } = this.#parts;
+    const own = { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() };
+    const { configuration } = group.view;
+    if (liveness.hasSlept || liveness.clusterClock.isConfirmed(configuration, own)) return own.wallMs;
+    return liveness.clusterClock.estimate(configuration, own, log.nowMs)?.timeMs ?? own.wallMs;
+  }
+
   /** What is wrong now, whether this node leads or not. Nothing is known without a majority. */
   skews(own: ClockReading): readonly ClockSkew[] {
     const { group, log, liveness } = this.#parts;

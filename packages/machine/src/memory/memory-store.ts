@@ -233,6 +233,10 @@ export class MemoryStore implements Store {
     return this.#timers.delete(timerKey(name, key));
   }
 
+  timer(name: string, key: string): StoredTimer | undefined {
+    return this.#timers.get(timerKey(name, key));
+  }
+
   hasTimer(name: string, key: string): boolean {
     return this.#timers.get(timerKey(name, key)) !== undefined;
   }

@@ -11,15 +11,15 @@ import { createHash, type Hash } from 'node:crypto';
 import { encodeInPieces, PieceDecoder, type Inspector, type Reading } from '@gaios/codec';
 import { measurePinned, type Pinned } from '@gaios/codec/internal';
 import { GaiosError, type Slices, type Snapshot, type SnapshotDigest } from '@gaios/sm-base';
-import { MemoryStore } from './memory-store.ts';
+import { MemoryStore, type StoreRows } from './memory-store.ts';
 import type { StateWalk } from './state-walk.ts';
 import { restoreTraits, Traits } from './traits.ts';
 
 /**
  * The highest format. A snapshot has format 1 unless it has a `Date`, or rows that format 1 does not know. It has format 3
- * if its header has a revision, which Gaios 0.3.0 would ignore.
+ * if its header has a revision, which Gaios 0.3.0 would ignore, and format 4 if its header has `minGaiosVersion`.
  */
-const FORMAT = 3;
+const FORMAT = 4;
 const ROWS_OF_FORMAT_1 = new Set(['header', 'sessions', 'timers', 'events', 'effects']);
 
 /** The heads of a CBOR array of four elements, and of five. */
@@ -93,10 +93,14 @@ function* elementsOf(
 ): Generator<Uint8Array, Iterable<Uint8Array>> {
   const rows = store.rows();
   const { bytes, hasDates } = yield* measurePinned(state, inspector, pinned);
-  const isFormat1 = !hasDates && Object.keys(rows).every((key) => ROWS_OF_FORMAT_1.has(key));
-  const format = rows.header.revision !== undefined ? 3 : isFormat1 ? 1 : 2;
-  return encodeInPieces([format, version, bytes, rows]);
+  return encodeInPieces([formatOf(rows, hasDates), version, bytes, rows]);
 }
+
+const formatOf = (rows: StoreRows, hasDates: boolean): number => {
+  if (rows.header.minGaiosVersion !== undefined) return 4;
+  if (rows.header.revision !== undefined) return 3;
+  return !hasDates && Object.keys(rows).every((key) => ROWS_OF_FORMAT_1.has(key)) ? 1 : 2;
+};
 
 /** If there are traits, `digested` gets size and hash of the snapshot without them. */
 function* snapshotPieces(

@@ -30,6 +30,8 @@ export interface CallableMember {
   readonly handler: (argument: unknown, at: CommandContext | ViewContext) => unknown;
   /** A view that is declared to run in a reader. */
   readonly inReader?: boolean;
+  /** See `addedIn`. */
+  readonly since?: string;
   readonly keyFunction?: KeyFunction;
 }
 
@@ -72,6 +74,13 @@ export type MemberOf<K extends Member['kind']> = Member & { readonly kind: K };
 const BRAND = Symbol('member');
 
 export const asMember = <M extends Member>(member: M): M => Object.assign(member, { [BRAND]: true });
+
+/**
+ * Marks a command that this version of Gaios has added to a recipe. Its first use closes the way back to older versions
+ * (docs/internals/recipes.md, "Added commands").
+ */
+export const addedIn = <Command extends object>(since: '0.10.0', command: Command): Command =>
+  Object.assign(command, { since });
 
 const isMember = (value: unknown): value is Member =>
   typeof value === 'object' && value !== null && BRAND in value;

@@ -84,6 +84,10 @@ export class MachineReplica {
   readonly answerAges = new AnswerAges();
   readonly skipping: SkipState;
   observer: Observer = NO_OBSERVER;
+  /** The replica that runs this object's handlers. For a `static previous`, it is that of the newest class. */
+  host: MachineReplica = this;
+  /** Set by a node. It returns the present, in ms since 1970. */
+  clock: (() => number) | undefined;
   /** Set by `gaios dev`, outside any node. A checkpoint that is loaded is then fitted to the class (strict/adapt.ts). */
   adapted: Adapted | undefined;
   /** The edited release that takes the place of the one in the checkpoint. It is used only with `adapted`. */
@@ -123,7 +127,11 @@ export class MachineReplica {
   get versions(): Versions {
     return (this.#versions ??= new Versions(
       this.definition,
-      (machine) => (replicaOf(machine) as MachineReplica).definition,
+      (machine) => {
+        const previous = replicaOf(machine) as MachineReplica;
+        previous.host = this;
+        return previous.definition;
+      },
       (store, header) => {
         const { version, release } = strictOf(header);
         const bytes = releaseRows(store).get('code') as Uint8Array;

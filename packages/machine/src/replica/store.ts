@@ -30,6 +30,8 @@ export interface Header {
   revision?: number;
   /** The machine has executed a `purge` entry. */
   isPurged?: true;
+  /** The machine has executed a command that older versions of Gaios lack. */
+  minGaiosVersion?: string;
 }
 
 export interface StrictHeader {

@@ -39,6 +39,17 @@ export const hasDuration = (store: Store, header: Header, name: string, key: str
   countOf(header) > 0 &&
   (running(store).get(timerKey(name, key)) ?? starting(store).get(timerKey(name, key))) !== undefined;
 
+export const durationLeftMs = (
+  store: Store,
+  header: Header,
+  name: string,
+  key: string,
+): number | undefined => {
+  const endMs = running(store).get(timerKey(name, key))?.endMs;
+  if (endMs !== undefined) return endMs - strictOf(header).elapsedMs;
+  return starting(store).get(timerKey(name, key))?.durationMs;
+};
+
 export const cancelDuration = (store: Store, header: Header, name: string, key: string): void => {
   const strict = strictOf(header);
   if (strict.durationsRunning > 0 && running(store).delete(timerKey(name, key))) strict.durationsRunning--;

@@ -210,7 +210,8 @@ export class StrictRules implements Rules {
     let unused = decoded(argument);
     if (unused === undefined) return statusReply('undecodable');
     // Other replicas may have newer code that knows the name, so this throws and stalls.
-    const { handler } = this.#definition.member('command', name);
+    const { handler, since } = this.#definition.member('command', name);
+    if (since !== undefined) header.minGaiosVersion = since;
     const invoke = (at: StrictContext): unknown => {
       const value = unused === undefined ? decodeValue(argument) : unused.value;
       unused = undefined;

@@ -52,7 +52,7 @@ describe('formats', () => {
     const after = await snapshotOf(log.machine);
     expect([before, after].map((each) => decodeState(each)[0])).toEqual([2, 3]);
     expect([byHand(await loaded(before)).revision(), byHand(await loaded(after)).revision()]).toEqual([1, 2]);
-    after[1] = 4;
+    after[1] = 5;
     await expect(loaded(after)).rejects.toEqual(NEWER);
   });
 

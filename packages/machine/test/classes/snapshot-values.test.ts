@@ -127,7 +127,7 @@ test('traits follow the bytes that 0.2.0 wrote and reads, and are no part of the
 test('a Date makes it format 2, and a later format is refused as such', async () => {
   const bytes = await snapshotOf(holding(new Date(0)));
   expect(decodeValue(bytes)[0]).toBe(2);
-  await expect(new MemoryList().loadSnapshot(0, [bytes.with(1, 4)])).rejects.toMatchObject({
+  await expect(new MemoryList().loadSnapshot(0, [bytes.with(1, 5)])).rejects.toMatchObject({
     code: 'MACHINE_VERSION_NEWER',
   });
 });

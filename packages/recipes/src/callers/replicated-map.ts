@@ -1,23 +1,38 @@
 /** A linearizable map from strings to values (docs/recipes.md). */
 
 import { isRejection, type HandleOptions, type MachineCallOptions } from '@gaios/machine/caller';
-import type { WatchedEvent, WatchOptions } from '@gaios/machine/caller';
+import type { Rejection, WatchedEvent, WatchOptions } from '@gaios/machine/caller';
 import type { MapChange, MapMachine } from '../machines/map-machine.ts';
 import type { MapEntry, MapEvent } from '../machines/legacy/map-machine.ts';
+import type { MapExpiry } from '../machines/map-expiry.ts';
+import { millisecondsOf } from '../shared/dates.ts';
 import { MAP_SM_ID } from '../shared/ids.ts';
 import { ephemeralKeysOf, type EphemeralKeys } from './ephemeral-keys.ts';
 import type { Caller } from './link/caller.ts';
-import { inSteps, unlessFull } from './link/errors.ts';
+import { failure, inSteps, unlessFull } from './link/errors.ts';
 import { checkTtl } from './link/lease.ts';
 import { linkTo, type Link } from './link/link.ts';
 import { CALL, checked, checkText, COMMAND, invalid, pageCall, type PageOptions } from './link/options.ts';
 import { watch } from './link/watch.ts';
 
 export interface SetOptions extends MachineCallOptions {
-  /** The key is deleted after this time, unless it is set again, ms. Default: never. */
+  /** The key is deleted after this time, unless it is set again, ms. The time pauses during an outage. Default: never. */
   readonly ttlMs?: number | undefined;
+  /** In place of `ttlMs`: a `Date`, or ms since 1970. No read returns the key after this time, even after an outage. */
+  readonly expiresAt?: Date | number | undefined;
+  /** A key that exists keeps its expiry. `ttlMs` or `expiresAt` then applies only to a new key. */
+  readonly keepExpiry?: boolean | undefined;
   /** The key lives as long as this client. If the client dies, the key expires after `ttlMs`, by default 10,000. */
   readonly ephemeral?: boolean | undefined;
+}
+
+export interface IncrementOptions extends MachineCallOptions {
+  /** An integer, which may be negative. Default 1. */
+  readonly by?: number | undefined;
+  /** The time to live of a new key, ms. A key that exists keeps its expiry. */
+  readonly ttlMs?: number | undefined;
+  /** In place of `ttlMs`: the date of a new key, as a `Date` or in ms since 1970. */
+  readonly expiresAt?: Date | number | undefined;
 }
 
 export interface RangeOptions extends PageOptions {}
@@ -53,6 +68,15 @@ export interface MapUsage {
 
 const EPHEMERAL_TTL_MS = 10_000;
 
+/** @throws CallError NOT_AN_INTEGER, COUNTER_OVERFLOW, INVALID_ARGUMENT, MACHINE_FULL */
+const unlessRefused = <T>(key: string, result: T): Exclude<T, Rejection> => {
+  const code = isRejection(result) ? result.code : undefined;
+  if (code === 'NOT_AN_INTEGER' || code === 'COUNTER_OVERFLOW')
+    throw failure(code, undefined, { facts: { key } });
+  if (code === 'EPHEMERAL') throw invalid('the key is ephemeral, so it can only be replaced or deleted');
+  return unlessFull(result);
+};
+
 export class ReplicatedMap<Value = unknown> {
   readonly #link: Link<MapMachine>;
   readonly #ephemeral: EphemeralKeys;
@@ -80,6 +104,41 @@ export class ReplicatedMap<Value = unknown> {
   ): Promise<number | undefined> {
     // In plain JavaScript, `entry?.version` may be undefined, which must not set the key whatever its version.
     return this.#set(key, value, version ?? 0, options);
+  }
+
+  /** Adds to an integer in one atomic step. A missing key counts as 0. Resolves with the new count, and the key's expiry. */
+  async increment(
+    key: string,
+    options: IncrementOptions = {},
+  ): Promise<MapExpiry & { readonly count: number; readonly version: number }> {
+    const { by, ttlMs, expiresAt, ...call } = checked(options, 'by', 'ttlMs', 'expiresAt', ...COMMAND);
+    const argument = { key, by, ttlMs, expiresAt: millisecondsOf(expiresAt) };
+    return unlessRefused(
+      key,
+      await this.#link.added('increment', this.#link.machine.incrementCount(argument, call)),
+    );
+  }
+
+  /** When the key expires. Undefined: there is no such key. */
+  getExpiry(key: string, options?: MachineCallOptions): Promise<MapExpiry | undefined> {
+    return this.#link.added('getExpiry', this.#link.machine.getKeyExpiry({ key }, options));
+  }
+
+  /** Replaces the key's expiry, and keeps its value. `{ expiresAt: null }` means never. Resolves with whether the key exists. */
+  async setExpiry(
+    key: string,
+    options: MachineCallOptions & ({ readonly ttlMs: number } | { readonly expiresAt: Date | number | null }),
+  ): Promise<boolean> {
+    const { ttlMs, expiresAt, ...call } = checked(options as SetOptions, 'ttlMs', 'expiresAt', ...COMMAND);
+    if ((ttlMs === undefined) === (expiresAt === undefined))
+      throw invalid(
+        'setExpiry needs either ttlMs or expiresAt; pass { expiresAt: null } to keep the key for good',
+      );
+    const argument = { key, ttlMs, expiresAt: millisecondsOf(expiresAt ?? undefined) };
+    return unlessRefused(
+      key,
+      await this.#link.added('setExpiry', this.#link.machine.setKeyExpiry(argument, call)),
+    );
   }
 
   /** Resolves with whether it has deleted the key. With `ifVersion`, only that version is deleted. */
@@ -151,15 +210,26 @@ export class ReplicatedMap<Value = unknown> {
     ifVersion: number | undefined,
     options: SetOptions,
   ): Promise<number | undefined> {
-    const { ttlMs, ephemeral = false, ...call } = checked(options, 'ttlMs', 'ephemeral', ...COMMAND);
+    checked(options, 'ttlMs', 'expiresAt', 'keepExpiry', 'ephemeral', ...COMMAND);
+    const { ttlMs, expiresAt, keepExpiry = false, ephemeral = false, ...call } = options;
+    if (typeof keepExpiry !== 'boolean') throw invalid('keepExpiry must be true or false');
+    const added = keepExpiry ? 'keepExpiry' : expiresAt === undefined ? undefined : 'expiresAt';
     if (typeof ephemeral !== 'boolean') throw invalid('ephemeral must be true or false');
     if (ephemeral) {
+      if (added !== undefined) throw invalid(`an ephemeral key cannot have ${added}`);
       const terms = { key, value, ttlMs: ttlMs ?? EPHEMERAL_TTL_MS, ifVersion };
       checkTtl('ttlMs', terms.ttlMs, this.#link.timing);
       return this.#link.newer('an ephemeral key', this.#ephemeral.set(terms, checked(call, ...CALL)));
     }
-    this.#ephemeral.disown(key);
-    const result = await this.#link.machine.set({ key, value, ttlMs, ifVersion }, call);
-    return isRejection(result) && result.code === 'VERSION_DIFFERS' ? undefined : unlessFull(result);
+    if (!keepExpiry) this.#ephemeral.disown(key);
+    const { machine } = this.#link;
+    const terms = { key, value, ttlMs, ifVersion };
+    const result = await (added === undefined
+      ? machine.set(terms, call)
+      : this.#link.added(
+          added,
+          machine.setWithExpiry({ expiresAt: millisecondsOf(expiresAt), keepExpiry, ...terms }, call),
+        ));
+    return isRejection(result) && result.code === 'VERSION_DIFFERS' ? undefined : unlessRefused(key, result);
   }
 }

@@ -93,6 +93,12 @@ export class LocalMachine {
     this.replica = replica;
     this.shared = shared;
     this.#isBegun = !replica.definition.isStrict;
+    replica.clock = () => group.timestamps.presentMs();
+  }
+
+  /** The oldest Gaios that can run the machine, once it has used a command that was added to a recipe. */
+  get minGaiosVersion(): string | undefined {
+    return this.peek((replica, at) => replica.header(at).minGaiosVersion);
   }
 
   get facts(): { readonly groupIdx: number; readonly smId: number } {

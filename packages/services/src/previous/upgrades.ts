@@ -23,6 +23,7 @@ import type { Code, Decision, NodeAnswer, NodeRequest } from '../machines/reques
 import { ASK_AGAIN_MS, hasManualUpgrade, OWN_WORK, Rollout, type Called } from '../machines/rollout.ts';
 import { KEPT_FACTOR, SLOW_MS } from '../machines/trials/local-trial.ts';
 import { identityOf } from '../machines/trials/upgrade-trials.ts';
+import { FirstUse } from './first-use.ts';
 
 /** Views and feeds run on one node, so the other nodes need not have them. */
 const isRead = (kind: Called): boolean => kind === 'view' || kind === 'feed';
@@ -39,6 +40,7 @@ export class Upgrades extends Rollout {
   #pending: PendingUpgrade | undefined;
   #pendingRevision: PendingUpgrade | undefined;
   #upgradedAt = 0;
+  readonly #firstUse = new FirstUse(this.machine);
 
   constructor(machine: Rollout['machine']) {
     super(machine);
@@ -50,6 +52,7 @@ export class Upgrades extends Rollout {
   readyFor(kind: Called, name: string): Definition | undefined {
     const definition = this.machine.isBegun ? this.machine.inForce() : undefined;
     if (definition?.find(kind, name) === undefined) return undefined;
+    if (this.#firstUse.closesWayBack(definition, name)) return undefined;
     return isRead(kind) || this.#isRecorded(definition, name) ? definition : undefined;
   }
 
@@ -68,12 +71,20 @@ export class Upgrades extends Rollout {
         `the ${kind} ${name} is new in version ${later?.version}, but version ${definition.version} is still in force`,
       );
     }
+    if (this.#firstUse.closesWayBack(definition, name)) {
+      const older = await this.within(options, this.#firstUse.nodesWithout(definition, name));
+      if (older.length > 0) throw this.#lackedBy(older, name);
+    }
     if (isRead(kind) || this.#isRecorded(definition, name)) return definition;
     const survey = await this.within(options, this.#record(definition));
     if (this.#isRecorded(definition, name) || machine.inForce() !== definition)
       return machine.rollout.prepare(kind, name, options);
     const lacking = nodesWhere(survey, (code) => codeFor(code, definition)?.commands.includes(name) !== true);
-    throw this.notDeployed(
+    throw this.#lackedBy(lacking, name);
+  }
+
+  #lackedBy(lacking: readonly number[], name: string): GaiosError {
+    return this.notDeployed(
       `the command ${name} is new, and cannot be used until its code is running on ${nodesInWords(lacking)}`,
       lacking,
     );

@@ -339,7 +339,10 @@ export class MachineServices implements Services {
       else machines.push({ ...status, ...relay.status() });
     }
     const unreadable = unreadableMachines.length > 0 && { unreadableMachines };
-    return { machines, ...unreadable, ...versions, ...this.skips.status(groupIdx) };
+    // It is later than any version that machines on bytes need.
+    const [minGaiosVersion] = running.flatMap(({ machine }) => machine.minGaiosVersion ?? []);
+    const needed = minGaiosVersion !== undefined && { minGaiosVersion };
+    return { machines, ...unreadable, ...versions, ...needed, ...this.skips.status(groupIdx) };
   }
 
   // What becomes of the groups

@@ -169,6 +169,19 @@ export class Link<M extends LeasingMachine> {
     }
   }
 
+  /** Explains the failure of a call that Gaios 0.10.0 has added to version 2. */
+  async added<T>(feature: string, call: Promise<T>): Promise<T> {
+    try {
+      return await call;
+    } catch (cause) {
+      if (!isMissing(cause) || cause.outcome !== 'not-executed') throw cause;
+      if (!(await this.isCurrent().catch(() => true))) return this.newer(feature, call);
+      const why = cause.code === 'NOT_DEPLOYED' ? cause.message : 'The node that got the call is older';
+      const detail = `${feature} needs Gaios 0.10.0 or later on every node. ${why}`;
+      throw failure('NOT_DEPLOYED', detail, { cause, facts: cause.facts });
+    }
+  }
+
   /** All recipes have `usage`, and those with waiters have `handOvers`. */
   get #common(): Handle<LockMachine> {
     return this.machine as unknown as Handle<LockMachine>;

@@ -12,6 +12,8 @@ export interface MapEntry<Value = unknown> {
   readonly value: Value;
   /** Higher than that of every earlier change of any key. */
   readonly version: number;
+  /** The key's date, in ms since 1970. Only a key that was given `expiresAt` has it. */
+  readonly expiresAt?: number;
 }
 
 export type MapEvent<Value = unknown> =
