@@ -27,6 +27,8 @@ allowBuilds:
   unrs-resolver: false
 
 overrides:
+  # The suite never imports it, and it would bring a compiler's tools with it.
+  '@keyv/test-suite>sqlite3': '-'
   '@types/node': ^20.19.43
   better-sqlite3: link:scripts/better-sqlite3
 

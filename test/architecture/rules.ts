@@ -143,6 +143,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'examples/jobs': impure('jobs', 'gaios', '@gaios/client', '@gaios/recipes', '@gaios/recipes/client'),
   'examples/kv': impure('kv', '@gaios/sm-sqlite', 'gaios/engine'),
   'examples/store': impure('store', 'gaios/engine', '@gaios/client'),
+  'examples/web': impure('web', 'gaios', '@gaios/recipes'),
   verify: impure(
     '@gaios/verify',
     '@gaios/services',
