@@ -51,7 +51,7 @@ test('every call refuses options that it would ignore', async () => {
     for (const [name, call] of Object.entries(calls))
       expect([name, options, await run(codeOf(call(options)))]).toEqual([name, options, 'INVALID_ARGUMENT']);
   await expect(calls.set({ ttl: 5 })).rejects.toThrow(
-    '"ttl" is not an option; the options are ttlMs, ephemeral, timeoutMs, signal, idempotencyKey',
+    '"ttl" is not an option; the options are ttlMs, expiresAt, keepExpiry, ephemeral, timeoutMs, signal, idempotencyKey',
   );
   expect(() => map.watch({ signal: controller.signal })).toThrow('the prefix must be a string');
   expect(() => new Queue(node)).toThrow('the name of a queue must be a string');

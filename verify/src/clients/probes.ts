@@ -123,6 +123,17 @@ export const clientProbes = {
       expectEqual('a call in group 1', await endOf(() => cluster.complete(map.get('key'))), undefined);
     }),
 
+  // The disk is slow, so the read comes before the key's timer has fired.
+  lateExpiry: (): Promise<void> =>
+    onCluster({ voters: 1, stateMachines: () => [new MapMachine()] }, async (cluster) => {
+      const map = new ReplicatedMap(cluster.node(1));
+      await cluster.complete(map.set('key', 1, { expiresAt: cluster.clock.wallMs() + 1_000 }));
+      cluster.disk(1).delayMs = () => 500;
+      await cluster.advance(1_000);
+      expectEqual('a key after its date', await cluster.complete(map.get('key')), undefined);
+      expectEqual('the number of stored keys', (await cluster.complete(map.usage())).keys, 1);
+    }),
+
   routing: staged(async ({ cluster, leader, follower }) => {
     const map = new ReplicatedMap(await cluster.connect({ via: [follower] }));
     await cluster.complete(map.set('key', 1));

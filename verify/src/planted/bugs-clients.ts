@@ -230,7 +230,7 @@ export const clientBugs = {
     find: '{ keepExpiry: true, ...expiry }',
     replace: 'expiry',
   }),
-  'map-shows-expired': bug('recipes', 'a read returns a key until its timer has fired', recipes, {
+  'map-shows-expired': bug('recipes', 'a read returns a key until its timer has fired', probe('lateExpiry'), {
     file: recipe('machines/map-machine'),
     find: 'expiresAt <= presentMs(this, at)',
     replace: 'expiresAt <= at.nowMs',
