@@ -49,23 +49,32 @@ export interface EchoOptions {
   readonly firstPort: number;
   /** Each node gets its own folder in this one. */
   readonly dataDir: string;
+  /** Lets the cluster manage its own members. */
+  readonly discovers?: boolean;
   readonly say: (line: string) => void;
 }
 
+const FIRST_NODES = [1, 2, 3];
+
+/** Starts the node with this number. With `discovers`, the cluster gives out the ids, and further nodes can join. */
+export const startNode = (
+  number: number,
+  { firstPort, dataDir, discovers, say }: EchoOptions,
+): Promise<Node> => {
+  const addressOf = (each: number): string => `127.0.0.1:${firstPort + each - 1}`;
+  return Node.run({
+    ...(discovers
+      ? { discover: FIRST_NODES.map(addressOf), address: addressOf(number), placement: 'everywhere' }
+      : { nodeId: number, nodes: FIRST_NODES.map((nodeId) => ({ nodeId, address: addressOf(nodeId) })) }),
+    dataDir: join(dataDir, `node-${number}`),
+    clusterName: 'echo',
+    stateMachines: () => [new EchoMachine(number, say)],
+  });
+};
+
 /** Starts three nodes with one group. Resolves when the group has a leader. */
-export const startNodes = async ({ firstPort, dataDir, say }: EchoOptions): Promise<Node[]> => {
-  const nodes = [1, 2, 3].map((nodeId) => ({ nodeId, address: `127.0.0.1:${firstPort + nodeId - 1}` }));
-  const started = await Promise.all(
-    nodes.map(({ nodeId }) =>
-      Node.run({
-        nodeId,
-        nodes,
-        dataDir: join(dataDir, `node-${nodeId}`),
-        clusterName: 'echo',
-        stateMachines: () => [new EchoMachine(nodeId, say)],
-      }),
-    ),
-  );
+export const startNodes = async (options: EchoOptions): Promise<Node[]> => {
+  const started = await Promise.all(FIRST_NODES.map((number) => startNode(number, options)));
   await Promise.all(started.map((node) => node.waitFor({ groupIdx: 0, leader: true })));
   return started;
 };

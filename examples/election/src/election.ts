@@ -10,14 +10,18 @@ export interface ElectionOptions {
   /** Port of node 1. Nodes 2 and 3 use the next two ports. */
   readonly firstPort: number;
   readonly dataDir: string;
+  /** Lets the cluster manage its own members. It then gives out the ids, and `nodeId` only chooses the port. */
+  readonly discovers?: boolean;
   readonly say: (line: string) => void;
 }
 
 /** Groups have masters by default, even without a state machine. */
-export const startNode = ({ nodeId, firstPort, dataDir, say }: ElectionOptions): Promise<Node> =>
-  Node.run({
-    nodeId,
-    nodes: NODE_IDS.map((id) => ({ nodeId: id, address: `127.0.0.1:${firstPort + id - 1}` })),
+export const startNode = ({ nodeId, firstPort, dataDir, discovers, say }: ElectionOptions): Promise<Node> => {
+  const addressOf = (id: number): string => `127.0.0.1:${firstPort + id - 1}`;
+  return Node.run({
+    ...(discovers
+      ? { discover: NODE_IDS.map(addressOf), address: addressOf(nodeId), placement: 'everywhere' }
+      : { nodeId, nodes: NODE_IDS.map((id) => ({ nodeId: id, address: addressOf(id) })) }),
     dataDir,
     clusterName: 'election',
     groupCount: GROUPS,
@@ -28,6 +32,7 @@ export const startNode = ({ nodeId, firstPort, dataDir, say }: ElectionOptions):
       say(`* group ${groupIdx}: node ${master} is master, version ${version}`);
     },
   });
+};
 
 const masterOf = (node: Node, groupIdx: number): string => {
   const master = node.getMaster(groupIdx);

@@ -106,8 +106,17 @@ const program = new Command('gaios-kv').description(
 program
   .command('serve')
   .description('run one node in the foreground until SIGTERM or SIGINT')
-  .requiredOption('--node-id <id>', 'id of this node', integer(1, 65_535))
-  .requiredOption('--nodes <list>', 'all nodes, this one included: 1=host:port,2=host:port,…', nodes)
+  .option('--node-id <id>', 'id of this node', integer(1, 65_535))
+  .option('--nodes <list>', 'all nodes, this one included: 1=host:port,2=host:port,…', nodes)
+  .addOption(
+    new Option('--discover <addresses>', 'let the cluster manage itself: a DNS name with a port, or a list')
+      .argParser((text) => text.split(',').map((each) => each.trim()))
+      .conflicts(['nodeId', 'nodes', 'join']),
+  )
+  .option(
+    '--address <host:port>',
+    'with --discover: where the other nodes reach this one; default: found out',
+  )
   .requiredOption('--resp-port <port>', 'port for Redis clients', port)
   .requiredOption('--admin-port <port>', 'port for /healthz, /metrics and /status, on 127.0.0.1', port)
   .requiredOption('--data-dir <folder>', 'folder for the data of this node; created if missing', folder)

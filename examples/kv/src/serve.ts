@@ -30,8 +30,11 @@ import { groupOf } from './resp/slots.ts';
 import { SqliteKvMachine } from './machine/sqlite-kv-machine.ts';
 
 export interface ServeOptions {
-  readonly nodeId: number;
-  readonly nodes: readonly NodeAddress[];
+  /** Either these two are set, or `discover`. */
+  readonly nodeId?: number;
+  readonly nodes?: readonly NodeAddress[];
+  readonly discover?: readonly string[];
+  readonly address?: string;
   readonly respPort: number;
   readonly adminPort: number;
   /** The address of the RESP port. The admin port and the control port stay on loopback. */
@@ -53,13 +56,16 @@ export interface ServeOptions {
   readonly logLevel: string;
 }
 
+/** How long a node with `discover` may wait for others to take its votes. */
+const HAND_OVER_MS_MAX = 60_000;
+
 /**
  * Resolves with the exit code, when the node has stopped. @throws StartupError
  */
 export const serve = async (options: ServeOptions): Promise<number> => {
   const password = readPassword(options.passwordFile, process.env[PASSWORD_VARIABLE]);
   checkExposure(options.bind, password);
-  const stopRequested = untilStopRequested();
+  const stopRequested = untilStopRequested(STOP_MS_MAX + (options.discover ? HAND_OVER_MS_MAX : 0));
   const known = knownGroups(options.dataDir);
   if (known !== undefined) checkGroups(options, known);
   // One state machine for all groups. It is closed after the node.
@@ -89,15 +95,15 @@ export const serve = async (options: ServeOptions): Promise<number> => {
     throw asStartupError(options, error);
   }
   registerRespMetrics(promClient, service.resp);
-  say(servingLine(options, service));
+  say(servingLine({ ...options, nodeId: node.nodeId }, service));
   if (node.adminAddress !== undefined)
-    say(`gaios-kv node ${options.nodeId}: console on http://${node.adminAddress}/console`);
+    say(`gaios-kv node ${node.nodeId}: console on http://${node.adminAddress}/console`);
   await stopRequested;
-  say(`gaios-kv node ${options.nodeId}: stopping`);
+  say(`gaios-kv node ${node.nodeId}: stopping`);
   await service.stop();
   await node.close();
   stored?.close();
-  say(`gaios-kv node ${options.nodeId}: stopped`);
+  say(`gaios-kv node ${node.nodeId}: stopped`);
   return 0;
 };
 
@@ -161,17 +167,17 @@ const servingLine = (
  * Resolves at the first SIGTERM or SIGINT, or when the parent process of a cluster ends. Further signals are ignored,
  * because Ctrl-C in a terminal reaches both parent and child, and the parent passes it on.
  */
-const untilStopRequested = (): Promise<void> =>
+const untilStopRequested = (limitMs: number): Promise<void> =>
   new Promise((resolve) => {
     let requested = false;
     const request = (): void => {
       if (requested) return;
       requested = true;
-      // Exit within the promised 20 s, even if something hangs. Everything that was acknowledged is on disk.
+      // Exit within the promised time, even if something hangs. Everything that was acknowledged is on disk.
       setTimeout(() => {
-        process.stderr.write(`gave up on a clean stop after ${STOP_MS_MAX} ms\n`);
+        process.stderr.write(`gave up on a clean stop after ${limitMs} ms\n`);
         process.exit(0);
-      }, STOP_MS_MAX).unref();
+      }, limitMs).unref();
       resolve();
     };
     process.on('SIGTERM', request);
@@ -195,8 +201,8 @@ const runNode = async (options: ServeOptions, machine: () => StateMachine): Prom
   promClient.collectDefaultMetrics();
   try {
     return await Node.run({
-      nodeId: options.nodeId,
-      nodes: asTheyStart(options),
+      ...membersOf(options),
+      address: options.address,
       dataDir: options.dataDir,
       // So nodes with different numbers of groups refuse each other.
       clusterName: `gaios-kv, ${options.groups} groups`,
@@ -218,9 +224,21 @@ const runNode = async (options: ServeOptions, machine: () => StateMachine): Prom
 const asStartupError = (options: ServeOptions, error: unknown): unknown =>
   error instanceof GaiosError ? new StartupError(startupText(options, error), { cause: error }) : error;
 
-/** The members as the node starts with them. The log takes precedence once the node has learned it. */
-const asTheyStart = ({ nodes, nodeId, join: joins }: ServeOptions): readonly NodeAddress[] =>
-  nodes.map((node) => (joins && node.nodeId === nodeId ? { ...node, role: 'learner' } : node));
+type Members =
+  | { readonly nodeId: number; readonly nodes: readonly NodeAddress[] }
+  | { readonly discover: readonly string[]; readonly placement: 'everywhere' };
+
+/** The members as the node starts with them. The log takes precedence once the node has learned it. @throws StartupError */
+const membersOf = ({ nodes, nodeId, discover, join: joins }: ServeOptions): Members => {
+  // Every node answers for every key from its own machines.
+  if (discover !== undefined) return { discover, placement: 'everywhere' };
+  if (nodeId === undefined || nodes === undefined)
+    throw new StartupError('give --node-id and --nodes, or --discover');
+  return {
+    nodeId,
+    nodes: nodes.map((node) => (joins && node.nodeId === nodeId ? { ...node, role: 'learner' } : node)),
+  };
+};
 
 /** The error text for the operator. A busy port reads the same for all ports. */
 const startupText = (options: ServeOptions, error: GaiosError): string => {
@@ -234,7 +252,7 @@ const startupText = (options: ServeOptions, error: GaiosError): string => {
       : `cannot be used (${error.message})`;
     return `${controlPort === undefined ? 'console' : 'control'} port ${controlPort ?? consolePort} on ${HOST} ${why}`;
   }
-  const address = nodes.find((each) => each.nodeId === nodeId)?.address ?? '?';
+  const address = nodes?.find((each) => each.nodeId === nodeId)?.address ?? options.address ?? '?';
   const busy = `${error.message} ${String(error.cause)}`.includes('EADDRINUSE');
   return busy
     ? `peer port ${address.slice(address.lastIndexOf(':') + 1)} on ${address} is already in use`

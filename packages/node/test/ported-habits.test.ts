@@ -140,3 +140,23 @@ test('a machine without removeGroup goes on with its files when its group return
   await create(1, [1, 2, 3]);
   await expect(propose(3, 1)).rejects.toMatchObject({ cause: { code: 'MACHINE_AHEAD_OF_LOG' } });
 });
+
+test('the event `executed` fires when a checkpoint has replaced the state', async () => {
+  const machines = new Map();
+  await start({
+    node: { tuning: { holdLogCount: 0, cleanSettleMs: 0 } },
+    stateMachines: (_, nodeId) => [machines.set(nodeId, new Countdown()).get(nodeId)],
+  });
+  const pushed = new Set();
+  cluster
+    .node(3)
+    .on('executed', () => pushed.add(machines.get(3).count))
+    .on('checkpointInstalled', () => pushed.add('installed'));
+  cluster.partition([[1, 2]]);
+  for (const count of [-1, -2, -3]) expect(await propose(1, 0)).toBe(count);
+  await cluster.complete(cluster.node(1).checkpoint(0));
+  await cluster.advance(15_000);
+  cluster.heal();
+  await cluster.waitForConvergence();
+  expect([...pushed]).toEqual(expect.arrayContaining(['installed', -3]));
+});
