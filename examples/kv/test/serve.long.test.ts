@@ -140,7 +140,7 @@ describe('errors at the start', () => {
   test(
     'the error names a missing or invalid flag',
     async () => {
-      expect(await fails(['serve'])).toMatch(/required option '--node-id/);
+      expect(await fails(['serve'])).toMatch(/required option '--resp-port/);
       const flags = [
         '--nodes',
         '1=127.0.0.1:1',

@@ -27,9 +27,12 @@ export const forks = (platform: Platform): Application => {
       const { node } = kept ?? {};
       if (kept === undefined || node === undefined) return;
       await site.complete('the machine has data', node.machine(Strict).add());
-      for (const other of platform.nodes.filter((each) => each !== node))
-        await site.complete('a state is given up', other.reloadState(0, node.nodeId));
       machines.get(kept)!.state.flaw = ++flaw;
+      const others = platform.nodes.filter((each) => each !== node);
+      await site.complete(
+        'states are given up',
+        Promise.all(others.map((other) => other.reloadState(0, node.nodeId))),
+      );
       await site.complete('a state is kept', node.keepState(0));
       await becomeEqual();
       site.count('resolved');

@@ -1,7 +1,15 @@
 import { spawnSync } from 'node:child_process';
+import { createRequire } from 'node:module';
 import { expect, test } from '@jest/globals';
 
 const BUILT = new URL('../../dist/adapters/stop-signal.js', import.meta.url).href;
+
+/** Jest brings signal-exit with it. */
+const SIGNAL_EXIT = ['jest', '@jest/core', '@jest/transform', 'write-file-atomic', 'signal-exit'].reduce(
+  (from, name) => createRequire(from).resolve(name),
+  import.meta.url,
+);
+const HOOK = `(await import('${SIGNAL_EXIT}')).onExit(() => void say('hook'))`;
 
 /** The program gets SIGTERM after `body`, and ends by itself with 7 once `done` has been called. */
 const run = (body) => {
@@ -42,6 +50,12 @@ test.each([
   ],
   ['an exit during the hand-over is warned of', `node('a', 20_000); process.on('SIGTERM', done)`, 'warned 7'],
   ['a later one, too', `node('a', 10, done); process.on('SIGTERM', () => say('own'))`, 'own a 7'],
+  ['an exit hook waits for the hand-over', `node('a', 50); ${HOOK}`, 'a hook SIGTERM'],
+  [
+    'also beside a listener that is called once',
+    `node('a', 50, done); process.once('SIGTERM', () => {}); ${HOOK}`,
+    'a hook 7',
+  ],
   ['a second signal ends the process at once', `process.once('SIGTERM', stop); node('a', 20_000)`, 'SIGTERM'],
 ])('%s', (_, body, expected) => {
   expect(run(body)).toBe(expected);

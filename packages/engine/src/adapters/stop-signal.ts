@@ -42,8 +42,12 @@ const exitHookCount = (): number => {
 const listen = (): Listener => {
   const nodes = new Set<HandOver>();
   const stop = async (): Promise<void> => {
-    let isHandled = process.listenerCount('SIGTERM') > exitHookCount();
-    const repeated = (): void => void (isHandled = process.listenerCount('SIGTERM') > exitHookCount() + 1);
+    const isHandled = process.listenerCount('SIGTERM') > exitHookCount();
+    // A second signal that nobody handles ends the process at once.
+    const repeated = (): void => {
+      if (process.listenerCount('SIGTERM') <= exitHookCount() + 1)
+        process.off('SIGTERM', repeated).kill(process.pid, 'SIGTERM');
+    };
     process.prependListener('SIGTERM', repeated).once('exit', warnOfExit);
     await Promise.allSettled([...nodes].map(async (handOver) => handOver()));
     process.off('SIGTERM', repeated).off('exit', warnOfExit);

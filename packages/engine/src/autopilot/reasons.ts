@@ -1,6 +1,6 @@
 /** Says why the policy moves a vote, and why it cannot, in sentences for people. Pure. */
 
-import { isUnfit, type Cluster, type GroupFacts } from './facts.ts';
+import type { Cluster, GroupFacts } from './facts.ts';
 
 export const whyPromoted = (cluster: Cluster, group: GroupFacts, demoted: readonly number[]): string => {
   if (demoted.length === 0) return `so that the group has ${cluster.facts.replicas} voters`;
@@ -28,7 +28,9 @@ const causeOf = (cluster: Cluster, group: GroupFacts): string | undefined => {
   if (group.isStalled) return 'is stalled on all its voters. Remove the cause, or roll out corrected code';
   const { absent, missing } = cluster.needOf(group);
   const unfit = cluster.facts.nodes.flatMap((node) =>
-    node.state === 'up' && isUnfit(node, group) && !group.voters.includes(node.nodeId) ? node.nodeId : [],
+    node.state === 'up' && node.unfit.includes(group.groupIdx) && !group.voters.includes(node.nodeId)
+      ? node.nodeId
+      : [],
   );
   if (unfit.length > 0 && group.leader !== 0)
     return `${absent.length + missing > 0 ? 'lacks a voter, and ' : ''}cannot run on ${named(unfit)}. See the log there, and restart with code that fits`;

@@ -249,6 +249,9 @@ export class GroupLifecycle implements GroupHost, GroupListener {
   stallChanged(groupIdx: number, isStalled: boolean): void {
     this.#components.stalls.changed(groupIdx, isStalled);
     if (isStalled) this.#components.services.stalled(groupIdx);
+    // The replay of group 0 may never end here, and the other groups need this node's votes until it is replaced.
+    if (groupIdx === 0 && this.#components.groups.at(0)?.awaitsCure === true)
+      this.#components.directory.startGroups();
   }
 
   strangerMet(nodeId: number, groupIdx: number): void {

@@ -61,6 +61,13 @@ describe.each(['spread', 'everywhere'])('with the placement %s', (placement) => 
   );
 });
 
+test('a node whose replay of group 0 stalls runs its other groups', async () => {
+  await start({ stateMachines: () => [new Faulty()] });
+  await add(0, {}, POISON).catch(() => {});
+  for (const nodeId of [1, 2, 3]) await cluster.restart(nodeId);
+  expect(await add(1)).toBe(1);
+});
+
 test('a program that adds its machine after the start gets its node', async () => {
   await start({ groupCount: 1, stateMachines: () => [] });
   for (const node of cluster.nodes) node.addStateMachine(0, new Counter());
@@ -71,6 +78,25 @@ test('a program that adds its machine after the start gets its node', async () =
   node.addStateMachine(0, new Counter());
   await cluster.scale(3);
   expect(await add(0)).toBe(2);
+});
+
+test('a new node that computes another state gets no vote, although one is waiting', async () => {
+  const hashed = (step) => () => [
+    Object.assign(new Counter(), {
+      execute() {
+        return (this.count += step);
+      },
+      stateHash() {
+        return `${this.count}`;
+      },
+    }),
+  ];
+  await start({ groupCount: 1, stateMachines: hashed(1), node: { tuning: { compareIntervalMs: 500 } } });
+  await add(0);
+  await cluster.advance(30_000);
+  await cluster.retire(3);
+  await expect(cluster.rollOut({ stateMachines: hashed(2) })).rejects.toThrow('its state differs');
+  expect(votersOf(0)).toEqual([1, 2, 3]);
 });
 
 test('a group is copied only once to a node that cannot run it', async () => {
