@@ -1,46 +1,27 @@
 /** `TestCluster`: real nodes on a clock, a network and disks that a test controls. */
 
-import { join } from 'node:path';
 import { connect, type Client, type ConnectOptions } from '@gaios/client';
-import { importMachines, moduleUrl } from '@gaios/engine/internal';
-import { REPLICA } from '@gaios/machine';
 import { buildOwnRelease } from '@gaios/releases/internal';
-import { GaiosError, type LogStorage, type StateMachine } from '@gaios/sm-base';
-import { EXAMINER, type DiscoveryPorts } from '@gaios/sm-base/internal';
-import { Node, type ClientListener, type NodeAddress, type NodeOptions } from 'gaios';
+import { GaiosError } from '@gaios/sm-base';
+import type { DiscoveryPorts } from '@gaios/sm-base/internal';
+import type { Node, NodeAddress, NodeOptions } from 'gaios';
 import { nodeLoader } from 'gaios/internal';
 import type { DeployOptions, RollOutOptions, TestClusterOptions } from './cluster-options.ts';
+import { isModule, NodeStarter, type Life } from './node-starter.ts';
 import { addressOf, DNS_NAME, MemoryDiscovery, type HostProcess } from './platform/discovery.ts';
-import { MemoryFolder, type MountedFolder } from './platform/folder.ts';
+import { MemoryFolder } from './platform/folder.ts';
 import { TestPlatform, type PodProcess, type TestPod } from './platform/test-platform.ts';
 import { MemoryClientNetwork } from './ports/memory-clients.ts';
 import { MemoryVolume } from './ports/memory-files.ts';
 import { MemoryDisk, type UnderWay } from './ports/memory-disk.ts';
-import { MemoryLogStorage } from './ports/memory-storage.ts';
 import { isCut, MemoryNetwork } from './ports/memory-transport.ts';
 import { SeededRandom } from './ports/seeded-random.ts';
 import { VirtualClock, type ClockView } from './ports/virtual-clock.ts';
 import { runsOwnRelease } from './sim/typed/release-status.ts';
 import { RealFiles } from './sim/machine/real-files.ts';
-import { UserStores } from './sim/machine/user-stores.ts';
-import { inFolder, release } from './sim/typed/objects.ts';
+import { release } from './sim/typed/objects.ts';
 
 export type { DeployOptions, RollOutOptions, TestClusterOptions };
-
-/** One process of a node, from its start to its end. */
-interface Life {
-  /** 0 while a node with `discover` looks for its cluster. */
-  nodeId: number;
-  readonly clock: ClockView;
-  readonly files: MountedFolder['files'];
-  /** The objects that it has made of released classes. */
-  readonly machines: StateMachine[];
-  node: Node | undefined;
-  /** One object that the user gives to several groups stays one object for the node. */
-  adapted?: WeakMap<StateMachine, StateMachine>;
-  hasCrashed?: true;
-  ended?(): void;
-}
 
 /** A process with `discover`. */
 interface PodLife extends Life, HostProcess, PodProcess {
@@ -83,13 +64,10 @@ export class TestCluster {
   readonly #lives = new Map<number, Life>();
   readonly #clientRandom: SeededRandom;
   readonly #files = new RealFiles();
-  readonly #stores = new UserStores(this.#files);
-  /** The real folder that belongs to a disk, for machines on SQLite. */
-  readonly #folders = new WeakMap<MemoryDisk, string>();
+  readonly #starter = new NodeStarter(this, this.#files);
   /** The options with which nodes start, unless they have their own in `#deployed`. */
   #deployedToAll: Partial<NodeOptions> = {};
   readonly #deployed = new Map<number, Partial<NodeOptions>>();
-  readonly #built = new Map<URL | string, Promise<Uint8Array>>();
   readonly #discovery: MemoryDiscovery<PodLife>;
   /** Set with the option `discover`. */
   readonly #platform: TestPlatform<TestClusterOptions> | undefined;
@@ -235,7 +213,7 @@ export class TestCluster {
     const files = this.volume(nodeId).open();
     const life: Life = { nodeId, clock: this.clock.view(), files, machines: [], node: undefined };
     this.#lives.set(nodeId, life);
-    return this.#run(life, this.#options, {
+    return this.#starter.run(life, this.#options, {
       nodeId,
       nodes: this.#joiners.get(nodeId) ?? this.#addresses,
       ...(this.#deployed.get(nodeId) ?? this.#deployedToAll),
@@ -444,76 +422,15 @@ export class TestCluster {
   async close(): Promise<void> {
     for (const nodeId of this.nodeIds) if (this.isRunning(nodeId)) await this.stop(nodeId);
     await this.#platform?.scale(0);
-    await this.#stores.closeCrashed();
+    await this.#starter.close();
     this.#files.remove();
-  }
-
-  async #run(life: Life, image: TestClusterOptions, given: Partial<NodeOptions>): Promise<Node> {
-    const { groupCount, stateMachines = () => [], node: common } = image;
-    const { onMasterChange, onMembershipChange, clients } = image;
-    const { machines, ports, threads = image.threads, ...own } = { machines: image.machines, ...given };
-    const code = machines === undefined ? {} : { machines: await this.#build(machines) };
-    const ofThreads =
-      threads && (await this.#files.hold(importMachines(moduleUrl(threads.module), threads.options)));
-    const storage = this.#platform === undefined && { storage: await this.#openDisk(life) };
-    const options: Partial<NodeOptions> = {
-      ...(groupCount !== undefined && { groupCount }),
-      development: true,
-      stateMachines: (groupIdx, kind, nth) => {
-        const made = stateMachines(groupIdx, life.nodeId, kind, nth);
-        // The node explains a result that is no array.
-        if (!Array.isArray(made)) return made;
-        const all = [
-          ...made,
-          ...(ofThreads?.(join(this.#folderOf(life.nodeId), `${groupIdx}-${nth}`), kind) ?? []),
-        ];
-        return ports?.files === undefined ? all.map((machine) => this.#adapted(machine, life)) : all;
-      },
-      onMasterChange: (...change) => onMasterChange?.(life.nodeId, ...change),
-      onMembershipChange: (...change) => onMembershipChange?.(life.nodeId, ...change),
-      ports: {
-        ...storage,
-        transport: this.network.transport(),
-        clock: life.clock,
-        random: this.random.fork(),
-        files: life.files,
-        clients: this.#listenerOf(life),
-        releasedMachine: (groupIdx, _smId, make, nth) => {
-          const machine = inFolder(make, join(this.#folderOf(life.nodeId), `${groupIdx}-${nth}`));
-          life.machines.push(machine);
-          return this.#files.adapt(machine, life);
-        },
-        ...ports,
-      },
-      clients,
-      ...common,
-      ...own,
-      ...code,
-    };
-    return (life.node = await Node.run(options as NodeOptions));
-  }
-
-  #openDisk({ nodeId, clock }: Life): Promise<LogStorage> {
-    return MemoryLogStorage.open(this.disk(nodeId), { nodeId, clock, random: this.random.fork() });
-  }
-
-  /** The port opens when the node knows its id. */
-  #listenerOf(life: Life): ClientListener {
-    const listener = (): ClientListener => this.clientNetwork.listener(life.nodeId);
-    return {
-      get url() {
-        return listener().url;
-      },
-      listen: (accept) => listener().listen(accept),
-      close: () => listener().close(),
-    };
   }
 
   #bootPod(pod: Pod, more: Partial<NodeOptions> = {}): Promise<Node> {
     const { folder, files } = pod.folder.mount((nodeId) => {
       this.#setId(pod, (life.nodeId = nodeId));
       this.#lives.set(nodeId, life);
-      return this.#openDisk(life);
+      return this.#starter.openDisk(life);
     });
     let handOver: (() => Promise<void>) | undefined;
     const ended = (): void => {
@@ -542,7 +459,7 @@ export class TestCluster {
       },
     };
     const { logger = pod.image.node?.logger } = more;
-    const started = this.#run(life, pod.image, {
+    const started = this.#starter.run(life, pod.image, {
       discover: DNS_NAME,
       replicas: pod.image.voters ?? 3,
       ...more,
@@ -596,30 +513,6 @@ export class TestCluster {
     return new MemoryFolder(() => this.#newDisk());
   }
 
-  /** Lets a machine on bytes keep real files. */
-  #adapted(machine: StateMachine, life: Life): StateMachine {
-    if (REPLICA in Object(machine)) return machine;
-    if (EXAMINER in Object(machine)) return this.#files.adapt(machine, life);
-    const host = { ...life, hasCrashed: () => life.hasCrashed === true, takesTime: false };
-    const adapted = life.adapted?.get(machine) ?? this.#stores.adapt(machine, host);
-    if (adapted !== machine) (life.adapted ??= new WeakMap()).set(machine, adapted);
-    return adapted;
-  }
-
-  /** A module is built once, so a restart does not deploy an edit. */
-  async #build(machines: URL | string | Uint8Array): Promise<Uint8Array> {
-    if (!isModule(machines)) return machines;
-    const built = this.#built.get(machines) ?? this.#files.hold(buildOwnRelease(machines, nodeLoader()));
-    this.#built.set(machines, built);
-    return built;
-  }
-
-  #folderOf(nodeId: number): string {
-    const folder = this.#folders.get(this.disk(nodeId)) ?? this.#files.newFolder();
-    this.#folders.set(this.disk(nodeId), folder);
-    return folder;
-  }
-
   #newDisk(): MemoryDisk {
     const disk = new MemoryDisk();
     const random = this.random.fork();
@@ -628,6 +521,3 @@ export class TestCluster {
     return disk;
   }
 }
-
-const isModule = (machines: URL | string | Uint8Array): machines is URL | string =>
-  !ArrayBuffer.isView(machines);

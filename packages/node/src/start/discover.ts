@@ -24,7 +24,6 @@ import {
   type NodeOptions,
 } from '@gaios/operations/internal';
 import { GaiosError, printable, type Clock } from '@gaios/sm-base';
-import type { DiscoveryPorts } from '@gaios/sm-base/internal';
 import { restorePorts } from '../examine-checkpoint.ts';
 import { discoveryPorts } from './open-ports.ts';
 import { warnProcess } from '../process-warnings.ts';
@@ -35,7 +34,6 @@ export interface Discovered {
   /** This node was there when the cluster was bootstrapped from its backups. */
   readonly isRestored: boolean;
   readonly ports: RuntimePorts;
-  readonly onStop: DiscoveryPorts['onStop'];
 }
 
 /** May wait for ever. Leaves nothing open if it rejects. */
@@ -79,7 +77,6 @@ export const discover = async (
       startup,
       isRestored,
       ports: { clock, random, transport, storage: startup.storage },
-      onStop: ports.onStop,
     };
   } catch (error) {
     ports.folder.release?.();

@@ -1,0 +1,155 @@
+/** Starts the nodes of a `TestCluster` on its ports, and lets their machines keep real files. */
+
+import { join } from 'node:path';
+import { importMachines, moduleUrl } from '@gaios/engine/internal';
+import { REPLICA } from '@gaios/machine';
+import { buildOwnRelease } from '@gaios/releases/internal';
+import type { LogStorage, StateMachine } from '@gaios/sm-base';
+import { EXAMINER } from '@gaios/sm-base/internal';
+import { Node, type ClientListener, type NodeOptions } from 'gaios';
+import { nodeLoader } from 'gaios/internal';
+import type { TestClusterOptions } from './cluster-options.ts';
+import type { MountedFolder } from './platform/folder.ts';
+import type { MemoryClientNetwork } from './ports/memory-clients.ts';
+import type { MemoryDisk } from './ports/memory-disk.ts';
+import { MemoryLogStorage } from './ports/memory-storage.ts';
+import type { MemoryNetwork } from './ports/memory-transport.ts';
+import type { SeededRandom } from './ports/seeded-random.ts';
+import type { ClockView } from './ports/virtual-clock.ts';
+import type { RealFiles } from './sim/machine/real-files.ts';
+import { UserStores } from './sim/machine/user-stores.ts';
+import { inFolder } from './sim/typed/objects.ts';
+
+/** One process of a node, from its start to its end. */
+export interface Life {
+  /** 0 while a node with `discover` looks for its cluster. */
+  nodeId: number;
+  readonly clock: ClockView;
+  readonly files: MountedFolder['files'];
+  /** The objects that it has made of released classes. */
+  readonly machines: StateMachine[];
+  node: Node | undefined;
+  /** One object that the user gives to several groups stays one object for the node. */
+  adapted?: WeakMap<StateMachine, StateMachine>;
+  hasCrashed?: true;
+  ended?(): void;
+}
+
+interface ClusterPorts {
+  readonly random: SeededRandom;
+  readonly network: MemoryNetwork;
+  readonly clientNetwork: MemoryClientNetwork;
+  disk(nodeId: number): MemoryDisk;
+}
+
+export class NodeStarter {
+  readonly #cluster: ClusterPorts;
+  readonly #files: RealFiles;
+  readonly #stores: UserStores;
+  /** The real folder that belongs to a disk, for machines on SQLite. */
+  readonly #folders = new WeakMap<MemoryDisk, string>();
+  readonly #built = new Map<URL | string, Promise<Uint8Array>>();
+
+  constructor(cluster: ClusterPorts, files: RealFiles) {
+    this.#cluster = cluster;
+    this.#files = files;
+    this.#stores = new UserStores(files);
+  }
+
+  /** Closes the stores of processes that have crashed. */
+  async close(): Promise<void> {
+    await this.#stores.closeCrashed();
+  }
+
+  async run(life: Life, image: TestClusterOptions, given: Partial<NodeOptions>): Promise<Node> {
+    const { groupCount, stateMachines = () => [], node: common } = image;
+    const { onMasterChange, onMembershipChange, clients } = image;
+    const { machines, ports, threads = image.threads, ...own } = { machines: image.machines, ...given };
+    const code = machines === undefined ? {} : { machines: await this.#build(machines) };
+    const ofThreads =
+      threads && (await this.#files.hold(importMachines(moduleUrl(threads.module), threads.options)));
+    const storage = !image.discover && { storage: await this.openDisk(life) };
+    const options: Partial<NodeOptions> = {
+      ...(groupCount !== undefined && { groupCount }),
+      development: true,
+      stateMachines: (groupIdx, kind, nth) => {
+        const made = stateMachines(groupIdx, life.nodeId, kind, nth);
+        // The node explains a result that is no array.
+        if (!Array.isArray(made)) return made;
+        const all = [
+          ...made,
+          ...(ofThreads?.(join(this.#folderOf(life.nodeId), `${groupIdx}-${nth}`), kind) ?? []),
+        ];
+        return ports?.files === undefined ? all.map((machine) => this.#adapted(machine, life)) : all;
+      },
+      onMasterChange: (...change) => onMasterChange?.(life.nodeId, ...change),
+      onMembershipChange: (...change) => onMembershipChange?.(life.nodeId, ...change),
+      ports: {
+        ...storage,
+        transport: this.#cluster.network.transport(),
+        clock: life.clock,
+        random: this.#cluster.random.fork(),
+        files: life.files,
+        clients: this.#listenerOf(life),
+        releasedMachine: (groupIdx, _smId, make, nth) => {
+          const machine = inFolder(make, join(this.#folderOf(life.nodeId), `${groupIdx}-${nth}`));
+          life.machines.push(machine);
+          return this.#files.adapt(machine, life);
+        },
+        ...ports,
+      },
+      clients,
+      ...common,
+      ...own,
+      ...code,
+    };
+    return (life.node = await Node.run(options as NodeOptions));
+  }
+
+  openDisk({ nodeId, clock }: Life): Promise<LogStorage> {
+    return MemoryLogStorage.open(this.#cluster.disk(nodeId), {
+      nodeId,
+      clock,
+      random: this.#cluster.random.fork(),
+    });
+  }
+
+  /** The port opens when the node knows its id. */
+  #listenerOf(life: Life): ClientListener {
+    const listener = (): ClientListener => this.#cluster.clientNetwork.listener(life.nodeId);
+    return {
+      get url() {
+        return listener().url;
+      },
+      listen: (accept) => listener().listen(accept),
+      close: () => listener().close(),
+    };
+  }
+
+  /** Lets a machine on bytes keep real files. */
+  #adapted(machine: StateMachine, life: Life): StateMachine {
+    if (REPLICA in Object(machine)) return machine;
+    if (EXAMINER in Object(machine)) return this.#files.adapt(machine, life);
+    const host = { ...life, hasCrashed: () => life.hasCrashed === true, takesTime: false };
+    const adapted = life.adapted?.get(machine) ?? this.#stores.adapt(machine, host);
+    if (adapted !== machine) (life.adapted ??= new WeakMap()).set(machine, adapted);
+    return adapted;
+  }
+
+  /** A module is built once, so a restart does not deploy an edit. */
+  async #build(machines: URL | string | Uint8Array): Promise<Uint8Array> {
+    if (!isModule(machines)) return machines;
+    const built = this.#built.get(machines) ?? this.#files.hold(buildOwnRelease(machines, nodeLoader()));
+    this.#built.set(machines, built);
+    return built;
+  }
+
+  #folderOf(nodeId: number): string {
+    const folder = this.#folders.get(this.#cluster.disk(nodeId)) ?? this.#files.newFolder();
+    this.#folders.set(this.#cluster.disk(nodeId), folder);
+    return folder;
+  }
+}
+
+export const isModule = (machines: URL | string | Uint8Array): machines is URL | string =>
+  !ArrayBuffer.isView(machines);
