@@ -93,7 +93,13 @@ export class Follower {
     if (leader.nodeId === from.nodeId && leader.ballot === ballot) this.#parts.learner.advance();
   }
 
-  follow(nodeId: number, ballot: Ballot): void {
+  follow({ nodeId, storageId }: Speaker, ballot: Ballot): void {
+    const { leader } = this.#state;
+    if (leader.ballot !== ballot || leader.releasedBy !== storageId) leader.releasedBy = '';
+    this.#setLeader(nodeId, ballot);
+  }
+
+  #setLeader(nodeId: number, ballot: Ballot): void {
     const { leader } = this.#state;
     const changed = leader.nodeId !== nodeId || (nodeId !== 0 && leader.ballot !== ballot);
     leader.nodeId = nodeId;
@@ -109,12 +115,15 @@ export class Follower {
 
   /** Stops following any leader. */
   leave(): void {
-    this.follow(0, this.#state.leader.ballot);
+    this.#setLeader(0, this.#state.leader.ballot);
   }
 
-  /** Nobody leads at this ballot any more. */
-  ended(ballot: Ballot): void {
-    if (this.#state.leader.ballot === ballot) this.leave();
+  /** Nobody leads at this ballot any more. `by`: the disk that says so, unless it is this node's. */
+  ended(ballot: Ballot, by = ''): void {
+    const { leader } = this.#state;
+    if (leader.ballot !== ballot) return;
+    this.leave();
+    if (!this.#isOutbid(ballot)) leader.releasedBy = by;
   }
 
   /** The leader that this replica follows, if its node is alive; else 0. */
@@ -128,22 +137,28 @@ export class Follower {
     if (proposer.role === 'dry-run' || (proposer.role !== 'follower' && ballot > proposer.ballot)) {
       this.#parts.stepDown('another node leads at a higher ballot');
     }
-    if (leader.nodeId !== from.nodeId || leader.ballot !== ballot) this.follow(from.nodeId, ballot);
+    if (leader.nodeId !== from.nodeId || leader.ballot !== ballot) this.follow(from, ballot);
     if (lease.passedOver <= ballot) lease.passedOver = 0;
     leader.chosenUpTo = Math.max(leader.chosenUpTo, chosenUpTo);
     this.#parts.learner.advance();
   }
 
   /**
-   * Whether the owner of this ballot may be followed. The promise of this node matters only if it may vote: only voters
-   * can outbid a leader. A late message from a disk that its node no longer has is ignored. Otherwise this node would
-   * follow a node that does not lead, and let nobody else campaign.
+   * Whether the owner of this ballot may be followed. A late message is ignored if its sender has released the ballot, or
+   * if its node no longer has that disk. Otherwise this node would follow a node that does not lead, and let nobody else
+   * campaign. Such messages are common, since a `Release` overtakes the values on the bulk channel.
    */
   #isFollowable(from: Speaker, ballot: Ballot): boolean {
-    const { acceptor, leader, disks } = this.#state;
+    const { leader, disks } = this.#state;
     if (from.nodeId === this.#parts.self.nodeId || ballot < leader.ballot) return false;
     if ((disks.get(from.nodeId) ?? from.storageId) !== from.storageId) return false;
-    return ballot >= acceptor.promised || !this.#parts.voterStatus.mayVote;
+    if (ballot === leader.ballot && from.storageId === leader.releasedBy) return false;
+    return !this.#isOutbid(ballot);
+  }
+
+  /** The promise of this node matters only if it may vote: only voters can outbid a leader. */
+  #isOutbid(ballot: Ballot): boolean {
+    return ballot < this.#state.acceptor.promised && this.#parts.voterStatus.mayVote;
   }
 
   // ---------------------------------------------------------------- bonds

@@ -139,7 +139,7 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
     },
     Release: (from, message) => {
       lease.released(message.ballot, from.storageId);
-      followerRole.ended(message.ballot);
+      followerRole.ended(message.ballot, from.storageId);
       if (lease.isOn) out.send(from.nodeId, { kind: 'ReleaseReply', ballot: message.ballot });
     },
     ReleaseReply: (from, message) => lease.releaseReply(from, message.ballot),
@@ -164,7 +164,7 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
     },
     Transfer: (from, { ballot, chosenUpTo }) => {
       lease.released(ballot, from.storageId);
-      followerRole.ended(ballot);
+      followerRole.ended(ballot, from.storageId);
       learner.hear(from.nodeId, chosenUpTo);
       leaderRole.succeed(ballot, chosenUpTo);
     },

@@ -62,7 +62,7 @@ export class Leader {
     }
     this.#parts.pipeline.lead();
     this.#parts.lease.lead();
-    this.#parts.followerRole.follow(this.#parts.self.nodeId, this.#state.proposer.ballot);
+    this.#parts.followerRole.follow(this.#parts.self, this.#state.proposer.ballot);
   }
 
   isMyReign(message: { readonly ballot: Ballot; readonly proposer: string }): boolean {

@@ -57,6 +57,9 @@ const breaks: Readonly<Record<string, (state: ReplicaState) => void>> = {
     leader(state);
     state.proposer.trailing.owed = [{ instanceId: 1, value: bytes('x') }];
   },
+  L12: (state) => {
+    Object.assign(state.leader, { nodeId: 2, releasedBy: 'f'.repeat(32) });
+  },
 };
 
 describe('the invariants', () => {

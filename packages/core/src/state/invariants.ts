@@ -82,9 +82,14 @@ export const invariants = [
       trailing.owed.length === 0 ||
       (role === 'leader' && trailing.voters.length > 0 && trailing.owed.length <= tuning.windowInstances),
   },
+  {
+    id: 'L12',
+    sentence: 'a leader is not followed at a ballot that it has released',
+    holds: ({ leader }) => leader.nodeId === 0 || leader.releasedBy === '',
+  },
 ] as const satisfies readonly Invariant[];
 
-const [l1, l2, l3, l4, l5, l6, l7, l8, l9, l10, l11] = invariants;
+const [l1, l2, l3, l4, l5, l6, l7, l8, l9, l10, l11, l12] = invariants;
 
 /** Whether all of them hold. This runs in every turn, and V8 inlines only calls that each have a place of their own. */
 const areKept = (state: ReplicaState, options: ReplicaOptions): boolean =>
@@ -98,7 +103,8 @@ const areKept = (state: ReplicaState, options: ReplicaOptions): boolean =>
   l8.holds(state) &&
   l9.holds(state) &&
   l10.holds(state) &&
-  l11.holds(state, options);
+  l11.holds(state, options) &&
+  l12.holds(state);
 
 /** @throws BrokenInvariant, or Error if something was added to `NONE`, which all groups share */
 export const assertInvariants = (state: ReplicaState, options: ReplicaOptions): void => {

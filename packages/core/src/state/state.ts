@@ -87,6 +87,8 @@ export interface LeaderState {
   nodeId: number;
   ballot: Ballot;
   chosenUpTo: number;
+  /** The disk that has said that it no longer leads at `ballot`; '': none. */
+  releasedBy: string;
 }
 
 export interface Promise1 {
@@ -469,7 +471,7 @@ export const restoreState = (options: ReplicaOptions, stored: StoredReplica): Re
     alive: new Set(),
     disks: new Map(),
     differing: new Map(),
-    leader: { nodeId: 0, ballot: 0, chosenUpTo: 0 },
+    leader: { nodeId: 0, ballot: 0, chosenUpTo: 0, releasedBy: '' },
     acceptor: {
       // Rule 4: the promise is at least the ballot of the last change of configuration.
       promised: raised ? ballot : promised,
