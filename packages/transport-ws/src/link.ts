@@ -42,6 +42,8 @@ export interface LinkParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly observer: LinkObserver;
+  /** Carries the payloads of this link while the peer can be reached only there. */
+  readonly fallback?: Link;
 }
 
 /** After 20 doublings, any backoff exceeds every permitted maximum. */
@@ -61,6 +63,8 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
   #upSinceMs = 0;
   #dial: DialAttempt | undefined;
   #dialledMs = 0;
+  /** The connection that the fallback had when the last dial failed. */
+  #reachedOn: Connection | undefined;
   /** The connection that `redial` was last called for, and when something had last arrived on it. */
   #silent: { readonly connection: Connection; readonly heardMs: number } | undefined;
   #retry: Timer | undefined;
@@ -84,6 +88,10 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
 
   get active(): Connection | undefined {
     return this.#active;
+  }
+
+  get usesFallback(): boolean {
+    return !this.#active && this.#reachedOn?.isUp === true;
   }
 
   get state(): LinkState {
@@ -200,6 +208,7 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
     }
     const previous = this.#active;
     this.#active = connection;
+    this.#reachedOn = undefined;
     this.#silent = undefined;
     this.#chunkedBytes = 0;
     this.#retry?.cancel();
@@ -226,9 +235,11 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
   dialFailed(reason: string, refused: boolean, closed?: Closed): void {
     this.#dial = undefined;
     this.#triesOther = !this.#triesOther;
+    this.#reachedOn = this.#parts.fallback?.active;
     this.#parts.observer.onDialFailed(this, reason, refused, closed);
     this.#release();
     if (this.#active || this.#settling || this.#stopped) return;
+    this.#queue.rebound(this.#bounds(this.usesFallback));
     // A single refusal says nothing about the peer's other address, which is dialled next.
     const refusedAgain = refused && this.#state === 'refused';
     this.#state = refused ? 'refused' : 'down';
@@ -359,6 +370,7 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
 
   /** Passes on what the socket accepts now: urgent payloads first, then the queue. */
   readonly #pump = (): void => {
+    if (this.usesFallback) return this.#passTo(this.#parts.fallback as Link);
     const connection = this.#active;
     if (!connection || this.#hold || !this.#hasMore()) return;
     connection.cork();
@@ -368,6 +380,15 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
     if (!connection.writable) connection.onceDrained(this.#pump);
     else this.#pumpLater();
   };
+
+  /** Leaves half of the fallback's queue to votes. The rest waits for the next payload or dial. */
+  #passTo(fallback: Link): void {
+    const bytesMax = this.#parts.tuning.consensusQueueBytesMax / 2;
+    for (let next = this.#queue.peek(); next && fallback.queuedBytes < bytesMax; next = this.#queue.peek()) {
+      this.#queue.shift();
+      fallback.send(next);
+    }
+  }
 
   /** The kernel accepted everything at once, so others get a turn before the rest. */
   #pumpLater(): void {

@@ -54,7 +54,7 @@ export class Peer {
     this.#parts = parts;
     this.#boots = parts.boots;
     this.consensus = new Link({ channel: 'consensus', ...parts });
-    this.bulk = new Link({ channel: 'bulk', ...parts });
+    this.bulk = new Link({ channel: 'bulk', fallback: this.consensus, ...parts });
   }
 
   /** The addresses by whose hosts a certificate may name this peer. */

@@ -558,6 +558,11 @@ export class WebSocketTransport implements Transport {
       },
       onDropped: (link, count, why) => this.#count('dropped', { channel: link.channel, why }, count),
       onDialFailed: (link, reason, refused, closed) => {
+        if (link.usesFallback)
+          this.#complain(
+            `cannot open a second connection to node ${link.peerId}, so large messages share the first`,
+            { nodeId: link.peerId, reason },
+          );
         if (!refused) return;
         // If there was no handshake, this side did not accept the peer's certificate or address.
         const bySelf = closed?.byPeer !== true;

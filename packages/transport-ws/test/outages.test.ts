@@ -131,3 +131,15 @@ test('a second process is refused, and does not end the slow bulk connection of 
   expect(second.transport.peers()[0]?.reason).toContain('two processes use this id');
   expect([isUp(from, 1), to.log.ups.length, to.metrics.get('closed_total')]).toEqual([true, 1, 0]);
 });
+
+test('bulk payloads use the consensus connection for as long as they can get no other', async () => {
+  const { from, to, relay } = await relayed(1, 2, { redialAfterMs: hour });
+  relay.refuseBulk(true);
+  await exchange(from, to, 'shared');
+  relay.refuseBulk(false);
+  relay.hold('consensus');
+  await eventually(() => {
+    from.transport.send(2, 'bulk', Buffer.from('apart'));
+    return to.log.texts().includes('apart');
+  }, 'a new bulk connection');
+});

@@ -8,6 +8,7 @@ export class Relay {
   accepted = 0;
   /** While set, new connections are silent from their start. */
   isCut = false;
+  #refusesBulk = false;
   readonly #server = createServer((socket) => this.#accept(socket));
   readonly #port: number;
   readonly #pairs: { readonly near: Socket; readonly far: Socket; isBulk: boolean; isHeld: boolean }[] = [];
@@ -44,6 +45,13 @@ export class Relay {
     }
   }
 
+  /** While set, it ends the bulk connections, and lets no new one through. */
+  refuseBulk(refuses: boolean): void {
+    this.#refusesBulk = refuses;
+    for (const { near, far, isBulk } of this.#pairs)
+      if (refuses && isBulk) for (const socket of [near, far]) socket.destroy();
+  }
+
   close(): void {
     this.#server.close();
     for (const { near, far } of this.#pairs) for (const socket of [near, far]) socket.destroy();
@@ -56,6 +64,7 @@ export class Relay {
     const pair = { near, far, isBulk: false, isHeld: this.isCut };
     this.#pairs.push(pair);
     far.on('data', (bytes: Buffer) => (pair.isBulk ||= bytes.includes('"channel":"bulk"')));
+    far.on('data', () => this.#refusesBulk && this.refuseBulk(true));
     if (!pair.isHeld) near.pipe(far).pipe(near);
   }
 }
