@@ -32,14 +32,8 @@ export const MATCHED_LOG_LINES = {
 
 export { isTooLate, lacksByteHandles, tooLate, Withdrawn } from './errors.ts';
 export { LoadShedder, type Waiter } from './queues/load-shedder.ts';
-export {
-  FEW_CALLS,
-  GROWTH_MAX,
-  INITIAL_WINDOW,
-  KEPT_DELAYS,
-  Throttle,
-  type Passage,
-} from './queues/throttle.ts';
+export { FEW_CALLS, GROWTH_MAX, INITIAL_WINDOW, KEPT_DELAYS, Throttle } from './queues/throttle.ts';
+export type { Passage } from './queues/service-time.ts';
 export { unquotedVariables } from './text.ts';
 export { copyOf } from './util/copy.ts';
 export { formatDate, parseDate } from './dates.ts';

@@ -8,6 +8,7 @@
  */
 
 import { LoadShedder, type Waiter } from './load-shedder.ts';
+import { ServiceTime, type Passage } from './service-time.ts';
 
 /** How many calls a stage may have before anything is known about them. */
 export const INITIAL_WINDOW = 64;
@@ -24,17 +25,11 @@ const ASSUMED_PATIENCE_MS = 1_000;
 /** For how long a refusal shows that the stage has a queue. A longer route goes unnoticed for this time. */
 const AFTER_REFUSAL_MS = 2_000;
 
-/** The way of one call through the stage. */
-export interface Passage {
-  readonly enteredMs: number;
-  /** How many calls the stage had with this one. */
-  readonly count: number;
-}
-
 export class Throttle extends LoadShedder {
   #limit = INITIAL_WINDOW;
   #keptUntilMs = -Infinity;
   #fixedMs = 0;
+  readonly #service = new ServiceTime();
   #refusedMs = -Infinity;
 
   limit(nowMs: number): number {
@@ -47,7 +42,8 @@ export class Throttle extends LoadShedder {
   }
 
   /** The stage has finished a call, whether or not its caller still waits. */
-  answered(call: Waiter, { enteredMs, count }: Passage, nowMs: number): void {
+  answered(call: Waiter, passage: Passage, nowMs: number): void {
+    const { enteredMs, count } = passage;
     // After a refusal, even a lone call waits behind other callers. If that wait counted as fixed, overload would raise the limit.
     const hasQueue = this.#fixedMs > 0 && nowMs - this.#refusedMs < AFTER_REFUSAL_MS;
     const isFixed = !hasQueue && (count <= FEW_CALLS || !this.isMoving(call, nowMs));
@@ -59,14 +55,20 @@ export class Throttle extends LoadShedder {
     );
     const { delayMs, stands } = this;
     this.#fixedMs = isFixed ? delayMs : Math.min(delayMs, this.#fixedMs);
-    const queueMs = stands ? this.queueTargetMs(call) : 4 * this.backlogMs;
-    const targetMs = this.#fixedMs + Math.max(this.#fixedMs, queueMs);
+    this.#service.answered(passage, delayMs, delayMs > this.#targetMs(call));
+    const targetMs = this.#targetMs(call);
     const growth = Math.min(stands ? 2 : GROWTH_MAX, targetMs / delayMs);
     // The root lets a newcomer win its share from those that fill the stage already.
     const limit = Math.ceil(count * growth + Math.sqrt(count));
     if (growth >= 1 && limit < this.limit(nowMs)) return;
     this.#limit = limit;
     this.#keptUntilMs = nowMs + KEPT_DELAYS * Math.max(targetMs, delayMs);
+  }
+
+  /** The delay up to which the limit grows. Under overload, a call that has bypassed the queue must not excuse it. */
+  #targetMs(call: Waiter): number {
+    const fixedMs = this.stands ? this.#fixedMs : Math.max(this.#fixedMs, this.#service.ms);
+    return fixedMs + Math.max(fixedMs, this.stands ? this.queueTargetMs(call) : 4 * this.backlogMs);
   }
 
   /** The stage has refused a call for its wait. That proves a queue, so the limit is halved, as TCP's window is after a loss. */

@@ -1,0 +1,32 @@
+/** Queries that only wait for another service do not queue, so none of them is refused. In virtual time. */
+
+import { afterEach, expect, test } from '@jest/globals';
+import { TestCluster } from '@gaios/testkit/cluster';
+import { StateMachine } from '../src/index.ts';
+
+let cluster: TestCluster;
+afterEach(() => cluster.close());
+
+class Search extends StateMachine {
+  smId = 1;
+  execute() {}
+  query(ms) {
+    return new Promise((resolve) => cluster.clock.setTimer(ms, resolve));
+  }
+}
+
+test.each([
+  ['every tenth is quick', 2_500, (count) => (count % 10 === 5 ? 2 : 1_500)],
+  ['a single one is quick', 4_000, (count) => (count === 300 ? 2 : 1_500)],
+  ['they become slower and slower', 10_000, (count) => 10 + 1.6 * count],
+])('a hundred slow queries a second succeed if %s', async (_, timeoutMs, costOf) => {
+  cluster = await TestCluster.start({ voters: 1, stateMachines: () => [new Search()] });
+  const [calls, failures] = [[], []];
+  for (let count = 0; count < 2_000; count++) {
+    const call = cluster.node(1).read(0, 1, costOf(count), { timeoutMs });
+    calls.push(call.catch(({ code }) => failures.push(code)));
+    if (count % 4 === 3) await cluster.advance(40);
+  }
+  await cluster.complete(Promise.all(calls));
+  expect(failures).toHaveLength(0);
+});
