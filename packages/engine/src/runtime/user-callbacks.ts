@@ -20,9 +20,14 @@ export const userCallbacks = (
   groupAt: GroupAt,
 ): UserCallbacks => {
   // A master's program asks the node before it acts. The others tell what a program may need as soon as `Node.run` resolves.
-  const onMaster = new Callback('onMasterChange', options.onMasterChange, telemetry, 'held');
-  const onMembership = new Callback('onMembershipChange', options.onMembershipChange, telemetry, 'tried');
-  const onGroup = new Callback('onGroupChange', options.onGroupChange, telemetry, 'tried');
+  const onMaster = new Callback('onMasterChange', options.onMasterChange?.bind(options), telemetry, 'held');
+  const onMembership = new Callback(
+    'onMembershipChange',
+    options.onMembershipChange?.bind(options),
+    telemetry,
+    'tried',
+  );
+  const onGroup = new Callback('onGroupChange', options.onGroupChange?.bind(options), telemetry, 'tried');
   const callbacks = [onGroup, onMembership, onMaster];
   const masters = new ReportedVersions(groupAt);
   const memberships = new ReportedVersions(groupAt);
