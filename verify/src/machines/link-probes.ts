@@ -41,7 +41,44 @@ const expectLeaderUnderLoad = (what: string, stays: boolean, impair: Impair): Pr
     expectEqual(what, cluster.leaderOf(0)?.nodeId === first, stays);
   });
 
+/** Whether node 1, which has the highest priority, still leads after its values have been late for five seconds. */
+const preferredLeader = (): Promise<void> =>
+  onCluster({ stateMachines: () => [new Sink()] }, async (cluster) => {
+    for (const nodeId of [2, 3]) {
+      await cluster.complete(cluster.stop(nodeId));
+      await cluster.complete(cluster.boot(nodeId, { masterPriority: 0 }));
+      await cluster.advance(3_000);
+    }
+    for (const delayMs of [400, 1]) {
+      for (const other of [2, 3]) cluster.network.setLink(1, other, { delayMs: [delayMs, delayMs] });
+      for (let count = 0; count < 50; count++) {
+        cluster
+          .node(2)
+          .propose(0, new Uint8Array(10_000), 1)
+          .catch(() => {});
+        await cluster.advance(100);
+        expectEqual('the leader', cluster.leaderOf(0)?.nodeId, 1);
+      }
+    }
+  });
+
 export const linkProbes = {
+  preferredLeader,
+
+  /** The leader gets no large value, so it has none to send. */
+  leaderWithoutBulk: () =>
+    onCluster({ stateMachines: () => [new Sink()] }, async (cluster) => {
+      await cluster.advance(500);
+      const leader = cluster.leaderOf(0)?.nodeId ?? 0;
+      cluster.network.filter = ({ from, to, channel }) =>
+        channel !== 'bulk' || (from !== leader && to !== leader);
+      const call = cluster
+        .node((leader % 3) + 1)
+        .propose(0, new Uint8Array(300_000), 1, { timeoutMs: 15_000 });
+      const [end] = await cluster.complete(Promise.allSettled([call]));
+      expectEqual('a write at a follower', end.status, 'fulfilled');
+    }),
+
   lateLeader: () =>
     expectLeaderUnderLoad(
       'a leader whose values have become late stays',

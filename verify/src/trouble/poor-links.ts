@@ -11,6 +11,7 @@ export const linkFaults = [
   ...OF_THE_LEADER,
   'all ports throttled',
   'own values',
+  'mostly own values',
   'wrong MTU of a follower',
 ] as const;
 
@@ -71,7 +72,7 @@ export const poorLinks = async (run: TroubleRun, given: Partial<PoorLinks> = {})
   await cluster.advance(10 * electionTimeoutMs);
 
   const checker = run.watch();
-  const writer = cluster.node(fault === 'own values' ? 1 : 2);
+  const writer = cluster.node(fault.endsWith('own values') ? 1 : 2);
   const calls: Promise<unknown>[] = [];
   const write = (bytes: number): Promise<unknown> => {
     const call = writer.propose(calls.length % groups, Buffer.alloc(bytes, `${calls.length}`), 1, PATIENT);
@@ -95,6 +96,8 @@ export const poorLinks = async (run: TroubleRun, given: Partial<PoorLinks> = {})
   let isNamed = false;
   while (run.nowMs < endMs) {
     void write(loses === undefined ? plan.valueBytes : 100);
+    if (fault === 'mostly own values')
+      calls.push(cluster.node(2).propose(0, Buffer.from(`${calls.length}`), 1, PATIENT));
     await cluster.advance(everyMs);
     isNamed ||= [leader, writer].some((node) => node.status().notices.some((line) => named.test(line)));
   }

@@ -174,6 +174,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
       driver,
       gate: shared.proposalGate,
       budget: shared.budgets.proposals,
+      valueSources: shared.valueSources,
       limits: tuning,
       deadlines,
       telemetry,

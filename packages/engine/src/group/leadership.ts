@@ -289,6 +289,7 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
       quorumSystem(configuration).isQuorum(new Set(nodeIds)) &&
       (this.#needs(poor) || this.#votersAmong(stuck).every((nodeId) => reached.includes(nodeId)));
     if (!isBetter || this.peerLags(first)) return;
+    if (peers.mayPass && this.#priorityOf(first) < this.#priorityOf(this.#shared.self.nodeId)) return;
     const facts = { groupIdx: this.groupIdx, peers: poor };
     this.#shared.telemetry.log(
       'warn',

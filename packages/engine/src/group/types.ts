@@ -21,6 +21,7 @@ import type { Tuning } from '../api/tuning.ts';
 import type { HashTurns } from '../util/hash-turns.ts';
 import type { TypedMachines } from '../audits/types.ts';
 import type { PeerSender } from '../peers/peer-sender.ts';
+import type { ValueSources } from '../peers/value-sources.ts';
 import type { ProposalGate } from '../requests/proposal-gate.ts';
 import type { SlowProposals } from '../requests/slow-proposals.ts';
 
@@ -57,6 +58,7 @@ export interface GroupShared extends NodeContext {
   readonly driver: Driver;
   readonly coalescing: Coalescing;
   readonly proposalGate: ProposalGate;
+  readonly valueSources: ValueSources;
   readonly budgets: Budgets;
   /** Times the proposals. It is undefined if there is neither a logger nor metrics. */
   readonly slowProposals: SlowProposals | undefined;

@@ -26,11 +26,6 @@ export class ClientUrls implements Due {
     this.#sender = sender;
   }
 
-  /** Whether this node has a port for clients. */
-  get servesClients(): boolean {
-    return this.#urls.has(this.#node.nodeId);
-  }
-
   announce(url: string): void {
     this.heard(this.#node.nodeId, url);
     this.onDue();

@@ -10,7 +10,7 @@
 import { encodePayload, type PeerPayload } from '@gaios/proto';
 import type { NodeContext } from '../context/node-context.ts';
 import type { Links, PoorLink } from '../links/links.ts';
-import type { ClientUrls } from './client-urls.ts';
+import type { ValueSources } from './value-sources.ts';
 import type { PeerLiveness } from './liveness.ts';
 import type { Due } from '../util/deadlines.ts';
 
@@ -20,6 +20,8 @@ type ProbeMessage = Extract<PeerPayload, { kind: 'probe' }>['message'];
 export interface PoorPeers {
   readonly poor: readonly number[];
   readonly stuck: readonly number[];
+  /** The links only delay values, and have not done so for long. A burst or a detour may be the cause. */
+  readonly mayPass: boolean;
 }
 
 /** A group that this node leads. */
@@ -31,7 +33,7 @@ export interface Judged {
 }
 
 export interface ComparedPeers {
-  readonly clientUrls: Pick<ClientUrls, 'servesClients'>;
+  readonly valueSources: ValueSources;
   readonly liveness: Pick<PeerLiveness, 'roundTrips' | 'loss'>;
 }
 
@@ -39,6 +41,8 @@ export interface ComparedPeers {
 const FASTER = 1.5;
 /** For this many election timeouts, a voter answers a leader from its last probes, and starts no new ones. */
 const PROBE_TIMEOUTS = 15;
+/** After this many election timeouts, a delay is not expected to pass. A longer route has stopped counting as one by then. */
+const LASTING_TIMEOUTS = 12;
 
 export class LinkComparison implements Due {
   dueMs = Infinity;
@@ -49,7 +53,6 @@ export class LinkComparison implements Due {
   readonly #led: () => readonly Judged[];
   /** For each leader that has asked: the peers to which a probe has passed. */
   readonly #results = new Map<number, { readonly nodeIds: number[]; readonly untilMs: number }>();
-  #forwardedMs = -Infinity;
 
   constructor(node: NodeContext, links: Links, peers: ComparedPeers, led: () => readonly Judged[]) {
     this.#node = node;
@@ -61,11 +64,6 @@ export class LinkComparison implements Due {
   /** A link of this node has become poor. */
   watch(): void {
     this.#node.deadlines.set(this, this.#node.clock.monotonicMs());
-  }
-
-  /** A peer has forwarded a call to this node. */
-  forwarded(): void {
-    this.#forwardedMs = this.#node.clock.monotonicMs();
   }
 
   received(from: number, message: ProbeMessage): void {
@@ -80,13 +78,17 @@ export class LinkComparison implements Due {
   steadyLinks(from: number, nodeIds: readonly number[]): void {
     const { lossy } = this.#peers.liveness.loss;
     if (!lossy.includes(from)) return;
-    for (const group of this.#led()) group.outreachedBy([from, ...nodeIds], { poor: lossy, stuck: [] });
+    for (const group of this.#led())
+      group.outreachedBy([from, ...nodeIds], { poor: lossy, stuck: [], mayPass: false });
   }
 
   /** The peers behind these links, and those behind lossy links. One fault can make some links stuck, and others lossy. */
   #peersOf(links: readonly PoorLink[]): PoorPeers {
     const poor = [...new Set([...links.map(({ nodeId }) => nodeId), ...this.#peers.liveness.loss.lossy])];
-    return { poor, stuck: links.flatMap(({ nodeId, isStuck }) => (isStuck ? nodeId : [])) };
+    const { clock, options } = this.#node;
+    const recentMs = clock.monotonicMs() - LASTING_TIMEOUTS * options.tuning.electionTimeoutMs;
+    const mayPass = links.every(({ isStuck, sinceMs }) => !isStuck && sinceMs > recentMs);
+    return { poor, stuck: links.flatMap(({ nodeId, isStuck }) => (isStuck ? nodeId : [])), mayPass };
   }
 
   /** Asks once in an election timeout while a link is poor, so a lost question or answer only costs time. */
@@ -98,17 +100,18 @@ export class LinkComparison implements Due {
     const nodeIds = [...new Set(this.#led().flatMap((group) => group.rivals(peers)))];
     const bytesPerSecond = Math.ceil(1000 * Math.max(0, ...poor.map((link) => link.nodeBytesPerMs)));
     for (const to of nodeIds) this.#send(to, { kind: 'AskForProbe', bytesPerSecond, nodeIds });
+    // A leader that gets no values sends none, and would not notice that its side of the link is stuck, too.
+    if (nodeIds.length === 0)
+      for (const to of peers.stuck)
+        this.#send(to, { kind: 'AskForProbe', bytesPerSecond: 0, nodeIds: [this.#node.nodeId] });
   }
 
-  /**
-   * The poor links that another leader would avoid. The values of this node's own program must cross its links whoever leads,
-   * and another leader would only have them sent again. Clients and the callers on other nodes follow the leader.
-   */
+  /** The poor links that another leader would avoid. */
   get #poor(): PoorLink[] {
     const { electionTimeoutMs } = this.#node.options.tuning;
     return this.#links.poor.filter(
       ({ isStuck, sinceMs }) =>
-        isStuck || this.#peers.clientUrls.servesClients || this.#forwardedMs > sinceMs - electionTimeoutMs,
+        isStuck || this.#peers.valueSources.favoursAnotherLeader(sinceMs - electionTimeoutMs),
     );
   }
 

@@ -7,6 +7,7 @@ import type { Links } from '../links/links.ts';
 import { AddressBook } from './address-book.ts';
 import { Admission, type AdmissionHost } from './admission.ts';
 import { ClientUrls } from './client-urls.ts';
+import { ValueSources } from './value-sources.ts';
 import { ClusterIdentity } from '../identity/cluster-identity.ts';
 import { FirstDials } from '../identity/first-dials.ts';
 import { Handshakes, type HandshakesHost } from '../identity/handshakes.ts';
@@ -45,6 +46,7 @@ export class Peers {
   readonly liveness: PeerLiveness;
   readonly leaseClock: LeaseClock;
   readonly clientUrls: ClientUrls;
+  readonly valueSources: ValueSources;
   readonly cluster: ClusterIdentity;
   readonly record: NodeRecordKeeper;
   readonly rollbackDetector: RollbackDetector;
@@ -112,6 +114,7 @@ export class Peers {
     );
     this.#addressBook = new AddressBook(node, () => this.#changed());
     this.#admission = new Admission(node, this.#addressBook, host, () => this.#changed());
+    this.valueSources = new ValueSources(node.options.tuning.electionTimeoutMs);
     this.clientUrls = new ClientUrls(node, this.liveness, this.sender);
     this.#firstDials = new FirstDials(node, (peer) => this.liveness.connected(peer));
     this.#handshakes = new Handshakes(node, {

@@ -8,6 +8,7 @@ import type { ProposalRequest } from '@gaios/core';
 import type { EngineEvents, ProposeOptions } from '../api/types.ts';
 import { ByteBudget } from '../util/byte-budget.ts';
 import { Deadlines } from '../util/deadlines.ts';
+import { ValueSources } from '../peers/value-sources.ts';
 import { ProposalGate } from './proposal-gate.ts';
 import { Proposals } from './proposals.ts';
 import { Telemetry } from '../api/telemetry.ts';
@@ -66,6 +67,7 @@ beforeEach(() => {
   proposals = new Proposals({
     gate: new ProposalGate({ clock, deadlines, tuning: { announceDelayMs: 5 } }),
     budget: new ByteBudget(1e6),
+    valueSources: new ValueSources(1_000),
     group,
     replica,
     driver,

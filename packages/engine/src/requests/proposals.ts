@@ -23,6 +23,7 @@ import { withoutEnded } from '../util/lists.ts';
 import type { Skip, WaitingProposals } from '../execution/types.ts';
 import type { Driver } from '../driver/driver.ts';
 import type { GuardedReplica } from '../driver/guarded-replica.ts';
+import type { ValueSources } from '../peers/value-sources.ts';
 import type { GroupView } from './group-view.ts';
 import type { WhyNoLeader } from './no-leader.ts';
 import { Line, type InLine, type Lane } from './line.ts';
@@ -53,6 +54,7 @@ export interface ProposalsParts {
   readonly driver: Pick<Driver, 'begin' | 'nowMs'>;
   readonly gate: ProposalGate;
   readonly budget: ByteBudget;
+  readonly valueSources: Pick<ValueSources, 'add' | 'overloaded'>;
   readonly limits: ProposalLimits;
   readonly deadlines: Deadlines;
   readonly telemetry: Telemetry;
@@ -507,7 +509,9 @@ export class Proposals implements Due, WaitingProposals {
   }
 
   #admit(pending: PendingProposal): void {
-    const { gate, limits, deadlines } = this.#parts;
+    const { gate, limits, deadlines, driver, valueSources } = this.#parts;
+    valueSources.add(pending.bytes, pending.lane.isRemote === true, driver.nowMs);
+    if (this.#window.shedder.stands) valueSources.overloaded(driver.nowMs);
     if (this.heapIndex < 0 || pending.dueMs < this.dueMs) deadlines.set(this, pending.dueMs);
     this.#count++;
     this.#bytes += pending.bytes;

@@ -81,6 +81,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
       driver,
       coalescing,
       proposalGate,
+      valueSources: peers.valueSources,
       budgets: budgetsOf(node, components.links),
       slowProposals,
       liveness: peers.liveness,

@@ -10,6 +10,7 @@ import type { Group } from '../group/group.ts';
 import { stoppedAnswer } from '../group/sender.ts';
 import { reasonOf } from '../util/errors.ts';
 import type { Components } from './components.ts';
+import { valueBytes } from '../links/values.ts';
 import type { FlowMessage } from '../links/messages.ts';
 
 export class Inbound {
@@ -51,7 +52,6 @@ export class Inbound {
     if (decoded.kind === 'forward') {
       const { kind, id } = decoded.message;
       if (kind === 'ForwardedAnswer') this.#components.links.answered(from.nodeId, id);
-      else this.#components.linkComparison.forwarded();
       return this.#components.services.received(from.nodeId, decoded.message);
     }
     if (decoded.kind === 'clients')
@@ -88,7 +88,12 @@ export class Inbound {
   single(from: Identity, groupMessage: GroupMessage): void {
     const { groupIdx, life = 0, gid, message } = groupMessage;
     if (message.kind === 'SendNewValueReply') this.#components.links.at(from.nodeId)?.refused(groupMessage);
-    if (message.kind === 'SendNewValue') this.#components.linkComparison.forwarded();
+    if (message.kind === 'SendNewValue')
+      this.#components.peers.valueSources.add(
+        valueBytes(message),
+        true,
+        this.#components.node.clock.monotonicMs(),
+      );
     const group = this.#components.groups.at(groupIdx);
     const asksForPromise = message.kind === 'PrepareDryRun' || message.kind === 'Prepare';
     if (asksForPromise && group?.leadership.abstains === true && this.#components.links.isPoor(from.nodeId))

@@ -134,8 +134,8 @@ export const linkBugs = {
     { fault: 'throttled port' },
     'a leader that cannot send its values keeps the lead, although the other voters could send them',
     comparison,
-    'this.#forwardedMs > sinceMs - electionTimeoutMs',
-    'this.#forwardedMs < sinceMs - electionTimeoutMs - Infinity',
+    'favoursAnotherLeader(sinceMs - electionTimeoutMs)',
+    'favoursAnotherLeader(Infinity)',
   ),
   'equal-ports-move-the-lead': byPoorLinks(
     { fault: 'all ports throttled' },
@@ -150,6 +150,35 @@ export const linkBugs = {
     comparison,
     'isStuck || this.#peers',
     '!isStuck || this.#peers',
+  ),
+  'few-remote-calls-move-the-lead': byPoorLinks(
+    { fault: 'mostly own values' },
+    'a leader gives up during an import of its own program, because another node makes small calls',
+    engine('peers/value-sources'),
+    'this.#balance > 0',
+    'this.#balance !== 0',
+  ),
+  'short-delay-moves-the-preferred-leader': bug(
+    'trouble',
+    'a few seconds of latency move the lead to a node with a lower priority',
+    probe('preferredLeader'),
+    { file: comparison, find: 'const LASTING_TIMEOUTS = 12;', replace: 'const LASTING_TIMEOUTS = 0;' },
+  ),
+  'idle-leader-misses-its-stuck-links': bug(
+    'trouble',
+    'a leader that no large value reaches keeps the lead',
+    probe('leaderWithoutBulk'),
+    { file: comparison, find: 'if (nodeIds.length === 0)', replace: 'if (nodeIds.length < 0)' },
+  ),
+  'released-ballot-followed-again': bug(
+    'trouble',
+    'a late Accept makes a node follow a leader that has given up',
+    { by: 'model', scenario: 'rivals' },
+    {
+      file: core('follower'),
+      find: 'if (ballot === leader.ballot && from.storageId === leader.releasedBy) return false;',
+      replace: '',
+    },
   ),
   'queue-in-the-network-goes-unseen': bug(
     'trouble',
