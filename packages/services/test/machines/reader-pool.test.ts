@@ -4,6 +4,7 @@ import { expect, test } from '@jest/globals';
 import { VirtualClock } from '../../../testkit/src/ports/virtual-clock.ts';
 import { READER_IDLE_MS, ReaderPool, WAITING_JOBS_MAX } from '../../src/machines/views/reader-pool.ts';
 import { QUICK_RUNS, SLOW_VIEW_MS, SlowViews } from '../../src/machines/views/slow-views.ts';
+import { WorkMeter } from '../../src/machines/views/work-meter.ts';
 
 const newFile = () => {
   const file = {
@@ -131,6 +132,28 @@ test('close ends all jobs, and resolves when all readers have died', async () =>
   expect([isClosed, readers.length, clock.nextMs()]).toEqual([true, 2, undefined]);
 });
 
+const [working, paused] = [true, false].map((has) => ({ hasWorked: () => has }));
+
+test('pauses of the process move no view to a reader, but two long runs in a row do', () => {
+  const slow = new SlowViews();
+  const moves = [900, 1, 900, 1, 900, 900].map((ms) => slow.ranOnNode(Map, 'a', ms, paused));
+  expect(moves).toEqual([false, false, false, false, false, true]);
+});
+
+test('the meter tells work from a pause', () => {
+  const meter = new WorkMeter();
+  const isWork = () => {
+    meter.begin();
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, SLOW_VIEW_MS);
+    return meter.hasWorked(SLOW_VIEW_MS / 2);
+  };
+  // Another thread may be at work meanwhile.
+  expect(Array.from({ length: 20 }).every(isWork)).toBe(false);
+  const before = process.cpuUsage();
+  while (!meter.hasWorked(SLOW_VIEW_MS) && process.cpuUsage(before).user < 2e6);
+  expect(meter.hasWorked(SLOW_VIEW_MS)).toBe(true);
+});
+
 test('a slow view comes back after many quick runs in a row, and needs more of them the next time', () => {
   const slow = new SlowViews();
   const quickRuns = (): number => {
@@ -138,11 +161,11 @@ test('a slow view comes back after many quick runs in a row, and needs more of t
     for (; slow.has(Map, 'a'); runs++) slow.ranInReader(Map, 'a', runs === 5 ? Infinity : 1);
     return runs;
   };
-  expect(slow.ranOnNode(Map, 'a', SLOW_VIEW_MS - 1)).toBe(false);
-  expect(slow.ranOnNode(Map, 'a', SLOW_VIEW_MS)).toBe(true);
+  expect(slow.ranOnNode(Map, 'a', SLOW_VIEW_MS - 1, working)).toBe(false);
+  expect(slow.ranOnNode(Map, 'a', SLOW_VIEW_MS, working)).toBe(true);
   expect([slow.has(Map, 'b'), slow.has(Set, 'a')]).toEqual([false, false]);
   expect(quickRuns()).toBe(6 + QUICK_RUNS);
-  slow.ranOnNode(Map, 'a', SLOW_VIEW_MS);
+  slow.ranOnNode(Map, 'a', SLOW_VIEW_MS, working);
   expect(quickRuns()).toBe(6 + 10 * QUICK_RUNS);
 });
 

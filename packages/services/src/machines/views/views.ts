@@ -7,6 +7,7 @@ import type { Definition, ViewQuery } from '@gaios/machine';
 import { sharedFileOf, type SharedFile } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { Lane, TimeLeft } from '@gaios/engine/internal';
+import { WorkMeter } from './work-meter.ts';
 import type { MachinesContext } from '../context.ts';
 import type { HandlerTimes } from '../load/handler-times.ts';
 import type { LocalMachine } from '../local-machine.ts';
@@ -42,6 +43,7 @@ export class Views {
   readonly #context: MachinesContext;
   readonly #pool: ReaderPool | undefined;
   readonly #slow = new SlowViews();
+  readonly #meter = new WorkMeter();
   #hasWarned = false;
 
   constructor(context: MachinesContext) {
@@ -95,7 +97,7 @@ export class Views {
     if (this.#unansweredAttemptsOf(call) > 0) return undefined;
     if (this.#context.isRealTime === true && definition.release !== undefined && machine.replica.hasFiles) {
       if (this.#pool === undefined) this.#warnOfBundle();
-      else machine.times.onEnded = (ms) => this.#ranOnNode(call, ms);
+      else this.#measure(call);
     }
     try {
       return call.now?.(call.query);
@@ -159,8 +161,14 @@ export class Views {
     throw failed(call, what, 'TIME_LIMIT');
   }
 
+  /** The view is about to run on the node. */
+  #measure(call: ViewCall): void {
+    this.#meter.begin();
+    call.machine.times.onEnded = (ms) => this.#ranOnNode(call, ms);
+  }
+
   #ranOnNode(call: ViewCall, ms: number): void {
-    if (!this.#slow.ranOnNode(classOf(call.definition), call.query.name, ms)) return;
+    if (!this.#slow.ranOnNode(classOf(call.definition), call.query.name, ms, this.#meter)) return;
     const fields = { durationMs: Math.round(ms), ...call.machine.facts };
     this.#context.telemetry.log('info', `${nameOf(call)} runs in a reader from now on`, fields);
   }
@@ -170,7 +178,7 @@ export class Views {
     const answered = await readAround(call, (handler) => {
       // Another call of it may have turned out slow while this one waited for its read index.
       if ((isPassedOn ||= this.#needsReader(call))) return undefined;
-      call.machine.times.onEnded = (ms) => this.#ranOnNode(call, ms);
+      this.#measure(call);
       return handler();
     });
     return isPassedOn ? this.#inReader(call, pool) : answered;
