@@ -246,10 +246,20 @@ export class RemoteService implements MachineService, ConnectionListener {
     const route = this.#routeOf(attempt.request.groupIdx);
     if (route.parked !== undefined && isOrdinaryCommand(attempt)) return void route.parked.push(attempt);
     const isNearby = attempt.request.kind === 'view' && attempt.request.nearby !== undefined;
-    const connection =
-      (isNearby ? this.#nearest(route) : undefined) ?? (route.connection ??= this.#choose(route));
+    const nearest = isNearby ? this.#nearest(route) : undefined;
+    if (nearest !== undefined) this.#avoidAfterTimeout(attempt, route, nearest);
+    const connection = nearest ?? (route.connection ??= this.#choose(route));
     if (connection !== undefined) return connection.send(attempt);
     if (this.#waiting.push(attempt) === 1) this.#pool.dialSome();
+  }
+
+  /** Any timeout counts here, however short, since it harms nobody to read from another replica for a while. */
+  #avoidAfterTimeout({ promise }: Attempt, { failedMs }: GroupRoute, connection: Connection): void {
+    promise.catch(({ code, cause }: GaiosError) => {
+      // The second is the reason that `AbortSignal.timeout` gives.
+      if (code === 'TIMEOUT' || (cause as Error | undefined)?.name === 'TimeoutError')
+        failedMs.set(connection, this.#clock.monotonicMs());
+    });
   }
 
   #routeOf(groupIdx: number): GroupRoute {

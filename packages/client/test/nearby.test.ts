@@ -5,7 +5,7 @@ import { decodeClientFrame } from '@gaios/proto/client';
 import { SeededRandom } from '@gaios/testkit';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { Seen } from '../../machine/src/handle/seen.ts';
-import { session, StrictMachine } from '../../node/src/index.ts';
+import { session, StateMachine, StrictMachine } from '../../node/src/index.ts';
 import { bounded, connect } from '../src/index.ts';
 
 class Counter extends StrictMachine {
@@ -166,3 +166,32 @@ test('a replica whose machine lags passes on the reads that would wait for it', 
   expect(await read(bounded(100))).toBe(50);
   expect(await read('local')).toBe(50);
 });
+
+const timeoutSignal = (ms) => {
+  const own = new AbortController();
+  cluster.clock.setTimer(ms, () => own.abort(new DOMException('too late', 'TimeoutError')));
+  return own.signal;
+};
+
+test.each([
+  ['timeout', () => ({ timeoutMs: 300 })],
+  ['signal', () => ({ signal: timeoutSignal(300) })],
+])(
+  'after the %s of a read at a replica whose store hangs, the next read goes to another',
+  async (_, limit) => {
+    const storeOf = (nodeId) =>
+      new (class extends StateMachine {
+        smId = 2;
+        execute([hanging]) {
+          return new Promise((resolve) => cluster.clock.setTimer(hanging === nodeId ? 3_000 : 0, resolve));
+        }
+      })();
+    const { leader, near, counter } = await start({
+      stateMachines: (_group, nodeId) => [new Counter(), storeOf(nodeId)],
+    });
+    await cluster.complete(leader.propose(0, Uint8Array.of(near), 2));
+    await cluster.advance(200);
+    const read = () => cluster.complete(counter.count({ ...LOCAL, ...limit() }).catch(() => 'failed'));
+    expect([await read(), await read()]).toEqual(['failed', 1]);
+  },
+);
