@@ -2,15 +2,15 @@
 
 import { describe, expect, test } from '@jest/globals';
 import { compare } from '../src/worlds/compare.ts';
-import { drawWorld } from '../src/worlds/draw.ts';
+import { drawWorld, PROGRAMS_FROM } from '../src/worlds/draw.ts';
 import { Journal } from '../src/worlds/journal.ts';
 
 describe('drawing', () => {
-  const worlds = Array.from({ length: 300 }, (_, at) => drawWorld(at + 1));
+  const worlds = Array.from({ length: 300 }, (_, at) => drawWorld(PROGRAMS_FROM + at));
   const habits = worlds.flatMap(({ callers }) => callers.flatMap((caller) => caller.habits));
 
   test('a seed determines its world, which JSON can carry', () => {
-    expect(JSON.parse(JSON.stringify(drawWorld(7)))).toEqual(worlds[6]);
+    expect(JSON.parse(JSON.stringify(drawWorld(PROGRAMS_FROM + 6)))).toEqual(worlds[6]);
     expect(worlds[7]).not.toEqual(worlds[6]);
   });
 
@@ -26,6 +26,8 @@ describe('drawing', () => {
     ['a replica that lags', ({ hosts }) => hosts.some(({ slowdown }) => slowdown > 1)],
     ['a quick failover', ({ options }) => options.tuning?.electionTimeoutMs === 250],
     ['slow batches', ({ store }) => store.batchMs > 200],
+    ['disks that stall', ({ stall }) => stall?.resetAfterMs > 2_000],
+    ['an import at a preferred leader', ({ preferred }) => preferred],
     ['a throttled port', ({ trouble }) => trouble?.kind === 'throttled'],
     ['a wrong MTU', ({ trouble }) => trouble?.kind === 'loses large packets'],
   ])('some worlds have %s', (_, has) => {
@@ -34,7 +36,7 @@ describe('drawing', () => {
 
   test('callers have every action, and some cancel their calls', () => {
     expect(new Set(habits.map(({ action }) => action)).size).toBe(9);
-    for (const trait of ['cancelMs', 'isUrgent', 'hasOnlySignal', 'isLocal'])
+    for (const trait of ['cancelMs', 'isUrgent', 'hasOnlySignal', 'isLocal', 'isOfOtherMachine', 'wait'])
       expect(habits.some((habit) => trait in habit)).toBe(true);
   });
 });

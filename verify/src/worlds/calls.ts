@@ -44,6 +44,14 @@ const counterOf = ({ caller, habit }: Calling, smId: number): Counter =>
 
 const failure = (code: string): Error => Object.assign(new Error(code), { code });
 
+/** Returns a function that gives the next query of a habit. */
+const queriesOf = ({ costMs, wait }: Habit): (() => Operation) => {
+  if (wait === undefined) return () => ({ id: 0, costMs });
+  let made = 0;
+  // The golden ratio spreads the quick ones evenly, without a draw.
+  return () => ({ id: 0, waitMs: (++made * 0.618) % 1 < wait.quickShare ? 2 : wait.forMs });
+};
+
 const commands = (calling: Calling, smIdAt: (place: number) => number): Calls => {
   const { habit, journal, name } = calling;
   const [rows, jobs] = [counterOf(calling, ROWS), counterOf(calling, JOBS)];
@@ -111,26 +119,25 @@ export const callsOf: Record<Action, (calling: Calling) => Calls> = {
   },
   read: ({ caller, habit }) => {
     const store = caller.stateMachine(STORE, whereOf(habit));
-    return { call: (limits) => store.read({ id: 0, costMs: habit.costMs }, limits) };
+    const next = queriesOf(habit);
+    return { call: (limits) => store.read(next(), limits) };
   },
   'node.propose': ({ caller, habit: { groupIdx, costMs, bytes }, journal, name }) => ({
     call: (limits) =>
       (caller as Node).propose(groupIdx, encode(journal.begin(name), costMs, bytes), STORE, limits),
   }),
-  'node.read': ({ caller, habit }) => ({
-    call: (limits) =>
-      (caller as Node).read(
-        habit.groupIdx,
-        STORE,
-        { id: 0, costMs: habit.costMs },
-        { ...limits, ...levelOf(habit) },
-      ),
-  }),
+  'node.read': ({ caller, habit }) => {
+    const next = queriesOf(habit);
+    return {
+      call: (limits) =>
+        (caller as Node).read(habit.groupIdx, STORE, next(), { ...limits, ...levelOf(habit) }),
+    };
+  },
   command: (calling) => commands(calling, () => ROWS),
   commands: (calling) => commands(calling, (place) => (place === calling.habit.count - 1 ? JOBS : ROWS)),
   view: (calling) => {
-    const rows = counterOf(calling, ROWS);
-    return { call: (limits) => rows.has({ id: 0 }, limits) };
+    const counter = counterOf(calling, calling.habit.isOfOtherMachine ? JOBS : ROWS);
+    return { call: (limits) => counter.has({ id: 0 }, limits) };
   },
   live,
   lock,

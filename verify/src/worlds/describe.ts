@@ -18,13 +18,15 @@ const habitText = (habit: Habit): string => {
     costMs > 0 && `costs ${costMs} ms`,
     `${habit.hasOnlySignal ? 'signal' : 'timeout'} ${timeoutMs} ms`,
     habit.isUrgent && 'urgent',
+    habit.isOfOtherMachine && 'of the other machine',
+    habit.wait && `waits ${habit.wait.forMs} ms, except for a share of ${habit.wait.quickShare}`,
     habit.isLocal && 'local',
     cancelMs !== undefined && `cancels within ${cancelMs} ms`,
   );
 };
 
 export const describe = (world: World): string[] => {
-  const { hosts, groups, routes, store, callers, trouble } = world;
+  const { hosts, groups, routes, store, callers, trouble, stall, preferred } = world;
   const habits = callers.flatMap(({ nodeId, habits: own }, at) =>
     own.map(
       (habit) =>
@@ -38,6 +40,8 @@ export const describe = (world: World): string[] => {
       joined(
         `node ${at + 1}: ${role} in region ${region}`,
         `disk ${diskMs} ms`,
+        at + 1 === preferred && 'highest priority',
+        stall?.nodeIds.includes(at + 1) && `stalls from ${stall.atMs} ms for ${stall.forMs} ms`,
         slowdown > 1 && `store ${slowdown} times as slow`,
       ),
     ),
@@ -56,6 +60,9 @@ export const describe = (world: World): string[] => {
       (it) =>
         `from ${it.atMs} ms, node ${it.nodeId} ${it.kind === 'throttled' ? `is throttled to ${rateOf(it.bytesPerMs)}` : it.kind}`,
     ),
+    ...(stall?.resetAfterMs === undefined
+      ? []
+      : [`at ${stall.atMs + stall.resetAfterMs} ms, the connections of clients are reset`]),
     ...habits.map((text, at) => `habit ${at + 1}: ${text}`),
   ];
 };

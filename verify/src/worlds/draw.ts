@@ -3,8 +3,9 @@
  * the load to the cluster, since a world that no version can serve shows little.
  */
 
-import { SeededRandom } from '@gaios/testkit';
+import { Dice, rounded } from './dice.ts';
 import { routeOf } from './network.ts';
+import { withProgram } from './programs.ts';
 import {
   RECOVERY_MS,
   type Action,
@@ -20,22 +21,12 @@ import {
 const CPU_MS = 500;
 const DURATION_MS = { min: 6_000, max: 20_000 };
 const TROUBLED_MS = RECOVERY_MS + 8_000;
+/** Only the worlds from this seed on get a program, since tests rely on the worlds of lower seeds. */
+export const PROGRAMS_FROM = 10_000;
 
-const rounded = (value: number): number => Number(value.toPrecision(2));
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 const times = <T>(length: number, make: (at: number) => T): T[] =>
   Array.from({ length }, (_, at) => make(at));
-
-class Dice extends SeededRandom {
-  /** Log-uniform, with two significant digits. */
-  scale(from: number, to: number): number {
-    return rounded(from * (to / from) ** this.next());
-  }
-
-  count(from: number, to: number): number {
-    return Math.round(this.scale(from, to));
-  }
-}
 
 type Site = Pick<World, 'hosts' | 'routes' | 'groups' | 'options' | 'clientDelayMs' | 'store'>;
 
@@ -308,7 +299,9 @@ export const drawWorld = (seed: number): World => {
     // The site stays for a while, or most worlds would have one that is cheap.
     for (let attempt = 0; attempt < 20; attempt++) {
       const world = tryWorld(dice, site, mix, troubled);
-      if (world !== undefined) return { seed, ...world };
+      if (world === undefined) continue;
+      const getsProgram = seed >= PROGRAMS_FROM && troubled === undefined;
+      return getsProgram ? withProgram(dice, { seed, ...world }) : { seed, ...world };
     }
   }
 };

@@ -15,6 +15,8 @@ export interface Operation {
   /** The write that this is, or that a read asks about. */
   readonly id: number;
   readonly costMs?: number;
+  /** How long a query waits without occupying the store. */
+  readonly waitMs?: number;
   readonly padding?: Uint8Array;
 }
 
@@ -71,7 +73,8 @@ export const machinesOf = (stage: Stage): ((nodeId: number, progress: () => void
       return this.after((batchMs ?? 0) + costMs, () => this.apply(id));
     }
 
-    override query({ id, costMs = 0 }: Operation): unknown {
+    override query({ id, costMs = 0, waitMs }: Operation): unknown {
+      if (waitMs !== undefined) return new Promise<void>((resolve) => void clock().setTimer(waitMs, resolve));
       return this.after(costMs, () => journal.isExecuted(id));
     }
 

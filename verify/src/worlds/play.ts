@@ -6,7 +6,7 @@ import { Journal } from './journal.ts';
 import { machinesOf, STORE, type Stage } from './machines.ts';
 import { Network } from './network.ts';
 import type { Product } from './product.ts';
-import { CATCH_UP_MS_MAX, type Group, type Result, type World, endedEarly } from './world.ts';
+import { CATCH_UP_MS_MAX, type Group, type Result, type Stall, type World, endedEarly } from './world.ts';
 
 /** The time for each step of the preparation. */
 const PATIENCE_MS = 60_000;
@@ -57,8 +57,12 @@ class Play {
   async run(): Promise<Result> {
     const cluster = this.#cluster;
     const { journal } = this.#stage;
-    const { trouble, durationMs, groups, store } = this.#world;
-    await cluster.startAll();
+    const { trouble, stall, preferred, durationMs, groups, store } = this.#world;
+    if (preferred === undefined) await cluster.startAll();
+    else
+      await this.#completeAll(
+        cluster.nodeIds.map((id) => cluster.boot(id, id === preferred ? {} : { masterPriority: 0 })),
+      );
     const leaders = await this.#completeAll(groups.map((group, groupIdx) => this.#prepare(group, groupIdx)));
     const runs = await this.#connect();
     await this.#completeAll(runs.map((run) => this.#retry(() => run.warmUp().then(() => true))));
@@ -72,12 +76,26 @@ class Play {
         this.#network.begin(trouble);
         journal.checksAcross = false;
       });
+    if (stall !== undefined) cluster.clock.setTimer(stall.atMs, () => this.#stall(stall));
     await cluster.complete(Promise.all(runs.map((run) => run.run())), durationMs + LAST_CALLS_MS);
     const catchUpMs = await this.#catchUp();
     this.#ended.abort();
     const tallies = runs.map((run) => run.tallies);
     const periods = tallies[0]!.map((_, period) => tallies.map((ofHabit) => ofHabit[period]!));
     return { leaders, periods, catchUpMs, brokenOrders: journal.brokenOrders };
+  }
+
+  #stall({ nodeIds, forMs, resetAfterMs }: Stall): void {
+    const cluster = this.#cluster;
+    // A stall may cost a leader its lead.
+    this.#stage.journal.checksAcross = false;
+    for (const nodeId of nodeIds) {
+      cluster.disk(nodeId).hang();
+      cluster.clock.setTimer(forMs, () => cluster.disk(nodeId).resume());
+    }
+    if (resetAfterMs === undefined) return;
+    for (const nodeId of cluster.nodeIds)
+      cluster.clock.setTimer(resetAfterMs, () => cluster.clientNetwork.reset(nodeId));
   }
 
   /** Gives a group its members, and tries to give it its leader. Resolves with the node that leads it. */

@@ -20,6 +20,18 @@ export interface World {
   readonly store: Store;
   readonly callers: readonly Caller[];
   readonly trouble?: Trouble;
+  readonly stall?: Stall;
+  /** This node has the highest `masterPriority`, and all others have the lowest. */
+  readonly preferred?: number;
+}
+
+/** The disks of some nodes finish no write for a while. */
+export interface Stall {
+  readonly nodeIds: readonly number[];
+  readonly atMs: number;
+  readonly forMs: number;
+  /** So long into the stall, the connections of all clients are reset, as by a proxy. */
+  readonly resetAfterMs?: number;
 }
 
 export interface Host {
@@ -94,6 +106,10 @@ export interface Habit {
   readonly isLocal?: true;
   /** The caller cancels every fourth write after at most this time, and reads whether it was executed. */
   readonly cancelMs?: number;
+  /** `view` calls the second strict machine. */
+  readonly isOfOtherMachine?: true;
+  /** Each query waits this long without occupying the store, except for a share of quick ones. */
+  readonly wait?: { readonly forMs: number; readonly quickShare: number };
 }
 
 /** What became of the calls of one habit that began in one period. */
