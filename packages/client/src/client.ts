@@ -107,10 +107,16 @@ export const connectOn = async (
   const { clock, random } = ports;
   const service = new RemoteService(urls, new Tokens(token, clock), ports);
   const closed = new GaiosError('CLOSED', 'the client is closed');
-  let urgent: RemoteService | undefined;
+  /** By lane. The urgent handles share the one without a name. */
+  const others = new Map<string, RemoteService>();
+  const laneService = (lane: string): RemoteService => {
+    const other = others.get(lane) ?? service.another();
+    others.set(lane, other);
+    return other;
+  };
   const disconnect = (): void => {
     service.close(closed);
-    urgent?.close(closed);
+    for (const other of others.values()) other.close(closed);
     ports.release?.();
   };
   const { maxClockSkewMs, maxClockDriftPpm } = await service.connect(timeoutMs).catch((error: unknown) => {
@@ -120,7 +126,8 @@ export const connectOn = async (
   const groupsOf = (smId: number): number => service.staticGroups.get(smId) ?? 0;
   const handles = new Handles({
     service,
-    urgentService: () => (urgent ??= service.another()),
+    urgentService: () => laneService(''),
+    laneService,
     clock,
     timeoutMs: () => options.timeoutMs ?? (service.isDebugged ? DEBUGGED_TIMEOUT_MS : TIMEOUT_MS),
     groupsOf,

@@ -47,8 +47,8 @@ const start = async (options = {}) => {
   seen = new Set();
   costMs = 50;
   validate = (value) => ({ value });
-  const stateMachines = () => [new Slow(), new Rows(), new Jobs()];
-  cluster = await TestCluster.start({ clients: { expose: [1] }, stateMachines, ...options });
+  const stateMachines = () => [new Slow(), Object.assign(new Slow(), { smId: 4 }), new Rows(), new Jobs()];
+  cluster = await TestCluster.start({ clients: { expose: [1, 4] }, stateMachines, ...options });
   const leader = cluster.leaderOf(0);
   const client = await cluster.connect({ via: [leader.nodeId] });
   const [slow, rows, jobs] = [client.stateMachine(1), client.machine(Rows), client.machine(Jobs)];
@@ -93,7 +93,7 @@ test('a signal ends its call without any time passing', async () => {
 test.each(['rows', 'slow'])(
   'a command of %s that its node still has is void after the next view',
   async (name) => {
-    const { leader, slow, rows, jobs } = await start();
+    const { leader, slow, rows } = await start();
     const own = new AbortController();
     const options = { signal: own.signal, timeoutMs: 10_000 };
     const stop = await makeBusy(slow, options);
@@ -102,7 +102,7 @@ test.each(['rows', 'slow'])(
     cluster.clientNetwork.block(leader.nodeId, 'client');
     own.abort();
     expect(await outcomeOf(call)).toBe('unknown');
-    await cluster.complete(jobs.has(''));
+    await cluster.complete(name === 'rows' ? rows.has('') : slow.read(''));
     const hadRun = seen.has('late');
     await stop();
     await cluster.advance(11_000);
@@ -114,12 +114,12 @@ test.each(['rows', 'slow'])(
 );
 
 test('without a quorum, a view that waits says why, and a read from nearby does not wait', async () => {
-  const { leader, rows, jobs } = await start();
+  const { leader, rows } = await start();
   cluster.partition([[leader.nodeId]], { silent: true });
   expect(await outcomeOf(rows.add('a', { timeoutMs: 100 }))).toBe('unknown');
   for (const nodeId of cluster.nodeIds) if (nodeId !== leader.nodeId) cluster.crash(nodeId);
-  expect(await cluster.complete(jobs.has('', { consistency: 'local' }))).toBe(true);
-  await expect(cluster.complete(jobs.has(''))).rejects.toMatchObject({ code: 'NO_QUORUM' });
+  expect(await cluster.complete(rows.has('', { consistency: 'local' }))).toBe(true);
+  await expect(cluster.complete(rows.has(''))).rejects.toMatchObject({ code: 'NO_QUORUM' });
 });
 
 test('an urgent handle does not wait for a command in doubt', async () => {
@@ -170,13 +170,13 @@ test('the answer to an idempotency key is no proof, since it may need no entry',
 
 test('a schema can read a view of its node while a command of its own session is in doubt', async () => {
   const { leader } = await start();
-  const [rows, jobs] = [leader.machine(Rows), leader.machine(Jobs)];
+  const rows = leader.machine(Rows);
   await cluster.complete(rows.add(''));
   cluster.network.setBehaviour({ delayMs: [20, 20] });
   expect(await outcomeOf(rows.add('in doubt', { signal: signalAfter(15) }))).toBe('unknown');
   validate = async (value) => {
     await sleep(1);
-    return (await jobs.has('')) && { value };
+    return (await rows.has('')) && { value };
   };
   expect(await outcomeOf(rows.add('next'))).toBe('executed');
 });
@@ -248,9 +248,9 @@ test('a command whose reply is lost keeps its number beside a gap', async () => 
 });
 
 test.each(['rows', 'slow'])(
-  'a command of %s survives the loss of its connection while its session is being closed',
+  'a command of %s survives the loss of its connection while a view waits for its session',
   async (name) => {
-    const { leader, slow, rows, jobs } = await start();
+    const { leader, slow, rows } = await start();
     const add = (item, timeoutMs) =>
       name === 'rows' ? rows.add(item, { timeoutMs }) : slow.propose(Buffer.from(item), { timeoutMs });
     costMs = 3_000;
@@ -259,7 +259,7 @@ test.each(['rows', 'slow'])(
     costMs = 1;
     const [hasty, patient] = [add('hasty', 100), add('patient', 30_000)];
     expect(await outcomeOf(hasty)).toBe('unknown');
-    const calls = Promise.all([jobs.has(''), patient, busy]);
+    const calls = Promise.all([name === 'rows' ? rows.has('') : slow.read(''), patient, busy]);
     calls.catch(() => {});
     await cluster.advance(1_900);
     cluster.clientNetwork.block(leader.nodeId, 'client');
@@ -270,3 +270,38 @@ test.each(['rows', 'slow'])(
     expect([...seen]).toEqual(['', 'hasty', 'patient', 'next']);
   },
 );
+
+const allDisks = (action) => cluster.nodeIds.forEach((nodeId) => cluster.disk(nodeId)[action]());
+
+test('a cancelled command costs no other command its result, however long the disks stall', async () => {
+  const { leader, rows } = await start();
+  allDisks('hang');
+  const cancelled = rows.add('cancelled', { signal: signalAfter(300) });
+  const others = Promise.allSettled([rows.add('a'), rows.add('b'), cancelled.catch(() => rows.has(''))]);
+  await cluster.advance(3_000);
+  cluster.clientNetwork.reset(leader.nodeId);
+  await cluster.advance(1_000);
+  allDisks('resume');
+  expect((await cluster.complete(others)).flatMap(({ reason }) => reason?.code ?? [])).toEqual([]);
+});
+
+test.each([
+  ['rows', ['jobs', 'slow', 'twin']],
+  ['slow', ['rows', 'jobs']],
+])('a command of %s in doubt holds up only the views that could show it', async (name, expected) => {
+  const { client, slow, rows, jobs } = await start();
+  await cluster.advance(300);
+  allDisks('hang');
+  const options = { signal: signalAfter(50) };
+  await outcomeOf(name === 'rows' ? rows.add('a', options) : slow.propose(Buffer.from('a'), options));
+  const views = { rows: rows.has, jobs: jobs.has, slow: slow.read, twin: client.stateMachine(4).read };
+  const served = Object.entries(views).map(([machine, view]) =>
+    view('a', { timeoutMs: 300 }).then(
+      () => machine,
+      () => [],
+    ),
+  );
+  const actual = (await cluster.complete(Promise.all(served))).flat();
+  allDisks('resume');
+  expect(actual).toEqual(expected);
+});

@@ -49,5 +49,6 @@ export { noteQuery, watchingQueries } from './strict/unrun-queries.ts';
 export { labelLateWork, lateWorkLabel } from './strict/late-work.ts';
 export { setTestClock, withTestClock } from './determinism/test-clock.ts';
 export { commandReply } from './replica/replies.ts';
+export { recordedReply } from './replica/sessions.ts';
 export { holdsShortWrite } from './memory/short-writes.ts';
 export { encodedInRow, whyUndecodable, type EncodedValue } from './protocol/encoded-values.ts';

@@ -41,3 +41,28 @@ test('a handle has no name for which frameworks probe, and still reports a missp
   }
   expect(await node.machine(Seats).book()).toBe(99);
 });
+
+test('a handle has such a name if its machine has that member', async () => {
+  class Catalogue extends Seats {
+    hasAttribute = this.view(() => true);
+  }
+  const node = await runAlone({ stateMachines: () => [new Catalogue()] });
+  expect(await throwing(node.machine(Catalogue)).hasAttribute()).toBe(true);
+  const withoutClass = node.machine(1, { urgent: true });
+  await withoutClass.book();
+  expect([await withoutClass.hasAttribute(), withoutClass.getter]).toEqual([true, undefined]);
+});
+
+test.each(['onMasterChange', 'onMembershipChange'])(
+  '%s is called as a method of the options',
+  async (name) => {
+    let tell;
+    const told = new Promise((resolve) => (tell = resolve));
+    await runAlone({
+      [name]() {
+        tell(this?.nodeId);
+      },
+    });
+    expect(await told).toBe(1);
+  },
+);

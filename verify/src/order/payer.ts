@@ -72,11 +72,11 @@ export class Payer {
     }
   }
 
-  /** How often a payment was made. No command that had ended with `unknown` before may run after this view. */
+  /** How often a payment was made. No command of this machine that had ended with `unknown` before may run after this view. */
   async times(smId: number, payment: string): Promise<number> {
     const { checker, cancelMs } = this.#parts;
     for (;;) {
-      const before = [...this.history.unknown];
+      const before = this.history.unknown.filter((command) => command.smId === smId);
       try {
         const times = await this.#ledger(smId).times(payment, cancelMs === undefined ? PATIENT : {});
         for (const { id } of before) checker.forbid(id, 'a later view of its caller had returned');

@@ -3,7 +3,7 @@
 import { GaiosError, RESERVED_SM_ID, SMCtx } from '@gaios/sm-base';
 import { staticGroupsOf } from '../protocol/classes.ts';
 import type { AnyMachine, MachineClass } from '../protocol/members.ts';
-import { isProbe } from '../protocol/probes.ts';
+import { declares, isProbe } from '../protocol/probes.ts';
 import type { MachineService } from '../protocol/service.ts';
 import type { CallerClock } from './call.ts';
 import { CallerOrder } from './sessions/caller-order.ts';
@@ -23,11 +23,23 @@ const CALLS_MAX = 100_000;
 const CLOSE_SESSIONS_MS = 500;
 /** There may be any number of keys, so only this many handles with a key are kept. */
 const KEYED_HANDLES_MAX = 1_024;
+/** Each lane keeps its sessions, and on a client its connections. */
+const LANES_MAX = 16;
+
+/** Which of the callers of a node or client a handle belongs to. The default lane has an empty name. */
+interface Lane {
+  readonly name: string;
+  readonly isUrgent: boolean;
+}
 
 export interface HandlesParts {
   readonly service: MachineService;
   /** A separate service for urgent handles, if their requests could wait behind others in `service`. */
   readonly urgentService?: () => MachineService;
+  /** The service for the handles of a lane. The nodes must take it for a caller of its own. */
+  readonly laneService?: (lane: string) => MachineService;
+  /** The lane for a call that a schema makes, whichever handle it uses. Only a node has it. */
+  readonly laneOfSchema?: () => string | undefined;
   readonly clock: CallerClock;
   /** The timeout of calls that name none. */
   readonly timeoutMs: () => number;
@@ -59,8 +71,9 @@ export class Handles {
   readonly #stubs = new Map<string, Stub>();
   /** By group. All its machines share it. */
   readonly #seen = new Map<number | undefined, Seen>();
-  /** By group. Each urgent stub has an order of its own instead, so that no other call holds it up. */
-  readonly #orders = new Map<number | undefined, CallerOrder>();
+  /** By group and lane. Each urgent stub has an order of its own instead, so that no other call holds it up. */
+  readonly #orders = new Map<string, CallerOrder>();
+  readonly #laneNames = new Set<string>();
   readonly #groupCounts: GroupCounts;
   /** The smIds of the state machines on bytes. */
   readonly #onBytes = new Set<number>();
@@ -88,14 +101,14 @@ export class Handles {
     const binding = bindingOf(known, options, this.#parts.isOfNode);
     const { smId } = known;
     const { groupIdx, groups, confirmedBy, caller, key, isKeyless } = binding;
-    const isUrgent = options.urgent === true;
+    const lane = this.#laneOf(options);
     // There may be any number of callers, so their handles are not kept.
-    if (caller !== undefined) return this.#make(smId, binding, isUrgent) as Handle<M>;
-    const id = `${smId}/${isKeyless ? 'any' : groupIdx}/${groups}/${confirmedBy}/${isUrgent}/${key}`;
+    if (caller !== undefined) return this.#make(machine, smId, binding, lane) as Handle<M>;
+    const id = `${smId}/${isKeyless ? 'any' : groupIdx}/${groups}/${confirmedBy}/${lane.isUrgent}/${lane.name}/${key}`;
     const kept = key === undefined ? this.#handles : this.#keyedHandles;
     let handle = kept.get(id);
     if (handle === undefined) {
-      handle = this.#make(smId, binding, isUrgent);
+      handle = this.#make(machine, smId, binding, lane);
       kept.set(id, handle);
       if (this.#keyedHandles.size > KEYED_HANDLES_MAX) this.#keyedHandles = new Map([[id, handle]]);
     }
@@ -105,7 +118,7 @@ export class Handles {
   /** An `AllGroupsHandle`. @throws GaiosError INVALID_ARGUMENT */
   allGroups(
     machine: number | MachineClass,
-    options: Pick<NodeHandleOptions, 'caller' | 'urgent'> = {},
+    options: Pick<NodeHandleOptions, 'caller' | 'urgent' | 'lane'> = {},
   ): object {
     const { isOfNode, groupsOf } = this.#parts;
     const known = this.#known(machine);
@@ -113,10 +126,11 @@ export class Handles {
     // A class with a smaller number than that of the nodes would leave groups out without a word.
     const groups = Array.from({ length: groupsOf(known.smId) || known.declared }, (_, groupIdx) => {
       const binding = bindingOf(known, { groupIdx, ...options }, isOfNode);
-      const stub = this.#stubOf(known.smId, groupIdx, options.urgent === true);
-      return { binding, call: this.#callOf(known.smId, stub, binding) };
+      return { binding, ...this.#connect(known.smId, binding, this.#laneOf(options)) };
     });
-    return withMembers({}, (name, parameters) =>
+    const has = (name: string): boolean =>
+      declares(machine, name) || groups.some(({ stub }) => stub.knows(name));
+    return withMembers({}, has, (name, parameters) =>
       Promise.all(
         groups.map(({ binding, call }, groupIdx) =>
           call(binding, name, parameters).then(
@@ -170,38 +184,66 @@ export class Handles {
     return { smId, name, declared, derivesKeys: derivesKeys?.(smId) === true };
   }
 
-  #make(smId: number, binding: Binding, isUrgent: boolean): object {
-    const stub = this.#stubOf(smId, binding.isKeyless ? undefined : binding.groupIdx, isUrgent);
-    return proxyOf(stub, binding, this.#callOf(smId, stub, binding));
+  #laneOf({ lane: name = '', urgent }: Pick<NodeHandleOptions, 'lane' | 'urgent'>): Lane {
+    if (name !== '' && !this.#laneNames.has(name)) {
+      if (this.#laneNames.size >= LANES_MAX)
+        throw new GaiosError(
+          'INVALID_ARGUMENT',
+          `a client or node can have ${LANES_MAX} lanes: use one for each kind of work, not for each request`,
+        );
+      this.#laneNames.add(name);
+    }
+    return { name, isUrgent: urgent === true };
   }
 
-  #callOf(smId: number, stub: Stub, binding: Binding): Stub['call'] {
+  #make(machine: number | MachineClass, smId: number, binding: Binding, lane: Lane): object {
+    const { stub, call } = this.#connect(smId, binding, lane);
+    return proxyOf(stub, binding, (name) => stub.knows(name) || declares(machine, name), call);
+  }
+
+  /** The stub of a handle, and the function that makes its calls. */
+  #connect(smId: number, binding: Binding, lane: Lane): { readonly stub: Stub; readonly call: Stub['call'] } {
+    const groupIdx = binding.isKeyless ? undefined : binding.groupIdx;
+    const stub = this.#stubOf(smId, groupIdx, lane);
+    const call: Stub['call'] = (_, member, parameters, traceparent) => {
+      const name = this.#parts.laneOfSchema?.();
+      const used =
+        name === undefined ? stub : this.#stubOf(smId, groupIdx, { name, isUrgent: lane.isUrgent });
+      return used.call(binding, member, parameters, traceparent);
+    };
+    return { stub, call: this.#traced(smId, binding, call) };
+  }
+
+  #traced(smId: number, binding: Binding, call: Stub['call']): Stub['call'] {
     const tracer = this.#tracer;
-    if (tracer === undefined) return stub.call.bind(stub);
+    if (tracer === undefined) return call;
     const attributes = {
       'gaios.sm_id': smId,
       ...(!binding.isKeyless && { 'gaios.group': binding.groupIdx }),
     };
     return (_, name, parameters) => {
       const span = tracer.start(name, { kind: 'client', attributes });
-      return span.follow(stub.call(binding, name, parameters, span.traceparent));
+      return span.follow(call(binding, name, parameters, span.traceparent));
     };
   }
 
   /** The stub of a machine in a group. Without a group, it is the stub of the handles that have no key. */
-  #stubOf(smId: number, groupIdx: number | undefined, isUrgent: boolean): Stub {
-    const key = `${smId}/${groupIdx}/${isUrgent}`;
+  #stubOf(smId: number, groupIdx: number | undefined, lane: Lane): Stub {
+    const { name, isUrgent } = lane;
+    const key = `${smId}/${groupIdx}/${isUrgent}/${name}`;
     let stub = this.#stubs.get(key);
     if (stub === undefined) {
       const seen = this.#seen.get(groupIdx) ?? new Seen();
       this.#seen.set(groupIdx, seen);
-      const order = (isUrgent ? undefined : this.#orders.get(groupIdx)) ?? new CallerOrder(this.#parts.clock);
-      if (!isUrgent) this.#orders.set(groupIdx, order);
+      const { service, urgentService, laneService } = this.#parts;
+      const orderKey = isUrgent ? key : `${name} in ${groupIdx}`;
+      const order = this.#orders.get(orderKey) ?? new CallerOrder();
+      this.#orders.set(orderKey, order);
       stub = new Stub({
         ...this.#parts,
-        service: (isUrgent ? this.#parts.urgentService?.() : undefined) ?? this.#parts.service,
+        service: (isUrgent && urgentService?.()) || (name !== '' && laneService?.(name)) || service,
         target: { groupIdx: groupIdx ?? 0, smId },
-        stubIn: groupIdx === undefined ? (found) => this.#stubOf(smId, found, isUrgent) : undefined,
+        stubIn: groupIdx === undefined ? (found) => this.#stubOf(smId, found, lane) : undefined,
         isUrgent,
         order,
         isOrdered: !this.#onBytes.has(smId),
@@ -241,7 +283,12 @@ const attempt = async (cleanUp: CleanUp, timeoutMs: number): Promise<void> => {
   } catch {}
 };
 
-const proxyOf = (stub: Stub, binding: Binding, call: Stub['call']): object => {
+const proxyOf = (
+  stub: Stub,
+  binding: Binding,
+  has: (name: string) => boolean,
+  call: Stub['call'],
+): object => {
   const viewOf: LiveViewOf = (name, argument) => stub.live(binding, name, argument);
   const known = {
     [LIVE]: viewOf,
@@ -259,14 +306,18 @@ const proxyOf = (stub: Stub, binding: Binding, call: Stub['call']): object => {
     watch: (first?: string | WatchOptions, options?: WatchOptions) =>
       typeof first === 'string' ? stub.watch(binding, first, options) : stub.watch(binding, undefined, first),
   };
-  return withMembers(known, (name, parameters) => call(binding, name, parameters));
+  return withMembers(known, has, (name, parameters) => call(binding, name, parameters));
 };
 
-/** A proxy, because a client has only the type of a machine. */
-export const withMembers = (known: object, call: (name: string, parameters: unknown[]) => unknown): object =>
+/** A proxy, because a client has only the type of a machine. `has`: whether a name is known to be that of a member. */
+export const withMembers = (
+  known: object,
+  has: (name: string) => boolean,
+  call: (name: string, parameters: unknown[]) => unknown,
+): object =>
   new Proxy(known, {
     get: (target, name): unknown =>
-      typeof name === 'symbol' || name in target || isProbe(name)
+      typeof name === 'symbol' || name in target || (isProbe(name) && !has(name))
         ? Reflect.get(target, name)
         : (...parameters: unknown[]) => call(name, parameters),
   });

@@ -79,7 +79,7 @@ export interface Known {
 
 /** @throws GaiosError INVALID_ARGUMENT */
 export const checkAllGroups = ({ name, declared }: Known, options: unknown, isOfNode: boolean): void => {
-  const why = whyInvalid(options, ['urgent', ...(isOfNode ? ['caller'] : [])]);
+  const why = whyInvalid(options, ['urgent', 'lane', ...(isOfNode ? ['caller'] : [])]);
   if (why !== undefined) throw invalid(`allGroups: ${why}`);
   if (declared === 0)
     throw invalid(`allGroups needs a strict class with \`static groups\`, but ${name} has none`);
@@ -93,9 +93,19 @@ export const bindingOf = (
 ): Binding => {
   if (!isOfNode && options?.caller !== undefined)
     throw invalid('a client cannot set the caller: the node identifies the caller with clients.authenticate');
-  const why = whyInvalid(options, ['groupIdx', 'key', 'groups', 'urgent', ...(isOfNode ? ['caller'] : [])]);
+  const why = whyInvalid(options, [
+    'groupIdx',
+    'key',
+    'groups',
+    'urgent',
+    'lane',
+    ...(isOfNode ? ['caller'] : []),
+  ]);
   if (why !== undefined) throw invalid(`machine: ${why}`);
   if (typeof (options.urgent ?? false) !== 'boolean') throw invalid('machine: urgent must be true or false');
+  const { lane } = options;
+  if (lane !== undefined && !(typeof lane === 'string' && /^[^/]{1,64}$/.test(lane)))
+    throw invalid('machine: lane must be a string of 1 to 64 characters, without a slash');
   const isKeyless =
     derivesKeys &&
     options.key === undefined &&

@@ -201,6 +201,11 @@ export class Stub {
     return new Watcher({ clock, signals, page: (...asked) => page(...asked), after, signal, started });
   }
 
+  /** Whether a node has named this member. */
+  knows(name: string): boolean {
+    return this.#members?.has(name) === true;
+  }
+
   /** Whether `live(first, …)` calls a member of that name. Undefined if only a node can tell. */
   isLiveMember(first: unknown): boolean | undefined {
     const own = this.#members?.get('live');
@@ -402,7 +407,8 @@ export class Stub {
     if (kind === 'command') {
       call.watching = this.#watching;
       this.#session.add(call);
-    } else if (order.hasDoubts && isLinearizable(call)) order.holdView(call, () => this.#sendView(call));
+    } else if (order.hasDoubts && isLinearizable(call))
+      order.holdView(call, this.#session, () => this.#sendView(call));
     else this.#sendView(call);
   }
 

@@ -102,7 +102,10 @@ export const throwing = <M extends AnyMachine>(handle: Handle<M>): ThrowingHandl
       return 'then' in result ? callOrWatcher(checked('live', result), () => watcher) : watcher;
     },
   };
-  return withMembers(known, (name, parameters) => checked(name, call(name, parameters))) as ThrowingHandle<M>;
+  const has = (name: string): boolean => Reflect.get(handle, name) !== undefined;
+  return withMembers(known, has, (name, parameters) =>
+    checked(name, call(name, parameters)),
+  ) as ThrowingHandle<M>;
 };
 
 /**

@@ -52,6 +52,11 @@ interface Urgency {
    * it to renew a lease.
    */
   readonly urgent?: boolean | undefined;
+  /**
+   * The handles with the same lane count as a caller of their own. Their calls keep their order, and take turns with other
+   * calls instead of holding them up. Use it for bulk work, as in `{ lane: 'import' }`. A client or node can have 16 lanes.
+   */
+  readonly lane?: string | undefined;
 }
 
 /**

@@ -1,6 +1,7 @@
 /**
  * The names that other code reads from any object that it is given, to learn what the object is. A handle answers every
- * other name with a function. If it answered these, a framework would call a member that the machine does not have.
+ * other name with a function. If it answered these, a framework would call a member that the machine does not have. So it
+ * answers one of these only if it knows that the machine has it.
  */
 
 const PROBES: ReadonlySet<string> = new Set([
@@ -28,3 +29,14 @@ const PROBES: ReadonlySet<string> = new Set([
 /** Immutable.js and RxJS begin their marks with `@@`, and Vue begins its marks with `__v_`. */
 export const isProbe = (name: string): boolean =>
   PROBES.has(name) || name.startsWith('@@') || name.startsWith('__v_');
+
+/** A field that is set to a command or view, as it is written, or as a compiler passes it to a helper. */
+const MEMBER = /([\w$]+)["']?\s*[=,]\s*this\.(?:command|view)\(/g;
+
+/** Whether the source of a class or its base classes shows this member. Only instances have members, and a caller has none. */
+export const declares = (machine: unknown, name: string): boolean => {
+  if (typeof machine !== 'function') return false;
+  const source = Function.prototype.toString.call(machine);
+  const isOwn = source.includes(name) && [...source.matchAll(MEMBER)].some(([, member]) => member === name);
+  return isOwn || declares(Object.getPrototypeOf(machine), name);
+};

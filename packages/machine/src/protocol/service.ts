@@ -164,6 +164,8 @@ export interface Origin {
    * Absent for the node's own handles, and over HTTP.
    */
   readonly lane?: string | undefined;
+  /** The option `lane` of one of the node's own handles. A client's lanes have connections of their own instead. */
+  readonly ownLane?: string | undefined;
 }
 
 /** What a command or view tells the node that serves it, only to be observed. It never enters the log. */

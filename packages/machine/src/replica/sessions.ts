@@ -5,7 +5,13 @@
 
 import { InvariantViolation } from '@gaios/sm-base';
 import type { CommandEntry } from '../protocol/entry-kinds.ts';
-import { SESSION_WINDOW, WIDE_WINDOW, WIDE_WINDOW_BYTES, type Reply } from '../protocol/service.ts';
+import {
+  SESSION_WINDOW,
+  WIDE_WINDOW,
+  WIDE_WINDOW_BYTES,
+  type Reply,
+  type Sequence,
+} from '../protocol/service.ts';
 import { EXPIRIES_PER_OPEN, quotaOf } from './limits.ts';
 import { hashedName, isHashedName, statusReply, tombstoneOf } from './replies.ts';
 import type { Header, Store, StoredSession, Table } from './store.ts';
@@ -71,6 +77,16 @@ export const runOnce = (
   store.putSession(session);
   evict(store, header, owner, isCounted ? 0 : 1, session.bytes - bytesCounted);
   return reply;
+};
+
+/** The reply that a repeat would get. It changes nothing, so it needs no entry. */
+export const recordedReply = (
+  store: Store,
+  { session: { id }, number }: Sequence,
+  owner: string,
+): Reply | undefined => {
+  const session = store.session(id);
+  return session !== undefined && (session.owner ?? owner) === owner ? store.reply(id, number) : undefined;
 };
 
 /** For anybody else, the session does not exist. One from before the machine was strict goes to its next user. */

@@ -18,6 +18,7 @@ import {
 } from '@gaios/sm-base';
 import { keyGroupsOf, notExecuted, reasonOf, requestOf, timeLeft } from '@gaios/engine/internal';
 import type { ProposeResult, ServedGroup, TimeLeft } from '@gaios/engine/internal';
+import { recordedOr } from '../machines/commands/full-disk.ts';
 import { laneOf, viewLaneOf } from '../machines/commands/lanes.ts';
 import type { MachinesContext } from '../machines/context.ts';
 import { readNearby, withPosition } from '../machines/nearby.ts';
@@ -137,8 +138,9 @@ export class ByteMachine {
     const { sequence, owner } = request;
     const group = this.#group;
     const noSpace = request.isUrgent ? undefined : group.spaceRefusal(value.smId, value.payload);
-    if (noSpace !== undefined) throw noSpace;
     const requestId = sequence && this.#sessions.requestIdOf(sequence, owner);
+    if (noSpace !== undefined)
+      return recordedOr(noSpace, left(), async (limits) => requestId && this.#remembered(requestId, limits));
     this.#recordedGroups.record(value.smId);
     const requests = [wrapValue({ requestId, ifMasterVersion: undefined, ...value })];
     const proposed = group.proposals.start({

@@ -3,6 +3,7 @@
 import type { ForwardMessageOf } from '@gaios/proto';
 import { GaiosError } from '@gaios/sm-base';
 import { notExecuted } from '@gaios/engine/internal';
+import { callerOf } from './commands/lanes.ts';
 import { decodeRequest, encodeAnswer, encodeError } from './forward-codec.ts';
 import { FORWARDED_BYTES_MAX, FORWARDED_CALLS_MAX } from './router.ts';
 import type { Locator } from './locator.ts';
@@ -109,6 +110,6 @@ export class ForwardedRequests {
 
 /** The lane of a forwarded request on this node. A node of Gaios 0.8.0 names no caller, so each of its sessions counts as one. */
 const laneAt = (from: number, request: NodeRequest): string => {
-  const lane = 'lane' in request ? request.lane : undefined;
+  const lane = 'lane' in request || 'ownLane' in request ? callerOf(request) : undefined;
   return `${from}/${lane ?? (request.kind === 'command' ? request.sequence?.session.id : undefined) ?? ''}`;
 };

@@ -18,12 +18,13 @@ import {
 } from '@gaios/engine/internal';
 import type { Linger } from './commands/linger.ts';
 import type { OpenBatches } from './commands/open-batches.ts';
+import type { SchemaCalls } from './commands/schema-calls.ts';
 import type { MachinesContext } from './context.ts';
 import type { Observation } from './load/observation.ts';
 import type { LiveQueues } from './views/fair-queue.ts';
 import type { PeerCode } from './peer-code.ts';
 import type { PerformerCalls } from './performer-calls.ts';
-import type { NodeService } from './requests.ts';
+import type { CallRequest, NodeService } from './requests.ts';
 import type { TrialMarkers } from './trials/markers.ts';
 import type { TrialRecords } from './trials/trial-records.ts';
 import type { UpgradeTrials } from './trials/upgrade-trials.ts';
@@ -32,6 +33,11 @@ import { Stopped, type UserCode } from './hangs/user-code.ts';
 
 /** `mayLeave` is that of the command's request. */
 export type CommandOptions = AttemptOptions & { readonly mayLeave?: boolean };
+
+/** A call whose argument is to be checked. */
+export interface SchemaCall extends Pick<CallRequest, 'name' | 'argument' | 'lane' | 'ownLane'> {
+  readonly kind: Parameters<Definition['check']>[0];
+}
 
 export interface RoutedCall {
   readonly name: string;
@@ -60,6 +66,7 @@ export interface SharedServices extends MachinesContext {
   /** The calls of this node's handles whose key function has just finished, by their argument. */
   readonly routedCalls: WeakMap<Uint8Array, RoutedCall>;
   readonly performerCalls: PerformerCalls;
+  readonly schemaCalls: SchemaCalls;
   /**
    * When a failure of each handler was last logged, and how many there were since. The key is `smId/name`, for all
    * groups together.
@@ -176,18 +183,22 @@ export class LocalMachine {
   /** Runs a schema, as `Definition.check` does. */
   checkArgument(
     definition: Definition,
-    kind: Parameters<Definition['check']>[0],
-    name: string,
-    argument: Uint8Array,
+    { kind, name, argument, lane, ownLane = '' }: SchemaCall,
   ): Uint8Array | Promise<Uint8Array> {
-    const { userCode } = this.shared;
+    const { userCode, schemaCalls } = this.shared;
     const release = definition.release?.hash;
     const run = { groupIdx: this.group.groupIdx, smId: this.replica.smId, kind: 'schema', name } as const;
     const input: Input = () => [release, argument];
     const check = (): Uint8Array | Promise<Uint8Array> =>
       userCode.runAsync(run, input, () => definition.check(kind, name, argument), release);
+    // Only a command of the node's own handles can hold up the calls of its schema.
+    const schema = kind === 'command' && lane === undefined ? definition.find(kind, name)?.schema : undefined;
     try {
-      const output = userCode.batched(run, check, release);
+      const output = userCode.batched(
+        run,
+        schema ? () => schemaCalls.run(schema, ownLane, check) : check,
+        release,
+      );
       return isThenable(output) ? output.catch((error) => schemaFailed(definition, name, error)) : output;
     } catch (error) {
       return schemaFailed(definition, name, error);

@@ -10,7 +10,7 @@ import type { ForwardMessageOf } from '@gaios/proto';
 import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
 import { lacksByteHandles, Withdrawn } from '@gaios/sm-base/internal';
 import { type Due, notExecuted, timeLeft, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
-import { OWN_HANDLES } from './commands/lanes.ts';
+import { callerOf } from './commands/lanes.ts';
 import { decodeError, encodeRequest, NOT_UNDERSTOOD, type Forwarded } from './forward-codec.ts';
 import { GuardedCalls } from './guarded-calls.ts';
 import type { Locator } from './locator.ts';
@@ -259,7 +259,7 @@ export class Router implements NodeService {
 const asForwarded = (request: NodeRequest | PeerRequest, signal: AbortSignal | undefined): Forwarded =>
   request.kind !== 'command' || (request.lane !== undefined && signal === undefined)
     ? request
-    : { lane: OWN_HANDLES, mayCancel: signal !== undefined, ...request };
+    : { lane: callerOf(request), mayCancel: signal !== undefined, ...request };
 
 const untilWithdrawn = (answer: Promise<unknown>, signal: AbortSignal): Promise<unknown> =>
   new Promise((resolve, reject) => {

@@ -7,14 +7,8 @@ import { decodeValue } from '@gaios/codec';
 import type { Definition } from '@gaios/machine';
 import { GaiosError, printable } from '@gaios/sm-base';
 import { andThen, isThenable } from '@gaios/engine/internal';
-import type { LocalMachine } from '../machines/local-machine.ts';
+import type { LocalMachine, SchemaCall } from '../machines/local-machine.ts';
 import type { CallRequest, Guard, NodeRequest } from '../machines/requests.ts';
-
-interface SchemaCall {
-  readonly kind: Parameters<Definition['check']>[0];
-  readonly name: string;
-  readonly argument: Uint8Array;
-}
 
 type Pending<T> = T | Promise<T>;
 
@@ -43,8 +37,8 @@ export const guardingFields = (
   guard: Guard | undefined,
 ): Guard | undefined => {
   if (!['command', 'view', 'live', 'feed'].includes(request.kind)) return guard;
-  const { kind, name, argument } = request as CallRequest;
-  const call = { kind: kind === 'live' ? 'view' : kind, name, argument };
+  const { kind, name, argument, lane, ownLane } = request as CallRequest;
+  const call = { kind: kind === 'live' ? 'view' : kind, name, argument, lane, ownLane };
   return (output) =>
     output instanceof GaiosError
       ? guard?.(output)
@@ -73,14 +67,14 @@ const refuseLostFields = (machine: LocalMachine, call: SchemaCall, output: Uint8
 const outputOf = (
   machine: LocalMachine,
   definition: Definition,
-  { kind, name, argument }: SchemaCall,
+  call: SchemaCall,
 ): Pending<Uint8Array | GaiosError> => {
   const refusal = (error: unknown): GaiosError => {
     if (error instanceof GaiosError) return error;
     throw error;
   };
   try {
-    const output = machine.checkArgument(definition, kind, name, argument);
+    const output = machine.checkArgument(definition, call);
     return isThenable(output) ? output.catch(refusal) : output;
   } catch (error) {
     return refusal(error);

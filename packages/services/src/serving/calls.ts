@@ -8,14 +8,17 @@ import {
   type ViewQuery,
 } from '@gaios/machine';
 import type { AttemptOptions, Reply, SessionId } from '@gaios/machine/caller';
+import { recordedReply } from '@gaios/machine/internal';
 import { GaiosError, NO_BYTES, printable } from '@gaios/sm-base';
 import { andThen, isThenable, limited, notExecuted, timeLeft, type TimeLeft } from '@gaios/engine/internal';
 import type { ServiceMetricName } from '../api/service-metrics.ts';
+import { recordedOr } from '../machines/commands/full-disk.ts';
 import { laneOf, viewLaneOf } from '../machines/commands/lanes.ts';
 import type { CommandOrder } from '../machines/commands/order.ts';
 import { checkGroup } from './derived-keys.ts';
 import { idempotencyOf, withFirstAnswer } from '../machines/idempotency.ts';
 import { keyRefusal, proposeLegacy } from '../machines/legacy/commands.ts';
+import type { SchemaCall } from '../machines/local-machine.ts';
 import { readNearby } from '../machines/nearby.ts';
 import { GroupQuery } from '../machines/views/group-query.ts';
 import { checkBesideOwn } from '../releases/new-arguments.ts';
@@ -23,10 +26,7 @@ import { refuseJobsOnCopy } from '../machines/commands/effects-off.ts';
 import type { CallRequest, Guard, NodeAnswer, NodeRequest, RequestOptions } from '../machines/requests.ts';
 import type { MachineEndpoint } from './endpoint.ts';
 
-interface Unchecked {
-  readonly kind: Exclude<CallRequest['kind'], 'live'>;
-  readonly name: string;
-  readonly argument: Uint8Array;
+interface Unchecked extends SchemaCall {
   readonly caller?: Uint8Array | undefined;
   readonly checkedBy?: number;
 }
@@ -211,7 +211,7 @@ const validateBy = (
   andThen(
     isOwnCodeWaiting(machine, definition, request)
       ? checkBesideOwn(machine, definition, request)
-      : machine.checkArgument(definition, request.kind, request.name, request.argument),
+      : machine.checkArgument(definition, request),
     (argument) => ({ definition, argument }),
   );
 
@@ -296,7 +296,8 @@ const propose = (
         caller,
       });
     const noSpace = machine.group.spaceRefusal(machine.replica.smId, alone, name);
-    if (noSpace !== undefined) throw noSpace;
+    if (noSpace !== undefined)
+      return recordedOr(noSpace, attempt, (limits) => replyOf(machine, request, limits));
   }
   const reply = isStrict
     ? machine.batches.propose(one, { version, owner, caller }, options, lane)
@@ -309,6 +310,18 @@ const propose = (
       command: printable(name),
     });
   return reply;
+};
+
+/** The reply that the session has recorded for an earlier copy of this command. */
+const replyOf = async (
+  machine: MachineEndpoint,
+  { sequence, owner = '' }: CallRequest<'command'>,
+  options: AttemptOptions,
+): Promise<Reply | undefined> => {
+  if (sequence === undefined) return undefined;
+  await machine.read(options);
+  machine.checkBound();
+  return machine.peek((replica, at) => replica.read(at, (store) => recordedReply(store, sequence, owner)));
 };
 
 /** Waits for the checks, and for the commands of the session that came earlier. */

@@ -127,7 +127,7 @@ const derive = async (
     const detail = `${known.name}.${name} does not derive its key, so the call needs a key or a group`;
     throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { name } });
   }
-  const checked = machine.checkArgument(definition, kind, name, input);
+  const checked = machine.checkArgument(definition, { kind, name, argument: input });
   const argument = isThenable(checked)
     ? await limited(machine.shared.clock, checked, { facts: machine.facts, ...left() })
     : checked;

@@ -48,6 +48,7 @@ import { LocalService } from './local-service.ts';
 import { Locator, type Location } from '../machines/locator.ts';
 import { MasterTasks } from '../leader/master-tasks.ts';
 import { PeerCode } from '../machines/peer-code.ts';
+import { SchemaCalls } from '../machines/commands/schema-calls.ts';
 import { PerformerCalls } from '../machines/performer-calls.ts';
 import type { MachinePurge } from '../machines/purge/machine-purge.ts';
 import type { MessagePause } from '../machines/message-inbox.ts';
@@ -177,6 +178,7 @@ export class MachineServices implements Services {
       openBatches: new WeakMap(),
       peerCode: new PeerCode(context, this.#router),
       performerCalls: new PerformerCalls(),
+      schemaCalls: new SchemaCalls(),
       liveQueues: liveQueuesOf(context),
       loggedFailures: new Map(),
       ...context,
@@ -256,6 +258,7 @@ export class MachineServices implements Services {
       clock,
       telemetry,
       performerCalls: { isPerforming },
+      schemaCalls,
     } = this.#shared;
     // The node's own handles may call any machine on bytes. The calls of a known class are spared the copy.
     const service: MachineService = {
@@ -265,8 +268,14 @@ export class MachineServices implements Services {
           options,
         ),
     };
+    const own = this.targets?.ownCalls.before(service) ?? service;
     return (this.#handles = new Handles({
-      service: this.targets?.ownCalls.before(service) ?? service,
+      service: own,
+      laneService: (ownLane) => ({
+        request: (request, options) =>
+          schemaCalls.outside(() => own.request({ ownLane, ...request }, options)),
+      }),
+      laneOfSchema: schemaCalls.lane,
       clock,
       timeoutMs,
       isPerforming,

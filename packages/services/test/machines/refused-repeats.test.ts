@@ -26,6 +26,7 @@ afterEach(() => cluster.close());
 const start = async () => {
   cluster = await TestCluster.start({
     stateMachines: () => [new Orders(), new Counter()],
+    clients: { expose: [2] },
     node: { tuning: { diskReserveBytes: MiB } },
   });
   for (const nodeId of cluster.nodeIds) {
@@ -100,4 +101,22 @@ test('an overloaded replica answers the repeat', async () => {
   );
   expect(repeat).toMatchObject({ value: 1 });
   expect(fresh).toMatchObject({ reason: refusal('OVERLOADED') });
+});
+
+test.each([
+  ['a class', (client) => client.machine(Orders).place()],
+  ['a machine on bytes', (client) => client.stateMachine(2).propose(Uint8Array.of(1))],
+])('on full disks, the handle of %s gets the answer that it has lost', async (_, call) => {
+  await start();
+  const client = await cluster.connect({ timeoutMs: 60_000 });
+  expect(await cluster.complete(call(client))).toBe(1);
+  cluster.network.setBehaviour({ delayMs: [20, 20] });
+  const lost = call(client).catch(({ code }) => code);
+  await cluster.advance(10);
+  for (const nodeId of cluster.nodeIds) cluster.clientNetwork.block(nodeId);
+  await cluster.advance(500);
+  await fillDisks();
+  cluster.clientNetwork.heal();
+  expect(await cluster.complete(lost)).toBe(2);
+  await expect(cluster.complete(call(client))).rejects.toMatchObject(refusal('NO_SPACE'));
 });

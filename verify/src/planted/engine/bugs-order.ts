@@ -47,7 +47,7 @@ export const orderBugs = {
     probe('commandAfterLostCancellation'),
     {
       file: machine('handle/sessions/caller-order'),
-      find: 'this.hasDoubts && this.#waitsForDoubts(call, this.#passableBy(sender))',
+      find: 'this.hasDoubts && this.#waitsFor(call, this.#doubtsBefore(sender))',
       replace: 'false',
     },
   ),
@@ -99,8 +99,8 @@ export const orderBugs = {
     order(twoLedgers),
     {
       file: services('machines/commands/lanes'),
-      find: 'isUrgent === true ? sequence?.session.id : lane',
-      replace: 'sequence?.session.id',
+      find: 'request.isUrgent === true ? request.sequence?.session.id : undefined',
+      replace: 'request.sequence?.session.id',
     },
   ),
   'batch-overtaken': bug(

@@ -1,16 +1,18 @@
 /**
  * The order of one caller's calls to the machines of one group (docs/internals/machines.md, "One caller, one order"). A
- * session orders the commands of one machine. This class adds two rules for all machines of the group:
+ * session orders the commands of one machine. This class adds three rules for all machines of the group:
  *
  * - Commands are sent in the order of their calls, and so are their repeats.
- * - No command and no linearizable view is sent while an earlier command is in doubt, unless its session orders the two.
+ * - No command is sent while an earlier one is in doubt, unless its session orders the two.
+ * - No linearizable view is sent while a command that it could show is in doubt.
  */
 
-import type { CallerClock, Call } from '../call.ts';
-import { CallQueue } from '../call-queue.ts';
+import type { Call } from '../call.ts';
+import type { CallQueue } from '../call-queue.ts';
 
 /** The commands of one session that are in doubt (in-doubt.ts). */
 export interface InDoubt {
+  readonly sender: Sender;
   /** Whether a node has yet to say if it has dropped one of them. */
   readonly expectsAnswer: boolean;
   /** A call waits for them. This may refuse the call. */
@@ -30,9 +32,14 @@ export interface Sender {
   readonly inDoubt: InDoubt | undefined;
   /** Whether it has attempts under way. */
   readonly isBusy: boolean;
+  /** The views of its machine that the order holds back. */
+  readonly heldViews: CallQueue;
   /** Sends whatever may be sent now. */
   readonly advance: () => void;
 }
+
+/** A class has a state of its own, but machines on bytes may share a store. */
+const mayShareState = (a: Sender, b: Sender): boolean => a === b || (!a.isOrdered && !b.isOrdered);
 
 export class CallerOrder {
   /** The commands whose signal has aborted, and whose outcome is about to be known. Their caller may not await that. */
@@ -40,16 +47,11 @@ export class CallerOrder {
   /** The commands in doubt, with one element for each session that has some. */
   readonly #inDoubt = new Set<InDoubt>();
   readonly #senders: Sender[] = [];
-  readonly #views: CallQueue;
   #position = 0;
   /** This order has held a call back since the senders last advanced. */
   #isHolding = false;
   #isAdvanceDue = false;
   #failure: unknown;
-
-  constructor(clock: CallerClock) {
-    this.#views = new CallQueue(clock);
-  }
 
   /** Why the last attempt of a command has failed. It explains the timeout of a call that was held back. */
   get failure(): unknown {
@@ -72,7 +74,7 @@ export class CallerOrder {
 
   /** Whether a command may be sent for the first time. If not, the command may have been refused. */
   admits(call: Call, sender: Sender): boolean {
-    if (this.hasDoubts && this.#waitsForDoubts(call, this.#passableBy(sender))) return false;
+    if (this.hasDoubts && this.#waitsFor(call, this.#doubtsBefore(sender))) return false;
     if (!sender.isOrdered) return true;
     for (const other of this.#senders)
       if (other !== sender && other.isOrdered && other.firstUnsent < call.position) return this.#hold();
@@ -91,11 +93,11 @@ export class CallerOrder {
     return this.#inDoubt.size > 0 || this.leaving > 0;
   }
 
-  /** Calls `send` once no command is in doubt. */
-  holdView(call: Call, send: () => void): void {
+  /** Calls `send` once the view can show no command that is in doubt. */
+  holdView(call: Call, sender: Sender, send: () => void): void {
     call.release = send;
-    this.#views.push(call);
-    this.#releaseViews();
+    sender.heldViews.push(call);
+    this.#releaseViews(sender);
   }
 
   doubt(commands: InDoubt): void {
@@ -120,19 +122,21 @@ export class CallerOrder {
   readonly advance = (): void => {
     this.#isAdvanceDue = false;
     this.#isHolding = false;
-    this.#releaseViews();
+    for (const sender of this.#senders) this.#releaseViews(sender);
     for (const sender of this.#senders) sender.advance();
   };
 
   close(reason: unknown): void {
-    this.#views.failAll(reason);
+    for (const { heldViews } of this.#senders) heldViews.failAll(reason);
     for (const commands of this.#inDoubt) commands.settle();
   }
 
-  #releaseViews(): void {
-    for (let call = this.#views.first; call !== undefined; call = this.#views.first) {
-      if (this.#waitsForDoubts(call) && !call.isOver) return;
-      this.#views.shift();
+  #releaseViews(sender: Sender): void {
+    const views = sender.heldViews;
+    for (let call = views.first; call !== undefined; call = views.first) {
+      const visible = [...this.#inDoubt].filter((commands) => mayShareState(commands.sender, sender));
+      if (this.#waitsFor(call, visible) && !call.isOver) return;
+      views.shift();
       call.release?.();
     }
   }
@@ -141,17 +145,17 @@ export class CallerOrder {
    * A session orders its next command after its own commands in doubt. But the node may have dropped the commands of other
    * machines together with a cancelled one, and the next command must not overtake their repeats.
    */
-  #passableBy(sender: Sender): InDoubt | undefined {
+  #doubtsBefore(sender: Sender): InDoubt[] {
     const mayOvertake = (other: Sender): boolean => other !== sender && other.isOrdered && other.isBusy;
     const isUnsure = sender.isOrdered && sender.inDoubt?.expectsAnswer === true;
-    return isUnsure && this.#senders.some(mayOvertake) ? undefined : sender.inDoubt;
+    const passable = isUnsure && this.#senders.some(mayOvertake) ? undefined : sender.inDoubt;
+    return [...this.#inDoubt].filter((commands) => commands !== passable);
   }
 
-  #waitsForDoubts(call: Call, own?: InDoubt): boolean {
-    const others = [...this.#inDoubt].filter((commands) => commands !== own);
-    if (others.length === 0 && this.leaving === 0) return false;
+  #waitsFor(call: Call, doubts: readonly InDoubt[]): boolean {
+    if (doubts.length === 0 && this.leaving === 0) return false;
     this.#isHolding = true;
-    for (const commands of others) commands.awaitedBy(call);
+    for (const commands of doubts) commands.awaitedBy(call);
     return true;
   }
 

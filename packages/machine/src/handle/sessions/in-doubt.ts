@@ -4,29 +4,27 @@
  *
  * - The node's late answers to cancelled commands. These cost nothing.
  * - The reply to a later command of the session, whose floor makes them void. That costs nothing either.
- * - The end of the session. That costs two entries of the log, so it is only done for a call that waits.
+ * - The end of the session. That costs two entries of the log, so it is only done for a call that waits. It would also
+ *   lose the replies of the session's other commands, so it is never done while the session awaits one.
  */
 
 import { GaiosError, type Timer } from '@gaios/sm-base';
 import type { AttemptOptions } from '../../protocol/service.ts';
-import type { CallerOrder, InDoubt } from './caller-order.ts';
+import type { CallerOrder, InDoubt, Sender } from './caller-order.ts';
 import { backoffMs, type Call, type CallerClock } from '../call.ts';
 import { isTransient } from '../errors.ts';
 
 /** How long a call waits for late answers before the session is closed, ms. Gaios 0.8.0 ignores cancellations. */
 const LATE_ANSWER_MS = 250;
-/** The same while the session awaits other replies. Their schemas may be waiting for the very call that is held back. */
-const IN_USE_MS = 2_000;
 /** The least time for an attempt to close the session, ms. The view that waits may be quicker than any write. */
 const CLOSE_MIN_MS = 2_000;
 
 export interface InDoubtParts {
   readonly clock: CallerClock;
   readonly order: CallerOrder;
-  /** Whether the session still awaits a reply. If it is closed, the commands that have not run must be sent again. */
+  readonly sender: Sender;
+  /** Whether the session still awaits a reply. */
   readonly isInUse: () => boolean;
-  /** Whether the session awaits a command that may have run. Closing the session would lose its reply. */
-  readonly isRepeating: () => boolean;
   /** Takes the session out of use for good, and makes one attempt to close it. */
   readonly close: (options: AttemptOptions) => Promise<unknown>;
   readonly settled: () => void;
@@ -35,6 +33,7 @@ export interface InDoubtParts {
 export class CommandsInDoubt implements InDoubt {
   /** The highest number among them. */
   upTo = 0;
+  readonly sender: Sender;
   readonly #parts: InDoubtParts;
   #count = 0;
   /** For how many of them a late answer may come. */
@@ -52,6 +51,7 @@ export class CommandsInDoubt implements InDoubt {
 
   constructor(parts: InDoubtParts) {
     this.#parts = parts;
+    this.sender = parts.sender;
     parts.order.doubt(this);
   }
 
@@ -87,13 +87,13 @@ export class CommandsInDoubt implements InDoubt {
 
   /** Closes the session if a call waits, and no cheaper proof has come in time. */
   readonly advance = (): void => {
-    const { clock, isInUse, isRepeating } = this.#parts;
-    if (this.#awaitedMs === undefined || this.#isSettled || this.#isClosing) return;
-    const waitMs = isInUse() ? IN_USE_MS : this.#lateAnswers < this.#count ? 0 : LATE_ANSWER_MS;
+    const { clock, isInUse } = this.#parts;
+    if (this.#awaitedMs === undefined || this.#isSettled || this.#isClosing || isInUse()) return;
+    const waitMs = this.#lateAnswers < this.#count ? 0 : LATE_ANSWER_MS;
     const leftMs = this.#awaitedMs + waitMs - clock.monotonicMs();
     this.#timer?.cancel();
     if (leftMs > 0) this.#timer = clock.setTimer(Math.ceil(leftMs), this.advance);
-    else if (!isRepeating()) void this.#close();
+    else void this.#close();
   };
 
   settle(): void {

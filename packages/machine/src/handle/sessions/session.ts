@@ -9,6 +9,7 @@ import { Withdrawn } from '@gaios/sm-base/internal';
 import { SESSION_WINDOW, WIDE_WINDOW, WIDE_WINDOW_BYTES } from '../../protocol/service.ts';
 import type { MachineService, MachineTarget, Reply, SessionId } from '../../protocol/service.ts';
 import { CallLine, type CallLineParts } from '../call-line.ts';
+import { CallQueue } from '../call-queue.ts';
 import { backoffMs, type Call, type CallerClock } from '../call.ts';
 import type { CallerOrder, Sender } from './caller-order.ts';
 import { isTransient } from '../errors.ts';
@@ -36,6 +37,7 @@ const isRecorded = ({ status }: Reply): boolean => status !== 'expired' && statu
 
 export class Session implements Sender {
   readonly isOrdered: boolean;
+  readonly heldViews: CallQueue;
   inDoubt: CommandsInDoubt | undefined;
   readonly #order: CallerOrder;
   /** The calls that have yet to reach this session. */
@@ -65,11 +67,10 @@ export class Session implements Sender {
   #backoff: Timer | undefined;
   /** Why the machine no longer knows this session. */
   #ended: GaiosError | undefined;
-  /** The handle has given the session up. The machine may still know it. */
-  #isRetired = false;
 
   constructor(parts: SessionParts, upstream: Pick<CallLine, 'first'>) {
     this.isOrdered = parts.isOrdered;
+    this.heldViews = new CallQueue(parts.clock);
     this.#order = parts.order;
     this.#upstream = upstream;
     this.#service = parts.service;
@@ -121,11 +122,6 @@ export class Session implements Sender {
       this.#first = 0;
     }
     return this.#slots[this.#first]?.number ?? this.#nextNumber;
-  }
-
-  /** Whether it awaits a command that may have run. */
-  get #isRepeating(): boolean {
-    return this.#slots.some(({ call }) => !call.isOver && call.isUnaccounted);
   }
 
   #hasRoom(): boolean {
@@ -217,8 +213,7 @@ export class Session implements Sender {
     this.#mustRepeat = false;
     this.#slots = this.#slots.filter(({ call }) => !call.isOver && !this.#queue.refusesLate(call));
     this.#first = 0;
-    if (this.#ended !== undefined || (this.#isRetired && !this.#isRepeating)) this.#leave();
-    this.#mustRepeat ||= this.#isRetired;
+    if (this.#ended !== undefined) this.#leave();
     this.#closeGaps();
     const floor = this.#floor();
     for (const [index, slot] of this.#slots.entries()) {
@@ -235,10 +230,7 @@ export class Session implements Sender {
   #leave(): void {
     const calls = this.#slots.map(({ call }) => call);
     for (const call of calls) if (call.isUnaccounted) call.fail(this.#ended);
-    // The next session's commands wait for those in doubt like any other call.
-    if (this.#isRetired) this.inDoubt = undefined;
-    else this.inDoubt?.settle();
-    this.#isRetired = false;
+    this.inDoubt?.settle();
     this.#queue.unshift(calls);
     this.#slots = [];
     this.#id = undefined;
@@ -335,8 +327,8 @@ export class Session implements Sender {
     const commands: CommandsInDoubt = (this.inDoubt ??= new CommandsInDoubt({
       clock: this.#clock,
       order: this.#order,
+      sender: this,
       isInUse: () => isCurrent() && this.#floor() < this.#nextNumber,
-      isRepeating: () => isCurrent() && this.#isRepeating,
       close: (options) => {
         if (isCurrent()) this.#retire();
         return this.#service.request({ kind: 'close', ...this.#target, session }, options);
@@ -346,13 +338,10 @@ export class Session implements Sender {
     commands.add(number);
   };
 
-  /**
-   * The session is about to be closed, so its commands move to a new one. Those that lose their answers meanwhile are first
-   * repeated in this one, since the request to close it has probably been lost, too.
-   */
+  /** The session is about to be closed. The commands of the next one wait for those in doubt, like any other call. */
   #retire(): void {
-    this.#isRetired = true;
-    this.#mustRepeat = true;
+    this.inDoubt = undefined;
+    this.#id = undefined;
     this.#order.changed();
   }
 

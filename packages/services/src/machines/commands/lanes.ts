@@ -5,12 +5,14 @@ import type { CallRequest } from '../requests.ts';
 
 /** Commands without a session, such as those over HTTP. */
 const UNORDERED: Lane = { id: '', order: 'none' };
-/** The caller whose requests have no `lane`. */
-export const OWN_HANDLES = 'handles';
+
+/** Names the caller of a request. One without `lane` comes from the node's own handles. */
+export const callerOf = ({ lane, ownLane }: Pick<CallRequest, 'lane' | 'ownLane'>): string =>
+  lane ?? (ownLane === undefined ? 'handles' : `handles ${ownLane}`);
 
 /** All machines share a caller's lane, which keeps the order of its commands. An urgent handle is a caller of its own. */
-export const laneIdOf = ({ sequence, isUrgent, lane }: CallRequest<'command'>): string =>
-  (isUrgent === true ? sequence?.session.id : lane) ?? OWN_HANDLES;
+export const laneIdOf = (request: CallRequest<'command'>): string =>
+  (request.isUrgent === true ? request.sequence?.session.id : undefined) ?? callerOf(request);
 
 /** `order`: what the machine needs of the commands of one session. */
 export const laneOf = (request: CallRequest<'command'>, order: Lane['order']): Lane =>
@@ -19,8 +21,8 @@ export const laneOf = (request: CallRequest<'command'>, order: Lane['order']): L
     : { id: laneIdOf(request), order, isUrgent: request.isUrgent, isRemote: request.lane !== undefined };
 
 /** Views have a line of their own, which promises no order. */
-export const viewLaneOf = ({ lane = OWN_HANDLES, isUrgent }: CallRequest<'view'>): Lane => ({
-  id: lane,
+export const viewLaneOf = (request: CallRequest<'view'>): Lane => ({
+  id: callerOf(request),
   order: 'none',
-  isUrgent,
+  isUrgent: request.isUrgent,
 });
