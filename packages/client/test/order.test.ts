@@ -294,9 +294,9 @@ test.each([
   allDisks('hang');
   const options = { signal: signalAfter(50) };
   await outcomeOf(name === 'rows' ? rows.add('a', options) : slow.propose(Buffer.from('a'), options));
-  const views = { rows: rows.has, jobs: jobs.has, slow: slow.read, twin: client.stateMachine(4).read };
-  const served = Object.entries(views).map(([machine, view]) =>
-    view('a', { timeoutMs: 300 }).then(
+  const handles = { rows, jobs, slow, twin: client.stateMachine(4) };
+  const served = Object.entries(handles).map(([machine, handle]) =>
+    handle[handle === rows || handle === jobs ? 'has' : 'read']('a', { timeoutMs: 300 }).then(
       () => machine,
       () => [],
     ),

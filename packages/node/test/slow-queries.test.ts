@@ -21,7 +21,8 @@ test.each([
   ['they become slower and slower', 10_000, (count) => 10 + 1.6 * count],
 ])('a hundred slow queries a second succeed if %s', async (_, timeoutMs, costOf) => {
   cluster = await TestCluster.start({ voters: 1, stateMachines: () => [new Search()] });
-  const [calls, failures] = [[], []];
+  const calls: Promise<unknown>[] = [];
+  const failures = [];
   for (let count = 0; count < 2_000; count++) {
     const call = cluster.node(1).read(0, 1, costOf(count), { timeoutMs });
     calls.push(call.catch(({ code }) => failures.push(code)));

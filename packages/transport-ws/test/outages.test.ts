@@ -136,6 +136,7 @@ test('bulk payloads use the consensus connection for as long as they can get no 
   const { from, to, relay } = await relayed(1, 2, { redialAfterMs: hour });
   relay.refuseBulk(true);
   await exchange(from, to, 'shared');
+  expect(to.log.texts()).toContain('shared bulk');
   relay.refuseBulk(false);
   relay.hold('consensus');
   await eventually(() => {

@@ -143,7 +143,7 @@ test('pauses of the process move no view to a reader, but two long runs in a row
 test('the meter tells work from a pause', () => {
   const meter = new WorkMeter();
   const isWork = () => {
-    meter.begin();
+    meter.begin(performance.now());
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, SLOW_VIEW_MS);
     return meter.hasWorked(SLOW_VIEW_MS / 2);
   };

@@ -163,7 +163,7 @@ export class Views {
 
   /** The view is about to run on the node. */
   #measure(call: ViewCall): void {
-    this.#meter.begin();
+    this.#meter.begin(this.#context.clock.monotonicMs());
     call.machine.times.onEnded = (ms) => this.#ranOnNode(call, ms);
   }
 

@@ -15,8 +15,7 @@ export class WorkMeter {
   #readMs = -Infinity;
 
   /** A run is about to begin. */
-  begin(): void {
-    const nowMs = performance.now();
+  begin(nowMs: number): void {
     if (nowMs < this.#readMs + READING_MS) return;
     this.#readMs = nowMs;
     this.#before = read();
