@@ -3,12 +3,11 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { buildRelease, COMMITS } from '../../test/compatibility/release.ts';
 import { share } from '../../test/support/share.ts';
-import { PROGRAMS_FROM } from '../src/worlds/draw.ts';
 import { playWorld } from '../src/worlds/search.ts';
 import { thisCheckout, Version } from '../src/worlds/version.ts';
 
 const [name, commit] = Object.entries(COMMITS).at(-1);
-const seeds = Array.from({ length: share(24, 200) }, (_, at) => PROGRAMS_FROM + at);
+const seeds = Array.from({ length: share(24, 200) }, (_, at) => 20_001 + at);
 const version = new Version({ name: 'this checkout', checkout: thisCheckout });
 let release;
 
