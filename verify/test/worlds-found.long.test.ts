@@ -1,5 +1,5 @@
 /**
- * Worlds in which 0.8.0 is worse than 0.7.0. They show that `pnpm worlds` finds such faults, and that these stay mended. A
+ * Worlds in which a release is worse than the one before. They show that `pnpm worlds` finds such faults, and that these stay mended. A
  * change of `draw.ts` gives each seed another world: find new seeds with `pnpm worlds --version 0.8.0 --against 0.7.0 --runs 500`.
  */
 
@@ -11,16 +11,18 @@ import { thisCheckout, Version } from '../src/worlds/version.ts';
 const current = new Version({ name: 'this checkout', checkout: thisCheckout });
 let good;
 let faulty;
+let later;
 
 beforeAll(async () => {
   const releaseOf = async (name, commit) =>
     new Version({ name, commit, checkout: await buildRelease(commit) });
   good = await releaseOf('0.7.0', COMMITS['0.7.0']);
   faulty = await releaseOf('0.8.0', COMMITS['0.8.0']);
+  later = await releaseOf('0.9.0', COMMITS['0.9.0']);
 }, 900_000);
 
 afterAll(() => {
-  for (const version of [current, good, faulty]) version?.close();
+  for (const version of [current, good, faulty, later]) version?.close();
 });
 
 const reportOf = async (version, seed) =>
@@ -68,6 +70,26 @@ test.each([
     const [, late] = results.get(current).periods;
     expect(late.flatMap(({ failures }) => Object.keys(failures))).toEqual([]);
     expect(Math.max(...late.map(({ medianMs }) => medianMs))).toBeLessThan(1_000);
+  },
+  300_000,
+);
+
+test.each([
+  ['a cancellation, stalling disks and a lost connection', 20_527, 'SESSION_EXPIRED'],
+  ['views of another machine beside a cancellation', 20_010, 'TIMEOUT'],
+  ['an import at the leader', 20_056, 'NO_QUORUM'],
+  ['slow queries with a few quick ones', 23_652, 'OVERLOADED'],
+])(
+  'against 0.8.0, calls fail on 0.9.0, and not on this checkout: %s',
+  async (_, seed, code) => {
+    const against = { releases: [faulty], flags: '' };
+    expect((await playWorld({ version: later, ...against }, seed)).report).toContain(`"${code}"`);
+    const { results } = await playWorld({ version: current, ...against }, seed);
+    const {
+      periods: [tallies],
+      brokenOrders,
+    } = results.get(current);
+    expect([...tallies.flatMap(({ failures }) => Object.keys(failures)), ...brokenOrders]).toEqual([]);
   },
   300_000,
 );
