@@ -9,6 +9,15 @@ const READER = { reader: true };
 
 const pause = (ms: number): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 
+/** A sleep would look like a pause of the process. */
+const work = (ms: number): void => {
+  const cpuMs = (): number => {
+    const { user, system } = process.threadCpuUsage?.() ?? process.cpuUsage();
+    return (user + system) / 1000;
+  };
+  for (const untilMs = cpuMs() + ms; cpuMs() < untilMs;);
+};
+
 export class Reports extends StrictSqliteMachine {
   static smId = 1;
   migrations = ['CREATE TABLE sales (note TEXT)'];
@@ -33,7 +42,7 @@ export class Reports extends StrictSqliteMachine {
   );
   endless = this.view(unchecked<string>(), (path) => this.#endless(path), READER);
   undeclaredEndless = this.view(unchecked<string>(), (path) => this.#endless(path));
-  undeclared = this.view(unchecked<number>(), (ms) => (pause(ms), process.pid));
+  undeclared = this.view(unchecked<number>(), (ms) => (work(ms), process.pid));
   refuses = this.view((at) => reject('NO', at.caller), READER);
   writes = this.view(() => this.database.value("INSERT INTO sales VALUES ('a') RETURNING note"), READER);
 
