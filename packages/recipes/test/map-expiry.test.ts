@@ -1,5 +1,6 @@
 /** Counters and expiries of the map. */
 
+import { replicaOf } from '@gaios/machine';
 import { MapMachine, ReplicatedMap, StrictMapMachine } from '@gaios/recipes';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { start, upTo } from './stage.ts';
@@ -113,6 +114,18 @@ test('the first use needs only a quorum, and a node whose clock is ahead hides n
   await cluster.advance(2_000);
   expect(node.timing.clock.wallMs()).toBeGreaterThan(soon);
   expect(await run(new ReplicatedMap(node).get('a'))).toMatchObject({ value: 1 });
+});
+
+test('a view reads the clock only if it meets a date, and then once', async () => {
+  const machine = new MapMachine();
+  const { run, map, soon } = await begin({ stateMachines: () => [machine] });
+  await run(map.set('plain', 1));
+  for (const key of 'ab') await run(map.set(key, 1, { expiresAt: soon }));
+  const clock = jest.spyOn(replicaOf(machine), 'clock');
+  await run(Promise.all([map.get('plain'), map.range('plain')]));
+  expect(clock).not.toHaveBeenCalled();
+  expect((await run(map.range(''))).entries).toHaveLength(3);
+  expect(clock).toHaveBeenCalledTimes(1);
 });
 
 test('bad calls get typed errors, and change nothing', async () => {

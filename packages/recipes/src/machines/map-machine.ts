@@ -247,8 +247,12 @@ export class MapMachine extends LeasingMachine<{ event: MapEvent }> {
   }
 
   *#visible(keys: Iterable<string>, at: At): Generator<string> {
-    const present = { nowMs: presentMs(this, at) };
-    for (const key of keys) if (!this.#isDue(key, present)) yield key;
+    const { entries } = this.state;
+    let nowMs: number | undefined;
+    for (const key of keys) {
+      const { expiresAt } = entries.get(key) as Entry;
+      if (expiresAt === undefined || expiresAt > (nowMs ??= presentMs(this, at))) yield key;
+    }
   }
 
   #isEphemeral(key: string): boolean {

@@ -52,8 +52,9 @@ export class Upgrades extends Rollout {
   readyFor(kind: Called, name: string): Definition | undefined {
     const definition = this.machine.isBegun ? this.machine.inForce() : undefined;
     if (definition?.find(kind, name) === undefined) return undefined;
+    if (isRead(kind)) return definition;
     if (this.#firstUse.closesWayBack(definition, name)) return undefined;
-    return isRead(kind) || this.#isRecorded(definition, name) ? definition : undefined;
+    return this.#isRecorded(definition, name) ? definition : undefined;
   }
 
   async prepare(kind: Called, name: string, options: AttemptOptions): Promise<Definition> {
