@@ -5,8 +5,8 @@
 import { rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Node, type NodeAddress } from 'gaios';
+import { planRepair } from '@gaios/operations/internal';
 import { SocketNodes } from '../../node/test/socket-nodes.ts';
-import { planRepair } from '../src/repair/plan.ts';
 import { applyRepair } from '../src/repair/apply.ts';
 import { withSurvivors } from '../src/repair/survey.ts';
 import { List, MACHINE } from './list.ts';

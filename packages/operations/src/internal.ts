@@ -121,6 +121,17 @@ export { clusterHealth, lacksQuorum } from './health/cluster.ts';
 export { runs } from './health/group.ts';
 export { NodeMetrics } from './metrics/node-metrics.ts';
 export { NodePurges } from './purge/node-purges.ts';
+export { lastWriteOf, outcomeOf, type Outcome } from './repair/compose.ts';
+export { fillingOf, type Filling, type Wanted } from './repair/fill.ts';
+export type {
+  GroupPlan,
+  GroupSight,
+  RepairPlan,
+  RepairedGroup,
+  Survivor,
+  TailInstance,
+} from './repair/model.ts';
+export { hashIn, isForRestored, nameOf, nextGid, planRepair } from './repair/plan.ts';
 export { clusterLoadOf, type Top } from './top/cluster-load.ts';
 export { timeText } from './util/time-text.ts';
 export { joined } from './util/joined.ts';

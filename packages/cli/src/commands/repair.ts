@@ -2,10 +2,10 @@
  * `gaios repair plan|apply`: lets a cluster that has lost its quorum for good continue from the remaining data folders.
  */
 
+import { planRepair } from '@gaios/operations/internal';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { applyRepair, type Applied } from '../repair/apply.ts';
 import { planJson, planText } from '../repair/describe.ts';
-import { planRepair } from '../repair/plan.ts';
 import { withSurvivors } from '../repair/survey.ts';
 import { table } from '../table.ts';
 

@@ -7,11 +7,20 @@
 import { GaiosError, type GroupWrite, type LogRecord, type StoredGroup } from '@gaios/sm-base';
 import { withoutRollbacks } from '@gaios/engine/internal';
 import { adoptDisk, OfflineFolder, SqliteLogStorage } from '@gaios/storage-sqlite';
+import {
+  lastWriteOf,
+  outcomeOf,
+  type Outcome,
+  fillingOf,
+  type Filling,
+  type RepairPlan,
+  type Survivor,
+  hashIn,
+  isForRestored,
+  nameOf,
+  planRepair,
+} from '@gaios/operations/internal';
 import { INSTANCE_MAX } from '../parse.ts';
-import { lastWriteOf, outcomeOf, type Outcome } from './compose.ts';
-import { fillingOf, type Filling } from './fill.ts';
-import type { RepairPlan, Survivor } from './model.ts';
-import { hashIn, isForRestored, nameOf, planRepair } from './plan.ts';
 import { recordsOf, withSurvivors } from './survey.ts';
 
 export interface Applied {

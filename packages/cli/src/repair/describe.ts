@@ -1,10 +1,17 @@
 /** A repair plan for people (`planText`) and as JSON (`planJson`). */
 
 import { printable } from '@gaios/sm-base';
+import {
+  fillingOf,
+  type Wanted,
+  type GroupPlan,
+  type RepairedGroup,
+  type RepairPlan,
+  type Survivor,
+  type TailInstance,
+  nextGid,
+} from '@gaios/operations/internal';
 import { table } from '../table.ts';
-import { fillingOf, type Wanted } from './fill.ts';
-import type { GroupPlan, RepairedGroup, RepairPlan, Survivor, TailInstance } from './model.ts';
-import { nextGid } from './plan.ts';
 
 export const planText = (plan: RepairPlan): string => {
   const parts = plan.groups.map((group) => groupText(plan, group));

@@ -8,9 +8,9 @@ import { decodeConcluded, type ConcludedConfiguration } from '@gaios/core';
 import { decodeRecord, lacks } from '@gaios/engine/internal';
 import { OfflineFolder } from '@gaios/storage-sqlite';
 import { chainChecksum } from 'gaios';
+import type { GroupSight, Survivor } from '@gaios/operations/internal';
 import { INSTANCE_MAX } from '../parse.ts';
 import { differenceAfter, differenceBefore } from './chain.ts';
-import type { GroupSight, Survivor } from './model.ts';
 
 /** Size of one page of a log, bytes. Bounds the memory. */
 const PAGE_BYTES = 8 * 2 ** 20;

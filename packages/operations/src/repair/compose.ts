@@ -22,7 +22,7 @@ import {
   type ConcludedConfiguration,
   type ConfigurationChange,
 } from '@gaios/core';
-import { chainChecksum } from 'gaios';
+import { chainChecksum } from '@gaios/engine/internal';
 import type { Wanted } from './fill.ts';
 import { NO_OP } from './tail.ts';
 import type { FinishedGroup, RepairedGroup, Survivor } from './model.ts';
