@@ -22,10 +22,11 @@ const textOf = (file: string): string => readFileSync(join(packages, file), 'utf
 
 /**
  * What a node runs, and what `gaios status` adds to it. The tables of options only describe, `releases` speaks to programmers, and
- * `restore` to those who run a command.
+ * `restore` and the plan of a repair to those who run a command.
  */
 const isOfNode = (file: string): boolean =>
   !/\.test\.ts$|\/gen\/|\/api\/|^(testkit|console|releases|operations\/src\/restore)\//.test(file) &&
+  file !== 'operations/src/repair/plan.ts' &&
   (!file.startsWith('cli/') || file.startsWith('cli/src/machine/'));
 
 const families = readdirSync(join(packages, 'cli/src/commands'), { recursive: true, encoding: 'utf8' })

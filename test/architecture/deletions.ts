@@ -48,6 +48,7 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
     ...inFile('engine/stores/store-folder', 'makeEmpty', 'removeCopy'),
     'engine/threads/switch',
     'operations/adapters/temporary-folders',
+    'operations/repair/pending',
     'services/skips/ledger-file',
     'services/machines/trials/markers',
     'sm-sqlite/base/read-only',

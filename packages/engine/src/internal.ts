@@ -116,7 +116,7 @@ export type { ControlledGroup, ServedGroup } from './group/served-group.ts';
 export { type GroupFailure, inStages, rollOut, whyNotLeave, whyNotLeaveFirst } from './directory/rollout.ts';
 export { lacks } from './identity/disk-history.ts';
 export { decodeRecord, withoutRollbacks } from './identity/node-record.ts';
-export { readStored } from './recovery/stored-state.ts';
+export { readStored, readTail } from './recovery/stored-state.ts';
 export { noMachine, requestOf } from './requests/validate-proposal.ts';
 export type { Calls } from './runtime/calls.ts';
 export type { Changes } from './runtime/changes.ts';

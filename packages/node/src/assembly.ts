@@ -35,7 +35,9 @@ import {
   NodeConsole,
   NodeMetrics,
   NodePurges,
+  OnlineRepair,
   openAdmin,
+  PendingRepair,
   setOwnId,
   type AdminServer,
   type AdminSource,
@@ -292,6 +294,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       const facts = { nodeId: checked.nodeId, storedNodeId: identity.nodeId };
       throw new GaiosError('STORAGE_WRONG_NODE', undefined, { facts });
     }
+    const pendingRepair = new PendingRepair({ folder: dataFolderOf(options), storage: ports.storage, version: gaiosVersion, telemetry: this.telemetry });
+    await pendingRepair.apply();
     const stored = await readStored(ports.storage);
     const nodeRecord = decodeRecord(await ports.storage.nodeRecord());
     const checkpoints = await openCheckpoints(options, checked.tuning.checkpointKeep, this.telemetry);
@@ -355,9 +359,10 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     });
     const adminOptions = { ...options, adminShowsValues: checked.adminShowsValues };
     this.admin ??= await openAdmin(adminOptions, this.#certificate?.tls, ports);
-    // These two also serve a node without an admin port: the simulator moves groups, and peers ask for the load.
+    // These also serve a node without an admin port: the simulator moves groups, and peers ask for the load or a repair.
     const placement = new Placement(this.#node, this.runtime, this.runtime.calls);
     const load = clusterLoadOf(this.runtime);
+    const repair = new OnlineRepair(this.runtime, pendingRepair);
     this.admin?.serve(this.#node, {
       nodesOnRecord: () => [
         ...checked.nodes,
@@ -374,6 +379,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       }),
       metrics: (which) => this.#metrics.text(which),
       load,
+      repair,
       service: this.runtime.services.service,
       changes: this.runtime.changes,
       space: this.runtime.space,

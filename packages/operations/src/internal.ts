@@ -132,6 +132,9 @@ export type {
   TailInstance,
 } from './repair/model.ts';
 export { hashIn, isForRestored, nameOf, nextGid, planRepair } from './repair/plan.ts';
+export { OnlineRepair } from './repair/online.ts';
+export { PendingRepair } from './repair/pending.ts';
+export { lastKept } from './repair/tail.ts';
 export { clusterLoadOf, type Top } from './top/cluster-load.ts';
 export { timeText } from './util/time-text.ts';
 export { joined } from './util/joined.ts';

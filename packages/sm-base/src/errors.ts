@@ -728,8 +728,8 @@ export const errorCodes = {
   /**
    * The folders have changed since the plan was made, or they are not the same folders.
    *
-   * What to do: Make sure that all the nodes are stopped. Run `gaios repair plan` again, read the plan, and apply its
-   * new hash.
+   * What to do: Plan the repair again, read the plan, and apply its new hash. For an offline repair, first make sure that
+   * all the nodes are stopped.
    */
   REPAIR_PLAN_CHANGED: 'the repair plan has changed',
   /**

@@ -1,11 +1,16 @@
 /**
- * `gaios repair plan|apply`: lets a cluster that has lost its quorum for good continue from the remaining data folders.
+ * `gaios repair`: lets a cluster that has lost its quorum for good continue from the remaining data folders, or from the
+ * nodes that still run.
  */
 
 import { planRepair } from '@gaios/operations/internal';
+import { askFirst } from '../admin/ask.ts';
+import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
+import { usageError } from '../failure.ts';
 import { applyRepair, type Applied } from '../repair/apply.ts';
 import { planJson, planText } from '../repair/describe.ts';
+import { onlinePlanText, onlineResultText } from '../repair/describe-online.ts';
 import { withSurvivors } from '../repair/survey.ts';
 import { table } from '../table.ts';
 
@@ -21,6 +26,12 @@ interface ApplyFlags extends Flags {
   readonly planHash: string;
 }
 
+interface OnlineFlags extends AdminFlags {
+  readonly planHash?: string;
+  readonly restart?: true;
+}
+
+const ONLINE_MS = 120_000;
 const FOLDERS = 'data folders of all remaining nodes, which must be stopped';
 
 export const registerRepair: Register = (parent, io) => {
@@ -62,6 +73,25 @@ export const registerRepair: Register = (parent, io) => {
     withJson(apply),
     'gaios repair apply --plan-hash 0123456789abcdef0123456789abcdef /srv/gaios-1 /srv/gaios-2',
   );
+  registerOnline(repair, io);
+};
+
+const registerOnline: Register = (repair, io) => {
+  const online = repair
+    .command('online')
+    .description('repair the nodes that still run; without --plan-hash, only show the plan')
+    .option('--plan-hash <hash>', 'confirm the plan with this hash; each node applies it at its next start')
+    .option('--restart', 'then end the processes; the platform must restart them on the same folders')
+    .action(async (flags: OnlineFlags) => {
+      const { planHash, restart = false } = flags;
+      if (restart && planHash === undefined) throw usageError('--restart needs --plan-hash. Run the command without either to see the plan');
+      const plan = await askFirst(await clientsOf(flags, io), (client) =>
+        client.post('/repair', { planHash, restart }, { signal: io.signal, timeoutMs: ONLINE_MS }),
+      );
+      if (flags.json) io.out(jsonLine(plan));
+      else io.out(planHash === undefined ? onlinePlanText(plan) : onlineResultText(plan, restart));
+    });
+  finishAdmin(online, 'gaios repair online --admin 127.0.0.1:7200 --secret-file secret');
 };
 
 const appliedText = (applied: readonly Applied[]): string => {

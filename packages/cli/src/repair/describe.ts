@@ -2,7 +2,7 @@
 
 import { printable } from '@gaios/sm-base';
 import {
-  fillingOf,
+  fillingOf, lastKept,
   type Wanted,
   type GroupPlan,
   type RepairedGroup,
@@ -149,9 +149,6 @@ const beyondLines = ({ survivors }: RepairPlan, group: RepairedGroup): string[] 
       `NODE ${nodeId} HAS MORE: a checkpoint of instance ${checkpointAt}. Start this node alone for a moment, stop it, and plan again; otherwise what only the checkpoint holds is lost`,
     ];
   });
-
-const lastKept = ({ certainUpTo, tail }: RepairedGroup): number =>
-  tail.findLast(({ fate }) => fate !== 'lost')?.instanceId ?? certainUpTo;
 
 const tailLine = ({ instanceId, fate, from, ballot }: TailInstance): string =>
   ({

@@ -17,7 +17,8 @@ export const readStored = async (storage: LogStorage): Promise<Map<number, Store
   return stored;
 };
 
-const readTail = async (storage: LogStorage, { groupIdx, meta }: StoredGroup): Promise<LogRecord[]> => {
+/** What a group has accepted or learned above `chosenUpTo`. */
+export const readTail = async (storage: LogStorage, { groupIdx, meta }: StoredGroup): Promise<LogRecord[]> => {
   const tail: LogRecord[] = [];
   let from = meta.chosenUpTo + 1;
   for (;;) {

@@ -1,11 +1,11 @@
 /**
  * The operator's ways out of a fault. `/fork` has the two steps of `gaios fork resolve`. `/disk/allow` lets the commands that
- * delete data through while the disks are nearly full.
+ * delete data through while the disks are nearly full. `/repair` lets the survivors of a lost quorum go on.
  */
 
 import { NODE_ID_MAX } from '@gaios/engine/internal';
 import { RESERVED_SM_ID } from '@gaios/sm-base';
-import { invalid, requiredInteger } from './body.ts';
+import { booleanField, invalid, requiredInteger } from './body.ts';
 import { liveGroups, searchMachine } from './inspect/find.ts';
 import { optionsOf, post, requiredGroup } from './source.ts';
 
@@ -22,6 +22,16 @@ export const forkRoutes = {
     const groupIdx = requiredGroup(fields);
     await source.reloadState(groupIdx, requiredInteger(fields, 'from', 1, NODE_ID_MAX));
     return { groupIdx };
+  }),
+};
+
+export const repairRoutes = {
+  '/repair': post('a repair', ['planHash', 'restart'], ({ repair, fields }) => {
+    const { planHash } = fields;
+    const restarts = booleanField(fields, 'restart');
+    if (typeof planHash === 'string') return repair.apply(planHash, restarts);
+    if (planHash !== undefined || restarts) throw invalid('`planHash` must be the hash of a plan');
+    return repair.plan();
   }),
 };
 

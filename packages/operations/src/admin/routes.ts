@@ -9,7 +9,7 @@ import { machineRoutes, withoutFailureTexts } from './machine.ts';
 import { masterRoutes } from './master.ts';
 import { membershipRoutes } from './membership.ts';
 import { placementRoutes } from './placement.ts';
-import { diskRoutes, forkRoutes } from './recovery.ts';
+import { diskRoutes, forkRoutes, repairRoutes } from './recovery.ts';
 import { skipRoutes, withoutCallers } from './skip.ts';
 import { topRoutes } from './top.ts';
 import { showMetrics } from './metrics.ts';
@@ -52,6 +52,7 @@ const rows = {
   ...dataRoutes,
   ...topRoutes,
   ...forkRoutes,
+  ...repairRoutes,
   '/metrics': get((_source, query, { metrics }) => showMetrics(metrics, query)),
 };
 

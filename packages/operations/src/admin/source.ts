@@ -21,6 +21,7 @@ import type { PurgeOptions, PurgeResult } from '../api/purge-types.ts';
 import type { NodeBackups } from '../backups/node-backups.ts';
 import type { PauseMessages } from '../backups/requests.ts';
 import type { NodeConsole } from '../console/console.ts';
+import type { OnlineRepair } from '../repair/online.ts';
 import type { ClusterLoad } from '../top/cluster-load.ts';
 import type { Answer, Failure } from './answer.ts';
 import { integerField, invalid, requiredInteger, type Fields } from './body.ts';
@@ -48,6 +49,7 @@ export interface AdminInternals {
   readonly pauseMessages: PauseMessages;
   /** @throws GaiosError UNKNOWN_GROUP, NOT_A_MEMBER */
   readonly logOf: (groupIdx: number) => ReadableLog & { readonly skips: readonly SkipRecord[] };
+  readonly repair: Pick<OnlineRepair, 'plan' | 'apply'>;
   readonly metrics: MetricsPage;
   readonly load: Pick<ClusterLoad, 'top'>;
   /** Reaches the machines of all groups, wherever they run. */

@@ -4,6 +4,7 @@
  */
 
 import { GaiosError } from '@gaios/sm-base';
+import { formatDate } from '@gaios/sm-base/internal';
 import { quorumSystem, votersOf } from '@gaios/core';
 import { agree, type Witness } from './agreement.ts';
 import type { GroupSight, Survivor } from './model.ts';
@@ -54,7 +55,7 @@ export const checkOneHistory = (groupIdx: number, survivors: readonly Survivor[]
   const sides = [against(second[0]), second];
   const texts = sides.map((side) => {
     const { meta, lastMs } = side.map(({ sight }) => sight).toSorted(byLength)[0]!;
-    const time = lastMs === undefined ? '' : `, which is of ${new Date(lastMs).toISOString()}`;
+    const time = lastMs === undefined ? '' : `, which is of ${formatDate(lastMs)}`;
     return `${side.map(({ folder }) => folder).join(' and ')}, and ends with instance ${meta.chosenUpTo}${time}`;
   });
   const detail = `group ${groupIdx} has two histories, because nodes have served after a rollback. One is in ${texts[0]}. The other is in ${texts[1]}. A repair keeps one of them, and the writes that only the other has are lost. Plan again with --restored, without the folders of the history that you give up, and keep those folders`;

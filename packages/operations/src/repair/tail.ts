@@ -7,7 +7,7 @@
  */
 
 import { encodeBatch, InvariantViolation, type LogRecord } from '@gaios/sm-base';
-import type { TailInstance } from './model.ts';
+import type { RepairedGroup, TailInstance } from './model.ts';
 import type { Witness } from './agreement.ts';
 
 export const NO_OP = encodeBatch({ timeMs: 0, proposals: [] });
@@ -32,6 +32,10 @@ export const tailOf = (certainUpTo: number, witnesses: readonly Witness[]): read
   }
   return tail;
 };
+
+/** The last instance whose value the repair keeps. */
+export const lastKept = ({ certainUpTo, tail }: RepairedGroup): number =>
+  tail.findLast(({ fate }) => fate !== 'lost')?.instanceId ?? certainUpTo;
 
 const kept = ({ nodeId, record }: Left): TailInstance => {
   const { instanceId, ballot, chosen, value } = record;

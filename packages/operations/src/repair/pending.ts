@@ -1,0 +1,109 @@
+/**
+ * A repair that a running node has stored, and that its next start applies before any group runs. The file
+ * `repair.pending` has the outcome of each group, with the rows that this disk lacks.
+ */
+
+import { readFile, writeFile } from '@gaios/checkpoint';
+import { decodeState, encodeState } from '@gaios/codec';
+import { decodeConcluded, type StoredReplica } from '@gaios/core';
+import { chainChecksum, endOf, readStored, type Telemetry } from '@gaios/engine/internal';
+import { GaiosError, type FileSystem, type LogStorage } from '@gaios/sm-base';
+import { lastWriteOf, type Outcome } from './compose.ts';
+
+const FILE = 'repair.pending';
+const CHECKSUM_BYTES = 4;
+
+export interface PendingGroup extends Outcome {
+  /** Set for a replica that is far behind. Its log then begins here, and it gets a checkpoint. */
+  readonly beginsAt?: number;
+}
+
+interface Stored {
+  readonly storageId: string;
+  /** Only the version of Gaios that has written the file applies it, so its format may change. */
+  readonly version: string;
+  readonly groups: readonly PendingGroup[];
+}
+
+export interface PendingParts {
+  readonly folder: { readonly files: FileSystem; readonly path: string } | undefined;
+  readonly storage: LogStorage;
+  readonly version: string;
+  readonly telemetry: Pick<Telemetry, 'log'>;
+}
+
+export class PendingRepair {
+  readonly #parts: PendingParts;
+  readonly #path: string;
+
+  constructor(parts: PendingParts) {
+    this.#parts = parts;
+    this.#path = `${parts.folder?.path}/${FILE}`;
+  }
+
+  /** Replaces the pending repair durably. Without groups, none is left. Rejects with the errors of storage. */
+  async store(groups: readonly PendingGroup[]): Promise<void> {
+    const { folder, storage, version } = this.#parts;
+    if (folder === undefined) throw new GaiosError('INVALID_ARGUMENT', 'the node has no data folder');
+    const { files, path } = folder;
+    await files.remove(this.#path);
+    if (groups.length > 0) {
+      const body = encodeState({ storageId: storage.identity.storageId, version, groups } satisfies Stored);
+      await writeFile(files, this.#path, Buffer.concat([checksumOf(body), body]));
+    }
+    await files.syncFolder(path || '/');
+  }
+
+  /** Applies all of the repair in one commit, or none of it. After a crash, the next start finds it applied, or repeats this. */
+  async apply(): Promise<void> {
+    const { folder, storage, telemetry } = this.#parts;
+    const stat = await folder?.files.stat(this.#path);
+    if (folder === undefined || stat === undefined) return;
+    const replicas = await readStored(storage);
+    const groups = this.#decode(await readFile(folder.files, this.#path, stat.size))?.filter(
+      ({ groupIdx, concluded }) => gidOf(replicas.get(groupIdx)) !== concluded.configuration.gid,
+    );
+    if (groups?.every((group) => fits(group, replicas.get(group.groupIdx))) === true) {
+      const writes = groups.map((group) =>
+        lastWriteOf(group, replicas.get(group.groupIdx)?.stored?.meta, {
+          open: [],
+          beginsAt: group.beginsAt,
+        }),
+      );
+      await storage.commit(writes);
+      const facts = { groups: groups.map(({ groupIdx }) => groupIdx) };
+      telemetry.log('warn', 'this node has applied a repair, and goes on without the lost voters', facts);
+    } else telemetry.log('warn', DISCARDED, {});
+    await this.store([]);
+  }
+
+  #decode(bytes: Uint8Array): readonly PendingGroup[] | undefined {
+    const body = bytes.subarray(CHECKSUM_BYTES);
+    if (!checksumOf(body).equals(bytes.subarray(0, CHECKSUM_BYTES))) return undefined;
+    const { storageId, version, groups } = decodeState(body) as Stored;
+    return storageId === this.#parts.storage.identity.storageId && version === this.#parts.version
+      ? groups
+      : undefined;
+  }
+}
+
+const DISCARDED =
+  'a pending repair was discarded, because the data or the version of Gaios has changed since its plan. If a quorum is still missing, plan the repair again';
+
+const checksumOf = (body: Uint8Array): Buffer => {
+  const bytes = Buffer.alloc(CHECKSUM_BYTES);
+  bytes.writeUInt32BE(chainChecksum(1, body));
+  return bytes;
+};
+
+const gidOf = (replica: StoredReplica | undefined): number | undefined =>
+  replica?.stored && decodeConcluded(replica.stored.meta.configuration)?.configuration.gid;
+
+/** Whether the outcome continues this log. It does not if the lost voters have returned, and the group has gone on. */
+const fits = (group: PendingGroup, replica: StoredReplica = { stored: undefined, tail: [] }): boolean => {
+  const { chosenUpTo = 0, checksum = 0 } = replica.stored?.meta ?? {};
+  if (endOf(replica) >= group.chosenUpTo) return false;
+  if (chosenUpTo < (group.beginsAt ?? 0)) return true;
+  const added = group.records.filter(({ instanceId }) => instanceId > chosenUpTo);
+  return added.reduce((sum, { value }) => chainChecksum(sum, value), checksum) === group.checksum;
+};
