@@ -73,6 +73,33 @@ test('nodes with one certificate form a cluster, and a folder that is set aside 
   expect(readdirSync(join(dataDir, aside, 'checkpoints'))).toEqual(['0']);
 }, 60_000);
 
+test('a purge deletes the databases that a returned node has of groups that it no longer runs', async () => {
+  const { scratch, discover, run } = await prepare(2);
+  const listsIn = (name) => ({
+    stateMachines: () => [new List({ directory: join(scratch, name, 'lists') })],
+  });
+  const { node } = await run('a', { discover: discover.slice(0, 1), ...listsIn('a') });
+  const second = await run('b');
+  await second.close();
+  await node.removeMember(0, 2);
+  const dataDir = join(scratch, 'b');
+  const storage = await SqliteLogStorage.open({ dataDir, nodeId: 2, synchronous: 'off' });
+  storage.setAside('the cluster has replaced its node');
+  await storage.close();
+  await node.createGroup({ groupIdx: 1, kind: '', members: [{ nodeId: 1, address: discover[0] }] });
+  await node.propose(1, Uint8Array.of(1), 1);
+  // One is where the program keeps it, and one where a release would.
+  for (const to of ['lists/group-1-sm-1', 'machines/1-1/group-1-sm-2-set-aside-1'])
+    cpSync(join(scratch, 'a/lists/group-1-sm-1'), join(dataDir, to), { recursive: true });
+  await node.destroyGroup(1);
+
+  await run('b', listsIn('b'));
+  const left = () => readdirSync(dataDir, { recursive: true }).filter((path) => /group-1-[^/]*$/.test(path));
+  expect(left()).toHaveLength(2);
+  await node.purge();
+  expect(left()).toEqual([]);
+}, 90_000);
+
 test('a second process on an empty folder fails before it joins, and a failed start frees the folder', async () => {
   const { run } = await prepare(1);
   const tls = new Authority().node(1);

@@ -35,6 +35,8 @@ export class PurgeMember {
   /** The groups in which a step is at work, and when a step was last done in one. */
   readonly #underWay = new Set<GroupPlan>();
   #groupDoneMs = -Infinity;
+  /** The groups of other nodes whose machines this process has told to delete their files. */
+  readonly #cleared = new Set<number>();
 
   constructor(runtime: OperatedRuntime<MachineServices>, backups: PurgedBackups) {
     this.#runtime = runtime;
@@ -203,16 +205,19 @@ export class PurgeMember {
   /**
    * Removes what is left of groups of which this node is no member, and rejects until that is gone. A checkpoint stays
    * behind if the node crashes when it has received it and has no log yet, and is removed from the group meanwhile.
+   * The files of machines stay behind if their log was set aside, and only the machines know where those files are.
    */
   async #dropRemains(): Promise<void> {
-    const { checkpoints, directory, groups } = this.#runtime;
+    const { checkpoints, directory, groups, ports } = this.#runtime;
     const left: number[] = [];
     for (const { groupIdx } of directory.show()) {
       const running = groups.at(groupIdx);
       if (running !== undefined && !hasLeft(running)) continue;
-      if (running !== undefined || (await checkpoints.hasFiles(groupIdx)))
+      const mayHaveState = ports.storage.replaced !== undefined && !this.#cleared.has(groupIdx);
+      if (running !== undefined || mayHaveState || (await checkpoints.hasFiles(groupIdx))) {
         directory.reconciler.dropRemains(groupIdx);
-      else if (!directory.reconciler.hasData(groupIdx, Infinity)) continue;
+        this.#cleared.add(groupIdx);
+      } else if (!directory.reconciler.hasData(groupIdx, Infinity)) continue;
       left.push(groupIdx);
     }
     if (left.length > 0)

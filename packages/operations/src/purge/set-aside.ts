@@ -1,7 +1,7 @@
 /** The folders that a node has set aside because they may be the last copy of some data. Only a purge deletes them. */
 
-import { existsSync, statSync } from 'node:fs';
-import { basename, dirname } from 'node:path';
+import { existsSync, readdirSync, renameSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { nodeFiles } from '@gaios/checkpoint';
 import { internalsOf, mayDelete, TIMEOUTS } from '@gaios/checkpoint/internal';
 import type { OperatedRuntime } from '@gaios/engine/internal';
@@ -41,6 +41,7 @@ export class SetAsideFolders {
     for (const path of new Set([
       ...((await ports.storage.purge?.()) ?? []),
       ...this.#databases,
+      ...this.#setAsideOrphans(),
       ...foreign,
     ])) {
       const sinceMs = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Infinity;
@@ -53,6 +54,27 @@ export class SetAsideFolders {
       } else if (data.ageMs >= olderThanMs) staying.push(path);
     }
     return staying;
+  }
+
+  /**
+   * Sets aside the folders `machines/GROUP-LIFE` of the groups that have ended on this node, and returns all such folders.
+   * They are renamed at once, because the group may return while they are being deleted.
+   */
+  #setAsideOrphans(): string[] {
+    const { checkpoints, directory, node } = this.#runtime;
+    const parent = checkpoints.dataFolder && join(checkpoints.dataFolder, 'machines');
+    if (parent === undefined || !existsSync(parent)) return [];
+    return readdirSync(parent).flatMap((name) => {
+      const [, group, nth, suffix] = /^(\d+)-(\d+)(-set-aside-\d+)?$/.exec(name) ?? [];
+      const [groupIdx, life, path] = [Number(group), Number(nth), join(parent, name)];
+      if (suffix !== undefined) return path;
+      const { reconciler } = directory;
+      if (group === undefined || reconciler.hasData(groupIdx, life) || !reconciler.isOver(groupIdx, life))
+        return [];
+      const kept = `${path}-set-aside-${Math.floor(node.clock.wallMs())}`;
+      renameSync(path, kept);
+      return kept;
+    });
   }
 
   get #disks(): readonly string[] {
