@@ -294,7 +294,12 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       const facts = { nodeId: checked.nodeId, storedNodeId: identity.nodeId };
       throw new GaiosError('STORAGE_WRONG_NODE', undefined, { facts });
     }
-    const pendingRepair = new PendingRepair({ folder: dataFolderOf(options), storage: ports.storage, version: gaiosVersion, telemetry: this.telemetry });
+    const pendingRepair = new PendingRepair({
+      folder: dataFolderOf(options),
+      storage: ports.storage,
+      version: gaiosVersion,
+      telemetry: this.telemetry,
+    });
     await pendingRepair.apply();
     const stored = await readStored(ports.storage);
     const nodeRecord = decodeRecord(await ports.storage.nodeRecord());

@@ -84,7 +84,8 @@ const registerOnline: Register = (repair, io) => {
     .option('--restart', 'then end the processes; the platform must restart them on the same folders')
     .action(async (flags: OnlineFlags) => {
       const { planHash, restart = false } = flags;
-      if (restart && planHash === undefined) throw usageError('--restart needs --plan-hash. Run the command without either to see the plan');
+      if (restart && planHash === undefined)
+        throw usageError('--restart needs --plan-hash. Run the command without either to see the plan');
       const plan = await askFirst(await clientsOf(flags, io), (client) =>
         client.post('/repair', { planHash, restart }, { signal: io.signal, timeoutMs: ONLINE_MS }),
       );

@@ -18,7 +18,9 @@ export const onlinePlanText = ({ hash, survivors, groups, withoutCopy }: Plan): 
     keptUpTo,
     ranges(members),
   ]);
-  const removed = new Map(groups.flatMap((group) => group.removed).map(({ nodeId, address }) => [nodeId, address]));
+  const removed = new Map(
+    groups.flatMap((group) => group.removed).map(({ nodeId, address }) => [nodeId, address]),
+  );
   return `${head}
 ${table(['group', 'voters left', 'kept up to instance', 'goes on with nodes'], rows)}
 ${table(['node to shut out', 'address'], [...removed])}

@@ -2,7 +2,8 @@
 
 import { printable } from '@gaios/sm-base';
 import {
-  fillingOf, lastKept,
+  fillingOf,
+  lastKept,
   type Wanted,
   type GroupPlan,
   type RepairedGroup,

@@ -12,6 +12,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { SqliteStateMachine } from '@gaios/sm-sqlite';
 import { Node } from 'gaios';
@@ -182,6 +183,20 @@ test('two clusters that have written at the same time need a person', async () =
   const [name] = namesIn(/Z-gid/);
   cpSync(join(to, name), join(to, name.replace(/^\d{4}(.*gid)\d+/, '2999$17')), { recursive: true });
   await expect(run({ restore: true })).rejects.toThrow('gid 7 wrote there at the same time');
+}, 60_000);
+
+test('no node restores beside a busy cluster, and a restore beside an idle one hides none of its later writes', async () => {
+  const [node, hidden] = [await run(RESTORE), { discover: discover.slice(1, 2) }];
+  await until('a backup', () => node.status().backups?.last !== undefined);
+  const load = setInterval(() => void append(node), 100);
+  const refused = run(RESTORE, hidden).finally(() => clearInterval(load));
+  await expect(refused).rejects.toThrow('is still writing');
+  await sleep(1_000);
+  await live(RESTORE, hidden);
+  await sleep(2_000);
+  await append(node);
+  await node.close();
+  await expect(run(RESTORE)).rejects.toThrow('wrote there at the same time');
 }, 60_000);
 
 test('a restore refuses machines that the node would go on with, and leaves the folder empty', async () => {

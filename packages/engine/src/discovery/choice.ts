@@ -85,7 +85,7 @@ const whyNoBootstrap = (
   if (busy !== undefined) return `the node at ${busy.address} is opening or restoring its data`;
   const silent = replies.find(({ answer }) => answer === undefined);
   if (silent !== undefined)
-    return `${silent.address} does not answer (${silent.problem}). It may have the data of a cluster, so no new one is bootstrapped`;
+    return `${silent.address} does not answer (${silent.problem}). It may have the data of a cluster, so no new one is bootstrapped. If its host is gone for good, take that address out of \`discover\`. On Kubernetes, run \`kubectl delete pod NAME --force\` if its pod stays Terminating`;
   const vetoed = nodes.find(({ empty }) => empty?.veto !== undefined);
   if (vetoed !== undefined)
     return `no cluster is bootstrapped, because the node at ${vetoed.address} ${vetoed.empty?.veto}`;

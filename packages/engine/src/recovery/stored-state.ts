@@ -18,7 +18,10 @@ export const readStored = async (storage: LogStorage): Promise<Map<number, Store
 };
 
 /** What a group has accepted or learned above `chosenUpTo`. */
-export const readTail = async (storage: LogStorage, { groupIdx, meta }: StoredGroup): Promise<LogRecord[]> => {
+export const readTail = async (
+  storage: LogStorage,
+  { groupIdx, meta }: StoredGroup,
+): Promise<LogRecord[]> => {
   const tail: LogRecord[] = [];
   let from = meta.chosenUpTo + 1;
   for (;;) {

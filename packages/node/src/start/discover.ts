@@ -3,6 +3,7 @@
 import {
   findCluster,
   keepAlive,
+  sleep,
   systemClock,
   systemRandom,
   type Startup,
@@ -13,6 +14,7 @@ import {
   type TlsSource,
 } from '@gaios/engine/internal';
 import {
+  checkAbandoned,
   DESTINATION,
   findRemains,
   openArchiveStore,
@@ -22,6 +24,7 @@ import {
   type GivenDestination,
   type LostCluster,
   type NodeOptions,
+  type Remains,
 } from '@gaios/operations/internal';
 import { GaiosError, printable, type Clock } from '@gaios/sm-base';
 import { restorePorts } from '../examine-checkpoint.ts';
@@ -88,6 +91,10 @@ export const discover = async (
   }
 };
 
+/** The longest that a node watches the destination before it restores. */
+const QUIET_MAX_MS = 120_000;
+const QUIET_POLL_MS = 250;
+
 const bootstrapBackups = (
   options: NodeOptions,
   { clusterName }: CheckedNodeOptions,
@@ -97,7 +104,7 @@ const bootstrapBackups = (
   },
 ): StartupParts['backups'] => {
   if (options.backups === undefined) return undefined;
-  const { to, s3, restore } = options.backups;
+  const { to, s3, restore, logEveryMs = 0 } = options.backups;
   const { folder, telemetry, signal = new AbortController().signal } = parts;
   const { series, store } = (options.backups as { readonly [DESTINATION]?: GivenDestination })[
     DESTINATION
@@ -109,11 +116,21 @@ const bootstrapBackups = (
   const release = parts.release && { ...parts.release.own, load: parts.release.load };
   const warn = (text: string): void =>
     telemetry.logs ? telemetry.log('warn', printable(text), {}) : warnProcess(printable(text));
+  const clock = options.ports?.clock ?? systemClock;
+  // A busy cluster writes at least one piece of its log in this time.
+  const quietMs = Math.min(2 * logEveryMs, QUIET_MAX_MS);
+  let found = { remains: [] as Remains[], atMs: 0 };
   return {
-    find: async () => (await findRemains(cluster)).length > 0,
+    find: async () => {
+      found = { remains: await findRemains(cluster), atMs: clock.monotonicMs() };
+      return found.remains.length > 0;
+    },
     restore: async (self) => {
       if (folder.fill === undefined)
         throw new GaiosError('INVALID_OPTIONS', '`backups.restore` needs a data folder');
+      while (clock.monotonicMs() < found.atMs + quietMs && !signal.aborted) await sleep(clock, QUIET_POLL_MS);
+      signal.throwIfAborted();
+      await checkAbandoned(cluster, found.remains);
       const { restoreForFounding } = await import('@gaios/operations/restore/internal');
       await folder.fill(async (workplace) => {
         const founding = { cluster, self, options, release, workplace, signal, warn, ports: restorePorts };

@@ -20,6 +20,8 @@ export interface Remains {
   /** The times of the oldest backup, and of the last write. */
   readonly firstMs: number;
   readonly lastMs: number;
+  /** If this cluster was restored: the time up to which it has the writes of its predecessor, by that cluster's clocks. */
+  readonly restoredUpToMs: number | undefined;
 }
 
 export interface LostCluster extends Pick<BackupSchedule, 'to' | 'restore'> {
@@ -30,6 +32,8 @@ export interface LostCluster extends Pick<BackupSchedule, 'to' | 'restore'> {
 
 /** By how much the clocks of a cluster and of its successor may differ. */
 const CLOCKS_MS = 60_000;
+/** How long after its last entry a piece of the log may be written. */
+const PIECE_MS = 2_000;
 
 /**
  * Resolves with the remains under each gid that the cluster has had, the latest first. Those without a record count as
@@ -53,10 +57,34 @@ export const findRemains = async (cluster: LostCluster): Promise<Remains[]> => {
       latest,
       'To have the nodes restore them, set `backups.restore` (--backups-restore)',
     );
-  const rival = earlier.find(({ lastMs }) => lastMs > latest.firstMs + CLOCKS_MS);
+  const { firstMs, restoredUpToMs = Infinity } = latest;
+  // Writes that the restore has missed need no allowance for the clocks.
+  const limitMs = Math.min(firstMs + CLOCKS_MS, Math.max(firstMs, restoredUpToMs + PIECE_MS));
+  const rival = earlier.find(({ lastMs }) => lastMs > limitMs);
   if (rival === undefined) return all;
   const why = `The cluster with the gid ${rival.gid} wrote there at the same time, until ${timeText(rival.lastMs)}, so you must choose`;
   throw refusal(cluster, latest, why);
+};
+
+/**
+ * Rejects with BACKUPS_EXIST if somebody has written to the destination since it had the remains `before`. The cluster then
+ * still runs, and only `discover` does not show it.
+ */
+export const checkAbandoned = async (cluster: LostCluster, before: readonly Remains[]): Promise<void> => {
+  const isUnchanged = (now: Remains): boolean =>
+    before.some(
+      ({ gid, lastMs, pieces }) =>
+        gid === now.gid && lastMs === now.lastMs && pieces?.newest.sequence === now.pieces?.newest.sequence,
+    );
+  const live = (await findRemains(cluster)).find((each) => !isUnchanged(each));
+  if (live === undefined) return;
+  const { to, clusterName } = cluster;
+  const detail =
+    `the cluster "${clusterName}" is still writing to ${to}, so this node does not restore it. ` +
+    'To join that cluster, let `discover` name its nodes. For a separate cluster, use another destination or `clusterName`';
+  throw new GaiosError('BACKUPS_EXIST', detail, {
+    facts: { to, gid: live.gid, lastMs: live.lastMs, isEncrypted: false },
+  });
 };
 
 const survey = async ({
@@ -77,7 +105,8 @@ const survey = async ({
     const pieces = await Pieces.of(new LogArchive(store, gid));
     const times = [...backups, ...(pieces ? [pieces.newest] : [])].map(({ atMs }) => atMs);
     const [firstMs, lastMs] = [Math.min(...times), Math.max(...times)];
-    if (times.length > 0) all.push({ gid, backups, pieces, firstMs, lastMs, sequence: own?.sequence ?? 0 });
+    const { sequence = 0, restoredUpToMs } = own ?? {};
+    if (times.length > 0) all.push({ gid, backups, pieces, firstMs, lastMs, restoredUpToMs, sequence });
   }
   all.sort((a, b) => b.sequence - a.sequence || b.lastMs - a.lastMs);
   return { all, isEncrypted: names.includes(MARK_NAME) };
