@@ -78,11 +78,11 @@ needs('helm')('values that would endanger a cluster with the autopilot are refus
     expect(() => render('--set', `autopilot.enabled=true,${values}`)).toThrow(cause);
 });
 
-needs('helm')('with the autopilot, the grace period covers the hook and the hand-over', () => {
+needs('helm')('with the autopilot, the grace period covers the hook and the longest hand-over', () => {
   const { spec } = find(render('--set', 'autopilot.enabled=true,stopWaitSeconds=100'), 'StatefulSet').spec
     .template;
   expect(spec.containers[0].env).toContainEqual({ name: 'GAIOS_TUNING_HAND_OVER_MS', value: '100s' });
-  expect(spec.terminationGracePeriodSeconds).toBe(230);
+  expect(spec.terminationGracePeriodSeconds).toBe(100 + 4 * 100 + 30);
 });
 
 needs(

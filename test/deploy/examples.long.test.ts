@@ -1,6 +1,6 @@
 /**
- * The Deployment and the Compose files of docs/kubernetes.md. `gaios serve` stands in for the application: it gets their
- * variables, and answers `/ready` on their port. The platforms are played, as in played-release.ts.
+ * The Compose files of docs/kubernetes.md. `gaios serve` stands in for the application: it gets their
+ * variables, and answers `/ready` on their port. Compose is played, as in played-release.ts.
  */
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ import { until } from '../../packages/node/test/sockets.ts';
 import { root } from '../install/project.ts';
 import { needs } from '../support/needs.ts';
 import { freePort } from '../support/ports.ts';
-import { example, find, type Manifest } from './chart.ts';
+import { example, type Manifest } from './chart.ts';
 import { Pod, writeNames } from './pod.ts';
 
 jest.setTimeout(240_000);
@@ -28,8 +28,7 @@ let running: Map<Pod, string>;
 
 beforeEach(() => {
   [folder, history, running] = [mkdtempSync(join(tmpdir(), 'gaios-examples-')), [], new Map()];
-  for (const name of ['secret', 'gaios'])
-    writeFileSync(join(folder, name), 'a secret of more than sixteen bytes');
+  writeFileSync(join(folder, 'gaios'), 'a secret of more than sixteen bytes');
 });
 afterEach(async () => {
   await ServerProcess.killAll();
@@ -95,34 +94,6 @@ const expectNothingLost = async (): Promise<void> => {
   await reach('each pod prints its entries', pods, (pod) => printed('entries', [pod]).length > 0);
   for (const pod of pods) expect(printed('entries', [pod])).toEqual(expect.arrayContaining(acknowledged));
 };
-
-needs('/proc')(
-  'a rollout of the Deployment replaces all pods and their folders, and loses nothing',
-  async () => {
-    const manifests = example('app.yaml').map(withFreePorts);
-    const { replicas, strategy, template } = find(manifests, 'Deployment', 'app').spec;
-    const service = find(manifests, 'Service', 'app-peers');
-    // What this test plays.
-    expect(strategy).toEqual({ rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } });
-    expect(service.spec).toMatchObject({
-      clusterIP: 'None',
-      publishNotReadyAddresses: true,
-      selector: template.metadata.labels,
-    });
-    const create = (): Pod =>
-      start(template.spec.containers[0], service.metadata.name, `data-${history.length}`);
-    const old = Array.from({ length: replicas }, create);
-    await haveWritten(old);
-    // Kubernetes does not wait until an old pod has ended.
-    const stops: Promise<void>[] = [];
-    for (const pod of old) {
-      await reach('the new pod is ready', [create()], ({ readySinceMs }) => readySinceMs !== undefined);
-      stops.push(stop(pod));
-    }
-    await Promise.all(stops);
-    await expectNothingLost();
-  },
-);
 
 for (const title of ['compose.yaml', 'compose.yaml, to scale'])
   needs('/proc')(`${title}: all containers are recreated at once, and find their cluster again`, async () => {

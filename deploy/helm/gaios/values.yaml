@@ -111,7 +111,7 @@ affinity: {}
 # How long a pod must have been ready before an update stops the next one.
 minReadySeconds: 10
 # How long a pod that is to stop waits until the others can do without it. With the autopilot, the pod then has as long
-# again to hand over its votes.
+# again to hand over its votes, or four times as long if a quorum depends on it.
 stopWaitSeconds: 30
 # Restarts a server that has not answered for this long, also during a start or a migration. 0: no liveness probe.
 livenessSeconds: 0

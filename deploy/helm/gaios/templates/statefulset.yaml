@@ -33,7 +33,8 @@ spec:
       {{- end }}
       automountServiceAccountToken: {{ (.Values.serviceAccount).automountToken | default false }}
       enableServiceLinks: false
-      terminationGracePeriodSeconds: {{ add .Values.stopWaitSeconds (include "gaios.handOverSeconds" .) 30 }}
+      {{- /* The hook, the hand-over of a voter that a quorum needs, and the closing. */}}
+      terminationGracePeriodSeconds: {{ add .Values.stopWaitSeconds (mul 4 (include "gaios.handOverSeconds" .)) 30 }}
       securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
