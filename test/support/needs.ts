@@ -31,11 +31,13 @@ const requirements = {
   chromium: program('chromium', 'chromium', '--version'),
   curl: program('curl', 'curl', '--version'),
   deno: program('deno of conda-forge', 'deno', '--version'),
+  dnsmasq: program('dnsmasq-base', 'dnsmasq', '--version'),
   etcd: program('etcd of conda-forge', 'etcd', '--version'),
   git: program('git', 'git', '--version'),
   helm: program('kubernetes-helm of conda-forge', 'helm', 'version'),
   ip: program('iproute2', 'ip', '-V'),
   'kube-apiserver': program('kubernetes-server of conda-forge', 'kube-apiserver', '--version'),
+  kubectl: program('kubernetes-client of conda-forge', 'kubectl', 'version', '--client'),
   openssl: program('openssl', 'openssl', 'version'),
   postgres: {
     isMet: () => existsSync(`${postgresFolder()}/initdb`),
