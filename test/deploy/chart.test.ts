@@ -78,6 +78,13 @@ needs('helm')('values that would endanger a cluster with the autopilot are refus
     expect(() => render('--set', `autopilot.enabled=true,${values}`)).toThrow(cause);
 });
 
+needs('helm')('the pods get a placement only if one is chosen', () => {
+  const placementWith = (values) =>
+    find(render('--set', `autopilot.enabled=true${values}`), 'StatefulSet').spec.template.spec.containers[0].env.find(({ name }) => name === 'GAIOS_PLACEMENT')?.value;
+  expect(['', ',autopilot.placement=everywhere'].map(placementWith)).toEqual([undefined, 'everywhere']);
+  expect(() => placementWith(',autopilot.placement=all')).toThrow('placement');
+});
+
 needs('helm')('with the autopilot, the grace period covers the hook and the longest hand-over', () => {
   const { spec } = find(render('--set', 'autopilot.enabled=true,stopWaitSeconds=100'), 'StatefulSet').spec
     .template;

@@ -19,6 +19,8 @@ autopilot:
   enabled: false
   # The number of voters of each group, at most 9: the option `replicas` of Gaios. Default: initialReplicas.
   # voters: 3
+  # spread: a pod runs its share of the groups. everywhere: it runs all of them. Default: spread.
+  # placement: everywhere
 
 # The number of pods: see docs/kubernetes.md, "Scaling".
 replicas: 3

@@ -27,6 +27,10 @@ env:
     value: "$(POD_NAME).{{ $domain }}:{{ .Values.ports.peer }}"
   - name: GAIOS_REPLICAS
     value: {{ include "gaios.voters" . | quote }}
+  {{- with .Values.autopilot.placement }}
+  - name: GAIOS_PLACEMENT
+    value: {{ . }}
+  {{- end }}
   - name: GAIOS_TUNING_HAND_OVER_MS
     value: {{ include "gaios.handOverSeconds" . }}s
   {{- else if .Values.nodeIds }}
