@@ -80,7 +80,10 @@ needs('helm')('values that would endanger a cluster with the autopilot are refus
 
 needs('helm')('the pods get a placement only if one is chosen', () => {
   const placementWith = (values) =>
-    find(render('--set', `autopilot.enabled=true${values}`), 'StatefulSet').spec.template.spec.containers[0].env.find(({ name }) => name === 'GAIOS_PLACEMENT')?.value;
+    find(
+      render('--set', `autopilot.enabled=true${values}`),
+      'StatefulSet',
+    ).spec.template.spec.containers[0].env.find(({ name }) => name === 'GAIOS_PLACEMENT')?.value;
   expect(['', ',autopilot.placement=everywhere'].map(placementWith)).toEqual([undefined, 'everywhere']);
   expect(() => placementWith(',autopilot.placement=all')).toThrow('placement');
 });

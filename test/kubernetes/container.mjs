@@ -9,7 +9,7 @@ const quoted = (...words) => words.map((word) => `'${word.replaceAll("'", `'\\''
 
 /** Resolves with the standard output. */
 export const sh = (script) =>
-  promisify(execFile)('sh', ['-ec', script]).then(
+  promisify(execFile)('sh', ['-ec', script], { timeout: 300_000 }).then(
     ({ stdout }) => stdout,
     (error) => Promise.reject(new Error(`${error.message}${error.stdout}`)),
   );

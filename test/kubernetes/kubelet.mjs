@@ -3,7 +3,7 @@
  * `preStop` hook, SIGTERM and SIGKILL. It has no liveness probes, no limits, and no rules for placing pods.
  */
 import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { makeNetwork, startContainer } from './container.mjs';
 import { change, CORE, DOMAIN, follow } from './control-plane.mjs';
@@ -130,7 +130,7 @@ class Pod {
   async #runContainer(container) {
     const { name, spec, network } = this;
     const env = {
-      PATH: `/app/node_modules/.bin:${dirname(process.execPath)}:/usr/bin`,
+      PATH: '/app/node_modules/.bin:/opt/node/bin:/usr/bin',
       HOSTNAME: name,
       NODE_COMPILE_CACHE: '/cache',
     };

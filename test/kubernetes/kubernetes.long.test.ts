@@ -31,7 +31,7 @@ const prepare = async (scenario) => {
   await (installed ??= scratch.run(`echo {} > package.json; npm install --no-audit express@5
     mkdir -p node_modules/gaios node_modules/.bin; cd node_modules/gaios; cp ${root}package.json .
     node -e "import('${root}scripts/assemble.mjs').then(({ assemble }) => assemble('$PWD/dist'))"
-    ln -s ${root}node_modules .; ln -s ../gaios/dist/bin.js ../.bin/gaios`));
+    ln -s /checkout/node_modules .; ln -s ../gaios/dist/bin.js ../.bin/gaios`));
   const project = scratch.within(scenario);
   await project.run(`ln -s ${root}deploy .; mkdir -m 777 cache; mkdir -p good/node_modules bad/node_modules`);
   project.write(
@@ -45,20 +45,18 @@ const prepare = async (scenario) => {
   return project.folder;
 };
 
-const withCluster = needs(
-  'root',
-  'namespaces',
-  'ip',
-  'openssl',
-  'dnsmasq',
-  'etcd',
-  'kube-apiserver',
-  'kubectl',
-  'helm',
-);
-
 for (const scenario of ['deployment', 'chart'])
-  withCluster(
+  needs(
+    'root',
+    'namespaces',
+    'ip',
+    'openssl',
+    'dnsmasq',
+    'etcd',
+    'kube-apiserver',
+    'kubectl',
+    'helm',
+  )(
     `the ${scenario} loses nothing`,
     async () => {
       const cwd = await prepare(scenario);

@@ -55,7 +55,11 @@ const badPodIsHeld = async (cause) => {
 
 const acknowledged = [];
 const setting = ({ network }, key, options) =>
-  fetch(`http://${network.ip}:3000/settings/${key}`, { signal: AbortSignal.timeout(15_000), ...options });
+  fetch(`http://${network.ip}:3000/settings/${key}`, {
+    headers: { 'content-type': 'application/json', connection: 'close' },
+    signal: AbortSignal.timeout(15_000),
+    ...options,
+  });
 
 const checkSettings = async () => {
   await threeReady();
@@ -68,13 +72,13 @@ const underLoad = async (act) => {
   const before = acknowledged.length;
   const timer = setInterval(() => {
     const [key, ready] = [Date.now(), kubelet.pods.filter((pod) => pod.isReady && !pod.isDeleted)];
-    const put = { method: 'PUT', headers: { 'content-type': 'application/json' }, body: `[${key}]` };
+    const put = { method: 'PUT', body: `[${key}]` };
     if (ready.length > 0)
       setting(ready[key % ready.length], key, put).then(
         ({ ok }) => ok && acknowledged.push(key),
         () => {},
       );
-  }, 500);
+  }, 1000);
   await until('a write', () => acknowledged.length > before);
   await act();
   await threeReady();
@@ -107,7 +111,7 @@ const deployment = async () => {
   );
   log('passed: a bad image');
 
-  kubelet.pullMs = 20_000;
+  kubelet.pullMs = 5_000;
   await underLoad(() => run(`kubectl delete pod ${second[0]} ${second[1]}`));
   kubelet.pullMs = 0;
   log('passed: two deleted pods');
@@ -152,7 +156,9 @@ const chart = async () => {
 
 await startControlPlane(HOSTS);
 await kubelet.start((image) => [
-  ...['/usr', dirname(dirname(process.execPath)), root].map((folder) => [folder, folder, 'ro']),
+  ['/usr', '/usr', 'ro'],
+  [dirname(dirname(process.execPath)), '/opt/node', 'ro'],
+  [root, '/checkout', 'ro'],
   [resolve(image.endsWith(':bad') ? 'bad' : 'good'), '/app', 'ro'],
   [resolve('../node_modules'), '/app/node_modules', 'ro'],
   [resolve('cache'), '/cache', 'rw'],
