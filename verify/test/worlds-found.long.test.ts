@@ -78,12 +78,15 @@ test.each([
   ['a cancellation, stalling disks and a lost connection', 20_527, 'SESSION_EXPIRED'],
   ['views of another machine beside a cancellation', 20_010, 'TIMEOUT'],
   ['an import at the leader', 20_056, 'NO_QUORUM'],
+  ['an import at the leader beside a larger one at a follower', 20_221, 'TIMEOUT'],
   ['slow queries with a few quick ones', 23_652, 'OVERLOADED'],
 ])(
   'against 0.8.0, calls fail on 0.9.0, and not on this checkout: %s',
   async (_, seed, code) => {
     const against = { releases: [faulty], flags: '' };
-    expect((await playWorld({ version: later, ...against }, seed)).report).toContain(`"${code}"`);
+    const before = await playWorld({ version: later, ...against }, seed);
+    expect(before.report).toBeDefined();
+    expect(JSON.stringify(before.results.get(later).periods)).toContain(code);
     const { results } = await playWorld({ version: current, ...against }, seed);
     const {
       periods: [tallies],

@@ -3,6 +3,9 @@
  * another leader would only have them sent again. Those of clients and other nodes follow the leader.
  */
 
+/** The own program's calls get slower under another leader, so its bytes count this many times. */
+const OWN_WEIGHT = 9;
+
 export class ValueSources {
   readonly #halfLifeMs: number;
   /** The bytes of remote callers, less those of the own program. Older bytes count less. */
@@ -20,7 +23,7 @@ export class ValueSources {
       this.#balance /= 2 ** ((nowMs - this.#agedMs) / this.#halfLifeMs);
       this.#agedMs = nowMs;
     }
-    this.#balance += isRemote ? bytes : -bytes;
+    this.#balance += isRemote ? bytes : -OWN_WEIGHT * bytes;
     if (isRemote) this.#remoteMs = nowMs;
   }
 
@@ -29,7 +32,7 @@ export class ValueSources {
     this.#overloadedMs = nowMs;
   }
 
-  /** Whether remote callers have written since then, and either cause most of the load or suffer from it. */
+  /** Whether remote callers have written since then, and either cause nearly all of the load or suffer from it. */
   favoursAnotherLeader(sinceMs: number): boolean {
     return this.#remoteMs > sinceMs && (this.#balance > 0 || this.#overloadedMs > sinceMs);
   }
