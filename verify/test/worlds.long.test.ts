@@ -7,7 +7,8 @@ import { playWorld } from '../src/worlds/search.ts';
 import { thisCheckout, Version } from '../src/worlds/version.ts';
 
 const [name, commit] = Object.entries(COMMITS).at(-1);
-const seeds = Array.from({ length: share(24, 200) }, (_, at) => 20_001 + at);
+const seedsFrom = (first, length) => Array.from({ length }, (_, at) => first + at);
+const seeds = [...seedsFrom(20_001, 24), ...seedsFrom(1_001, share(0, 200))];
 const version = new Version({ name: 'this checkout', checkout: thisCheckout });
 let release;
 
