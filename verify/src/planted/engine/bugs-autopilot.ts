@@ -121,9 +121,9 @@ export const autopilotBugs = {
     },
   ),
   'stop-before-the-hand-over': by('scale down', { pods: 7 }, 'a node stops before its votes have moved', {
-    file: gates,
-    find: 'groups.find(needs);',
-    replace: 'groups.slice(0, 0).find(needs);',
+    file: handOver,
+    find: 'if (waits && nowMs',
+    replace: 'if (waits && nowMs < 0 && nowMs',
   }),
   'ready-before-execution': by(
     'scale up',
