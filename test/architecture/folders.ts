@@ -438,6 +438,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     checkpoint: ['harness', 'bank'],
     threads: ['harness', 'machine', 'clients'],
     parts: ['harness'],
+    placement: ['harness'],
     soak: ['harness', 'cluster'],
     overload: ['harness', 'cluster', 'http', 'threads'],
     meter: ['harness', 'peers', 'clients', 'http', 'start', 'shop', 'bank'],
