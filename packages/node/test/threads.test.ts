@@ -177,6 +177,18 @@ test('TestCluster runs the same module without threads', async () => {
   await cluster.close();
 });
 
+test('TestCluster frees the databases of that module when a node crashes or stops', async () => {
+  const threads = { module: new URL('rows-machine.ts', import.meta.url) };
+  const cluster = await TestCluster.start({ discover: true, threads });
+  const add = async () => (await cluster.complete(cluster.node(1).propose(0, Uint8Array.of(1), 1))).result;
+  expect(await add()).toBe(1);
+  await cluster.restart(1);
+  expect(await add()).toBe(2);
+  await cluster.rollOut({ keepDisks: true });
+  expect(await add()).toBe(3);
+  await cluster.close();
+}, 60_000);
+
 test('the snapshot methods of a machine on a thread are told the version', async () => {
   const node = await run({ module: new URL('told-machine.ts', import.meta.url), count: 1 }, 'told');
   await node.propose(0, Uint8Array.of(), 1);

@@ -7,7 +7,7 @@ import type { DiscoveryPorts } from '@gaios/sm-base/internal';
 import type { Node, NodeAddress, NodeOptions } from 'gaios';
 import { nodeLoader } from 'gaios/internal';
 import type { DeployOptions, RollOutOptions, TestClusterOptions } from './cluster-options.ts';
-import { isModule, NodeStarter, type Life } from './node-starter.ts';
+import { endThreads, isModule, NodeStarter, type Life } from './node-starter.ts';
 import { addressOf, DNS_NAME, MemoryDiscovery, type HostProcess } from './platform/discovery.ts';
 import { MemoryFolder } from './platform/folder.ts';
 import { TestPlatform, type PodProcess, type TestPod } from './platform/test-platform.ts';
@@ -74,6 +74,8 @@ export class TestCluster {
 
   constructor(options: TestClusterOptions = {}) {
     const { seed = 1, voters = 3, learners = 0 } = options;
+    if ('placement' in options)
+      throw new GaiosError('INVALID_ARGUMENT', 'a TestCluster takes the placement as `node: { placement }`');
     this.#options = options;
     this.random = new SeededRandom(seed);
     this.network = new MemoryNetwork(this.clock, this.random.fork());
@@ -286,9 +288,8 @@ export class TestCluster {
   crash(nodeId: number, underWay: UnderWay = 'lost'): void {
     const life = this.#lives.get(nodeId);
     if (life === undefined) return;
-    this.#lives.delete(nodeId);
     life.hasCrashed = true;
-    life.ended?.();
+    this.#end(nodeId);
     life.clock.stop();
     life.files.stop();
     this.volume(nodeId).crash();
@@ -310,8 +311,7 @@ export class TestCluster {
   /** Closes a node in an orderly way. */
   async stop(nodeId: number): Promise<void> {
     await this.complete(this.node(nodeId).close());
-    this.#lives.get(nodeId)?.ended?.();
-    this.#lives.delete(nodeId);
+    this.#end(nodeId);
   }
 
   /** Deletes the checkpoints of a node that does not run. Its log remains. */
@@ -424,6 +424,14 @@ export class TestCluster {
     await this.#platform?.scale(0);
     await this.#starter.close();
     this.#files.remove();
+  }
+
+  #end(nodeId: number): void {
+    const life = this.#lives.get(nodeId);
+    if (life === undefined) return;
+    this.#lives.delete(nodeId);
+    life.ended?.();
+    endThreads(life);
   }
 
   #bootPod(pod: Pod, more: Partial<NodeOptions> = {}): Promise<Node> {

@@ -28,6 +28,8 @@ export interface Life {
   readonly files: MountedFolder['files'];
   /** The objects that it has made of released classes. */
   readonly machines: StateMachine[];
+  /** The objects that it has made for the option `threads`. */
+  ofThreads?: StateMachine[];
   node: Node | undefined;
   /** One object that the user gives to several groups stays one object for the node. */
   adapted?: WeakMap<StateMachine, StateMachine>;
@@ -76,10 +78,9 @@ export class NodeStarter {
         const made = stateMachines(groupIdx, life.nodeId, kind, nth);
         // The node explains a result that is no array.
         if (!Array.isArray(made)) return made;
-        const all = [
-          ...made,
-          ...(ofThreads?.(join(this.#folderOf(life.nodeId), `${groupIdx}-${nth}`), kind) ?? []),
-        ];
+        const further = ofThreads?.(join(this.#folderOf(life.nodeId), `${groupIdx}-${nth}`), kind) ?? [];
+        (life.ofThreads ??= []).push(...further);
+        const all = [...made, ...further];
         return ports?.files === undefined ? all.map((machine) => this.#adapted(machine, life)) : all;
       },
       onMasterChange: (...change) => onMasterChange?.(life.nodeId, ...change),
@@ -150,6 +151,12 @@ export class NodeStarter {
     return folder;
   }
 }
+
+/** Closes the databases of the machines in `threads`, as the end of a real thread does. */
+export const endThreads = ({ ofThreads = [] }: Life): void => {
+  for (const machine of ofThreads.splice(0))
+    if (EXAMINER in machine) (machine as { close?(): void }).close?.();
+};
 
 export const isModule = (machines: URL | string | Uint8Array): machines is URL | string =>
   !ArrayBuffer.isView(machines);

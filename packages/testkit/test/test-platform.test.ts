@@ -13,7 +13,7 @@ class Counter extends StateMachine {
 }
 
 let cluster;
-afterEach(() => cluster.close());
+afterEach(() => cluster?.close());
 
 const start = async (options) => {
   const node = { tuning: { heartbeatIntervalMs: 300 } };
@@ -69,4 +69,8 @@ test('calls that do not fit the cluster say what does', async () => {
   await expect(cluster.scale('5')).rejects.toThrow('the number of nodes');
   await expect(cluster.rollOut({ disks: true })).rejects.toThrow('It takes keepDisks');
   await expect(new TestCluster().scale(5)).rejects.toThrow('`discover: true`');
+});
+
+test('a placement that is not among the options of the nodes is refused', async () => {
+  await expect(start({ placement: 'everywhere' })).rejects.toThrow('`node: { placement }`');
 });
