@@ -7,6 +7,7 @@ import { formatAddress, GaiosError, parseAddress, type Clock, type Random } from
 import type { DiscoveryNetwork } from '@gaios/sm-base/internal';
 import { isAddress, srvNameOf, type Discover } from '../api/engine-options.ts';
 import { NODES_MAX } from '../api/limits.ts';
+import { isObject } from '../api/option-rows.ts';
 import { reasonOf } from '../util/errors.ts';
 import { limited } from '../util/with-timeout.ts';
 
@@ -77,7 +78,7 @@ export class Lookup {
     this.#pendingSinceMs = nowMs;
     const ended = this.#endpoints().then(
       (endpoints) => this.#succeeded({ endpoints, beganMs: nowMs, endedMs: clock.monotonicMs() }),
-      (error: unknown) => (this.#pendingSinceMs === nowMs ? this.#failed(reasonOf(error)) : undefined),
+      (error: unknown) => (this.#pendingSinceMs === nowMs ? this.#failed(messageOf(error)) : undefined),
     );
     await limited(clock, ended, { timeoutMs, facts: {} }).catch(() => {});
   }
@@ -143,11 +144,26 @@ export class Lookup {
   }
 }
 
+/** Some clients of APIs reject with a plain object. */
+const messageOf = (error: unknown): string =>
+  isObject(error) && typeof error['message'] === 'string' ? error['message'] : reasonOf(error);
+
 const checked = (addresses: unknown): readonly string[] => {
-  const isList = Array.isArray(addresses) && addresses.length <= ADDRESSES_MAX && addresses.every(isAddress);
-  if (isList && addresses.length > 0) return addresses;
-  const rule = `it must give a list of at most ${ADDRESSES_MAX} addresses, each host:port`;
-  throw new GaiosError('INVALID_ARGUMENT', isList ? 'its list is empty' : rule);
+  const problem = whyNoAddresses(addresses);
+  if (problem !== undefined) throw new GaiosError('INVALID_ARGUMENT', problem);
+  return addresses as readonly string[];
+};
+
+/** Quotes no item, since a URL may hold a password. */
+const whyNoAddresses = (list: unknown): string | undefined => {
+  if (!Array.isArray(list)) return 'it must return an array of host:port';
+  if (list.length === 0) return 'its list is empty';
+  if (list.length > ADDRESSES_MAX) return `it must give a list of at most ${ADDRESSES_MAX} addresses`;
+  const at = list.findIndex((item) => !isAddress(item));
+  if (at === -1) return undefined;
+  const item: unknown = list[at];
+  const hasSpace = typeof item === 'string' && /\s/.test(item);
+  return `item ${at + 1} of its list ${hasSpace ? 'has a space or a line break' : 'is not a string of the form host:port'}`;
 };
 
 const endpointsAt = (address: string, ips: readonly string[]): Endpoint[] =>

@@ -97,3 +97,12 @@ test.each([
     expect(calls).toBeLessThanOrEqual(max);
   },
 );
+
+test.each([
+  ['rate exceeded', () => Promise.reject({ code: 429, message: 'rate exceeded' })],
+  ['must return an array', () => ALL.join()],
+  ['item 2 of its list has a space or a line break', () => [ALL[0], `${ALL[1]}\r`]],
+  ['item 4 of its list is not a string of the form host:port', () => [...ALL, undefined]],
+])('a node says what is wrong with its function: %s', async (reason, discover) => {
+  expect((await run(1_000, discover)).reasons[0]).toContain(reason);
+});
