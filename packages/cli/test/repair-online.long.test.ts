@@ -17,10 +17,11 @@ import { directory } from './temporary-folder.ts';
 jest.setTimeout(120_000);
 
 const nodes = new Map();
-let port, roles, warnings;
+let port, roles, discovers, warnings;
 const stop = (...nodeIds) => Promise.all(nodeIds.map((id) => nodes.get(id).close()));
 afterEach(() => stop(...nodes.keys()));
 
+const address = (nodeId) => `127.0.0.1:${port + nodeId}`;
 const folder = (nodeId) => join(directory, `node-${nodeId}`);
 const pending = (nodeId) => join(folder(nodeId), 'repair.pending');
 const start = (...nodeIds) => Promise.all(nodeIds.map((id) => run(id)));
@@ -28,8 +29,13 @@ const run = async (nodeId) =>
   nodes.set(
     nodeId,
     await Node.run({
-      nodeId,
-      nodes: roles.map((role, at) => ({ nodeId: at + 1, address: `127.0.0.1:${port + at + 1}`, role })),
+      ...(discovers
+        ? {
+            discover: roles.map((_, at) => address(at + 1)),
+            address: address(nodeId),
+            tuning: { handOverMs: 0 },
+          }
+        : { nodeId, nodes: roles.map((role, at) => ({ nodeId: at + 1, address: address(at + 1), role })) }),
       ...(nodeId === 1 && { adminAddress: `127.0.0.1:${port}` }),
       dataDir: folder(nodeId),
       secret: SECRET,
@@ -46,8 +52,8 @@ const membersAt = (nodeId, groupIdx) =>
     .showMembership(groupIdx)
     .members.map((each) => each.nodeId);
 
-const cluster = async (learners) => {
-  [port, warnings] = [await freePorts(6), []];
+const cluster = async (learners, { discover = false } = {}) => {
+  [port, warnings, discovers] = [await freePorts(6), [], discover];
   roles = ['voter', 'voter', 'voter', ...Array(learners).fill('learner')];
   writeFileSync(join(directory, 'secret'), SECRET);
   await start(...roles.map((_, at) => at + 1));
@@ -82,7 +88,7 @@ test('survivors with different groups go on together, and the lost voters are sh
     [2, 3],
   ];
   for (const [at, ids] of placed.entries()) {
-    const members = ids.map((nodeId) => ({ nodeId, address: `127.0.0.1:${port + nodeId}` }));
+    const members = ids.map((nodeId) => ({ nodeId, address: address(nodeId) }));
     await nodes.get(2).createGroup({ groupIdx: at + 1, kind: '', members }, SLOW);
     await map(ids.at(-1), at + 1).set('key', at + 1, SLOW);
   }
@@ -158,4 +164,15 @@ test('a start discards a repair that is cut off, or that the return of a voter h
   }
   expect(warnings.filter((each) => each.includes('repair was discarded'))).toHaveLength(2);
   expect([await valueAt(1, 0), membersAt(1, 0)]).toEqual(['second', [1, 2, 3]]);
+});
+
+test('with `discover`, a start discards a repair if the voters have returned while the survivor was down', async () => {
+  await cluster(0, { discover: true });
+  await stop(2, 3);
+  expect(await repair('--plan-hash', (await settledPlan(1, 1)).hash)).toMatchObject({ code: 0 });
+  await stop(1);
+  await start(2, 3);
+  await map(2).set('key', 'second', SLOW);
+  await start(1);
+  expect([await valueAt(1, 0), existsSync(pending(1))]).toEqual(['second', false]);
 });

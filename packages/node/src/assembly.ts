@@ -300,7 +300,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       version: gaiosVersion,
       telemetry: this.telemetry,
     });
-    await pendingRepair.apply();
+    await pendingRepair.apply(found?.startup.answers);
     const stored = await readStored(ports.storage);
     const nodeRecord = decodeRecord(await ports.storage.nodeRecord());
     const checkpoints = await openCheckpoints(options, checked.tuning.checkpointKeep, this.telemetry);

@@ -26,7 +26,8 @@ ${table(['group', 'voters left', 'kept up to instance', 'goes on with nodes'], r
 ${table(['node to shut out', 'address'], [...removed])}
 MAY BE LOST: acknowledged writes that only those nodes had. Nobody can tell which, or how many.
 
-Make sure that those nodes are dead and stay dead. If they are only cut off, there will be two clusters. Then confirm:
+Make sure that those nodes are dead and stay dead. If they are only cut off, there will be two clusters.
+Then confirm, with the options that you gave for this plan:
 
   gaios repair online --plan-hash ${hash}
 

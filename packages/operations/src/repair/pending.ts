@@ -6,7 +6,7 @@
 import { readFile, writeFile } from '@gaios/checkpoint';
 import { decodeState, encodeState } from '@gaios/codec';
 import { decodeConcluded, type StoredReplica } from '@gaios/core';
-import { chainChecksum, endOf, readStored, type Telemetry } from '@gaios/engine/internal';
+import { chainChecksum, endOf, readStored, type Startup, type Telemetry } from '@gaios/engine/internal';
 import { GaiosError, type FileSystem, type LogStorage } from '@gaios/sm-base';
 import { lastWriteOf, type Outcome } from './compose.ts';
 
@@ -54,8 +54,11 @@ export class PendingRepair {
     await files.syncFolder(path || '/');
   }
 
-  /** Applies all of the repair in one commit, or none of it. After a crash, the next start finds it applied, or repeats this. */
-  async apply(): Promise<void> {
+  /**
+   * Applies all of the repair in one commit, or none of it. After a crash, the next start finds it applied, or repeats this.
+   * `answers` are those of the discovered nodes, since the disk cannot show what happened while this node was down.
+   */
+  async apply(answers: Startup['answers'] = []): Promise<void> {
     const { folder, storage, telemetry } = this.#parts;
     const stat = await folder?.files.stat(this.#path);
     if (folder === undefined || stat === undefined) return;
@@ -63,7 +66,12 @@ export class PendingRepair {
     const groups = this.#decode(await readFile(folder.files, this.#path, stat.size))?.filter(
       ({ groupIdx, concluded }) => gidOf(replicas.get(groupIdx)) !== concluded.configuration.gid,
     );
-    if (groups?.every((group) => fits(group, replicas.get(group.groupIdx))) === true) {
+    const hasLeader = answers.some(
+      ({ member, leader }) => leader !== undefined && member?.clusterId === gidOf(replicas.get(0)),
+    );
+    if (hasLeader && groups?.some(({ groupIdx }) => groupIdx === 0) === true)
+      telemetry.log('warn', NEEDLESS, {});
+    else if (groups?.every((group) => fits(group, replicas.get(group.groupIdx))) === true) {
       const writes = groups.map((group) =>
         lastWriteOf(group, replicas.get(group.groupIdx)?.stored?.meta, {
           open: [],
@@ -86,6 +94,8 @@ export class PendingRepair {
       : undefined;
   }
 }
+
+const NEEDLESS = 'a pending repair was discarded, because the lost voters have returned, and have a leader';
 
 const DISCARDED =
   'a pending repair was discarded, because the data or the version of Gaios has changed since its plan. If a quorum is still missing, plan the repair again';
