@@ -74,6 +74,8 @@ const search = (dice: Dice, world: World): World => {
 
 /** The leader's own program fills the link to the other nodes, which are in a second region. */
 const bulkImport = (dice: Dice, world: World): World => {
+  // A single voter waits for no link, so its loops would write gigabytes.
+  if (world.hosts[1]?.role !== 'voter') return world;
   const { leader } = world.groups[0]!;
   const near = { delayMs: world.routes[0]![0]!.delayMs };
   const far = { delayMs: dice.scale(3, 40), bytesPerMs: dice.scale(500, 2_500) };
