@@ -64,8 +64,10 @@ test('a node stays ready while a replica returns to it, but not while it rebuild
   await place([2, 3]);
   await cluster.until('node 1 has left', () => state() === undefined);
 
-  // A move that is interrupted after its first step leaves this behind.
+  // A move that is interrupted after its first step leaves this behind: a learner whose disk is not bound.
+  await cluster.stop(1);
   await place([2, 3], [1]);
+  await world.complete(cluster.boot(1));
   for (const isRestarted of [false, true]) {
     if (isRestarted) await cluster.restart(1);
     await cluster.advance(5_000);

@@ -11,7 +11,7 @@ export class Relay {
   #refusesBulk = false;
   readonly #server = createServer((socket) => this.#accept(socket));
   readonly #port: number;
-  readonly #pairs: { readonly near: Socket; readonly far: Socket; isBulk: boolean; isHeld: boolean }[] = [];
+  readonly #pairs: { readonly near: Socket; readonly far: Socket; channel?: string; isHeld: boolean }[] = [];
 
   private constructor(target: string) {
     this.#port = Number(target.split(':')[1]);
@@ -30,7 +30,7 @@ export class Relay {
   /** Holds back everything on the present connections, their ends included. */
   hold(which: 'all' | 'bulk' | 'consensus' = 'all'): void {
     for (const pair of this.#pairs) {
-      if (which === (pair.isBulk ? 'consensus' : 'bulk')) continue;
+      if (which !== 'all' && which !== pair.channel) continue;
       pair.isHeld = true;
       pair.near.unpipe().pause();
       pair.far.unpipe().pause();
@@ -48,8 +48,8 @@ export class Relay {
   /** While set, it ends the bulk connections, and lets no new one through. */
   refuseBulk(refuses: boolean): void {
     this.#refusesBulk = refuses;
-    for (const { near, far, isBulk } of this.#pairs)
-      if (refuses && isBulk) for (const socket of [near, far]) socket.destroy();
+    for (const { near, far, channel } of this.#pairs)
+      if (refuses && channel === 'bulk') for (const socket of [near, far]) socket.destroy();
   }
 
   close(): void {
@@ -61,9 +61,9 @@ export class Relay {
     this.accepted++;
     const far = connect(this.#port, '127.0.0.1');
     for (const socket of [near, far]) socket.on('error', () => {});
-    const pair = { near, far, isBulk: false, isHeld: this.isCut };
+    const pair = { near, far, channel: undefined, isHeld: this.isCut };
     this.#pairs.push(pair);
-    far.on('data', (bytes: Buffer) => (pair.isBulk ||= bytes.includes('"channel":"bulk"')));
+    far.on('data', (bytes: Buffer) => (pair.channel ??= /"channel":"(\w+)"/.exec(bytes.toString())?.[1]));
     far.on('data', () => this.#refusesBulk && this.refuseBulk(true));
     if (!pair.isHeld) near.pipe(far).pipe(near);
   }

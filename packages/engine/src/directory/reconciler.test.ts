@@ -100,13 +100,13 @@ test('a removed replica whose log is newer than the directory stays until a quor
     table,
     directory: { get: () => entry },
     reconcileLater: () => did.push('waits'),
-    host: { ended: () => {}, idle: () => new Promise(() => {}) },
+    host: { ended: () => {}, left: () => did.push('tells'), idle: () => new Promise(() => {}) },
   } as unknown as GroupReconcilerParts);
   reconciler.reconcile(GROUP);
   expect(did).toEqual(['asks', 'waits']);
   isSettled = true;
   reconciler.reconcile(GROUP);
-  expect(did).toEqual(['asks', 'waits', 'ends']);
+  expect(did).toEqual(['asks', 'waits', 'ends', 'tells']);
 });
 
 test('an unknown group in messages of peers is looked up once, if its index is valid', () => {

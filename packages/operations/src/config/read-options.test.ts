@@ -348,6 +348,15 @@ describe('one configuration for all nodes', () => {
 describe('discover', () => {
   const local = { GAIOS_DISCOVER: 'localhost:7100' };
 
+  test('the placement comes from a variable or a flag', () => {
+    const defaults = { dataDir: '/data' };
+    for (const sources of [
+      { env: { ...local, GAIOS_PLACEMENT: 'everywhere' } },
+      { ...ofFlags('--placement', 'everywhere'), env: local },
+    ])
+      expect(read({ ...sources, defaults }).placement).toBe('everywhere');
+  });
+
   test('one entry is a name, several are a list, and neither needs an id or nodes', () => {
     expect(read({ defaults: { dataDir: '/data' }, env: { ...local, GAIOS_REPLICAS: '5' } })).toEqual({
       discover: 'localhost:7100',

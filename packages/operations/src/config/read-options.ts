@@ -47,7 +47,7 @@ const DROPPED = 'log lines were dropped, because the output did not take them';
 
 /** The two ways to say who the members are. Each excludes the other. */
 const BY_HAND = ['nodeId', 'nodes', 'nodePattern', 'nodeCount', 'followNodeId'];
-const BY_DISCOVERY = ['discover', 'replicas', 'address'];
+const BY_DISCOVERY = ['discover', 'replicas', 'placement', 'address'];
 
 const toStandardOutput = (writer: { self: number | undefined }): ((line: string) => void) => {
   const dropped = (count: number): void => jsonLogger('warn', writer, write).log('warn', DROPPED, { count });
