@@ -349,12 +349,11 @@ describe('discover', () => {
   const local = { GAIOS_DISCOVER: 'localhost:7100' };
 
   test('the placement comes from a variable or a flag', () => {
-    const defaults = { dataDir: '/data' };
     for (const sources of [
       { env: { ...local, GAIOS_PLACEMENT: 'everywhere' } },
       { ...ofFlags('--placement', 'everywhere'), env: local },
     ])
-      expect(read({ ...sources, defaults }).placement).toBe('everywhere');
+      expect(read({ ...sources, defaults: { dataDir: '/data' } }).placement).toBe('everywhere');
   });
 
   test('one entry is a name, several are a list, and neither needs an id or nodes', () => {
