@@ -1,6 +1,7 @@
 /**
  * Checks what nodes report about memberships (docs/membership.md). Each instance that changed the configuration made
  * exactly one. A process must be told each version at most once, in order, and only when it is on the disk of its node.
+ * A removed replica may never get the entry of its removal, and learns of it from the directory. That entry must be chosen.
  */
 
 import type { Configuration } from '@gaios/core';
@@ -66,7 +67,10 @@ export class Memberships {
       violated('membership', `${life} is told version ${version} of group ${groupIdx} after ${last}`);
     }
     this.#told.set(`${life}/${groupIdx}`, version);
-    if (this.#logs[groupIdx]?.holds(nodeId, disk.storageId, version) === false) {
+    const log = this.#logs[groupIdx];
+    const made = log?.madeAt(version);
+    const isChosenRemoval = made !== undefined && bothSides(made).every((each) => each.nodeId !== nodeId);
+    if (log?.holds(nodeId, disk.storageId, version) === false && !isChosenRemoval) {
       violated(
         'membership',
         `${life} is told version ${version} of group ${groupIdx}, which its disk does not have`,
