@@ -45,7 +45,7 @@ const pages = [
   written('commands', 'inputs, outputs and exit codes'),
   written('server', 'the module, the build, logs, signals and `gaios dev`'),
   written('chart', 'less common setups, and what is tested'),
-  written('self-managing', 'addresses, founding, where votes go, and limits'),
+  written('self-managing', 'addresses, bootstrap, where votes go, and limits'),
   written('members', 'changes that fail, forwarding, and where leaders go'),
   written('readiness', 'the thresholds, and when a node stays ready'),
   written('backups', 'checks, retention, the log archive, keys and S3'),

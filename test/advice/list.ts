@@ -34,7 +34,7 @@ export const ADVICE = {
   'marker lost': { file: 'storage-sqlite/src/folder/marker.ts', says: 'If `gaios disk check' },
   'database missing': { file: 'storage-sqlite/src/engine/recovery.ts', says: 'can do without this folder' },
 
-  'all nodes lost': { file: 'operations/src/founding/remains.ts', says: 'To restore by hand' },
+  'all nodes lost': { file: 'operations/src/bootstrap/backup-sets.ts', says: 'To restore by hand' },
 
   // Members and groups
   'not added yet': { file: 'transport-ws/src/transport.ts', says: 'is not among the peers' },
@@ -51,11 +51,17 @@ export const ADVICE = {
   'removed by an operator': { file: 'engine/src/discovery/startup.ts', says: 'To let it join as a new node' },
   'autopilot paused': { file: 'engine/src/autopilot/facts.ts', says: 'To let it go on' },
   'created without voters': { file: 'engine/src/directory/calls.ts', says: 'since it lacks voters' },
-  'not founded': { file: 'engine/src/directory/manager.ts', says: 'is not founded yet, and waits for' },
-  'not founded, so no change': { file: 'engine/src/runtime/changes.ts', says: 'its members cannot change' },
-  'not founded, so still a member': {
+  'not bootstrapped': {
+    file: 'engine/src/directory/manager.ts',
+    says: 'is not bootstrapped yet, and waits for',
+  },
+  'not bootstrapped, so no change': {
+    file: 'engine/src/runtime/changes.ts',
+    says: 'its members cannot change',
+  },
+  'not bootstrapped, so still a member': {
     file: 'engine/src/directory/rollout.ts',
-    says: 'since the group is not founded yet',
+    says: 'since the group is not bootstrapped yet',
   },
 
   // Forks and handlers

@@ -1,6 +1,6 @@
 /**
- * A cluster that this build has founded may differ from one that was upgraded. Clients of 0.2.0 work with it, too. And what
- * a node of 0.2.0 would not understand is refused, and never done in part.
+ * A cluster that this build has bootstrapped may differ from one that was upgraded. Clients of 0.2.0 work with it, too.
+ * And what a node of 0.2.0 would not understand is refused, and never done in part.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -102,7 +102,7 @@ needs('git')(
 );
 
 needs('git')(
-  'both go on while the recipes of a cluster that 0.2.0 has founded switch to version 2',
+  'both go on while the recipes of a cluster that 0.2.0 has bootstrapped switch to version 2',
   async () => {
     const release = await buildRelease(COMMITS['0.2.0']);
     const [address, mailbox] = [`127.0.0.1:${await freePorts(1)}`, join(scratch, 'other mailbox')];

@@ -1,4 +1,4 @@
-/** Groups that were created but not founded. The directory has their founders' disks, in a checkpoint and in its log. */
+/** Groups that were created but not bootstrapped. The directory has their initial voters' disks, in a checkpoint and in its log. */
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -33,12 +33,12 @@ export const writeFounders = async (checkout: string, folder: string) => {
   return { kind: 'founders', members };
 };
 
-/** Two of the three voters found both groups. Returns the members of each. */
-export const foundByMajority = async (checkout: string, folder: string): Promise<unknown[]> => {
+/** Two of the three voters bootstrap both groups. Returns the members of each. */
+export const bootstrapByMajority = async (checkout: string, folder: string): Promise<unknown[]> => {
   const [first] = (await start(checkout, folder, 2)) as [Service];
   const found = async (groupIdx: number): Promise<unknown> => {
     const show = () => first.call('showMembership', groupIdx).catch(() => undefined);
-    await until(`group ${groupIdx} is founded`, async () => (await show())?.version > 0);
+    await until(`group ${groupIdx} is bootstrapped`, async () => (await show())?.version > 0);
     return (await show()).members;
   };
   return Promise.all([IN_CHECKPOINT, IN_LOG].map(found));

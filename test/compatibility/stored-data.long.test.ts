@@ -8,7 +8,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { expectCopy, expectCutTexts, expectDiaries, expectHandlerGivenUp } from './diaries-checks.ts';
 import { expectImportContinued, expectTags, expectTrialNotRepeated } from './diaries-checks.ts';
 import { returnForgotten } from './autopilot-archive.ts';
-import { foundByMajority } from './founders.ts';
+import { bootstrapByMajority } from './founders.ts';
 import { expectContinued, expectReadmitted, expectSeen } from './ledgers-checks.ts';
 import { upgradeRecipes } from './ledgers-service.ts';
 import { AGE_KEYS } from '../support/age-keys.ts';
@@ -257,7 +257,7 @@ const expectByKind = {
   async founders(folder, written) {
     for (const name of readdirSync(folder)) await adopt(join(folder, name), written);
     const voters = written.members.map((member) => ({ ...member, role: 'voter' }));
-    expect(await foundByMajority(thisCheckout, folder)).toEqual([voters, voters]);
+    expect(await bootstrapByMajority(thisCheckout, folder)).toEqual([voters, voters]);
   },
 
   async autopilot(folder, written) {

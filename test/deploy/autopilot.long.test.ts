@@ -38,7 +38,7 @@ const expectVoters = async (): Promise<void> => {
   expect(new Set(await voters())).toEqual(ids);
 };
 
-needs('helm', '/proc')('the pods found a cluster', async () => {
+needs('helm', '/proc')('the pods bootstrap a cluster', async () => {
   await follow('--set module=');
   await expectVoters();
   await expectNothingLost();

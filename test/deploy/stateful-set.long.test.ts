@@ -32,7 +32,7 @@ const expectVoters = async (...ids: number[]): Promise<void> => {
   expect((await status(0)).groups).toMatchObject([{ members }, { members }]);
 };
 
-needs('helm', '/proc')('the pods start in parallel, and found a cluster', async () => {
+needs('helm', '/proc')('the pods start in parallel, and bootstrap a cluster', async () => {
   const twoGroups = '--set config.groupCount=2 --set-json extraEnv=[{"name":"LEDGER_GROUPS","value":"2"}]';
   await follow('--set module=', '--set autopilot.enabled=true', twoGroups);
   await expectVoters(1, 2, 3);

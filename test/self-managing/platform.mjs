@@ -70,7 +70,7 @@ export class Platform {
   }
 
   /** Resolves when the replica is ready. DNS has every other replica only `lagMs` after its start. */
-  async start(habit, lagMs = 3_000) {
+  async start(onSigterm, lagMs = 3_000) {
     const number = ++this.#count;
     const ip = `10.0.0.${number + 1}`;
     const script = `ip link set lo up; ip link add name eth0 type veth peer name pod${number} netns ${process.pid}
@@ -80,7 +80,7 @@ export class Platform {
       process.execPath,
       new URL('replica.mjs', import.meta.url).pathname,
       join(this.folder, ip),
-      habit,
+      onSigterm,
     ];
     const child = spawn('unshare', ['--net', 'sh', '-ec', script, 'sh', ...program], {
       stdio: ['ignore', 2, 2, 'ipc'],
@@ -99,7 +99,7 @@ export class Platform {
     });
     return {
       ip,
-      habit,
+      onSigterm,
       clientUrl,
       ended,
       kill: (signal) => (this.log(`${signal} to ${ip}`), child.kill(signal)),

@@ -3,7 +3,7 @@ import { Node } from '../../packages/node/dist/index.js';
 import { LockMachine } from '../../packages/recipes/dist/index.js';
 import { Counter, TOKEN } from './counter.mjs';
 
-const [dataDir, habit] = process.argv.slice(2);
+const [dataDir, onSigterm] = process.argv.slice(2);
 const node = await Node.run({
   discover: 'app:7100',
   secret: 'the secret of the replicas',
@@ -15,6 +15,6 @@ const node = await Node.run({
     log: (_level, message, facts) => process.send({ message, facts: JSON.stringify(facts) }, () => {}),
   },
 });
-if (habit === 'closes') process.once('SIGTERM', () => void node.close().then(() => process.exit(0)));
-if (habit === 'ignores') process.on('SIGTERM', () => {});
+if (onSigterm === 'closes') process.once('SIGTERM', () => void node.close().then(() => process.exit(0)));
+if (onSigterm === 'ignores') process.on('SIGTERM', () => {});
 process.on('disconnect', () => process.exit(1)).send({ clientUrl: node.clientUrl });

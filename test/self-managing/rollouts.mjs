@@ -7,14 +7,14 @@ import { Locks } from '../../packages/recipes/dist/client.js';
 import { Counter, TOKEN } from './counter.mjs';
 import { Platform } from './platform.mjs';
 
-/** For each version of the program: its habit, and how it is rolled over. With a `surge`, a new replica starts first. */
+/** For each version of the program: what it does on SIGTERM, and how it is rolled over. With a `surge`, a new replica starts first. */
 const VERSIONS = [
-  { habit: 'closes', surge: true },
-  { habit: 'no listener', surge: false },
-  { habit: 'ignores', surge: true },
-  { habit: 'closes', surge: false, killsOne: true },
-  { habit: 'ignores', surge: false },
-  { habit: 'no listener' },
+  { onSigterm: 'closes', surge: true },
+  { onSigterm: 'no listener', surge: false },
+  { onSigterm: 'ignores', surge: true },
+  { onSigterm: 'closes', surge: false, killsOne: true },
+  { onSigterm: 'ignores', surge: false },
+  { onSigterm: 'no listener' },
 ];
 
 /** Those that ignore SIGTERM are killed together, this long after the last has got it. */
@@ -24,7 +24,7 @@ const platform = new Platform(process.argv[2]);
 process.on('exit', () => writeFileSync(join(platform.folder, 'log'), platform.lines.join('\n')));
 process.stdin.on('end', () => process.exit(1)).resume();
 
-let replicas = await Promise.all([1, 2, 3].map(() => platform.start(VERSIONS[0].habit)));
+let replicas = await Promise.all([1, 2, 3].map(() => platform.start(VERSIONS[0].onSigterm)));
 const all = [...replicas];
 
 const use = async (addresses, groupIdx) => {
@@ -46,16 +46,16 @@ const use = async (addresses, groupIdx) => {
 const firstAddresses = replicas.map(({ ip }) => `${ip}:7300`);
 const users = await Promise.all([use('app:7300', 0), use(firstAddresses, 1)]);
 
-for (const [at, { habit, surge, killsOne }] of VERSIONS.slice(0, -1).entries()) {
+for (const [at, { onSigterm, surge, killsOne }] of VERSIONS.slice(0, -1).entries()) {
   const next = [];
-  const start = async () => next.push(await platform.start(VERSIONS[at + 1].habit));
+  const start = async () => next.push(await platform.start(VERSIONS[at + 1].onSigterm));
   for (const old of replicas) {
     if (surge) await start();
     old.kill(killsOne && next.length === 1 ? 'SIGKILL' : 'SIGTERM');
     // Like a Deployment, the platform does not wait until the old replica has ended.
     if (!surge) await start();
   }
-  if (habit === 'ignores') for (const old of replicas) setTimeout(() => old.kill('SIGKILL'), GRACE_MS);
+  if (onSigterm === 'ignores') for (const old of replicas) setTimeout(() => old.kill('SIGKILL'), GRACE_MS);
   replicas = next;
   all.push(...next);
 }

@@ -193,7 +193,7 @@ describe('lost disks (rule 7)', () => {
   });
 });
 
-describe('a majority that founds a group', () => {
+describe('a majority that bootstraps a group', () => {
   test.each((['found', 'found-mixed', 'found-wiped'] as const).slice(0, share(2, 3)))(
     '%s: no schedule breaks a rule',
     (name) => {

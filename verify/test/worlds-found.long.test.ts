@@ -35,7 +35,7 @@ describe.each([
   ['large values on a long route', 1104, /the 95th percentile is/],
   ['forwarded commands on a long route', 2010, /the 95th percentile is/],
   ['a burst of forwarded values on a narrow link', 2226, /calls fail: {"OVERLOADED"/],
-  ['a founding with a far voter on a slow disk', 3413, /the world ends early/],
+  ['a bootstrap with a far voter on a slow disk', 3413, /the world ends early/],
   ['a leader behind a throttled port', 1027, /long after the trouble began: .* calls fail/],
   ['a throttled leader with small values', 1132, /long after the trouble began: .* calls fail/],
   ['a leader that loses large packets', 1082, /long after the trouble began: .* calls fail/],

@@ -66,7 +66,7 @@ export const releaseStart = (plan: Plan): Promise<Record<string, number>> =>
     const more: number[] = [];
     for (let turn = 0; turn < (plan.quick ? 2 : 6); turn++)
       more.push((await msOf(true)) - (await msOf(false)));
-    // The first turn has founded the clusters.
+    // The first turn has bootstrapped the clusters.
     return { [RELEASE_START]: median(more.slice(1)) };
   });
 

@@ -53,7 +53,7 @@ const projectOf = async (root: string, parent: string): Promise<Project> => {
     "export const machines = new URL('counter.mjs', import.meta.url);",
   );
   const project = { folder, command: buildAsImage(folder), env: await variablesOf(folder) };
-  // This founds the cluster, and fills the cache of tsx.
+  // This bootstraps the cluster, and fills the cache of tsx.
   await restartCpuMs(project);
   return project;
 };

@@ -24,7 +24,7 @@ autopilot:
 
 # The number of pods: see docs/kubernetes.md, "Scaling".
 replicas: 3
-# The number of pods that found the cluster. Never change it afterwards.
+# The number of pods that bootstrap the cluster. Never change it afterwards.
 initialReplicas: 3
 # Only after you have turned the autopilot off: the node id of each pod, in the order of the pods. Default: 1, 2, 3, …
 nodeIds: []

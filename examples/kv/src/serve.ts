@@ -42,7 +42,7 @@ export interface ServeOptions {
   readonly passwordFile?: string;
   readonly dataDir: string;
   readonly groups: number;
-  /** The node founds nothing, and joins the cluster of the other nodes. */
+  /** The node bootstraps nothing, and joins the cluster of the other nodes. */
   readonly join: boolean;
   readonly machine: MachineKind;
   readonly secretFile?: string;

@@ -15,7 +15,7 @@ const LONG_MS = 240_000;
 needs('redis-benchmark')(
   'a cluster grows, shrinks, moves, loses a disk and refuses a copy of a node',
   async () => {
-    const cluster = await TestCluster.start({ nodeCount: 5, founders: 3, control: true, groups: 4 });
+    const cluster = await TestCluster.start({ nodeCount: 5, initialVoters: 3, control: true, groups: 4 });
     try {
       const { benchmarks, acknowledged } = await changeMemberships(cluster, {
         rounds: 1,

@@ -238,7 +238,7 @@ describe('a disk that fails', () => {
         expect(listed).toEqual(outcome === 'made' ? [100, 200] : [100]);
         expect(['made', code]).toContain(outcome);
         if (used < operation) break;
-        // The remains do not disturb the next attempt.
+        // The leftovers do not disturb the next attempt.
         await writeCheckpoint(store, 300, older);
         expect(store.newest(GROUP)?.manifest.instanceId).toBe(300);
         // They also do not occupy space until the next start.

@@ -429,22 +429,22 @@ test('a node of four is gone for good, and is drained and removed as the status 
     expect(members.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)).toEqual([1, 2, 4]);
 });
 
-test('a group that cannot be founded is destroyed, and created again', async () => {
+test('a group that cannot be bootstrapped is destroyed, and created again', async () => {
   await begin();
   await stop(3);
   const create = (members: number[], timeoutMs: number) =>
     node(1).createGroup({ groupIdx: 7, members, kind: '' }, { timeoutMs });
   const destroy = advised('created without voters', await failureOf(create([1, 3], 3_000)));
-  expect(advised('not founded', await says(1, 'and waits for'))).toEqual(destroy);
+  expect(advised('not bootstrapped', await says(1, 'and waits for'))).toEqual(destroy);
   expect(
-    advised('not founded, so no change', await failureOf(node(1).addMember(7, 2, at(2).address))),
+    advised('not bootstrapped, so no change', await failureOf(node(1).addMember(7, 2, at(2).address))),
   ).toEqual(destroy);
   await succeeds(destroy);
   // This time the group does not run on the node that is asked.
   await failureOf(create([2, 3], 3_000));
   const ends = await node(1).changeAllGroups({ kind: 'removeMember', nodeId: 3 });
   const errors = ends.map((end) => ('error' in end ? String(end.error) : ''));
-  await succeeds(advised('not founded, so still a member', errors.join('\n')));
+  await succeeds(advised('not bootstrapped, so still a member', errors.join('\n')));
   await create([1, 2], 30_000);
   await succeeds(['member', 'remove', 3]);
   await expectHealthy(['first']);

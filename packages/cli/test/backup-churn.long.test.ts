@@ -70,9 +70,9 @@ test('every backup is whole and can be restored while groups come and go', async
   await cluster.complete(Promise.all(churn));
   for (const [at, backup] of backups.entries()) {
     const { groups, entries } = await restore(backup, `new-${at}`);
-    const founded = entries.filter(({ state, version }) => state !== 'destroyed' && version > 0);
+    const bootstrapped = entries.filter(({ state, version }) => state !== 'destroyed' && version > 0);
     expect(groups.slice(0, 2)).toEqual([0, 1]);
-    expect(founded.map(({ groupIdx }) => groupIdx)).toEqual(groups);
+    expect(bootstrapped.map(({ groupIdx }) => groupIdx)).toEqual(groups);
   }
 }, 60_000);
 

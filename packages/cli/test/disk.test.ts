@@ -4,7 +4,7 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
-import { founding, write } from './repair-folders.ts';
+import { bootstrap, write } from './repair-folders.ts';
 import { gaios } from './support.ts';
 import { directory } from './temporary-folder.ts';
 
@@ -12,7 +12,7 @@ let folder: string;
 let moved: string;
 
 beforeEach(async () => {
-  folder = await write(directory, 1, [{ chosen: [founding(1)] }]);
+  folder = await write(directory, 1, [{ chosen: [bootstrap(1)] }]);
   moved = join(directory, 'moved');
 });
 
@@ -51,7 +51,7 @@ test('a folder that was not closed cleanly, or is in use, is refused', async () 
 });
 
 test('a moved folder must be adopted before a repair', async () => {
-  const three = founding(1, 2, 3);
+  const three = bootstrap(1, 2, 3);
   rmSync(folder, { recursive: true });
   folder = await write(directory, 1, [{ chosen: [three] }]);
   cpSync(folder, moved, { recursive: true });

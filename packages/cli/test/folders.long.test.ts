@@ -8,7 +8,7 @@ import { encodeConcluded, type Member } from '@gaios/core';
 import { Node, type NodeOptions } from 'gaios';
 import { needs } from '../../../test/support/needs.ts';
 import { writeCheckpoint } from './checkpoint-folders.ts';
-import { disk, founding, GID, member, operation, write } from './repair-folders.ts';
+import { disk, bootstrap, GID, member, operation, write } from './repair-folders.ts';
 import { gaios } from './support.ts';
 import { directory } from './temporary-folder.ts';
 
@@ -17,7 +17,7 @@ let folder: string;
 /** The folder has a log that is cut behind a checkpoint. */
 beforeEach(async () => {
   folder = await write(directory, 1, [
-    { chosen: [founding(1, 2, 3), operation('a'), operation('b', 1, 2)], minChosen: 3 },
+    { chosen: [bootstrap(1, 2, 3), operation('a'), operation('b', 1, 2)], minChosen: 3 },
   ]);
   await writeCheckpoint(folder, { instanceId: 2, bytes: new Uint8Array(5) });
 });

@@ -182,20 +182,22 @@ describe.each(Object.keys(credentials))('with %s', (name) => {
   );
 
   test(
-    'founders that have lost their disks found no second cluster, also after a restart',
+    'initial voters that have lost their disks bootstrap no second cluster, also after a restart',
     async () => {
-      const founders = await bootAll();
-      await add(founders[0], 'first');
+      const initialVoters = await bootAll();
+      await add(initialVoters[0], 'first');
       const four = await start('4', 4, [...production(), { ...at(4), role: 'learner' }]);
-      await founders[0].addMember(0, 4, at(4).address);
-      await Promise.all(founders.map((node) => node.close()));
+      await initialVoters[0].addMember(0, 4, at(4).address);
+      await Promise.all(initialVoters.map((node) => node.close()));
       for (const nodeId of [1, 2, 3]) rmSync(join(directory, `${nodeId}`), { recursive: true });
       const first = await boot(1);
       await says(first, `add 4=${at(4).address} to the \`nodes\` option`);
       await Promise.all([first.close(), four.close()]);
       const [one] = await bootAll();
       await until(() => isLinked(one, 2) && isLinked(one, 3));
-      await expect(one.machine(List).add('new', { timeoutMs: 1_500 })).rejects.toThrow('may not found it');
+      await expect(one.machine(List).add('new', { timeoutMs: 1_500 })).rejects.toThrow(
+        'may not bootstrap it',
+      );
       expect(noticesOf(one)).toContain('To begin a new cluster on purpose');
     },
     LONG_MS,

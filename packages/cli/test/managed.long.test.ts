@@ -23,7 +23,7 @@ beforeEach(async () => {
 });
 afterEach(() => ServerProcess.killAll());
 
-/** The first three nodes do not know of the fourth, which would keep them from founding the cluster. */
+/** The first three nodes do not know of the fourth, which would keep them from bootstrapping the cluster. */
 const serve = (at, env = {}) =>
   new ServerProcess([...GAIOS, 'serve'], {
     GAIOS_DISCOVER: peers.slice(0, 3).join(),

@@ -80,7 +80,7 @@ export class LiveNodes {
     return this.node(id).adminAddress ?? '';
   }
 
-  /** Starts a node that knows the others from its options, and does not take part in founding the groups. */
+  /** Starts a node that knows the others from its options, and does not take part in bootstrapping the groups. */
   async join(id: number): Promise<Node> {
     if (!this.#addresses.has(id)) await this.newAddress(id);
     const nodes: NodeOptions['nodes'] = [
@@ -97,13 +97,13 @@ export class LiveNodes {
     this.#nodes.delete(id);
   }
 
-  /** Starts a founding node anew, with the options that it would get now. */
+  /** Starts an initial node anew, with the options that it would get now. */
   async restart(id: number): Promise<void> {
     await this.stop(id);
     await this.resume(id);
   }
 
-  /** Starts a founding node that was stopped. */
+  /** Starts an initial node that was stopped. */
   async resume(id: number): Promise<void> {
     await this.#run(
       id,

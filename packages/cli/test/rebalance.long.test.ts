@@ -56,12 +56,12 @@ test('six nodes are rebalanced and one is drained, under load and with interrupt
   writeFileSync(env.GAIOS_SECRET_FILE, SECRET);
   const addresses: string[] = [];
   for (const _ of NODE_IDS) addresses.push(`127.0.0.1:${await freePort()}`);
-  const founders = [1, 2, 3].map((nodeId) => ({ nodeId, address: addresses[nodeId - 1] }));
+  const initialVoters = [1, 2, 3].map((nodeId) => ({ nodeId, address: addresses[nodeId - 1] }));
   const nodes = NODE_IDS.map((nodeId) => {
     const own = nodeId > 3 ? [{ nodeId, address: addresses[nodeId - 1], role: 'learner' }] : [];
     const options = {
       nodeId,
-      nodes: [...founders, ...own],
+      nodes: [...initialVoters, ...own],
       zone: 'abc'[(nodeId - 1) % 3],
       groupCount: GROUPS,
       dataDir: join(directory, `node-${nodeId}`),

@@ -47,7 +47,7 @@ export const change = (wanted: Omit<ConfigurationChange, 'gid'> & { readonly gid
     proposals: [proposal(1, 0, SYSTEM_SM_ID, encodeChange({ gid: GID, ...wanted }))],
   });
 
-export const founding = (...nodeIds: number[]): Uint8Array =>
+export const bootstrap = (...nodeIds: number[]): Uint8Array =>
   change({ fromVersion: 0, members: nodeIds.map((nodeId) => member(nodeId)) });
 
 /** The value of an instance with one operation, proposed by `nodeId`. */
@@ -102,7 +102,7 @@ const rowsOf = ({
     configuration = configurationAfter(configuration, index + 1, proposalsOf(value));
   }
   const at = ballot(1);
-  const isFounded = configuration.version > 0;
+  const isBootstrapped = configuration.version > 0;
   const concluded = { configuration, ballot: at, joinsAt: joinsAt && { gid: GID, version: joinsAt } };
   return {
     meta: {
@@ -111,7 +111,7 @@ const rowsOf = ({
       chosenUpTo: chosen.length,
       checksum: chosen.reduce(chainChecksum, 0),
       minChosen,
-      configuration: isFounded ? encodeConcluded(concluded) : new Uint8Array(0),
+      configuration: isBootstrapped ? encodeConcluded(concluded) : new Uint8Array(0),
     },
     records: [
       ...chosen

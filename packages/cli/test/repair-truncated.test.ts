@@ -13,12 +13,12 @@ import { applyRepair } from '../src/repair/apply.ts';
 import { differenceAfter, differenceBefore } from '../src/repair/chain.ts';
 import { planText } from '../src/repair/describe.ts';
 import { withSurvivors } from '../src/repair/survey.ts';
-import { ballot, founding, operation, write, type Content } from './repair-folders.ts';
+import { ballot, bootstrap, operation, write, type Content } from './repair-folders.ts';
 import { directory } from './temporary-folder.ts';
 
-/** Twelve instances; the first founds a group of five. */
+/** Twelve instances; the first bootstraps a group of five. */
 const log = [
-  founding(1, 2, 3, 4, 5),
+  bootstrap(1, 2, 3, 4, 5),
   ...Array.from({ length: 11 }, (_, index) => operation(`v${index + 2}`, 1, index + 1)),
 ];
 
@@ -112,7 +112,7 @@ describe('one log begins behind a checkpoint', () => {
 
   test('another log ends too early, but a third one fills the gap', async () => {
     // With seven voters, because three of five would be a quorum.
-    const other = [founding(1, 2, 3, 4, 5, 6, 7), ...log.slice(1)];
+    const other = [bootstrap(1, 2, 3, 4, 5, 6, 7), ...log.slice(1)];
     const folders = [
       await write(directory, 1, [{ chosen: other, minChosen: 9 }]),
       await write(directory, 2, [{ chosen: other.slice(0, 6) }]),
@@ -154,7 +154,7 @@ describe('one log begins behind a checkpoint', () => {
 });
 
 describe('a log that ends before the others begin', () => {
-  const seven = [founding(1, 2, 3, 4, 5, 6, 7), ...log.slice(1)];
+  const seven = [bootstrap(1, 2, 3, 4, 5, 6, 7), ...log.slice(1)];
   const another = [...seven.slice(0, 9), operation('another', 2, 9), ...seven.slice(10)];
   const short = (nodeId: number, chosen = seven.slice(0, 5)): Promise<string> =>
     write(directory, nodeId, [{ chosen }]);

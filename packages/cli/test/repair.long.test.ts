@@ -9,7 +9,7 @@ import { OfflineFolder, SqliteLogStorage } from '@gaios/storage-sqlite';
 import { type RepairedGroup, type RepairPlan, planRepair } from '@gaios/operations/internal';
 import { applyRepair } from '../src/repair/apply.ts';
 import { withSurvivors } from '../src/repair/survey.ts';
-import { ballot, change, disk, founding, GID, member, operation, write } from './repair-folders.ts';
+import { ballot, change, disk, bootstrap, GID, member, operation, write } from './repair-folders.ts';
 import { gaios } from './support.ts';
 import { directory } from './temporary-folder.ts';
 
@@ -35,7 +35,7 @@ interface Held {
 
 const concludedOf = ({ configuration }: StoredGroup['meta']): ConcludedConfiguration => {
   const concluded = decodeConcluded(configuration);
-  if (concluded === undefined) throw new Error('not founded');
+  if (concluded === undefined) throw new Error('not bootstrapped');
   return concluded;
 };
 
@@ -78,7 +78,7 @@ const expectOneHistory = (folders: readonly string[], groupIdx = 0): Held => {
   return first;
 };
 
-const five = founding(1, 2, 3, 4, 5);
+const five = bootstrap(1, 2, 3, 4, 5);
 const log = [five, operation('a', 1, 1), operation('b', 1, 2), operation('c', 2, 1)];
 
 describe('three of five nodes are lost', () => {
@@ -308,7 +308,7 @@ describe('folders with different histories', () => {
       await write(directory, 3, [{ chosen: log.slice(0, 3) }]),
     ];
     // Three of seven.
-    const seven = founding(1, 2, 3, 4, 5, 6, 7);
+    const seven = bootstrap(1, 2, 3, 4, 5, 6, 7);
     const rewritten = [log, other, log.slice(0, 3)].map((chosen) => [seven, ...chosen.slice(1)]);
     rmSync(directory, { recursive: true });
     for (const [index, chosen] of rewritten.entries()) await write(directory, index + 1, [{ chosen }]);
@@ -369,7 +369,7 @@ test('the plan for copied folders that nodes have started on points to the old d
     await (await SqliteLogStorage.open({ dataDir: copy, nodeId: index + 1 })).close();
   }
   const { out } = await gaios(['repair', 'plan', ...copies]);
-  expect(out).not.toContain('never founded');
+  expect(out).not.toContain('never bootstrapped');
   for (const copy of copies)
     expect(out).toContain(
       `${copy} HAS A NEW DISK, which is still empty. The old disk is in ${copy}/set-aside-`,
@@ -384,7 +384,7 @@ describe('configurations', () => {
       members: [4, 5, 6].map((nodeId) => member(nodeId)),
       outgoing: old,
     });
-    const chosen = [founding(1, 2, 3), operation('a'), joint, operation('b', 1, 2)];
+    const chosen = [bootstrap(1, 2, 3), operation('a'), joint, operation('b', 1, 2)];
     const folders = [
       await write(directory, 1, [{ chosen }]),
       await write(directory, 2, [{ chosen: chosen.slice(0, 2) }]),
@@ -400,7 +400,7 @@ describe('configurations', () => {
   });
 
   test('each group is planned by itself', async () => {
-    const three = founding(1, 2, 3);
+    const three = bootstrap(1, 2, 3);
     const folders = [
       await write(directory, 1, [{ chosen: log }, { chosen: [three] }, undefined, { chosen: [] }]),
       await write(directory, 2, [{ chosen: log }, { chosen: [three] }, { chosen: [five] }, { chosen: [] }]),
@@ -471,7 +471,7 @@ describe('configurations', () => {
 });
 
 test('a replica that is returning to its group is no voter of the configurations before its time', async () => {
-  const chosen = [founding(1, 2, 3)];
+  const chosen = [bootstrap(1, 2, 3)];
   const folders = [
     await write(directory, 1, [{ chosen }]),
     await write(directory, 2, [{ chosen, joinsAt: 9 }]),
@@ -488,13 +488,13 @@ test('the plan advises emptying no folder, since each may hold other groups', as
     'plan',
     await write(directory, 1, [{ chosen: log }, { chosen: [] }]),
   ]);
-  expect(out).toMatch(/never founded.*Keep these folders/);
+  expect(out).toMatch(/never bootstrapped.*Keep these folders/);
   expect(out).toMatch(/removed from this group: .*gaios disk check/);
   expect(out).not.toContain('empty');
 });
 
 describe('folders that are snapshots', () => {
-  const three = founding(1, 2, 3);
+  const three = bootstrap(1, 2, 3);
   const old = [three, operation('a', 1, 1)];
   const young = [...old, operation('b', 1, 2)];
   const restoredPlan = (folders: readonly string[]) =>
@@ -524,7 +524,7 @@ describe('folders that are snapshots', () => {
   });
 
   test.each([1, 2, 3])('leave no group behind if the repair is cut off before node %i', async (cutAt) => {
-    const spread = [founding(2, 3), operation('c', 2, 1)];
+    const spread = [bootstrap(2, 3), operation('c', 2, 1)];
     const folders = await writeAll(
       [{ chosen: old }],
       [{ chosen: old }, { chosen: spread }],

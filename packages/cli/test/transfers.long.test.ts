@@ -49,11 +49,11 @@ const tell = (nodeId: number, order: string, argument?: unknown) => {
 };
 
 const start = async (nodeId: number): Promise<void> => {
-  const founders = [1, 2, 3].map((id) => ({ nodeId: id, address: addresses.get(id) }));
+  const initialVoters = [1, 2, 3].map((id) => ({ nodeId: id, address: addresses.get(id) }));
   const own = nodeId > 3 ? [{ nodeId, address: addresses.get(nodeId), role: 'learner' }] : [];
   const options = {
     nodeId,
-    nodes: [...founders, ...own],
+    nodes: [...initialVoters, ...own],
     groupCount: GROUPS,
     dataDir: join(directory, `node-${nodeId}`),
     secret: SECRET,

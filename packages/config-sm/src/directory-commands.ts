@@ -29,11 +29,11 @@ interface Ending {
 
 export interface DirectoryCommandMap {
   /**
-   * Lists the groups 0 … groupCount-1 that were founded with the cluster. Only the first such command has an effect.
+   * Lists the groups 0 … groupCount-1 that were bootstrapped with the cluster. Only the first such command has an effect.
    */
   found: { readonly groupCount: number; readonly members: Target };
   /**
-   * `gid`: drawn by the proposer. The group is founded with it, which tells it apart from other incarnations of the
+   * `gid`: drawn by the proposer. The group is bootstrapped with it, which tells it apart from other incarnations of the
    * index.
    */
   create: {

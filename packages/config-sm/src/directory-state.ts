@@ -26,7 +26,7 @@ export interface GroupEntry {
   /** How many groups were created under this index so far; 0: this is an initial group. */
   readonly life: number;
   readonly state: GroupState;
-  /** The last reported version of the group's membership; 0: its founding members. */
+  /** The last reported version of the group's membership; 0: its initial members. */
   readonly version: number;
   readonly members: Target;
   /** Determines which state machines the group has; '' for initial groups. */
@@ -37,8 +37,8 @@ export interface GroupEntry {
   readonly drained?: readonly number[];
 }
 
-/** Whether the group was created, and has not reported its founding. Until then, `createGroup` does not succeed. */
-export const isUnfounded = ({ life, version }: Pick<GroupEntry, 'life' | 'version'>): boolean =>
+/** Whether the group was created, and has not reported its bootstrap. Until then, `createGroup` does not succeed. */
+export const awaitsBootstrap = ({ life, version }: Pick<GroupEntry, 'life' | 'version'>): boolean =>
   life > 0 && version === 0;
 
 /** The kinds of groups for which a node has state machines, as last announced. */
@@ -63,8 +63,8 @@ export interface DirectoryState {
   readonly entries: ReadonlyMap<number, GroupEntry>;
   readonly announced: ReadonlyMap<number, Announcement>;
   /**
-   * The disks that may found each group that has not reported its founding yet. No command depends on these, and a node
-   * that has run Gaios 0.5.0 may lack them. So they are no part of the entries, which replicas compare.
+   * The disks that may bootstrap each group that has not reported its bootstrap yet. No command depends on these, and a
+   * node that has run Gaios 0.5.0 may lack them. So they are no part of the entries, which replicas compare.
    */
   readonly founders?: ReadonlyMap<number, readonly Speaker[]>;
   /** Replicas do not compare this either, since a node that has run Gaios 0.8.0 may lack it. */
@@ -156,7 +156,7 @@ const executions: Executions = {
     if (!isRepaired && version <= entry.version) {
       return refused('VERSION_CONFLICT', { groupIdx, expected: version, actual: entry.version });
     }
-    // An initial group gets its gid when it is founded. Its first report tells the directory.
+    // An initial group gets its gid when it is bootstrapped. Its first report tells the directory.
     const changed = { ...entry, version, members };
     if (isRepaired) return done({ ...changed, gid, formerGids });
     return done({ ...changed, gid: entry.gid === 0 ? gid : entry.gid });

@@ -45,7 +45,7 @@ describe('the directory of groups', () => {
     expect(told).toEqual(groups.entries);
   });
 
-  test('keeps the founders of a group until it is founded, where an earlier Gaios need not agree', () => {
+  test('keeps the initial voters of a group until it is bootstrapped, where an earlier Gaios need not agree', () => {
     const founders = [{ nodeId: 1, storageId: 'one' }];
     const { groups, run } = directory(found, create({ founders }));
     const loaded = directory().groups;

@@ -71,7 +71,7 @@ export class GroupDirectory extends StateMachine<DirectoryResult> {
     return this.#announced.get(nodeId);
   }
 
-  /** The disks that may found a group; undefined: it is founded, or founding it takes all voters. */
+  /** The disks that may bootstrap a group; undefined: it is bootstrapped, or bootstrapping it takes all voters. */
   founders(groupIdx: number): readonly Speaker[] | undefined {
     return this.#founders.get(groupIdx);
   }

@@ -47,7 +47,7 @@ describe('a leader', () => {
     ['binds nobody who is no member', three, factsOf([1, 2, 3, 4], { 4: fresh }), undefined],
     ['promotes nobody', configuration([...voters(1), member(2, 'learner')]), everybody, undefined],
     [
-      'does nothing before the group is founded',
+      'does nothing before the group is bootstrapped',
       { ...three, version: 0 },
       factsOf([1, 2, 3], { 2: fresh }),
       undefined,

@@ -64,13 +64,13 @@ export const requireOperation = (operation: unknown): void => {
   if (kind === 'changeMembership') requireArray(target);
 };
 
-const NOT_FOUNDED =
-  'the group is not founded yet: founding it needs all the voters named in the options; readBarrier waits for it';
+const NOT_BOOTSTRAPPED =
+  'the group is not bootstrapped yet: bootstrapping it needs all the voters named in the options; readBarrier waits for it';
 
 /** Allows only one change at a time. A joint configuration must first be left, by the leader or by `takeBack`. */
 const requireCalm = (configuration: Configuration, { kind }: MembershipOperation): void => {
   const { version, outgoing } = configuration;
-  if (version === 0) throw new GaiosError('CHANGE_UNDER_WAY', NOT_FOUNDED, { facts: { version } });
+  if (version === 0) throw new GaiosError('CHANGE_UNDER_WAY', NOT_BOOTSTRAPPED, { facts: { version } });
   const isJoint = outgoing !== undefined;
   if (isJoint && kind !== 'takeBack')
     throw new GaiosError('CHANGE_UNDER_WAY', undefined, { facts: { version } });

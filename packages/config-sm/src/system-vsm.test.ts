@@ -31,12 +31,12 @@ const machine = (replayedUpTo = 0): { vsm: SystemVSM; told: [number, number[], n
 };
 
 const at = (instanceId: number): ExecuteContext => ({ groupIdx: 3, instanceId, batchIndex: 0, nowMs: 0 });
-const founding = encodeChange({ gid: 77, fromVersion: 0, members: voters(1, 2, 3) });
+const bootstrap = encodeChange({ gid: 77, fromVersion: 0, members: voters(1, 2, 3) });
 const removal = (fromVersion: number): Uint8Array =>
   encodeChange({ gid: 77, fromVersion, members: voters(1, 2) });
 
 describe('the membership machine', () => {
-  test('has the reserved id, and starts with the founding members', () => {
+  test('has the reserved id, and starts with the initial members', () => {
     const { vsm } = machine();
     expect(vsm.smId).toBe(SYSTEM_SM_ID);
     expect(vsm.configuration).toMatchObject({
@@ -56,7 +56,7 @@ describe('the membership machine', () => {
       replayedUpTo: 0,
       onMembershipChange: () => {},
     });
-    vsm.execute(founding, at(1));
+    vsm.execute(bootstrap, at(1));
     vsm.execute(removal(1), at(9));
     expect(vsm.configuration).toMatchObject({ life: 2, version: 9 });
   });
@@ -64,7 +64,7 @@ describe('the membership machine', () => {
   test('executes changes, and returns why a change had no effect', () => {
     const { vsm } = machine();
     expect(vsm.execute(Uint8Array.of(1), at(1))).toEqual({ applied: false, why: 'malformed', version: 0 });
-    expect(vsm.execute(founding, at(1))).toEqual({ applied: true, version: 1 });
+    expect(vsm.execute(bootstrap, at(1))).toEqual({ applied: true, version: 1 });
     expect(vsm.execute(removal(0), at(7))).toEqual({ applied: false, why: 'version', version: 1 });
     const foreign = encodeChange({ gid: 78, fromVersion: 1, members: voters(1) });
     expect(vsm.execute(foreign, at(7))).toEqual({ applied: false, why: 'gid', version: 1 });
@@ -121,7 +121,7 @@ describe('the callback', () => {
     const { vsm, told } = machine();
     vsm.started();
     expect(told).toEqual([]);
-    vsm.execute(founding, at(1));
+    vsm.execute(bootstrap, at(1));
     vsm.execute(removal(1), at(5));
     vsm.execute(removal(1), at(6));
     vsm.started();
@@ -133,7 +133,7 @@ describe('the callback', () => {
 
   test('reports only the resulting membership at the start', () => {
     const { vsm, told } = machine(5);
-    vsm.execute(founding, at(1));
+    vsm.execute(bootstrap, at(1));
     vsm.execute(removal(1), at(5));
     expect(told).toEqual([]);
     vsm.started();
@@ -143,7 +143,7 @@ describe('the callback', () => {
 
   test('reports the stored membership before the first live change', () => {
     const { vsm, told } = machine(4);
-    vsm.execute(founding, at(1));
+    vsm.execute(bootstrap, at(1));
     vsm.execute(removal(1), at(5));
     expect(told.map(([, , version]) => version)).toEqual([1, 5]);
   });
@@ -151,7 +151,7 @@ describe('the callback', () => {
   test('reports the latest membership once after a checkpoint', () => {
     const { vsm, told, loaded } = machine();
     vsm.started();
-    vsm.execute(founding, at(1));
+    vsm.execute(bootstrap, at(1));
     const later = encodeMembership(configuration(voters(1, 4), undefined, 50));
     vsm.loadState(later);
     vsm.loadState(later);

@@ -63,7 +63,7 @@ const Members = ({ group, nodes }: { group: GroupDetail; nodes: readonly NodeRow
         <table aria-label="Members">
           <thead>
             <tr>
-              <th>Member</th>
+              <th>Node</th>
               <th>Role</th>
               <th class="number">Chosen</th>
               <th class="number">Executed</th>

@@ -59,7 +59,7 @@ export const Load = (props: Props): VNode => {
         </p>
       ))}
       {!data?.members.length && <p class="muted">{data ? 'No handler or view is running.' : 'Measuring…'}</p>}
-      {tableOf('Member', data?.members)}
+      {tableOf('Method', data?.members)}
       {tableOf('Subject', subjects)}
       {tableOf('Key', keys)}
     </section>

@@ -168,7 +168,7 @@ needs('chromium')(
     try {
       const page = await openConsole(node.adminAddress, 360);
       const load = card(page, 'Load');
-      await expectText(load.getByRole('table', { name: 'Members' }), 'Orders order');
+      await expectText(load.getByRole('table', { name: 'Methods' }), 'Orders order');
       expect(await page.content()).not.toContain('private key');
 
       await load.getByLabel('Secret of the nodes').fill(SECRET);

@@ -54,7 +54,7 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
   };
   return {
     PrepareDryRun: (from, message) => {
-      // The candidate knows everything before the instance that it asks from. A voter that has missed the founding of
+      // The candidate knows everything before the instance that it asks from. A voter that has missed the bootstrap of
       // the group finds out here.
       learner.hear(from.nodeId, message.from - 1);
       if (!voterStatus.answersVotes(message.from)) return;

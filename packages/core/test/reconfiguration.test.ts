@@ -174,7 +174,7 @@ describe('rule 4', () => {
     lab.elect(1);
     lab.crash(2);
     const { disk } = lab.node(2);
-    if (disk.meta === undefined) throw new Error('the founding is on disk');
+    if (disk.meta === undefined) throw new Error('the bootstrap is on disk');
     // This is the state after a checkpoint was installed over a lower promise.
     disk.meta = { ...disk.meta, promised: 1, promisedTo: lab.node(3).storageId };
     lab.restart(2);

@@ -624,7 +624,7 @@ describe("rule 7: a vote counts only if it comes from a voter's bound disk", () 
     expect(view(lab, 4).role).toBe('follower');
   });
 
-  test('founding a group needs every initial voter', () => {
+  test('bootstrapping a group needs every initial voter', () => {
     const lab = new Lab();
     lab.connectAll();
     lab.campaign(1);
@@ -640,7 +640,7 @@ describe("rule 7: a vote counts only if it comes from a voter's bound disk", () 
     );
   });
 
-  test('founding a group counts only the disks that it binds', () => {
+  test('bootstrapping a group counts only the disks that it binds', () => {
     const lab = new Lab();
     lab.connectAll();
     lab.campaign(1);
@@ -653,7 +653,7 @@ describe("rule 7: a vote counts only if it comes from a voter's bound disk", () 
     expect([view(lab, 1).chosenUpTo, view(lab, 2).chosenUpTo]).toEqual([0, 0]);
   });
 
-  test('empty disks do not found a group while a peer has a log', () => {
+  test('empty disks do not bootstrap a group while a peer has a log', () => {
     const lab = new Lab({ voters: [1, 2], learners: [3] });
     lab.elect(1);
     pass(lab);

@@ -549,9 +549,9 @@ export class Node extends GuardedEmitter implements NodeApi {
   // Groups at run time
 
   /**
-   * Creates a group. All nodes learn of it from group 0, and its members start it. Resolves when the group is founded,
+   * Creates a group. All nodes learn of it from group 0, and its members start it. Resolves when the group is bootstrapped,
    * which takes a majority of its voters. Without one, the call waits (event `groupProgress`). After TIMEOUT (outcome
-   * `unknown`) the group exists all the same, and is founded as soon as enough voters are up.
+   * `unknown`) the group exists all the same, and is bootstrapped as soon as enough voters are up.
    *
    * Rejects with these codes when nothing was changed (outcome `not-executed`):
    * - INVALID_ARGUMENT: the index is out of range or 0, the kind is not a text, or an address differs from that in

@@ -40,7 +40,7 @@ test('the first start waits for all voters, and the errors of calls say so', asy
   closesLater(() => node.close());
   const told = {
     code: 'NO_QUORUM',
-    message: expect.stringContaining('not founded yet'),
+    message: expect.stringContaining('not bootstrapped yet'),
     facts: { isFounded: false, down: [2] },
   };
   await expect(node.propose(0, VALUE, 0, { timeoutMs: 50 })).rejects.toMatchObject({

@@ -86,7 +86,7 @@ export {
   openSeries,
   type SeriesEntry,
 } from './backups/series.ts';
-export { checkAbandoned, findRemains, type LostCluster, type Remains } from './founding/remains.ts';
+export { checkAbandoned, findBackupSets, type LostCluster, type BackupSet } from './bootstrap/backup-sets.ts';
 export { peek, readTar } from './backups/tar.ts';
 export { fillTarget, followed, targetPath } from './backups/target.ts';
 export { readPrivateKeys } from './config/key-file.ts';

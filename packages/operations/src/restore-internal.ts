@@ -1,6 +1,6 @@
 /**
  * `@gaios/operations/restore/internal`: reads checkpoints and logs without a node, replays them, and restores a cluster. A
- * node loads it only to found its cluster from backups.
+ * node loads it only to bootstrap its cluster from backups.
  */
 export { callsOf, carriesCode, decodeValue, lineOf, linesOf, machineName } from './replay/decode.ts';
 export {
@@ -56,7 +56,7 @@ export {
 } from './restore/archived-logs.ts';
 export { differenceHandler } from './restore/differences.ts';
 export { examine, loadable, type Workplace } from './restore/examine.ts';
-export { restoreForFounding } from './restore/founding.ts';
+export { restoreForBootstrap } from './restore/bootstrap.ts';
 export { importCheckpoints, type Imported, type ImportOptions, nodeFolder } from './restore/import.ts';
 export { lacksOf, lacksText } from './restore/lacks.ts';
 export { pointIn } from './restore/point-in-log.ts';

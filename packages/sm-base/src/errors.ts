@@ -314,7 +314,7 @@ export const errorCodes = {
    */
   VERSION_CONFLICT: 'the membership has changed in the meantime',
   /**
-   * Another change of the members has not finished, or the group has not been founded yet.
+   * Another change of the members has not finished, or the group has not been bootstrapped yet.
    *
    * What to do: Wait, and try again. If the other change cannot finish, undo it with `gaios member take-back`.
    */
@@ -834,7 +834,7 @@ export const errorCodes = {
   CHECKPOINT_ENCRYPTED: 'the backup is encrypted, and no key fits',
   /**
    * With `discover`, all nodes are empty, but the destination of the backups has data of the cluster. An empty cluster
-   * would hide that loss, so none is founded.
+   * would hide that loss, so none is bootstrapped.
    *
    * What to do: If a data folder is left, start its node. Otherwise set `backups.restore`, or restore by hand. To begin
    * without the data, name another destination (docs/backups.md, "When all nodes are lost").

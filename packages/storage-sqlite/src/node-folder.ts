@@ -77,7 +77,7 @@ export class SqliteNodeFolder implements NodeFolder {
     try {
       replaceFile(
         join(folder, MET),
-        'The node of this folder has met a cluster, and founds no other.\n',
+        'The node of this folder has met a cluster, and bootstraps no other.\n',
         true,
       );
     } catch (error) {

@@ -99,7 +99,7 @@ export class TestCluster {
     for (const nodeId of this.nodeIds) this.#disks.set(nodeId, this.#newDisk());
   }
 
-  /** Starts all nodes and waits until every group is founded and has a leader. */
+  /** Starts all nodes and waits until every group is bootstrapped and has a leader. */
   static async start(options: TestClusterOptions = {}): Promise<TestCluster> {
     const cluster = new TestCluster(options);
     await cluster.startAll();

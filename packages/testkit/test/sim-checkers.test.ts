@@ -447,7 +447,7 @@ describe('log', () => {
     payload: new Uint8Array(0),
     ...more,
   });
-  const founding = encodeBatch({
+  const bootstrap = encodeBatch({
     timeMs: 0,
     proposals: [
       proposal({
@@ -483,10 +483,10 @@ describe('log', () => {
     log.written(nodeId, disk(nodeId), { groupIdx: 0, records, ...(row === undefined ? {} : { meta: row }) });
   const BALLOT = 65_537;
 
-  /** A founded group in which nodes 1 and 2 have got `a` chosen at instance 2. */
-  const founded = (): LogChecker => {
+  /** A bootstrapped group in which nodes 1 and 2 have got `a` chosen at instance 2. */
+  const bootstrapped = (): LogChecker => {
     const log = new LogChecker(0, members);
-    for (const nodeId of [1, 2, 3]) write(log, nodeId, meta(BALLOT, 0), record(1, BALLOT, founding));
+    for (const nodeId of [1, 2, 3]) write(log, nodeId, meta(BALLOT, 0), record(1, BALLOT, bootstrap));
     for (const nodeId of [1, 2, 3]) write(log, nodeId, meta(BALLOT, 1));
     for (const nodeId of [1, 2]) write(log, nodeId, undefined, record(2, BALLOT, value('a')));
     write(log, 1, meta(BALLOT, 2));
@@ -505,12 +505,12 @@ describe('log', () => {
 
   test('a checksum that does not match the log, although all nodes have it', () => {
     const log = new LogChecker(0, members, (checksum, bytes) => checksum + bytes.length);
-    for (const nodeId of [1, 2, 3]) write(log, nodeId, meta(BALLOT, 0), record(1, BALLOT, founding));
+    for (const nodeId of [1, 2, 3]) write(log, nodeId, meta(BALLOT, 0), record(1, BALLOT, bootstrap));
     expect(() => write(log, 1, meta(BALLOT, 1, 7))).toThrow(/^checksum:/);
   });
 
   test('a value that a quorum has accepted passes', () => {
-    const log = founded();
+    const log = bootstrapped();
     log.executing(1, disk(1), 2);
     log.sent(2, disk(2), accepted(BALLOT));
     log.checksum(1, 2, 2);
@@ -540,7 +540,7 @@ describe('log', () => {
   });
 
   test('remembers what a disk held before it was rolled back', () => {
-    const log = founded();
+    const log = bootstrapped();
     const restore = log.snapshot(1, disk(1));
     write(log, 1, undefined, record(3, BALLOT, value('b')));
     restore();
@@ -615,7 +615,7 @@ describe('log', () => {
     ],
     ['another checksum in a message', /^checksum:/, (log) => log.checksum(2, 2, 99)],
   ])('%s', (_, sentence, wrong) => {
-    const log = founded();
+    const log = bootstrapped();
     expect(() => wrong(log)).toThrow(sentence);
   });
 });

@@ -134,7 +134,7 @@ describe('the consequences of a fault', () => {
     expect(lines.filter((line) => /n2 boots/.test(line)).length).toBeGreaterThan(2);
   });
 
-  test('no node is lost before the groups are founded, nor a second one of three', async () => {
+  test('no node is lost before the groups are bootstrapped, nor a second one of three', async () => {
     const early = { ...fault('brokenDisk', 0), atMs: 1 };
     expect((await runScenario(withFaults(early))).faults).toEqual({});
     const both = await runScenario(withFaults(fault('brokenDisk', 0, [2]), fault('bitFlip', 0, [3])));

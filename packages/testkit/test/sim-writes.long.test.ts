@@ -43,7 +43,7 @@ test.each(share([1], [1, 2, 3]))(
       }
     }
     expect(failed).toEqual([]);
-    // Founding the group and working with it takes at least this many writes.
+    // Bootstrapping the group and working with it takes at least this many writes.
     expect(write).toBeGreaterThan(20);
   },
   120_000,

@@ -32,7 +32,7 @@ const SKIP_NAMES = Object.keys(skipScenarios) as SkipScenarioName[];
 /** Bounds and limits: name, default, description. */
 const NUMBERS = {
   nodes: [3, 'voters'],
-  instances: [2, 'instances above the founding one'],
+  instances: [2, 'instances above the bootstrap instance'],
   ballots: [3, 'campaigns of all nodes together; each uses at most one ballot'],
   crashes: [1, 'crashes; a node may restart at any time after one'],
   drops: [0, 'explicit losses of letters; letters that never arrive are explored in any case'],

@@ -41,7 +41,7 @@ export const deletionProbes = {
       },
     ),
 
-  // The node founds a new cluster beside the checkpoint of its old one.
+  // The node bootstraps a new cluster beside the checkpoint of its old one.
   lostLog: (): Promise<void> =>
     new Stage<Plain>().run(
       () => new Plain(),

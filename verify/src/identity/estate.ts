@@ -87,10 +87,10 @@ export class Estate implements Site {
     for (const { name, notices } of this.#all) if (notices !== '') this.#print?.(`${name}: ${notices}`);
   }
 
-  /** Founds production, and starts its callers. The client is given the address of one node, and learns the others. */
+  /** Bootstraps production, and starts its callers. The client is given the address of one node, and learns the others. */
   async begin(): Promise<void> {
     for (const computer of this.production) computer.start();
-    await this.until('production is founded', () => this.production.every(({ serves }) => serves));
+    await this.until('production is bootstrapped', () => this.production.every(({ serves }) => serves));
     const ports = {
       clock: this.clock,
       random: this.random.fork(),

@@ -1,4 +1,4 @@
-/** Mistakes with production's own disks and computers: snapshots that come back, lost founders, replaced computers. */
+/** Mistakes with production's own disks and computers: snapshots that come back, lost initial voters, replaced computers. */
 
 import { violated } from '@gaios/testkit/internal';
 import type { NodeAddress } from 'gaios';
@@ -159,26 +159,28 @@ export const returningComputer = async (estate: Estate): Promise<void> => {
 };
 
 /**
- * The cluster grows to five nodes, and the founders, whose options name only each other, lose their disks. Nobody may
+ * The cluster grows to five nodes, and the initial voters, whose options name only each other, lose their disks. Nobody may
  * acknowledge a write until those disks are back.
  */
-export const wipedFounders = async (estate: Estate): Promise<void> => {
-  const founders = estate.three;
-  for (const nodeId of [4, 5]) await addMember(estate, nodeId, founders[0]);
+export const wipedInitialVoters = async (estate: Estate): Promise<void> => {
+  const initialVoters = estate.three;
+  for (const nodeId of [4, 5]) await addMember(estate, nodeId, initialVoters[0]);
   await estate.settle();
-  const disks = founders.map((computer) => computer.mount());
-  const [first, ...others] = founders;
+  const disks = initialVoters.map((computer) => computer.mount());
+  const [first, ...others] = initialVoters;
   first.start();
-  await estate.until('a founder has heard of the cluster', () => first.notices.includes('founds no cluster'));
+  await estate.until('an initial voter has heard of the cluster', () =>
+    first.notices.includes('bootstraps no cluster'),
+  );
   await estate.pass(100);
   // An operator who restarts everything must not get a new cluster that way either.
   if (estate.random.chance(0.5)) for (const computer of estate.production.slice(3)) computer.moveTo('apart');
   first.restart();
   for (const computer of others) computer.start();
   await estate.pass(4_000, 8_000);
-  for (const [at, computer] of founders.entries()) {
+  for (const [at, computer] of initialVoters.entries()) {
     if (computer.node?.status().groups.some(({ gid }) => gid !== 0) === true)
-      violated('two clusters', `${computer.name} has founded a group again`);
+      violated('two clusters', `${computer.name} has bootstrapped a group again`);
     computer.mount(disks[at]);
   }
 };

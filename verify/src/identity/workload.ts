@@ -14,7 +14,7 @@ import {
   rollbackBeforeMove,
   rolledBackMajority,
   rolledBackNode,
-  wipedFounders,
+  wipedInitialVoters,
 } from './old-disks.ts';
 import {
   clonedCluster,
@@ -24,7 +24,7 @@ import {
   reusedAddress,
 } from './second-clusters.ts';
 
-/** In the order in which a run makes them. The last three change the members, which the others take for the founders. */
+/** In the order in which a run makes them. The last three change the members, which the others take for the initial voters. */
 const mistakes = {
   'new cluster': newCluster,
   'restored cluster': restoredCluster,
@@ -36,7 +36,7 @@ const mistakes = {
   'copy that runs on': copyThatRunsOn,
   'rollback before a move': rollbackBeforeMove,
   'returning computer': returningComputer,
-  'wiped founders': wipedFounders,
+  'wiped initial voters': wipedInitialVoters,
 } satisfies Record<string, (estate: Estate) => Promise<void>>;
 
 export type Mistake = keyof typeof mistakes;

@@ -27,7 +27,7 @@ export interface LeaseModules {
 export interface LeaseWorldOptions {
   readonly random: SeededRandom;
   readonly modules: LeaseModules;
-  /** Number of nodes. The first `voterCount` nodes (default 3) found the group. */
+  /** Number of nodes. The first `voterCount` nodes (default 3) bootstrap the group. */
   readonly nodeCount: number;
   readonly voterCount?: number;
   /** The drift bound that nodes assume, and the one that their clocks actually keep, in parts per million. */

@@ -18,7 +18,7 @@ import {
 import { decodeBatch, SYSTEM_SM_ID } from '@gaios/sm-base';
 import { storageIdOf } from '@gaios/testkit';
 import type { Concluded, ModelNode, NodeOutcome } from './model-node.ts';
-import { foundingOf, optionsOf, requestOf, type Core, type ModelSetup } from './setup.ts';
+import { bootstrapOf, optionsOf, requestOf, type Core, type ModelSetup } from './setup.ts';
 
 /** Returns what is wrong with a node after a step; undefined if nothing is. */
 export const checkNode = (before: ModelNode, after: ModelNode): string | undefined => {
@@ -52,11 +52,11 @@ interface Vote {
   readonly value: number;
 }
 
-/** The chronicle at the start of a search. It has the founding, which a node that has lost its disk concludes again. */
+/** The chronicle at the start of a search. It has the bootstrap, which a node that has lost its disk concludes again. */
 export const firstChronicle = (core: Core, setup: ModelSetup, valueOf: ValueOf): Chronicle => {
   const history = new Map<number, { value: number; configuration: string }>();
   if (!setup.fresh) {
-    const { record } = foundingOf(core, setup);
+    const { record } = bootstrapOf(core, setup);
     const { initialMembers } = optionsOf(setup, Math.min(...setup.voters), 1, 1);
     const configuration = textOfConfiguration(initialConfiguration(initialMembers));
     history.set(record.instanceId, { value: valueOf(record.value), configuration });
@@ -201,7 +201,7 @@ export const renameChronicle = (chronicle: Chronicle, rename: (nodeId: number) =
   }),
 });
 
-/** Validity: a value holds nothing but proposals that its nodes wish to make, the founding, or a no-op. */
+/** Validity: a value holds nothing but proposals that its nodes wish to make, the bootstrap, or a no-op. */
 export const isValid = (core: Core, setup: ModelSetup, value: Uint8Array): boolean =>
   decodeBatch(value).proposals.every(({ nodeId, storageId, boot, seq, smId, payload }) => {
     if (seq === 0) return boot === 1 && smId === SYSTEM_SM_ID;
@@ -220,7 +220,7 @@ export const describeValue = (value: Uint8Array): string => {
     .map(({ smId, payload }) => {
       if (smId !== SYSTEM_SM_ID) return Buffer.from(payload).toString('latin1');
       const after = configurationAfter(initialConfiguration([]), 1, proposals);
-      return after.version === 0 ? describeChange(payload) : 'founding';
+      return after.version === 0 ? describeChange(payload) : 'bootstrap';
     })
     .join('+');
 };

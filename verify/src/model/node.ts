@@ -37,7 +37,7 @@ import { dutyKinds, dutyOf, type DutyKind } from './duties.ts';
 import type { Concluded, ModelCheckpoint, ModelNode, NodeOutcome } from './model-node.ts';
 import { copyNode, normalise } from './normal.ts';
 import { checkBinding, checkPromises } from './returns.ts';
-import { foundingOf, GID, PAST_ALL_MS, optionsOf, requestOf, type Core, type ModelSetup } from './setup.ts';
+import { bootstrapOf, GID, PAST_ALL_MS, optionsOf, requestOf, type Core, type ModelSetup } from './setup.ts';
 
 export type NodeStep =
   | { readonly kind: 'deliver'; readonly letter: Letter }
@@ -374,8 +374,8 @@ const notRunning = ({ unsynced }: ModelSetup): Omit<ModelNode, Kept> => ({
 /** A node whose process is down. Its disk holds what the setup says. */
 export const initialNode = (core: Core, setup: ModelSetup, nodeId: number): ModelNode => {
   const records = new Map<number, LogRecord>();
-  const founding = setup.fresh ? undefined : foundingOf(core, setup);
-  if (founding !== undefined) records.set(1, founding.record);
+  const bootstrap = setup.fresh ? undefined : bootstrapOf(core, setup);
+  if (bootstrap !== undefined) records.set(1, bootstrap.record);
   return {
     nodeId,
     campaigns: setup.campaigns.get(nodeId) ?? 0,
@@ -385,7 +385,7 @@ export const initialNode = (core: Core, setup: ModelSetup, nodeId: number): Mode
     deletions: setup.returning?.nodeId === nodeId ? 1 : 0,
     duties: setup.duties,
     cleans: setup.cleans.get(nodeId) ?? 0,
-    disk: { meta: founding?.meta, records, checkpoints: [] },
+    disk: { meta: bootstrap?.meta, records, checkpoints: [] },
     ...notRunning(setup),
   };
 };

@@ -1,5 +1,5 @@
 /**
- * Starting points of searches. In a plain scenario, all nodes know the founding instance and nothing else. The others
+ * Starting points of searches. In a plain scenario, all nodes know the bootstrap instance and nothing else. The others
  * have a script that leads to a change of configuration, and to a point from which rule 4 can be broken: some node has
  * accepted a value for the instance after the change, at a ballot that is below that of the change and above that of
  * the next campaign.
@@ -122,7 +122,7 @@ interface ChangeScenario {
   readonly duties?: number;
   readonly crashes?: number;
   readonly returning?: Returning;
-  /** The group is not founded yet, and its disks are on record. */
+  /** The group is not bootstrapped yet, and its disks are on record. */
   readonly record?: ModelSetup['record'];
   readonly script: readonly string[];
 }
@@ -259,7 +259,7 @@ const returnOne = {
   ],
 } as const satisfies Partial<ChangeScenario>;
 
-const founding = {
+const bootstrap = {
   voters: [1, 2, 3],
   learners: [],
   wishes: [],
@@ -466,24 +466,24 @@ const changes = {
     ballots: 1,
   },
   found: {
-    about: 'a majority founds a group from the disks on record; the first founder may lose its disk',
-    ...founding,
+    about: 'a majority bootstraps a group from the disks on record; the first of them may lose its disk',
+    ...bootstrap,
     record: { unaware: [] },
   },
   'found-mixed': {
     about: 'the same, but the rival lacks the record, and asks all voters with whatever disks they have',
-    ...founding,
+    ...bootstrap,
     record: { unaware: [3] },
   },
   'found-wiped': {
-    about: 'two voters have accepted the founding, and either may lose its disk, or both',
-    ...founding,
+    about: 'two voters have accepted the bootstrap, and either may lose its disk, or both',
+    ...bootstrap,
     wipes: [
       [1, 1],
       [2, 1],
     ],
     record: { unaware: [] },
-    script: [...founding.script, ...leads(1, 2), 'deliver Accept 1>2'],
+    script: [...bootstrap.script, ...leads(1, 2), 'deliver Accept 1>2'],
   },
   return: {
     about: 'a node that has left deletes its replica at any moment, and the leader readmits and promotes it',

@@ -37,7 +37,7 @@ export type Wish =
     };
 
 export interface ModelBounds {
-  /** Instances that may be proposed above the founding one. */
+  /** Instances that may be proposed above the bootstrap instance. */
   readonly instances: number;
   /** Campaigns of all nodes together; each uses at most one ballot. */
   readonly ballots: number;
@@ -61,7 +61,7 @@ export interface Returning {
 
 export interface ModelSetup {
   readonly voters: readonly number[];
-  /** Members that do not vote at first. They know the founding instance, too. */
+  /** Members that do not vote at first. They know the bootstrap instance, too. */
   readonly learners: readonly number[];
   /** Nodes that may campaign, and how often. All others only answer. */
   readonly campaigns: ReadonlyMap<number, number>;
@@ -105,7 +105,7 @@ export interface ModelSetup {
   /** Disks start empty, and instance 1 has to be chosen first. Otherwise it is chosen, and every node knows it. */
   readonly fresh: boolean;
   /**
-   * Puts the first disks of the voters on record, so that a majority founds a `fresh` group. The nodes in `unaware`
+   * Puts the first disks of the voters on record, so that a majority bootstraps a `fresh` group. The nodes in `unaware`
    * lack the record, as those of an earlier version do.
    */
   readonly record?: { readonly unaware: readonly number[] } | undefined;
@@ -174,21 +174,21 @@ export const optionsOf = (setup: ModelSetup, nodeId: number, boot: number, life:
 });
 
 /** Instance 1 as the voter with the lowest id would have proposed it, with every disk bound. */
-export interface Founding {
+export interface Bootstrap {
   readonly record: LogRecord;
   readonly meta: GroupMeta;
 }
 
-export const foundingOf = (core: Core, setup: ModelSetup): Founding => {
-  const founder = Math.min(...setup.voters);
-  const ballot = makeBallot(1, founder);
+export const bootstrapOf = (core: Core, setup: ModelSetup): Bootstrap => {
+  const proposer = Math.min(...setup.voters);
+  const ballot = makeBallot(1, proposer);
   const members = initialMembers(setup).map((member) => ({
     ...member,
     storageId: storageIdOf(member.nodeId),
   }));
-  const storageId = storageIdOf(founder);
+  const storageId = storageIdOf(proposer);
   const payload = core.encodeChange({ gid: GID, fromVersion: 0, members });
-  const proposal = { nodeId: founder, storageId, boot: 1, seq: 0, floor: 0, smId: SYSTEM_SM_ID, payload };
+  const proposal = { nodeId: proposer, storageId, boot: 1, seq: 0, floor: 0, smId: SYSTEM_SM_ID, payload };
   const value = encodeBatch({ timeMs: 0, proposals: [proposal] });
   const configuration: Configuration = { gid: GID, version: 1, members };
   return {

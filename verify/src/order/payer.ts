@@ -14,7 +14,7 @@ export const SM_IDS = [ON_BYTES, FIRST_LEDGER, SECOND_LEDGER] as const;
 const PATIENT = { timeoutMs: 120_000 };
 
 /** A caller names a timeout, aborts its signal after a time, or both. */
-export interface Habit {
+export interface CallPattern {
   readonly timeoutMs?: number;
   readonly leavesAfterMs?: number;
 }
@@ -30,7 +30,7 @@ export interface PayerParts {
   readonly clock: Clock;
   readonly random: SeededRandom;
   readonly checker: OrderChecker;
-  readonly habits: readonly Habit[];
+  readonly patterns: readonly CallPattern[];
   /** How long it waits before it reads, ms. */
   readonly thinkMs: number;
   readonly count: (what: string) => void;
@@ -53,12 +53,12 @@ export class Payer {
 
   /** Makes one payment, exactly once. */
   async pay(smId: number): Promise<void> {
-    const { random, habits, checker, count, clock, thinkMs } = this.#parts;
+    const { random, patterns, checker, count, clock, thinkMs } = this.#parts;
     const payment = `${this.name}-${this.payments.size + 1}`;
     this.payments.set(payment, smId);
     for (let attempt = 1; ; attempt++) {
       const id = `${payment} ${attempt}`;
-      const outcome = await this.#command(smId, id, attempt <= 2 ? random.pick(habits) : PATIENT);
+      const outcome = await this.#command(smId, id, attempt <= 2 ? random.pick(patterns) : PATIENT);
       if (outcome === 'executed') return;
       if (outcome === 'not-executed') continue;
       // For example, it releases a lock, or looks at something else first.
@@ -89,7 +89,11 @@ export class Payer {
     }
   }
 
-  async #command(smId: number, id: string, { timeoutMs, leavesAfterMs }: Habit): Promise<Command['outcome']> {
+  async #command(
+    smId: number,
+    id: string,
+    { timeoutMs, leavesAfterMs }: CallPattern,
+  ): Promise<Command['outcome']> {
     const { clock, count, tell } = this.#parts;
     const { commands, unknown } = this.history;
     const isOrdered = smId !== ON_BYTES;

@@ -9,7 +9,7 @@ import type { WorkloadReport } from '../harness/run.ts';
 import { TroubleRun } from '../trouble/run.ts';
 import { OrderChecker } from './checker.ts';
 import { FIRST_LEDGER, machinesOf, ON_BYTES, SECOND_LEDGER } from './machines.ts';
-import { GROUP, Payer, SM_IDS, type Habit, type PayerParts } from './payer.ts';
+import { GROUP, Payer, SM_IDS, type CallPattern, type PayerParts } from './payer.ts';
 
 /** Nodes 1 to 3 run the group. This one only forwards. */
 const OUTSIDER = 4;
@@ -34,7 +34,7 @@ export interface OrderPlan {
   readonly rivals: number;
   readonly costMs: number;
   readonly roundTripMs: number;
-  readonly habits: readonly Habit[];
+  readonly patterns: readonly CallPattern[];
   /** How long a caller waits before it reads, after the outcome `unknown`. */
   readonly thinkMs: number;
   /** The machines that the callers pay. */
@@ -44,8 +44,8 @@ export interface OrderPlan {
   readonly authorizes: boolean;
 }
 
-const PATIENT: Habit = { timeoutMs: 60_000 };
-const HABITS: readonly (readonly Habit[])[] = [
+const PATIENT: CallPattern = { timeoutMs: 60_000 };
+const PATTERNS: readonly (readonly CallPattern[])[] = [
   [PATIENT],
   [PATIENT, PATIENT, { timeoutMs: 60_000, leavesAfterMs: 2 }, { timeoutMs: 60_000, leavesAfterMs: 300 }],
   [{ leavesAfterMs: 500 }, { leavesAfterMs: 40 }, {}],
@@ -58,7 +58,7 @@ const drawPlan = ({ random }: TroubleRun): OrderPlan => ({
   rivals: random.pick([0, 8, 30]),
   costMs: random.pick([5, 40]),
   roundTripMs: random.pick([1, 1, 20, 100]),
-  habits: random.pick(HABITS),
+  patterns: random.pick(PATTERNS),
   smIds: random.pick([SM_IDS, SM_IDS, [ON_BYTES], [FIRST_LEDGER, SECOND_LEDGER]]),
   faults: random.chance(0.4) ? [] : orderFaults.filter(() => random.chance(0.6)),
   authorizes: random.chance(0.3),
@@ -141,7 +141,7 @@ class OrderRun {
   }
 
   async #payer(kind: OrderPlan['callers'][number], index: number): Promise<Payer> {
-    const [run, { habits, thinkMs, faults, roundTripMs }] = [this.#run, this.#plan];
+    const [run, { patterns, thinkMs, faults, roundTripMs }] = [this.#run, this.#plan];
     const { cluster, random, tally, tell } = run;
     const name = `${kind.replace(' ', '-')}-${index}`;
     let caller: PayerParts['caller'];
@@ -154,7 +154,7 @@ class OrderRun {
     }
     const cancelMs = faults.length === 0 ? 100 + 3 * roundTripMs : undefined;
     const parts = { clock: cluster.clock, random: random.fork(), checker: this.#checker, count: tally.count };
-    return new Payer({ name, caller, habits, thinkMs, tell, cancelMs, ...parts });
+    return new Payer({ name, caller, patterns, thinkMs, tell, cancelMs, ...parts });
   }
 
   /** Makes payments alone and in bursts, without awaiting them. */

@@ -354,8 +354,8 @@ export const membershipBugs = {
     change: [
       {
         file: engine('peers/admission'),
-        find: 'return isFellow && ',
-        replace: 'return sought !== undefined && isFellow && ',
+        find: 'return isOfThisCluster && ',
+        replace: 'return sought !== undefined && isOfThisCluster && ',
       },
     ],
     // Node 5 replaces node 2 while node 3 is down.

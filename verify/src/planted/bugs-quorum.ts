@@ -224,7 +224,7 @@ export const quorumBugs = {
     change: [
       {
         file: core('protocol/quorum'),
-        find: 'return isVoter && (isInitial(configuration) ? isFounder : member.storageId === speaker.storageId);',
+        find: 'return isVoter && (isInitial(configuration) ? mayBootstrap : member.storageId === speaker.storageId);',
         replace: 'return isVoter;',
       },
       {
@@ -252,7 +252,7 @@ export const quorumBugs = {
     ],
     detectors: [{ by: 'laboratory', given: { steps: 900 } }],
   },
-  'founded-by-majority': {
+  'bootstrapped-by-majority': {
     rule: 'bootstrap',
     does: 'a majority of the initial voters is enough for instance 1',
     change: [
@@ -264,19 +264,19 @@ export const quorumBugs = {
     ],
     detectors: [simulator],
   },
-  'founded-by-any-disk': {
+  'bootstrapped-by-any-disk': {
     rule: 'bootstrap',
-    does: 'a majority founds a group with disks that are not on record',
+    does: 'a majority bootstraps a group with disks that are not on record',
     change: [
       {
         file: core('protocol/quorum'),
-        find: '(isInitial(configuration) ? isFounder :',
+        find: '(isInitial(configuration) ? mayBootstrap :',
         replace: '(isInitial(configuration) ? true :',
       },
       {
         file: core('proposer/pipeline'),
-        find: 'foundingStorage(configuration, nodeId) ?? proposer.promises.get(nodeId)?.storageId',
-        replace: 'proposer.promises.get(nodeId)?.storageId ?? foundingStorage(configuration, nodeId)',
+        find: 'bootstrapStorage(configuration, nodeId) ?? proposer.promises.get(nodeId)?.storageId',
+        replace: 'proposer.promises.get(nodeId)?.storageId ?? bootstrapStorage(configuration, nodeId)',
       },
     ],
     detectors: [{ by: 'model', scenario: 'found-wiped' }],

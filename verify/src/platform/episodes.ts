@@ -196,7 +196,7 @@ export const episodes = {
     },
   },
 
-  /** With backups, the new nodes must refuse to start. Without, nothing is left of the old cluster, and they found one. */
+  /** With backups, the new nodes must refuse to start. Without, nothing is left of the old cluster, and they bootstrap one. */
   'all disks lost': {
     kind: 'exact',
     play: async (platform) => {
@@ -208,12 +208,12 @@ export const episodes = {
       controller.kept.length = 0;
       for (const pod of platform.pods) pod.destroy([0, 5_000]);
       const lack = (): string | undefined => {
-        if (!hasBackups) return history.clusters.size > 1 ? undefined : 'no new cluster is founded';
+        if (!hasBackups) return history.clusters.size > 1 ? undefined : 'no new cluster is bootstrapped';
         return platform.pods.some(({ refusal }) => refusal === 'BACKUPS_EXIST')
           ? undefined
           : 'no node names the backups';
       };
-      await site.until('founding', lack, site.within(60_000));
+      await site.until('bootstrap', lack, site.within(60_000));
       await site.pass(10_000);
     },
   },
@@ -232,7 +232,7 @@ export const episodes = {
     },
   },
 
-  /** Enough empty nodes to found a cluster, while those with the data cannot answer, or DNS leaves them out. */
+  /** Enough empty nodes to bootstrap a cluster, while those with the data cannot answer, or DNS leaves them out. */
   'new nodes alone': {
     kind: 'fault',
     play: async (platform) => {

@@ -19,7 +19,7 @@ export type Outcome = 'whole' | 'lost' | 'split' | 'anew';
 export const lackOfVoters = (platform: Platform, groupIdx: number): string | undefined => {
   const { history, site, programs } = platform;
   const configuration = history.groups.get(groupIdx);
-  if (configuration === undefined) return `group ${groupIdx} is not founded`;
+  if (configuration === undefined) return `group ${groupIdx} is not bootstrapped`;
   const live = votersIn(configuration.members).filter(({ storageId }) =>
     programs.some(({ volume, isEnding }) => volume.disk.storageId === storageId && !isEnding),
   );

@@ -1,5 +1,5 @@
 /**
- * The configurations of all groups, as the nodes write them to their disks. Checks each founding and each change
+ * The configurations of all groups, as the nodes write them to their disks. Checks each bootstrap and each change
  * (docs/internals/invariants.md, "A cluster that manages itself").
  */
 
@@ -11,7 +11,7 @@ import type { Program } from './program.ts';
 import type { Site } from './site.ts';
 import type { Volume } from './volume.ts';
 
-/** The groups of one founding. */
+/** The groups of one bootstrap. */
 export type Groups = Map<number, Configuration>;
 
 export interface Change {
@@ -108,7 +108,7 @@ export class History {
 
   #concluded(program: Program, groupIdx: number, now: Configuration): void {
     if (groupIdx === 0)
-      this.#clusterOf.set(program.volume, this.clusters.get(now.gid) ?? this.#founded(program, now));
+      this.#clusterOf.set(program.volume, this.clusters.get(now.gid) ?? this.#bootstrapped(program, now));
     const groups = this.#clusterOf.get(program.volume);
     const before = groups?.get(groupIdx);
     if (groups === undefined || now.version <= (before?.version ?? 0)) return;
@@ -138,19 +138,19 @@ export class History {
       this.#site.fail('bad image', `${name} gets a vote in group ${groupIdx}, which it cannot run`);
   }
 
-  #founded(founder: Program, { gid }: Configuration): Groups {
+  #bootstrapped(program: Program, { gid }: Configuration): Groups {
     const { silentAfterMs } = this.#site.plan.tuning;
-    const { arrivedMs = 0, looks, name } = founder;
-    this.#site.tell(`${name} founds a cluster`);
+    const { arrivedMs = 0, looks, name } = program;
+    this.#site.tell(`${name} bootstraps a cluster`);
     // The last look that counts may be a round old, and the first one that is clear takes a round to be acted on.
     const recent = looks.filter(({ atMs }) => atMs <= arrivedMs && atMs >= arrivedMs - 0.9 * silentAfterMs);
     const obstacle =
       recent.length === 0 ? 'it had not looked' : recent.find((look) => look.obstacle)?.obstacle;
     if (obstacle !== undefined)
-      this.#site.fail('founding', `${name} has founded a cluster, although ${obstacle}`);
-    // A backup that has come since the founder looked is from a cluster that DNS has hidden.
+      this.#site.fail('bootstrap', `${name} has bootstrapped a cluster, although ${obstacle}`);
+    // A backup that has come since this node looked is from a cluster that DNS has hidden.
     if (this.#bucket.firstMs < arrivedMs - 2 * silentAfterMs)
-      this.#site.fail('founding', `${name} has founded an empty cluster beside backups`);
+      this.#site.fail('bootstrap', `${name} has bootstrapped an empty cluster beside backups`);
     const groups: Groups = new Map();
     this.clusters.set(gid, groups);
     return groups;

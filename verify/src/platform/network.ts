@@ -21,7 +21,7 @@ export interface Station extends Endpoint {
 
 export interface Look {
   readonly atMs: number;
-  /** Why no cluster may be founded among these addresses. */
+  /** Why no cluster may be bootstrapped among these addresses. */
   readonly obstacle: string | undefined;
 }
 

@@ -92,7 +92,7 @@ export class Platform implements Surroundings {
     this.network.addresses.check(this.history.groupsOf(program.volume) ?? [], (member) =>
       this.history.volumeOf(member),
     );
-    // Whether the second founding was right has been checked. What the callers see from now on proves nothing.
+    // Whether the second bootstrap was right has been checked. What the callers see from now on proves nothing.
     if (this.history.clusters.size > 1) this.callers.stop();
   }
 

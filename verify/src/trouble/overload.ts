@@ -11,7 +11,7 @@ import { checkRefusal, isRefusal, type Patience } from '../harness/refusals.ts';
 import type { TroubleRun } from './run.ts';
 
 /** What a caller does: it names a timeout, aborts its signal after a time, or both. */
-interface Habit {
+interface CallPattern {
   readonly timeoutMs?: number;
   readonly leavesAfterMs?: number;
 }
@@ -21,7 +21,7 @@ export interface Overload {
   readonly load: number;
   /** Each call draws one of each. */
   readonly costsMs: readonly number[];
-  readonly habits: readonly Habit[];
+  readonly patterns: readonly CallPattern[];
   /** So many nodes and clients make the calls. */
   readonly nodes: number;
   readonly clients: number;
@@ -61,7 +61,7 @@ class Counter extends StrictMachine {
   add = this.command(() => ++this.state.count);
 }
 
-const HABITS: readonly (readonly Habit[])[] = [
+const PATTERNS: readonly (readonly CallPattern[])[] = [
   [{}],
   [{ timeoutMs: 2_000 }],
   [{ timeoutMs: 300 }, { timeoutMs: 2_000 }, { timeoutMs: 60_000 }],
@@ -80,7 +80,7 @@ const drawOverload = ({ random }: TroubleRun): Overload => {
   return {
     load: random.pick([1.5, 3]),
     costsMs: random.pick([[10], [25], [1, 5, 60], [2, 2, 2, 2, 2, 2, 2, 100]]),
-    habits: random.pick(HABITS),
+    patterns: random.pick(PATTERNS),
     nodes,
     clients,
     roundTripMs: random.pick([1, 1, 30, 100]),
@@ -119,7 +119,7 @@ export const overload = async (run: TroubleRun, given: Partial<Overload> = {}): 
   const call = (costMs: number, options: Patience): Promise<unknown> =>
     random.pick(callers)(Buffer.from(`${costMs} ${++calls}`), options);
   /** Rejects only if the call was refused without reason. */
-  const offer = async (costMs: number, { timeoutMs, leavesAfterMs }: Habit): Promise<void> => {
+  const offer = async (costMs: number, { timeoutMs, leavesAfterMs }: CallPattern): Promise<void> => {
     const [beganMs, busyMs, number] = [run.nowMs, worker.busyMs, calls + 1];
     const leaving = leavesAfterMs === undefined ? undefined : new AbortController();
     if (leaving !== undefined) cluster.clock.setTimer(leavesAfterMs ?? 0, () => leaving.abort());
@@ -146,7 +146,7 @@ export const overload = async (run: TroubleRun, given: Partial<Overload> = {}): 
   const rushEndMs = run.nowMs + RUSH_MS;
   const offers: Promise<unknown>[] = [];
   while (run.nowMs < rushEndMs) {
-    const offered = offer(random.chance(0.05) ? 0 : random.pick(plan.costsMs), random.pick(plan.habits));
+    const offered = offer(random.chance(0.05) ? 0 : random.pick(plan.costsMs), random.pick(plan.patterns));
     // `succeed` reports it.
     offered.catch(() => {});
     offers.push(offered);
@@ -156,7 +156,7 @@ export const overload = async (run: TroubleRun, given: Partial<Overload> = {}): 
   if (lock.lost.aborted) violated('locks', 'a live holder has lost its lock to the overload');
   run.tell(`${(usefulMs / RUSH_MS).toFixed(2)} of the capacity has succeeded`);
   // A caller that names a long timeout and leaves early wastes what it has sent.
-  const isHonest = plan.habits.every(({ leavesAfterMs }) => leavesAfterMs === undefined);
+  const isHonest = plan.patterns.every(({ leavesAfterMs }) => leavesAfterMs === undefined);
   if (isHonest && usefulMs < 0.65 * RUSH_MS)
     violated('trouble', `only ${(usefulMs / RUSH_MS).toFixed(2)} of the capacity has succeeded`);
   await cluster.complete(lock.release(), 60_000);

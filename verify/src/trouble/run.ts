@@ -46,7 +46,7 @@ export class TroubleRun {
     this.#print?.(line);
   };
 
-  /** Founds the cluster on links without a limit. By default, its machine has the id 1 and does nothing. */
+  /** Bootstraps the cluster on links without a limit. By default, its machine has the id 1 and does nothing. */
   async start(options: TestClusterOptions): Promise<void> {
     const cluster = new TestCluster({ seed: this.#seed, stateMachines: () => [new Sink()], ...options });
     this.cluster = cluster;

@@ -20,7 +20,7 @@ env:
   {{- if include "gaios.autopilot" . }}
   - name: GAIOS_CONFIG
     value: /etc/gaios/config/gaios.yaml
-  {{- /* DNS lacks a pod that still waits for its volume. With the names of the initial pods, no cluster is founded meanwhile. */}}
+  {{- /* DNS lacks a pod that still waits for its volume. With the names of the initial pods, no cluster is bootstrapped meanwhile. */}}
   - name: GAIOS_DISCOVER
     value: "{{ range until (int .Values.initialReplicas) }}{{ $name }}-{{ . }}.{{ $domain }}:{{ $.Values.ports.peer }},{{ end }}{{ $domain }}:{{ .Values.ports.peer }}"
   - name: GAIOS_ADDRESS

@@ -25,7 +25,7 @@
 {{- define "gaios.checkManual" -}}
 {{- $replicas := int .Values.replicas -}}
 {{- if and (eq (int .Values.initialReplicas) 1) (gt $replicas 1) (ne (toString .Values.config.bootstrap) "false") -}}
-{{- fail "a cluster that one pod has founded needs config.bootstrap=false before it grows: otherwise that pod founds another if it loses its volume" -}}
+{{- fail "a cluster that one pod has bootstrapped needs config.bootstrap=false before it grows: otherwise that pod bootstraps another if it loses its volume" -}}
 {{- end -}}
 {{- if (.Values.backups).restore -}}
 {{- fail "backups.restore needs autopilot.enabled" -}}

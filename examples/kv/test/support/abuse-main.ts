@@ -96,7 +96,7 @@ const modes: Readonly<Record<string, () => Promise<void>>> = {
         const report = await changeMemberships(cluster, { rounds: Number(values.rounds), say });
         say(JSON.stringify(report));
       },
-      { nodeCount: 5, founders: 3, control: true },
+      { nodeCount: 5, initialVoters: 3, control: true },
     ),
   flood: async () => say(JSON.stringify(await flood(Number(values.commands)))),
   'cut-off': () =>

@@ -14,8 +14,8 @@ import { TestProcess, type Exit, type ProcessLimits } from './process.ts';
 export interface TestClusterOptions {
   /** Default 3. */
   readonly nodeCount?: number;
-  /** Number of nodes that found the cluster and are started. The others may join later. Default: all. */
-  readonly founders?: number;
+  /** Number of nodes that bootstrap the cluster and are started. The others may join later. Default: all. */
+  readonly initialVoters?: number;
   /** Whether the nodes have a secret and control ports for the `gaios` command. */
   readonly control?: boolean;
   /** Default 16. */
@@ -94,7 +94,7 @@ export class TestCluster {
     this.#options = options;
     this.#firstPort = firstPort;
     this.ids = Array.from({ length: options.nodeCount ?? 3 }, (_, index) => index + 1);
-    this.members = new Set(this.ids.slice(0, options.founders));
+    this.members = new Set(this.ids.slice(0, options.initialVoters));
   }
 
   /** Starts all nodes and waits until they serve. */

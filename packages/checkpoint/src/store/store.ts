@@ -200,7 +200,7 @@ export class CheckpointStore {
     }
   }
 
-  /** Finds the existing checkpoints and removes the remains of a crash. Rejects with STORAGE_IO, STORAGE_FULL. */
+  /** Finds the existing checkpoints and removes the leftovers of a crash. Rejects with STORAGE_IO, STORAGE_FULL. */
   static async open(ports: StorePorts, options: StoreOptions): Promise<CheckpointStore> {
     const store = new CheckpointStore(ports, options);
     await makeDurableFolder(ports.files, options.root);

@@ -18,8 +18,8 @@ export interface Cluster {
   readonly failures: readonly CliError[];
   /** All groups, in order, also those that none of these nodes runs. */
   readonly groupIdxs: readonly number[];
-  /** The groups that were created, but are not founded yet. They have no data, so no command waits for them. */
-  readonly unfounded: readonly number[];
+  /** The groups that were created, but are not bootstrapped yet. They have no data, so no command waits for them. */
+  readonly awaitingBootstrap: readonly number[];
   /** The groups in which a joint change is under way. */
   readonly joint: readonly number[];
   /** The members of each group, according to the directory. */
@@ -45,20 +45,22 @@ export const askCluster = async (clients: readonly AdminClient[]): Promise<Clust
     nodes: [...new Map(answers.map((each) => [each.status.nodeId, each])).values()],
     failures: errorsOf(heard),
     groupIdxs: distinct(answers.flatMap(({ groupIdxs }) => groupIdxs)),
-    unfounded: unfoundedGroups(answers),
+    awaitingBootstrap: groupsAwaitingBootstrap(answers),
     joint: distinct(answers.flatMap(({ joint }) => joint)),
     members: new Map(answers.flatMap(({ members }) => members)),
   };
 };
 
-/** A group's own log knows of its founding before the directory does. */
-export const unfoundedGroups = (
+/** A group's own log knows of its bootstrap before the directory does. */
+export const groupsAwaitingBootstrap = (
   answers: readonly { readonly status: NodeStatus; readonly unfounded?: readonly number[] }[],
 ): number[] => {
-  const founded = new Set(
+  const bootstrapped = new Set(
     answers.flatMap(({ status }) =>
       status.groups.flatMap(({ groupIdx, membershipVersion }) => (membershipVersion > 0 ? groupIdx : [])),
     ),
   );
-  return distinct(answers.flatMap(({ unfounded = [] }) => unfounded)).filter((each) => !founded.has(each));
+  return distinct(answers.flatMap(({ unfounded = [] }) => unfounded)).filter(
+    (each) => !bootstrapped.has(each),
+  );
 };

@@ -67,7 +67,7 @@ export const withNodes = async <T>(
       lacking: () =>
         Promise.resolve(
           cluster.groupIdxs.filter(
-            (groupIdx) => !replicas.has(groupIdx) && !cluster.unfounded.includes(groupIdx),
+            (groupIdx) => !replicas.has(groupIdx) && !cluster.awaitingBootstrap.includes(groupIdx),
           ),
         ),
     };

@@ -24,7 +24,7 @@ export interface Chosen {
 
 /**
  * `wanted`: an `smName`, the name of a class or an id; without it, all machines. Unless the flags name a group, this leaves
- * out those that are not founded, and those that `isLeftOut`.
+ * out those that are not bootstrapped, and those that `isLeftOut`.
  * @throws CliError
  */
 export const choose = async (
@@ -37,7 +37,7 @@ export const choose = async (
   if (flags.group !== undefined && !cluster.groupIdxs.includes(flags.group))
     throw new CliError(`there is no group ${flags.group}`, { code: 'UNKNOWN_GROUP' });
   const leftOut = new Set([
-    ...cluster.unfounded,
+    ...cluster.awaitingBootstrap,
     ...cluster.groupIdxs.filter((groupIdx) => isLeftOut?.(cluster, groupIdx) === true),
   ]);
   const isChosen = (groupIdx: number): boolean =>

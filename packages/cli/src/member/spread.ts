@@ -19,7 +19,7 @@ export const askMembers = async <A extends { readonly groups: readonly { readonl
   const answering = clients.filter(({ knownStatus }) => knownStatus !== undefined);
   const cluster = await askCluster(answering.length > 0 ? answering : clients);
   const concerned = cluster.groupIdxs.filter(
-    (each) => !cluster.unfounded.includes(each) && concerns(operation, each, cluster),
+    (each) => !cluster.awaitingBootstrap.includes(each) && concerns(operation, each, cluster),
   );
   // A node refuses a change that concerns none of its groups.
   const involved = clients.filter(({ knownStatus }) =>

@@ -22,7 +22,7 @@ const headOf = (alike: readonly Membership[]): string => {
   const versions = [...new Set(alike.map(({ version }) => version))];
   const [version = 0] = versions;
   const said = versions.length === 1 ? `version ${version}` : 'versions differ (see --json)';
-  return `group ${groupRanges(alike)}, ${version === 0 && versions.length === 1 ? 'not founded or not learned yet' : said}`;
+  return `group ${groupRanges(alike)}, ${version === 0 && versions.length === 1 ? 'not bootstrapped or not learned yet' : said}`;
 };
 
 const memberRows = ({ members, outgoing = [] }: Membership): Cells[] => {

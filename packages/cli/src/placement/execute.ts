@@ -71,7 +71,7 @@ class Execution {
     const moves = plan
       .filter(({ changesMembers }) => changesMembers)
       .toSorted((a, b) => lacksQuorum(a) - lacksQuorum(b));
-    await this.#foundDirectory();
+    await this.#bootstrapDirectory();
     // A new node has a replica of each initial group until the directory tells it otherwise. It is to join them afresh.
     if (moves.length > 0) await this.#withoutLeftovers();
     await this.#forEach(moves, async (group) => {
@@ -116,7 +116,7 @@ class Execution {
     if (failures.length > 0) throw failures[0];
   }
 
-  #foundDirectory(): Promise<void> {
+  #bootstrapDirectory(): Promise<void> {
     const nodeIds = [...this.#admins.keys()];
     return this.#persist(0, async (post, attempt) => {
       await post(nodeIds[attempt % nodeIds.length]!, '/placement/directory', {});

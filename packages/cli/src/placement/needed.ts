@@ -51,11 +51,12 @@ const groupsWithoutQuorum = (
 };
 
 const haveQuorum = (replicas: readonly Replica[], counts: (replica: Replica) => boolean): boolean => {
-  const founded = replicas.filter(({ membership }) => membership.gid !== 0);
-  const [newest] = founded.map(({ membership }) => membership).toSorted((a, b) => b.version - a.version);
+  const bootstrapped = replicas.filter(({ membership }) => membership.gid !== 0);
+  const [newest] = bootstrapped.map(({ membership }) => membership).toSorted((a, b) => b.version - a.version);
   // Two gids are two histories, and this cannot tell which of them is wanted.
-  if (newest === undefined || founded.some(({ membership }) => membership.gid !== newest.gid)) return false;
+  if (newest === undefined || bootstrapped.some(({ membership }) => membership.gid !== newest.gid))
+    return false;
   const bound = new Set([...newest.members, ...(newest.outgoing ?? [])].map(({ storageId }) => storageId));
-  const voters = founded.filter((each) => each.serves && bound.has(each.storageId) && counts(each));
+  const voters = bootstrapped.filter((each) => each.serves && bound.has(each.storageId) && counts(each));
   return quorumSystem(newest).isQuorum(new Set(voters.map((each) => each.nodeId)));
 };

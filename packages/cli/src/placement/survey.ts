@@ -19,7 +19,7 @@ export interface Survey {
   readonly admins: ReadonlyMap<number, Admin>;
   /** Groups that run on a node that is no member of them, and has not noticed that yet. */
   readonly leftovers: readonly { readonly nodeId: number; readonly groupIdx: number }[];
-  /** The groups that are not founded, or of which no member has answered. The layout lacks them. */
+  /** The groups that are not bootstrapped, or of which no member has answered. The layout lacks them. */
   readonly unseen: readonly number[];
   /** The directory still lists a node that is down in a group that it has left. `member remove` would refuse it. */
   readonly isDirectoryBehind: boolean;
@@ -39,7 +39,8 @@ export const survey = async (clients: readonly Admin[], mayBeDown: readonly numb
   const reports = answers.map(({ report }) => report);
   const newest = newestReports(reports);
   const zero = newest.get(0);
-  if (zero === undefined) throw new CliError('group 0 is not founded yet, or none of its members answers');
+  if (zero === undefined)
+    throw new CliError('group 0 is not bootstrapped yet, or none of its members answers');
   const nodeIds = [...zero.group.voters, ...zero.group.learners].toSorted((a, b) => a - b);
   for (const { admin, report } of answers) checkCluster(admin, report, zero.group);
   const members = answers.filter(({ report }) => nodeIds.includes(report.nodeId));
@@ -89,7 +90,7 @@ interface Newest {
   readonly by: NodeReport;
 }
 
-/** For each founded group, the report with the latest membership. Among equal ones, the leader's report wins. */
+/** For each bootstrapped group, the report with the latest membership. Among equal ones, the leader's report wins. */
 const newestReports = (reports: readonly NodeReport[]): Map<number, Newest> => {
   const newest = new Map<number, Newest>();
   for (const by of reports) {
@@ -127,7 +128,7 @@ const silent = (nodeIds: readonly number[], errors: readonly CliError[]): CliErr
 export const checkAllSeen = ({ unseen }: Survey): void => {
   if (unseen.length === 0) return;
   throw new CliError(
-    `group ${ranges(unseen)} was left out, since it is not founded yet, or none of its members answers. ` +
+    `group ${ranges(unseen)} was left out, since it is not bootstrapped yet, or none of its members answers. ` +
       'Start its members, and repeat the command. If they are gone for good, see `gaios group destroy --help`',
   );
 };

@@ -15,22 +15,22 @@ import type { BuiltRelease } from '../module/release.ts';
 
 /**
  * Returns a warning if a class needs more groups than `groupCount`. A cluster that exists may have created the others, and
- * a node that has lost its disk looks like a founder. So only `--check` refuses a founder. @throws CliError usage
+ * a node that has lost its disk looks like a new one. So only `--check` refuses a bootstrap. @throws CliError usage
  */
 export const checkGroupCount = (
   options: NodeOptions,
   module: MachinesModule,
-  refusesFounder: boolean,
+  refusesBootstrap: boolean,
 ): string | undefined => {
   const { nodeId, nodes, discover, bootstrap = true, dataDir = '' } = options;
   const { groupCount = groupCountOf([...(module.built?.classes.values() ?? [])]) } = options;
   const needed = module.groupCount;
   if (groupCount >= needed) return undefined;
   const problem = `${module.name} has a class with \`static groups = ${needed}\`, but groupCount is ${groupCount}`;
-  const isFounder =
+  const mayBootstrap =
     bootstrap &&
     (discover !== undefined || nodes.some((node) => node.nodeId === nodeId && node.role !== 'learner'));
-  if (refusesFounder && isFounder && !existsSync(join(dataDir, 'gaios.db')))
+  if (refusesBootstrap && mayBootstrap && !existsSync(join(dataDir, 'gaios.db')))
     throw usageError(`${problem}. Start every node of a new cluster with --group-count ${needed}`);
   return `${problem}. Its calls fail unless the cluster already has groups 0-${needed - 1}. To create them, start with --group-count ${needed}`;
 };

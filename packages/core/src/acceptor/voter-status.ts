@@ -55,7 +55,7 @@ export class VoterStatus {
 
   /**
    * Whether the group has a log, of which this disk holds nothing, and it may replace a disk that has voted. A disk on
-   * record replaces none, and its vote may be needed to finish the founding.
+   * record replaces none, and its vote may be needed to finish the bootstrap.
    */
   get isEmptyInGroup(): boolean {
     const { configuration, heardGid } = this.#state;

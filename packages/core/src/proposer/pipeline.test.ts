@@ -133,7 +133,7 @@ describe('a new leader', () => {
       expect(words).toEqual([[ballot, ballot - 65_536]]);
     });
 
-    test('does not propose it instead of the value that founds the group', () => {
+    test('does not propose it instead of the value that bootstraps the group', () => {
       s.state.configuration = initialConfiguration(three.members);
       s.state.learner.chosenUpTo = 0;
       lead();
@@ -153,7 +153,7 @@ describe('a new leader', () => {
     expect(effects.write).toMatchObject({ seq: 1, records: [{ instanceId: 2, ballot }] });
   });
 
-  test('founds the group with the disks that promised', () => {
+  test('bootstraps the group with the disks that promised', () => {
     s.state.configuration = initialConfiguration(three.members.concat(member(4, 'learner')));
     s.state.learner.chosenUpTo = 0;
     s.state.disks.set(4, disk(4));
@@ -163,8 +163,8 @@ describe('a new leader', () => {
     pipeline.pump();
     const accept = s.effects().sends?.find(({ message }) => message.kind === 'Accept')?.message;
     const value = accept?.kind === 'Accept' ? accept.entries[0]?.value : undefined;
-    const [founding] = decodeBatch(value as Uint8Array).proposals;
-    expect(decodeChange(founding?.payload ?? bytes(''))).toEqual({
+    const [bootstrap] = decodeBatch(value as Uint8Array).proposals;
+    expect(decodeChange(bootstrap?.payload ?? bytes(''))).toEqual({
       gid: 77,
       fromVersion: 0,
       members: [...three.members, member(4, 'learner')],

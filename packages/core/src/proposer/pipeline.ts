@@ -11,7 +11,7 @@ import {
   SYSTEM_SM_ID_CORE,
   configurationAfter,
   encodeChange,
-  foundingStorage,
+  bootstrapStorage,
   isInitial,
   memberOf,
   type Configuration,
@@ -248,7 +248,7 @@ export class Pipeline {
   }
 
   /**
-   * The first value that this leader proposes at its ballot. Like the founding of the group, it is no node's proposal.
+   * The first value that this leader proposes at its ballot. Like the bootstrap of the group, it is no node's proposal.
    */
   #reignValue(timeMs: number): Batched | undefined {
     const { proposer } = this.#state;
@@ -274,13 +274,13 @@ export class Pipeline {
     const { proposer, disks } = this.#state;
     const diskOf = ({ nodeId, role }: Member): string =>
       (role === 'voter'
-        ? (foundingStorage(configuration, nodeId) ?? proposer.promises.get(nodeId)?.storageId)
+        ? (bootstrapStorage(configuration, nodeId) ?? proposer.promises.get(nodeId)?.storageId)
         : disks.get(nodeId)) ?? '';
     const members = configuration.members.map((member) => ({ ...member, storageId: diskOf(member) }));
     const { self, gidProposal: gid, initialGroups } = this.#options;
     const { nodeId, storageId, boot } = self;
-    const founding = { gid, fromVersion: 0, members };
-    const payload = encodeChange(initialGroups === undefined ? founding : { ...founding, initialGroups });
+    const bootstrap = { gid, fromVersion: 0, members };
+    const payload = encodeChange(initialGroups === undefined ? bootstrap : { ...bootstrap, initialGroups });
     const proposal = { nodeId, storageId, boot, seq: 0, floor: 0, smId: SYSTEM_SM_ID_CORE, payload };
     return { value: this.#options.ports.frame({ timeMs, proposals: [proposal] }), origins: [] };
   }

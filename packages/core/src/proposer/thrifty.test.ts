@@ -377,7 +377,7 @@ describe('the needed voters are', () => {
       [],
       [2],
     ],
-    ['all voters when the group is founded', 1, initialConfiguration(three.members), [], []],
+    ['all voters when the group is bootstrapped', 1, initialConfiguration(three.members), [], []],
   ])('%s', (_sentence, self, config, down, expected) => {
     expect(deferredOf(self, config, down)).toEqual(expected);
   });

@@ -57,7 +57,7 @@ export class Thrifty {
   /**
    * Recomputes which voters are deferred, because the configuration, the live nodes or the ranks have changed. The
    * leader itself is always needed, since it executes only what is on its own disk. If the live voters are no quorum,
-   * or are all needed for one, nobody is deferred. Nor is anybody while the group is founded.
+   * or are all needed for one, nobody is deferred. Nor is anybody while the group is being bootstrapped.
    */
   regroup(): void {
     const { configuration, alive, disks, proposer } = this.#state;

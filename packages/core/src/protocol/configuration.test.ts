@@ -76,26 +76,26 @@ describe('a change', () => {
   test('keeps the incarnation of the group', () => {
     const initial = initialConfiguration(three.members, 4);
     expect(initial).toMatchObject({ gid: 0, life: 4, version: 0 });
-    const founded = applyChange(initial, { ...change, fromVersion: 0, gid: 5 }, 1);
-    expect(founded).toMatchObject({ gid: 5, life: 4, version: 1 });
-    expect(applyChange(founded, { ...change, fromVersion: 1, gid: 5 }, 2)).toMatchObject({
+    const bootstrapped = applyChange(initial, { ...change, fromVersion: 0, gid: 5 }, 1);
+    expect(bootstrapped).toMatchObject({ gid: 5, life: 4, version: 1 });
+    expect(applyChange(bootstrapped, { ...change, fromVersion: 1, gid: 5 }, 2)).toMatchObject({
       life: 4,
       version: 2,
     });
     expect(initialConfiguration(three.members)).not.toHaveProperty('life');
   });
 
-  test('keeps what the founding says about other groups', () => {
-    const founding = { ...change, fromVersion: 0, gid: 5, initialGroups: 3 };
-    const founded = applyChange(initialConfiguration(three.members), founding, 1);
-    expect(founded.initialGroups).toBe(3);
+  test('keeps what the bootstrap says about other groups', () => {
+    const bootstrap = { ...change, fromVersion: 0, gid: 5, initialGroups: 3 };
+    const bootstrapped = applyChange(initialConfiguration(three.members), bootstrap, 1);
+    expect(bootstrapped.initialGroups).toBe(3);
     const later = { ...change, fromVersion: 1, gid: 5, initialGroups: 9 };
-    expect(applyChange(founded, later, 2)).toMatchObject({ initialGroups: 3, version: 2 });
-    expect(decodeChange(encodeChange(founding))).toEqual(founding);
-    expect(decodeChange(encodeChange({ ...founding, initialGroups: -1 }))).toBeUndefined();
+    expect(applyChange(bootstrapped, later, 2)).toMatchObject({ initialGroups: 3, version: 2 });
+    expect(decodeChange(encodeChange(bootstrap))).toEqual(bootstrap);
+    expect(decodeChange(encodeChange({ ...bootstrap, initialGroups: -1 }))).toBeUndefined();
   });
 
-  test('may found the group with any gid', () => {
+  test('may bootstrap the group with any gid', () => {
     const initial = initialConfiguration(three.members);
     expect(isInitial(initial)).toBe(true);
     expect(initial.members.every(({ storageId }) => storageId === '')).toBe(true);

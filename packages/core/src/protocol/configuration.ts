@@ -29,19 +29,19 @@ export interface Configuration {
   readonly gid: number;
   /**
    * Which incarnation of its index the group is, as told by the node that starts it. Absent: the first incarnation,
-   * which the options define. It is on disk before the group is founded and has a gid, so that the files are never
+   * which the options define. It is on disk before the group is bootstrapped and has a gid, so that the files are never
    * taken for those of another incarnation.
    */
   readonly life?: number;
   /**
-   * The number of groups that were founded with the cluster, as told by the node that founded group 0. Only group 0 has
-   * this field. If it is absent, only group 0 was founded. A node that is a member of none of the other groups would
-   * not know of them otherwise.
+   * The number of groups that were bootstrapped with the cluster, as told by the node that bootstrapped group 0. Only
+   * group 0 has this field. If it is absent, only group 0 was bootstrapped. A node that is a member of none of the
+   * other groups would not know of them otherwise.
    */
   readonly initialGroups?: number;
   /**
    * The disks of the voters, as group 0 had them on record when this group was created at run time. A majority of the
-   * voters founds the group, with these disks. The field exists only before instance 1. Without it, the founding takes
+   * voters bootstraps the group, with these disks. The field exists only before instance 1. Without it, the bootstrap takes
    * all voters.
    */
   readonly founders?: readonly Speaker[];
@@ -108,7 +108,7 @@ export const hasReadmitted = ({ formerDisks = [] }: Configuration, later: Config
 export interface ConfigurationChange {
   readonly gid: number;
   readonly fromVersion: number;
-  /** Sets `Configuration.initialGroups`. Only the change that founds the group has it. */
+  /** Sets `Configuration.initialGroups`. Only the change that bootstraps the group has it. */
   readonly initialGroups?: number;
   readonly members: readonly Member[];
   readonly outgoing?: readonly Member[];
@@ -148,13 +148,13 @@ const memberAmong = (members: readonly Member[], nodeId: number): Member | undef
 export const boundStorage = (configuration: Configuration, nodeId: number): string =>
   memberOf(configuration, nodeId)?.storageId ?? '';
 
-/** The disk with which a node may found the group; '': none; undefined: any, since no disks are on record. */
-export const foundingStorage = ({ founders }: Configuration, nodeId: number): string | undefined =>
-  founders && (founders.find((founder) => founder.nodeId === nodeId)?.storageId ?? '');
+/** The disk with which a node may bootstrap the group; '': none; undefined: any, since no disks are on record. */
+export const bootstrapStorage = ({ founders }: Configuration, nodeId: number): string | undefined =>
+  founders && (founders.find((disk) => disk.nodeId === nodeId)?.storageId ?? '');
 
 /** Whether the disk is one of the `founders`. */
 export const isOnRecord = (configuration: Configuration, { nodeId, storageId }: Speaker): boolean =>
-  storageId !== '' && foundingStorage(configuration, nodeId) === storageId;
+  storageId !== '' && bootstrapStorage(configuration, nodeId) === storageId;
 
 const voterIds = (members: readonly Member[]): number[] =>
   members.filter((member) => member.role === 'voter').map((member) => member.nodeId);

@@ -33,7 +33,7 @@ describe('a repair', () => {
   test.each([
     ['with the same gid', three, { ...repair, gid: three.gid }],
     ['with a gid that was used before', repaired, { ...repair, gid: three.gid }],
-    ['of a group that was never founded', initialConfiguration(three.members), repair],
+    ['of a group that was never bootstrapped', initialConfiguration(three.members), repair],
   ])('%s has no effect', (_sentence, current, wrong) => {
     const wanted = { gid: current.gid, fromVersion: current.version, members: [member(1)], repair: wrong };
     expect(applyChange(current, wanted, 30)).toBe(current);

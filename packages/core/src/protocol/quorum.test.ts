@@ -41,7 +41,7 @@ describe('a quorum', () => {
     );
   });
 
-  test('is all voters when the group is founded', () => {
+  test('is all voters when the group is bootstrapped', () => {
     fc.assert(
       fc.property(members, votes, (side, cast) => {
         const all = votersIn(side).every((nodeId) => cast.has(nodeId));
@@ -78,13 +78,13 @@ describe('a vote counts', () => {
     ['of a voter of the new side', joint, speaker(4), true],
     ['of a voter of the old side that is a learner of the new one', joint, speaker(5), true],
     [
-      'of any disk before the group is founded',
+      'of any disk before the group is bootstrapped',
       initialConfiguration([member(1)]),
       { nodeId: 1, storageId: disk(9) },
       true,
     ],
     [
-      'but not of a learner before the group is founded',
+      'but not of a learner before the group is bootstrapped',
       initialConfiguration([member(1, 'learner')]),
       speaker(1),
       false,

@@ -1,7 +1,7 @@
 /**
  * Which sets of voters are a quorum of a configuration: a majority or, if the configuration is joint, a majority of
  * both sides. Instance 1 needs all initial voters, unless their disks are on record (`Configuration.founders`).
- * Otherwise a node with a wiped disk and one that lags could found a second history of the group.
+ * Otherwise a node with a wiped disk and one that lags could bootstrap a second history of the group.
  */
 
 import { isInitial, isOnRecord, memberOf, type Configuration, type Member } from './configuration.ts';
@@ -62,6 +62,6 @@ export const mayVote = (configuration: Configuration, speaker: Speaker): boolean
   const isVoter =
     member.role === 'voter' ||
     (configuration.outgoing?.some((old) => old.nodeId === speaker.nodeId && old.role === 'voter') ?? false);
-  const isFounder = configuration.founders === undefined || isOnRecord(configuration, speaker);
-  return isVoter && (isInitial(configuration) ? isFounder : member.storageId === speaker.storageId);
+  const mayBootstrap = configuration.founders === undefined || isOnRecord(configuration, speaker);
+  return isVoter && (isInitial(configuration) ? mayBootstrap : member.storageId === speaker.storageId);
 };

@@ -147,7 +147,7 @@ export interface ReplicaView {
   /** Whether this leader has proposals that it cannot send yet. It may be waiting for its own vote. */
   readonly holdsBack: boolean;
   readonly configuration: Configuration;
-  /** Whether this disk is bound as a voter in the configuration, or may be bound when the group is founded. */
+  /** Whether this disk is bound as a voter in the configuration, or may be bound when the group is bootstrapped. */
   readonly votes: boolean;
   /** Whether this disk is bound to this node in the configuration. If not, its proposals are never executed. */
   readonly bound: boolean;
@@ -180,10 +180,10 @@ export interface StoredReplica {
   readonly stored: StoredGroup | undefined;
   /** All records above `stored.meta.chosenUpTo`. */
   readonly tail: readonly LogRecord[];
-  /** The group had a log on a disk that this one replaces, so this replica must not take part in founding the group. */
+  /** The group had a log on a disk that this one replaces, so this replica must not take part in bootstrapping the group. */
   readonly hadLog?: boolean;
   /**
-   * The configuration from which a replica takes part that starts empty in a founded group. It has the replica as a
+   * The configuration from which a replica takes part that starts empty in a bootstrapped group. It has the replica as a
    * member. Earlier configurations may bind this same disk for a replica that was deleted, with its promises. So the
    * new replica takes no part before it has got there.
    */

@@ -114,7 +114,7 @@ test('every message has the gid of the group', () => {
   expect(out.take().sends[0]?.gid).toBe(77);
 });
 
-test('the incarnation of the group is on disk before the group is founded', () => {
+test('the incarnation of the group is on disk before the group is bootstrapped', () => {
   const later = restoreState(options({ life: 3 }), { stored: undefined, tail: [] });
   expect(later.configuration).toMatchObject({ life: 3, version: 0 });
   const out = new EffectBuffer(later);

@@ -283,10 +283,11 @@ class EngineRows {
    */
   leaseReads = booleanRow(true, 'whether a leader with a lease reads without asking a quorum');
   /**
-   * Whether this node may found the groups that the options name when its folder is empty. Default true. Founding a
-   * group takes all voters in `nodes`. If false, a node with an empty folder waits for members of an existing group.
+   * Whether this node may bootstrap the groups that the options name when its folder is empty. Default true.
+   * Bootstrapping a group takes all voters in `nodes`. If false, a node with an empty folder waits for members of an
+   * existing group.
    *
-   * A node that is the only voter in `nodes` founds its groups at once and asks nobody, even if the cluster has grown
+   * A node that is the only voter in `nodes` bootstraps its groups at once and asks nobody, even if the cluster has grown
    * and only this node's folder was lost. Once there are other nodes, set this to false on it, or name them in `nodes`.
    */
   bootstrap = booleanRow(true, 'whether this node may create new groups when its folder is empty');

@@ -280,7 +280,7 @@ export const optionRows = {
     min: 100,
     max: hour,
     reason:
-      'With `discover`: how long a node may be silent before its votes move, where that is cheap. Empty nodes wait this long before they found a cluster.',
+      'With `discover`: how long a node may be silent before its votes move, where that is cheap. Empty nodes wait this long before they bootstrap a cluster.',
   },
   replaceAfterMs: {
     unit: 'ms',

@@ -215,7 +215,7 @@ export interface EngineGroupStatus {
   /** The first instance that is still in the log. */
   readonly minChosen: number;
   readonly members: readonly NodeAddress[];
-  /** The instance that made this membership; 0: the group is not founded, or this node has not learned it yet. */
+  /** The instance that made this membership; 0: the group is not bootstrapped, or this node has not learned it yet. */
   readonly membershipVersion: number;
   /**
    * Lines for people about what happens to this node's disk. The leader also says what it does about other disks that
@@ -403,8 +403,8 @@ export interface Membership {
   readonly groupIdx: number;
   readonly gid: number;
   /**
-   * The instance that made this membership. 0: the group is not founded yet, and these are the members that the options
-   * name.
+   * The instance that made this membership. 0: the group is not bootstrapped yet, and these are the members that the
+   * options name.
    */
   readonly version: number;
   readonly members: readonly Member[];

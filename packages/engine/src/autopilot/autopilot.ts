@@ -17,7 +17,7 @@ import { LastOrders } from './last-orders.ts';
 import { LedGroups } from './led-groups.ts';
 import { Neighbours } from './neighbours.ts';
 import { GroupPreparation } from './new-groups.ts';
-import { Pilot } from './pilot.ts';
+import { Coordinator } from './coordinator.ts';
 import { Roster, type Presence } from './roster.ts';
 import type { AutopilotMessage, Phase } from './messages.ts';
 
@@ -40,7 +40,7 @@ export class Autopilot implements Due {
   readonly #led: LedGroups;
   readonly #neighbours: Neighbours;
   /** Only while this node leads group 0. */
-  #pilot: Pilot | undefined;
+  #coordinator: Coordinator | undefined;
   #roundMs = -Infinity;
   /** What all peers were told last, as JSON, and when. */
   #told = { text: '', atMs: -Infinity };
@@ -163,7 +163,7 @@ export class Autopilot implements Due {
       this.#roster.heard(from, message, nowMs);
       this.#neighbours.heard(from, message.address);
       if (message.groupCount > this.newGroups.limit) this.newGroups.heard(message.groupCount);
-      if (this.#pilot !== undefined && message.phase !== 'serving') this.hurry();
+      if (this.#coordinator !== undefined && message.phase !== 'serving') this.hurry();
     } else if (from.nodeId === this.#context.groups.at(0)?.view.leader) {
       this.#orders.received(message, nowMs);
       this.#led.obey(message.orders);
@@ -196,7 +196,8 @@ export class Autopilot implements Due {
     this.#fitness.update();
     this.#led.attendToStalls();
     this.#tell(zero?.view.leader ?? 0, nowMs);
-    this.#pilot = zero?.leads === true ? (this.#pilot ?? new Pilot(this.#context, this.#roster)) : undefined;
+    this.#coordinator =
+      zero?.leads === true ? (this.#coordinator ?? new Coordinator(this.#context, this.#roster)) : undefined;
     this.#giveOrders(members, nowMs);
     if (this.#orders.fresh === undefined) this.#led.obey([]);
     if (this.#phase === 'new') this.#joining.check(nowMs);
@@ -238,7 +239,7 @@ export class Autopilot implements Due {
   }
 
   #giveOrders(members: readonly Member[], nowMs: number): void {
-    const messages = this.#pilot?.round(members, this.#neighbours.joining, nowMs);
+    const messages = this.#coordinator?.round(members, this.#neighbours.joining, nowMs);
     for (const [nodeId, orders] of messages ?? []) this.#send(nodeId, orders);
   }
 

@@ -14,7 +14,7 @@ export interface AutopilotContext {
   readonly node: NodeContext;
   readonly groups: GroupTable;
   readonly peers: Peers;
-  readonly directory: Pick<DirectoryManager, 'group0' | 'calls' | 'isUnfounded' | 'reconciler'> & {
+  readonly directory: Pick<DirectoryManager, 'group0' | 'calls' | 'awaitsBootstrap' | 'reconciler'> & {
     readonly machine: GroupDirectory;
   };
   readonly checkpoints: Pick<CheckpointManager, 'at'>;

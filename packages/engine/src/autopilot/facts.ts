@@ -45,7 +45,7 @@ export interface Facts {
   readonly replicas: number;
   readonly isPaused: boolean;
   readonly nodes: readonly NodeFacts[];
-  /** All founded groups. The first is group 0. */
+  /** All bootstrapped groups. The first is group 0. */
   readonly groups: readonly GroupFacts[];
   /** The addresses of the empty nodes that ask to join. */
   readonly joining: readonly string[];

@@ -99,7 +99,7 @@ export class Joining {
     const isPostponed = this.#parts.newGroups.whyPostponed !== undefined;
     for (let groupIdx = 0; groupIdx < node.options.groupCount; groupIdx++) {
       const exists = (directory.machine.get(groupIdx) ?? groups.at(groupIdx)) !== undefined;
-      if (exists ? directory.isUnfounded(groupIdx) : !isPostponed) return groupIdx;
+      if (exists ? directory.awaitsBootstrap(groupIdx) : !isPostponed) return groupIdx;
     }
     return undefined;
   }
@@ -110,7 +110,9 @@ export class Joining {
     if (node.options.placement !== 'everywhere') return this.#parts.orders.fresh?.samples ?? [];
     const kinds = node.options.groupKinds;
     return directory.machine.entries.flatMap(({ groupIdx, state, kind }) =>
-      state === 'live' && !directory.isUnfounded(groupIdx) && runsKind({ kinds }, { kind }) ? groupIdx : [],
+      state === 'live' && !directory.awaitsBootstrap(groupIdx) && runsKind({ kinds }, { kind })
+        ? groupIdx
+        : [],
     );
   }
 }

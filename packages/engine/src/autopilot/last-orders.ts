@@ -2,7 +2,7 @@
 
 import type { Member } from '@gaios/core';
 import { validMs, type AutopilotContext } from './context.ts';
-import type { Orders } from './pilot.ts';
+import type { Orders } from './coordinator.ts';
 import type { Roster } from './roster.ts';
 
 export class LastOrders {

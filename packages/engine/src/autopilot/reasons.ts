@@ -10,16 +10,17 @@ export const whyPromoted = (cluster: Cluster, group: GroupFacts, demoted: readon
   return `because ${absent.map((nodeId) => `node ${nodeId} is ${cluster.stateOf(nodeId)}`).join(' and ')}`;
 };
 
-/** One sentence for each cause, with the first group that it concerns. */
+/** One message for each cause, with the first group that it concerns. */
 export const whyUnrepaired = (cluster: Cluster, groups: readonly GroupFacts[]): string[] => {
   const byCause = new Map<string, number[]>();
   for (const group of groups) {
     const cause = group.isChanging ? undefined : causeOf(cluster, group);
     if (cause !== undefined) byCause.set(cause, [...(byCause.get(cause) ?? []), group.groupIdx]);
   }
-  return [...byCause].map(([cause, [first, ...others]]) =>
-    others.length === 0 ? `group ${first} ${cause}` : `group ${first}, like ${others.length} more, ${cause}`,
-  );
+  return [...byCause].map(([cause, [first, ...others]]) => {
+    const more = others.length === 1 ? `group ${others[0]}` : `${others.length} other groups`;
+    return `group ${first} ${cause}${others.length === 0 ? '' : `. The same applies to ${more}`}`;
+  });
 };
 
 const causeOf = (cluster: Cluster, group: GroupFacts): string | undefined => {

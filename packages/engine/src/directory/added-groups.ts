@@ -5,7 +5,7 @@
 
 import { toTarget, type TargetMember } from '@gaios/config-sm';
 import { GaiosError } from '@gaios/sm-base';
-import { foundedCount } from '../recovery/bootstrap.ts';
+import { bootstrappedCount } from '../recovery/bootstrap.ts';
 import type { Due } from '../util/deadlines.ts';
 import type { DirectoryCalls } from './calls.ts';
 import type { DirectoryContext } from './context.ts';
@@ -22,14 +22,14 @@ export class AddedGroups implements Due {
   heapIndex = -1;
   readonly #context: DirectoryContext;
   readonly #reconciler: Pick<GroupReconciler, 'groupCount'>;
-  readonly #calls: Pick<DirectoryCalls, 'create' | 'found'>;
+  readonly #calls: Pick<DirectoryCalls, 'create' | 'bootstrap'>;
   #state: 'waiting' | 'working' | 'done' = 'waiting';
   #hasWarned = false;
 
   constructor(
     context: DirectoryContext,
     reconciler: Pick<GroupReconciler, 'groupCount'>,
-    calls: Pick<DirectoryCalls, 'create' | 'found'>,
+    calls: Pick<DirectoryCalls, 'create' | 'bootstrap'>,
   ) {
     this.#context = context;
     this.#reconciler = reconciler;
@@ -39,7 +39,7 @@ export class AddedGroups implements Due {
   /** Begins once the log of group 0 says which groups the cluster has. */
   check(): void {
     if (this.#state !== 'waiting' || !this.#context.directory.hasStarted) return;
-    if (foundedCount(this.#context.table.at(0)?.view.configuration) === undefined) return;
+    if (bootstrappedCount(this.#context.table.at(0)?.view.configuration) === undefined) return;
     this.#state = 'working';
     this.#continueIn(0);
   }
@@ -79,7 +79,7 @@ export class AddedGroups implements Due {
     // What this node has executed may be too old to tell what is missing.
     await group0.barrier(allowance, true);
     if (this.#missing.length === 0) return;
-    await this.#calls.found(allowance);
+    await this.#calls.bootstrap(allowance);
     const members = this.#membersOfNewGroup(toTarget(table.at(0)?.members ?? []));
     const create = (groupIdx: number): Promise<unknown> =>
       this.#calls.create({ groupIdx, members, kind: '' }, allowance);
@@ -92,7 +92,7 @@ export class AddedGroups implements Due {
     if (discover === undefined) return nodes;
     const voters = nodes.filter(({ role }) => role === 'voter');
     if (voters.length < Math.min(2, replicas))
-      throw new GaiosError('NO_QUORUM', 'the founder is still alone');
+      throw new GaiosError('NO_QUORUM', 'the first node is still alone');
     if (this.#context.host.newGroups?.canCreateAll === false)
       throw new GaiosError('NOT_DEPLOYED', 'some voter may lack the code of a new group');
     return voters;

@@ -1,6 +1,6 @@
 /**
  * Carries out `createGroup` and `destroyGroup`: refuses invalid requests, proposes the command to group 0, and waits
- * until the group is founded or gone.
+ * until the group is bootstrapped or gone.
  */
 
 import { GaiosError, isSameAddress, type ErrorCode } from '@gaios/sm-base';
@@ -13,7 +13,7 @@ import {
   type Target,
   type TargetMember,
 } from '@gaios/config-sm';
-import { isUnfounded } from '@gaios/config-sm/internal';
+import { awaitsBootstrap } from '@gaios/config-sm/internal';
 import { boundStorage, type Speaker } from '@gaios/core';
 import type { CallOptions, NewGroup } from '../api/types.ts';
 import { destroyAdvice } from '../util/advice.ts';
@@ -24,7 +24,7 @@ import type { GroupReconciler } from './reconciler.ts';
 type Allowance = CallOptions & { readonly timeoutMs: number };
 
 /**
- * After founding the directory, how long to wait for the live nodes to announce their kinds, in heartbeat intervals.
+ * After bootstrapping the directory, how long to wait for the live nodes to announce their kinds, in heartbeat intervals.
  */
 const ANNOUNCE_BEATS = 10;
 
@@ -92,7 +92,7 @@ export class DirectoryCalls {
     const refused = errorOf(result);
     if (refused !== undefined || !result.done) throw refused ?? new GaiosError('NOT_EXECUTED');
     const life = result.entries[0]?.life ?? 0;
-    await this.#founded({ groupIdx, gid, life, members }, this.#left(untilMs, options));
+    await this.#untilBootstrapped({ groupIdx, gid, life, members }, this.#left(untilMs, options));
     const entry = directory.get(groupIdx);
     if (entry?.life === life && entry.state !== 'destroyed') return entry;
     // Somebody else destroyed the group meanwhile. To create it again would undo what they wanted.
@@ -111,9 +111,9 @@ export class DirectoryCalls {
     }
     const { gid, life } = entry;
     const own = this.#context.table.at(groupIdx);
-    const isEmpty = isUnfounded(entry) && (own?.bootstrap.life !== life || own.gid === 0);
+    const isEmpty = awaitsBootstrap(entry) && (own?.bootstrap.life !== life || own.gid === 0);
     if (onlyEmpty && entry.state === 'live' && !isEmpty) {
-      const detail = `group ${groupIdx} is founded, and may hold data. To delete that for good, add --delete-data`;
+      const detail = `group ${groupIdx} is bootstrapped, and may hold data. To delete that for good, add --delete-data`;
       throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { groupIdx, gid } });
     }
     const left = this.#left(untilMs, options);
@@ -133,8 +133,8 @@ export class DirectoryCalls {
     });
   }
 
-  /** Founds the directory, unless it exists. */
-  found(options: Allowance): Promise<void> {
+  /** Bootstraps the directory, unless it exists. */
+  bootstrap(options: Allowance): Promise<void> {
     return this.#prepare(this.#context.clock.monotonicMs() + options.timeoutMs, options);
   }
 
@@ -170,7 +170,7 @@ export class DirectoryCalls {
     }
   }
 
-  #founded(
+  #untilBootstrapped(
     { groupIdx, gid, life, members }: Pick<GroupEntry, 'groupIdx' | 'gid' | 'life' | 'members'>,
     options: Allowance,
   ): Promise<void> {
@@ -189,7 +189,7 @@ export class DirectoryCalls {
       return entry?.life !== life || entry.version > 0 || entry.state === 'destroyed';
     };
     const toError = (code: ErrorCode, cause?: unknown): GaiosError => {
-      const detail = `the group was created, but it is not founded yet, since it lacks voters. ${destroyAdvice(groupIdx)}`;
+      const detail = `the group was created, but it is not bootstrapped yet, since it lacks voters. ${destroyAdvice(groupIdx)}`;
       const facts = { groupIdx, gid, waitsFor: waitsFor() };
       return new GaiosError(code, code === 'TIMEOUT' ? detail : undefined, {
         facts,
@@ -244,7 +244,7 @@ export class DirectoryCalls {
   }
 
   /**
-   * The disks that group 0 has bound to these voters, so that a majority can found the group. Undefined if that would
+   * The disks that group 0 has bound to these voters, so that a majority can bootstrap the group. Undefined if that would
    * take every one of these disks anyway. Then it is better to take all voters, which may bring other disks.
    */
   #foundersAmong(members: Target): Speaker[] | undefined {

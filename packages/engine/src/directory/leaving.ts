@@ -2,7 +2,7 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { boundStorage, type Configuration } from '@gaios/core';
-import { isUnfounded } from '@gaios/config-sm/internal';
+import { awaitsBootstrap } from '@gaios/config-sm/internal';
 import type { MembershipOperation } from '../api/types.ts';
 import type { CurrentGroup } from './members.ts';
 
@@ -26,7 +26,7 @@ export const checkLeaving = (
     if (
       groupIdx === 0 ||
       state !== 'live' ||
-      isUnfounded(entry) ||
+      awaitsBootstrap(entry) ||
       nodeIds.length === 0 ||
       nodeIds.some(stays)
     )

@@ -7,7 +7,7 @@ import { Alarm } from '@gaios/checkpoint';
 import type { GaiosError, StateMachine } from '@gaios/sm-base';
 import { copyOf } from '@gaios/sm-base/internal';
 import { GroupDirectory, toTarget, type GroupEntry, type TargetMember } from '@gaios/config-sm';
-import { isUnfounded } from '@gaios/config-sm/internal';
+import { awaitsBootstrap } from '@gaios/config-sm/internal';
 import { boundStorage, memberOf, type StoredReplica } from '@gaios/core';
 import type { GroupInfo } from '../api/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
@@ -20,15 +20,15 @@ import { DirectoryCalls } from './calls.ts';
 import { DirectoryReports } from './reports.ts';
 import type { FrameworkMachine } from '../execution/framework-state.ts';
 import type { Group } from '../group/group.ts';
-import { foundedCount, initialCount, initialMembers } from '../recovery/bootstrap.ts';
+import { bootstrappedCount, initialCount, initialMembers } from '../recovery/bootstrap.ts';
 import { destroyAdvice } from '../util/advice.ts';
 import { GroupReconciler } from './reconciler.ts';
 import { StartBarrier } from './start-barrier.ts';
 
 /** Time until a group that met a shortage is started again. */
 const START_RETRY_MS = 1_000;
-/** Most groups that the status names as not founded. */
-const UNFOUNDED_SHOWN = 3;
+/** Most groups that the status names as not bootstrapped. */
+const WAITING_GROUPS_SHOWN = 3;
 
 export class DirectoryManager {
   readonly machine: GroupDirectory;
@@ -83,7 +83,8 @@ export class DirectoryManager {
       directory,
       host,
       // Whoever waits for the deletion asks again.
-      found: () => void this.calls.found({ timeoutMs: options.tuning.timeoutMs }).catch(() => {}),
+      bootstrapDirectory: () =>
+        void this.calls.bootstrap({ timeoutMs: options.tuning.timeoutMs }).catch(() => {}),
       changed: (groupIdx) => this.calls.check(groupIdx),
       awaitBarrier: (groupIdx) => this.#startBarrier.add(groupIdx),
       reconcileLater: (groupIdx) => {
@@ -108,7 +109,7 @@ export class DirectoryManager {
     const { table, options } = this.#context;
     const entry = this.machine.get(groupIdx);
     if (entry !== undefined) return entry.state !== 'destroyed';
-    const count = Math.max(options.groupCount, foundedCount(table.at(0)?.view.configuration) ?? 0);
+    const count = Math.max(options.groupCount, bootstrappedCount(table.at(0)?.view.configuration) ?? 0);
     return table.at(groupIdx) !== undefined || (groupIdx >= 0 && groupIdx < count);
   }
 
@@ -122,32 +123,32 @@ export class DirectoryManager {
     return members.some(({ nodeId, role }) => nodeId === this.#context.nodeId && role === 'learner');
   }
 
-  /** Whether the group was created, and is not founded as far as this node knows. It has no data, so nothing waits for it. */
-  isUnfounded(groupIdx: number): boolean {
+  /** Whether the group was created, and is not bootstrapped as far as this node knows. It has no data, so nothing waits for it. */
+  awaitsBootstrap(groupIdx: number): boolean {
     const entry = this.machine.get(groupIdx);
-    if (entry === undefined || entry.state === 'destroyed' || !isUnfounded(entry)) return false;
+    if (entry === undefined || entry.state === 'destroyed' || !awaitsBootstrap(entry)) return false;
     const group = this.#context.table.at(groupIdx);
     return group?.bootstrap.life !== entry.life || group.gid === 0;
   }
 
-  /** Lines for people about the groups that cannot be founded while some of their voters are down. */
+  /** Lines for people about the groups that cannot be bootstrapped while some of their voters are down. */
   get lines(): string[] {
     const { liveness, nodeId: self } = this.#context;
     const stuck = this.machine.entries.flatMap(({ groupIdx, state, members }) => {
-      if (state !== 'live' || !this.isUnfounded(groupIdx)) return [];
+      if (state !== 'live' || !this.awaitsBootstrap(groupIdx)) return [];
       const down = members.filter(
         ({ nodeId, role }) => role === 'voter' && nodeId !== self && !liveness.isUp(nodeId),
       );
       return down.length === 0 ? [] : { groupIdx, down: down.map(({ nodeId }) => nodeId) };
     });
     const lines = stuck
-      .slice(0, UNFOUNDED_SHOWN)
+      .slice(0, WAITING_GROUPS_SHOWN)
       .map(
         ({ groupIdx, down }) =>
-          `group ${groupIdx} is not founded yet, and waits for node ${down.join(', ')}. ${destroyAdvice(groupIdx)}`,
+          `group ${groupIdx} is not bootstrapped yet, and waits for node ${down.join(', ')}. ${destroyAdvice(groupIdx)}`,
       );
     return stuck.length > lines.length
-      ? [...lines, `${stuck.length - lines.length} more groups are not founded yet`]
+      ? [...lines, `${stuck.length - lines.length} more groups are not bootstrapped yet`]
       : lines;
   }
 

@@ -17,7 +17,7 @@ import type { EndCode } from '../group/types.ts';
 import {
   bootstrapOf,
   endOf,
-  foundedCount,
+  bootstrappedCount,
   initialCount,
   isSameIncarnation,
   storedIncarnation,
@@ -35,7 +35,7 @@ export interface GroupReconcilerParts {
   readonly bootstrap: GroupBootstrap;
   readonly groupCount: number;
   /**
-   * This node must not found the initial groups. Either its disk replaces one that may have voted, or the options
+   * This node must not bootstrap the initial groups. Either its disk replaces one that may have voted, or the options
    * forbid it.
    */
   readonly hadLog: boolean;
@@ -51,8 +51,8 @@ export interface GroupReconcilerParts {
   readonly awaitBarrier: (groupIdx: number) => void;
   /** Calls `reconcile` after a while. */
   readonly reconcileLater: (groupIdx: number) => void;
-  /** Has the directory founded, unless it exists. */
-  readonly found: () => void;
+  /** Bootstraps the directory, unless it exists. */
+  readonly bootstrapDirectory: () => void;
   /** Something has happened that a caller may wait for. */
   readonly changed: (groupIdx: number) => void;
 }
@@ -75,9 +75,9 @@ export class GroupReconciler {
   readonly #lingering = new Set<number>();
   /** Groups that this node is a member of but cannot run, and why. */
   readonly #failed = new Map<number, { readonly life: number; readonly error: GaiosError }>();
-  /** Initial groups that neither the options nor the disk name. Peers have founded them with this node as a member. */
+  /** Initial groups that neither the options nor the disk name. Peers have bootstrapped them with this node as a member. */
   readonly #met = new Set<number>();
-  /** Initial groups that peers want to found together with this node. */
+  /** Initial groups that peers want to bootstrap together with this node. */
   readonly #missed = new Set<number>();
   /**
    * The numbers of proposals and requests at which a new replica must continue, for each group that has ended on this
@@ -94,21 +94,21 @@ export class GroupReconciler {
     this.#storedCount = initialCount(1, parts.stored);
   }
 
-  /** Number of initial groups, as far as this node knows. The options count only until group 0 is founded. */
+  /** Number of initial groups, as far as this node knows. The options count only until group 0 is bootstrapped. */
   get groupCount(): number {
     const { groupCount, table } = this.#parts;
-    const founded = foundedCount(table.at(0)?.view.configuration) ?? groupCount;
+    const bootstrapped = bootstrappedCount(table.at(0)?.view.configuration) ?? groupCount;
     const running = table.all.filter(({ bootstrap, gid }) => bootstrap.life === 0 && gid !== 0);
     const known = [...this.#met, ...running.map(({ groupIdx }) => groupIdx)];
     return known.reduce(
       (count, groupIdx) => Math.max(count, groupIdx + 1),
-      Math.max(founded, this.#storedCount),
+      Math.max(bootstrapped, this.#storedCount),
     );
   }
 
   /**
    * Starts group 0 and the initial groups that certainly exist: all of them on a new node, and later those that were
-   * founded. The directory tells what became of the others.
+   * bootstrapped. The directory tells what became of the others.
    */
   begin(): void {
     const isNew = (this.#onDisk.get(0)?.stored?.meta.chosenUpTo ?? 0) === 0;
@@ -143,7 +143,7 @@ export class GroupReconciler {
   }
 
   /**
-   * A peer waits for this node to found an initial group. This node did not start it, because its options name fewer
+   * A peer waits for this node to bootstrap an initial group. This node did not start it, because its options name fewer
    * groups, or because its disk had nothing of the group and there was a directory already.
    */
   missed(groupIdx: number): void {
@@ -169,7 +169,7 @@ export class GroupReconciler {
     if (running === undefined) this.#reconcileDisk(entry);
     else if (running.bootstrap.life < entry.life || entry.state === 'destroyed') this.#end(running, entry);
     else if (
-      !this.#mayFound(entry, running) &&
+      !this.#mayBootstrap(entry, running) &&
       hasLeft(entry, this.#parts.nodeId, running.view.configuration)
     )
       this.#leave(running, entry);
@@ -198,10 +198,10 @@ export class GroupReconciler {
   }
 
   /**
-   * Whether this node may be among the founders of a group of which the directory has not heard yet. A node that joins
-   * the cluster starts all initial groups, too, but only to learn them.
+   * Whether this node may be among the initial voters of a group of which the directory has not heard yet. A node that
+   * joins the cluster starts all initial groups, too, but only to learn them.
    */
-  #mayFound({ version }: GroupEntry, { bootstrap }: Group): boolean {
+  #mayBootstrap({ version }: GroupEntry, { bootstrap }: Group): boolean {
     const { nodeId, hadLog } = this.#parts;
     if (version > 0 || hadLog) return false;
     return bootstrap.members.some((member) => member.nodeId === nodeId && member.role === 'voter');
@@ -232,10 +232,10 @@ export class GroupReconciler {
    * Deletes what is left of a group that has ended here: files of which no log tells, or a replica that stays only because
    * there is no directory. Without one, the next start would take the group for new.
    */
-  dropRemains(groupIdx: number): void {
+  dropLeftovers(groupIdx: number): void {
     const { directory, table } = this.#parts;
     const entry = directory.get(groupIdx);
-    if (entry === undefined && table.at(groupIdx)?.isRemoved === true) this.#parts.found();
+    if (entry === undefined && table.at(groupIdx)?.isRemoved === true) this.#parts.bootstrapDirectory();
     if (entry === undefined || table.at(groupIdx) !== undefined || this.hasData(groupIdx, Infinity)) return;
     if (this.isOver(groupIdx, entry.life)) this.#drop(groupIdx, SETTLED);
   }

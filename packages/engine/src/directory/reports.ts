@@ -5,7 +5,7 @@
  * - that a group which is being destroyed has no calls under way here,
  * - as the leader of a group, or in place of a leader that cannot propose in group 0: the group's members,
  * - as the leader of group 0: that a draining group need not wait for its missing members any longer,
- * - that the directory is to be founded, if there is a group that it would otherwise not know of.
+ * - that the directory is to be bootstrapped, if there is a group that it would otherwise not know of.
  *
  * No progress is stored. What to report follows from the directory, the groups that run here, and the peers that are
  * up.
@@ -13,19 +13,19 @@
 
 import { membersOf, votersOf } from '@gaios/core';
 import { GROUP_KINDS_MAX, toTarget, type DirectoryCommand, type GroupEntry } from '@gaios/config-sm';
-import { isUnfounded } from '@gaios/config-sm/internal';
+import { awaitsBootstrap } from '@gaios/config-sm/internal';
 import type { Due } from '../util/deadlines.ts';
 import type { Group } from '../group/group.ts';
-import { foundedCount } from '../recovery/bootstrap.ts';
+import { bootstrappedCount } from '../recovery/bootstrap.ts';
 import type { DirectoryContext } from './context.ts';
 import type { GroupReconciler } from './reconciler.ts';
 
 /** Most proposals under way at once. Group 0 has other work, too. */
 const AT_ONCE = 256;
-/** How long the report of a founding waits for voters that are up and do not run the group yet, in election timeouts. */
-const FOUNDING_PATIENCE = 3;
-/** How often per heartbeat interval a founding is checked at first. A caller of `createGroup` waits for it. */
-const FOUNDING_CHECKS = 20;
+/** How long the report of a bootstrap waits for voters that are up and do not run the group yet, in election timeouts. */
+const BOOTSTRAP_PATIENCE = 3;
+/** How often per heartbeat interval a bootstrap is checked at first. A caller of `createGroup` waits for it. */
+const BOOTSTRAP_CHECKS = 20;
 /** Stands for the node itself in the list of groups to check. */
 const SELF = -1;
 
@@ -40,8 +40,8 @@ export class DirectoryReports implements Due {
   readonly #underWay = new Set<number>();
   /** When this node first saw that a group is being destroyed. */
   readonly #drainingSinceMs = new Map<number, number>();
-  /** When this node first saw that a group is founded, until the directory has heard of it. */
-  readonly #foundedSinceMs = new Map<number, number>();
+  /** When this node first saw that a group is bootstrapped, until the directory has heard of it. */
+  readonly #bootstrappedSinceMs = new Map<number, number>();
   #stopped = false;
 
   /** `ticked` is called after each check, to report progress to waiting calls. */
@@ -91,10 +91,10 @@ export class DirectoryReports implements Due {
     }
     this.#ticked();
     if (this.#pending.size === 0) return;
-    const isSoon = [...this.#foundedSinceMs.values()].some(
+    const isSoon = [...this.#bootstrappedSinceMs.values()].some(
       (sinceMs) => nowMs < sinceMs + heartbeatIntervalMs,
     );
-    this.#context.deadlines.set(this, nowMs + heartbeatIntervalMs / (isSoon ? FOUNDING_CHECKS : 1));
+    this.#context.deadlines.set(this, nowMs + heartbeatIntervalMs / (isSoon ? BOOTSTRAP_CHECKS : 1));
   }
 
   #say(groupIdx: number, command: DirectoryCommand): void {
@@ -116,36 +116,36 @@ export class DirectoryReports implements Due {
 
   /** What to report about a group. `later`: nothing now, but check again. */
   #said(groupIdx: number, nowMs: number): DirectoryCommand | 'nothing' | 'later' {
-    if (this.#context.directory.get(0) === undefined) return this.#founding(groupIdx);
+    if (this.#context.directory.get(0) === undefined) return this.#bootstrap(groupIdx);
     if (groupIdx === SELF) return this.#announcement();
     const entry = this.#context.directory.get(groupIdx);
-    if (entry?.state !== 'live' || !isUnfounded(entry)) this.#foundedSinceMs.delete(groupIdx);
+    if (entry?.state !== 'live' || !awaitsBootstrap(entry)) this.#bootstrappedSinceMs.delete(groupIdx);
     if (entry?.state === 'draining') return this.#draining(entry, nowMs);
     this.#drainingSinceMs.delete(groupIdx);
     if (entry?.state !== 'live') return 'nothing';
     const group = this.#context.table.at(groupIdx);
     const speaks = group !== undefined && (group.leads || this.#isMute(group.view.leader));
     const told = speaks && group.bootstrap.life === entry.life ? update(group, entry) : 'nothing';
-    if (!isUnfounded(entry)) return told;
-    // Keep checking a group that is not founded yet: callers of `createGroup` are told which voters it waits for.
+    if (!awaitsBootstrap(entry)) return told;
+    // Keep checking a group that is not bootstrapped yet: callers of `createGroup` are told which voters it waits for.
     return told !== 'nothing' && group !== undefined && this.#hasBegun(group, nowMs) ? told : 'later';
   }
 
   /**
-   * Whether the founding of a group may be reported. From then on, a voter without the log waits to learn it. So a quorum
+   * Whether the bootstrap of a group may be reported. From then on, a voter without the log waits to learn it. So a quorum
    * must know that instance 1 is chosen, which it does once it has voted on instance 2. And the caller of `createGroup`
    * may then turn to any voter that is up, or to any node that runs every group, so the report waits a while for those.
    */
   #hasBegun({ groupIdx, view, membership, bootstrap }: Group, nowMs: number): boolean {
     const { liveness, nodeId: self, options } = this.#context;
-    const sinceMs = this.#foundedSinceMs.get(groupIdx) ?? nowMs;
-    this.#foundedSinceMs.set(groupIdx, sinceMs);
+    const sinceMs = this.#bootstrappedSinceMs.get(groupIdx) ?? nowMs;
+    this.#bootstrappedSinceMs.set(groupIdx, sinceMs);
     if (view.chosenUpTo < 2) return false;
     const isAwaited = (nodeId: number): boolean =>
       nodeId !== self &&
       liveness.isUp(nodeId) &&
       (membership.answerOf(nodeId, -Infinity)?.chosenUpTo ?? 0) === 0;
-    if (nowMs >= sinceMs + FOUNDING_PATIENCE * options.tuning.electionTimeoutMs) return true;
+    if (nowMs >= sinceMs + BOOTSTRAP_PATIENCE * options.tuning.electionTimeoutMs) return true;
     const wanting = this.#context.host.newGroups?.wanting(bootstrap.kind) ?? [];
     const learners = membersOf(view.configuration).filter((nodeId) => wanting.includes(nodeId));
     if (![...votersOf(view.configuration), ...learners].some(isAwaited)) return true;
@@ -154,18 +154,18 @@ export class DirectoryReports implements Due {
   }
 
   /**
-   * While there is no directory, looks for initial groups that were founded later than the cluster, as Gaios 0.7.0 and
+   * While there is no directory, looks for initial groups that were bootstrapped later than the cluster, as Gaios 0.7.0 and
    * earlier did when `groupCount` was raised. The configuration of group 0 does not count them. So the directory has
    * to name them before somebody creates another group under the same index.
    */
-  #founding(groupIdx: number): DirectoryCommand | 'nothing' | 'later' {
+  #bootstrap(groupIdx: number): DirectoryCommand | 'nothing' | 'later' {
     const { table, directory } = this.#context;
     const group = table.at(groupIdx);
     if (group === undefined || group.gid === 0) return 'nothing';
     const zero = table.at(0);
-    const founded = foundedCount(zero?.view.configuration);
-    if (zero === undefined || founded === undefined || !directory.hasStarted) return 'later';
-    if (groupIdx < founded) return 'nothing';
+    const bootstrapped = bootstrappedCount(zero?.view.configuration);
+    if (zero === undefined || bootstrapped === undefined || !directory.hasStarted) return 'later';
+    if (groupIdx < bootstrapped) return 'nothing';
     return { op: 'found', groupCount: this.#reconciler.groupCount, members: toTarget(zero.members) };
   }
 
@@ -214,7 +214,7 @@ const update = (group: Group, entry: GroupEntry): DirectoryCommand | 'nothing' |
   if (!isRepaired && version <= entry.version) return 'nothing';
   const members = toTarget(group.members);
   if (
-    !isUnfounded(entry) &&
+    !awaitsBootstrap(entry) &&
     !isRepaired &&
     JSON.stringify(members) === JSON.stringify(toTarget(entry.members))
   )

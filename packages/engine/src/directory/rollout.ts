@@ -5,7 +5,7 @@
  */
 
 import type { MembershipOperation } from '@gaios/config-sm';
-import { isUnfounded } from '@gaios/config-sm/internal';
+import { awaitsBootstrap } from '@gaios/config-sm/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { ChangeOptions, EngineApi } from '../api/types.ts';
 import { destroyAdvice } from '../util/advice.ts';
@@ -113,10 +113,10 @@ export const rollOut = async <T extends { readonly groupIdx: number }>(
   const elsewhere = staysOf(await changes.currentGroups(), leaving).filter(
     ({ groupIdx }) => !groupIdxs.includes(groupIdx),
   );
-  const failures = elsewhere.map(({ groupIdx, nodeId, isFounded }) => {
-    const detail = isFounded
+  const failures = elsewhere.map(({ groupIdx, nodeId, isBootstrapped }) => {
+    const detail = isBootstrapped
       ? `node ${nodeId} is still a member: repeat the change at a node that runs the group`
-      : `node ${nodeId} is still a member, since the group is not founded yet. ${destroyAdvice(groupIdx)}`;
+      : `node ${nodeId} is still a member, since the group is not bootstrapped yet. ${destroyAdvice(groupIdx)}`;
     return {
       groupIdx,
       error: new GaiosError('STILL_A_MEMBER', detail, { facts: { nodeId, memberOf: [groupIdx] } }),
@@ -168,12 +168,12 @@ interface Stay {
   readonly groupIdx: number;
   readonly runsHere: boolean;
   readonly isLastVoter: boolean;
-  readonly isFounded: boolean;
+  readonly isBootstrapped: boolean;
 }
 
-/** The stays that keep these nodes in group 0. A group that is not founded has no data, and keeps nobody. */
+/** The stays that keep these nodes in group 0. A group that is not bootstrapped has no data, and keeps nobody. */
 const blockingStays = (groups: Groups, nodeIds: readonly number[]): Stay[] =>
-  staysOf(groups, inGroup0(groups, nodeIds)).filter(({ isFounded }) => isFounded);
+  staysOf(groups, inGroup0(groups, nodeIds)).filter(({ isBootstrapped }) => isBootstrapped);
 
 /** The groups besides group 0 of which these nodes are members. */
 const staysOf = (groups: Groups, nodeIds: readonly number[]): Stay[] =>
@@ -182,10 +182,10 @@ const staysOf = (groups: Groups, nodeIds: readonly number[]): Stay[] =>
     if (groupIdx === 0 || state !== 'live') return [];
     const members = [...entry.members, ...entry.outgoing];
     const isLastVoter = members.every(({ nodeId, role }) => role !== 'voter' || nodeIds.includes(nodeId));
-    const isFounded = !isUnfounded(entry);
+    const isBootstrapped = !awaitsBootstrap(entry);
     return nodeIds
       .filter((nodeId) => members.some((member) => member.nodeId === nodeId))
-      .map((nodeId) => ({ nodeId, groupIdx, runsHere, isLastVoter, isFounded }));
+      .map((nodeId) => ({ nodeId, groupIdx, runsHere, isLastVoter, isBootstrapped }));
   });
 
 const NAMED_MAX = 10;

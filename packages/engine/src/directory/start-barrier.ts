@@ -44,7 +44,7 @@ export class StartBarrier implements Due {
     const { tuning } = this.#context.options;
     let directoryIsCurrent = true;
     // Only with a bound disk: a disk that group 0 will never bind has to be emptied, and that would end a group that
-    // was founded on it.
+    // was bootstrapped on it.
     await this.#context.group0.barrier({ timeoutMs: tuning.timeoutMs }, true).catch(() => {
       directoryIsCurrent = false;
     });

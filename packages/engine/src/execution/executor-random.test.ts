@@ -22,7 +22,7 @@ const LENGTH = 40;
 const SM_IDS = [1, 2, 3];
 const self = { nodeId: 1, storageId: 'a'.repeat(32), boot: 1 };
 const members: core.Member[] = [{ nodeId: 1, address: 'a:1', role: 'voter', storageId: self.storageId }];
-const founding = core.encodeChange({ gid: 9, fromVersion: 0, members });
+const bootstrap = core.encodeChange({ gid: 9, fromVersion: 0, members });
 
 const must = <T>(value: T | undefined): T => {
   if (value === undefined) throw new RangeError('nothing is there');
@@ -107,7 +107,7 @@ const randomLog = (random: SeededRandom): Uint8Array[] => {
   let seq = 0;
   return Array.from({ length: LENGTH }, (_, at) => {
     if (at === 0) {
-      const change = { ...self, seq: 0, floor: 0, smId: 100_000_000, payload: founding };
+      const change = { ...self, seq: 0, floor: 0, smId: 100_000_000, payload: bootstrap };
       return encodeBatch({ timeMs: 1, proposals: [change] });
     }
     const smIds = Array.from({ length: random.below(5) }, () => random.pick(SM_IDS));

@@ -445,7 +445,7 @@ describe('executor', () => {
     const machine = new Recorder();
     const values = Array.from({ length: 25 }, (_, i) => instance(entry(i + 1, 'x')));
     const host = start([machine], values, { executeSliceCount: 10 });
-    // The founding of the group was the first of the ten operations.
+    // The bootstrap of the group was the first of the ten operations.
     expect(machine.seen).toHaveLength(9);
     await host.clock.advance(1);
     expect(machine.seen).toHaveLength(25);
@@ -526,7 +526,7 @@ describe('executor', () => {
     const values = Array.from({ length: 10 }, (_, at) =>
       instance(...Array.from({ length: size }, (_each, i) => entry(at * size + i + 1, 'x'))),
     );
-    // The founding of the group was the first operation of the slice.
+    // The bootstrap of the group was the first operation of the slice.
     const host = start([machine], values, { executeBatchMax: 5, executeSliceCount: 2 });
     expect(machine.seen).toHaveLength(5);
     const query = ask('count');

@@ -176,7 +176,7 @@ const loading = (replay: Replay, { base, total }: { base: Restore['base']; total
 /** A log that touches every part of the framework's state. */
 const randomLog = (seed: number, length: number): Uint8Array[] => {
   const random = new SeededRandom(seed);
-  const founding = { gid: 9, fromVersion: 0, members };
+  const bootstrap = { gid: 9, fromVersion: 0, members };
   /** The present boot, disk and sequence number of each node. Most proposals follow them, some do not. */
   const now = [0, 1, 2].map(() => ({ boot: 1, seq: 0, life: 1 }));
   const of = (nodeId: number, smId: number, payload: Uint8Array, rest: Partial<Proposal> = {}): Proposal => {
@@ -197,7 +197,7 @@ const randomLog = (seed: number, length: number): Uint8Array[] => {
   const log = [
     encodeBatch({
       timeMs: 5,
-      proposals: [of(1, SYSTEM_SM_ID, encodeChange(founding), { seq: 0, floor: 0 })],
+      proposals: [of(1, SYSTEM_SM_ID, encodeChange(bootstrap), { seq: 0, floor: 0 })],
     }),
   ];
   let version = 1;
@@ -336,9 +336,9 @@ describe('a restore', () => {
     request('c', { ifMasterVersion: 77 }),
     request('d'),
   ];
-  const founding = encodeChange({ gid: 9, fromVersion: 0, members });
+  const bootstrap = encodeChange({ gid: 9, fromVersion: 0, members });
   const log = [
-    encodeBatch({ timeMs: 1, proposals: [own(1, { smId: SYSTEM_SM_ID, payload: founding }, { seq: 0 })] }),
+    encodeBatch({ timeMs: 1, proposals: [own(1, { smId: SYSTEM_SM_ID, payload: bootstrap }, { seq: 0 })] }),
     ...requests.slice(0, 3).map((each, i) => encodeBatch({ timeMs: 1, proposals: [own(i + 1, each)] })),
   ];
   const checkpoint = async (

@@ -80,8 +80,8 @@ export const freezeFramework = (
 
 /**
  * The encoded state in pieces, without the results of clients' requests. A replica whose machine was ahead of its log
- * does not know these results any more. The founders of new groups are left out, too (`DirectoryState.founders`).
- * So are the declarations, since a node of Gaios 0.7.0 records no number of groups.
+ * does not know these results any more. The disks that may bootstrap new groups are left out, too
+ * (`DirectoryState.founders`). So are the declarations, since a node of Gaios 0.7.0 records no number of groups.
  * Everything else is equal on all replicas at the same instance.
  */
 export const comparablePieces = (state: FrameworkState): Generator<Uint8Array, void> => {

@@ -337,7 +337,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
       groupIdx: this.groupIdx,
       isPlaced,
       silent: this.#others.silent,
-      foundsNothing: this.#foundsNothing,
+      skipsBootstrap: this.#skipsBootstrap,
     });
   }
 
@@ -364,7 +364,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
   }
 
   get whyNoLeader(): WhyNoLeader {
-    const beginning = { isInitial: this.bootstrap.life === 0, foundsNothing: this.#foundsNothing };
+    const beginning = { isInitial: this.bootstrap.life === 0, skipsBootstrap: this.#skipsBootstrap };
     const slowDisks = this.#shared.liveness.disks.slow;
     return whyNoLeader(this.#others.facts, beginning, { slowDisks, own: this.#whyCannotLead });
   }
@@ -414,7 +414,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
   receive(from: Speaker, message: Message, gid: number): void {
     this.#others.hear(from.nodeId);
     if (this.#stopped !== undefined) return this.#sender.answerStopped(from, message, this.view);
-    if (gid === 0 && ASKS_FOR_VOTE.has(message.kind) && this.#isFoundedElsewhere) return;
+    if (gid === 0 && ASKS_FOR_VOTE.has(message.kind) && this.#isBootstrappedElsewhere) return;
     const asksForLog = message.kind === 'AskForLearn' || message.kind === 'ConfirmAskForLearn';
     if (asksForLog && this.servesLogTo?.(from) === false) return;
     if (message.kind === 'SendLearnValueAck')
@@ -660,13 +660,13 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
 
   // ---------------------------------------------------------------- inside
 
-  /** An initial group of a cluster that exists. Founding it takes all voters, so one that ignores the attempt stops it. */
-  get #isFoundedElsewhere(): boolean {
-    return this.view.gid === 0 && this.bootstrap.life === 0 && this.#shared.mayNotFound();
+  /** An initial group of a cluster that exists. Bootstrapping it takes all voters, so one that ignores the attempt stops it. */
+  get #isBootstrappedElsewhere(): boolean {
+    return this.view.gid === 0 && this.bootstrap.life === 0 && this.#shared.mayNotBootstrap();
   }
 
-  get #foundsNothing(): boolean {
-    return this.#hadLog || this.#isFoundedElsewhere;
+  get #skipsBootstrap(): boolean {
+    return this.#hadLog || this.#isBootstrappedElsewhere;
   }
 
   /** Damaged values in the log could not be repaired yet. */

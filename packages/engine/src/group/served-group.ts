@@ -20,7 +20,7 @@ type Stalls = 'isStalled' | 'stall' | 'retry' | 'lacksMachine';
 /** A group as each of its machines sees it. */
 export interface ServedGroup {
   readonly groupIdx: number;
-  /** The group's gid, or 0 until this node knows that the group is founded. */
+  /** The group's gid, or 0 until this node knows that the group is bootstrapped. */
   readonly gid: number;
   readonly bootstrap: Pick<GroupBootstrap, 'life' | 'members'>;
   readonly tuning: Readonly<Tuning>;

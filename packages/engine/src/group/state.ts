@@ -34,10 +34,10 @@ export interface StateFacts {
   /** A new disk is bound when it has the log, which may be long before it has executed that. */
   readonly lacksState: boolean;
   readonly notVoting: string | undefined;
-  /** The voters that are up but have sent nothing about the group. It matters only while the group is not founded. */
+  /** The voters that are up but have sent nothing about the group. It matters only while the group is not bootstrapped. */
   readonly silent: readonly number[];
-  /** This node does not take part in founding the group. */
-  readonly foundsNothing: boolean;
+  /** This node does not take part in bootstrapping the group. */
+  readonly skipsBootstrap: boolean;
   /** The peers say that this node is not a member, so it has fetched nothing. */
   readonly isOutside: boolean;
   /** The directory has made this node start the group. */
@@ -45,7 +45,7 @@ export interface StateFacts {
 }
 
 export const describeState = (facts: StateFacts): StateAndReason => {
-  const { view, self, executor, draining, stopReason, replayTo, notVoting, silent, foundsNothing } = facts;
+  const { view, self, executor, draining, stopReason, replayTo, notVoting, silent, skipsBootstrap } = facts;
   if (stopReason !== undefined) return { state: 'stopped', reason: stopReason };
   const { stall, longLoad, executedUpTo } = executor;
   if (stall !== undefined) {
@@ -73,7 +73,7 @@ export const describeState = (facts: StateFacts): StateAndReason => {
   const { gid, bound, configuration } = view;
   if (facts.isOutside) return { state: 'joining', reason: outsideLine(self.nodeId) };
   if (gid === 0) {
-    const reason = foundsNothing ? LEARNS_ONLY : unfoundedReason(silent);
+    const reason = skipsBootstrap ? LEARNS_ONLY : notBootstrappedReason(silent);
     return { state: 'joining', reason: notVoting ?? reason };
   }
   const { needsFrom } = view;
@@ -86,5 +86,5 @@ export const describeState = (facts: StateFacts): StateAndReason => {
   return { state: 'joining', reason: unboundReason(facts.groupIdx, configuration, self, notVoting) };
 };
 
-const unfoundedReason = (silent: readonly number[]): string =>
-  `not founded or not learned yet${silent.length === 0 ? '' : `; ${silentLine(silent)}`}`;
+const notBootstrappedReason = (silent: readonly number[]): string =>
+  `not bootstrapped or not learned yet${silent.length === 0 ? '' : `; ${silentLine(silent)}`}`;

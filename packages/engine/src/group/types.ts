@@ -97,7 +97,7 @@ export interface GroupShared extends NodeContext {
   /** @throws GaiosError LAST_VOTER if none of the members could tell group 0 about later members */
   readonly checkMembers: (groupIdx: number, members: readonly TargetMember[]) => void;
   /** Whether the node has learned that its cluster exists, and is not a part of it yet. */
-  readonly mayNotFound: () => boolean;
+  readonly mayNotBootstrap: () => boolean;
   readonly whyUnreached: (nodeId: number) => string | undefined;
   readonly whyStalled: (nodeId: number, groupIdx: number) => string | undefined;
   /** The clock for lease checks that wait until the end of the turn. */

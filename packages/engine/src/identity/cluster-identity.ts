@@ -1,7 +1,7 @@
 /**
  * Which cluster this node belongs to (docs/internals/protocol.md, "The identity of a cluster"). The identity is the gid of
- * group 0, so a cluster gets one when it is founded, restored or repaired, and nobody configures it. A disk that is not
- * bound yet takes it from the first peer that it connects to, and keeps it while it learns the log.
+ * group 0, so a cluster gets one when it is bootstrapped, restored or repaired, and nobody configures it. A disk that
+ * is not bound yet takes it from the first peer that it connects to, and keeps it while it learns the log.
  */
 
 import { boundStorage, type Configuration } from '@gaios/core';
@@ -47,12 +47,12 @@ export class ClusterIdentity {
     return { clusterId, formerIds, hasLog: gid !== 0, boundAt: isBound ? version : 0 };
   }
 
-  /** Whether this node must not found the initial groups, because a cluster exists of which its disk is no part yet. */
-  get mayNotFound(): boolean {
+  /** Whether this node must not bootstrap the initial groups, because a cluster exists of which its disk is no part yet. */
+  get mayNotBootstrap(): boolean {
     return this.#keeper.past.claimedBy !== undefined && this.affiliation.boundAt === 0;
   }
 
-  /** For people, while the node neither founds a cluster nor reaches one. `areAllEmpty`: no peer can give it a log. */
+  /** For people, while the node neither bootstraps a cluster nor reaches one. `areAllEmpty`: no peer can give it a log. */
   lines(areAllEmpty: boolean): readonly string[] {
     const { claimedBy } = this.#keeper.past;
     const { clusterId, hasLog } = this.affiliation;

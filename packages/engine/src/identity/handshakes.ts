@@ -176,7 +176,7 @@ export class Handshakes {
 
   #noteClaim({ peer, introduction }: Meeting, { hasLog }: Greeting): void {
     if (!hasLog || introduction === undefined) return;
-    // A disk that the peer's log binds is a founder, which may have to finish the founding.
+    // A disk that the peer's log binds is an initial voter, which may have to finish the bootstrap.
     if (introduction.groups.some(({ storageId }) => storageId === this.#node.self.storageId)) return;
     this.#parts.cluster.claimed({ nodeId: peer.nodeId, address: introduction.address });
   }

@@ -145,7 +145,7 @@ const REPAIR_ADVICE =
   'stop all nodes, and run `gaios repair plan --restored` on the folders of all of them. The plan says what is lost (docs/recovery.md, "Snapshots and copies of all nodes")';
 
 const ANEW_ADVICE =
-  'To begin a new cluster on purpose, stop all nodes, and start the founders on new folders';
+  'To begin a new cluster on purpose, stop all nodes, and start the initial voters on new folders';
 
 /** `groupIdx` is a group that has no quorum without that node. */
 export const copyLine = (nodeId: number, reason: string, groupIdx: number | undefined): string =>
@@ -180,11 +180,11 @@ export const SET_ASIDE_LINE =
 
 export const claimedLine = ({ nodeId, address }: NonNullable<Past['claimedBy']>): string =>
   printable(
-    `this node has no data, and founds no cluster, because node ${nodeId} has it as a member of a cluster that exists. To join that cluster and get its data, add ${nodeId}=${address} to the \`nodes\` option, and restart this node. If most of its voters have lost their disks, it needs a repair first. ${ANEW_ADVICE} (docs/recovery.md, "Nodes refuse each other")`,
+    `this node has no data, and bootstraps no cluster, because node ${nodeId} has it as a member of a cluster that exists. To join that cluster and get its data, add ${nodeId}=${address} to the \`nodes\` option, and restart this node. If most of its voters have lost their disks, it needs a repair first. ${ANEW_ADVICE} (docs/recovery.md, "Nodes refuse each other")`,
   );
 
 /** For a node that has met its cluster, but has learned nothing from it. */
-export const NO_LOG_LINE = `this node has no data, and founds no cluster, because it has met a cluster that exists. None of its peers has that cluster's data. If a folder with the data is left, start its node. ${ANEW_ADVICE} (docs/recovery.md, "Nodes refuse each other")`;
+export const NO_LOG_LINE = `this node has no data, and bootstraps no cluster, because it has met a cluster that exists. None of its peers has that cluster's data. If a folder with the data is left, start its node. ${ANEW_ADVICE} (docs/recovery.md, "Nodes refuse each other")`;
 
 /**
  * Reports that the data folder was found to be a copy, or to have been moved, at the start (docs/internals/protocol.md,

@@ -264,7 +264,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     return leads && awaitsCure && refusal?.code === 'GROUP_STALLED' ? undefined : refusal;
   }
 
-  /** The error for a node that has learned nothing of the group yet and is not one of its founders. */
+  /** The error for a node that has learned nothing of the group yet and is not one of its initial voters. */
   #stranger(): GaiosError | undefined {
     const { version, members } = this.known;
     const own = members.find(({ nodeId }) => nodeId === this.self.nodeId);
@@ -321,7 +321,7 @@ export class GroupMembership implements Due, MemberProbeHost {
   receive(from: Identity, message: FactMessage): void {
     const { view, bootstrap, replica, leadership } = this.#group;
     // A message from another incarnation of the group is ignored. Until this node knows the group's gid, the gid that
-    // it is to be founded with decides.
+    // it is to be bootstrapped with decides.
     const gid = view.gid || bootstrap.gid;
     if (message.gid !== 0 && gid !== 0 && message.gid !== gid) return;
     this.#group.heardFrom(from.nodeId);

@@ -110,11 +110,11 @@ export class Admission implements Due {
     // Releases up to 0.5.0 do not introduce themselves, so only the options can speak for them.
     if (introduction === undefined) return left.length === 0 ? sought : undefined;
     // Only a log of this cluster can have bound this disk.
-    const isFellow = introduction.groups.some(
+    const isOfThisCluster = introduction.groups.some(
       ({ groupIdx, storageId }) => storageId === this.#node.self.storageId && !left.includes(groupIdx),
     );
     const address = sought ?? introduction.address;
-    return isFellow && this.#mayDial({ nodeId: peer.nodeId, address }) ? address : undefined;
+    return isOfThisCluster && this.#mayDial({ nodeId: peer.nodeId, address }) ? address : undefined;
   }
 
   #mayDial(peer: PeerAddress): boolean {

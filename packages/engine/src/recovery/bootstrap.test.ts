@@ -29,11 +29,11 @@ const entry = (life: number, gid: number, formerGids?: readonly number[]): Group
 });
 
 test.each([
-  ['founded, with the gid in the directory', disk(1, 500), entry(1, 500), true],
-  ['not founded yet', disk(1, 0), entry(1, 500), true],
+  ['bootstrapped, with the gid in the directory', disk(1, 500), entry(1, 500), true],
+  ['not bootstrapped yet', disk(1, 0), entry(1, 500), true],
   ['of a group whose gid the directory does not know yet', disk(0, 500), entry(0, 0), true],
   ['of an earlier incarnation', disk(1, 500), entry(2, 501), false],
-  ['not founded, of an earlier incarnation', disk(1, 0), entry(2, 501), false],
+  ['not bootstrapped, of an earlier incarnation', disk(1, 0), entry(2, 501), false],
   // A repair of group 0 has lost the creation of the first group, and another one was created.
   ['of another group with the same incarnation', disk(1, 500), entry(1, 501), false],
   ['repaired, and the directory does not know it yet', disk(1, 501, 500), entry(1, 500), true],

@@ -12,21 +12,21 @@ import type { GroupEntry } from '@gaios/config-sm';
 import type { CheckedOptions } from '../api/options.ts';
 
 export interface GroupBootstrap {
-  /** The nodes that found the group. If it is founded already: the nodes to learn it from. */
+  /** The nodes that bootstrap the group. If it is bootstrapped already: the nodes to learn it from. */
   readonly members: readonly Member[];
-  /** The gid to found the group with; 0: a random one is drawn. */
+  /** The gid to bootstrap the group with; 0: a random one is drawn. */
   readonly gid: number;
   /** Counts the groups under this index; 0: an initial group. */
   readonly life: number;
   readonly kind: string;
-  /** How many groups are founded together with group 0. Other groups lack this field. */
+  /** How many groups are bootstrapped together with group 0. Other groups lack this field. */
   readonly initialGroups?: number;
-  /** The disks of which a majority founds the group. Absent: it takes all voters, or the group is founded. */
+  /** The disks of which a majority bootstraps the group. Absent: it takes all voters, or the group is bootstrapped. */
   readonly founders?: readonly Speaker[];
 }
 
 /**
- * What a group starts from, given its entry in the directory. If the group is already founded, this node begins as a
+ * What a group starts from, given its entry in the directory. If the group is already bootstrapped, this node begins as a
  * learner. Its log will say what role it has by now.
  */
 export const bootstrapOf = (
@@ -48,7 +48,7 @@ export const bootstrapOf = (
 /** What the disk holds of a group. */
 export interface StoredIncarnation {
   readonly life: number;
-  /** The group's gid, or 0 if it is not founded yet, as far as the disk knows. */
+  /** The group's gid, or 0 if it is not bootstrapped yet, as far as the disk knows. */
   readonly gid: number;
   readonly configuration: Configuration | undefined;
 }
@@ -61,21 +61,21 @@ export const storedIncarnation = ({ stored }: StoredReplica): StoredIncarnation 
 };
 
 /**
- * How many groups were founded with the cluster, according to the log of group 0; undefined: it does not say so yet.
+ * How many groups were bootstrapped with the cluster, according to the log of group 0; undefined: it does not say so yet.
  */
-export const foundedCount = (ofGroup0: Configuration | undefined): number | undefined =>
+export const bootstrappedCount = (ofGroup0: Configuration | undefined): number | undefined =>
   ofGroup0 === undefined || isInitial(ofGroup0) ? undefined : (ofGroup0.initialGroups ?? 1);
 
 /**
  * The number of initial groups. The options of the first start define it. Later options may name fewer, so the disk
- * counts, too. Founding takes the votes of all voters, so a group in which this disk has voted may be founded.
+ * counts, too. Bootstrapping takes the votes of all voters, so a group in which this disk has voted may be bootstrapped.
  */
 export const initialCount = (groupCount: number, stored: ReadonlyMap<number, StoredReplica>): number => {
-  const founded = [...stored].filter(([, replica]) => {
+  const bootstrapped = [...stored].filter(([, replica]) => {
     const { life, gid } = storedIncarnation(replica);
     return life === 0 && (gid !== 0 || replica.tail.length > 0);
   });
-  return founded.reduce((count, [groupIdx]) => Math.max(count, groupIdx + 1), groupCount);
+  return bootstrapped.reduce((count, [groupIdx]) => Math.max(count, groupIdx + 1), groupCount);
 };
 
 /**

@@ -96,13 +96,13 @@ describe('a damaged value', () => {
     expect(await clock.complete(rest, 10)).toHaveLength(3);
   });
 
-  test('is requested from the next peer if one is silent, lacks it, or belongs to another founding', async () => {
+  test('is requested from the next peer if one is silent, lacks it, or belongs to another bootstrap', async () => {
     const { clock, sent, told, repairs, answer } = setUp();
     const read = repairs.read({ ...range, from: 3 });
     await clock.advance(2_001);
     expect(sent.map(({ to }) => to)).toEqual([2, 3]);
     answer(2, 1, [3]); // too late
-    answer(3, 1, [3], 8); // another founding
+    answer(3, 1, [3], 8); // another bootstrap
     await clock.advance(1);
     expect(told).toEqual([]);
     answer(3, 1, []);

@@ -19,15 +19,15 @@ export interface LeaderlessFacts {
   readonly refusal?: { readonly nodeIds: readonly number[]; readonly reason: string };
   /** Other voters that are up but do not vote, since they run on another disk than the one bound to them. */
   readonly unbound: readonly number[];
-  /** The voters that are up but have sent nothing about the group. It matters only while the group is not founded. */
+  /** The voters that are up but have sent nothing about the group. It matters only while the group is not bootstrapped. */
   readonly silent: readonly number[];
 }
 
 export interface Beginning {
   /** The group is one of those that the options create. */
   readonly isInitial: boolean;
-  /** This node does not take part in founding it: its disk has replaced a lost one, or `bootstrap` is false. */
-  readonly foundsNothing: boolean;
+  /** This node does not take part in bootstrapping it: its disk has replaced a lost one, or `bootstrap` is false. */
+  readonly skipsBootstrap: boolean;
 }
 
 export interface Obstacles {
@@ -40,7 +40,7 @@ export interface Obstacles {
 /** Names what a person would check next. */
 export const whyNoLeader = (
   facts: LeaderlessFacts,
-  { isInitial, foundsNothing }: Beginning,
+  { isInitial, skipsBootstrap }: Beginning,
   { slowDisks, own }: Obstacles,
 ): WhyNoLeader => {
   if (own !== undefined) return { code: 'TIMEOUT', detail: `${errorCodes.TIMEOUT}: ${own}`, facts };
@@ -55,19 +55,19 @@ export const whyNoLeader = (
   ].join('; ');
   const but = silent.length === 0 ? '' : `, but ${silentLine(silent)}`;
   const waits = isInitial
-    ? `the group is not founded yet; founding it needs all the voters named in the options (${who}${but})`
-    : `the group is not founded yet, or this node has not learned it (${who}${but}); see \`gaios status\``;
-  const unfounded = foundsNothing ? `${LEARNS_ONLY} (${who})` : waits;
-  const detail = isFounded ? `no leader is known (${who})` : unfounded;
+    ? `the group is not bootstrapped yet; bootstrapping it needs all the voters named in the options (${who}${but})`
+    : `the group is not bootstrapped yet, or this node has not learned it (${who}${but}); see \`gaios status\``;
+  const notBootstrapped = skipsBootstrap ? `${LEARNS_ONLY} (${who})` : waits;
+  const detail = isFounded ? `no leader is known (${who})` : notBootstrapped;
   return { code: 'NO_QUORUM', detail: `${errorCodes.NO_QUORUM}: ${detail}`, facts };
 };
 
 /**
- * Says more than "not founded yet": a reader of that would empty the folders, and lose the data that was set aside
+ * Says more than "not bootstrapped yet": a reader of that would empty the folders, and lose the data that was set aside
  * there.
  */
 export const LEARNS_ONLY =
-  'this node has no data of the group and may not found it, so it is waiting for a node that has the log';
+  'this node has no data of the group and may not bootstrap it, so it is waiting for a node that has the log';
 
 export const outsideLine = (nodeId: number): string =>
   `node ${nodeId} is not a member of the group, and fetches it only once it has been added`;
@@ -85,7 +85,7 @@ export class OtherVoters {
   readonly #self: Identity;
   readonly #replica: { readonly view: ReplicaView };
   readonly #liveness: Pick<PeerLiveness, 'isUp' | 'speaker' | 'refusalBy'>;
-  /** Nodes that have sent anything about this group. Needed only until the group is founded. */
+  /** Nodes that have sent anything about this group. Needed only until the group is bootstrapped. */
   #heard: Set<number> | undefined = new Set();
 
   constructor(

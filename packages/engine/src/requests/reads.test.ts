@@ -174,7 +174,7 @@ describe('bounded reads', () => {
   });
 });
 
-test('a session at instance 0 waits on a node that does not know the founding of the group yet', async () => {
+test('a session at instance 0 waits on a node that does not know the bootstrap of the group yet', async () => {
   executor.executedUpTo = 0;
   view.gid = 0;
   const answer = read(session(7, 0, 0));

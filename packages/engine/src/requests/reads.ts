@@ -193,7 +193,7 @@ export class Reads implements Due {
     if (consistency === 'lease') return this.#serveByLease(read);
     if (consistency === 'linearizable') return this.#ask(read);
     if (consistency.level === 'session') {
-      // A session that knows the group's gid has seen the instance that founded the group.
+      // A session that knows the group's gid has seen the instance that bootstrapped the group.
       const seen = read.gid === 0 ? consistency.instanceId : Math.max(1, consistency.instanceId);
       if (seen > group.executor.executedUpTo) this.#wantsToLearn = true;
       return this.#serveAt(read, seen);

@@ -97,11 +97,11 @@ export class Changes {
       : { readmit: [], left: checked };
     const { membership } = this.#calls.group(groupIdx);
     const { directory } = this.#components;
-    if (directory.isUnfounded(groupIdx)) {
+    if (directory.awaitsBootstrap(groupIdx)) {
       const { members } = membership.machine.configuration;
       if (continues && restOf({ members }, operation) === undefined)
         return { groupIdx, version: 0, members: copyOf(members), steps: [] };
-      const detail = `group ${groupIdx} is not founded yet, so its members cannot change. ${destroyAdvice(groupIdx)}`;
+      const detail = `group ${groupIdx} is not bootstrapped yet, so its members cannot change. ${destroyAdvice(groupIdx)}`;
       throw new GaiosError('CHANGE_UNDER_WAY', detail, { facts: { groupIdx, version: 0 } });
     }
     const refusal = groups === undefined || isPart ? undefined : this.#refusalToLeave(operation, groups);

@@ -17,7 +17,7 @@ import type { GroupListener, GroupShared } from '../group/types.ts';
 import type { Balanced } from '../leadership/balancer.ts';
 import type { Candidate } from '../leadership/elections.ts';
 import { ClockWarnings } from '../peers/clock-warnings.ts';
-import { foundedCount, storedIncarnation, type GroupBootstrap } from '../recovery/bootstrap.ts';
+import { bootstrappedCount, storedIncarnation, type GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { Components } from './components.ts';
 import { LAST_WORK_MS, type Shutdown } from './shutdown.ts';
 
@@ -45,8 +45,8 @@ export class GroupLifecycle implements GroupHost, GroupListener {
   readonly #user: GroupCallbacks;
   readonly #store: CheckpointStore | undefined;
   readonly #shared: GroupShared;
-  /** How many groups the cluster was founded with. */
-  readonly #founded: number;
+  /** How many groups the cluster was bootstrapped with. */
+  readonly #bootstrappedCount: number;
   /** A start that is repeated takes the same machines, since some of them may have locked their files already. */
   readonly #unstarted = new Map<
     number,
@@ -65,7 +65,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
     this.#shutdown = shutdown;
     this.#user = user;
     this.#store = disk.checkpoints;
-    this.#founded = foundedCount(zero && storedIncarnation(zero).configuration) ?? Infinity;
+    this.#bootstrappedCount = bootstrappedCount(zero && storedIncarnation(zero).configuration) ?? Infinity;
     // Without a spread, because V8 keeps what comes from a spread in a second object.
     this.#shared = {
       nodeId: node.nodeId,
@@ -96,7 +96,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
       groupCount: () => groups.size,
       hashTurns: new HashTurns(node),
       checkMembers: (groupIdx, members) => components.directory.checkMembers(groupIdx, members),
-      mayNotFound: () => peers.cluster.mayNotFound,
+      mayNotBootstrap: () => peers.cluster.mayNotBootstrap,
       whyUnreached: (nodeId) => peers.whyUnreached(nodeId),
       whyStalled: (nodeId, groupIdx) => components.stalls.whyStalled(nodeId, groupIdx),
       builtIn: (groupIdx) => [
@@ -146,7 +146,8 @@ export class GroupLifecycle implements GroupHost, GroupListener {
     checkpoints.add(group, { formerEnd: this.#formerEnd(groupIdx, gid), ...stored });
     healing.add(group);
     // An older checkpoint of group 0 does not name this group. A failing disk shows at the next checkpoint.
-    if (bootstrap.life > 0 || groupIdx >= this.#founded) this.#store?.addGroup(groupIdx).catch(() => {});
+    if (bootstrap.life > 0 || groupIdx >= this.#bootstrappedCount)
+      this.#store?.addGroup(groupIdx).catch(() => {});
     this.#unstarted.delete(groupIdx);
     return group;
   }

@@ -22,9 +22,9 @@ export class Placement {
     this.kinds = components.node.options.groupKinds;
   }
 
-  foundDirectory(options: CallOptions): Promise<void> {
+  bootstrapDirectory(options: CallOptions): Promise<void> {
     const { timeoutMs = 0, ...checked } = this.#calls.check(options);
-    return this.#components.directory.calls.found({ ...checked, timeoutMs });
+    return this.#components.directory.calls.bootstrap({ ...checked, timeoutMs });
   }
 
   /**

@@ -18,7 +18,7 @@ export const groupThatNeeds = (
     ({ view, quorum }) => !quorumSystem(view.configuration).isQuorum(new Set(quorum.liveVoters.filter(isUp))),
   );
   const elsewhere = directory.machine.entries.find(({ groupIdx, state, members }) => {
-    if (indexes.has(groupIdx) || state === 'destroyed' || directory.isUnfounded(groupIdx)) return false;
+    if (indexes.has(groupIdx) || state === 'destroyed' || directory.awaitsBootstrap(groupIdx)) return false;
     const voters = members.filter(({ role }) => role === 'voter');
     return 2 * voters.filter(({ nodeId }) => isUp(nodeId)).length <= voters.length;
   });

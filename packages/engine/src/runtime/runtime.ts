@@ -86,7 +86,7 @@ export interface OperatedRuntime<S extends Services> extends Pick<
   readonly calls: Pick<Calls, 'isClosed' | 'checkLong' | 'readBarrier' | 'ownBarrier'> & {
     group(groupIdx: number): OperatedGroup;
   };
-  readonly directory: Pick<DirectoryManager, 'machine' | 'show' | 'isUnfounded' | 'reconciler'>;
+  readonly directory: Pick<DirectoryManager, 'machine' | 'show' | 'awaitsBootstrap' | 'reconciler'>;
   readonly stalls: { status(group: OperatedGroup): StallStatus | undefined };
 }
 

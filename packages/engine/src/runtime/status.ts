@@ -69,7 +69,7 @@ export const readinessOf = (
     // Other nodes would serve no better if their disks are as slow, or if they need this one.
     slowDisk: slowDisk !== undefined && forTraffic && !peers.liveness.disks.isOutrun ? undefined : slowDisk,
     groups: groups.all
-      .filter((group) => !directory.isIncoming(group) && !directory.isUnfounded(group.groupIdx))
+      .filter((group) => !directory.isIncoming(group) && !directory.awaitsBootstrap(group.groupIdx))
       .map((group) => ({
         stall: stalls.facts(group),
         lag: lag.facts(group.leadership),

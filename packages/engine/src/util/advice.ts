@@ -5,6 +5,6 @@
 export const emptyFolderAdvice = (nodeId: number): string =>
   `start it with an empty folder, but only if \`gaios disk check ${nodeId}\` passes`;
 
-/** The way out for a group that was created and cannot be founded. The command refuses a group that has data. */
+/** The way out for a group that was created and cannot be bootstrapped. The command refuses a group that has data. */
 export const destroyAdvice = (groupIdx: number): string =>
   `Start the missing voters. If they are gone for good, run \`gaios group destroy ${groupIdx}\`, and create the group again with other members`;

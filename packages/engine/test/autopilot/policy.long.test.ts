@@ -21,7 +21,7 @@ interface Type {
   roles: string;
 }
 
-/** Group 0 has one voter after its founding. Another group has two after an operator's removal. */
+/** Group 0 has one voter after its bootstrap. Another group has two after an operator's removal. */
 const VOTERS = (groupIdx: number) => (groupIdx === 0 ? [1, 3] : [2, 3]);
 
 function* casts(types: Type[], size: number, from = 0, chosen: Type[] = []): Generator<Type[]> {

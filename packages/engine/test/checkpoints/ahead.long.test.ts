@@ -290,7 +290,7 @@ test('a machine with the state of an earlier life of its group executes the new 
   await world.propose(1, 20);
   await world.cluster.waitForConvergence();
   const before = [1, 2, 3].map((nodeId) => [...diskOf(nodeId).state.log]);
-  // All logs are lost. The cluster is founded again while its machines keep their state.
+  // All logs are lost. The cluster is bootstrapped again while its machines keep their state.
   for (const nodeId of [1, 2, 3]) world.cluster.loseDisk(nodeId);
   await world.cluster.startAll();
   await world.cluster.waitForLeaders();

@@ -9,7 +9,7 @@ import { text } from '../../../node/test/machines.ts';
 
 let world: CheckpointCluster;
 
-/** Node 1 founded the group and was replaced by node 2. Node 3 has learned a part of the log. */
+/** Node 1 bootstrapped the group and was replaced by node 2. Node 3 has learned a part of the log. */
 beforeEach(async () => {
   const tuning = { checkpointEveryInstances: 0, checkpointKeep: 1, learnWindowBytes: 1024 * 1024 };
   world = await CheckpointCluster.start({ voters: 1, diskMs: [20, 20], node: { tuning } });

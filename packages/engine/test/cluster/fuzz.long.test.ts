@@ -26,7 +26,7 @@ const bounds = { channel: 'consensus', frameBytesMax: 1 << 20, payloadBytesMax: 
 const payloadOf = ({ gid, message }: Letter): Uint8Array =>
   encodePayload({ kind: 'messages', messages: [{ groupIdx: 0, gid, message }] });
 
-/** Records every message while three nodes found a group, elect, write, read, fail over and catch up. */
+/** Records every message while three nodes bootstrap a group, elect, write, read, fail over and catch up. */
 const recordLetters = (): { lab: Lab; letters: Letter[] } => {
   const lab = new Lab();
   const letters: Letter[] = [];

@@ -123,7 +123,7 @@ test('a machine with the state of an earlier life of the group is refused, as it
   addAll();
   for (let i = 0; i < 20; i++) await cluster.complete(cluster.node(1).propose(0, text(`v${i}`), LOG));
   await cluster.waitForConvergence();
-  // All logs are lost. The cluster is founded again while its machines keep their state (as in
+  // All logs are lost. The cluster is bootstrapped again while its machines keep their state (as in
   // checkpoint-ahead.test.ts).
   for (const nodeId of [1, 2, 3]) cluster.loseDisk(nodeId);
   await cluster.startAll();

@@ -121,7 +121,7 @@ test('a new disk gets a checkpoint from the leader of a group even if its option
   expect(world.machine(3, GROUP).log).toHaveLength(60);
 });
 
-test('a group is not founded on a disk that has to be emptied, but on the next one', async () => {
+test('a group is not bootstrapped on a disk that has to be emptied, but on the next one', async () => {
   world = await CheckpointCluster.start();
   const { cluster } = world;
   await cluster.complete(cluster.node(2).removeMember(0, 1));
@@ -129,7 +129,7 @@ test('a group is not founded on a disk that has to be emptied, but on the next o
   await cluster.advance(1_000);
   const created = cluster.node(2).createGroup({ groupIdx: GROUP, members: [1], kind: '' });
   await cluster.advance(3_000);
-  // If the group were founded on this disk, no other node would have anything of it.
+  // If the group were bootstrapped on this disk, no other node would have anything of it.
   const { reasons } = cluster.node(1).readiness({ forRestart: true });
   cluster.loseDisk(1);
   await world.boot(1);

@@ -42,7 +42,7 @@ const stateOf = (groupIdx: number): string[] => [
   ...new Set(
     cluster.nodes.map((node) => {
       const info = node.showGroups().find((each) => each.groupIdx === groupIdx);
-      return `${info?.state} ${info?.life} ${info?.version === 0 ? 'unfounded' : 'founded'} ${info?.drained?.join()}`;
+      return `${info?.state} ${info?.life} ${info?.version === 0 ? 'waiting' : 'bootstrapped'} ${info?.drained?.join()}`;
     }),
   ),
 ];
@@ -71,7 +71,7 @@ const expectSettled = async (groupIdx: number): Promise<'live' | 'none'> => {
   const isSettled = (): boolean => {
     const [state = '', ...others] = stateOf(groupIdx);
     if (others.length > 0) return false;
-    if (state.startsWith('live')) return state.includes(' founded') && runs();
+    if (state.startsWith('live')) return state.includes(' bootstrapped') && runs();
     return (state.startsWith('destroyed') || state.startsWith('undefined')) && isGone();
   };
   await cluster.until(`group ${groupIdx} is settled`, isSettled);
@@ -147,7 +147,7 @@ describe('a crash', () => {
   });
 });
 
-test('a vote for a destroyed group that arrives late does not keep the next group from being founded', async () => {
+test('a vote for a destroyed group that arrives late does not keep the next group from being bootstrapped', async () => {
   await start();
   const groupIdx = 9;
   const create = (): Promise<GroupInfo> =>

@@ -120,7 +120,7 @@ describe('a group that is created', () => {
     expect(infoAt(cluster.node(3))).toMatchObject({ gid, version: 1 });
   });
 
-  test('waits for a voter that it needs for a majority, and is founded when the voter comes', async () => {
+  test('waits for a voter that it needs for a majority, and is bootstrapped when the voter comes', async () => {
     await start();
     cluster.crash(3);
     const pair = group({ members: [2, 3] });
@@ -133,12 +133,12 @@ describe('a group that is created', () => {
     expect(infoAt(cluster.node(2))).toMatchObject({ state: 'live', version: 0 });
     await refusedWith(cluster.node(2).createGroup(group()), 'GROUP_EXISTS');
     await cluster.complete(cluster.boot(3));
-    await cluster.until('the group is founded', () => [2, 3].every((id) => runsAt(id)));
+    await cluster.until('the group is bootstrapped', () => [2, 3].every((id) => runsAt(id)));
     await propose(cluster.node(3), 'a');
     await cluster.until('all know', () => cluster.nodes.every((node) => infoAt(node)?.version === 1));
   });
 
-  test('can be destroyed before it is founded', async () => {
+  test('can be destroyed before it is bootstrapped', async () => {
     await start();
     cluster.crash(3);
     const created = refusedWith(
@@ -432,7 +432,7 @@ describe('an invalid group', () => {
     await create({ groupIdx: 6, kind: 'other', members: [1, 3] });
   });
 
-  test('whose machines cannot be made on a node is reported as stopped there, and founded by the others', async () => {
+  test('whose machines cannot be made on a node is reported as stopped there, and bootstrapped by the others', async () => {
     await start({
       stateMachines: (groupIdx, nodeId, kind, life) =>
         machinesOf(groupIdx, nodeId, nodeId === 3 && kind === 'count' ? 'broken' : kind, life),

@@ -1,4 +1,4 @@
-/** A majority founds a group that is created at run time, from the disks that group 0 has on record. */
+/** A majority bootstraps a group that is created at run time, from the disks that group 0 has on record. */
 
 import { afterEach, expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
@@ -30,12 +30,12 @@ const disksOf = (groupIdx, nodeId) =>
     .showMembership(groupIdx)
     .members.map(({ storageId }) => storageId);
 
-test('the voter that has missed the founding makes a majority with either founder', async () => {
+test('the voter that has missed the bootstrap makes a majority with either of the others', async () => {
   await start();
   cluster.crash(3);
   await cluster.complete(create([1, 2, 3]));
   expect(disksOf(GROUP, 1)).toEqual(disksOf(0, 1));
-  // At once: the other founder must know enough as soon as the call has ended.
+  // At once: the other voter must know enough as soon as the call has ended.
   cluster.crash(1);
   await cluster.complete(cluster.boot(3));
   await cluster.until('the group runs', () => statusAt(3)?.state === 'running');

@@ -95,7 +95,7 @@ describe('the record', () => {
     await start();
     const { nodeId } = master();
     for (const node of cluster.nodes) {
-      // Instance 1 founds the group.
+      // Instance 1 bootstraps the group.
       expect(node.getMasterWithVersion(0)).toEqual({ node: nodeId, version: 2 });
       expect(node.isMaster(0)).toBe(node.nodeId === nodeId);
       expect(node.getNowInstanceId(0)).toBe(3);

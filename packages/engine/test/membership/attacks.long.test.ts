@@ -89,13 +89,13 @@ describe('lost disks', () => {
     }
     cluster.loseDisk(1);
     await cluster.waitForLeaders();
-    // With the options of its first start it would be the only initial voter, and would found another cluster.
+    // With the options of its first start it would be the only initial voter, and would bootstrap another cluster.
     await cluster.complete(cluster.boot(1, { nodes: target(1, 2, 3) }));
     await untilBound(1);
     await expectCalm([1, 2, 3], ['a']);
   });
 
-  test('of the first node of a cluster that has grown, which must not found anything again', async () => {
+  test('of the first node of a cluster that has grown, which must not bootstrap anything again', async () => {
     await start(1);
     await propose(1, 'a');
     for (const id of [2, 3]) {

@@ -155,7 +155,7 @@ describe('a node that is added only to group 0', () => {
   });
 });
 
-test('a founder that has lost its disk fetches no group that it has left', async () => {
+test('an initial voter that has lost its disk fetches no group that it has left', async () => {
   cluster = await TestCluster.start({ groupCount: 3, stateMachines: () => [new Counter()] });
   await cluster.complete(cluster.node(1).removeMember(1, 3));
   cluster.crash(3);

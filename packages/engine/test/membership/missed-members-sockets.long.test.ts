@@ -26,12 +26,12 @@ let credentialsOf: (nodeId: number) => Partial<NodeOptions>;
 const running = new Set<Node>();
 
 const at = (nodeId: number) => ({ nodeId, address: `127.0.0.1:${ports[nodeId - 1]}` });
-const founders = () => [1, 2, 3].map(at);
+const initialVoters = () => [1, 2, 3].map(at);
 
 const boot = async (nodeId: number, more: Partial<NodeOptions> = {}): Promise<Node> => {
   const node = await Node.run({
     nodeId,
-    nodes: nodeId <= 3 ? founders() : [...founders(), { ...at(nodeId), role: 'learner' }],
+    nodes: nodeId <= 3 ? initialVoters() : [...initialVoters(), { ...at(nodeId), role: 'learner' }],
     dataDir: join(directory, `${nodeId}`),
     stateMachines: () => [new Counter()],
     ...credentialsOf(nodeId),
@@ -45,7 +45,7 @@ const write = (node: Node) => node.propose(0, text('+'), COUNTER, CALL);
 const peerOf = (node: Node, nodeId: number) => node.status().peers.find((peer) => peer.nodeId === nodeId);
 
 /** Returns the nodes 1 and 2. */
-const foundAndStopThree = async (): Promise<Node[]> => {
+const bootstrapAndStopThree = async (): Promise<Node[]> => {
   const [one, two, three] = await Promise.all([1, 2, 3].map((nodeId) => boot(nodeId)));
   await write(three);
   await three.close();
@@ -54,7 +54,7 @@ const foundAndStopThree = async (): Promise<Node[]> => {
 
 /** Returns node 4, which is the only one that still runs. */
 const replaceTwoByFour = async (): Promise<Node> => {
-  const [one, two] = await foundAndStopThree();
+  const [one, two] = await bootstrapAndStopThree();
   const four = await boot(4);
   const { version } = await one.changeMember(0, 2, at(4), CALL);
   await four.waitFor({ groupIdx: 0, executedUpTo: version });
@@ -79,7 +79,7 @@ test.each(['a secret', 'certificates'])(
   'with %s, it serves together with the nodes by which three have grown to five',
   async (name) => {
     credentialsOf = credentials[name];
-    const [one, two] = await foundAndStopThree();
+    const [one, two] = await bootstrapAndStopThree();
     const added = await Promise.all([4, 5].map((nodeId) => boot(nodeId)));
     for (const { nodeId } of added) await one.addMember(0, nodeId, at(nodeId).address, CALL);
     await Promise.all([one.close(), two.close()]);
@@ -122,14 +122,14 @@ test(
 test(
   'a node of another cluster with the same name and secret is refused, although the options name it',
   async () => {
-    await Promise.all((await foundAndStopThree()).map((node) => node.close()));
+    await Promise.all((await bootstrapAndStopThree()).map((node) => node.close()));
     const nodes = [at(3), at(4)];
     const [former, foreign] = await Promise.all(
       [3, 4].map((nodeId) => boot(nodeId, { nodes, dataDir: join(directory, `foreign-${nodeId}`) })),
     );
     await write(foreign);
     await former.close();
-    const three = await boot(3, { nodes: [...founders(), at(4)] });
+    const three = await boot(3, { nodes: [...initialVoters(), at(4)] });
     await until('node 3 has dialled node 4', () => peerOf(three, 4)?.state === 'refused');
     expect(peerOf(three, 4)?.reason).toMatch(/^node 4 is not among the peers of node 3\./);
   },
@@ -139,7 +139,7 @@ test(
 test(
   'a node that was removed while it was down is told so',
   async () => {
-    const [one, two] = await foundAndStopThree();
+    const [one, two] = await bootstrapAndStopThree();
     await one.removeMember(0, 3, CALL);
     await write(two);
     await Promise.all([one.close(), two.close()]);

@@ -26,12 +26,12 @@ let running: Map<number, { readonly node: Node; readonly machine: Counter }>;
 const addressOf = (nodeId: number): string => addresses.get(nodeId) ?? '';
 
 const boot = async (nodeId: number, folder = `${nodeId}`): Promise<Node> => {
-  const founders: NodeAddress[] = [1, 2, 3].map((id) => ({ nodeId: id, address: addressOf(id) }));
+  const initialVoters: NodeAddress[] = [1, 2, 3].map((id) => ({ nodeId: id, address: addressOf(id) }));
   const self: NodeAddress = { nodeId, address: addressOf(nodeId), role: 'learner' };
   const machine = new Counter();
   const node = await Node.run({
     nodeId,
-    nodes: nodeId <= 3 ? founders : [...founders, self],
+    nodes: nodeId <= 3 ? initialVoters : [...initialVoters, self],
     dataDir: join(directory, folder),
     synchronous: 'off',
     stateMachines: () => [machine],

@@ -98,7 +98,7 @@ test(
 );
 
 test(
-  'disks that replace lost ones do not found the group again',
+  'disks that replace lost ones do not bootstrap the group again',
   async () => {
     for (const { nodeId } of nodes.addresses) await boot(nodeId);
     await nodeOf('1').propose(0, text('a'), COUNTER);
@@ -107,9 +107,9 @@ test(
       cpSync(join(nodes.directory, id), join(nodes.directory, `copy${id}`), { recursive: true });
     for (const { nodeId } of nodes.addresses) await boot(nodeId, `copy${nodeId}`);
     const [one] = nodes.running.values();
-    // The reason must not be that the group is not founded. An operator who reads that might empty the folders, and
+    // The reason must not be that the group is not bootstrapped. An operator who reads that might empty the folders, and
     // lose what was set aside.
-    const reason = expect.stringContaining('this node has no data of the group and may not found it');
+    const reason = expect.stringContaining('this node has no data of the group and may not bootstrap it');
     await expect(one?.propose(0, text('b'), COUNTER, { timeoutMs: 3_000 })).rejects.toMatchObject({
       code: 'NO_QUORUM',
       message: reason,

@@ -16,7 +16,7 @@ import {
 import {
   checkAbandoned,
   DESTINATION,
-  findRemains,
+  findBackupSets,
   openArchiveStore,
   openSeries,
   timeText,
@@ -24,7 +24,7 @@ import {
   type GivenDestination,
   type LostCluster,
   type NodeOptions,
-  type Remains,
+  type BackupSet,
 } from '@gaios/operations/internal';
 import { GaiosError, printable, type Clock } from '@gaios/sm-base';
 import { restorePorts } from '../examine-checkpoint.ts';
@@ -119,22 +119,22 @@ const bootstrapBackups = (
   const clock = options.ports?.clock ?? systemClock;
   // A busy cluster writes at least one piece of its log in this time.
   const quietMs = Math.min(2 * logEveryMs, QUIET_MAX_MS);
-  let found = { remains: [] as Remains[], atMs: 0 };
+  let found = { backupSets: [] as BackupSet[], atMs: 0 };
   return {
     find: async () => {
-      found = { remains: await findRemains(cluster), atMs: clock.monotonicMs() };
-      return found.remains.length > 0;
+      found = { backupSets: await findBackupSets(cluster), atMs: clock.monotonicMs() };
+      return found.backupSets.length > 0;
     },
     restore: async (self) => {
       if (folder.fill === undefined)
         throw new GaiosError('INVALID_OPTIONS', '`backups.restore` needs a data folder');
       while (clock.monotonicMs() < found.atMs + quietMs && !signal.aborted) await sleep(clock, QUIET_POLL_MS);
       signal.throwIfAborted();
-      await checkAbandoned(cluster, found.remains);
-      const { restoreForFounding } = await import('@gaios/operations/restore/internal');
+      await checkAbandoned(cluster, found.backupSets);
+      const { restoreForBootstrap } = await import('@gaios/operations/restore/internal');
       await folder.fill(async (workplace) => {
-        const founding = { cluster, self, options, release, workplace, signal, warn, ports: restorePorts };
-        const { folder: built, from, upToMs } = await restoreForFounding(founding);
+        const bootstrap = { cluster, self, options, release, workplace, signal, warn, ports: restorePorts };
+        const { folder: built, from, upToMs } = await restoreForBootstrap(bootstrap);
         warn(
           `all nodes were lost, so this node has restored ${from} up to ${timeText(upToMs)}. Later writes are lost`,
         );

@@ -3,7 +3,7 @@
  * to reach, so it may be repeated.
  */
 
-import { isUnfounded } from '@gaios/config-sm/internal';
+import { awaitsBootstrap } from '@gaios/config-sm/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { NODE_ID_MAX, type TargetMember } from '@gaios/engine/internal';
 import type { NodeEvents } from '../api/node-types.ts';
@@ -25,8 +25,8 @@ export const placementRoutes = {
     const live = entries.map(({ groupIdx }) => groupIdx);
     // For each live group, its members according to the directory.
     const listed = entries.map(({ members }) => members.map((member) => member.nodeId));
-    // The live groups that have not reported their founding to the directory.
-    const unfounded = entries.filter(isUnfounded).map(({ groupIdx }) => groupIdx);
+    // The live groups that have not reported their bootstrap to the directory.
+    const unfounded = entries.filter(awaitsBootstrap).map(({ groupIdx }) => groupIdx);
     // This node's `masterPriority` in each live group.
     const priorities = live.map((groupIdx) => placement.priorityOf(nodeId, groupIdx));
     const { kinds } = placement;
@@ -34,10 +34,10 @@ export const placementRoutes = {
   }),
 
   /**
-   * Founds the directory of groups. Without one, every node runs every initial group, whether it is a member or not.
+   * Bootstraps the directory of groups. Without one, every node runs every initial group, whether it is a member or not.
    */
-  '/placement/directory': post('a request to found the directory', ['timeoutMs'], async (call) => {
-    await call.placement.foundDirectory(optionsOf(call));
+  '/placement/directory': post('a request to bootstrap the directory', ['timeoutMs'], async (call) => {
+    await call.placement.bootstrapDirectory(optionsOf(call));
     return {};
   }),
 

@@ -11,7 +11,7 @@ export interface ClusterRecord {
   readonly sequence: number;
   readonly gid: number;
   readonly nameHash: string;
-  /** The cluster was founded from backups, which had the writes up to this time. */
+  /** The cluster was bootstrapped from backups, which had the writes up to this time. */
   readonly restoredUpToMs?: number | undefined;
 }
 

@@ -111,7 +111,7 @@ const survey = async (
     groups: directory
       .show()
       .filter(({ state }) => state !== 'destroyed')
-      .map(({ groupIdx, life }) => ({ groupIdx, life, isFounded: !directory.isUnfounded(groupIdx) })),
+      .map(({ groupIdx, life }) => ({ groupIdx, life, isFounded: !directory.awaitsBootstrap(groupIdx) })),
     skips: services.skips.records,
   };
 };

@@ -1,7 +1,7 @@
 /**
  * Makes a backup: copies the checkpoints of a cut, compares each file with its hash, examines it, and lists the groups.
  *
- * The manifests follow all files, and that of group 0 ends the backup. So no release takes the remains of an interrupted
+ * The manifests follow all files, and that of group 0 ends the backup. So no release takes the leftovers of an interrupted
  * backup for a whole one, and a checkpoint that was copied in vain has no manifest.
  */
 

@@ -10,7 +10,7 @@
  */
 
 import { isCheckpointId } from '@gaios/checkpoint';
-import { isUnfounded } from '@gaios/config-sm/internal';
+import { awaitsBootstrap } from '@gaios/config-sm/internal';
 import { GaiosError, type Clock } from '@gaios/sm-base';
 import { type CheckpointInfo, sleep, systemClock } from '@gaios/engine/internal';
 import type { DestroyedGroup } from './contents.ts';
@@ -275,7 +275,7 @@ export class Cut {
   /** Whether a group has failed because it is coming or going. */
   async #isInFlux(group: Candidates): Promise<boolean> {
     const entry = group.groupIdx === 0 ? undefined : (await this.#entries()).get(group.groupIdx);
-    return entry !== undefined && (isUnfounded(entry) || isOver(group, entry));
+    return entry !== undefined && (awaitsBootstrap(entry) || isOver(group, entry));
   }
 
   async #entries(): Promise<ReadonlyMap<number, Entry>> {

@@ -2,7 +2,7 @@
 
 import type { Manifest } from '@gaios/checkpoint';
 import { decodeDirectory, type DirectoryState } from '@gaios/config-sm';
-import { isUnfounded } from '@gaios/config-sm/internal';
+import { awaitsBootstrap } from '@gaios/config-sm/internal';
 import { decodeConcluded, type ConcludedConfiguration } from '@gaios/core';
 import { decodeFrameworkState, type FrameworkState } from '@gaios/proto';
 import { DIRECTORY_SM_ID, GaiosError } from '@gaios/sm-base';
@@ -44,14 +44,14 @@ export const directoryOf = ({ state }: OldGroup): DirectoryState['entries'] => {
   return directory === undefined ? new Map() : decodeDirectory(directory.state).entries;
 };
 
-/** The groups that exist according to group 0, except those that are not founded, which have nothing to back up. */
+/** The groups that exist according to group 0, except those that are not bootstrapped, which have nothing to back up. */
 export const groupsNamedBy = (zero: OldGroup): number[] => {
   const entries = directoryOf(zero);
   const initial = Array.from({ length: zero.concluded.configuration.initialGroups ?? 1 }).keys();
   return [...new Set([...initial, ...entries.keys()])]
     .filter((groupIdx) => {
       const entry = entries.get(groupIdx);
-      return entry === undefined || (entry.state !== 'destroyed' && !isUnfounded(entry));
+      return entry === undefined || (entry.state !== 'destroyed' && !awaitsBootstrap(entry));
     })
     .toSorted((a, b) => a - b);
 };

@@ -32,7 +32,7 @@ export const summarizeBackups = (
   const restored =
     upToMs === undefined
       ? ''
-      : `This cluster was founded from backups, which ended at ${formatDate(upToMs)}. `;
+      : `This cluster was bootstrapped from backups, which ended at ${formatDate(upToMs)}. `;
   if (last === undefined)
     return { text: `${restored}No complete backup is known at ${printable(to)}`, isOverdue: true };
   const isOverdue = last.ageMs > OVERDUE_INTERVALS * everyMs;

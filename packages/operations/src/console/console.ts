@@ -222,7 +222,7 @@ export class NodeConsole {
     if (speaker === undefined) return { nodeId, role, state: 'down', progress: undefined };
     const standing = this.#survey.of(group);
     const progress = standing?.progress.get(nodeId);
-    // Until a group is founded, no disk is bound.
+    // Until a group is bootstrapped, no disk is bound.
     if (storageId !== speaker.storageId && group.view.configuration.version > 0)
       return { nodeId, role, state: 'rebuilding', progress };
     return { nodeId, role, state: standing?.silent.includes(nodeId) ? 'silent' : 'up', progress };

@@ -46,8 +46,8 @@ export const summarizeReleases = (nodes: readonly ReleasesOfNode[]): ReleaseSumm
   return { history: newest.history.map(rowOf).toReversed(), remarks };
 };
 
-/** Whether a group is founded. No release waits for a group that is not, and no switch is under way there. */
-const isFounded = ({ membershipVersion }: ReleasesOfNode['groups'][number]): boolean =>
+/** Whether a group is bootstrapped. No release waits for a group that is not, and no switch is under way there. */
+const isBootstrapped = ({ membershipVersion }: ReleasesOfNode['groups'][number]): boolean =>
   membershipVersion !== 0;
 
 type Placed = NonNullable<GroupStatus['machines']>[number] & { readonly groupIdx: number };
@@ -56,7 +56,7 @@ type Placed = NonNullable<GroupStatus['machines']>[number] & { readonly groupIdx
 const machinesOf = (nodes: readonly ReleasesOfNode[]): Placed[] => {
   const all = nodes.flatMap(({ groups }) =>
     groups
-      .filter(isFounded)
+      .filter(isBootstrapped)
       .flatMap(({ groupIdx, machines = [] }) => machines.map((each) => ({ ...each, groupIdx }))),
   );
   const knows = ({ pendingSwitch }: Placed): number =>
@@ -78,7 +78,7 @@ const waitingReleases = (
   target: ReleaseTarget | undefined,
 ): ReleaseRemark[] => {
   const withReleases = nodes.flatMap(({ nodeId, releases }) => (releases ? [{ nodeId, ...releases }] : []));
-  const groups = nodes.flatMap((node) => node.groups.filter(isFounded));
+  const groups = nodes.flatMap((node) => node.groups.filter(isBootstrapped));
   const voters = distinct(
     groups.flatMap(({ members = [] }) =>
       members.flatMap(({ nodeId, role }) => (role === 'voter' ? nodeId : [])),

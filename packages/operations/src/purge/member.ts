@@ -55,7 +55,7 @@ export class PurgeMember {
   async #survey(): Promise<Survey> {
     const { groups, directory, node } = this.#runtime;
     const hasData = ({ groupIdx }: { readonly groupIdx: number }): boolean =>
-      !directory.isUnfounded(groupIdx);
+      !directory.awaitsBootstrap(groupIdx);
     // A replica that has left its group is not purged, but deleted.
     const own = groups.all.filter(
       (group) => hasData(group) && !group.membership.awaitsAddition && !hasLeft(group),
@@ -183,7 +183,7 @@ export class PurgeMember {
       try {
         await this.#repeating(left, () => this.#checkStored(starts));
         // Otherwise they may be the last copy of their group.
-        if (hasNoProblems) await this.#repeating(left, () => this.#dropRemains());
+        if (hasNoProblems) await this.#repeating(left, () => this.#dropLeftovers());
         await this.#purgeFolders(ageMs, hasNoProblems);
         return cut;
       } catch (error) {
@@ -207,7 +207,7 @@ export class PurgeMember {
    * behind if the node crashes when it has received it and has no log yet, and is removed from the group meanwhile.
    * The files of machines stay behind if their log was set aside, and only the machines know where those files are.
    */
-  async #dropRemains(): Promise<void> {
+  async #dropLeftovers(): Promise<void> {
     const { checkpoints, directory, groups, ports } = this.#runtime;
     const left: number[] = [];
     for (const { groupIdx } of directory.show()) {
@@ -215,7 +215,7 @@ export class PurgeMember {
       if (running !== undefined && !hasLeft(running)) continue;
       const mayHaveState = ports.storage.replaced !== undefined && !this.#cleared.has(groupIdx);
       if (running !== undefined || mayHaveState || (await checkpoints.hasFiles(groupIdx))) {
-        directory.reconciler.dropRemains(groupIdx);
+        directory.reconciler.dropLeftovers(groupIdx);
         this.#cleared.add(groupIdx);
       } else if (!directory.reconciler.hasData(groupIdx, Infinity)) continue;
       left.push(groupIdx);
@@ -227,7 +227,7 @@ export class PurgeMember {
   async #purgeFolders(ageMs: number, hasNoProblems: boolean): Promise<void> {
     const { groups, directory } = this.#runtime;
     const unbound = groups.all.flatMap(({ groupIdx, view }) =>
-      view.bound || directory.isUnfounded(groupIdx) ? [] : groupIdx,
+      view.bound || directory.awaitsBootstrap(groupIdx) ? [] : groupIdx,
     );
     // Until the new disk has taken the place of the old one, the old one may be needed to recover the cluster.
     // A new disk does not even know of a group whose other members are gone, but the purge has a problem there.

@@ -54,9 +54,9 @@ const DIVERGED = "DIVERGED: its history differs from the other nodes' history";
  * @throws GaiosError REPAIR_FOLDERS
  */
 export const checkOneCluster = (witnesses: readonly Witness[]): void => {
-  const founded = witnesses.filter(({ sight }) => gidOf(sight) !== 0);
-  for (const [index, a] of founded.entries()) {
-    const b = founded.slice(0, index).find((each) => !isOfOneLine(each.sight, a.sight));
+  const bootstrapped = witnesses.filter(({ sight }) => gidOf(sight) !== 0);
+  for (const [index, a] of bootstrapped.entries()) {
+    const b = bootstrapped.slice(0, index).find((each) => !isOfOneLine(each.sight, a.sight));
     if (b === undefined) continue;
     const nodeIds = [b.nodeId, a.nodeId];
     const gids = [gidOf(b.sight), gidOf(a.sight)];

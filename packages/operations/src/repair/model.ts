@@ -6,7 +6,7 @@ import type { ConcludedConfiguration, Configuration, Member } from '@gaios/core'
 /** The state of one group in one data folder. */
 export interface GroupSight {
   readonly meta: GroupMeta;
-  /** Undefined if this folder does not know that the group was founded. */
+  /** Undefined if this folder does not know that the group was bootstrapped. */
   readonly concluded: ConcludedConfiguration | undefined;
   /**
    * The chained checksum at each instance where the log of some folder ends, as far as this log reaches. It covers the

@@ -113,7 +113,7 @@ export class OnlineRepair {
     const withoutCopy = directory
       .show()
       .flatMap(({ groupIdx, state }) =>
-        state !== 'live' || directory.isUnfounded(groupIdx) || hasCopy(groupIdx) ? [] : groupIdx,
+        state !== 'live' || directory.awaitsBootstrap(groupIdx) || hasCopy(groupIdx) ? [] : groupIdx,
       );
     const groups = repairedIn(plan).map(summaryOf);
     return {

@@ -132,7 +132,7 @@ const planGroup = (groupIdx: number, survivors: readonly Survivor[], isRestored:
       configurationAfter(configuration, instanceId, decodeBatch(value).proposals),
     atCertain,
   );
-  if (isInitial(current)) return untouched(whyUnfounded(survivors));
+  if (isInitial(current)) return untouched(whyNeverBootstrapped(survivors));
   const votes = votesIn(current, kept);
   if (!isRestored && isAlive(atCertain, current, kept)) {
     const isWhole = votes.size === votersOf(current).length;
@@ -165,15 +165,15 @@ const planGroup = (groupIdx: number, survivors: readonly Survivor[], isRestored:
 /**
  * A new disk that replaced an old one knows nothing until it has learned the log, so the group may be on the old disk.
  */
-const whyUnfounded = (survivors: readonly Survivor[]): string => {
+const whyNeverBootstrapped = (survivors: readonly Survivor[]): string => {
   if (survivors.some(({ setAside }) => setAside !== undefined))
     return 'these folders hold no data of this group, but some of them have a new disk in place of an old one; see above';
   const sights = survivors.flatMap(({ groups }) => [...groups.values()]);
   const why =
-    'it was never founded, as far as these folders know: if another folder is left, plan again with that one';
+    'it was never bootstrapped, as far as these folders know: if another folder is left, plan again with that one';
   return sights.some(({ meta, tail }) => meta.chosenUpTo > 0 || tail.length > 0)
     ? `${why}. Keep these folders, which hold other groups`
-    : `${why}. If not, found a new cluster in new folders, on nodes that are all alive`;
+    : `${why}. If not, bootstrap a new cluster in new folders, on nodes that are all alive`;
 };
 
 const votesIn = (configuration: Configuration, witnesses: readonly Witness[]): Set<number> => {
@@ -190,7 +190,7 @@ const votesIn = (configuration: Configuration, witnesses: readonly Witness[]): S
   );
 };
 
-/** Whether the group can continue without a repair. If its founding is not certain yet, it needs all of its voters. */
+/** Whether the group can continue without a repair. If its bootstrap is not certain yet, it needs all of its voters. */
 const isAlive = (
   atCertain: Configuration,
   current: Configuration,

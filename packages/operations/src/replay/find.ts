@@ -101,7 +101,8 @@ export const findCheckpoints = async (folder: string): Promise<Found> => {
   const found: FoundCheckpoints[] = [];
   for (const groupIdx of groups) found.push(await findGroup(root, groupIdx, listed.get(groupIdx)));
   const checkpoints = found.flatMap((each) => each.checkpoints);
-  // A stream keeps the remains of a checkpoint that could not be copied, such as that of a group that was destroyed meanwhile.
+  // A stream keeps the leftovers of a checkpoint that could not be copied, such as that of a group that was destroyed
+  // meanwhile.
   const isLacking = (groupIdx: number): boolean =>
     contents !== undefined && listed.get(groupIdx) === undefined;
   const unusable = found.flatMap((each) => each.unusable).filter(({ groupIdx }) => !isLacking(groupIdx));

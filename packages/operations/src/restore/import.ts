@@ -143,7 +143,7 @@ const checkNodes = (nodes: readonly TargetMember[]): void => {
 };
 
 const checkLacks = ({ contents }: Found, lacks: readonly ListedGroup[], partial: boolean): void => {
-  // These may be the remains of an interrupted backup, and nothing tells which groups there were.
+  // These may be the leftovers of an interrupted backup, and nothing tells which groups there were.
   if (contents === undefined && lacks[0]?.groupIdx === 0)
     throw incomplete(lacks, 'It has no list of its groups either, so it may have been cut off');
   if (lacks.length > 0 && !partial)

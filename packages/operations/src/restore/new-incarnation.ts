@@ -17,7 +17,7 @@ import {
   type DirectoryState,
   type GroupEntry,
 } from '@gaios/config-sm';
-import { isUnfounded } from '@gaios/config-sm/internal';
+import { awaitsBootstrap } from '@gaios/config-sm/internal';
 import { MasterStateMachine } from '@gaios/engine/internal';
 import { encodeFrameworkState, type FrameworkState } from '@gaios/proto';
 import type { DestroyedGroup, ListedGroup } from '../backups/contents.ts';
@@ -71,7 +71,7 @@ export const newIncarnations = (given: readonly OldGroup[], options: NewIncarnat
   });
 };
 
-/** Group 0 as it was founded. The other groups need it for their directory. */
+/** Group 0 as it was bootstrapped. The other groups need it for their directory. */
 const emptyGroup0 = (): OldGroup => {
   const empty = new Uint8Array(0);
   const at = { instanceId: 1, checksum: 0, configuration: empty };
@@ -138,7 +138,7 @@ const newDirectory = (
   const wereCreated =
     [...concluded.values()].some(({ configuration }) => (configuration.life ?? 0) > 0) ||
     lacking.some((groupIdx) => (kinds.get(groupIdx) ?? '') !== '');
-  // Without a directory, the nodes found the lacking groups from their options.
+  // Without a directory, the nodes bootstrap the lacking groups from their options.
   if (entries.size === 0 && !wereCreated && !lacking.includes(0) && destroyed.length === 0)
     return encoded(entries);
   const renewed = new Map(entries);
@@ -151,14 +151,16 @@ const newDirectory = (
     renewed.set(groupIdx, moved(entry, configuration));
   }
   // A new incarnation, which its members found like a group that was just created.
-  const unfounded = [...renewed.values()].filter((entry) => entry.state === 'live' && isUnfounded(entry));
+  const notBootstrapped = [...renewed.values()].filter(
+    (entry) => entry.state === 'live' && awaitsBootstrap(entry),
+  );
   for (const groupIdx of [
     ...lacking.filter((each) => each !== 0),
-    ...unfounded.map((entry) => entry.groupIdx),
+    ...notBootstrapped.map((entry) => entry.groupIdx),
   ]) {
     const { life = 0, kind = kinds.get(groupIdx) ?? '' } = entries.get(groupIdx) ?? {};
-    const founders = { gid: drawGid(), version: 0, members: toTarget(members) };
-    renewed.set(groupIdx, { groupIdx, life: life + 1, state: 'live', kind, ...founders });
+    const initial = { gid: drawGid(), version: 0, members: toTarget(members) };
+    renewed.set(groupIdx, { groupIdx, life: life + 1, state: 'live', kind, ...initial });
   }
   return encoded(new Map([...renewed].toSorted(([a], [b]) => a - b)));
 };

@@ -211,7 +211,7 @@ class Replays {
   async #execute(folder: LogFolder, log: GroupLog, point: number | undefined): Promise<FoundCheckpoint> {
     const { groupIdx, meta } = log;
     const to = await endOf(log, point, this.#options.warn);
-    if (to === 0) throw new GaiosError('CHECKPOINT_INCOMPLETE', 'it was founded after that point');
+    if (to === 0) throw new GaiosError('CHECKPOINT_INCOMPLETE', 'it was bootstrapped after that point');
     const warn = (text: string): void => this.#options.warn(`group ${groupIdx}: ${printable(text)}`);
     const root = folder.scratch();
     const progress: ReplayOptions['progress'] = (total) =>

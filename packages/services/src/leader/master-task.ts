@@ -32,8 +32,8 @@ export class MasterTaskRunner {
     this.#mastership = new Mastership(group, shared, () => this.review());
   }
 
-  /** The incarnation of the group. Undefined until the replica is founded, because its options may name the wrong one. */
-  get foundedLife(): number | undefined {
+  /** The incarnation of the group. Undefined until the replica is bootstrapped, because its options may name the wrong one. */
+  get bootstrappedLife(): number | undefined {
     return this.#group.gid === 0 ? undefined : this.#group.bootstrap.life;
   }
 

@@ -9,7 +9,7 @@ import { MasterTaskRunner, type RegisteredTask } from './master-task.ts';
 interface TaskOfGroup extends RegisteredTask {
   /**
    * The incarnation of the group, since the next group with its index may belong to another tenant. If the directory did
-   * not list the group, as on a new node, it is the first founded one that runs here, and undefined until that ends.
+   * not list the group, as on a new node, it is the first bootstrapped one that runs here, and undefined until that ends.
    */
   life: number | undefined;
 }
@@ -86,7 +86,7 @@ export class MasterTasks {
   ended(groupIdx: number): void {
     const runners = this.#runners.get(groupIdx);
     this.#runners.delete(groupIdx);
-    for (const each of this.#ofGroup.get(groupIdx) ?? []) each.life ??= runners?.get(each)?.foundedLife;
+    for (const each of this.#ofGroup.get(groupIdx) ?? []) each.life ??= runners?.get(each)?.bootstrappedLife;
     for (const runner of runners?.values() ?? []) runner.stop();
   }
 

@@ -38,7 +38,7 @@ export class Locator {
     const group = groups.at(groupIdx);
     if (group === undefined) return false;
     if (group.view.bound) return !isOutdatedLearner(group);
-    // Calls wait at a founder until the group is founded.
+    // Calls wait at an initial voter until the group is bootstrapped.
     const own = group.bootstrap.members.find((member) => member.nodeId === nodeId);
     return group.gid === 0 && own?.role === 'voter';
   }

@@ -9,16 +9,16 @@ const start = fleets();
 const [ONE, TEN] = [release(counter(1)), release(counter(10))];
 
 /** Node 3 is in group 7 and no other. */
-const withGroup = async (isFounded, first = ONE) => {
+const withGroup = async (isBootstrapped, first = ONE) => {
   const fleet = await start({ voters: 2, learners: 1, machines: first });
   const { cluster } = fleet;
   await fleet.call('add', 1);
-  if (!isFounded) cluster.crash(3);
+  if (!isBootstrapped) cluster.crash(3);
   const created = cluster
     .node(1)
     .createGroup({ groupIdx: 7, members: [2, 3], kind: '' }, { timeoutMs: 3_000 });
   await cluster.complete(created.catch(() => {}));
-  if (isFounded) {
+  if (isBootstrapped) {
     await fleet.call('add', 1, { groupIdx: 7 });
     cluster.crash(3);
   }
@@ -30,7 +30,7 @@ const withGroup = async (isFounded, first = ONE) => {
   return fleet;
 };
 
-test('a group that is not founded holds up no release, and begins with the newest', async () => {
+test('a group that is not bootstrapped holds up no release, and begins with the newest', async () => {
   const fleet = await withGroup(false);
   await fleet.cluster.until('the release is in force', () => fleet.machine(1, 0)?.version === 2);
   await fleet.cluster.complete(fleet.cluster.boot(3, { machines: TEN }));

@@ -178,8 +178,9 @@ describe('a deployment', () => {
 describe('a new cluster', () => {
   test('begins while a voter is down', async () => {
     const fleet = await start({ groupCount: 2, machines: ONE });
-    const isFounded = (node: Node): boolean => node.status().groups.every(({ state }) => state === 'running');
-    await fleet.cluster.until('the groups are founded', () => fleet.cluster.nodes.every(isFounded));
+    const isBootstrapped = (node: Node): boolean =>
+      node.status().groups.every(({ state }) => state === 'running');
+    await fleet.cluster.until('the groups are bootstrapped', () => fleet.cluster.nodes.every(isBootstrapped));
     fleet.cluster.crash(3);
     expect(fleet.cluster.node(1).status().releases?.target).toBeUndefined();
     expect(await fleet.call('add', 1, { groupIdx: 1 })).toBe(1);

@@ -53,7 +53,7 @@ export class Segments {
     return this.#synced.file;
   }
 
-  /** May overwrite the remains of a buffer that was never finished. After `begin`, it opens no file. */
+  /** May overwrite the leftovers of a buffer that was never finished. After `begin`, it opens no file. */
   write(segment: number, position: number, piece: Piece): void {
     writeFully(this.begin(segment).onTheSpot, piece, position, this.#fileBytesMax);
   }

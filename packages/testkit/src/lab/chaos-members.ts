@@ -90,8 +90,8 @@ export const isHealthy = (lab: Lab, lost = 0): boolean =>
     );
 
 /**
- * A disk may be lost only while another founder remembers the founding of the group and enough other disks remain. If
- * all founders forgot the founding, they might found a second group.
+ * A disk may be lost only while another initial voter remembers the bootstrap of the group and enough other disks
+ * remain. If all initial voters forgot the bootstrap, they might bootstrap a second group.
  */
 export const canLoseDisk = (lab: Lab, node: LabNode): boolean =>
   lab.founders.some(

@@ -37,7 +37,7 @@ import { checkNothingFollows, LabViolation, LabWatch, textOf, type LabDisk } fro
 export { labTuning, type Executed, type LabNode, type LabOptions, type Letter } from './types.ts';
 
 /** Any group id will do. */
-const FOUNDED_GID = 7;
+const BOOTSTRAP_GID = 7;
 
 const bytesOf = (value: string): Uint8Array => new TextEncoder().encode(value);
 /** The storage id of a node's disk. `life` counts the disks that the node has had. */
@@ -82,8 +82,8 @@ export class Lab {
     this.#lease = options.lease;
     this.#core = options.core ?? core;
     this.watch = new LabWatch(options.core === undefined);
-    const founding = options.founded === true ? this.#founding() : undefined;
-    for (const nodeId of [...voters, ...learners, ...spares]) this.#create(nodeId, founding);
+    const bootstrap = options.founded === true ? this.#bootstrap() : undefined;
+    for (const nodeId of [...voters, ...learners, ...spares]) this.#create(nodeId, bootstrap);
   }
 
   node(nodeId: number): LabNode {
@@ -300,13 +300,13 @@ export class Lab {
     return seq;
   }
 
-  #create(nodeId: number, founding: LabDisk | undefined): void {
+  #create(nodeId: number, bootstrap: LabDisk | undefined): void {
     const node = {
       nodeId,
       storageId: storageIdOf(nodeId, 1),
-      boot: founding === undefined ? 1 : 0,
-      disk: { meta: founding?.meta, records: new Map(founding?.records) },
-      up: founding === undefined,
+      boot: bootstrap === undefined ? 1 : 0,
+      disk: { meta: bootstrap?.meta, records: new Map(bootstrap?.records) },
+      up: bootstrap === undefined,
       checkpoints: [],
       skipped: new Set(),
       asked: new Map(),
@@ -318,14 +318,14 @@ export class Lab {
   }
 
   /** Instance 1 as the voter with the lowest id would have proposed it, with every disk bound. */
-  #founding(): LabDisk {
-    const founder = Math.min(...this.founders);
-    const ballot = makeBallot(1, founder);
-    const storageId = storageIdOf(founder, 1);
-    const gid = FOUNDED_GID;
+  #bootstrap(): LabDisk {
+    const proposer = Math.min(...this.founders);
+    const ballot = makeBallot(1, proposer);
+    const storageId = storageIdOf(proposer, 1);
+    const gid = BOOTSTRAP_GID;
     const members = this.#members.map((each) => ({ ...each, storageId: storageIdOf(each.nodeId, 1) }));
     const payload = encodeChange({ gid, fromVersion: 0, members });
-    const proposal = { nodeId: founder, storageId, boot: 1, seq: 0, floor: 0, smId: SYSTEM_SM_ID, payload };
+    const proposal = { nodeId: proposer, storageId, boot: 1, seq: 0, floor: 0, smId: SYSTEM_SM_ID, payload };
     const value = encodeBatch({ timeMs: 0, proposals: [proposal] });
     this.watch.history.set(1, textOf(value));
     const meta = {

@@ -112,7 +112,7 @@ export interface LabOptions {
   readonly tuning?: Partial<ReplicaTuning>;
   /** Writes are durable at once. Default true. */
   readonly autoSync?: boolean;
-  /** Every disk already holds the founding instance, and every process is down. */
+  /** Every disk already holds the bootstrap instance, and every process is down. */
   readonly founded?: boolean;
   /** The core to run. Default: the real one. A test may pass one in which rules are broken. */
   readonly core?: Pick<typeof core, 'Replica'>;

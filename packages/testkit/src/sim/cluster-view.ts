@@ -86,7 +86,7 @@ export const waitsForOperator = (own: Standing, around: readonly Standing[]): bo
 const groupOf = (world: World, statuses: Statuses, groupIdx: number): GroupSeen => {
   const { nodes, watcher } = world;
   const log = watcher.logs[groupIdx];
-  // Founding takes all initial voters. Later, a group can continue if anybody present knows that instance 1 is chosen.
+  // Bootstrapping takes all initial voters. Later, a group can continue if anybody present knows that instance 1 is chosen.
   const isFounded = (around: readonly SimNode[]): boolean =>
     around.some(({ nodeId }) => log?.isFounded([nodeId]) ?? false);
   const isMember = ({ nodeId }: SimNode): boolean => world.roster.isMember(nodeId, groupIdx);

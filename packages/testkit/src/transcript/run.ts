@@ -72,8 +72,8 @@ export class Actors {
 }
 
 /**
- * Sets up the lab of a transcript. With `leader=1`, the group is founded and gets a leader, and only the result is
- * printed. founding.txt shows every step.
+ * Sets up the lab of a transcript. With `leader=1`, the group is bootstrapped and gets a leader, and only the result is
+ * printed. bootstrap.txt shows every step.
  */
 const open = (line: CommandLine, core: LabOptions['core']): Stage => {
   const { lab: shape, leader } = shapeOf(line);

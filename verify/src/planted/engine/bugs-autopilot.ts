@@ -77,10 +77,10 @@ export const autopilotBugs = {
     find: 'assign(facts.nodes, ',
     replace: 'assign(facts.nodes.map(({ nodeId }) => ({ nodeId })), ',
   }),
-  'founding-beside-silence': by(
+  'bootstrap-beside-silence': by(
     'new nodes alone',
     { tuning: { ...TUNING, silentAfterMs: 2_000 } },
-    'empty nodes found a cluster beside a silent address',
+    'empty nodes bootstrap a cluster beside a silent address',
     {
       file: engine('discovery/choice'),
       find: 'if (silent !== undefined)',

@@ -45,15 +45,15 @@ export const identityBugs = {
     'if (address === undefined) return false;',
     'if (address === undefined) return false;\n    if (nodeId > 0) return true;',
   ),
-  'second-founding': by(
-    'wiped founders',
-    'empty nodes found a cluster, although a member of theirs has dialled them',
+  'second-bootstrap': by(
+    'wiped initial voters',
+    'empty nodes bootstrap a cluster, although a member of theirs has dialled them',
     engine('group/group'),
-    'if (gid === 0 && ASKS_FOR_VOTE.has(message.kind) && this.#isFoundedElsewhere) return;',
+    'if (gid === 0 && ASKS_FOR_VOTE.has(message.kind) && this.#isBootstrappedElsewhere) return;',
     '',
   ),
   'existing-cluster-forgotten': by(
-    'wiped founders',
+    'wiped initial voters',
     'an empty node forgets at a restart that its cluster exists',
     engine('identity/cluster-identity'),
     'this.#keeper.change({ claimedBy: by });\n    this.#keeper.write();',

@@ -23,12 +23,12 @@ const order = (given: Partial<OrderPlan>): ByOrder => ({
 
 /** The node keeps the commands of a connection that it has lost, and hears of no cancellation. */
 const cutOff = order({
-  habits: [{ ...LEAVING, leavesAfterMs: 400 }],
+  patterns: [{ ...LEAVING, leavesAfterMs: 400 }],
   faults: ['broken connection'],
   thinkMs: 0,
   smIds: [ON_BYTES],
 });
-const twoLedgers = { habits: [PATIENT], smIds: [FIRST_LEDGER, SECOND_LEDGER] };
+const twoLedgers = { patterns: [PATIENT], smIds: [FIRST_LEDGER, SECOND_LEDGER] };
 
 export const orderBugs = {
   'view-passes-doubt': bug(
@@ -70,13 +70,13 @@ export const orderBugs = {
   'cancellation-ignored': bug(
     'order',
     "a node keeps a client's cancelled command in the line",
-    order({ habits: [LEAVING], smIds: [ON_BYTES] }),
+    order({ patterns: [LEAVING], smIds: [ON_BYTES] }),
     { file: services('clients/connection'), find: 'this.#cancellable.get(id)?.abort();', replace: ';' },
   ),
   'cancelled-batch-stays': bug(
     'order',
     'a cancelled command stays in the line if it may share an entry',
-    order({ habits: [LEAVING], smIds: [FIRST_LEDGER] }),
+    order({ patterns: [LEAVING], smIds: [FIRST_LEDGER] }),
     {
       file: services('machines/commands/batches'),
       find: 'signals && AbortSignal.any(signals)',
@@ -86,7 +86,7 @@ export const orderBugs = {
   'cancellation-not-forwarded': bug(
     'order',
     'a node does not pass a cancellation on to the node that has the command',
-    order({ callers: ['forwarded client'], habits: [LEAVING], smIds: [ON_BYTES] }),
+    order({ callers: ['forwarded client'], patterns: [LEAVING], smIds: [ON_BYTES] }),
     {
       file: services('machines/router'),
       find: 'mayCancel: signal !== undefined',

@@ -18,7 +18,7 @@ export const overloadBugs = {
   'long-log': bug(
     'locks',
     'the log takes every call, so the renewals of a live holder wait behind all of them',
-    { by: 'trouble', cause: 'overload', given: { load: 3, habits: [{}], nodes: 1, clients: 0 } },
+    { by: 'trouble', cause: 'overload', given: { load: 3, patterns: [{}], nodes: 1, clients: 0 } },
     {
       file: engine('requests/proposals'),
       find: '!isBlocked && window.takes(',

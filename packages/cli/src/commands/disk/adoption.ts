@@ -51,7 +51,7 @@ const choose = (candidates: readonly Candidate[]): Candidate => {
   return voter ?? candidates.reduceRight((older, newer) => (isAhead(newer, older) ? newer : older));
 };
 
-/** For each group that is founded, the configuration on the disk that has learned most. */
+/** For each group that is bootstrapped, the configuration on the disk that has learned most. */
 const latestConfigurations = (candidates: readonly Candidate[]): Configuration[] => {
   const groups = candidates
     .flatMap((each) => each.groups)

@@ -2,7 +2,7 @@
 
 import type { NodeStatus } from 'gaios';
 import { answersOf, askAll } from '../../admin/ask.ts';
-import { unfoundedGroups } from '../../admin/cluster.ts';
+import { groupsAwaitingBootstrap } from '../../admin/cluster.ts';
 import { clientsOf, finishAdmin, type AdminFlags } from '../../admin/options.ts';
 import { jsonLine, type Register } from '../../command.ts';
 import { CliError } from '../../failure.ts';
@@ -41,9 +41,9 @@ export const registerDiskCheck: Register = (parent, io) => {
         io.out(
           `Only node ${asked} answered. If there are more nodes, start them, and name them with --admin.\n`,
         );
-        for (const groupIdx of unfoundedGroups(witnesses).filter((each) => groups.includes(each)))
+        for (const groupIdx of groupsAwaitingBootstrap(witnesses).filter((each) => groups.includes(each)))
           io.out(
-            `Group ${groupIdx} is not founded. If you do not want to wait for its voters, run \`gaios group destroy ${groupIdx}\`.\n`,
+            `Group ${groupIdx} is not bootstrapped. If you do not want to wait for its voters, run \`gaios group destroy ${groupIdx}\`.\n`,
           );
       }
       if (groups.length > 0) throw new CliError('', { exit: 'told' });

@@ -76,7 +76,7 @@ const upgrade = async (wanted: string | undefined, flags: UpgradeFlags, io: CliI
   io.out(flags.json ? jsonLine({ groups: results }) : upgradedText(results, steps));
   const { cluster } = chosen;
   const leftOut = cluster.groupIdxs.filter(
-    (each) => isLeftOut(cluster, each) && !cluster.unfounded.includes(each),
+    (each) => isLeftOut(cluster, each) && !cluster.awaitingBootstrap.includes(each),
   );
   if (leftOut.length > 0 && flags.group === undefined)
     io.err(`Left out ${groupsText(leftOut)}, for lack of a quorum without the nodes in --without.\n`);

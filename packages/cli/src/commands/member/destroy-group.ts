@@ -1,4 +1,4 @@
-/** `gaios group destroy`: gives up a group, such as one that cannot be founded (docs/membership.md). */
+/** `gaios group destroy`: gives up a group, such as one that cannot be bootstrapped (docs/membership.md). */
 
 import { ableFirst, askFirst } from '../../admin/ask.ts';
 import { clientsOf, finishAdmin, type TimedFlags } from '../../admin/options.ts';
@@ -17,9 +17,12 @@ export const registerGroup: Register = (parent, io) => {
     .command('group')
     .description('give up a group')
     .command('destroy')
-    .description('destroy a group that is not founded, or with --delete-data any group but group 0')
+    .description('destroy a group that is not bootstrapped, or with --delete-data any group but group 0')
     .argument('<group>', 'index of the group', groupIdx)
-    .option('--delete-data', "also if the group is founded; its data is then deleted from all members' disks")
+    .option(
+      '--delete-data',
+      "also if the group is bootstrapped; its data is then deleted from all members' disks",
+    )
     .addOption(timeoutOption('time limit', DESTROY_MS))
     .action(async (group: number, flags: Flags) => {
       const fields = { group, deleteData: flags.deleteData, timeoutMs: flags.timeout };

@@ -30,14 +30,14 @@ export class AllGroups {
 
   /**
    * The groups that exist, as far as this node has executed group 0. Groups that are being destroyed, or are not
-   * founded, are left out.
+   * bootstrapped, are left out.
    */
   get groupIdxs(): number[] {
     const { directory } = this.#context;
     return directory
       .show()
       .flatMap(({ groupIdx, state }) =>
-        state === 'live' && !directory.isUnfounded(groupIdx) ? groupIdx : [],
+        state === 'live' && !directory.awaitsBootstrap(groupIdx) ? groupIdx : [],
       );
   }
 
@@ -49,13 +49,13 @@ export class AllGroups {
     return gone.length > 0 && gone.length * 2 >= voters.length;
   }
 
-  /** Whoever is a member, or a voter, of any group that is founded. Absent learners do not count. */
+  /** Whoever is a member, or a voter, of any group that is bootstrapped. Absent learners do not count. */
   get nodeIds(): { readonly members: readonly number[]; readonly voters: readonly number[] } {
     const { directory, groups } = this.#context;
-    const isFounded = ({ groupIdx }: { readonly groupIdx: number }): boolean =>
-      !directory.isUnfounded(groupIdx);
-    const running = groups.all.filter(isFounded);
-    const listed = directory.show().filter((entry) => entry.state === 'live' && isFounded(entry));
+    const isBootstrapped = ({ groupIdx }: { readonly groupIdx: number }): boolean =>
+      !directory.awaitsBootstrap(groupIdx);
+    const running = groups.all.filter(isBootstrapped);
+    const listed = directory.show().filter((entry) => entry.state === 'live' && isBootstrapped(entry));
     const all = [...listed, ...running].flatMap(({ members }) => members);
     const voters = [
       ...all.filter(({ role }) => role === 'voter').map(({ nodeId }) => nodeId),

@@ -108,7 +108,7 @@ export class Joins {
   }
 }
 
-/** The version that has last added the node, up to `version`. That of a founder is 1. */
+/** The version that has last added the node, up to `version`. That of an initial voter is 1. */
 const additionOf = ({ applied }: LogChecker, nodeId: number, version: number): number =>
   applied.findLast(({ before, after }) => after.version <= version && !membersOf(before).includes(nodeId))
     ?.after.version ?? 1;

@@ -85,7 +85,7 @@ export class LogChecker {
     return this.#configurations.length - 1;
   }
 
-  /** The incarnation of the group; 0 if it is not founded. */
+  /** The incarnation of the group; 0 if it is not bootstrapped. */
   get gid(): number {
     return this.#configurations[1]?.gid ?? 0;
   }

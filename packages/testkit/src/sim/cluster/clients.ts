@@ -245,7 +245,7 @@ export class Clients {
       const { ms } = consistency;
       return { consistency: bounded(ms), check: { ...check, level: 'bounded', boundMs: ms } };
     }
-    // Before a group is founded, there are no sessions of it.
+    // Before a group is bootstrapped, there are no sessions of it.
     if (gid === 0) return { consistency: 'local', check: { ...check, level: 'local' } };
     const isForeign = consistency.of === 'foreign';
     const sawUpTo =

@@ -107,7 +107,7 @@ export class Mover {
     const { groupIdx, voters, timeoutMs, interruption } = move;
     const options = { timeoutMs, signal: interruption.signal };
     this.#parts.watcher.readmissions.requested(at.disk, groupIdx);
-    await placementOf(node).foundDirectory(options);
+    await placementOf(node).bootstrapDirectory(options);
     await node.readBarrier(0, options);
     const target = node.showMembership(0).members.flatMap(({ nodeId, address }): TargetMember[] => {
       if (voters.includes(nodeId)) return [{ nodeId, address, role: 'voter' }];

@@ -1,7 +1,7 @@
 /**
  * The table of all kinds of faults, and the drawing of faults for a run. A quorum can always recover in the end: cut
  * links are restored, stopped nodes start again, and no more nodes are lost for good than a majority of the voters
- * survives. Before every group is founded on every disk, no node may be lost at all. That is decided during the run.
+ * survives. Before every group is bootstrapped on every disk, no node may be lost at all. That is decided during the run.
  */
 
 import type { SeededRandom } from '../../ports/seeded-random.ts';
@@ -73,7 +73,7 @@ export const drawFaults = (random: SeededRandom, shape: Shape, options: FaultOpt
   const lost = new Set<number>();
   const faults: Fault[] = [];
   if (total === 0) return faults;
-  // The first fault may come while the groups are still being founded.
+  // The first fault may come while the groups are still being bootstrapped.
   for (let atMs = random.between(0, 2 * everyMs); atMs < shape.simulatedMs;) {
     let draw = random.between(0, total);
     const { kind, row } = rows.find(({ row: { weight } }) => (draw -= weight) < 0) ?? rows[0]!;

@@ -7,13 +7,13 @@ type Moved = <T extends { readonly groupIdx: number; readonly gid: number }>(all
 
 /**
  * Returns the messages of a payload as if they belonged to the next group. With a single group, they name another
- * incarnation of it. Only founded groups receive such messages, because other groups have no identity to compare.
+ * incarnation of it. Only bootstrapped groups receive such messages, because other groups have no identity to compare.
  * Returns undefined if no message qualifies.
  */
 export const misroute = (
   payload: Uint8Array,
   groupCount: number,
-  isFounded: (groupIdx: number) => boolean,
+  isBootstrapped: (groupIdx: number) => boolean,
 ): Uint8Array | undefined => {
   const moved: Moved = (all) =>
     all
@@ -23,7 +23,7 @@ export const misroute = (
         groupIdx: (each.groupIdx + 1) % groupCount,
         gid: groupCount === 1 ? each.gid + 1 : each.gid,
       }))
-      .filter(({ groupIdx }) => isFounded(groupIdx));
+      .filter(({ groupIdx }) => isBootstrapped(groupIdx));
   const misrouted = movedBy(moved, decodePayload(payload));
   return misrouted === undefined ? undefined : encodePayload(misrouted);
 };

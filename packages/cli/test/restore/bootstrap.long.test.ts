@@ -43,7 +43,7 @@ let warnings: string[];
 const lists: List[] = [];
 
 beforeEach(async () => {
-  scratch = mkdtempSync(join(tmpdir(), 'gaios-founding-'));
+  scratch = mkdtempSync(join(tmpdir(), 'gaios-bootstrap-'));
   closesLater(() => rmSync(scratch, { recursive: true, force: true }));
   closesLater(closeLists);
   const port = await freePorts(3);
@@ -102,7 +102,7 @@ const damage = (backup: string) => {
   );
 };
 
-test('only the backups of its own name, or a destination that cannot be read, stop a founder', async () => {
+test('only the backups of its own name, or a destination that cannot be read, stop a bootstrap', async () => {
   await live(LOG);
   await expect(run(LOG)).rejects.toMatchObject({ code: 'BACKUPS_EXIST', facts: { to } });
   expect(await live(RESTORE, { clusterName: 'other' })).toBe(1);

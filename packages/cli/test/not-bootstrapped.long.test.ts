@@ -1,4 +1,4 @@
-/** A node is gone for good, and a group that needs it was never founded. Real nodes, in this process. */
+/** A node is gone for good, and a group that needs it was never bootstrapped. Real nodes, in this process. */
 
 import { join } from 'node:path';
 import { buildRelease } from '@gaios/releases/internal';
@@ -43,7 +43,7 @@ test('the operator can back up, replace the node and purge, and is told how to b
         stateMachines,
         synchronous: 'off',
       });
-      await until('the group is founded', () =>
+      await until('the group is bootstrapped', () =>
         after.status().groups.some(({ kind, state }) => kind === 'late' && state === 'running'),
       );
       expect((await after.read(5, MACHINE, '', CALL)).result).toEqual(['kept']);

@@ -25,7 +25,7 @@ const SHOWN_MAX = 5;
 
 type Reports = ReadonlyMap<number, GroupReport & { readonly leader: number }>;
 
-export class Pilot {
+export class Coordinator {
   readonly #context: AutopilotContext;
   readonly #roster: Roster;
   /** The steps that are left. */
@@ -46,7 +46,7 @@ export class Pilot {
     const { machine, calls } = this.#context.directory;
     if (machine.get(0) === undefined) {
       // Replicas can move only if there is a directory.
-      this.#write(() => calls.found(this.#allowance));
+      this.#write(() => calls.bootstrap(this.#allowance));
       return new Map();
     }
     const reports = this.#reports(members, nowMs);
@@ -104,7 +104,7 @@ export class Pilot {
   #facts(members: readonly Member[], joining: readonly string[], reports: Reports): Facts {
     const { node, directory, space, peers } = this.#context;
     const entries = directory.machine.entries.filter(
-      ({ groupIdx, state }) => state === 'live' && !directory.isUnfounded(groupIdx),
+      ({ groupIdx, state }) => state === 'live' && !directory.awaitsBootstrap(groupIdx),
     );
     const listed = new Set(entries.slice(1).flatMap((entry) => entry.members.map(({ nodeId }) => nodeId)));
     const nodes = members.map((member) => ({

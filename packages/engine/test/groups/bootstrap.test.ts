@@ -18,14 +18,14 @@ const start = async (groupCount: number): Promise<void> => {
 
 afterEach(() => cluster.close());
 
-test('a group that lacks a voter is founded when the voter comes, even if there is a directory by then', async () => {
+test('a group that lacks a voter is bootstrapped when the voter comes, even if there is a directory by then', async () => {
   cluster = new TestCluster({ groupCount: 2, stateMachines: () => [new Counter()] });
   const boots = [cluster.boot(1), cluster.boot(2), cluster.boot(3, { groupCount: 1 })];
   await cluster.complete(Promise.all(boots));
   await cluster.complete(create(1, 7));
   await cluster.restart(3);
-  await propose(1, 'founded');
-  expect(await logOf(1)).toEqual(['founded']);
+  await propose(1, 'bootstrapped');
+  expect(await logOf(1)).toEqual(['bootstrapped']);
 });
 
 /** Adds a member of group 0 only, whose options name no other group. */
@@ -107,7 +107,7 @@ test.each<[string, () => Promise<unknown>]>([
       await cluster.complete(cluster.boot(2, { bootstrap: false }));
     },
   ],
-  ['the founding of the directory', () => cluster.complete(create(1, 2))],
+  ['the bootstrap of the directory', () => cluster.complete(create(1, 2))],
   ['a node that has joined', join],
 ])(
   'a raised groupCount creates the groups, and every node of the rolling restart gets ready: after %s',

@@ -1,4 +1,4 @@
-/** Builds the data folder of a node that founds its cluster from backups. Nobody is there to choose, so it takes all that is usable. */
+/** Builds the data folder of a node that bootstraps its cluster from backups. Nobody is there to choose, so it takes all that is usable. */
 
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { Bucket } from '../adapters/s3.ts';
 import { isS3, s3Address } from '../api/backup-options.ts';
 import type { NodeOptions } from '../api/node-types.ts';
 import { recordCluster } from '../archive/cluster-records.ts';
-import { findRemains, refusal, type LostCluster, type Remains } from '../founding/remains.ts';
+import { findBackupSets, refusal, type LostCluster, type BackupSet } from '../bootstrap/backup-sets.ts';
 import { isWhole } from '../backups/series.ts';
 import { readTar } from '../backups/tar.ts';
 import { closable, type ReplayModule } from '../replay/module.ts';
@@ -17,7 +17,7 @@ import { importCheckpoints, nodeFolder } from './import.ts';
 import { replayToPoint } from './replays.ts';
 import type { Context, Listed } from './start.ts';
 
-export interface Founding extends Pick<Context, 'ports' | 'signal' | 'warn'> {
+export interface Bootstrap extends Pick<Context, 'ports' | 'signal' | 'warn'> {
   readonly cluster: LostCluster;
   readonly self: PeerAddress;
   readonly options: Pick<NodeOptions, 'backups' | 'stateMachines' | 'threads'>;
@@ -26,7 +26,7 @@ export interface Founding extends Pick<Context, 'ports' | 'signal' | 'warn'> {
   readonly workplace: string;
 }
 
-export interface Founded {
+export interface RestoredFolder {
   readonly folder: string;
   /** The backup, or the archive if the cluster had made none yet. */
   readonly from: string;
@@ -37,52 +37,54 @@ export interface Founded {
 /** Another backup may do better. Any other failure, such as that of the user's code or of the network, needs a person or a new start. */
 const UNUSABLE = /^CHECKPOINT_(DAMAGED|INCOMPLETE|NOT_FOUND|NOT_A_FILE|BAD_MANIFEST)$/;
 
-/** Rejects with BACKUPS_EXIST, as `findRemains` does, and with the reason of the signal. */
-export const restoreForFounding = async (founding: Founding): Promise<Founded> => {
-  const { cluster, signal, warn } = founding;
-  const all = await findRemains(cluster);
+/** Rejects with BACKUPS_EXIST, as `findBackupSets` does, and with the reason of the signal. */
+export const restoreForBootstrap = async (bootstrap: Bootstrap): Promise<RestoredFolder> => {
+  const { cluster, signal, warn } = bootstrap;
+  const all = await findBackupSets(cluster);
   let failure: unknown;
-  const refuse = (remains: Remains, cause: unknown): GaiosError =>
-    refusal(cluster, remains, `This node cannot restore them: ${reasonOf(cause)}`, { cause });
-  for (const remains of all) {
+  const refuse = (backupSet: BackupSet, cause: unknown): GaiosError =>
+    refusal(cluster, backupSet, `This node cannot restore them: ${reasonOf(cause)}`, { cause });
+  for (const backupSet of all) {
     // An earlier backup and the log lead to the same end. A young cluster may have only its log, from the beginning.
-    const starts = remains.backups.length === 0 ? [undefined] : remains.backups.filter(isWhole).toReversed();
+    const starts =
+      backupSet.backups.length === 0 ? [undefined] : backupSet.backups.filter(isWhole).toReversed();
     for (const backup of starts) {
       try {
-        return await restore(remains, backup, founding);
+        return await restore(backupSet, backup, bootstrap);
       } catch (error) {
         signal.throwIfAborted();
-        if (!(error instanceof GaiosError) || !UNUSABLE.test(error.code)) throw refuse(remains, error);
+        if (!(error instanceof GaiosError) || !UNUSABLE.test(error.code)) throw refuse(backupSet, error);
         const cause = backup ? error : new Error('there is no backup from which the log continues');
         failure ??= cause;
-        warn(`${sourceOf(remains, backup)} cannot be restored: ${cause.message}`);
+        warn(`${sourceOf(backupSet, backup)} cannot be restored: ${cause.message}`);
       }
     }
     // Only a cluster that was lost before its first backup gives way to the one from which it was restored.
-    if (remains.backups.length > 0) throw refuse(remains, failure ?? new Error('all backups are partial'));
+    if (backupSet.backups.length > 0)
+      throw refuse(backupSet, failure ?? new Error('all backups are partial'));
   }
   throw all[0]
     ? refuse(all[0], failure)
     : new GaiosError('CHECKPOINT_NOT_FOUND', `${cluster.to} is empty now`);
 };
 
-const sourceOf = ({ gid }: Remains, backup: Listed | undefined): string =>
+const sourceOf = ({ gid }: BackupSet, backup: Listed | undefined): string =>
   backup?.location ?? `log-gid${gid}`;
 
 const restore = async (
-  remains: Remains,
+  backupSet: BackupSet,
   backup: Listed | undefined,
-  founding: Founding,
-): Promise<Founded> => {
-  const { cluster, self, ports, signal, warn, workplace } = founding;
-  const [{ pieces }, out] = [remains, join(workplace, 'new')];
+  bootstrap: Bootstrap,
+): Promise<RestoredFolder> => {
+  const { cluster, self, ports, signal, warn, workplace } = bootstrap;
+  const [{ pieces }, out] = [backupSet, join(workplace, 'new')];
   let upToMs = backup?.atMs ?? 0;
   const { groups } = await importCheckpoints({
     fetch: async (parent) => {
       const scratch = (): string => mkdtempSync(join(parent, 'part-'));
-      const context = { ports, signal, warn, scratch, fetch: fetcherOf(founding) };
+      const context = { ports, signal, warn, scratch, fetch: fetcherOf(bootstrap) };
       if (pieces === undefined) return context.fetch(backup!.location, scratch);
-      const module = await moduleOf(founding);
+      const module = await moduleOf(bootstrap);
       const history = { pieces, backups: backup ? [backup] : [] };
       return withArchive(history, { takesAnyEnd: true }, context, async (source, untilTime, completeMs) => {
         upToMs = Math.max(upToMs, completeMs);
@@ -100,11 +102,11 @@ const restore = async (
   });
   // The record comes before the folder is in use, so that no crash can hide the loss.
   await recordCluster(cluster.store, cluster.clusterName, { gid: groups[0]!.gid, restoredUpToMs: upToMs });
-  return { folder: nodeFolder(out, self.nodeId), from: sourceOf(remains, backup), upToMs };
+  return { folder: nodeFolder(out, self.nodeId), from: sourceOf(backupSet, backup), upToMs };
 };
 
 const fetcherOf =
-  ({ options, signal }: Founding): Context['fetch'] =>
+  ({ options, signal }: Bootstrap): Context['fetch'] =>
   async (location, scratch) => {
     if (!isS3(location)) return location;
     const { bucket, key } = s3Address(location);
@@ -115,7 +117,7 @@ const fetcherOf =
   };
 
 /** The machines of `threads` are replayed on this thread. */
-const moduleOf = async ({ options, release }: Founding): Promise<ReplayModule> => {
+const moduleOf = async ({ options, release }: Bootstrap): Promise<ReplayModule> => {
   const { stateMachines = (): StateMachine[] => [], threads } = options;
   const threaded = threads && (await importMachines(moduleUrl(threads.module), threads.options));
   return {

@@ -11,8 +11,8 @@ import { timeText } from '../util/time-text.ts';
 import { nameHashOf, recordsIn } from '../archive/cluster-records.ts';
 import { isWhole, type Series, type SeriesEntry } from '../backups/series.ts';
 
-/** What was written under one gid. */
-export interface Remains {
+/** The backups and the archived log of one gid. */
+export interface BackupSet {
   readonly gid: number;
   /** Also the partial ones, oldest first. */
   readonly backups: readonly (SeriesEntry & { readonly location: string })[];
@@ -36,15 +36,15 @@ const CLOCKS_MS = 60_000;
 const PIECE_MS = 2_000;
 
 /**
- * Resolves with the remains under each gid that the cluster has had, the latest first. Those without a record count as
+ * Resolves with the backup set of each gid that the cluster has had, the latest first. Those without a record count as
  * this cluster's, since they may be from before it had `discover`. Rejects with BACKUPS_EXIST if there are some that a node
  * must not restore, and as the destination does.
  */
-export const findRemains = async (cluster: LostCluster): Promise<Remains[]> => {
+export const findBackupSets = async (cluster: LostCluster): Promise<BackupSet[]> => {
   const { to, restore } = cluster;
   const { all, isEncrypted } = await survey(cluster).catch((cause: unknown) => {
     if (!(cause instanceof GaiosError)) throw cause;
-    const detail = `no cluster is founded, because ${to} may have the backups of one, and cannot be read: ${reasonOf(cause)}`;
+    const detail = `no cluster is bootstrapped, because ${to} may have the backups of one, and cannot be read: ${reasonOf(cause)}`;
     throw new GaiosError(cause.code, detail, { facts: cause.facts, cause });
   });
   const [latest, ...earlier] = all;
@@ -67,16 +67,16 @@ export const findRemains = async (cluster: LostCluster): Promise<Remains[]> => {
 };
 
 /**
- * Rejects with BACKUPS_EXIST if somebody has written to the destination since it had the remains `before`. The cluster then
+ * Rejects with BACKUPS_EXIST if somebody has written to the destination since it had the sets `before`. The cluster then
  * still runs, and only `discover` does not show it.
  */
-export const checkAbandoned = async (cluster: LostCluster, before: readonly Remains[]): Promise<void> => {
-  const isUnchanged = (now: Remains): boolean =>
+export const checkAbandoned = async (cluster: LostCluster, before: readonly BackupSet[]): Promise<void> => {
+  const isUnchanged = (now: BackupSet): boolean =>
     before.some(
       ({ gid, lastMs, pieces }) =>
         gid === now.gid && lastMs === now.lastMs && pieces?.newest.sequence === now.pieces?.newest.sequence,
     );
-  const live = (await findRemains(cluster)).find((each) => !isUnchanged(each));
+  const live = (await findBackupSets(cluster)).find((each) => !isUnchanged(each));
   if (live === undefined) return;
   const { to, clusterName } = cluster;
   const detail =
@@ -91,10 +91,10 @@ const survey = async ({
   clusterName,
   series,
   store,
-}: LostCluster): Promise<{ readonly all: Remains[]; readonly isEncrypted: boolean }> => {
+}: LostCluster): Promise<{ readonly all: BackupSet[]; readonly isEncrypted: boolean }> => {
   const [names, entries] = [await store.list(''), await series.list()];
   const archived = names.flatMap((name) => /^log-gid(\d+)$/.exec(name)?.[1] ?? []).map(Number);
-  const all: (Remains & { readonly sequence: number })[] = [];
+  const all: (BackupSet & { readonly sequence: number })[] = [];
   for (const gid of new Set([...entries.map((entry) => entry.gid), ...archived])) {
     const records = recordsIn(names).filter((record) => record.gid === gid);
     const own = records.find(({ nameHash }) => nameHash === nameHashOf(clusterName));
@@ -112,10 +112,10 @@ const survey = async ({
   return { all, isEncrypted: names.includes(MARK_NAME) };
 };
 
-/** The error of a node that founds no cluster beside these remains. `why` is a sentence. */
+/** The error of a node that bootstraps no cluster beside this backup set. `why` is a sentence. */
 export const refusal = (
   { to, clusterName }: LostCluster,
-  { gid, backups, pieces, lastMs }: Remains,
+  { gid, backups, pieces, lastMs }: BackupSet,
   why: string,
   { isEncrypted = false, cause }: { readonly isEncrypted?: boolean; readonly cause?: unknown } = {},
 ): GaiosError => {
