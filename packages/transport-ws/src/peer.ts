@@ -77,7 +77,7 @@ export class Peer {
     if (!isSameAddress(address, this.#address) && this.#parts.hasOtherDisk(hello)) {
       return { code: 'wrongNode', reason: `another node ${this.nodeId} answers at ${address}` };
     }
-    // A peer with a greeting refuses a connection by itself once it has the proof that it is a copy.
+    // A peer that sends a greeting learns from the handshake whether its disk is a restored copy, and then refuses by itself.
     return hello.greeting === undefined ? this.restoredCopy(hello) : undefined;
   }
 

@@ -131,14 +131,14 @@ class Watcher {
         );
         this.#left--;
       }
-      // Also without an event: that the reader has left shows only some time after a write.
+      // Check the output after messages without data, too: a closed pipe is reported only some time after a write.
       if (this.#left === 0 || (await this.#io.drained?.()) === false) return;
     }
     throw new PassingError('the node closed the connection');
   }
 }
 
-/** A name that is unknown comes with those that are known. */
+/** Whether the node lacks the route itself. If only a name in the path were unknown, the error would list the `known` names. */
 const lacksRoute = (error: unknown): boolean =>
   error instanceof CliError && error.code === 'UNKNOWN_NAME' && error.facts['known'] === undefined;
 

@@ -44,7 +44,10 @@ export interface Deployed {
 /** 0: the deployed code. 1: the new release. */
 type Side = 0 | 1;
 
-/** Runs nothing, since its argument is no value. It keeps the later parts in their places, by which skips name them. */
+/**
+ * A placeholder for an omitted part of a shared entry. Skips refer to parts by index, so the later parts must not move.
+ * No handler runs for it, because its empty argument cannot be decoded.
+ */
 const LEFT_OUT: CommandsEntry = {
   kind: 'commands',
   commands: [{ kind: 'command', name: '', argument: NO_BYTES, session: '', number: 0, floor: 0 }],

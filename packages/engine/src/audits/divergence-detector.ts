@@ -11,7 +11,7 @@ import { isMajority } from './verdict.ts';
 export const CONTESTED_MS = 2_000;
 
 interface Occasion {
-  /** The last report was on this disk before the start. */
+  /** The last report comes from the part of the log that this node replays at its start. */
   readonly isReplayed?: boolean;
   /** The voters that have not reported are no longer waited for. */
   readonly isLate?: boolean;

@@ -1,7 +1,7 @@
 /**
  * The known differences between the replicas of one group, and what this replica does about its own (docs/forks.md).
- * Each node judges only itself. It keeps what it has found on its disk until that is mended, and tells the others through
- * the log, so that any of them can say that the cluster is not healthy.
+ * Each node judges only itself. It stores its forks on disk until they are resolved, and announces them in the
+ * log, so that every node can report that the cluster is not healthy.
  */
 
 import { AUDIT_SM_ID, GaiosError } from '@gaios/sm-base';
@@ -15,16 +15,16 @@ import { FILES, PATIENCE_MS, STATE, type RowVerdict } from './round.ts';
 import { proposeAuditValue } from './propose.ts';
 import type { AuditedCheckpoints, AuditParts } from './types.ts';
 
-/** A replica that differs again this soon after it has reloaded would do so for ever. */
+/** A replica that differs again within this time of a reload does not reload again, since that could repeat for ever. */
 const REPEATED_WITHIN_MS = 3_600_000;
 const ANNOUNCE_RETRY_MS = 5_000;
-/** The one aspect of what `auditInterval` finds. */
+/** The key in `Fork.aspects` for every difference that an audit (`auditInterval`) detects. */
 export const AUDIT = 'audit';
 
 interface OwnFork extends Fork {
   /** Whether some voters were not heard, so that this replica may yet prove to be right. */
   readonly isUndecided?: boolean;
-  /** The hash of the class with which it was found. */
+  /** The hash of the machine's class when the fork was detected. */
   readonly code?: string | undefined;
 }
 
@@ -47,18 +47,18 @@ const isReleased = ({ smId, machine, verdicts }: Finding): boolean =>
 export class Forks implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  /** Whether the start has found a checkpoint that Gaios 0.7.0 or earlier may have written, with texts in it. */
+  /** Whether the node started with a checkpoint whose strings Gaios 0.7.0 or earlier may have written wrongly. */
   mayHaveShortWrites = false;
   readonly #parts: AuditParts;
   readonly #own = new Map<number, OwnFork>();
-  /** Machines whose fork an earlier process has found, and this one has not. */
+  /** The ids of the machines whose fork was read from disk at the start, and has not been detected again since. */
   readonly #inherited = new Set<number>();
   readonly #ofPeers = new Map<number, OwnForks>();
   #checkpoints: AuditedCheckpoints | undefined;
   #reloadedMs = -Infinity;
   /** An operator had chosen the source of the last checkpoint that was loaded. */
   #wasChosen = false;
-  /** The forks as the disk and the others were last told, without the rounds, which change all the time. */
+  /** The last announced forks, as JSON. It omits their latest rounds, so that a new round causes no announcement. */
   #published = '[]';
   #isStopped = false;
 
@@ -80,7 +80,7 @@ export class Forks implements Due {
     this.#parts.deadlines.set(this, this.#parts.clock.monotonicMs());
   }
 
-  /** Whether the comparison that would find this fork mended is turned off. The alarm would then never end. */
+  /** Whether the comparison that detected this fork is turned off. Nothing could then clear the fork. */
   #isTurnedOff({ smId, name, aspects }: Fork): boolean {
     const { auditInterval, compareIntervalMs } = this.#parts.group.tuning;
     if (smId === AUDIT_SM_ID) return auditInterval === 0;
@@ -111,7 +111,7 @@ export class Forks implements Due {
     return this.#own.size > 0;
   }
 
-  /** Whether its state must not go into backups or to other nodes. */
+  /** Whether a majority disagrees with this replica. Its state must then not go into backups or to other nodes. */
   get #isOutvoted(): boolean {
     return [...this.#own.values()].some(isOutvoted);
   }
@@ -132,7 +132,10 @@ export class Forks implements Due {
 
   // ---------------------------------------------------------------- verdicts
 
-  /** `isReplayed`: the majority was on this disk before the start. */
+  /**
+   * Records that a majority has another hash than this replica, and stops the replica if the machine is strict.
+   * `isReplayed`: the majority's reports come from the part of the log that this node replays at its start.
+   */
   outvoted(finding: Finding, isReplayed: boolean): void {
     const { machine } = finding;
     const known = this.#inherited.has(finding.smId) ? undefined : this.#own.get(finding.smId);
@@ -141,7 +144,7 @@ export class Forks implements Due {
     const cause = this.#causeOf(finding, isReplayed);
     const source = this.#sourceOf(finding, cause);
     if (machine?.isStrict !== true) return this.#record(finding, { cause, source, reaction: 'serves' });
-    // With the state of the others, code that differs would seem healthy until it has given the next wrong answer.
+    // A replica with different code must not reload: it would look healthy until its next wrong answer.
     const mayReload = cause === 'minority' || (cause === 'replay' && source === 'release' && this.#canReload);
     const reaction = mayReload ? 'reloads' : 'waits';
     this.#record(finding, { cause, source, reaction, code: machine.code });
@@ -163,7 +166,7 @@ export class Forks implements Due {
   agreed(smId: number, aspect: string, instanceId: number): void {
     const fork = this.#own.get(smId);
     if (fork?.reaction !== 'serves') return;
-    // Other outcomes in a later round mend nothing: the wrong ones are still in the feed, the timers or the outbox.
+    // Equal outcomes in a later round clear no fork: the wrong outcomes are still in the feed, the timers or the outbox.
     const coversAll = aspect === FILES || aspect === AUDIT || (aspect === STATE && fork.isUndecided === true);
     const isMended = ([each, last]: readonly [string, number]): boolean =>
       coversAll || (each === STATE && aspect === STATE)
@@ -190,7 +193,7 @@ export class Forks implements Due {
     if (machine?.replica === undefined) return 'minority';
     const majority = verdicts.flatMap((verdict) => verdict.majority);
     const hadOther = majority.some(({ storageId }) => storageId === self.storageId);
-    // Such a replay may have begun with a checkpoint that an earlier version wrote wrongly, and a reload mends that.
+    // The replay may differ only because an earlier Gaios wrote its checkpoint wrongly. A reload repairs that.
     const blamesCheckpoint = this.mayHaveShortWrites && machine.replica.isProneToShortWrites === true;
     if (hadOther || (isReplayed && machine.replays && !blamesCheckpoint)) return 'replay';
     if (!isReleased(finding) && majority.every(({ code }) => code[smId] !== machine.code)) return 'code';
@@ -201,7 +204,10 @@ export class Forks implements Due {
     return this.#parts.clock.monotonicMs() - this.#reloadedMs < REPEATED_WITHIN_MS;
   }
 
-  /** A node offers its state only once its own replay has agreed with the log (`isSound` of its checkpoints). */
+  /**
+   * Whether this replica can ask a peer for its state. That is safe, since a peer offers its state only after its own
+   * replay has agreed with the log (`isSound` of its checkpoints).
+   */
   get #canReload(): boolean {
     const { group, self } = this.#parts;
     const hasPeers = group.membership.machine.configuration.members.some(
@@ -218,7 +224,7 @@ export class Forks implements Due {
     const own = majority.filter(({ storageId }) => storageId === this.#parts.self.storageId);
     if ((own.length > 0 ? own : majority).some(({ code }) => code[smId] === machine?.code)) return 'same';
     if (own.length > 0) return undefined;
-    // After a restart, the log may no longer have the rounds from before the change.
+    // After a restart, the log may no longer have the rounds from before the code changed.
     const known = this.#own.get(smId);
     const wasKnown = known?.source === 'earlier' && known.code === machine?.code;
     return wasKnown || machine?.hadMajority === true ? 'earlier' : undefined;
@@ -265,14 +271,17 @@ export class Forks implements Due {
 
   // ---------------------------------------------------------------- stopping, and going on
 
-  /** A replay goes on to its end first, so that the replica stops before it has made a checkpoint or served a call. */
+  /**
+   * Stops the replica between two entries. During the replay at the start, it stops at the end of the replay, which is
+   * still before it makes a checkpoint or serves a call.
+   */
   #stop(smId: number, hasFiles: boolean): void {
     const { group, replayTo } = this.#parts;
     const { executor, condition } = group;
     const stop = (): void => {
       const fork = this.#own.get(smId);
       if (fork === undefined || fork.reaction === 'serves' || condition.now.kind === 'waiting') return;
-      // Otherwise the disk has nothing of this code's making, and a start with the previous code mends all.
+      // If this process has written no state to disk, a restart with the previous code resolves the fork.
       const hasWritten = hasFiles || this.#checkpoints?.hasMade === true;
       const reloadsReplay = fork.cause === 'replay' && fork.reaction === 'reloads';
       const isSound = !hasWritten && (reloadsReplay || fork.reaction === 'waits');
@@ -282,7 +291,7 @@ export class Forks implements Due {
     executor.between(stop, Math.max(1, replayTo, executor.executedUpTo)).catch(() => {});
   }
 
-  /** The replays of all other nodes may differ as well. Then the status must say that an operator is needed. */
+  /** Makes the status ask for an operator if no peer offers its state in time. The replays of all peers may differ, too. */
   async #awaitOffer(smId: number): Promise<void> {
     do await sleep(this.#parts.clock, PATIENCE_MS);
     while (this.#checkpoints?.isReceiving === true && !this.#isStopped);
@@ -305,8 +314,8 @@ export class Forks implements Due {
   }
 
   /**
-   * An earlier process has differed at this instance, and the state on the disk is of no use. `codeOf`: the present hash
-   * of a machine's class.
+   * Starts the replica as stopped, because it differed at this instance before the restart and its stored state is
+   * unusable. `codeOf` returns the current hash of a machine's class.
    */
   beginStopped(instanceId: number, codeOf: (smId: number) => string | undefined): void {
     const { groupIdx, condition } = this.#parts.group;
@@ -322,7 +331,7 @@ export class Forks implements Due {
     this.#changed();
   }
 
-  /** A checkpoint has replaced the state, and entries that were not executed. */
+  /** Called after a checkpoint was loaded. The replica has skipped entries, so what it knows of the peers may be outdated. */
   restored(): void {
     const { condition, executor } = this.#parts.group;
     this.#ofPeers.clear();
@@ -333,7 +342,7 @@ export class Forks implements Due {
     if (waiting !== undefined) this.#halt(waiting, executor.executedUpTo + 1, 'sound');
   }
 
-  /** The machines have the state of another node. */
+  /** Called when the machines have loaded another node's state. Clears the forks, unless the replica waits for an operator. */
   replaced(): void {
     const { group, clock, telemetry } = this.#parts;
     if (group.condition.now.kind === 'waiting') return;
@@ -369,7 +378,7 @@ export class Forks implements Due {
       this.#changed();
       const detail = `an operator has told this replica to take the state of node ${source}`;
       const error = new GaiosError('REPLICA_DIFFERS', detail, { facts: { groupIdx } });
-      // An earlier checkpoint would be followed by the rounds that the operator has overruled.
+      // Ask for a new checkpoint. After an older one, the replica would replay the rounds that the operator has overruled.
       condition.stop({ kind: 'reload', source }, this.#parts.group.view.chosenUpTo + 1, error);
     };
     if (executor.isStalled && executor.idle) stop();
@@ -395,7 +404,7 @@ export class Forks implements Due {
     for (const fork of said.forks.filter(isOutvoted).filter(isNew)) this.#report(fork, said.nodeId);
   }
 
-  /** Tells the others again, of whom one may have restarted or loaded a checkpoint. */
+  /** Announces the forks again, since a peer forgets them when it restarts or loads a checkpoint. */
   remind(): void {
     if (this.isForked && !this.#isStopped) this.#parts.deadlines.set(this, this.#parts.clock.monotonicMs());
   }
@@ -412,7 +421,7 @@ export class Forks implements Due {
     const summary = JSON.stringify(forks.map((fork) => ({ ...fork, aspects: Object.keys(fork.aspects) })));
     this.#tellCondition();
     if (this.#isStopped) return;
-    // The rounds are written, too: a replay of an earlier one must not count as the mending.
+    // The note includes each fork's latest rounds, so that replaying an earlier, equal round does not clear the fork.
     const note = forks.length === 0 ? undefined : { isSuspect: this.#isOutvoted, forks };
     this.#checkpoints?.writeNote(note);
     if (summary === this.#published) return;

@@ -4,7 +4,7 @@ import type { Clock } from '@gaios/sm-base';
 import type { Telemetry } from '../api/telemetry.ts';
 import type { ClockSkew } from './timestamps.ts';
 
-/** A wrong clock shows at every stamp. */
+/** The least time between two warnings. Without it, a wrong clock would cause a warning for every timestamp. */
 const WARN_EVERY_MS = 60_000;
 
 const UNITS = [

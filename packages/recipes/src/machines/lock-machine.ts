@@ -26,7 +26,10 @@ interface Claim extends Linked<bigint>, Owned {
   readonly name: string;
   readonly token: bigint;
   readonly value: Packed;
-  /** A claim has a ticket, or else a time to live of its own. */
+  /**
+   * What keeps the claim alive. A string is a ticket: the claim ends with that ticket. A number is the claim's own time
+   * to live in ms, which `renew` restarts. Checkpoints store the field under this name.
+   */
   readonly life: string | number;
 }
 

@@ -9,6 +9,6 @@ export interface Phase {
   readonly begin?: () => void;
   /** What keeps the step from being complete, apart from the cluster's recovery. */
   readonly lacks?: () => string | undefined;
-  /** Called at each look at which something lacks. */
+  /** Advances the step. Called after each poll at which `lacks` returns a reason. */
   readonly goOn?: () => void;
 }
