@@ -5,7 +5,8 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import type { Speaker } from '@gaios/core';
-import { fromBytes, isCount, isRecord, toBytes } from './json-bytes.ts';
+import { isCount } from '@gaios/sm-base/internal';
+import { fromBytes, isRecord, toBytes } from './json-bytes.ts';
 import { toTarget, type Target } from './members.ts';
 import { isNodeId, isTarget, NODE_ID_MAX, requireTarget } from './validate.ts';
 

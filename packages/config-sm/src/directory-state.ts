@@ -5,6 +5,7 @@
 
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import type { Speaker } from '@gaios/core';
+import { isCount } from '@gaios/sm-base/internal';
 import {
   areGids,
   areSpeakers,
@@ -13,7 +14,7 @@ import {
   type DirectoryCommandKind,
   type DirectoryCommandMap,
 } from './directory-commands.ts';
-import { fromBytes, isCount, isRecord, toBytes } from './json-bytes.ts';
+import { fromBytes, isRecord, toBytes } from './json-bytes.ts';
 import type { Target } from './members.ts';
 import { isTarget } from './validate.ts';
 

@@ -24,6 +24,3 @@ export const fromBytes = (bytes: Uint8Array): Readonly<Record<string, unknown>> 
 
 export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
-
-export const isCount = (value: unknown): value is number =>
-  Number.isSafeInteger(value) && (value as number) >= 0;

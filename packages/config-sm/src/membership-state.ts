@@ -5,7 +5,8 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import type { Configuration, FormerEra, Member } from '@gaios/core';
-import { fromBytes, isCount, isRecord, toBytes } from './json-bytes.ts';
+import { isCount } from '@gaios/sm-base/internal';
+import { fromBytes, isRecord, toBytes } from './json-bytes.ts';
 import { isNodeId } from './validate.ts';
 
 const FORMAT = 1;

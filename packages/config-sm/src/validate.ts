@@ -1,7 +1,7 @@
 /** Checks whether a desired membership is valid. Each kind of mistake has its own error code. */
 
 import { formatAddress, GaiosError, parseAddress, requireAddress } from '@gaios/sm-base';
-import { isCount } from './json-bytes.ts';
+import { isCount } from '@gaios/sm-base/internal';
 import { find, voterIds, type Target, type TargetMember } from './members.ts';
 
 export const NODE_ID_MAX = 65_535;

@@ -37,17 +37,21 @@ const isMachineClass = (value: unknown): value is ReleasedClass =>
 
 /** Leaves out earlier versions, which the newest class makes itself, and abstract bases, which have no id. */
 const servedOf = (exported: readonly ReleasedClass[]): ReleasedClass[] => {
-  const earlier = new Set(exported.flatMap((each) => earlierVersionsOf(each, [each])));
+  const earlier = new Set(exported.flatMap((each) => earlierVersionsOf(each, isMachineClass)));
   const isBase = (Class: ReleasedClass): boolean =>
     !('smId' in Class) && exported.some((other) => other.prototype instanceof Class);
   return exported.filter((each) => !earlier.has(each) && !isBase(each));
 };
 
 /** `previous` is never inherited. `later` ends a cycle, which the class is refused for when it is made. */
-const earlierVersionsOf = (Class: ReleasedClass, later: readonly ReleasedClass[]): ReleasedClass[] => {
+export const earlierVersionsOf = <C extends new (...given: never[]) => unknown>(
+  Class: C,
+  isClass: (value: unknown) => value is C,
+  later: readonly C[] = [Class],
+): C[] => {
   const previous: unknown = Object.hasOwn(Class, 'previous') && Reflect.get(Class, 'previous');
-  if (!(STRICT in Class.prototype) || !isMachineClass(previous) || later.includes(previous)) return [];
-  return [previous, ...earlierVersionsOf(previous, [...later, previous])];
+  if (!(STRICT in Class.prototype) || !isClass(previous) || later.includes(previous)) return [];
+  return [previous, ...earlierVersionsOf(previous, isClass, [...later, previous])];
 };
 
 const whyNotReleased = (Class: ReleasedClass, recipes: object): string | undefined => {

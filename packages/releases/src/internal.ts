@@ -1,6 +1,7 @@
 /** `@gaios/releases/internal`: wiring for the other packages of Gaios. It may change in any release. */
 export { API_LEVEL, type ReleaseModules } from './api.ts';
 export { buildRelease, isSource, type BuildOptions } from './build.ts';
+export { earlierVersionsOf } from './classes.ts';
 export { changedBuiltIns } from './globals/built-ins.ts';
 export { exportsOf, type Exports, type ModuleExports } from './exports.ts';
 export { releaseLoader } from './loader.ts';

@@ -36,6 +36,7 @@ export { FEW_CALLS, GROWTH_MAX, INITIAL_WINDOW, KEPT_DELAYS, Throttle } from './
 export type { Passage } from './queues/service-time.ts';
 export { unquotedVariables } from './text.ts';
 export { copyOf } from './util/copy.ts';
+export { fieldsOf, isCount, type Fields } from './util/decoded.ts';
 export { formatDate, parseDate } from './dates.ts';
 
 /** The version of Gaios. `test/architecture/version.test.ts` keeps it equal to that of the manifests and the chart. */

@@ -3,10 +3,16 @@
 import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { importMachines, moduleUrl } from '@gaios/engine/internal';
+import { importMachines, isMachineClass, moduleUrl } from '@gaios/engine/internal';
 import { REPLICA, STRICT } from '@gaios/machine';
-import { exportsOf, type BuildOptions, type Exports, type ModuleExports } from '@gaios/releases/internal';
-import { StateMachine, type ClientsOptions, type Node, type NodeOptions } from 'gaios';
+import {
+  earlierVersionsOf,
+  exportsOf,
+  type BuildOptions,
+  type Exports,
+  type ModuleExports,
+} from '@gaios/releases/internal';
+import type { ClientsOptions, Node, NodeOptions, StateMachine } from 'gaios';
 import { printable } from '@gaios/sm-base';
 import { nodeLoader, nodeRows } from 'gaios/internal';
 import { closable, type OpenMachines, type ReplayModule } from '@gaios/operations/restore/internal';
@@ -244,7 +250,7 @@ const performersOf = (performers: unknown, name: string): MachinesModule['perfor
 const classesOf = (values: readonly unknown[]): MachineClass[] => {
   const exported = values.filter(isMachineClass);
   // The newest version of a machine makes the earlier ones itself.
-  const earlier = new Set(exported.flatMap((each) => earlierVersionsOf(each, [each])));
+  const earlier = new Set(exported.flatMap((each) => earlierVersionsOf(each, isMachineClass)));
   return exported.filter((each) => !earlier.has(each));
 };
 
@@ -265,20 +271,6 @@ const withoutReleased = (
   const isBase = (Class: MachineClass): boolean =>
     !('smId' in Class) && copies.some((each) => each.prototype instanceof Class);
   return classes.filter((each) => !copies.includes(each) && !isBase(each));
-};
-
-/** `previous` is never inherited. `later` ends a cycle, which the class is refused for when it is made. */
-const earlierVersionsOf = (Class: MachineClass, later: readonly MachineClass[]): MachineClass[] => {
-  const previous: unknown = Object.hasOwn(Class, 'previous') && Reflect.get(Class, 'previous');
-  if (!(STRICT in Class.prototype) || !isMachineClass(previous) || later.includes(previous)) return [];
-  return [previous, ...earlierVersionsOf(previous, [...later, previous])];
-};
-
-/** Compares names, since the module imports Gaios from its own project, which may have another copy than this command. */
-const isMachineClass = (value: unknown): value is MachineClass => {
-  if (typeof value !== 'function') return false;
-  const base = Object.getPrototypeOf(value) as { readonly name?: string } | null;
-  return base?.name === StateMachine.name || isMachineClass(base);
 };
 
 /** A class without an `smId` that other exported classes extend is their abstract base, and no machine. */

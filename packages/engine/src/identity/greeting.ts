@@ -4,6 +4,7 @@
  */
 
 import { parseJson } from '@gaios/sm-base';
+import { isCount } from '@gaios/sm-base/internal';
 import type { Run, Sighting } from './disk-history.ts';
 
 /** Which cluster a node belongs to, and how it knows. */
@@ -49,8 +50,6 @@ export const decodeGreeting = (text: string | undefined): Greeting | undefined =
 type Fields = Readonly<Record<string, unknown>>;
 
 const fieldsOf = (value: unknown): Fields => (value ?? {}) as Fields;
-
-const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 
 const isListOf = (value: unknown, isItem: (item: unknown) => boolean): boolean =>
   Array.isArray(value) && value.every((item) => isItem(item));

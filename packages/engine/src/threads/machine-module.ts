@@ -25,7 +25,7 @@ export const moduleUrl = (module: URL | string): string =>
     : pathToFileURL(resolve(module)).href;
 
 /** Compares names, since the module may import another copy of Gaios. */
-const isMachineClass = (value: unknown): value is MachineClass => {
+export const isMachineClass = (value: unknown): value is new (given: object) => StateMachine => {
   if (typeof value !== 'function') return false;
   const base = Object.getPrototypeOf(value) as { readonly name?: string } | null;
   return base?.name === StateMachine.name || isMachineClass(base);

@@ -1,6 +1,5 @@
 /** For `gaios dev`: fits a snapshot to a class whose `state` was edited in any way (../strict/adapt.ts). */
 
-import { decodeState, encodeState } from '@gaios/codec';
 import { printable } from '@gaios/sm-base';
 import { migratedState } from '../legacy/migration.ts';
 import type { Definition } from '../replica/definition.ts';
@@ -13,6 +12,7 @@ import { isObject, kindOf, shapeOf, type Shape } from './shape.ts';
 import type { SnapshotContents } from './snapshot.ts';
 import type { WithState } from './state-field.ts';
 import { convertState, migrationsOf } from './takeover.ts';
+import { copyState } from '../transaction/state-transaction.ts';
 
 /** The classes of the replica still have their initial states. @throws what a migration throws */
 export const adaptSnapshot = (
@@ -33,15 +33,13 @@ export const adaptSnapshot = (
   return { store, version: target.version, state };
 };
 
-const copyOf = (state: unknown): unknown => decodeState(encodeState(state, { exact: true }));
-
 const stateForClass = (contents: SnapshotContents, target: Definition, adapted: Adapted): unknown => {
   const { store } = contents;
   const header = store.readHeader();
   const { machine, version } = target;
   const isMigrated = !target.isStrict && header.strict === undefined && contents.version < version;
   const old = isMigrated ? migratedState(machine.constructor, contents) : contents.state;
-  const initial = copyOf((machine as WithState).state);
+  const initial = copyState((machine as WithState).state);
   // A release records no fields.
   const recorded = header.strict?.release === undefined ? recordedFields(store, header) : undefined;
   return fit(old, initial, 'state', { recorded, shape: shapeOf(initial), adapted });
@@ -55,7 +53,7 @@ const stateForRelease = (
   adapted: Adapted,
 ): unknown => {
   const Class = target.machine.constructor as new () => WithState;
-  const initial = copyOf(new Class().state);
+  const initial = copyState(new Class().state);
   const ran = releaseRows(store).get('migrations') ?? [];
   const migrations = new Map([...migrationsOf(target)].filter(([name]) => !ran.includes(name)));
   if (migrations.size === 0)

@@ -1,5 +1,6 @@
 /** The entries by which a message gets from one machine to another (docs/internals/machines.md, "Messages"). */
 
+import { fieldsOf, isCount, type Fields } from '@gaios/sm-base/internal';
 import type { MachineTarget } from './service.ts';
 
 /** The most bytes of a message's payload, and of the result of an internal command. They decide what handlers do. */
@@ -68,12 +69,7 @@ export interface PauseEntry {
   readonly forMs: number;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
-const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 const isText = (value: unknown): boolean => typeof value === 'string';
-const fieldsOf = (value: unknown): Fields =>
-  typeof value === 'object' && value !== null ? (value as Fields) : {};
 const isTarget = ({ groupIdx, smId }: Fields): boolean => isCount(groupIdx) && isCount(smId);
 const isListOf = (value: unknown, ...tests: readonly ((each: unknown) => boolean)[]): boolean =>
   Array.isArray(value) &&

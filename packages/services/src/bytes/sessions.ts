@@ -15,6 +15,7 @@ import { nodesInWords } from '../machines/peer-code.ts';
 import { ASK_AGAIN_MS, OWN_WORK } from '../machines/rollout.ts';
 import type { Router } from '../machines/router.ts';
 import type { DeployedGroup, Deployments, Holds } from './deployments.ts';
+import { isTooOld } from '../machines/too-old.ts';
 
 const INSTANCE_DIGITS = 12;
 /** A random number of 40 bits. An id has two. */
@@ -42,8 +43,6 @@ const clientIdOf = (id: string, owner: string | undefined): string =>
   SESSION_PREFIX +
   id +
   (owner === undefined ? '' : hash('sha256', owner, 'base64url').slice(0, OWNER_LENGTH));
-
-const isTooOld = (error: unknown): boolean => error instanceof GaiosError && error.facts['isTooOld'] === true;
 
 export class ByteSessions {
   readonly #context: MachinesContext;

@@ -8,8 +8,9 @@ import { isKeyed, needsBound } from '@gaios/machine/caller';
 import { FORWARDED_ANSWER_BYTES_MAX, FORWARDED_REQUEST_BYTES_MAX } from '@gaios/proto';
 import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';
-import { fieldsOf, requestRows } from './requests.ts';
-import type { Fields, NodeKind, NodeRequest, PeerHandler, PeerRequest } from './requests.ts';
+import { fieldsOf, type Fields } from '@gaios/sm-base/internal';
+import { requestRows } from './requests.ts';
+import type { NodeKind, NodeRequest, PeerHandler, PeerRequest } from './requests.ts';
 
 const KEYED_COMMAND = 'keyedCommand';
 const VERSIONED_COMMAND = 'versionedCommand';

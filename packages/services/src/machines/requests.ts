@@ -12,6 +12,7 @@ import type { AttemptOptions, MachineAnswer, MachineRequest, Reply } from '@gaio
 import type { MachineTarget, RequestKind } from '@gaios/machine/caller';
 import type { SqlValue, SwitchTrial } from '@gaios/machine/internal';
 import type { GaiosError, Outcome, RequestId } from '@gaios/sm-base';
+import { fieldsOf, type Fields } from '@gaios/sm-base/internal';
 import type { SkipChoices, SkipResult } from '../api/skip-types.ts';
 import type { Listing } from '../catalog/catalog.ts';
 
@@ -73,11 +74,6 @@ export type Inspection =
   | { readonly of: 'state'; readonly steps: Uint8Array; readonly limit: number }
   /** The number of groups that group 0 has registered for the keys, or 0. */
   | { readonly of: 'groups' };
-
-export type Fields = Readonly<Record<string, unknown>>;
-
-export const fieldsOf = (value: unknown): Fields =>
-  typeof value === 'object' && value !== null ? (value as Fields) : {};
 
 const isSession = (value: unknown): boolean => {
   const { gid, id } = fieldsOf(value);

@@ -7,16 +7,10 @@ import { mayVote, quorumSystem } from '@gaios/core';
 import { reasonOf, type ServedGroup } from '@gaios/engine/internal';
 import { comparePositions, invalid, type Position } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
+import { isCount } from '@gaios/sm-base/internal';
 import type { GivenUpHandler, SkipChoices, SkipResult } from '../api/skip-types.ts';
 import { nodesInWords } from '../machines/peer-code.ts';
-import {
-  isCount,
-  isSame,
-  handlerIdOf,
-  type HandlerId,
-  type SkipRecord,
-  type StuckHandler,
-} from './ledger.ts';
+import { isSame, handlerIdOf, type HandlerId, type SkipRecord, type StuckHandler } from './ledger.ts';
 import type { Answer, Question } from './member.ts';
 
 export interface CommandParts {

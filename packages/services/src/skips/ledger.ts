@@ -4,6 +4,7 @@
  */
 
 import { comparePositions, type Position, type Skip } from '@gaios/machine/internal';
+import { fieldsOf, isCount } from '@gaios/sm-base/internal';
 import type { UnfinishedHandler } from '../api/watchdog.ts';
 
 /** One handler of one entry. */
@@ -146,14 +147,6 @@ const boundAfter = (
 };
 
 // ---------------------------------------------------------------- what comes from a disk or a peer
-
-type Fields = Readonly<Record<string, unknown>>;
-
-const fieldsOf = (value: unknown): Fields =>
-  typeof value === 'object' && value !== null ? (value as Fields) : {};
-
-export const isCount = (value: unknown): value is number =>
-  Number.isSafeInteger(value) && (value as number) >= 0;
 
 export const isListOf = <T>(value: unknown, isItem: (item: unknown) => item is T): value is readonly T[] =>
   Array.isArray(value) && value.every((item) => isItem(item));

@@ -2,9 +2,10 @@
 
 import type { ControlledGroup } from '@gaios/engine/internal';
 import { comparePositions } from '@gaios/machine/internal';
+import { isCount } from '@gaios/sm-base/internal';
 import type { DurableLedger } from './durable-ledger.ts';
 import type { Gate } from './gate.ts';
-import { DEATHS_MAX, isCount, isListOf, isHandlerId, isSame, isSkipRecord, withStuck } from './ledger.ts';
+import { DEATHS_MAX, isListOf, isHandlerId, isSame, isSkipRecord, withStuck } from './ledger.ts';
 import type { Ledger, HandlerId, SkipRecord, StuckHandler } from './ledger.ts';
 
 export const MEMBER_TOPIC = 'skip';

@@ -14,7 +14,7 @@ import { openConnection, type Connection } from '../database/connection.ts';
 import type { ConnectionOptions } from '../database/connection-options.ts';
 import { messageOf } from '../base/errors.ts';
 import { CHECKPOINT_FILE } from '../database/folder.ts';
-import type { MachineDatabase, Migration } from '../base/machine-database.ts';
+import { quoted, type MachineDatabase, type Migration } from '../base/machine-database.ts';
 import { migrate } from '../database/schema.ts';
 import { UserDatabase } from '../sql/user-database.ts';
 import { createStrictTables, SqliteStore } from '../tables/sqlite-store.ts';
@@ -98,8 +98,6 @@ const texts = (raw: Database.Database, sql: string, ...parameters: string[]): st
 
 const schemaOf = (raw: Database.Database): string =>
   texts(raw, `SELECT sql FROM sqlite_schema WHERE ${OF_THE_USER} ORDER BY name`).join(';');
-
-const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 /** Names do not depend on case in SQL. */
 const among = (names: readonly string[], name: string): boolean =>

@@ -7,6 +7,7 @@ import { GaiosError } from '@gaios/sm-base';
 import type { MachinesContext } from '../context.ts';
 import type { Locator } from '../locator.ts';
 import type { NodeAnswer, NodeKind, NodeRequest, NodeService, PeerRequest } from '../requests.ts';
+import { isTooOld } from '../too-old.ts';
 
 /** The part of the router that asks one peer. */
 export interface PeerAsker {
@@ -106,8 +107,5 @@ export class AllGroups {
     );
   }
 }
-
-export const isTooOld = (error: unknown): boolean =>
-  error instanceof GaiosError && error.facts['isTooOld'] === true;
 
 const sorted = (nodeIds: readonly number[]): number[] => [...new Set(nodeIds)].toSorted((a, b) => a - b);

@@ -5,8 +5,9 @@
  */
 
 import type { MachineTarget } from '@gaios/machine/caller';
+import { fieldsOf, type Fields } from '@gaios/sm-base/internal';
 import type { MachinesContext } from '../context.ts';
-import { fieldsOf, type Fields, type PeerHandler } from '../requests.ts';
+import type { PeerHandler } from '../requests.ts';
 import type { PeerAsker } from './all-groups.ts';
 
 export const TRIALS_TOPIC = 'trials';

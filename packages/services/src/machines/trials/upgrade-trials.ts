@@ -5,7 +5,8 @@
 
 import type { Definition, MachineReplica } from '@gaios/machine';
 import { GaiosError } from '@gaios/sm-base';
-import { isTooOld, type AllGroups } from './all-groups.ts';
+import type { AllGroups } from './all-groups.ts';
+import { isTooOld } from '../too-old.ts';
 
 /** Why an upgrade has to wait for another group: its trial has failed there, or none of its nodes could make it. */
 export interface BlockingGroup {
