@@ -236,6 +236,26 @@ test('the gaps of refused commands cost the others one repeat in all, and keep t
   expect([...seen]).toEqual(['', ...items.filter((item) => item % 2 === 1)]);
 });
 
+test.each(['cancelled', 'invalid'])(
+  'one %s command costs the rest of a large burst a single repeat',
+  async (kind) => {
+    const { leader, rows } = await start();
+    cluster.clientNetwork.delayMs = [100, 100];
+    cluster.network.setBehaviour({ delayMs: [10, 10] });
+    validate = (value) => (value === 'invalid' ? { issues: [{ message: 'it is invalid' }] } : { value });
+    costMs = 0;
+    // These fill the log just before the burst arrives, so the cancellation finds its command in the line.
+    const others = sleep(99).then(() =>
+      Promise.all(Array.from({ length: 100 }, () => leader.propose(0, Buffer.from(''), 1))),
+    );
+    const first = rows.add(kind, kind === 'cancelled' ? { signal: signalAfter(2) } : {});
+    const items = Array.from({ length: 900 }, (_, at) => at);
+    const rest = items.map((item) => rows.add(item, { timeoutMs: 650 }));
+    await cluster.complete(Promise.all([others, first.catch(() => {}), ...rest]));
+    expect([...seen]).toEqual(['', ...items]);
+  },
+);
+
 test('a command whose reply is lost keeps its number beside a gap', async () => {
   const { leader, rows } = await start();
   cluster.network.setBehaviour({ delayMs: [50, 50] });

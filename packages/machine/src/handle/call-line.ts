@@ -31,6 +31,11 @@ export class CallLine<C extends Call = Call> extends CallQueue<C> {
     this.#parts = parts;
   }
 
+  /** Whether the node is overloaded, as far as these calls show. */
+  get stands(): boolean {
+    return this.#throttle.stands;
+  }
+
   /** Whether a new call need not wait. */
   isOpen(): boolean {
     if (this.first !== undefined) return false;

@@ -63,6 +63,8 @@ export class Session implements Sender {
   #mustRepeat = false;
   /** The slots that are to be sent again now, as soon as the order admits each. */
   #due: Slot[] = [];
+  /** Since the last repeat, a command has ended without a reply. Those behind it may have failed only for that reason. */
+  #hasGivenUp = false;
   #failures = 0;
   #backoff: Timer | undefined;
   /** Why the machine no longer knows this session. */
@@ -216,10 +218,12 @@ export class Session implements Sender {
     if (this.#ended !== undefined) this.#leave();
     this.#closeGaps();
     const floor = this.#floor();
+    // A command that was given up is out of the way now. Any other cause may last, and each copy adds to the load.
+    const window = this.#hasGivenUp && !this.#queue.stands ? this.#window : SESSION_WINDOW;
+    this.#hasGivenUp = false;
     for (const [index, slot] of this.#slots.entries()) {
-      // A command behind a number that was given up would be early, until the floor has passed that number. So
-      // might those beyond the narrow window, and each copy costs room in the log.
-      if (slot.number === floor + index && index < SESSION_WINDOW) this.#due.push(slot);
+      // A command behind a number that was given up would be early, until the floor has passed that number.
+      if (slot.number === floor + index && index < window) this.#due.push(slot);
       else this.#mustRepeat = true;
     }
     this.#order.changed();
@@ -318,6 +322,7 @@ export class Session implements Sender {
       // Later commands would be early until the floor has passed this number, and would only fill the log.
       this.#mustRepeat = true;
     }
+    this.#hasGivenUp ||= call.isOver;
     if (error instanceof Withdrawn) void this.inDoubt?.expect(this.#isSettledBy(error, isOnlyCopy));
   }
 
