@@ -305,6 +305,27 @@ test('a cancelled command costs no other command its result, however long the di
   expect((await cluster.complete(others)).flatMap(({ reason }) => reason?.code ?? [])).toEqual([]);
 });
 
+test.each(['rows', 'slow'])(
+  'cancellations during a pause get no other command of %s refused',
+  async (name) => {
+    const { slow, rows } = await start();
+    costMs = 0;
+    const add = (item, signal) =>
+      name === 'rows' ? rows.add(item, { signal }) : slow.propose(Buffer.from(item), { signal });
+    allDisks('hang');
+    const patient = [];
+    for (let at = 0; at < 1_200; at++)
+      if (at % 8 === 7) add('hasty', signalAfter(300 + at / 4)).catch(() => {});
+      else patient.push(add('patient', signalAfter(9_000)));
+    const ends = Promise.allSettled(patient);
+    await cluster.advance(700);
+    allDisks('resume');
+    expect(new Set((await cluster.complete(ends)).map(({ reason }) => reason?.code ?? 'ok'))).toEqual(
+      new Set(['ok']),
+    );
+  },
+);
+
 test.each([
   ['rows', ['jobs', 'slow', 'twin']],
   ['slow', ['rows', 'jobs']],

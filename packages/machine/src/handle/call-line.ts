@@ -83,11 +83,15 @@ export class CallLine<C extends Call = Call> extends CallQueue<C> {
     this.#throttle.served();
   }
 
-  /** An attempt has ended without a result. Returns whether a node has refused it, and a repeat would only add to the load. */
-  failed(call: Call, error?: unknown): boolean {
+  /**
+   * An attempt has ended without a result. Returns whether a node has refused it, and a repeat would only add to the load.
+   * During a pause, a call that is cancelled while an older one still waits is no sign of overload.
+   */
+  failed(call: Call, error?: unknown, isOldest = true): boolean {
     this.underWay--;
     if (!(error instanceof GaiosError)) return false;
-    if (error.code === 'ABORTED') this.#throttle.left(call, this.#nowMs());
+    if (error.code === 'ABORTED' && (isOldest || this.#throttle.isMoving(call, this.#nowMs())))
+      this.#throttle.left(call, this.#nowMs());
     if (!isTooLate(error)) return false;
     this.#throttle.refused(call, this.#nowMs());
     // The fact `timeoutMs` means that the attempt has run out of time. The call may still have enough time for a repeat.

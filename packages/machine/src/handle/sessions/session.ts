@@ -313,7 +313,7 @@ export class Session implements Sender {
     if (known?.outcome !== 'not-executed') call.isUnaccounted = true;
     call.failure = error;
     if (isTransient(error)) this.#order.failure = error;
-    const isRefused = this.#queue.failed(call, error);
+    const isRefused = this.#queue.failed(call, error, call.number <= this.#floor());
     if (known?.code === 'FOREIGN_SESSION') this.#ended = known;
     else if (!isTransient(error)) call.fail(error);
     // Only a repeat can tell what has become of an earlier copy.
