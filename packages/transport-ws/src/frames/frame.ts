@@ -15,9 +15,8 @@
  * there is no MAC, because TLS has its own. Unauthenticated loopback connections have only the CRC.
  */
 
-import { timingSafeEqual, type KeyObject } from 'node:crypto';
+import { createHmac, timingSafeEqual, type KeyObject } from 'node:crypto';
 import { crc32 } from 'node:zlib';
-import { mac } from './mac.ts';
 
 export const frameVersion = 1;
 
@@ -44,8 +43,6 @@ export interface FrameFields {
   readonly body: Uint8Array;
   readonly key?: KeyObject | undefined;
 }
-
-const nothing = new Uint8Array(0);
 
 /** Everything before the body: header and prefix. It is separate so that a large body need not be copied. */
 export function sealHeader(fields: FrameFields): Buffer {
@@ -78,10 +75,15 @@ function writeHeader(frame: Buffer, fields: FrameFields): void {
     checksum = continued(prefix, checksum);
   }
   frame.writeUInt32BE(continued(body, checksum), crcAt);
-  if (key) {
-    const sealed = mac(key, frame.subarray(0, plainHeaderBytes), prefix ?? nothing, body);
-    frame.set(sealed.subarray(0, macBytes), plainHeaderBytes);
-  }
+  if (key) frame.set(macOf(key, frame, body, prefix), plainHeaderBytes);
+}
+
+/** The truncated HMAC-SHA256 of the plain header of `frame`, the prefix and the body. */
+function macOf(key: KeyObject, frame: Uint8Array, body: Uint8Array, prefix?: Uint8Array): Buffer {
+  const hmac = createHmac('sha256', key).update(frame.subarray(0, plainHeaderBytes));
+  if (prefix) hmac.update(prefix);
+  // The digest comes as a string, since its buffer would have memory of its own, outside the pool.
+  return Buffer.from(hmac.update(body).digest('binary').slice(0, macBytes), 'binary');
 }
 
 /** zlib treats an empty buffer without memory as a request to start anew. */
@@ -133,7 +135,7 @@ export class FrameOpener {
   }
 
   #authentic(key: KeyObject, frame: Buffer, body: Buffer): boolean {
-    const expected = mac(key, frame.subarray(0, plainHeaderBytes), nothing, body).subarray(0, macBytes);
+    const expected = macOf(key, frame, body);
     return timingSafeEqual(expected, frame.subarray(plainHeaderBytes, this.#headerBytes));
   }
 }
