@@ -439,6 +439,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     threads: ['harness', 'machine', 'clients'],
     parts: ['harness'],
     placement: ['harness'],
+    idle: ['harness'],
     soak: ['harness', 'cluster'],
     overload: ['harness', 'cluster', 'http', 'threads'],
     meter: ['harness', 'peers', 'clients', 'http', 'start', 'shop', 'bank'],

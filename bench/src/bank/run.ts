@@ -26,9 +26,8 @@ const STORES = ['memory', 'sqlite', 'drizzle', 'prepared'] as const;
 const WAYS = ['procedure', 'statements'] as const;
 
 const USUAL = { spread: 'even', clients: CALLERS_MAX, stores: ['memory', 'sqlite'], ways: WAYS } as const;
-const HOT: Row = { ...USUAL, id: 'bank/hot', spread: 'hot' };
 const ROWS: readonly Row[] = [
-  HOT,
+  { ...USUAL, id: 'bank/hot', spread: 'hot' },
   { ...USUAL, id: 'bank/even', stores: STORES, hasBareSide: true },
   { ...USUAL, id: 'bank/shared', sharesClient: true, ways: ['procedure'] },
   { ...USUAL, id: 'bank/one', clients: 1, hasBareSide: true },
@@ -37,10 +36,9 @@ const ROWS: readonly Row[] = [
 
 const accountsOf = ({ quick }: Plan): number => (quick ? ACCOUNTS_QUICK : ACCOUNTS);
 
-const callersOf = (plan: Plan, target: object): Callers<Row> => ({
+const callersOf = (plan: Plan, target: object): Callers => ({
   program: new URL('caller-child.js', import.meta.url),
   start: { ...target, accounts: accountsOf(plan) },
-  warmRow: HOT,
 });
 
 const starter =

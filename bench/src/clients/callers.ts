@@ -6,14 +6,13 @@ import { launch, type Build } from '../harness/builds.ts';
 import type { Figures } from '../harness/comparisons.ts';
 import type { Plan } from '../harness/plan.ts';
 import { orStop, type Running } from '../harness/turns.ts';
+import { warmRow } from '../harness/warm-up.ts';
 import { startGaiosServers } from './gaios-servers.ts';
 
-export interface Callers<Row> {
+export interface Callers {
   readonly program: URL;
   /** The argument of `start`. */
   readonly start: object;
-  /** The load that warms up the fresh processes. */
-  readonly warmRow: Row;
 }
 
 interface Served {
@@ -31,7 +30,7 @@ const PEER_WARM_TIMES = 4;
 export const withCallers = async <Row extends { readonly clients: number }>(
   plan: Plan,
   servers: Served,
-  { program, start, warmRow }: Callers<Row>,
+  { program, start }: Callers,
   build?: Build,
 ): Promise<Running<Row>> => {
   const callers = launch(build ?? {}, program, 'callers');
@@ -41,9 +40,20 @@ export const withCallers = async <Row extends { readonly clients: number }>(
     const pids = [...servers.pids, callers.pid];
     return figuresOf(await callers.ask('load', { ...row, ...options, pids, measureMs }, measureMs + ASK_MS));
   };
+  let freshMs = (build === undefined ? PEER_WARM_TIMES : WARM_TIMES) * plan.warmMs;
   const running: Running<Row> = {
     prepare: async (row) => {
-      await load(row, plan.rowWarmMs);
+      const rates = await warmRow(
+        plan,
+        row.clients,
+        (ms) => load(row, ms),
+        Math.max(freshMs, plan.rowWarmMs),
+      );
+      freshMs = 0;
+      if (build !== undefined)
+        plan.say(
+          `  ${build.name} warms up, in steps of ${plan.rowWarmMs} ms: ${rates.map(Math.round).join(', ')} a second`,
+        );
       return () => load(row, plan.turnMs);
     },
     stop: async () => {
@@ -52,14 +62,6 @@ export const withCallers = async <Row extends { readonly clients: number }>(
     },
   };
   await orStop(running, callers.ask('start', start, ASK_MS));
-  const warmUp = async (): Promise<void> => {
-    const rates: number[] = [];
-    for (let times = build === undefined ? PEER_WARM_TIMES : WARM_TIMES; times > 0; times--)
-      rates.push(Math.round((await load(warmRow, plan.warmMs)).rate));
-    if (build !== undefined)
-      plan.say(`  ${build.name} warms up, in steps of ${plan.warmMs} ms: ${rates.join(', ')} a second`);
-  };
-  await orStop(running, warmUp());
   return running;
 };
 
@@ -68,7 +70,7 @@ export const gaiosWithCallers = async <Row extends { readonly clients: number }>
   plan: Plan,
   build: Build,
   nodeChild: URL,
-  callers: Callers<Row>,
+  callers: Callers,
 ): Promise<Running<Row>> => {
   const { folder: parentFolder, pin } = plan;
   const cluster = await Cluster.start({ ...build, parentFolder, pin, groups: 1, leader: 1, nodeChild });
@@ -80,7 +82,7 @@ export const gaiosWithCallers = async <Row extends { readonly clients: number }>
 export const serverWithCallers = async <Row extends { readonly clients: number }>(
   plan: Plan,
   build: Build,
-  callers: Callers<Row>,
+  callers: Callers,
   module?: URL,
 ): Promise<Running<Row>> => {
   const { servers, address } = await startGaiosServers(build, plan.folder, module);

@@ -1,7 +1,7 @@
 /** `bench clients`: callers outside the cluster. Their commands in turns with `propose`; the map and the lock with etcd. */
 
 import { proposeSides } from '../cluster/compare.ts';
-import { figuresOf, SETTLE_MS, WARM_CLIENTS } from '../cluster/rows.ts';
+import { figuresOf, SETTLE_MS } from '../cluster/rows.ts';
 import type { Build } from '../harness/builds.ts';
 import type { Comparisons, Figures } from '../harness/comparisons.ts';
 import type { Plan } from '../harness/plan.ts';
@@ -35,7 +35,7 @@ const all = [
 /** The other rows need several requests in a row, which h2load cannot make. */
 const suitsH2load = ({ work }: Row): boolean => work === 'set' || work === 'get';
 
-const etcdSide = (plan: Plan, etcd: string, callers: Callers<Row>): Side<Row> => ({
+const etcdSide = (plan: Plan, etcd: string, callers: Callers): Side<Row> => ({
   name: 'etcd under Node.js',
   isPeer: true,
   start: async () => {
@@ -64,7 +64,7 @@ const h2loadSide = (plan: Plan, etcd: string, program: string): Side<Row> => ({
 });
 
 const compareCommands = (plan: Plan, builds: readonly Build[], comparisons: Comparisons): Promise<void> => {
-  const callers = { program: new URL('commands-child.js', import.meta.url), start: {}, warmRow: COMMANDS };
+  const callers = { program: new URL('commands-child.js', import.meta.url), start: {} };
   const own = ownSides(builds, (build) => gaiosWithCallers(plan, build, STRICT_CHILD, callers));
   return compareInTurns(plan, [COMMANDS], [...own, ...proposeSides(plan, builds)], comparisons);
 };
@@ -81,9 +81,8 @@ export const runClients = async (
   const callers = {
     program: new URL('caller-child.js', import.meta.url),
     start: { keyCount: plan.quick ? KEYS_QUICK : KEYS },
-    warmRow: rowOf(rows[0]!.work, WARM_CLIENTS),
   };
-  const sides = ownSides(builds, (build) => serverWithCallers(plan, build, callers));
+  const sides = ownSides<Row>(builds, (build) => serverWithCallers(plan, build, callers));
   const remarks = leftOut(plan, 'etcd', ['etcd']);
   const { etcd, h2load } = plan.peers;
   if (etcd !== undefined) {

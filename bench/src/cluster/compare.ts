@@ -12,6 +12,7 @@ import {
   type Running,
   type Side,
 } from '../harness/turns.ts';
+import { warmRow } from '../harness/warm-up.ts';
 import { Phxpaxos } from '../peers/phxpaxos.ts';
 import { Cluster } from './cluster.ts';
 import {
@@ -31,7 +32,9 @@ const startGaios = async (plan: Plan, build: Build, { groups, leader }: Shape): 
   await orStop(cluster, warmUp(plan, cluster, groups));
   return {
     prepare: async (row) => {
-      figuresOf(await cluster.load({ ...row, warmMs: 0, measureMs: plan.rowWarmMs }));
+      await warmRow(plan, row.clients, (measureMs) =>
+        cluster.load({ ...row, warmMs: 0, measureMs }).then(figuresOf),
+      );
       const turn = { ...row, warmMs: SETTLE_MS, measureMs: plan.turnMs };
       return async () => figuresOf(await cluster.load(turn), row.batch);
     },

@@ -11,6 +11,7 @@ import type { Figures } from '../harness/comparisons.ts';
 import type { LoadResult } from '../harness/load.ts';
 import type { Plan } from '../harness/plan.ts';
 import type { Sample, Samples } from '../harness/samples.ts';
+import { warmRow } from '../harness/warm-up.ts';
 
 export interface ClusterRow {
   readonly id: string;
@@ -134,8 +135,11 @@ const steadyLoad = async (
   cluster: Cluster,
   { groups, clients, valueBytes, batch }: ClusterRow,
 ): Promise<Omit<Found, 'row'>> => {
-  const { rowWarmMs: warmMs, measureMs } = plan;
-  const options = { groups, clients, valueBytes, batch, warmMs, measureMs };
+  const options = { groups, clients, valueBytes, batch, warmMs: SETTLE_MS, measureMs: plan.measureMs };
+  await warmRow(plan, clients, async (measureMs) => {
+    const { calls } = await cluster.load({ ...options, warmMs: 0, measureMs });
+    return { rate: (1_000 * calls * batch) / measureMs };
+  });
   const { value: load, note } = await undisturbed(plan.say, () =>
     cluster.steadily(() => cluster.load(options)),
   );

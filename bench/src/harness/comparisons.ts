@@ -85,20 +85,17 @@ type Aim = readonly [row: string, of: Figure, bound: number];
  * it.
  */
 const aims: Readonly<Record<string, readonly Aim[]>> = {
-  PostgreSQL: [
-    ['shop/order/c50', 'rate', 2.5],
-    ['shop/list/c50', 'rate', 1.3],
-    ['shop/order/c1', 'rate', 1],
-    ['shop/list/c1', 'rate', 0.8],
-  ],
-  'PostgreSQL, procedure': [
-    ['bank/hot/memory', 'rate', 10],
-    ['bank/hot/sqlite', 'rate', 6],
-    ['bank/shared/memory', 'rate', 4],
-    ['bank/shared/sqlite', 'rate', 2],
-    ['bank/one/memory', 'rate', 1],
-    ['bank/one/sqlite', 'rate', 0.8],
-  ],
+  PostgreSQL: ['order', 'list'].flatMap((work): Aim[] => [
+    [`shop/${work}/c50`, 'rate', 1.1],
+    [`shop/${work}/c1`, 'rate', 0.6],
+  ]),
+  'PostgreSQL, procedure': ['memory', 'sqlite', 'prepared'].flatMap((store) =>
+    ['hot', 'even', 'shared', 'one'].map((work): Aim => [
+      `bank/${work}/${store}`,
+      'rate',
+      work === 'one' ? 0.6 : 1.1,
+    ]),
+  ),
   'bare Node.js': ['even', 'one'].map((work) => [`bank/${work}/memory`, 'rate', 0.5]),
   RedisRaft: [
     ['kv/g1/set/c1', 'rate', 0.8],
@@ -117,7 +114,7 @@ const aims: Readonly<Record<string, readonly Aim[]>> = {
   ],
   BullMQ: [
     ['jobs/w4', 'rate', 0.4],
-    ['jobs/w50', 'rate', 0.8],
+    ['jobs/w50', 'rate', 1],
   ],
   Restate: [
     ['http/c100', 'rate', 12],

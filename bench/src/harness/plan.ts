@@ -52,10 +52,12 @@ export interface Plan {
   /** The start of a turn that is not measured, for callers outside the cluster. */
   readonly settleMs: number;
   /**
-   * The time that each row's own load runs before it is measured. V8 discards code that it has compiled for 100 clients
+   * The least time that each row's own load runs before it is measured. V8 discards code that it has compiled for 100 clients
    * when it first meets one client, or 1,000, and takes some seconds to compile code that suits all.
    */
   readonly rowWarmMs: number;
+  /** The calls that a row with many callers makes before it is measured. */
+  readonly rowWarmCalls: number;
   readonly measureMs: number;
   readonly baselineMs: number;
   /** How long the memory row runs. That row runs only when it is named. */
@@ -134,10 +136,42 @@ const MEMORY = 'cluster/memory';
 const LIMIT_MS = 590_000;
 
 const paces = {
-  quick: { turns: 1, turnMs: 150, measureMs: 300, warmMs: 150, rowWarmMs: 150, settleMs: 75 },
-  default: { turns: 8, turnMs: 500, measureMs: 1_000, warmMs: 500, rowWarmMs: 2_000, settleMs: 250 },
-  named: { turns: 8, turnMs: 1_000, measureMs: 2_000, warmMs: 2_000, rowWarmMs: 4_000, settleMs: 500 },
-  headline: { turns: 4, turnMs: 1_000, measureMs: 4_000, warmMs: 2_000, rowWarmMs: 1_500, settleMs: 100 },
+  quick: {
+    turns: 1,
+    turnMs: 150,
+    measureMs: 300,
+    warmMs: 150,
+    rowWarmMs: 150,
+    rowWarmCalls: 0,
+    settleMs: 75,
+  },
+  default: {
+    turns: 8,
+    turnMs: 500,
+    measureMs: 1_000,
+    warmMs: 500,
+    rowWarmMs: 2_000,
+    rowWarmCalls: 10_000,
+    settleMs: 250,
+  },
+  named: {
+    turns: 8,
+    turnMs: 1_000,
+    measureMs: 2_000,
+    warmMs: 2_000,
+    rowWarmMs: 4_000,
+    rowWarmCalls: 20_000,
+    settleMs: 500,
+  },
+  headline: {
+    turns: 4,
+    turnMs: 1_000,
+    measureMs: 4_000,
+    warmMs: 2_000,
+    rowWarmMs: 1_500,
+    rowWarmCalls: 20_000,
+    settleMs: 100,
+  },
 };
 
 const published = [
@@ -149,7 +183,7 @@ const published = [
 export const headline: readonly (readonly string[])[] = [
   ['shop/order/c50', 'shop/list/c50', 'shop/order/c1', 'shop/list/c1'],
   [
-    ...['hot', 'even', 'one'].flatMap((work) => [`bank/${work}/memory`, `bank/${work}/sqlite`]),
+    ...['hot', 'even', 'shared', 'one'].flatMap((work) => [`bank/${work}/memory`, `bank/${work}/sqlite`]),
     'bank/even/prepared',
   ],
   ['cluster/g1/c1', 'cluster/g1/c100', 'cluster/g1/c1000'],

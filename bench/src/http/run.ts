@@ -12,7 +12,7 @@ const all = [100, 1].map((clients) => ({ id: `http/c${clients}`, clients }));
 type Row = (typeof all)[number];
 
 const NODE_CHILD = new URL('node-child.js', import.meta.url);
-const callers = { program: new URL('caller-child.js', import.meta.url), start: {}, warmRow: all[0]! };
+const callers = { program: new URL('caller-child.js', import.meta.url), start: {} };
 
 const restateSide = (plan: Plan, packages: string, node: string): Side<Row> => ({
   name: 'Restate',
@@ -32,7 +32,7 @@ export const runHttp = async (
   const rows = all.filter(({ id }) => plan.wants(id));
   if (rows.length === 0) return [];
   const { restate, 'restate-node': node = process.execPath } = plan.peers;
-  const sides = ownSides(builds, (build) => gaiosWithCallers(plan, build, NODE_CHILD, callers));
+  const sides = ownSides<Row>(builds, (build) => gaiosWithCallers(plan, build, NODE_CHILD, callers));
   if (restate !== undefined) sides.push(restateSide(plan, restate, node));
   await compareInTurns(plan, rows, sides, comparisons);
   if (restate === undefined) return leftOut(plan, 'Restate', ['restate']);

@@ -12,13 +12,12 @@ const PRODUCERS = 10;
 const all = [4, 50].map((workers) => ({ id: `jobs/w${workers}`, workers, clients: PRODUCERS }));
 type Row = (typeof all)[number];
 
-const callersOf = (row: Row): Callers<Row> => ({
+const callersOf = (row: Row): Callers => ({
   program: new URL('caller-child.js', import.meta.url),
   start: { workers: row.workers },
-  warmRow: row,
 });
 
-const bullmqSide = (plan: Plan, packages: string, redis: string, callers: Callers<Row>): Side<Row> => ({
+const bullmqSide = (plan: Plan, packages: string, redis: string, callers: Callers): Side<Row> => ({
   name: 'BullMQ',
   isPeer: true,
   start: async () => {
@@ -45,7 +44,7 @@ export const runJobs = async (
     : leftOut(plan, 'BullMQ', ['bullmq', 'redis']);
   for (const row of rows) {
     const callers = callersOf(row);
-    const sides = ownSides(builds, (build) => serverWithCallers(plan, build, callers));
+    const sides = ownSides<Row>(builds, (build) => serverWithCallers(plan, build, callers));
     if (hasPeer) sides.push(bullmqSide(plan, bullmq, redis, callers));
     await compareInTurns(plan, [row], sides, comparisons);
   }

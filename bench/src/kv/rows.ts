@@ -11,6 +11,7 @@ import type { Plan } from '../harness/plan.ts';
 import { redisBenchmark, type RedisOptions, type RedisRun } from './redis-benchmark.ts';
 import type { Sample, Samples } from '../harness/samples.ts';
 import type { Usage } from '../harness/usage.ts';
+import { warmRow } from '../harness/warm-up.ts';
 
 export interface KvLoad extends Pick<RedisOptions, 'command' | 'connections' | 'pipeline'> {
   readonly id: string;
@@ -144,8 +145,11 @@ export const timedRuns = async (
 ): Promise<() => Promise<Measured>> => {
   const { pipeline, connections } = row;
   const warmMs = plan.rowWarmMs * (connections === 1 ? SINGLE_WARM_TIMES : 1);
-  const rate = await loadFor(plan, { ...row, port: server.port }, warmMs);
-  const requests = inTime(rate, measureMs, connections * pipeline);
+  const load = async (ms: number): Promise<{ rate: number }> => ({
+    rate: await loadFor(plan, { ...row, port: server.port }, ms),
+  });
+  const rates = await warmRow(plan, connections, load, warmMs);
+  const requests = inTime(rates.at(-1)!, measureMs, connections * pipeline);
   return () => costed(server, row, requests);
 };
 

@@ -7,6 +7,7 @@ import type { Comparisons } from '../harness/comparisons.ts';
 import type { Plan } from '../harness/plan.ts';
 import { noFigures, type Samples } from '../harness/samples.ts';
 import { compareInTurns, orStop, type Load, type Side } from '../harness/turns.ts';
+import { warmRow } from '../harness/warm-up.ts';
 import type { Delays, Store } from './live-child.ts';
 
 const CLIENTS = 100;
@@ -48,7 +49,7 @@ const side = (plan: Plan, store: Store, name: string, views: number): Side<unkno
     const { watch, load, stop } = await start(plan, store, views > 0 ? plan.cpuProfiles : undefined);
     const prepare = async (): Promise<Load> => {
       await watch(views);
-      await load(plan.rowWarmMs);
+      await warmRow(plan, CLIENTS, load);
       return () => load(plan.turnMs);
     };
     return { prepare, stop };

@@ -52,8 +52,8 @@ const reopening = (address: string): Pick<HttpConnection, 'request'> => {
 };
 
 serveChild({
-  bank: async (address: string) => {
-    bank = await openGaios({ system: 'Gaios', address, store: 'memory' }, ACCOUNTS);
+  bank: async (target: { address: string; store: 'memory' | 'sqlite' }) => {
+    bank = await openGaios({ system: 'Gaios', ...target }, ACCOUNTS);
   },
   shop: async (given: typeof shop) => {
     shop = given;

@@ -35,7 +35,6 @@ export interface Row extends Turn {
 /** This limit only detects hangs. */
 export const ASK_MS = 300_000;
 const USERS = 500;
-const MEMORY_SERVER = new URL('../bank/memory-server.js', import.meta.url);
 const NO_SYNCS = { synchronous: 'off' };
 
 const oneNode =
@@ -53,10 +52,13 @@ const withCallers = async (build: Build, servers: Servers, name: string, of: unk
   return { callers, servers };
 };
 
-const threeNodes: Starter = async (build, parentFolder) => {
-  const { servers, address } = await startGaiosServers(build, parentFolder, MEMORY_SERVER, NO_SYNCS);
-  return withCallers(build, servers, 'bank', address);
-};
+const bankOnThree =
+  (store: 'memory' | 'sqlite'): Starter =>
+  async (build, parentFolder) => {
+    const module = new URL(`../bank/${store}-server.js`, import.meta.url);
+    const { servers, address } = await startGaiosServers(build, parentFolder, module, NO_SYNCS);
+    return withCallers(build, servers, 'bank', { address, store });
+  };
 
 const template: Starter = async (build, parentFolder) => {
   const project = makeProject(build, parentFolder);
@@ -66,6 +68,7 @@ const template: Starter = async (build, parentFolder) => {
 };
 
 const [bytes, memory, sqlite] = [oneNode('bytes'), oneNode('memory'), oneNode('sqlite')];
+const threeNodes = bankOnThree('memory');
 const keyed = oneNode('keyed');
 const beside = { name: 'no key', start: memory, limit: { ratio: 3, shortfall: 'BROKEN' } } as const;
 
@@ -85,6 +88,7 @@ export const ROWS: readonly Row[] = [
   { id: 'release/transfer/c50', start: oneNode('release'), work: 'transfer', callers: 50, calls: 600 },
   { id: 'nodes/transfer/c50', start: threeNodes, work: 'transfer', callers: 50, calls: 250 },
   { id: 'nodes/transfer/c1', start: threeNodes, work: 'transfer', callers: 1, calls: 30, warmTurns: 240 },
+  { id: 'nodes/sqlite/c50', start: bankOnThree('sqlite'), work: 'transfer', callers: 50, calls: 250 },
   { id: 'template/order/c50', start: template, work: 'order', callers: 50, calls: 50 },
   { id: 'template/order/c1', start: template, work: 'order', callers: 1, calls: 6 },
   { id: 'template/list/c50', start: template, work: 'list', callers: 50, calls: 150 },

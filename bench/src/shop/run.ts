@@ -50,8 +50,7 @@ export const compareShops = async (
   ): Promise<Running<Row>> => {
     const start: Shop = { users, addresses: ports.map((port) => `127.0.0.1:${port}`) };
     const program = new URL('caller-child.js', import.meta.url);
-    // The orders that the callers place at their start have warmed up the other route.
-    return withCallers(plan, servers, { program, start, warmRow: rowOf('shop', 'list', 50) }, build);
+    return withCallers(plan, servers, { program, start }, build);
   };
   const projects = new Map(builds.map((build) => [build, makeProject(build, plan.folder)]));
   const sides = ownSides(builds, async (build) =>
