@@ -97,6 +97,7 @@ export class EffectRunner implements Due {
     this.#isStopped = true;
     this.#mastership.stop();
     this.#currentTerm();
+    void this.#remove();
   }
 
   #currentTerm(): Term | undefined {
@@ -245,8 +246,11 @@ export class EffectRunner implements Due {
     const { position, id } = attempt.effect;
     if (outcome.status === 'unknown')
       this.#warn('gave up on an effect', attempt, { reason: outcome.reason, error });
-    this.#performed.push([position, id, this.#encode(attempt, outcome)]);
-    void this.#remove();
+    const count = this.#performed.push([position, id, this.#encode(attempt, outcome)]);
+    // Performers that end in one turn of the event loop share an entry. Otherwise all but the first would wait for a second round.
+    const mayShare = !this.#isStopped && (this.#term?.attempts.size ?? 0) > 1;
+    if (!mayShare) void this.#remove();
+    else if (count === 1) this.#machine.shared.clock.defer(() => void this.#remove());
   }
 
   /** What a performer returns gets into the log only if a continuation is going to read it. */

@@ -264,3 +264,14 @@ test('a task for every group is refused if no group can have a master', async ()
   expect(() => leader.whileMaster(() => {})).toThrow(expect.objectContaining({ code: 'MASTER_NOT_USED' }));
   expect(() => leader.whileMaster()).toThrow(expect.objectContaining({ code: 'INVALID_ARGUMENT' }));
 });
+
+test('the outcomes of performers that end together share one entry', async () => {
+  const { cluster, leader, list, done, status } = await start(MemoryList, {
+    node: { tuning: { compareIntervalMs: 0 } },
+  });
+  await done(list.send(20));
+  const before = leader.getNowInstanceId(0);
+  leader.perform(MemoryList, 'mail', () => {});
+  await cluster.until('the outbox is empty', () => status().effects === 0);
+  expect(leader.getNowInstanceId(0) - before).toBe(1);
+});
