@@ -29,6 +29,7 @@ import { reasonOf } from '../util/errors.ts';
 import type { EndCode, GroupParts, GroupShared } from './types.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import { eventHandlers, type EventHandlers } from './events.ts';
+import { FollowerBatching } from './follower-batching.ts';
 import { GroupLeadership } from './leadership.ts';
 import { GroupQuorum } from './quorum.ts';
 import { GroupSender } from './sender.ts';
@@ -88,6 +89,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
   readonly #shared: GroupShared;
   readonly #others: OtherVoters;
   readonly #sender: GroupSender;
+  readonly #batching: FollowerBatching;
   readonly #eventHandlers: EventHandlers;
   readonly #readLeaseClock = (): number => this.#shared.leaseClock.reading();
   /**
@@ -121,6 +123,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
     this.tuning = tuning;
     this.#shared = shared;
     this.#sender = new GroupSender(groupIdx, bootstrap.life, shared);
+    this.#batching = new FollowerBatching(this, shared);
     this.#hadLog = stored.hadLog === true;
     const replayTo = stored.stored?.meta.chosenUpTo ?? 0;
     this.#replayTo = replayTo;
@@ -484,7 +487,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
     if (isWoken) this.reads.flush();
     if (isWoken || this.#mayExecute) {
       this.#mayExecute = false;
-      this.executor.run();
+      this.#batching.run(this.executor);
       this.leadership.executed();
     }
     if (isWoken) this.leadership.review();
@@ -533,13 +536,14 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
 
   chosen(instances: readonly ChosenInstance[]): void {
     const { telemetry } = this.#shared;
-    this.#mayExecute = true;
     for (const instance of instances) this.executor.add(instance);
     this.proposals.chosen(instances);
     if (telemetry.wants('chosen')) {
       for (const { instanceId } of instances)
         telemetry.emit('chosen', { groupIdx: this.groupIdx, instanceId });
     }
+    if (this.#batching.postpones(instances)) return;
+    this.#mayExecute = true;
     // A follower first writes its vote, because the leader waits for it, and executes in the next turn. At the leader,
     // callers wait for the execution.
     if (this.#shared.driver.commits.isGathering && !this.leads) this.#shared.driver.markLater(this);

@@ -39,6 +39,11 @@ export interface GroupListener {
   membersChanged(groupIdx: number, peers: readonly Member[]): void;
   /** The group has executed everything up to this instance. */
   executed(groupIdx: number, upTo: number): void;
+  /**
+   * Whether nobody on this node would notice if the machine executed a little later: it is strict, and has no watcher.
+   * Without `smId`: whether the group has such a machine.
+   */
+  mayLag(groupIdx: number, smId?: number): boolean;
   /** No peer has the log of the group from this instance on any more. */
   needsCheckpoint(groupIdx: number, from: number): void;
   /** A state machine of the group cannot execute, or executes again. */

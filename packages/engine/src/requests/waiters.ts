@@ -45,6 +45,10 @@ export class Waiters {
     this.#clock = clock;
   }
 
+  get hasAny(): boolean {
+    return this.#waiting !== undefined;
+  }
+
   /** Whether a caller waits for a master. Such calls are checked in every turn, since a lease may begin in any. */
   get needsTurns(): boolean {
     if (this.#waiting === undefined) return false;

@@ -244,6 +244,10 @@ export class GroupLifecycle implements GroupHost, GroupListener {
     services.changed(groupIdx);
   }
 
+  mayLag(groupIdx: number, smId?: number): boolean {
+    return this.#components.services.mayLag(groupIdx, smId);
+  }
+
   needsCheckpoint(groupIdx: number, from: number): void {
     this.#components.checkpoints.needed(groupIdx, from);
   }

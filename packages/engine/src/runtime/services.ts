@@ -48,6 +48,7 @@ export interface Services {
   ): Promise<unknown> | undefined;
   /** The group has executed something, or its leader may have changed. */
   changed(groupIdx: number): void;
+  readonly mayLag: GroupShared['listener']['mayLag'];
   stalled(groupIdx: number): void;
   ended(groupIdx: number): void;
   /** The directory has a new entry for some group of the cluster. */

@@ -59,6 +59,10 @@ export class LiveViews implements Due {
     this.#id = machine.shared.random.nextInteger();
   }
 
+  get hasAny(): boolean {
+    return this.#polls.size > 0;
+  }
+
   /** `definition` has checked the argument. */
   async answer(
     request: MachineRequest<'live'>,

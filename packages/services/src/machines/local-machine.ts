@@ -287,6 +287,11 @@ export class LocalMachine {
     if (gid !== 0 && !view.bound) throw new GaiosError('NOT_A_MEMBER', undefined, { facts: { groupIdx } });
   }
 
+  /** Whether somebody on this node waits for the machine's next change. */
+  get isWatched(): boolean {
+    return this.#watchers.size > 0;
+  }
+
   /** Resolves when there may be a new event, or the group has ended, or `signal` aborts, or after `waitMs`. */
   nextEvent(waitMs: number, signal: AbortSignal | undefined): Promise<void> {
     if (this.#watchers.size === 0) this.#eventsEmitted = this.#countEvents();

@@ -105,6 +105,10 @@ export class MachineEndpoint extends LocalMachine {
     return (this.#liveViews ??= new LiveViews(this));
   }
 
+  override get isWatched(): boolean {
+    return super.isWatched || this.subscriptions.hasAny || this.#liveViews?.hasAny === true;
+  }
+
   override executed(): void {
     if (this.replica.hasFiles) this.#checkClass();
     this.rollout.review();

@@ -432,6 +432,12 @@ export class MachineServices implements Services {
     this.targets?.review(groupIdx);
   }
 
+  mayLag(groupIdx: number, smId?: number): boolean {
+    const mayLag = ({ machine: { replica, isWatched } }: Running): boolean =>
+      replica.smId === (smId ?? replica.smId) && replica.definition.isStrict && !isWatched;
+    return this.#running.get(groupIdx)?.some(mayLag) === true;
+  }
+
   stalled(groupIdx: number): void {
     this.#learnerCalls.stalled(groupIdx);
     if (groupIdx === 0 && this.skips.status(0).givenUp !== undefined) this.#context.directory.startGroups();

@@ -61,6 +61,10 @@ export class Subscriptions implements Due {
     this.#failed = failed;
   }
 
+  get hasAny(): boolean {
+    return this.#count > 0;
+  }
+
   watch(watcher: Watcher): Watch {
     const machine = this.#machine;
     let held: Held | undefined;
