@@ -13,6 +13,8 @@ import { replicaProbes } from './machines/replica-probes.ts';
 import { orderProbes } from './order/probes.ts';
 import { skipProbes } from './skips/probes.ts';
 import { releaseProbes } from './releases/probes.ts';
+import { batchingProbes } from './strict/batching-probes.ts';
+import { journalProbes } from './strict/journal-probes.ts';
 import { strictNodeProbes } from './strict/node-probes.ts';
 import { strictReplicaProbes } from './strict/replica-probes.ts';
 import { sqliteProbes } from './strict/sqlite-probes.ts';
@@ -25,6 +27,8 @@ export const probes = {
   ...strictReplicaProbes,
   ...strictNodeProbes,
   ...sqliteProbes,
+  ...journalProbes,
+  ...batchingProbes,
   ...releaseProbes,
   ...forkProbes,
   ...damageProbes,

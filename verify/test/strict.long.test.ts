@@ -28,7 +28,7 @@ const moving = { ...faulty, groups: 2, simulatedMs: 1_500, moves: true, faults: 
 // Any change of the runtime changes what a seed does, so each test takes seeds until everything has happened.
 test.each([
   ['strict', 'handlers fail', calm, 'newest', HANDLERS],
-  ['sqlite-strict', 'handlers fail', calm, 'newest', [...HANDLERS, 'revision 4 by upgrade']],
+  ['sqlite-strict', 'handlers fail', calm, 'newest', [...HANDLERS, 'revision 5 by upgrade']],
   ['strict', 'versions are deployed under faults', faulty, 'deployed', [...UPGRADES, 'fault']],
   ['sqlite-strict', 'versions are deployed under faults', faulty, 'deployed', [...UPGRADES, 'fault']],
   ['strict', 'versions are deployed while replicas move', moving, 'deployed', [...UPGRADES, 'move']],

@@ -2,10 +2,10 @@
 export { DELAY_COMMITS, delayCommits, type CommitClock } from './protocol/commits.ts';
 export { kindOf, partsOf, rewriteEntry } from './protocol/entry.ts';
 export { invalid } from './protocol/errors.ts';
-export { API_LEVEL, featuresOf, type Features } from './protocol/features.ts';
+export { API_LEVEL, featuresOf, revisionAtLevel, type Features } from './protocol/features.ts';
 export { ALLOW_READERS, allowReaders, SHARED_FILE, sharedFileOf } from './protocol/readers.ts';
 export type { SharedFile, SqlQuery, SqlResult, SqlValue } from './protocol/readers.ts';
-export { REVISION, revisionOf, SQL_REVISION } from './protocol/revisions.ts';
+export { CORRECTING_REVISION, REVISION, revisionOf, SQL_REVISION } from './protocol/revisions.ts';
 export { SeededRandom } from './determinism/seeded-random.ts';
 export { agreedRandom, agreedValues } from './determinism/agreed-globals.ts';
 export { NO_ENTRY, withContext } from './strict/transactions.ts';

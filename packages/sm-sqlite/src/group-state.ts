@@ -13,7 +13,6 @@ import {
   type ExecuteContext,
   type ExecutedBefore,
   type Slices,
-  type Timer,
 } from '@gaios/sm-base';
 import type { PinnedFile } from '@gaios/sm-base/internal';
 
@@ -25,7 +24,7 @@ import { digestTables } from './hashes/digest.ts';
 import { examineOpenDatabase } from './checkpoints/examine-open.ts';
 import { isLackOfRoom, isSignOfDamage, toGaiosError } from './base/errors.ts';
 import { roomIn } from './base/room.ts';
-import { COMMIT_DELAY_MS } from './base/settings.ts';
+import { CommitTimer } from './database/commit-timer.ts';
 import {
   CHECKPOINT_FILE,
   MachineFolder,
@@ -47,7 +46,6 @@ import { rebuild, shrinksQuickly } from './purge/shrinking.ts';
 import { Zeroing } from './purge/zeroing.ts';
 import type { StrictBatches } from './sql/strict-batches.ts';
 
-const COMMIT_RETRY_MS = 1_000;
 /** A batch that has filled the disk is tried again only with this much more room. */
 const MORE_ROOM_BYTES = 2 ** 20;
 
@@ -69,7 +67,7 @@ export class GroupState {
   readonly #clock: () => CommitClock | undefined;
   readonly #onSign: () => void;
   /** Commits the batches that wait. */
-  #timer: Timer | undefined;
+  readonly #timer: CommitTimer;
   #unfit: Unfit | undefined;
   #generation: number;
   #connection: Connection;
@@ -107,6 +105,13 @@ export class GroupState {
     this.#onSign = onSign;
     this.#clock = clock;
     this.#options = options;
+    this.#timer = new CommitTimer({
+      groupIdx: options.owner.groupIdx,
+      settings: options.settings,
+      clock,
+      redoBytes: () => this.#connection.writes.transactions.redo.bytes,
+      commit: () => this.#commit(),
+    });
     this.#folder = new MachineFolder(options.settings.directory, options.owner);
     try {
       this.#generation = this.#folder.prepare();
@@ -168,8 +173,7 @@ export class GroupState {
       if (isLackOfRoom(error)) this.#unfit = { end, bytes: this.#file.dropUncommitted(), error };
       throw error;
     }
-    if (writes.transactions.isWaiting)
-      this.#timer ??= this.#clock()?.setTimer(COMMIT_DELAY_MS, () => this.#commitLate());
+    if (writes.transactions.isWaiting) this.#timer.start();
     return results;
   }
 
@@ -549,9 +553,13 @@ export class GroupState {
     const connection = openConnection(path, options, options.isShared);
     if (options.settings.sharesCache === true) shareCache(connection.raw);
     connection.statements.onError = this.#noteError;
-    connection.writes.transactions.aroundCommit = (commit) => {
+    const { transactions } = connection.writes;
+    transactions.aroundCommit = (commit) => {
+      const redoBytes = transactions.isWaiting ? transactions.redo.bytes : 0;
       this.#file.committing(this.#gate?.hasReaders === true);
       commit();
+      if (redoBytes > 0) this.#timer.committed(redoBytes, this.#file.takeWalGrowth());
+      transactions.redo.allow(this.#timer.smallRedoBytes);
       this.#file.committed(this.isDiskFull);
       this.#gate?.committed();
     };
@@ -569,24 +577,9 @@ export class GroupState {
     return schema.isStrict && !schema.mayDeferKeys && !schema.hasVirtualTables;
   };
 
-  #commitLate(): void {
-    const clock = this.#clock();
-    let failure: unknown;
-    this.#timer = undefined;
-    if (!this.#connection.raw.open) return;
-    try {
-      this.#commit();
-    } catch (error) {
-      failure = error;
-      this.#timer = clock?.setTimer(COMMIT_RETRY_MS, () => this.#commitLate());
-    }
-    clock?.committed?.(this.#options.owner.groupIdx, failure);
-  }
-
   /** An error is ignored. The group's log has all that the file lacks. */
   #endWait(): void {
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    this.#timer.cancel();
     try {
       this.#commit();
     } catch {}

@@ -29,7 +29,7 @@ import { cacheOf } from './sql/cache.ts';
 import { UserDatabase } from './sql/user-database.ts';
 import { CONNECTION_OPTIONS, PURGE, REHEARSE, SqliteStateMachine, TRY } from './sqlite-state-machine.ts';
 import { EntryStore } from './tables/entry-store.ts';
-import { SqliteStore } from './tables/sqlite-store.ts';
+import { JournaledStore } from './tables/journaled-store.ts';
 import type { SharedDatabase } from './tables/shared-database.ts';
 
 /** The key of the `SharedDatabase`. A symbol, since a name could be that of a field in a user's subclass. */
@@ -63,6 +63,8 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
 
   readonly #replica: MachineReplica;
   readonly #options: ResultOptions;
+  /** The database as views get it, and the connection's own. The node reads several times after each batch. */
+  #reads: { readonly of: ReadDatabase; readonly reads: MachineDatabase } | undefined;
   /** @internal */
   [LENT]: SharedDatabase = {
     database: undefined,
@@ -80,10 +82,11 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
       read: (groupIdx, body) =>
         this.read(groupIdx, (given) => {
           const database = withoutOptions(given);
-          const reads = withoutWrites(database);
+          if (this.#reads?.of !== database) this.#reads = { of: database, reads: withoutWrites(database) };
+          const { reads } = this.#reads;
           const { viewHint } = this.#replica.observer;
           const lent = viewHint === undefined ? reads : withoutWrites(database, viewHint);
-          return this.#with(lent, () => body(new SqliteStore(reads, cacheOf(database))));
+          return this.#with(lent, () => body(new JournaledStore(reads, cacheOf(database))));
         }),
       release: () => this.close(),
       purge: {
@@ -135,17 +138,21 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
   ): unknown {
     const database = withoutOptions(given);
     return this.#with(database, () => {
-      const store = new EntryStore(database);
+      const store = new EntryStore(database, value);
       store.createTables();
       const reply = this.#replica.execute(store, value, nowMs, instanceId, batchIndex);
-      store.flush();
+      store.end();
       return reply;
     });
   }
 
   /** @internal */
   override [TRY](database: MachineDatabase, value: Uint8Array, { nowMs }: ExecuteContext): void {
-    this.#with(database, () => this.#replica.tryEntry(new EntryStore(database), value, nowMs));
+    this.#with(database, () => {
+      const store = new EntryStore(database, value);
+      this.#replica.tryEntry(store, value, nowMs);
+      store.end();
+    });
   }
 
   override executeBatch(values: readonly Uint8Array[], contexts: readonly ExecuteContext[]): unknown[] {

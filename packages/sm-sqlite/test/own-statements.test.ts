@@ -3,12 +3,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import { nonceOf } from '@gaios/machine';
-import Database from 'better-sqlite3';
 import { MemoryTable } from '../../machine/src/memory/memory-table.ts';
 import { SqliteStore } from '../src/tables/sqlite-store.ts';
 import { Bench } from './support/numbers.ts';
-import { errorOf, StrictLog } from './support/strict-log.ts';
+import { statementsOf } from './support/statements.ts';
+import { errorOf, sessionOn, StrictLog } from './support/strict-log.ts';
 
 const bench = new Bench();
 afterEach(() => {
@@ -21,35 +20,6 @@ const note = (database) => database.run("INSERT INTO notes (text) VALUES ('x')")
 const edit = (database) => database.run("UPDATE notes SET text = 'y'").changes;
 const begun = (steps = [], revision = 2, options = {}) =>
   new StrictLog(bench, [[NOTES, ...steps]], options).upgrade(revision);
-
-/** The SQL of each statement that `body` runs. */
-const statementsOf = (body) => {
-  const memory = new Database(':memory:');
-  const prototype = Object.getPrototypeOf(memory.prepare('SELECT 1'));
-  memory.close();
-  const spies = ['run', 'get', 'all'].map((name) => jest.spyOn(prototype, name));
-  body();
-  const statements = spies.flatMap((spy) => spy.mock.contexts.map(({ source }) => source));
-  jest.restoreAllMocks();
-  return statements;
-};
-
-/** Returns a function that makes the session's next entry. `floorAfter` gets the number of the last command. */
-const sessionOn = (log, nonce, floorAfter = () => 1) => {
-  log.nonce = nonce;
-  const open = [{ ...log.entry(), kind: 'open' }];
-  const session = nonceOf(log.encoded(open)[0][0]);
-  log.batch(open);
-  let number = 0;
-  return (...bodies) => {
-    const entry = log.entry(...bodies);
-    const floor = floorAfter(number);
-    return {
-      ...entry,
-      commands: entry.commands.map((each) => ({ ...each, session, number: ++number, floor })),
-    };
-  };
-};
 
 const sessionsOf = (log) =>
   log

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { allowReaders, delayCommits, sharedFileOf } from '@gaios/machine/internal';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import Database from 'better-sqlite3';
-import { COMMIT_DELAY_MS, REDO_BYTES_MAX } from '../src/base/settings.ts';
+import { COMMIT_DELAY_MS, COMMIT_DELAY_MS_MAX, REDO_BYTES_MAX } from '../src/base/settings.ts';
 import { openSnapshot } from '../src/database/connection.ts';
 import { PURGE } from '../src/sqlite-state-machine.ts';
 import { Bench } from './support/numbers.ts';
@@ -88,6 +88,42 @@ test('views see the batches that wait, and one commit follows them after the del
   expect([log.value(COUNT), committedIn(log)]).toEqual([4, 0]);
   jest.advanceTimersByTime(1);
   expect([committedIn(log), jest.getTimerCount()]).toEqual([4, 0]);
+});
+
+describe('under a steady load', () => {
+  /** Runs a batch every 50 ms. Returns the commits of two seconds, after the first second. */
+  const commitsOf = (log, body) => {
+    const load = (ms) => {
+      for (let left = ms; left > 0; left -= 50) {
+        log.call(body);
+        jest.advanceTimersByTime(50);
+      }
+    };
+    let commits = 0;
+    load(1_000);
+    intercept('COMMIT', (real) => (commits++, real()));
+    load(2_000);
+    return commits;
+  };
+
+  test('batches that change few pages share a commit for a second, which follows soon when they stop', () => {
+    const log = begun([], { walBytesMax: 2 ** 22 });
+    expect(commitsOf(log, note)).toBe(2_000 / COMMIT_DELAY_MS_MAX);
+    jest.advanceTimersByTime(2 * COMMIT_DELAY_MS);
+    expect([committedIn(log), jest.getTimerCount()]).toEqual([60, 0]);
+  });
+
+  test('no commit is put off that would fill half of the write-ahead log', () => {
+    const log = begun([], { walBytesMax: 2 ** 20, databaseBytesMax: 2 ** 30 });
+    const large = (database) => database.run('INSERT INTO notes (text) VALUES (zeroblob(200000))');
+    expect(commitsOf(log, large)).toBe(2_000 / COMMIT_DELAY_MS);
+  });
+
+  test('nor one whose redo log would outgrow the page cache', () => {
+    const log = begun([], { walBytesMax: 2 ** 22, cacheBytes: 2 ** 18 });
+    const wordy = (database) => database.run('DELETE FROM notes WHERE text = ?', 'y'.repeat(100_000));
+    expect(commitsOf(log, wordy)).toBe(2_000 / COMMIT_DELAY_MS);
+  });
 });
 
 test('a database that is open already takes the clock that it is given', () => {
@@ -206,7 +242,7 @@ describe('no batch waits', () => {
     ],
     [
       'many statements',
-      (database) => void Array.from({ length: 10_000 }, () => database.run('DELETE FROM notes WHERE 0')),
+      (database) => void Array.from({ length: 20_000 }, () => database.run('DELETE FROM notes WHERE 0')),
     ],
   ])('after %s', (_, body) => {
     const log = withNotes();
@@ -227,14 +263,14 @@ describe('no batch waits', () => {
   ])('beside %s', (sql) => expect(committedIn(withNotes([sql]))).toBe(3));
 });
 
-describe.each([1, 2])('under revision %d, a redo', (revision) => {
+describe.each([1, 2, 5])('under revision %d, a redo', (revision) => {
   const bodies = [
     (database) => database.run("INSERT INTO notes (text) VALUES (last_insert_rowid() || ' ' || changes())"),
     note,
     (database) => database.run('INSERT INTO notes (text) VALUES (last_insert_rowid())'),
     (database) => {
-      const [blob, floats] = [Buffer.from('one'), Float32Array.of(1, 2).subarray(1)];
-      const [named, listed] = [{ blob, floats, unused: new Map() }, [blob, 7]];
+      const [blob, floats] = [Buffer.from('öne'), Float32Array.of(1, 2).subarray(1)];
+      const [named, listed] = [{ blob, floats, unused: new Map() }, [blob, 2n ** 62n + 1n]];
       database.run('INSERT INTO notes (text) VALUES (:blob), (:floats)', named);
       database.run('INSERT INTO notes (text) VALUES (?), (?), (?)', listed, blob);
       blob.fill(0);
@@ -315,7 +351,7 @@ describe('if the disk is full', () => {
 
   test('a batch whose rollback has failed is never committed', () => {
     const log = withNotes();
-    intercept('UPDATE gaios_machine', diskIsFull);
+    intercept('RELEASE', diskIsFull);
     jest.spyOn(Database.prototype, 'exec').mockImplementationOnce(diskIsFull);
     expect(errorOf(() => log.call(note)).code).toBe('STORAGE_FULL');
     jest.restoreAllMocks();

@@ -231,7 +231,7 @@ export const releaseBugs = {
     {
       file: machine('protocol/features'),
       find: 'unrunQueriesFail: { revision: 4 }',
-      replace: 'unrunQueriesFail: { revision: 5 }',
+      replace: 'unrunQueriesFail: { revision: 99 }',
     },
   ),
   'unrun-query-fails-in-replay': bug(

@@ -449,6 +449,64 @@ export const strictBugs = {
     },
   ),
 
+  // T11, T12
+
+  'journal-outlives-its-batch': bug(
+    'transactions',
+    'a command of a failed batch counts as executed',
+    probe('sessionJournal'),
+    {
+      file: sqlite('sql/cache'),
+      find: 'this.#journal = undefined;',
+      replace: '',
+    },
+  ),
+  'journal-ignores-order-of-use': bug(
+    'transactions',
+    'a session that was just used is evicted',
+    probe('sessionJournal'),
+    {
+      file: sqlite('sql/session-journal'),
+      find: 'changes.used = this.#length;',
+      replace: '',
+    },
+  ),
+  'journal-not-read': bug('transactions', 'a session goes on from its old row', probe('sessionJournal'), {
+    file: sqlite('tables/journaled-store'),
+    find: 'return session === undefined ? super.session(id) : { ...session };',
+    replace: 'return super.session(id) ?? (session && { ...session });',
+  }),
+  'journal-not-committed': bug(
+    'transactions',
+    'a database forgets its recent sessions',
+    { ...onSqlite, given: { ...calm, mix: 'checkpoints' } },
+    {
+      file: sqlite('sql/cache'),
+      find: 'defers ? parameters : undefined',
+      replace: 'undefined',
+    },
+  ),
+  'follower-never-wakes': bug(
+    'transactions',
+    'a follower executes its last batch only with the next entry',
+    probe('followerBatches'),
+    {
+      file: engine('group/follower-batching'),
+      find: 'if (this.heapIndex < 0) deadlines.set(this, dueMs);',
+      replace: '',
+    },
+  ),
+  'watched-follower-lags': bug(
+    'transactions',
+    'the watchers on a follower get their events late',
+    probe('followerBatches'),
+    {
+      file: services('serving/machine-services'),
+      find: ' && !isWatched',
+      replace: '',
+    },
+  ),
+
   // V10, V11
 
   'sql-time-before-its-entry': bug(

@@ -50,6 +50,9 @@ const STARTS = {
   countedColumnNames: { revision: 4 },
   /** A handler fails if it has built a query of Drizzle, and has not run it. */
   unrunQueriesFail: { revision: 4 },
+
+  /** Changes of sessions and replies go to a journal first, and only later to their tables. */
+  sessionJournal: { revision: 5 },
 } as const satisfies Readonly<Record<string, Start>>;
 
 export type Features = { readonly [Name in keyof typeof STARTS]: boolean };

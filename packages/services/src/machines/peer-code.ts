@@ -2,7 +2,7 @@
 
 import { ENTRY_FORMAT, type Definition, type MachineReplica } from '@gaios/machine';
 import type { AttemptOptions, MachineTarget } from '@gaios/machine/caller';
-import { revisionOf, SQL_REVISION } from '@gaios/machine/internal';
+import { CORRECTING_REVISION, revisionOf, SQL_REVISION } from '@gaios/machine/internal';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import type { Code, NodeRequest, VersionCode } from './requests.ts';
 import type { MachinesContext } from './context.ts';
@@ -121,6 +121,13 @@ export const commonCommands = (codes: readonly (Code | undefined)[], definition:
 /** The newest revision of the rules that all of these nodes have, and this node. */
 export const commonRevision = (codes: readonly (Code | undefined)[]): number =>
   Math.min(SQL_REVISION, ...codes.map((code) => revisionOf(code ?? {})));
+
+/** The newest revision that an entry may name, given what these members of its group have answered. */
+export const agreedRevision = (members: readonly { readonly nodeId: number }[], survey: Survey): number => {
+  const common = commonRevision([...survey.values()].filter((code) => code !== undefined));
+  const haveAllAnswered = members.every(({ nodeId }) => survey.get(nodeId) !== undefined);
+  return haveAllAnswered ? common : Math.min(common, CORRECTING_REVISION);
+};
 
 /** `node 3`, or `nodes 1, 2 and 4`. */
 export const nodesInWords = (nodeIds: readonly number[]): string =>

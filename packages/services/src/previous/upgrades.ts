@@ -13,6 +13,7 @@ import { reasonOf } from '@gaios/engine/internal';
 import { confirmGroups, confirmGroupsIfPossible, isRefusal } from '../machines/key-groups.ts';
 import {
   codeFor,
+  agreedRevision,
   commonCommands,
   commonRevision,
   hasVersion,
@@ -323,10 +324,10 @@ export class Upgrades extends Rollout {
     }
     await confirmGroupsIfPossible(this.machine, first);
     if (first === plain) return;
-    const running = [...(await this.#withLearners(survey)).values()].filter((code) => code !== undefined);
+    const running = await this.#withLearners(survey);
     const common = {
       commands: commonCommands(answers, first),
-      revision: hasManualVoter ? 1 : commonRevision(running),
+      revision: hasManualVoter ? 1 : agreedRevision(group.members, running),
     };
     await this.#propose(first, undefined, common, OWN_WORK);
   }
@@ -341,7 +342,11 @@ export class Upgrades extends Rollout {
     const { all } = this.machine.replica.versions;
     const from = this.machine.isBegun ? all[all.indexOf(next) - 1] : undefined;
     if (next.groups !== (from?.groups ?? 0)) await confirmGroups(this.machine, next, options);
-    const revision = commonRevision([...(await this.#withLearners(survey)).values()]);
+    const running = await this.#withLearners(survey);
+    const revision = Math.min(
+      commonRevision([...running.values()]),
+      agreedRevision(this.machine.group.members, running),
+    );
     const blocking =
       from && (await this.machine.shared.upgradeTrials.blockingGroup({ from, next, revision, isOrdered }));
     if (blocking?.error !== undefined) throw this.#failedIn(blocking.groupIdx, blocking.error, next);

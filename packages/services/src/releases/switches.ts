@@ -2,9 +2,11 @@
 
 import type { Definition, Failure, MachineStatus, VersionRecord } from '@gaios/machine';
 import { resultOf, type AttemptOptions } from '@gaios/machine/caller';
+import { CORRECTING_REVISION, revisionAtLevel, revisionOf, SQL_REVISION } from '@gaios/machine/internal';
 import type { MigrationCost, Release, SwitchTrial } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { sleep } from '@gaios/engine/internal';
+import { agreedRevision } from '../machines/peer-code.ts';
 import type { Decision, NodeAnswer, NodeRequest } from '../machines/requests.ts';
 import { LocalTrial, SLOW_MS } from '../machines/trials/local-trial.ts';
 import { ASK_AGAIN_MS, OWN_WORK, Rollout, type Called } from '../machines/rollout.ts';
@@ -254,12 +256,34 @@ export class Switches extends Rollout {
     if (needsConfirmation !== undefined && !isConfirmed)
       throw this.#trialFailed({ to, error: needsConfirmation, needsConfirmation: true });
     this.#failedTrial = undefined;
-    const entry = machine.encode({ kind: 'switch', version, to, hash, bytes, label, isConfirmed });
+    const revision = machine.replica.hasFiles ? await this.#newRevision(hash) : undefined;
+    const entry = machine.encode({ kind: 'switch', version, revision, to, hash, bytes, label, isConfirmed });
     if (isSlow) this.#waitForFollowers();
     // Callers that wait for room would otherwise keep the switch out.
     const { status, value } = await machine.propose(entry, { ...options, waitForRoom: true }, true);
     if (status === 'early') return this.#switch(options);
     if (resultOf('switch', status, value) !== true) throw this.#failure(to, this.#voidReason);
+  }
+
+  /**
+   * The revision that the switch of a machine on SQLite names, if any. The API level of a release decides about results, so
+   * a switch names only a revision that changes none.
+   */
+  async #newRevision(hash: string): Promise<number | undefined> {
+    const { replica, group, shared, facts, isBegun } = this.machine;
+    const present = isBegun
+      ? revisionOf(replica.header(group.groupIdx))
+      : revisionAtLevel(this.#releaseWith(hash).level ?? 1);
+    if (present < CORRECTING_REVISION || present === SQL_REVISION) return undefined;
+    const survey = await shared.peerCode.survey(
+      replica,
+      facts,
+      group.members.map(({ nodeId }) => nodeId),
+    );
+    // Nobody approves the first release of a machine.
+    if (!isBegun && [...survey.values()].some((code) => code?.holdsUpgrades === true)) return undefined;
+    const revision = agreedRevision(group.members, survey);
+    return revision > present ? revision : undefined;
   }
 
   /**

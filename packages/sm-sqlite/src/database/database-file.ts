@@ -39,6 +39,8 @@ export class DatabaseFile {
   #walDescriptor: number | undefined;
   /** The size of the write-ahead log after the last move. */
   #walBytes = 0;
+  /** The frames of the write-ahead log that `takeWalGrowth` has counted. */
+  #countedFrames = 0;
   #hasReaders = false;
   /** SQLite does not move the write-ahead log into the file by itself. */
   #isStill = false;
@@ -98,6 +100,7 @@ export class DatabaseFile {
       const [moved] = this.raw.pragma('wal_checkpoint(TRUNCATE)') as [Moved];
       this.isWhole = moved.busy === 0;
       this.#walOfHash &&= moved;
+      this.#countedFrames = moved.log;
       return moved;
     } finally {
       this.raw.pragma(`busy_timeout = ${timeoutMs}`);
@@ -146,6 +149,20 @@ export class DatabaseFile {
     if (isDiskFull && walBytesOf(this.path) > this.#settings.walBytesMax) return this.tryToMove();
     if (this.watchers.size === 0 || this.#hasReaders) return;
     if (walBytesOf(this.path) - this.#walBytes > this.#settings.pinnedWalBytesMax) this.tryToMove();
+  }
+
+  /** The bytes that commits have added to the write-ahead log since the last call, or since that log has begun anew. */
+  takeWalGrowth(): number {
+    try {
+      const [{ log, checkpointed }] = this.raw.pragma('wal_checkpoint(NOOP)') as [Moved];
+      const frames = log > this.#countedFrames ? log - this.#countedFrames : log;
+      // The next transaction overwrites a log that was moved completely.
+      this.#countedFrames = checkpointed === log ? 0 : log;
+      return frames < 0 ? Infinity : frames * FRAME_BYTES;
+    } catch {
+      // The commit has succeeded, and a later one reports the error.
+      return Infinity;
+    }
   }
 
   checkOpen(): void {

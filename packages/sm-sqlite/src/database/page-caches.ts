@@ -5,7 +5,7 @@
  */
 
 import type Database from 'better-sqlite3';
-import { settingRows } from '../base/settings.ts';
+import { settingRows, type Settings } from '../base/settings.ts';
 
 const ALL_BYTES = 256 * 2 ** 20;
 
@@ -24,6 +24,10 @@ export const shareCache = (opened: Database.Database): void => {
   if (shareBytes !== before) for (const each of databases) resize(each.deref());
   else if (shareBytes !== max) resize(opened);
 };
+
+/** The present size of the page cache of a database with these settings. */
+export const cacheBytesOf = ({ sharesCache, cacheBytes }: Settings): number =>
+  sharesCache === true ? shareBytes : cacheBytes;
 
 const resize = (database: Database.Database | undefined): void => {
   try {

@@ -1,74 +1,118 @@
-/** The statements that have changed an open transaction, in memory. Running them again restores it after a rollback. */
+/**
+ * The statements that have changed an open transaction, in memory. Running them again restores it after a rollback.
+ *
+ * The log is one flat array, mostly of small integers and shared objects. It outlives the young generation, so an object for
+ * each statement would make the garbage collector the largest cost of a command.
+ */
 
 import { types } from 'node:util';
 
-import { REDO_BYTES_MAX, REDO_BYTES_PER_STATEMENT } from '../base/settings.ts';
+import { packed, type SqlParameters } from '../base/machine-database.ts';
+import { REDO_BYTES_MAX, REDO_BYTES_PER_ITEM } from '../base/settings.ts';
 
-export type Redo = (parameters: readonly unknown[]) => unknown;
+export type Redo<S> = (statement: S, parameters: readonly unknown[]) => unknown;
+
+/** Markers in the log. They precede a bigint as a number, a blob as Latin-1 text, and a `Redo` with its statement. */
+const INTEGER = Symbol('integer');
+const BLOB = Symbol('blob');
+const RUN = Symbol('run');
 
 export class RedoLog {
-  #statements: { readonly redo: Redo; readonly parameters: readonly unknown[] }[] = [];
-  #bytes = 0;
+  /** For each statement, its parameters, and then `RUN`. */
+  #items: unknown[] = [];
+  /** The size of the texts, blobs and named parameters. */
+  #dataBytes = 0;
+  #bytesMax = REDO_BYTES_MAX;
+  #isComplete = true;
 
   get length(): number {
-    return this.#statements.length;
+    return this.#items.length;
+  }
+
+  get bytes(): number {
+    return this.#items.length * REDO_BYTES_PER_ITEM + this.#dataBytes;
+  }
+
+  /** Lets the log grow to this size, if that is more than the usual limit. */
+  allow(bytes: number): void {
+    this.#bytesMax = Math.max(REDO_BYTES_MAX, bytes);
   }
 
   /** Call this after the statement has succeeded. False if the log cannot take it, and so is incomplete from here on. */
-  add(redo: Redo, parameters: readonly unknown[]): boolean {
-    this.#bytes += REDO_BYTES_PER_STATEMENT;
-    this.#statements.push({ redo, parameters: parameters.map(this.#copy) });
-    return this.#bytes <= REDO_BYTES_MAX;
+  add<S>(redo: Redo<S>, statement: S, parameters: readonly unknown[]): boolean {
+    for (const parameter of parameters) this.#addParameter(parameter);
+    this.#items.push(RUN, redo, statement);
+    return this.#isComplete && this.bytes <= this.#bytesMax;
   }
 
   replay(): void {
-    for (const { redo, parameters } of this.#statements) redo(parameters);
+    const items = this.#items;
+    const parameters: unknown[] = [];
+    for (let at = 0; at < items.length; at++) {
+      const item = items[at];
+      if (item === INTEGER) parameters.push(BigInt(items[++at] as number));
+      else if (item === BLOB) parameters.push(Buffer.from(items[++at] as string, 'latin1'));
+      else if (item === RUN)
+        (items[++at] as Redo<unknown>)(items[++at], packed(parameters.splice(0) as SqlParameters));
+      else parameters.push(item);
+    }
   }
 
+  /** Goes back to an earlier `length`. */
   truncate(length: number): void {
-    this.#statements.length = Math.min(length, this.length);
+    this.#items.length = Math.min(length, this.length);
   }
 
   clear(): void {
-    this.#statements = [];
-    this.#bytes = 0;
+    this.#items = [];
+    this.#dataBytes = 0;
+    this.#isComplete = true;
   }
 
   /**
-   * A handler may change a buffer, an array or an object after its statement. The copy must not call a getter or a proxy,
-   * since other replicas may make no copy.
+   * A handler may change a buffer, an array or an object after its statement, so the log keeps copies. Copying must not
+   * call a getter or a proxy, since other replicas may make no copy.
    */
-  readonly #copy = (parameter: unknown): unknown => {
+  #addParameter(parameter: unknown): void {
     if (typeof parameter !== 'object' || parameter === null || ArrayBuffer.isView(parameter))
-      return this.#copyValue(parameter);
-    if (types.isProxy(parameter)) return this.#overflow();
-    if (Array.isArray(parameter)) {
-      const copy: unknown[] = [];
-      while (copy.length < parameter.length) copy.push(this.#copyProperty(parameter, copy.length));
-      return copy;
-    }
-    const copy = Object.create(null) as Record<string, unknown>;
-    for (const name of Object.getOwnPropertyNames(parameter))
-      copy[name] = this.#copyProperty(parameter, name);
-    return copy;
-  };
+      this.#addValue(parameter);
+    else if (types.isProxy(parameter)) this.#isComplete = false;
+    // better-sqlite3 binds the elements of an array as if they were passed one by one.
+    else if (Array.isArray(parameter))
+      for (let at = 0; at < parameter.length; at++) this.#addValue(this.#property(parameter, at));
+    else this.#items.push(this.#copyOfNamed(parameter));
+  }
 
-  #copyProperty(owner: object, key: string | number): unknown {
-    const property = Object.getOwnPropertyDescriptor(owner, key) ?? {};
-    return 'value' in property ? this.#copyValue(property.value) : this.#overflow();
+  #addValue(value: unknown): void {
+    if (typeof value === 'string') this.#dataBytes += value.length;
+    if (typeof value === 'bigint' && Number.isSafeInteger(Number(value)))
+      this.#items.push(INTEGER, Number(value));
+    else if (ArrayBuffer.isView(value)) this.#items.push(BLOB, this.#bytesOf(value).toString('latin1'));
+    else this.#items.push(value);
   }
 
   /** better-sqlite3 binds any typed array as a blob. It binds no other object, so the statement has not used such a one. */
-  #copyValue(value: unknown): unknown {
-    if (typeof value === 'string') this.#bytes += value.length;
-    if (!ArrayBuffer.isView(value)) return typeof value === 'object' ? null : value;
-    this.#bytes += value.byteLength;
-    if (this.#bytes > REDO_BYTES_MAX) return null;
-    return Buffer.from(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
+  #copyOfNamed(parameters: object): object {
+    const copy = Object.create(null) as Record<string, unknown>;
+    for (const name of Object.getOwnPropertyNames(parameters)) {
+      const value = this.#property(parameters, name);
+      this.#dataBytes += 2 * REDO_BYTES_PER_ITEM + (typeof value === 'string' ? value.length : 0);
+      if (ArrayBuffer.isView(value)) copy[name] = Buffer.from(this.#bytesOf(value));
+      else copy[name] = typeof value === 'object' ? null : value;
+    }
+    return copy;
   }
 
-  #overflow(): null {
-    this.#bytes = Infinity;
-    return null;
+  #property(owner: object, key: string | number): unknown {
+    const property = Object.getOwnPropertyDescriptor(owner, key) ?? {};
+    if (!('value' in property)) this.#isComplete = false;
+    return property.value;
+  }
+
+  /** Counts a blob, and returns its bytes. A blob that overflows the log is not worth copying. */
+  #bytesOf(blob: ArrayBufferView): Buffer {
+    this.#dataBytes += blob.byteLength;
+    if (this.bytes > this.#bytesMax) return Buffer.alloc(0);
+    return Buffer.isBuffer(blob) ? blob : Buffer.from(blob.buffer, blob.byteOffset, blob.byteLength);
   }
 }

@@ -11,7 +11,7 @@ import { Binding } from '../sql/binding.ts';
 import { Cache } from '../sql/cache.ts';
 import { violationDetector } from '../sql/deferred-keys.ts';
 import { forgetter, SqlFunctions, type Source } from '../sql/determinism.ts';
-import { withCountedNames } from '../sql/drawn-names.ts';
+import { GenericPlans } from '../sql/generic-plans.ts';
 import { codeOf, isOfStorage, messageOf, toNativeError, withShortStack } from '../base/errors.ts';
 import type {
   MachineDatabase,
@@ -21,13 +21,12 @@ import type {
   SqlParameters,
   SqlValue,
 } from '../base/machine-database.ts';
-import { AS_ARRAYS } from '../base/machine-database.ts';
-import { AS_BIGINTS } from '../base/safe-integers.ts';
 import { loadBinding } from '../tables/parameters.ts';
 import { ROLLS_BACK, type SqlRules } from '../sql/rules.ts';
 import { summarize, type Summary } from '../sql/summary.ts';
 import { refused, UserDatabase, type OwnDatabase } from '../sql/user-database.ts';
 import { StrictBatches } from '../sql/strict-batches.ts';
+import { allRows, firstColumn, firstRow, runOnly, type Method } from '../sql/methods.ts';
 import { TemporaryStorage } from './temporary-storage.ts';
 import { Transactions } from './transactions.ts';
 
@@ -114,7 +113,7 @@ export class OpenDatabase implements OwnDatabase {
     const forget = forgetter(database);
     this.forget = () => {
       forget();
-      this.transactions.record(forget, []);
+      this.transactions.record(forget, undefined, []);
     };
     // In a machine on bytes, the name of the detector's table may be the user's.
     const detect = rules.ownsPrefix ? violationDetector(database) : (): boolean => false;
@@ -220,24 +219,30 @@ export class OpenDatabase implements OwnDatabase {
     }
   }
 
+  flush(): void {
+    // A redo would run the statement that follows without these rows.
+    this.transactions.requireCommit();
+    this.#do(() => this.transactions.flush());
+  }
+
   hasAutoincrement(): boolean {
     return this.value("SELECT 1 FROM sqlite_schema WHERE name = 'sqlite_sequence'") !== undefined;
   }
 
   get(sql: string, ...parameters: SqlParameters): Row | undefined {
-    return this.#execute(firstRow, sql, parameters);
+    return this.execute(firstRow, sql, parameters);
   }
 
   all(sql: string, ...parameters: SqlParameters): Row[] {
-    return this.#execute(allRows, sql, parameters);
+    return this.execute(allRows, sql, parameters);
   }
 
   value(sql: string, ...parameters: SqlParameters): SqlValue | undefined {
-    return this.#execute(firstColumn, sql, parameters);
+    return this.execute(firstColumn, sql, parameters);
   }
 
   run(sql: string, ...parameters: SqlParameters): RunResult {
-    return this.#execute(runOnly, sql, parameters);
+    return this.execute(runOnly, sql, parameters);
   }
 
   exec(sql: string): void {
@@ -255,42 +260,52 @@ export class OpenDatabase implements OwnDatabase {
     throw error;
   }
 
-  #execute<T>(method: Method<T>, given: string, parameters: SqlParameters): T {
+  execute<T>(method: Method<T>, given: string, parameters: SqlParameters): T {
     const sql = this.binding.sql(given);
-    return this.#do(() =>
-      this.#planning(sql, () => {
-        const statement = this.#statements.of(sql);
-        const result = method(statement, parameters);
-        const { used } = this.functions;
-        // With RETURNING, a query writes. And SQLite regards savepoints as read-only.
-        if (method === runOnly || !statement.readonly)
-          this.transactions.record(
-            (copies) => this.functions.during(used, () => method(statement, copies)),
-            parameters,
-          );
-        return result;
-      }),
-    );
+    this.#check();
+    try {
+      const statement = this.#statements.of(sql);
+      const result = method(statement, parameters);
+      const { used } = this.functions;
+      // With RETURNING, a query writes. And SQLite regards savepoints as read-only.
+      if (method === runOnly || !statement.readonly)
+        this.transactions.record(
+          used === undefined ? method : this.#withSource(used, method),
+          statement,
+          parameters,
+        );
+      return result;
+    } catch (thrown) {
+      return this.#failed(thrown);
+    } finally {
+      this.#dropIfTimed(sql);
+    }
+  }
+
+  /** A redo must get the time and the random numbers that the statement had. */
+  #withSource<T>(source: Source, method: Method<T>): Method<T> {
+    return (statement, parameters) => this.functions.during(source, () => method(statement, parameters));
   }
 
   /** Outside the log, SQL sees this node's clock and random numbers, as JavaScript does. */
-  #locally<T>(sql: string, read: () => T): T {
-    const source = this.#isInStep ? undefined : new LocalSource();
-    return this.functions.during(source, () => this.#planning(sql, read));
+  #locally<T>(sql: string, read: (isInLog: boolean) => T): T {
+    return this.functions.during(this.#isInStep ? undefined : new LocalSource(), () => {
+      try {
+        return read(this.#isInStep);
+      } finally {
+        this.#dropIfTimed(sql);
+      }
+    });
   }
 
   /**
-   * Runs a statement, and drops it from the cache if its plan may depend on the time. After ANALYZE, SQLite evaluates
+   * Drops the statement that has just run from the cache, if its plan may depend on the time. After ANALYZE, SQLite evaluates
    * `date('now')` to choose a plan. A replica that kept this plan could later visit rows in another order than one that
    * has restarted.
    */
-  #planning<T>(sql: string, statement: () => T): T {
-    try {
-      return statement();
-    } finally {
-      if (this.functions.used !== undefined && this.cache.schema?.hasStatistics !== false)
-        this.#statements.drop(sql);
-    }
+  #dropIfTimed(sql: string): void {
+    if (this.functions.used !== undefined && this.cache.schema?.hasStatistics !== false)
+      this.#statements.drop(sql);
   }
 
   #readBinding(): void {
@@ -317,15 +332,19 @@ export class OpenDatabase implements OwnDatabase {
     try {
       return statement();
     } catch (thrown) {
-      // The failed statement may have written a part, so it can neither be redone nor left out.
-      this.transactions.requireCommit();
-      this.#statements.onError(thrown);
-      const error = toNativeError(thrown);
-      if (!this.#isInStep) throw error;
-      if (isOfStorage(error)) this.abort(error);
-      if (!this.#database.inTransaction) this.abort(withAdvice(error));
-      throw error;
+      return this.#failed(thrown);
     }
+  }
+
+  #failed(thrown: unknown): never {
+    // The failed statement may have written a part, so it can neither be redone nor left out.
+    this.transactions.requireCommit();
+    this.#statements.onError(thrown);
+    const error = toNativeError(thrown);
+    if (!this.#isInStep) throw error;
+    if (isOfStorage(error)) this.abort(error);
+    if (!this.#database.inTransaction) this.abort(withAdvice(error));
+    throw error;
   }
 }
 
@@ -351,7 +370,7 @@ class LocalSource implements Source {
   }
 }
 
-type AroundRead = <T>(sql: string, read: () => T) => T;
+type AroundRead = <T>(sql: string, read: (isInLog: boolean) => T) => T;
 
 /** A view of the open database that only reads. */
 class ReadOnlyDatabase implements ReadDatabase {
@@ -360,9 +379,11 @@ class ReadOnlyDatabase implements ReadDatabase {
   readonly #transactions: Transactions;
   readonly #binding: Binding;
   readonly #around: AroundRead;
+  readonly #plans: GenericPlans;
 
   constructor(transactions: Transactions, statements: Statements, binding: Binding, around: AroundRead) {
     this.cache = new Cache(transactions, this);
+    this.#plans = new GenericPlans(this.cache);
     this.#transactions = transactions;
     this.#statements = statements;
     this.#binding = binding;
@@ -385,7 +406,11 @@ class ReadOnlyDatabase implements ReadDatabase {
     const sql = this.#binding.sql(given);
     try {
       this.#transactions.restore();
-      return this.#around(sql, () => method(this.#reading(sql), this.#binding.parameters(parameters)));
+      const values = this.#binding.parameters(parameters);
+      return this.#around(sql, (isInLog) => {
+        const written = this.#reading(sql);
+        return method(isInLog ? written : this.#plans.choose(written, values), values);
+      });
     } catch (error) {
       this.#statements.onError(error);
       throw withShortStack(toNativeError(error));
@@ -394,52 +419,10 @@ class ReadOnlyDatabase implements ReadDatabase {
 
   #reading(sql: string): Database.Statement {
     // SQLite regards most statements that control the connection as read-only, and applies some when it compiles them.
-    const isControl = this.#statements.summarize(sql)[0]?.control !== undefined;
-    const statement = isControl ? undefined : this.#statements.of(sql);
+    const summary = this.#statements.summarize(sql)[0];
+    const statement = summary?.control === undefined ? this.#statements.of(sql) : undefined;
     if (statement?.readonly !== true) throw refused(sql, 'it is not read-only; use SELECT');
+    if (summary?.needsFlush === true) this.#transactions.flush();
     return statement;
   }
 }
-
-type Method<T> = (statement: Database.Statement, parameters: readonly unknown[]) => T;
-
-const methodOf =
-  <T>(execute: Method<T>): Method<T> =>
-  (statement, parameters) => {
-    if (parameters[0] !== AS_BIGINTS) return execute(statement, parameters);
-    statement.safeIntegers();
-    try {
-      return execute(statement, parameters.slice(1));
-    } finally {
-      statement.safeIntegers(false);
-    }
-  };
-
-/** `named` gives the result with the same names of columns on every replica. */
-const queryOf = <T>(execute: Method<T>, named: (statement: Database.Statement, result: T) => T): Method<T> =>
-  methodOf((statement, parameters) => {
-    if (parameters[0] !== AS_ARRAYS) return named(statement, execute(statement, parameters));
-    statement.raw();
-    try {
-      return execute(statement, parameters.slice(1));
-    } finally {
-      statement.raw(false);
-    }
-  });
-
-const runOnly = methodOf((statement, parameters): RunResult => statement.run(...parameters));
-const allRows = queryOf((statement, parameters) => statement.all(...parameters) as Row[], withCountedNames);
-const firstRow = queryOf(
-  (statement, parameters) => statement.get(...parameters) as Row | undefined,
-  (statement, row) => row && withCountedNames(statement, [row])[0],
-);
-
-/** Does not use a `Row`, because objects list a column called `1` first and merge columns with the same name. */
-const firstColumn = methodOf((statement, parameters) => {
-  statement.pluck();
-  try {
-    return statement.get(...parameters) as SqlValue | undefined;
-  } finally {
-    statement.pluck(false);
-  }
-});

@@ -4,22 +4,26 @@
  *
  * A batch that fails rolls the whole transaction back, and after some errors SQLite does that by itself. The waiting
  * batches have been answered by then. So their statements run again before anybody uses the database. No handler does.
+ *
+ * Every batch changes the position, the header and the session journal. Their rows are written once for each commit, and before SQL reads them.
  */
 
 import type Database from 'better-sqlite3';
 
+import { LateWrites } from './late-writes.ts';
 import { PositionRow, type Position } from './position.ts';
 import { RedoLog, type Redo } from './redo-log.ts';
 
 export class Transactions {
   /** Wraps each commit. */
   aroundCommit = (commit: () => void): void => commit();
+  /** The statements of the waiting batches, and of the one that runs. */
+  readonly redo: RedoLog = new RedoLog();
+  readonly late: LateWrites;
   readonly #raw: Database.Database;
   readonly #row: PositionRow;
   readonly #begin: Database.Statement;
   readonly #commit: Database.Statement;
-  /** The statements of the waiting batches, and of the one that runs. */
-  readonly #redo = new RedoLog();
   /** Undefined after a failure, until it is read again. */
   #position: Position | undefined;
   /** The batches that have ended without a commit lead from one position to another. */
@@ -32,6 +36,7 @@ export class Transactions {
 
   constructor(raw: Database.Database) {
     this.#raw = raw;
+    this.late = new LateWrites(raw);
     this.#row = new PositionRow(raw);
     this.#begin = raw.prepare('BEGIN IMMEDIATE');
     this.#commit = raw.prepare('COMMIT');
@@ -40,7 +45,7 @@ export class Transactions {
   /** That of the last batch, whether it waits or not. */
   get position(): Position {
     if (this.#position === undefined) this.restore();
-    return (this.#position ??= this.#row.read());
+    return (this.#position ??= this.#waiting?.to ?? this.#row.read());
   }
 
   get isWaiting(): boolean {
@@ -58,18 +63,19 @@ export class Transactions {
     if (this.#mustCommit) this.commit();
     this.restore();
     const from = this.#waiting?.from ?? this.position;
-    const earlierStatements = this.#redo.length;
+    const earlierStatements = this.redo.length;
+    const earlierWrites = this.late.pending;
     if (!mayWait()) this.requireCommit();
     this.#isInBatch = true;
     try {
       if (!this.isWaiting) this.#begin.run();
       body();
-      this.#row.write(next);
       this.#position = next;
-      if (this.#mustCommit || !mayWait()) return this.#commitNow();
+      if (this.#mustCommit || !mayWait()) return this.#commitNow(next);
       this.#waiting = { from, to: next };
     } catch (error) {
-      this.#redo.truncate(earlierStatements);
+      this.redo.truncate(earlierStatements);
+      this.late.pending = this.isWaiting ? earlierWrites : {};
       this.#fail();
       throw error;
     } finally {
@@ -78,8 +84,15 @@ export class Transactions {
   }
 
   /** Call this after each statement that may have changed the database or the connection. */
-  record(redo: Redo, parameters: readonly unknown[]): void {
-    if (this.#isInBatch && !this.#mustCommit) this.#mustCommit = !this.#redo.add(redo, parameters);
+  record<S>(redo: Redo<S>, statement: S, parameters: readonly unknown[]): void {
+    if (this.#isInBatch && !this.#mustCommit) this.#mustCommit = !this.redo.add(redo, statement, parameters);
+  }
+
+  /** Writes the rows that wait for the commit. The commit writes them again, so a rollback may undo this. */
+  flush(): void {
+    // The position is only for views and queries.
+    if (this.#waiting !== undefined && !this.#isInBatch) this.#row.write(this.#waiting.to);
+    this.late.runUnnoticed();
   }
 
   /** The batch that runs, or else the next one, ends with a commit. */
@@ -92,7 +105,7 @@ export class Transactions {
     if (!this.isWaiting || this.#isInBatch) return;
     try {
       this.restore();
-      if (this.#raw.inTransaction) this.#commitNow();
+      if (this.#waiting !== undefined) this.#commitNow(this.#waiting.to);
     } catch (error) {
       this.#fail();
       throw error;
@@ -108,8 +121,7 @@ export class Transactions {
     if (!isSame(this.#row.read(), waiting.from)) return this.#committed();
     try {
       this.#begin.run();
-      this.#redo.replay();
-      this.#row.write(waiting.to);
+      this.redo.replay();
       this.#hasFailed = false;
     } catch (error) {
       this.#fail();
@@ -117,7 +129,9 @@ export class Transactions {
     }
   }
 
-  #commitNow(): void {
+  #commitNow(position: Position): void {
+    this.late.run();
+    this.#row.write(position);
     this.aroundCommit(() => {
       this.#commit.run();
       this.#committed();
@@ -125,7 +139,8 @@ export class Transactions {
   }
 
   #committed(): void {
-    this.#redo.clear();
+    this.redo.clear();
+    this.late.pending = {};
     this.#waiting = undefined;
     this.#mustCommit = this.#hasFailed = false;
   }

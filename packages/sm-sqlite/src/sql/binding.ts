@@ -27,17 +27,21 @@ export class Binding {
 
   parameters(given: SqlParameters): SqlParameters {
     if (!this.bindsIntegers && !this.bindsPortably) return packed(given);
-    return packed(given).map((each: unknown) => {
-      if (Array.isArray(each)) return each.map(this.#value);
-      if (!isPlainObject(each)) return this.#value(each);
-      return Object.fromEntries(Object.entries(each).map(([name, value]) => [name, this.#value(value)]));
-    }) as SqlParameters;
+    return packed(given).map(this.#parameter) as SqlParameters;
   }
+
+  readonly #parameter = (each: unknown): unknown => {
+    if (Array.isArray(each)) return each.map(this.#value);
+    if (!isPlainObject(each)) return this.#value(each);
+    return Object.fromEntries(Object.entries(each).map(([name, value]) => [name, this.#value(value)]));
+  };
 
   readonly #value = (value: unknown): unknown => {
     if (this.bindsIntegers && Number.isSafeInteger(value)) return BigInt(value as number);
     if (!this.bindsPortably) return value;
     if (typeof value === 'string') return wellFormed(value);
-    return types.isDataView(value) ? new Uint8Array(value.buffer, value.byteOffset, value.byteLength) : value;
+    return typeof value === 'object' && types.isDataView(value)
+      ? new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
+      : value;
   };
 }

@@ -6,6 +6,7 @@
 import type { Header } from '@gaios/machine';
 
 import type { ReadDatabase } from '../base/machine-database.ts';
+import type { SessionJournal } from './session-journal.ts';
 import { DEFINITIONS, StoredDates } from './stored-dates.ts';
 
 export interface SchemaFacts {
@@ -18,15 +19,25 @@ export interface SchemaFacts {
   readonly hasVirtualTables: boolean;
   /** ANALYZE has run. */
   readonly hasStatistics: boolean;
+  /** A view, trigger or virtual table may show the header or the journal to SQL that does not name their tables. */
+  readonly exposesLateRows: boolean;
+  /** The tables with a partial index, in lower case. If there is one, this also has all views. */
+  readonly partiallyIndexed: ReadonlySet<string>;
   readonly storedDates: StoredDates;
 }
 
 const SCHEMA_FACTS = `
+WITH gaios_objects AS (SELECT * FROM sqlite_schema UNION ALL SELECT * FROM sqlite_temp_schema),
+  gaios_partial AS (SELECT tbl_name FROM gaios_objects WHERE type = 'index' AND sql LIKE '%where%' AND tbl_name <> 'gaios_sessions')
 SELECT total(name = 'gaios_header') AS store, total(name = 'gaios_rows') AS strict,
   total(sql LIKE '%deferred%' AND name <> 'gaios_deferred') AS deferring,
   total(sql LIKE 'CREATE VIRTUAL%') AS virtual, total(name = 'sqlite_stat4') AS statistics,
+  (SELECT total(sql LIKE '%gaios_header%' OR sql LIKE '%gaios_journal%' OR sql LIKE '%dbstat%')
+    FROM gaios_objects WHERE name NOT IN ('gaios_header', 'gaios_journal')) AS exposing,
+  (SELECT json_group_array(lower(tbl_name)) FROM gaios_objects
+    WHERE tbl_name IN gaios_partial OR type = 'view' AND EXISTS (SELECT 1 FROM gaios_partial)) AS partial,
   (${DEFINITIONS}) AS definitions
-FROM (SELECT * FROM sqlite_schema UNION ALL SELECT * FROM sqlite_temp_schema) WHERE type = 'table'`;
+FROM gaios_objects WHERE type = 'table'`;
 
 /** The first row of a table in `gaios_rows`. An empty table has no key, no row, and the rank Infinity. */
 export interface FirstRow {
@@ -38,6 +49,7 @@ export interface FirstRow {
 interface Transactions {
   readonly isSettled: boolean;
   restore(): void;
+  readonly late: { set(sql: string, parameters: (() => readonly unknown[]) | undefined): void };
 }
 
 export class Cache {
@@ -45,6 +57,7 @@ export class Cache {
   readonly #reads: ReadDatabase;
   #schema: SchemaFacts | undefined;
   #header: Header | undefined;
+  #journal: SessionJournal | undefined;
   readonly #firstRows = new Map<string, FirstRow>();
   /** The running batch, with the header that it has written last. */
   #batch: { header?: Header } | undefined;
@@ -57,7 +70,7 @@ export class Cache {
   /** Undefined in a batch that may have changed the schema, or before which nobody has asked. */
   get schema(): SchemaFacts | undefined {
     if (this.#schema !== undefined || !this.#transactions.isSettled) return this.#schema;
-    const { store, strict, deferring, virtual, statistics, definitions } =
+    const { store, strict, deferring, virtual, statistics, exposing, partial, definitions } =
       this.#reads.get(SCHEMA_FACTS) ?? {};
     return (this.#schema = {
       hasStore: store !== 0,
@@ -65,6 +78,8 @@ export class Cache {
       mayDeferKeys: deferring !== 0,
       hasVirtualTables: virtual !== 0,
       hasStatistics: statistics !== 0,
+      exposesLateRows: exposing !== 0,
+      partiallyIndexed: new Set(JSON.parse(partial as string) as string[]),
       storedDates: new StoredDates(definitions as string),
     });
   }
@@ -92,10 +107,32 @@ export class Cache {
     return known === undefined ? read() : copyOf(known);
   }
 
-  /** Call this before each write of the header. No rollback to a savepoint may undo that write. */
-  writingHeader(header: Header): void {
+  /**
+   * Call this before each write of the header. No rollback to a savepoint may undo that write. Returns true if the commit
+   * is going to run `sql`, with the values that `rowOf` gives.
+   */
+  defersHeader(header: Header, sql: string, rowOf: (header: Header) => readonly unknown[]): boolean {
+    const before = this.#header ?? this.#batch?.header;
     this.#header = undefined;
-    if (this.#batch !== undefined) this.#batch.header = copyOf(header);
+    if (this.#batch === undefined) return false;
+    const copy = (this.#batch.header = copyOf(header));
+    const defers = this.#schema?.exposesLateRows === false && fitsOnePage(before) && fitsOnePage(copy);
+    this.#transactions.late.set(sql, defers ? () => rowOf(copy) : undefined);
+    return defers;
+  }
+
+  /** A batch changes the journal in place. A trial is going to be rolled back, so it gets a journal of its own. */
+  journal(read: () => SessionJournal): SessionJournal {
+    return this.#batch !== undefined || this.#transactions.isSettled ? (this.#journal ??= read()) : read();
+  }
+
+  /** Like `defersHeader`, for the journal at the end of an entry. */
+  defersJournal(journal: SessionJournal, sql: string, parameters: () => readonly unknown[]): boolean {
+    if (this.#batch === undefined) return false;
+    this.#journal = journal;
+    const defers = this.#schema?.exposesLateRows === false;
+    this.#transactions.late.set(sql, defers ? parameters : undefined);
+    return defers;
   }
 
   /** Runs a batch, and learns the header that it has written, unless it throws. */
@@ -106,12 +143,20 @@ export class Cache {
       this.#header ??= this.#batch.header;
     } catch (error) {
       this.#firstRows.clear();
+      this.#journal = undefined;
       throw error;
     } finally {
       this.#batch = undefined;
     }
   }
 }
+
+/**
+ * Whether this is the header of a strict machine that is sure to need no overflow page. Writes of such a row leave no trace
+ * in the file, whose bytes must not depend on when a replica commits. Only the refused names have no limit on their size.
+ */
+const fitsOnePage = (header: Header | undefined): boolean =>
+  header?.strict !== undefined && header.strict.refused === undefined;
 
 /** The other objects in a header are replaced, and never changed. */
 const copyOf = (header: Header): Header =>

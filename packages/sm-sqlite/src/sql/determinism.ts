@@ -51,13 +51,16 @@ export class SqlFunctions {
 
   during<T>(source: Source | undefined, statement: () => T): T {
     const { used } = this;
-    const [outer, stream] = [this.#source, this.#stream];
+    const outer = this.#source;
+    const stream = this.#stream;
     this.#source = source;
     this.used = this.#stream = undefined;
     try {
       return statement();
     } finally {
-      [this.used, this.#source, this.#stream] = [used, outer, stream];
+      this.used = used;
+      this.#source = outer;
+      this.#stream = stream;
     }
   }
 
@@ -112,6 +115,17 @@ export const forgetter = (database: Database.Database): (() => void) => {
     insert.run();
     changeNothing.run();
   };
+};
+
+/** Runs writes that insert no row id, and leaves `changes()` as it was. Only a statement that changes as many rows can set that. */
+export const keepingChanges = (database: Database.Database, writes: () => void): void => {
+  const changes = database.prepare('SELECT changes()').pluck().get();
+  writes();
+  database.exec('DELETE FROM temp.gaios_forget');
+  const times = 'WITH RECURSIVE times AS (SELECT 1 UNION ALL SELECT 1 FROM times LIMIT ?)';
+  database
+    .prepare(`${times} REPLACE INTO temp.gaios_forget SELECT last_insert_rowid() FROM times`)
+    .run(changes);
 };
 
 /** Compares as SQLite does: a blob counts as text, and text ends at the first NUL. */

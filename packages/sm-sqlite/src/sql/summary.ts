@@ -32,6 +32,8 @@ export interface Summary {
   readonly named: readonly string[];
   /** The tables with `OWN_PREFIX` that it selects from. */
   readonly read: readonly string[];
+  /** Whether the statement may show a row that is written only at the commit. */
+  readonly needsFlush: boolean;
   readonly definition: Definition | undefined;
   /** The table of a DROP TABLE or a DELETE. */
   readonly deletesFrom: string | undefined;
@@ -60,6 +62,7 @@ const summaryOf = ({ sql, tokens: all }: SqlStatement): Summary => {
     changed: [...tables, ...targetsOf(tokens)].filter(isOwn),
     named: others.filter(isOwn),
     read: sources.filter(isOwn),
+    needsFlush: /gaios_(?:header|journal|machine)|dbstat/i.test(sql),
     definition: explain > 0 ? undefined : definition,
     deletesFrom: headOf(tokens).startsWith('drop table ') ? tables[0] : deletedFrom(tokens),
     mayRollBack: tokens.some((_, index) => isRollbackClause(tokens, index)),

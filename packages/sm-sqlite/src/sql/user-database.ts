@@ -19,6 +19,7 @@ import type { Binding } from './binding.ts';
 import type { Cache } from './cache.ts';
 import type { Source, SqlFunctions } from './determinism.ts';
 import { creatingWithCountedNames } from './drawn-names.ts';
+import { allRows, firstColumn, firstRow, runOnly, type Method } from './methods.ts';
 import { optimize } from './optimize.ts';
 import { DEFINITIONS, StoredDates } from './stored-dates.ts';
 import type { BatchDatabase, StrictBatches } from './strict-batches.ts';
@@ -27,11 +28,14 @@ import type { Summary } from './summary.ts';
 
 /** The database as Gaios's own code uses it. It executes any SQL. */
 export interface OwnDatabase extends MachineDatabase, BatchDatabase {
+  execute<T>(method: Method<T>, sql: string, parameters: SqlParameters): T;
   summarize(sql: string): readonly Summary[];
   /** Fails the operation or migration with this error, even if the user's code catches it. */
   abort(error: unknown): never;
   /** Resets `changes()` and the last rowid. */
   forget(): void;
+  /** Writes the rows that wait for the commit, before a statement that may read them. */
+  flush(): void;
   /** The same connection, for use outside a transaction. */
   readonly reads: ReadDatabase;
   readonly cache: Cache;
@@ -148,23 +152,17 @@ export class UserDatabase implements MachineDatabase {
 
   get(sql: string, ...parameters: SqlParameters): Row | undefined {
     if (!this.#isInTransaction) return this.#own.reads.get(sql, ...packed(parameters));
-    return this.#agreeing(this.#checkFirst(sql, parameters), () =>
-      this.#own.get(sql, ...this.#own.binding.parameters(parameters)),
-    );
+    return this.#statement(firstRow, sql, parameters);
   }
 
   all(sql: string, ...parameters: SqlParameters): Row[] {
     if (!this.#isInTransaction) return this.#own.reads.all(sql, ...packed(parameters));
-    return this.#agreeing(this.#checkFirst(sql, parameters), () =>
-      this.#own.all(sql, ...this.#own.binding.parameters(parameters)),
-    );
+    return this.#statement(allRows, sql, parameters);
   }
 
   value(sql: string, ...parameters: SqlParameters): SqlValue | undefined {
     if (!this.#isInTransaction) return this.#own.reads.value(sql, ...packed(parameters));
-    return this.#agreeing(this.#checkFirst(sql, parameters), () =>
-      this.#own.value(sql, ...this.#own.binding.parameters(parameters)),
-    );
+    return this.#statement(firstColumn, sql, parameters);
   }
 
   array(sql: string, ...parameters: SqlParameters): unknown {
@@ -194,9 +192,7 @@ export class UserDatabase implements MachineDatabase {
 
   run(sql: string, ...parameters: SqlParameters): RunResult {
     if (!this.#isInTransaction) throw ended();
-    return this.#agreeing(this.#checkFirst(sql, parameters), () =>
-      this.#own.run(sql, ...this.#own.binding.parameters(parameters)),
-    );
+    return this.#statement(runOnly, sql, parameters);
   }
 
   /**
@@ -218,6 +214,13 @@ export class UserDatabase implements MachineDatabase {
       throw new TypeError(
         'transaction, array, arrays and Drizzle need a strict machine with the rules of Gaios 0.5.0. Upgrade all nodes, and then deploy a newly built release or a new version of the class',
       );
+  }
+
+  #statement<T>(method: Method<T>, sql: string, parameters: SqlParameters): T {
+    const own = this.#own;
+    return this.#agreeing(this.#checkFirst(sql, parameters), () =>
+      own.execute(method, sql, own.binding.parameters(parameters)),
+    );
   }
 
   #agreeing<T>(summary: Summary | undefined, given: () => T): T {
@@ -281,6 +284,7 @@ export class UserDatabase implements MachineDatabase {
   #check(summary: Summary, isExec: boolean): void {
     const { sql, control, changed, named, read, mayRollBack } = summary;
     if (!summary.isAboutRows) this.#schemaChanges++;
+    if (summary.needsFlush) this.#own.flush();
     if (control === undefined && changed.length + named.length + read.length === 0 && !mayRollBack) return;
     const use = { isExec, isMigration: this.#isMigration, ...this.#rules };
     const objection = (this.#isStrict ? objectionTo : legacyObjectionTo)(summary, use);

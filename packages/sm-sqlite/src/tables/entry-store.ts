@@ -6,18 +6,28 @@
  */
 
 import type { Header, StoredSession } from '@gaios/machine';
-import { featuresOf, revisionOf } from '@gaios/machine/internal';
+import { featuresOf, kindOf, revisionOf } from '@gaios/machine/internal';
 
-import { SqliteStore } from './sqlite-store.ts';
+import type { MachineDatabase } from '../base/machine-database.ts';
+import { JournaledStore } from './journaled-store.ts';
 
-export class EntryStore extends SqliteStore {
+export class EntryStore extends JournaledStore {
+  readonly #isPurge: boolean;
   #holdsBack = false;
   /** The session that was put last, if its row is out of date. */
   #held: StoredSession | undefined;
 
+  constructor(database: MachineDatabase, entry: Uint8Array) {
+    super(database);
+    this.#isPurge = kindOf(entry) === 'purge';
+  }
+
   override readHeader(): Header {
     const header = super.readHeader();
-    this.#holdsBack = featuresOf(revisionOf(header)).batchedSessionRows;
+    const { batchedSessionRows, sessionJournal } = featuresOf(revisionOf(header));
+    this.#holdsBack = batchedSessionRows;
+    // The journal still has the replies that were deleted, so a purge empties it.
+    this.usesJournal = sessionJournal && !this.#isPurge;
     return header;
   }
 
@@ -26,23 +36,27 @@ export class EntryStore extends SqliteStore {
   }
 
   override oldestSession(owner?: string): StoredSession | undefined {
-    this.flush();
+    this.#flush();
     return super.oldestSession(owner);
   }
 
   override putSession(session: StoredSession): void {
-    if (this.#held?.id !== session.id) this.flush();
+    if (this.#held?.id !== session.id) this.#flush();
     this.#held = session;
-    if (!this.#holdsBack) this.flush();
+    if (!this.#holdsBack) this.#flush();
   }
 
   override deleteSession(id: string): void {
-    this.flush();
+    this.#flush();
     super.deleteSession(id);
   }
 
-  /** Call this at the end of the entry. */
-  flush(): void {
+  override end(): void {
+    this.#flush();
+    super.end();
+  }
+
+  #flush(): void {
     if (this.#held !== undefined) super.putSession(this.#held);
     this.#held = undefined;
   }

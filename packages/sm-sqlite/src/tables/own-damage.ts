@@ -10,6 +10,7 @@ import type { Header } from '@gaios/machine';
 import { encodedInRow, whyUndecodable, type EncodedValue } from '@gaios/machine/internal';
 
 import { messageOf } from '../base/errors.ts';
+import { DAMAGED_JOURNAL, isSoundJournal } from '../sql/session-journal.ts';
 import { FORMAT, formatOf } from './sqlite-store.ts';
 
 const COLUMNS: Readonly<Record<string, string>> = {
@@ -20,6 +21,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
   gaios_events: 'number event',
   gaios_effects: 'position id name added_ms payload',
   gaios_rows: 'name rank position key row',
+  gaios_journal: 'id records',
 };
 
 const HEADER_FIELDS =
@@ -33,7 +35,7 @@ const ENCODED = [
 /** A step ends after this many bytes. */
 const STEP_BYTES = 256 * 1024;
 
-/** Describes the damage of the columns or the header, which takes no time. Tables of a newer format pass. */
+/** Describes the damage of the columns, the header or the session journal, which takes no time. Tables of a newer format pass. */
 export const damageOfHeader = (raw: Database.Database): string | undefined => {
   if (!hasOwnTables(raw)) return undefined;
   const [format, bytes] = headerRow(raw);
@@ -55,7 +57,10 @@ export const damageOfHeader = (raw: Database.Database): string | undefined => {
     const lacking = expected.split(' ').find((each) => !columns.includes(each));
     if (columns.length > 0 && lacking !== undefined) return `${table} has no column ${lacking}`;
   }
-  return undefined;
+  if (columnsOf(raw, 'gaios_journal').length === 0) return undefined;
+  return isSoundJournal(raw.prepare('SELECT records FROM gaios_journal').pluck().get())
+    ? undefined
+    : DAMAGED_JOURNAL;
 };
 
 /** The same for all encoded rows. Yields after each step. */

@@ -65,9 +65,7 @@ const NEXT_USE = 'coalesce((SELECT max(used) FROM gaios_sessions), 0) + 1';
 const PUT_SESSION = `REPLACE INTO gaios_sessions VALUES (?, ${NEXT_USE}, ?, ?, ?, ?)`;
 const PUT_OWNED_SESSION = `REPLACE INTO gaios_sessions VALUES (?, ${NEXT_USE}, ?, ?, ?, ?, ?)`;
 
-const REPLIES_BELOW = 'FROM gaios_replies WHERE session = +? AND number < +?';
-const BYTES_OF_REPLIES = `SELECT total(length(value)) ${REPLIES_BELOW}`;
-const DELETE_REPLIES = `DELETE ${REPLIES_BELOW}`;
+const WRITE_HEADER = 'REPLACE INTO gaios_header VALUES (0, ?, ?)';
 
 export const hasStrictTables = (database: MachineDatabase): boolean =>
   database.value("SELECT 1 FROM sqlite_schema WHERE name = 'gaios_rows'") !== undefined;
@@ -79,8 +77,8 @@ export const createStrictTables = (database: MachineDatabase): void => {
 
 /** Keeps nothing between operations. The cache belongs to the connection, so a loaded checkpoint has a new one. */
 export class SqliteStore implements Store {
-  readonly #database: MachineDatabase;
-  readonly #cache: Cache | undefined;
+  protected readonly database: MachineDatabase;
+  protected readonly cache: Cache | undefined;
   /** The one that the operation changes in place. */
   #header: Header | undefined;
 
@@ -88,25 +86,25 @@ export class SqliteStore implements Store {
     database: MachineDatabase,
     cache: Cache | undefined = cacheOf(UserDatabase.unrestricted(database)),
   ) {
-    this.#cache = cache;
-    this.#database = UserDatabase.unrestricted(database);
+    this.cache = cache;
+    this.database = UserDatabase.unrestricted(database);
     UserDatabase.onSavepoint(database, () => restorerOf(this.#header));
   }
 
   createTables(): void {
-    if (!this.#hasTables()) this.#database.exec(TABLES);
+    if (!this.#hasTables()) this.database.exec(TABLES);
   }
 
   #hasTables(): boolean {
-    return this.#cache?.schema?.hasStore ?? hasTables(this.#database);
+    return this.cache?.schema?.hasStore ?? hasTables(this.database);
   }
 
   readHeader(): Header {
-    return (this.#header = this.#cache?.header(() => this.#storedHeader()) ?? this.#storedHeader());
+    return (this.#header = this.cache?.header(() => this.#storedHeader()) ?? this.#storedHeader());
   }
 
   #storedHeader(): Header {
-    const row = this.#hasTables() ? this.#database.get('SELECT format, header FROM gaios_header') : undefined;
+    const row = this.#hasTables() ? this.database.get('SELECT format, header FROM gaios_header') : undefined;
     if (row === undefined) return emptyHeader();
     const format = Number(row['format']);
     if (format <= FORMAT) return decodeValue(row['header'] as Uint8Array) as Header;
@@ -115,101 +113,109 @@ export class SqliteStore implements Store {
   }
 
   writeHeader(header: Header): void {
-    this.#cache?.writingHeader(header);
-    this.#database.run('REPLACE INTO gaios_header VALUES (0, ?, ?)', formatOf(header), encoded(header));
+    if (this.cache?.defersHeader(header, WRITE_HEADER, rowOf) === true) return;
+    this.database.run(WRITE_HEADER, ...rowOf(header));
   }
 
   session(id: string): StoredSession | undefined {
-    return sessionOf(this.#database.get('SELECT * FROM gaios_sessions WHERE id = ?', id));
+    return sessionOf(this.database.get('SELECT * FROM gaios_sessions WHERE id = ?', id));
   }
 
   oldestSession(owner?: string): StoredSession | undefined {
     if (owner === undefined)
-      return sessionOf(this.#database.get('SELECT * FROM gaios_sessions ORDER BY used LIMIT 1'));
+      return sessionOf(this.database.get('SELECT * FROM gaios_sessions ORDER BY used LIMIT 1'));
     const sql = "SELECT * FROM gaios_sessions WHERE owner = +? AND owner <> '' ORDER BY used LIMIT 1";
-    return sessionOf(this.#database.get(sql, owner));
+    return sessionOf(this.database.get(sql, owner));
+  }
+
+  protected oldestSessionExcept(ids: readonly string[], owner?: string): StoredSession | undefined {
+    const [ofOwner, owners] = owner === undefined ? ['', []] : ["owner = +? AND owner <> '' AND", [owner]];
+    const sql = `SELECT * FROM gaios_sessions WHERE ${ofOwner} id NOT IN (SELECT value FROM json_each(?)) ORDER BY used LIMIT 1`;
+    return sessionOf(this.database.get(sql, ...owners, JSON.stringify(ids)));
   }
 
   /** Stores a session. Only the table of a strict machine has the column `owner`. */
   putSession({ id, owner, floor, last, usedMs, bytes }: StoredSession): void {
-    if (owner === undefined) this.#database.run(PUT_SESSION, id, floor, last, usedMs, bytes);
-    else this.#database.run(PUT_OWNED_SESSION, id, floor, last, usedMs, bytes, owner);
+    if (owner === undefined) this.database.run(PUT_SESSION, id, floor, last, usedMs, bytes);
+    else this.database.run(PUT_OWNED_SESSION, id, floor, last, usedMs, bytes, owner);
   }
 
   deleteSession(id: string): void {
-    this.#database.run('DELETE FROM gaios_sessions WHERE id = ?', id);
-    this.#database.run('DELETE FROM gaios_replies WHERE session = +?', id);
+    this.database.run('DELETE FROM gaios_sessions WHERE id = ?', id);
+    this.database.run('DELETE FROM gaios_replies WHERE session = +?', id);
   }
 
   reply(id: string, number: number): Reply | undefined {
-    const row = this.#database.get(
-      'SELECT * FROM gaios_replies WHERE session = ? AND number = ?',
-      id,
-      number,
-    );
+    const row = this.database.get('SELECT * FROM gaios_replies WHERE session = ? AND number = ?', id, number);
     return row && { status: row['status'] as ReplyStatus, value: row['value'] as Uint8Array };
   }
 
   putReply(id: string, number: number, { status, value }: Reply): void {
-    this.#database.run('INSERT INTO gaios_replies VALUES (?, ?, ?, ?)', id, number, status, value);
+    this.database.run('INSERT INTO gaios_replies VALUES (?, ?, ?, ?)', id, number, status, value);
   }
 
   deleteRepliesBelow(id: string, number: number, bytes?: number): number {
-    bytes ??= Number(this.#database.value(BYTES_OF_REPLIES, id, number));
-    this.#database.run(DELETE_REPLIES, id, number);
+    bytes ??= this.bytesOfReplies(id, 0, number);
+    this.database.run('DELETE FROM gaios_replies WHERE session = +? AND number < +?', id, number);
     return bytes;
+  }
+
+  protected bytesOfReplies(id: string, from: number, below: number): number {
+    const sql =
+      'SELECT total(length(value)) FROM gaios_replies WHERE session = +? AND number >= +? AND number < +?';
+    return Number(this.database.value(sql, id, from, below));
   }
 
   /** A key is stored encoded, since SQLite's text does not keep lone surrogates. */
   putTimer({ name, key, dueMs, order, payload }: StoredTimer): void {
     const sql = 'INSERT INTO gaios_timers VALUES (?, ?, ?, ?, ?)';
-    this.#database.run(sql, dueMs, order, name, encoded(key), payload);
+    this.database.run(sql, dueMs, order, name, encoded(key), payload);
   }
 
   deleteTimer(name: string, key: string): boolean {
     const sql = 'DELETE FROM gaios_timers WHERE name = ? AND key = ?';
-    return this.#database.run(sql, name, encoded(key)).changes > 0;
+    return this.database.run(sql, name, encoded(key)).changes > 0;
   }
 
   hasTimer(name: string, key: string): boolean {
     const sql = 'SELECT 1 FROM gaios_timers WHERE name = ? AND key = ?';
-    return this.#database.value(sql, name, encoded(key)) !== undefined;
+    return this.database.value(sql, name, encoded(key)) !== undefined;
   }
 
   timersNamed(name: string): readonly StoredTimer[] {
-    return this.#database
+    return this.database
       .all('SELECT * FROM gaios_timers WHERE name = +? ORDER BY position', name)
       .map(timerOf);
   }
 
   firstTimer(): StoredTimer | undefined {
-    const row = this.#database.get('SELECT * FROM gaios_timers ORDER BY due_ms, position LIMIT 1');
+    const row = this.database.get('SELECT * FROM gaios_timers ORDER BY due_ms, position LIMIT 1');
     return row && timerOf(row);
   }
 
   countTimersDue(nowMs: number, countMax: number): number {
     const sql = 'SELECT count(*) FROM (SELECT 1 FROM gaios_timers WHERE due_ms <= +? LIMIT +?)';
-    return Number(this.#database.value(sql, nowMs, countMax));
+    return Number(this.database.value(sql, nowMs, countMax));
   }
 
   putEvent(number: number, event: Uint8Array): void {
-    this.#database.run('INSERT INTO gaios_events VALUES (?, ?)', number, event);
+    this.database.run('INSERT INTO gaios_events VALUES (?, ?)', number, event);
   }
 
   event(number: number): Uint8Array {
-    return this.#database.value('SELECT event FROM gaios_events WHERE number = ?', number) as Uint8Array;
+    return this.database.value('SELECT event FROM gaios_events WHERE number = ?', number) as Uint8Array;
   }
 
   deleteEvent(number: number): number {
     const bytes = Number(
-      this.#database.value('SELECT length(event) FROM gaios_events WHERE number = ?', number),
+      this.database.value('SELECT length(event) FROM gaios_events WHERE number = ?', number),
     );
-    this.#database.run('DELETE FROM gaios_events WHERE number = ?', number);
+    this.database.run('DELETE FROM gaios_events WHERE number = ?', number);
     return bytes;
   }
 
   putEffect({ position, id, name, addedMs, payload }: StoredEffect): void {
-    this.#database.run(
+    this.database.run(
       'INSERT INTO gaios_effects VALUES (?, ?, ?, ?, ?)',
       position,
       id,
@@ -220,7 +226,7 @@ export class SqliteStore implements Store {
   }
 
   effect(position: number): StoredEffect | undefined {
-    const row = this.#database.get('SELECT * FROM gaios_effects WHERE position = ?', position);
+    const row = this.database.get('SELECT * FROM gaios_effects WHERE position = ?', position);
     return (
       row && {
         position,
@@ -233,20 +239,22 @@ export class SqliteStore implements Store {
   }
 
   deleteEffect(position: number): void {
-    this.#database.run('DELETE FROM gaios_effects WHERE position = ?', position);
+    this.database.run('DELETE FROM gaios_effects WHERE position = ?', position);
   }
 
   effectsAfter(position: number): readonly Pick<StoredEffect, 'position' | 'name'>[] {
     if (!this.#hasTables()) return [];
-    return this.#database
+    return this.database
       .all('SELECT position, name FROM gaios_effects WHERE position > +? ORDER BY position', position)
       .map((row) => ({ position: Number(row['position']), name: row['name'] as string }));
   }
 
   table<T>(name: string): Table<T> {
-    return new RowTable(this.#database, this.#cache, name);
+    return new RowTable(this.database, this.cache, name);
   }
 }
+
+const rowOf = (header: Header): [number, Uint8Array] => [formatOf(header), encoded(header)];
 
 const timerOf = (row: Row): StoredTimer => ({
   name: row['name'] as string,

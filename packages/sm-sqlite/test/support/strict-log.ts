@@ -1,7 +1,7 @@
 /** One replica of a strict machine whose entries a test writes by hand, under either revision of the rules. */
 
 import { decodeValue, encodeValue } from '@gaios/codec';
-import { encodeEntry, replicaOf } from '@gaios/machine';
+import { encodeEntry, nonceOf, replicaOf } from '@gaios/machine';
 import { delayCommits } from '@gaios/machine/internal';
 import { unchecked } from '../../../node/src/index.ts';
 import { StrictSqliteMachine } from '../../src/index.ts';
@@ -142,4 +142,21 @@ export const errorOf = (body) => {
     return { code: error.code, message: error.message };
   }
   return 'nothing';
+};
+
+/** Returns a function that makes the session's next entry. `floorAfter` gets the number of the last command. */
+export const sessionOn = (log, nonce, floorAfter = () => 1) => {
+  log.nonce = nonce;
+  const open = [{ ...log.entry(), kind: 'open' }];
+  const session = nonceOf(log.encoded(open)[0][0]);
+  log.batch(open);
+  let number = 0;
+  return (...bodies) => {
+    const entry = log.entry(...bodies);
+    const floor = floorAfter(number);
+    return {
+      ...entry,
+      commands: entry.commands.map((each) => ({ ...each, session, number: ++number, floor })),
+    };
+  };
 };
