@@ -371,7 +371,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     this.peers.clientUrls.peerUp(peer.nodeId);
     this.peers.clientUrls.peersChanged();
     this.stalls.peerUp(peer.nodeId);
-    this.services.peerUp(peer.nodeId);
+    this.services.peerUp(peer);
     this.autopilot?.peerUp();
     for (const group of this.groups.all) {
       group.peerUp(peer);

@@ -1,7 +1,7 @@
 /** What the engine tells the services above it (packages/services). It knows nothing else of them. */
 
 import type { ForwardMessage } from '@gaios/proto';
-import type { StateMachine } from '@gaios/sm-base';
+import type { Identity, StateMachine } from '@gaios/sm-base';
 import type { CheckpointStatus } from '../api/checkpoint-types.ts';
 import type { GroupInfo, ProposeOptions } from '../api/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
@@ -53,7 +53,7 @@ export interface Services {
   ended(groupIdx: number): void;
   /** The directory has a new entry for some group of the cluster. */
   listed(group: GroupInfo): void;
-  peerUp(nodeId: number): void;
+  peerUp(peer: Identity): void;
   /** `blockedMs`: for how long the peer's event loop may have been blocked. */
   peerDown(nodeId: number, blockedMs: number): void;
   received(from: number, message: ForwardMessage): void;

@@ -12,6 +12,7 @@ import type {
   Schema,
   ViewContext,
 } from '../protocol/members.ts';
+import { callsNothing } from './hangs.ts';
 
 type Handler = (...parameters: unknown[]) => unknown;
 
@@ -137,11 +138,6 @@ const optionsOf = (
   const keyFunction = { derive: withArgument(schema, derive), text, callsNothing: callsNothing(text) };
   return { inReader: reader, keyFunction };
 };
-
-/** Every loop needs a parenthesis, and every call a parenthesis or a template with a tag. `String` does not count. */
-export const callsNothing = (text: string): boolean =>
-  text.replaceAll(/(?<![\w$.])String\(/g, '').lastIndexOf('(') <= 0 &&
-  !text.replaceAll(/(?:=>|\breturn)\s*`[^`]*`/g, '').includes('`');
 
 export const defineCommand = define('command', ['key']) as DefineCallable<CommandContext>;
 export const defineView = define('view', ['key', 'reader']) as DefineView<ViewContext>;

@@ -4,6 +4,7 @@ import { decodeValue } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';
 import type { Definition } from '../replica/definition.ts';
 import { reasonOf, synchronous } from '../replica/handlers.ts';
+import { mayHang } from '../replica/hangs.ts';
 import type { FeedMember } from '../replica/members.ts';
 import type { Failure } from '../replica/rules.ts';
 import { followLateWork } from './late-work.ts';
@@ -21,14 +22,16 @@ export class Feed {
   readonly #name: string;
   readonly #member: FeedMember;
   readonly #failed: (failure: Failure) => void;
-  readonly #around: <T>(body: () => T) => T;
+  readonly #around: <T>(body: () => T, mayHang: boolean) => T;
+  /** Those of its functions that may hang. */
+  readonly #suspects: ReadonlySet<unknown>;
 
   /** `around` calls each of the user's functions, and may stop it. @throws GaiosError UNKNOWN_NAME */
   constructor(
     definition: Definition,
     name: string,
     failed: (failure: Failure) => void,
-    around = <T>(body: () => T): T => body(),
+    around: <T>(body: () => T, mayHang: boolean) => T = (body) => body(),
   ) {
     this.#around = around;
     this.#definition = definition;
@@ -37,6 +40,8 @@ export class Feed {
     this.#failed = failed;
     this.isByPrefix = this.#member.isByPrefix;
     this.hasFilter = this.#member.filter !== undefined;
+    const { by, key, filter } = this.#member;
+    this.#suspects = new Set([by, key, filter].filter((each) => each !== undefined && mayHang(each)));
   }
 
   /** What `key` and `filter` get to know about a watcher. */
@@ -49,7 +54,7 @@ export class Feed {
   keyOf(watcher: readonly unknown[]): string {
     const { key } = this.#member;
     if (key === undefined) return ALL;
-    return this.#run(() => {
+    return this.#run(key, () => {
       const found = synchronous(key(...watcher));
       if (typeof found === 'string') return found;
       throw new TypeError(`\`${this.isByPrefix ? 'prefix' : 'key'}\` must return a string`);
@@ -59,7 +64,7 @@ export class Feed {
   keysOf(event: unknown): readonly string[] {
     const { by } = this.#member;
     if (by === undefined) return KEYS_OF_ALL;
-    return this.#run(() => {
+    return this.#run(by, () => {
       const keys: unknown[] = [synchronous(by(event)) ?? []].flat();
       if (keys.every((key) => typeof key === 'string')) return keys;
       throw new TypeError('`by` must return a string, an array of strings, or undefined');
@@ -68,16 +73,16 @@ export class Feed {
 
   passes(event: unknown, watcher: readonly unknown[]): boolean {
     const { filter } = this.#member;
-    return filter === undefined || this.#run(() => Boolean(synchronous(filter(event, ...watcher))));
+    return filter === undefined || this.#run(filter, () => Boolean(synchronous(filter(event, ...watcher))));
   }
 
   /** The watcher does not get the message, which may quote an event that is not meant for it. */
-  #run<T>(body: () => T): T {
+  #run<T>(called: object, body: () => T): T {
     const { name: className, smId } = this.#definition;
     const name = this.#name;
     try {
       return followLateWork({ member: ['feed', className, name], observer: { failed: this.#failed } }, () =>
-        this.#around(body),
+        this.#around(body, this.#suspects.has(called)),
       );
     } catch (cause) {
       this.#failed({ name, message: `the feed ${className}.${name} threw: ${reasonOf(cause)}`, cause });

@@ -7,7 +7,7 @@
 
 import { StrictMachine } from '@gaios/machine';
 import { reject, type StrictContext } from '@gaios/machine/caller';
-import { changeInPlace } from '@gaios/machine/internal';
+import { changeInPlace, ownFunction } from '@gaios/machine/internal';
 import { checkLimit } from './parts/limits.ts';
 import { mayUse, ownedBy, subjectOf, type Called, type Owned } from './parts/owners.ts';
 import { asEncoded, unpack, type Packed } from './parts/packed.ts';
@@ -57,7 +57,7 @@ const isFor = ({ ticket = '', owner }: Addressed, { client }: { client: string }
 export const toOwnTickets = {
   by: ({ ticket }: Addressed): string | undefined => ticket,
   prefix: ({ client }: { client: string }): string => client,
-  filter: isFor,
+  filter: ownFunction(isFor),
 };
 
 /** Whether it is one of the three recipes, and not of a subclass, whose code may do anything. */

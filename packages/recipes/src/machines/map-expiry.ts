@@ -2,6 +2,7 @@
 
 import type { Schema } from '@gaios/machine/caller';
 import { DATE_MIN_MS } from '../shared/dates.ts';
+import { ownFunction } from '@gaios/machine/internal';
 import { described, duration, integer, object, optional, type Field, type Shape } from './parts/schemas.ts';
 
 /** When a key expires. It has at most one of these fields, and none if the key stays for good. */
@@ -36,5 +37,5 @@ export const withExpiry = <Fields extends Record<string, Field<unknown>>>(
     if (ttlMs === undefined || expiresAt === undefined) return standard.validate(value);
     return { issues: [{ message: 'pass either ttlMs or expiresAt, not both' }] };
   };
-  return { '~standard': { ...standard, validate } };
+  return { '~standard': { ...standard, validate: ownFunction(validate) } };
 };

@@ -2,7 +2,7 @@
 
 import { encodeEntry, isNew, type Definition, type Entry, type MachineReplica } from '@gaios/machine';
 import type { AttemptOptions, Reply } from '@gaios/machine/caller';
-import { entryVersionOf } from '@gaios/machine/internal';
+import { entryVersionOf, featuresOf, isOwnFunction, revisionOf } from '@gaios/machine/internal';
 import { EXECUTED_BEFORE, GaiosError, type ErrorCode } from '@gaios/sm-base';
 import {
   isThenable,
@@ -83,6 +83,8 @@ export const LACKS_CLASS: ReadonlySet<ErrorCode> = new Set([
   'INVALID_RELEASE',
 ]);
 
+const JOURNAL_SINCE = '0.10.0';
+
 const NO_CONTEXTS: readonly undefined[] = [];
 
 export class LocalMachine {
@@ -103,9 +105,10 @@ export class LocalMachine {
     replica.clock = () => group.timestamps.presentMs();
   }
 
-  /** The oldest Gaios that can run the machine, once it has used a command that was added to a recipe. */
+  /** The oldest Gaios that can run the machine, once it has used a command that was added to a recipe, or has the session journal. */
   get minGaiosVersion(): string | undefined {
-    return this.peek((replica, at) => replica.header(at).minGaiosVersion);
+    const header = this.peek((replica, at) => replica.header(at));
+    return featuresOf(revisionOf(header ?? {})).sessionJournal ? JOURNAL_SINCE : header?.minGaiosVersion;
   }
 
   get facts(): { readonly groupIdx: number; readonly smId: number } {
@@ -163,9 +166,15 @@ export class LocalMachine {
   }
 
   /** See `UserCode.run`. */
-  runUserCode<T>(kind: 'feed' | 'performer', name: string, body: () => T, of?: Definition): T {
+  runUserCode<T>(
+    kind: 'feed' | 'performer',
+    name: string,
+    body: () => T,
+    of?: Definition,
+    mayHang = true,
+  ): T {
     const run = { groupIdx: this.group.groupIdx, smId: this.replica.smId, kind, name };
-    return this.shared.userCode.run(run, body, of?.release?.hash);
+    return this.shared.userCode.run(run, body, of?.release?.hash, mayHang);
   }
 
   /** See `UserCode.batched`. */
@@ -185,6 +194,9 @@ export class LocalMachine {
     definition: Definition,
     { kind, name, argument, lane, ownLane = '' }: SchemaCall,
   ): Uint8Array | Promise<Uint8Array> {
+    const schema = definition.find(kind, name)?.schema;
+    if (schema === undefined || isOwnFunction(Reflect.get(schema['~standard'], 'validate')))
+      return definition.check(kind, name, argument);
     const { userCode, schemaCalls } = this.shared;
     const release = definition.release?.hash;
     const run = { groupIdx: this.group.groupIdx, smId: this.replica.smId, kind: 'schema', name } as const;
@@ -192,11 +204,11 @@ export class LocalMachine {
     const check = (): Uint8Array | Promise<Uint8Array> =>
       userCode.runAsync(run, input, () => definition.check(kind, name, argument), release);
     // Only a command of the node's own handles can hold up the calls of its schema.
-    const schema = kind === 'command' && lane === undefined ? definition.find(kind, name)?.schema : undefined;
+    const mayHoldUp = kind === 'command' && lane === undefined;
     try {
       const output = userCode.batched(
         run,
-        schema ? () => schemaCalls.run(schema, ownLane, check) : check,
+        mayHoldUp ? () => schemaCalls.run(schema, ownLane, check) : check,
         release,
       );
       return isThenable(output) ? output.catch((error) => schemaFailed(definition, name, error)) : output;

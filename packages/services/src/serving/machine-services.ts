@@ -4,7 +4,7 @@ import { replicaOf, type MachineReplica, type MachineStatus } from '@gaios/machi
 import { Handles, type AttemptOptions, type MachineService, type MachineTarget } from '@gaios/machine/caller';
 import { allowReaders, delayCommits, setTestClock } from '@gaios/machine/internal';
 import type { ForwardMessage } from '@gaios/proto';
-import { GaiosError, RESERVED_SM_ID, type SMCtx, type StateMachine } from '@gaios/sm-base';
+import { GaiosError, RESERVED_SM_ID, type Identity, type SMCtx, type StateMachine } from '@gaios/sm-base';
 import {
   type ControlledGroup,
   type GroupInfo,
@@ -212,7 +212,9 @@ export class MachineServices implements Services {
     else void this.#forwarded.received(from, message);
   }
 
-  peerUp(nodeId: number): void {
+  peerUp(peer: Identity): void {
+    const { nodeId } = peer;
+    this.userCode.peerUp(peer);
     this.skips.peerUp(nodeId);
     this.#shared.peerCode.peerUp(nodeId);
     this.#shared.trialRecords.peerUp(nodeId);
@@ -220,7 +222,7 @@ export class MachineServices implements Services {
   }
 
   peerDown(nodeId: number, blockedMs: number): void {
-    this.userCode.peerDown(blockedMs);
+    this.userCode.peerDown(nodeId, blockedMs);
     this.#router.peerDown(nodeId);
     // With `discover`, this may have been the last node with the old code.
     if (this.#context.options.discover === undefined) this.targets?.reconsider();

@@ -5,6 +5,7 @@
 
 import { encodePooled, encodeValue } from '@gaios/codec';
 import type { Schema } from '@gaios/machine/caller';
+import { ownFunction } from '@gaios/machine/internal';
 import type { GaiosError } from '@gaios/sm-base';
 
 interface Issue {
@@ -131,7 +132,7 @@ export const object = <Fields extends Record<string, Field<unknown>>, Output = S
   const standard = {
     version: 1,
     vendor: 'gaios',
-    validate,
+    validate: ownFunction(validate),
     jsonSchema: { input: convert, output: convert },
   } as const;
   return { '~standard': standard };

@@ -5,6 +5,7 @@
  */
 
 import { isThenable } from '@gaios/engine/internal';
+import type { Identity } from '@gaios/sm-base';
 import { isDebugged } from '../../adapters/debugger.ts';
 import { TIMED_OUT, TimeLimit } from '../../adapters/time-limit.ts';
 import type { Hang, OtherRun } from '../../api/watchdog.ts';
@@ -12,11 +13,11 @@ import { SparseLog } from '../../util/sparse-log.ts';
 import type { MachinesContext } from '../context.ts';
 import { AsyncRuns, isSame, type Input } from './async-runs.ts';
 import { LimitedBatches } from './limited-batches.ts';
+import { LostPeers } from './lost-peers.ts';
 
 /** Peers and clients wait twice as long for a silent node. */
 const LIMIT_MS = 500;
-/** After a peer has gone down, all code is suspect for this long. The cause arrives early, so a busy node ends it sooner. */
-const AFTER_PEER_MS = 30_000;
+/** While a peer is lost, all code is suspect for so many runs. The call that has ended the peer arrives early. */
 const AFTER_PEER_RUNS = 10_000;
 /**
  * How many runs of feeds in each second always have the time limit. One event reaches the feeds of all nodes at once,
@@ -44,7 +45,7 @@ export class UserCode {
   /** The next function that is run is within the limit of its batch. */
   #isInBatch = false;
   #timeLimit: TimeLimit | undefined;
-  #peerDownMs = -Infinity;
+  readonly #lostPeers: LostPeers;
   #runsLeft = 0;
   #feedRuns = { second: 0, count: 0 };
   #hasAsyncSchema = false;
@@ -57,6 +58,7 @@ export class UserCode {
     this.#context = context;
     this.#guesses = isReleased && context.isRealTime === true;
     this.asyncRuns = new AsyncRuns(context);
+    this.#lostPeers = new LostPeers(context.clock);
     this.#log = new SparseLog(context);
     this.#batches = new LimitedBatches(context.clock);
   }
@@ -67,14 +69,19 @@ export class UserCode {
   }
 
   get hasLostPeer(): boolean {
-    return this.#context.clock.monotonicMs() - this.#peerDownMs < AFTER_PEER_MS;
+    return this.#lostPeers.hasAny;
   }
 
   /** `blockedMs`: for how long the peer's event loop may have been blocked. The limit would not have stopped a shorter run. */
-  peerDown(blockedMs: number): void {
-    if (blockedMs < LIMIT_MS) return;
-    this.#peerDownMs = this.#context.clock.monotonicMs();
-    if (this.#guesses) this.#runsLeft = AFTER_PEER_RUNS;
+  peerDown(nodeId: number, blockedMs: number): void {
+    const mayHaveHung = blockedMs >= LIMIT_MS;
+    this.#lostPeers.down(nodeId, mayHaveHung);
+    if (mayHaveHung && this.#guesses) this.#runsLeft = AFTER_PEER_RUNS;
+  }
+
+  peerUp(peer: Identity): void {
+    this.#lostPeers.up(peer);
+    if (!this.hasLostPeer) this.#runsLeft = 0;
   }
 
   /** Whether an earlier process has ended in this function. Another release clears it. */
@@ -148,11 +155,12 @@ export class UserCode {
 
   /**
    * Runs a function of the user under the watchdog, with a time limit if it may hang. `release` is the hash of the
-   * release that has the function.
+   * release that has the function. Without `mayHang`, only a hang in an earlier process makes the function suspect.
    * @throws Stopped, and what `body` throws
    */
-  run<T>(run: OtherRun, body: () => T, release?: string): T {
+  run<T>(run: OtherRun, body: () => T, release?: string, mayHang = true): T {
     const hang = this.#hangOf(run, release);
+    if (hang === undefined && !mayHang) return this.#watched(run, body, false);
     // Without its hooks, the node would serve nobody.
     if (hang?.isUnstoppable === true && run.kind !== 'hook')
       throw new Stopped('it has ended an earlier process, and no time limit can stop it; deploy a fix');

@@ -1,0 +1,36 @@
+import { expect, test } from '@jest/globals';
+import { callsNothing, mayHang, ownFunction } from './hangs.ts';
+
+test.each([
+  ['({ id }) => id', true],
+  ['({ id }) => String(id)', true],
+  ['({ shop, id }) => `${shop}/${id}`', true],
+  ['({ id }) => { return `user-${id}`; }', true],
+  ['({ id }) => slow(id)', false],
+  ['({ id }) => id.toString()', false],
+  ['({ id }) => other.String(id)', false],
+  ['({ id }) => String(slow(id))', false],
+  ['({ id }) => `${slow(id)}`', false],
+  ['({ id }) => slow`${id}`', false],
+  ['({ id }) => `${slow`${id}`}`', false],
+  ['() => { for (;;); }', false],
+])('whether the key function %s needs no time limit', (text, expected) => {
+  expect(callsNothing(text)).toBe(expected);
+});
+
+test.each([
+  ['picks a field', false, ({ room }) => room],
+  ['compares fields', false, (event, { room }, at) => event.room === room && event.to === at.caller?.subject],
+  ['is of Gaios', false, ownFunction(({ text }) => text.trim())],
+  ['calls something', true, ({ text }) => text.trim()],
+  ['is bound', true, JSON.stringify.bind(JSON)],
+  [
+    'reads its machine',
+    true,
+    new (class {
+      by = () => this.everything;
+    })().by,
+  ],
+])('a function of a feed that %s may hang: %s', (_, expected, given) =>
+  expect(mayHang(given)).toBe(expected),
+);

@@ -1,0 +1,22 @@
+/** Tells which functions cannot hang. They run without a time limit, which would start a thread for each run. */
+
+/** Every loop needs a parenthesis, and every call a parenthesis or a template with a tag. `String` does not count. */
+export const callsNothing = (text: string): boolean =>
+  text.replaceAll(/(?<![\w$.])String\(/g, '').lastIndexOf('(') <= 0 &&
+  !text.replaceAll(/(?:=>|\breturn)\s*`[^`]*`/g, '').includes('`');
+
+const ownFunctions = new WeakSet<object>();
+
+/** Marks a function of Gaios itself that calls no code of a user. A subclass of a recipe can replace it with its own. */
+export const ownFunction = <F extends object>(own: F): F => {
+  ownFunctions.add(own);
+  return own;
+};
+
+export const isOwnFunction = (given: object): boolean => ownFunctions.has(given);
+
+/** Whether a function of a feed may hang. Through `this`, it can reach a getter of its machine without a call. */
+export const mayHang = (given: object): boolean => {
+  const text = Function.prototype.toString.call(given);
+  return !isOwnFunction(given) && (!callsNothing(text) || /\b(?:this|super|new)\b/.test(text));
+};
