@@ -15,6 +15,7 @@ import {
   type Slices,
 } from '@gaios/sm-base';
 import type { PinnedFile } from '@gaios/sm-base/internal';
+import { syncPathNow } from '@gaios/storage-sqlite/internal';
 
 import { openConnection, unlock, type Connection } from './database/connection.ts';
 import type { ConnectionOptions } from './database/connection-options.ts';
@@ -25,13 +26,7 @@ import { examineOpenDatabase } from './checkpoints/examine-open.ts';
 import { isLackOfRoom, isSignOfDamage, toGaiosError } from './base/errors.ts';
 import { roomIn } from './base/room.ts';
 import { CommitTimer } from './database/commit-timer.ts';
-import {
-  CHECKPOINT_FILE,
-  MachineFolder,
-  removeDatabase,
-  syncFolderNow,
-  syncPath,
-} from './database/folder.ts';
+import { CHECKPOINT_FILE, MachineFolder, removeDatabase, syncPath } from './database/folder.ts';
 import { lockFile, type LockFile } from './database/lock-file.ts';
 import { ReaderGate } from './database/reader-gate.ts';
 import { prepareIncoming, type Received } from './checkpoints/installing.ts';
@@ -433,7 +428,7 @@ export class GroupState {
         await this.#gate?.clear();
         await body();
         // A power failure must not bring back an earlier database, or that of a group that has left.
-        for (const path of [this.#folder.path, dirname(this.#folder.path)]) syncFolderNow(path);
+        for (const path of [this.#folder.path, dirname(this.#folder.path)]) syncPathNow(path);
       } catch (error) {
         this.#noteError(error);
         throw toGaiosError(error, 'STORAGE_IO', { ...this.#options.owner });

@@ -2,6 +2,7 @@
 
 export { checkAddonVersion } from './base/addon-version.ts';
 export { checkDataDir } from './base/errors.ts';
+export { syncPath as syncPathNow } from './folder/files.ts';
 export { lockFile, type LockFile } from './folder/lock-file.ts';
 export { mendMarker } from './mend-marker.ts';
 export { SqliteNodeFolder } from './node-folder.ts';

@@ -4,21 +4,11 @@
  * other files are remains of interrupted work.
  */
 
-import {
-  closeSync,
-  existsSync,
-  fsync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  utimesSync,
-} from 'node:fs';
+import { existsSync, fsync, mkdirSync, readdirSync, renameSync, rmSync, utimesSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { syncPathNow } from '@gaios/storage-sqlite/internal';
 
 import { toGaiosError } from '../base/errors.ts';
 import type { Owner } from './connection-options.ts';
@@ -99,7 +89,7 @@ export const setAsideGroupFolder = (directory: string, owner: Owner): string => 
   utimesSync(path, new Date(), new Date());
   // At once, since the next read of the machine opens whatever has the old name.
   renameSync(path, kept);
-  syncFolderNow(dirname(path));
+  syncPathNow(dirname(path));
   return kept;
 };
 
@@ -122,14 +112,5 @@ export const syncPath = async (path: string): Promise<void> => {
     await promisify(fsync)(handle.fd);
   } finally {
     await handle.close();
-  }
-};
-
-export const syncFolderNow = (path: string): void => {
-  const descriptor = openSync(path, 'r');
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
   }
 };

@@ -9,9 +9,9 @@ import type Database from 'better-sqlite3';
 import type { Hashing } from '@gaios/sm-base';
 
 import { codeOf, isOfStorage } from '../base/errors.ts';
-import type { SqlValue } from '../base/machine-database.ts';
+import { quoted, type SqlValue } from '../base/machine-database.ts';
 import { readingFile } from '../base/read-only.ts';
-import { quote, rowsOf, tablesWithRows, ValueHash } from './digest.ts';
+import { rowsOf, tablesWithRows, ValueHash } from './digest.ts';
 
 const OWN = /^gaios_/;
 const STATISTICS = /^sqlite_stat/;
@@ -49,7 +49,7 @@ function* otherRows(database: Database.Database): Rows {
     const [, table, suffix] = /^(.*)_(idx|segdir)$/s.exec(shadow) ?? [];
     if (table === undefined) continue;
     const terms =
-      suffix === 'idx' ? `fts5vocab(main, ${quote(table)}, instance)` : `fts4aux(main, ${quote(table)})`;
+      suffix === 'idx' ? `fts5vocab(main, ${quoted(table)}, instance)` : `fts4aux(main, ${quoted(table)})`;
     try {
       database.exec(
         `DROP TABLE IF EXISTS temp.gaios_terms; CREATE VIRTUAL TABLE temp.gaios_terms USING ${terms}`,

@@ -4,7 +4,7 @@ import { createHash, type Hash } from 'node:crypto';
 import type Database from 'better-sqlite3';
 
 import { codeOf } from '../base/errors.ts';
-import type { SqlValue } from '../base/machine-database.ts';
+import { quoted, type SqlValue } from '../base/machine-database.ts';
 
 /**
  * Tables with the segments of a full-text index, which depend on where transactions ended. The texts are in other
@@ -61,7 +61,7 @@ const hasRows = ({ type, sql }: SchemaObject): boolean => type === 'table' && !/
  */
 export function* rowsOf(database: Database.Database, table: string): Iterable<readonly SqlValue[]> {
   const select = (columns: string): Iterable<readonly SqlValue[]> => {
-    const sql = `SELECT ${columns} FROM ${quote(table)} ORDER BY ${orderOf(database, table)}`;
+    const sql = `SELECT ${columns} FROM ${quoted(table)} ORDER BY ${orderOf(database, table)}`;
     // With bigints, 1 and 1.0 differ, and no digits are lost.
     return database.prepare(sql).raw().safeIntegers().iterate() as IterableIterator<readonly SqlValue[]>;
   };
@@ -73,7 +73,7 @@ export function* rowsOf(database: Database.Database, table: string): Iterable<re
       .prepare('SELECT name FROM pragma_table_xinfo(?) WHERE hidden <> 2')
       .pluck()
       .all(table);
-    yield* select((stored as readonly string[]).map(quote).join(', '));
+    yield* select((stored as readonly string[]).map(quoted).join(', '));
   }
 }
 
@@ -84,10 +84,8 @@ const orderOf = (database: Database.Database, table: string): string => {
     .prepare('SELECT name FROM pragma_table_info(?) WHERE pk > 0 ORDER BY pk')
     .pluck()
     .all(table) as readonly string[];
-  return columns.map(quote).join(', ');
+  return columns.map(quoted).join(', ');
 };
-
-export const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 export class ValueHash {
   readonly #hash = createHash('sha256');

@@ -1,7 +1,7 @@
 /** Removes the copies of deleted values that SQLite keeps in tables of its own. No query gets other rows afterwards. */
 
 import { isOfStorage } from '../base/errors.ts';
-import type { MachineDatabase } from '../base/machine-database.ts';
+import { quoted, type MachineDatabase } from '../base/machine-database.ts';
 
 /** Only FTS3, FTS4 and FTS5 have these shadow tables. */
 const FULL_TEXT_INDEXES = `
@@ -13,11 +13,9 @@ ORDER BY list.name`;
 
 type FullTextIndex = { readonly name: string; readonly kind: 'fts3' | 'fts5' };
 
-const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`;
-
 export const purgeDerivedTables = (database: MachineDatabase): void => {
   for (const { name, kind } of database.all(FULL_TEXT_INDEXES) as FullTextIndex[]) {
-    const table = quote(name);
+    const table = quoted(name);
     // A full-text index only notes a deletion, with its words. They go when the segments are merged.
     attempt(database, `INSERT INTO ${table} (${table}) VALUES ('optimize')`);
     if (kind !== 'fts5' || !needsRebuild(database, name)) continue;
@@ -43,7 +41,7 @@ export const purgeDerivedTables = (database: MachineDatabase): void => {
  */
 const needsRebuild = (database: MachineDatabase, name: string): boolean =>
   database.value(
-    `SELECT 1 FROM ${quote(`${name}_data`)}, ${quote(`${name}_config`)}
+    `SELECT 1 FROM ${quoted(`${name}_data`)}, ${quoted(`${name}_config`)}
      WHERE id = 10 AND substr(block, -2) = x'0000' AND k = 'version' AND v = 4`,
   ) !== undefined;
 
