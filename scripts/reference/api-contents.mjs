@@ -100,9 +100,11 @@ their own, and so do [its calls for state machines on bytes](engine.md). ${NOTE}
           'run close onClose nodeId adminAddress clientUrl status readiness readBarrier waitFor',
         ),
         from: 'gaios',
-        names: words(
-          'NodeAddress SelfManagedOptions CallOptions AutopilotStatus DiskStatus HoldStatus Progress readOptions printable',
-        ),
+        names: [
+          'NodeAddress',
+          { name: 'SelfManagedOptions', members: ['discover'] },
+          ...words('CallOptions AutopilotStatus DiskStatus HoldStatus Progress readOptions printable'),
+        ],
       },
       {
         heading: 'Machines and their effects',

@@ -191,9 +191,9 @@ class EngineRows {
    *
    * - `kind`: the kind that was passed to `createGroup`; '' for the groups of `groupCount`. Throw for an unknown kind:
    *   this node then does not run the group.
-   * - `life`: counts the groups that were created under this index, from 1; 0 for the groups of the first start. A machine
-   *   with files of its own should include it in their names, so that a new group does not find the files of an old
-   *   one.
+   * - `life`: counts the groups that were created under this index, from 1. It is 0 for group 0 and, without `discover`,
+   *   for the other groups of the first start. A machine with files of its own should include it in their names, so that
+   *   a new group does not find the files of an old one.
    */
   stateMachines: Row<(groupIdx: number, kind: string, life: number) => StateMachine[]> = {
     check: must.beFunctionOf('groupIdx'),

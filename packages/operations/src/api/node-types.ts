@@ -27,7 +27,7 @@ export interface NodeOptions extends EngineOptions, ServiceOptions, OperationsOp
   readonly ports?: NodePorts | undefined;
 }
 
-/** The options of a node in a cluster that manages itself (docs/self-managing.md). */
+/** The options of a node in a cluster that manages itself: all of docs/reference/options.md, except `nodeId` and `nodes`. */
 export interface SelfManagedOptions extends Omit<NodeOptions, 'nodeId' | 'nodes'> {
   readonly discover: NonNullable<NodeOptions['discover']>;
 }
