@@ -6,7 +6,7 @@ import { launch, type Build } from '../harness/builds.ts';
 import type { Figures } from '../harness/comparisons.ts';
 import type { Plan } from '../harness/plan.ts';
 import { orStop, type Running } from '../harness/turns.ts';
-import { warmRow } from '../harness/warm-up.ts';
+import { warmRow } from '../cluster/warm-up.ts';
 import { startGaiosServers } from './gaios-servers.ts';
 
 export interface Callers {

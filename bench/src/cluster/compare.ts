@@ -12,7 +12,7 @@ import {
   type Running,
   type Side,
 } from '../harness/turns.ts';
-import { warmRow } from '../harness/warm-up.ts';
+import { warmRow } from './warm-up.ts';
 import { Phxpaxos } from '../peers/phxpaxos.ts';
 import { Cluster } from './cluster.ts';
 import {

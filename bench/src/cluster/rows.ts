@@ -11,7 +11,7 @@ import type { Figures } from '../harness/comparisons.ts';
 import type { LoadResult } from '../harness/load.ts';
 import type { Plan } from '../harness/plan.ts';
 import type { Sample, Samples } from '../harness/samples.ts';
-import { warmRow } from '../harness/warm-up.ts';
+import { warmRow } from './warm-up.ts';
 
 export interface ClusterRow {
   readonly id: string;

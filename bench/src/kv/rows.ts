@@ -11,7 +11,7 @@ import type { Plan } from '../harness/plan.ts';
 import { redisBenchmark, type RedisOptions, type RedisRun } from './redis-benchmark.ts';
 import type { Sample, Samples } from '../harness/samples.ts';
 import type { Usage } from '../harness/usage.ts';
-import { warmRow } from '../harness/warm-up.ts';
+import { warmRow } from '../cluster/warm-up.ts';
 
 export interface KvLoad extends Pick<RedisOptions, 'command' | 'connections' | 'pipeline'> {
   readonly id: string;

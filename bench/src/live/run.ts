@@ -7,7 +7,7 @@ import type { Comparisons } from '../harness/comparisons.ts';
 import type { Plan } from '../harness/plan.ts';
 import { noFigures, type Samples } from '../harness/samples.ts';
 import { compareInTurns, orStop, type Load, type Side } from '../harness/turns.ts';
-import { warmRow } from '../harness/warm-up.ts';
+import { warmRow } from '../cluster/warm-up.ts';
 import type { Delays, Store } from './live-child.ts';
 
 const CLIENTS = 100;

@@ -7,7 +7,7 @@ import type { Build } from '../harness/builds.ts';
 import type { Comparisons, Figures } from '../harness/comparisons.ts';
 import type { Plan } from '../harness/plan.ts';
 import { compareInTurns, ownSides, referenceSides, type Running, type Side } from '../harness/turns.ts';
-import { warmRow } from '../harness/warm-up.ts';
+import { warmRow } from '../cluster/warm-up.ts';
 
 export const STRICT_CHILD = new URL('strict-child.js', import.meta.url);
 const RELEASED_CHILD = new URL('node-child.js', import.meta.url);

@@ -11,7 +11,7 @@ import type { LoadOptions, LoadResult } from '../harness/load.ts';
 import type { Plan } from '../harness/plan.ts';
 import { noFigures, type Samples } from '../harness/samples.ts';
 import { compareInTurns, type Running, type Side } from '../harness/turns.ts';
-import { warmRow } from '../harness/warm-up.ts';
+import { warmRow } from '../cluster/warm-up.ts';
 import type { Pauses, Records } from './pause-child.ts';
 import { RELEASE_MEMORY, RELEASE_START, releaseMemory, releaseStart } from './releases.ts';
 import type { Stock } from './replica-child.ts';

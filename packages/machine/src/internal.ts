@@ -13,7 +13,7 @@ export { derivedKey, haveKeysJustChanged, haveOtherKeys, type KeyedCall } from '
 export { fittedClassOf } from './strict/adapt.ts';
 export { changeInPlace } from './memory/strict-state.ts';
 export { presentMs, timerLeftMs } from './memory/time.ts';
-export { isOwnFunction, ownFunction } from './replica/hangs.ts';
+export { isOwnFunction, ownFunction } from './determinism/hangs.ts';
 export { addedIn } from './replica/members.ts';
 export { featuresInForce } from './strict/features-in-force.ts';
 export type { SwitchEntry } from './protocol/entry-kinds.ts';

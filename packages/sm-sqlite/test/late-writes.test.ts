@@ -86,6 +86,15 @@ test.each([
   expect(await outcomeOf(() => {})).toEqual(await outcomeOf(commit));
 });
 
+test('a name that only contains that of such a table causes no write and no commit', () => {
+  const log = begun(['CREATE VIEW states AS SELECT 1 AS dbStatus']);
+  log.call(notes);
+  const statements = statementsOf(() =>
+    log.call((database) => database.value('SELECT dbStatus FROM states')),
+  );
+  expect(statements.filter((sql) => /COMMIT|gaios_header/.test(sql))).toEqual([]);
+});
+
 test('the largest header without refused names needs no overflow page', () => {
   const largest = (fields) =>
     Object.fromEntries(Object.keys(fields).map((name) => [name, Number.MAX_SAFE_INTEGER]));

@@ -12,7 +12,7 @@ import type {
   Schema,
   ViewContext,
 } from '../protocol/members.ts';
-import { callsNothing } from './hangs.ts';
+import { callsNothing } from '../determinism/hangs.ts';
 
 type Handler = (...parameters: unknown[]) => unknown;
 

@@ -4,7 +4,7 @@ import { decodeValue } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';
 import type { Definition } from '../replica/definition.ts';
 import { reasonOf, synchronous } from '../replica/handlers.ts';
-import { mayHang } from '../replica/hangs.ts';
+import { mayHang } from '../determinism/hangs.ts';
 import type { FeedMember } from '../replica/members.ts';
 import type { Failure } from '../replica/rules.ts';
 import { followLateWork } from './late-work.ts';

@@ -76,7 +76,7 @@ describe('an entry', () => {
     const log = byHand(new MemoryNumbers());
     log.upgrade(1);
     expect(log.execute({ ...SWITCH, revision: 0 }).status).toBe('undecodable');
-    expect(() => log.execute({ ...SWITCH, revision: 5 })).toThrow(NEWER);
+    expect(() => log.execute({ ...SWITCH, revision: 6 })).toThrow(NEWER);
   });
 
   test('raises the revision unless it is void, and never lowers it', () => {
@@ -110,7 +110,7 @@ describe.each(strictKinds)('a %s', (kind, Numbers) => {
   test('begins with the newest revision', async () => {
     const run = await startCounter();
     await run.cluster.waitForConvergence();
-    const newest = kind === 'StrictSqliteMachine' ? 4 : 2;
+    const newest = kind === 'StrictSqliteMachine' ? 5 : 2;
     expect([run.revisions(), rulesOn(run, 1)]).toEqual([[newest, newest, newest], undefined]);
   });
 

@@ -8,6 +8,7 @@ import type { Header } from '@gaios/machine';
 import type { ReadDatabase } from '../base/machine-database.ts';
 import type { SessionJournal } from './session-journal.ts';
 import { DEFINITIONS, StoredDates } from './stored-dates.ts';
+import { namesLateRows } from './summary.ts';
 
 export interface SchemaFacts {
   /** The tables for sessions, timers, events and effects exist. */
@@ -32,8 +33,7 @@ WITH gaios_objects AS (SELECT * FROM sqlite_schema UNION ALL SELECT * FROM sqlit
 SELECT total(name = 'gaios_header') AS store, total(name = 'gaios_rows') AS strict,
   total(sql LIKE '%deferred%' AND name <> 'gaios_deferred') AS deferring,
   total(sql LIKE 'CREATE VIRTUAL%') AS virtual, total(name = 'sqlite_stat4') AS statistics,
-  (SELECT total(sql LIKE '%gaios_header%' OR sql LIKE '%gaios_journal%' OR sql LIKE '%dbstat%')
-    FROM gaios_objects WHERE name NOT IN ('gaios_header', 'gaios_journal')) AS exposing,
+  (SELECT group_concat(sql, ';') FROM gaios_objects WHERE type IN ('view', 'trigger') OR sql LIKE 'CREATE VIRTUAL%') AS indirect,
   (SELECT json_group_array(lower(tbl_name)) FROM gaios_objects
     WHERE tbl_name IN gaios_partial OR type = 'view' AND EXISTS (SELECT 1 FROM gaios_partial)) AS partial,
   (${DEFINITIONS}) AS definitions
@@ -70,7 +70,7 @@ export class Cache {
   /** Undefined in a batch that may have changed the schema, or before which nobody has asked. */
   get schema(): SchemaFacts | undefined {
     if (this.#schema !== undefined || !this.#transactions.isSettled) return this.#schema;
-    const { store, strict, deferring, virtual, statistics, exposing, partial, definitions } =
+    const { store, strict, deferring, virtual, statistics, indirect, partial, definitions } =
       this.#reads.get(SCHEMA_FACTS) ?? {};
     return (this.#schema = {
       hasStore: store !== 0,
@@ -78,7 +78,7 @@ export class Cache {
       mayDeferKeys: deferring !== 0,
       hasVirtualTables: virtual !== 0,
       hasStatistics: statistics !== 0,
-      exposesLateRows: exposing !== 0,
+      exposesLateRows: namesLateRows((indirect as string | null) ?? ''),
       partiallyIndexed: new Set(JSON.parse(partial as string) as string[]),
       storedDates: new StoredDates(definitions as string),
     });

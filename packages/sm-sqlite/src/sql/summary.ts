@@ -62,13 +62,17 @@ const summaryOf = ({ sql, tokens: all }: SqlStatement): Summary => {
     changed: [...tables, ...targetsOf(tokens)].filter(isOwn),
     named: others.filter(isOwn),
     read: sources.filter(isOwn),
-    needsFlush: /gaios_(?:header|journal|machine)|dbstat/i.test(sql),
+    needsFlush: namesLateRows(sql),
     definition: explain > 0 ? undefined : definition,
     deletesFrom: headOf(tokens).startsWith('drop table ') ? tables[0] : deletedFrom(tokens),
     mayRollBack: tokens.some((_, index) => isRollbackClause(tokens, index)),
     isAboutRows: /^(select|values|with|insert|replace|update|delete)$/.test(keywordAt(tokens, 0)),
   };
 };
+
+/** Whether SQL names a table whose row is written only at the commit, or `dbstat`, which shows the sizes of rows. */
+export const namesLateRows = (sql: string): boolean =>
+  /\b(?:gaios_(?:header|journal|machine)|dbstat)\b/i.test(sql);
 
 const isOwn = (name: string): boolean => name.startsWith(OWN_PREFIX);
 

@@ -1,6 +1,6 @@
 /**
  * Puts the session journal in front of the tables of sessions and replies. Only the log decides when the journal is moved
- * into the tables, and its row is overwritten in place. So the bytes of the file do not depend on when a replica commits.
+ * into the tables, and its row is overwritten in place. So the journal leaves the same bytes in the file of every replica.
  */
 
 import type { StoredSession } from '@gaios/machine';

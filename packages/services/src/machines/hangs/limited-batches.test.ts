@@ -19,9 +19,9 @@ test('after a peer has gone down, calls share a time limit, and only the one tha
     );
   expect(check(1)).toBe(1);
   // This peer was stopped or killed, and did not hang.
-  code.peerDown(100);
+  code.peerDown(2, 100);
   expect(check(1)).toBe(1);
-  code.peerDown(Infinity);
+  code.peerDown(2, Infinity);
   const ends = await Promise.allSettled(
     Array.from({ length: 1000 }, (_, input) => Promise.resolve(check(input))),
   );

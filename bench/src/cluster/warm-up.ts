@@ -1,6 +1,6 @@
 /** Warms a row up with its own load. V8 optimizes a function after a number of calls, so a slow row needs more time. */
 
-import type { Plan } from './plan.ts';
+import type { Plan } from '../harness/plan.ts';
 
 /** One caller runs all code for each call, while many callers share much of it. So one caller needs fewer calls. */
 const SINGLE_SHARE = 0.25;
