@@ -40,7 +40,7 @@ export class RedoLog {
 
   /** Call this after the statement has succeeded. False if the log cannot take it, and so is incomplete from here on. */
   add<S>(redo: Redo<S>, statement: S, parameters: readonly unknown[]): boolean {
-    for (const parameter of parameters) this.#addParameter(parameter);
+    for (let at = 0; at < parameters.length; at++) this.#addParameter(parameters[at]);
     this.#items.push(RUN, redo, statement);
     return this.#isComplete && this.bytes <= this.#bytesMax;
   }
@@ -85,8 +85,8 @@ export class RedoLog {
 
   #addValue(value: unknown): void {
     if (typeof value === 'string') this.#dataBytes += value.length;
-    if (typeof value === 'bigint' && Number.isSafeInteger(Number(value)))
-      this.#items.push(INTEGER, Number(value));
+    const integer = typeof value === 'bigint' ? Number(value) : undefined;
+    if (Number.isSafeInteger(integer)) this.#items.push(INTEGER, integer);
     else if (ArrayBuffer.isView(value)) this.#items.push(BLOB, this.#bytesOf(value).toString('latin1'));
     else this.#items.push(value);
   }

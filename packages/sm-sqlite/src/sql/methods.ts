@@ -22,10 +22,14 @@ const inMode = (statement: Database.Statement & { [MODE]?: Mode }, mode: Mode): 
   return statement;
 };
 
+/** Without the check of the length, V8 discards the optimized code of its callers again and again. */
+const isMarked = (parameters: readonly unknown[], marker: symbol): boolean =>
+  parameters.length > 0 && parameters[0] === marker;
+
 const methodOf =
   <T>(execute: Method<T>): Method<T> =>
   (statement, parameters) => {
-    if (parameters[0] !== AS_BIGINTS) return execute(statement, parameters);
+    if (!isMarked(parameters, AS_BIGINTS)) return execute(statement, parameters);
     statement.safeIntegers();
     try {
       return execute(statement, parameters.slice(1));
@@ -37,7 +41,7 @@ const methodOf =
 /** `named` gives the result with the same names of columns on every replica. */
 const queryOf = <T>(execute: Method<T>, named: (statement: Database.Statement, result: T) => T): Method<T> =>
   methodOf((statement, parameters) =>
-    parameters[0] === AS_ARRAYS
+    isMarked(parameters, AS_ARRAYS)
       ? execute(inMode(statement, 'raw'), parameters.slice(1))
       : named(statement, execute(inMode(statement, undefined), parameters)),
   );

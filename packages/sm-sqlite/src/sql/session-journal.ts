@@ -147,7 +147,8 @@ export class SessionJournal {
       changes.journaledFrom = Math.min(changes.journaledFrom, number);
     } else {
       changes.confirmedBelow = record[2];
-      while ((changes.replies[0]?.number ?? Infinity) < changes.confirmedBelow) changes.replies.shift();
+      const { replies } = changes;
+      while (replies.length > 0 && replies[0]!.number < changes.confirmedBelow) replies.shift();
     }
   }
 
