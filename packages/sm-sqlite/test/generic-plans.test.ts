@@ -63,8 +63,8 @@ test.each([
 test('a low limit keeps its own plan, although the query was frequent with a high one', () => {
   const sql = 'SELECT id FROM notes WHERE id < ? ORDER BY author LIMIT ?';
   const log = begun();
-  const planOf = (text) =>
-    log.view((database) => database.all(`EXPLAIN QUERY PLAN ${text}`, 3, 2).map(({ detail }) => detail));
+  const planOf = (select) =>
+    log.view((database) => database.all(`EXPLAIN QUERY PLAN ${select}`, 3, 2).map(({ detail }) => detail));
   expect(planOf(frequentSqlOf(() => log.view((database) => database.all(sql, 3, 1e9))))).toEqual(planOf(sql));
 });
 

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 import { STATE_FILES } from '@gaios/sm-base/internal';
+import { SessionJournal } from '../src/sql/session-journal.ts';
 import { Bench } from './support/numbers.ts';
 import { errorOf, sessionOn, StrictLog } from './support/strict-log.ts';
 
@@ -29,6 +30,17 @@ test('the journal begins at the entry that names its revision, and repeats find 
   expect(
     ['count(*) FROM gaios_replies', 'format FROM gaios_header'].map((sql) => log.value(`SELECT ${sql}`)),
   ).toEqual([1, 6]);
+});
+
+test('the records keep their stored form', () => {
+  const journal = new SessionJournal(true);
+  journal.deleteRepliesBelow('a', 7);
+  journal.putReply('a', 7, { status: 'result', value: Uint8Array.of(9) });
+  journal.putSession({ id: 'a', owner: 'b', floor: 7, last: 7, usedMs: 1_000, bytes: 1 });
+  const stored = journal.snapshot()();
+  const records = '0004 82006161 0004 83030007 000d 8502000766726573756c744109 000b 87010007071903e8016162';
+  expect(stored.toString('hex', 4)).toBe(records.replaceAll(' ', '').padEnd(2 * (32_768 - 4), '0'));
+  expect(SessionJournal.decode(stored).of('a')).toEqual(journal.of('a'));
 });
 
 test('a command that was only tried is not in the journal', () => {

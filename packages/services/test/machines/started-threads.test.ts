@@ -3,6 +3,7 @@
 import { Script } from 'node:vm';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { connect } from '../../../client/src/index.ts';
+import { StrictMachine } from '../../../node/src/index.ts';
 import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
 import {
   LockMachine,
@@ -60,10 +61,10 @@ const threadsOf = async (call) => {
 /** Makes changes until the watcher has got something. */
 const watching = async (items, change) => {
   const iterator = items[Symbol.asyncIterator]();
-  let item;
-  const next = iterator.next().then((got) => (item = got));
-  while (item === undefined) await change();
-  expect((await next).done).toBe(false);
+  const got = [];
+  void iterator.next().then((item) => got.push(item));
+  while (got.length === 0) await change();
+  expect(got[0].done).toBe(false);
   await iterator.return();
 };
 
@@ -110,7 +111,7 @@ const CALLS = {
     const performed = new Promise(
       (resolve) =>
         (stop = node.perform(
-          class {
+          class extends StrictMachine {
             static smId = 1;
           },
           'mail',

@@ -16,7 +16,7 @@ const neededAt = async (fleet, number) => {
 
 /** Changes what the leader finds out about the last member. */
 const answering = (change) => {
-  const { survey } = PeerCode.prototype;
+  const survey = Reflect.get(PeerCode.prototype, 'survey');
   jest.spyOn(PeerCode.prototype, 'survey').mockImplementation(async function (...parameters) {
     const answers = await survey.apply(this, parameters);
     return answers.set(3, change(answers.get(3)));
