@@ -44,13 +44,15 @@ export const sqliteBugs = {
   'session-row-unwritten': {
     rule: 'sessions',
     does: 'an entry ends without writing its session',
-    change: [{ file: sqlite('sqlite-machine'), find: 'store.flush();', replace: '' }],
+    change: [
+      { file: sqlite('sqlite-machine'), find: 'store.end();\n      return reply;', replace: 'return reply;' },
+    ],
     detectors: [probe('sessionRow')],
   },
   'no-redo': {
     rule: 'transactions',
     does: 'a rollback loses the batches that waited for their commit',
-    change: [{ file: sqlite('database/transactions'), find: 'this.#redo.replay();', replace: '' }],
+    change: [{ file: sqlite('database/transactions'), find: 'this.redo.replay();', replace: '' }],
     detectors: [probe('sharedCommit')],
   },
   'reader-before-commit': {
