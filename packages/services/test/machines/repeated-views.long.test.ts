@@ -151,7 +151,7 @@ describe('a node', () => {
     const read = jest.spyOn(Views.prototype, 'read');
     const { ask } = await start({ hasRelease: true });
     expect(await ask(1, 'countDown', undefined, 3)).toBe(0);
-    read.mock.calls[0][0].machine.shared.userCode.peerDown();
+    read.mock.calls[0][0].machine.shared.userCode.peerDown(2, Infinity);
     expect(await ask(1, 'slow', undefined)).toBe('timed-out');
     expect(await ask(3, 'endless', undefined)).toBe('TIME_LIMIT');
   });
