@@ -96,7 +96,7 @@ test("schemas can call commands through their node, and the program's later comm
   expect([...seen]).toEqual(['range', 'id', 'order', 'later']);
 });
 
-test('so can a schema that has been synchronous so far', async () => {
+test('so can a schema that has been synchronous so far, and it runs only once', async () => {
   const node = await start();
   const rows = node.machine(Rows);
   await cluster.complete(rows.add('plain'));
@@ -106,4 +106,5 @@ test('so can a schema that has been synchronous so far', async () => {
   };
   check = (value) => (value === 'order' ? withId(value) : { value });
   expect(await cluster.complete(rows.add('order'), 500)).toBe(2);
+  expect(await cluster.complete(node.machine(Jobs).add('next id'))).toBe(2);
 });

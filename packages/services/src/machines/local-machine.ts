@@ -208,7 +208,7 @@ export class LocalMachine {
     try {
       const output = userCode.batched(
         run,
-        mayHoldUp ? () => schemaCalls.run(schema, ownLane, check) : check,
+        mayHoldUp ? () => schemaCalls.run(ownLane, check) : check,
         release,
       );
       return isThenable(output) ? output.catch((error) => schemaFailed(definition, name, error)) : output;

@@ -6,6 +6,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { hash } from 'node:crypto';
 import type { OtherRun } from '../../api/watchdog.ts';
+import { IS_STORAGE_CHEAP } from '../async-storage.ts';
 import type { MachinesContext } from '../context.ts';
 
 /**
@@ -14,8 +15,6 @@ import type { MachinesContext } from '../context.ts';
  */
 export type Input = () => readonly (string | number | Uint8Array | undefined)[];
 
-/** Whether `AsyncLocalStorage` is cheap. Before Node.js 24, it slows every promise of the process while it is enabled. */
-const IS_CHEAP = Number.parseInt(process.versions.node, 10) >= 24;
 /**
  * How long a hang is blamed on the call that has started the code. A pool or an interval keeps the context of the call
  * that has created it, and serves other callers later.
@@ -39,7 +38,7 @@ export class AsyncRuns {
     const { watchdog } = (this.#context = context);
     this.#isWatched = watchdog?.whenBlocked?.((blockedMs) => this.#current(blockedMs)) === true;
     const hasBlocked = watchdog?.hangs?.some(({ kind, input }) => kind === 'callback' || input !== undefined);
-    this.#followsAll = IS_CHEAP || hasBlocked === true;
+    this.#followsAll = IS_STORAGE_CHEAP || hasBlocked === true;
   }
 
   hasEndedProcess(run: OtherRun, input: Input): boolean {
