@@ -69,11 +69,18 @@ export class OwnAddress {
     return this.#discovery.lookup.problem ?? 'DNS does not know the names in `discover`';
   }
 
+  /** Opens `listenAddress`, if it is set and not open yet. That needs no lookup. Rejects as `listen` does. */
+  async openListenAddress(): Promise<void> {
+    const { listenAddress } = this.#options;
+    if (listenAddress !== undefined && this.#bound.address === '')
+      await this.#open(await this.#discovery.lookup.endpointOf(listenAddress));
+  }
+
   /** Rejects with TRANSPORT_ADDRESS or TRANSPORT_INSECURE. */
   async listen(): Promise<void> {
     const { address, listenAddress } = this.#options;
     const { lookup } = this.#discovery;
-    if (listenAddress !== undefined) await this.#open(await lookup.endpointOf(listenAddress));
+    if (listenAddress !== undefined) await this.openListenAddress();
     else if (address !== undefined) await this.#listenAt(await lookup.endpointOf(address));
     else await this.#listenAsDiscovered();
     // Stays only while this computer has no route to any other.

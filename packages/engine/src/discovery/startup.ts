@@ -111,6 +111,8 @@ class StartingNode {
       const why = await this.#ownAddress.whyUnknown();
       onWait(why && printable(why));
       if (why === undefined) return this.#ownAddress.listen();
+      // A registry with a TCP check lists a node only once its port is open.
+      await this.#ownAddress.openListenAddress();
       await sleep(clock, options.tuning.silentAfterMs / ROUNDS);
       signal?.throwIfAborted();
     }

@@ -57,7 +57,7 @@ export const discover = async (
   const backups = bootstrapBackups(options, checked, { ...parts, folder: ports.folder });
   let waitsFor: string | undefined;
   let isRestored = false;
-  // An empty node opens no socket before its first lookup has succeeded.
+  // An empty node may open no socket before its first lookup has succeeded.
   const letExit = clock === systemClock ? keepAlive() : undefined;
   try {
     const startup = await findCluster({
