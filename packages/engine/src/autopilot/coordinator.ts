@@ -109,6 +109,7 @@ export class Coordinator {
     const listed = new Set(entries.slice(1).flatMap((entry) => entry.members.map(({ nodeId }) => nodeId)));
     const nodes = members.map((member) => ({
       kinds: directory.machine.announced(member.nodeId)?.kinds,
+      hasAnnouncedKinds: directory.machine.announced(member.nodeId) !== undefined,
       isFull: space.isFull(member.nodeId),
       isListed: listed.has(member.nodeId),
       ...this.#roster.factsOf(member),

@@ -26,6 +26,8 @@ export interface NodeFacts {
   readonly isSteady: boolean;
   /** It serves, and if it was absent lately, it had announced that. So it is not flapping. */
   readonly isReliable: boolean;
+  /** Until then, `kinds` means nothing. A node can announce them only after its disk is bound. */
+  readonly hasAnnouncedKinds: boolean;
   readonly isFull: boolean;
   /** It asks for every group. Undefined if the leader has not heard from it. */
   readonly isEverywhere: boolean | undefined;
@@ -111,6 +113,7 @@ export class Cluster {
   /** Whether the node could get a replica of the group now. */
   canRun(node: NodeFacts, group: GroupFacts): boolean {
     const { state, isBound, isFull } = node;
+    if (awaitsKinds(node, group)) return false;
     return state === 'up' && isBound && !isFull && !isUnfit(node, group) && runsKind(node, group);
   }
 
@@ -187,6 +190,10 @@ export const isReached = ({ state }: NodeFacts): boolean => state === 'up' || st
 
 export const isUnfit = ({ unfit }: NodeFacts, { groupIdx }: GroupFacts): boolean =>
   unfit.includes(0) || unfit.includes(groupIdx);
+
+/** Whether the node has yet to say if it runs the kind of this group. */
+export const awaitsKinds = ({ hasAnnouncedKinds }: NodeFacts, { kind }: GroupFacts): boolean =>
+  kind !== '' && !hasAnnouncedKinds;
 
 export const runsKind = ({ kinds }: Pick<NodeFacts, 'kinds'>, { kind }: Pick<GroupFacts, 'kind'>): boolean =>
   kind === '' || kinds?.includes(kind) !== false;

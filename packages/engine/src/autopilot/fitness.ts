@@ -6,6 +6,7 @@
 import type { Group } from '../group/group.ts';
 import { reasonOf } from '../util/errors.ts';
 import type { AutopilotContext } from './context.ts';
+import { runsKind } from './facts.ts';
 
 export class Fitness {
   readonly #context: AutopilotContext;
@@ -16,8 +17,13 @@ export class Fitness {
     this.#context = context;
   }
 
+  /** Leaves out the kinds that `groupKinds` excludes. The leader may have gone by the kinds of an earlier node with this id. */
   get unfit(): number[] {
-    return [...this.#lives.keys(), ...this.#context.directory.reconciler.failed];
+    const { node, directory } = this.#context;
+    const failed = directory.reconciler.failed.filter((groupIdx) =>
+      runsKind({ kinds: node.options.groupKinds }, directory.machine.get(groupIdx) ?? { kind: '' }),
+    );
+    return [...this.#lives.keys(), ...failed];
   }
 
   update(): void {

@@ -3,7 +3,7 @@
  * that knows nothing but readiness. Pure.
  */
 
-import { membersOf, runsKind, type Cluster, type GroupFacts, type NodeFacts } from './facts.ts';
+import { awaitsKinds, membersOf, runsKind, type Cluster, type GroupFacts, type NodeFacts } from './facts.ts';
 
 /** Why the node should stay in its phase; undefined if it need not. */
 export const whyHeld = (cluster: Cluster, node: NodeFacts): string | undefined => {
@@ -46,6 +46,7 @@ const whyNotStop = (cluster: Cluster, { nodeId }: NodeFacts): string | undefined
   const needs = (group: GroupFacts): boolean => {
     if (group.isChanging) return membersOf(group).includes(nodeId);
     if (!group.voters.includes(nodeId) || !cluster.hasMajority(group, 'up', 'stopping', 'down')) return false;
+    if (nodes.some((node) => node.state === 'up' && awaitsKinds(node, group))) return true;
     // Without a report of its leader, the size of a group is not known.
     const sized = { ...group, isSmall: group.isSmall || group.leader === 0 };
     return isSomeoneComing || cluster.needOf(sized).candidates.length > 0;

@@ -31,3 +31,13 @@ test('it waits for the report of a group that a voter of other groups might take
   };
   expect([isHeldWith(0), isHeldWith(2)]).toEqual([true, false]);
 });
+
+test('it waits for a new node that has yet to announce its kinds', () => {
+  const isHeldWith = (announcement) => {
+    const fresh = nodeOf(4, { phase: 'new', ...announcement });
+    const nodes = [nodeOf(1, { state: 'stopping', phase: 'stopping' }), nodeOf(2), nodeOf(3), fresh];
+    const groups = [groupOf(0, [2, 3, 4]), groupOf(1, [1, 2, 3], { kind: 'search' })];
+    return whyHeld(new Cluster(factsOf(nodes, groups)), nodes[0]) !== undefined;
+  };
+  expect([isHeldWith({ hasAnnouncedKinds: false }), isHeldWith({ kinds: [''] })]).toEqual([true, false]);
+});

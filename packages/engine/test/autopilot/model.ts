@@ -17,6 +17,7 @@ export const nodeOf = (nodeId: number, given: Partial<NodeFacts> = {}): NodeFact
   isFull: false,
   unfit: [],
   isListed: false,
+  hasAnnouncedKinds: true,
   ...given,
 });
 
