@@ -5,6 +5,7 @@
 
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { buildRelease, COMMITS } from '../../test/compatibility/release.ts';
+import { drawWorld } from '../src/worlds/draw.ts';
 import { playWorld } from '../src/worlds/search.ts';
 import { thisCheckout, Version } from '../src/worlds/version.ts';
 
@@ -93,6 +94,24 @@ test.each([
       brokenOrders,
     } = results.get(current);
     expect([...tallies.flatMap(({ failures }) => Object.keys(failures)), ...brokenOrders]).toEqual([]);
+  },
+  300_000,
+);
+
+test.each([
+  [8, 5_000, 3_000],
+  [14, 5_000, 10_000],
+  [40, 30_000, 5_000],
+])(
+  'an import of the leader in %d loops costs no call there (%d ms) or at a follower (%d ms) its result',
+  async (count, atLeaderMs, atFollowerMs) => {
+    const world = drawWorld(20_035);
+    const [bulk, atLeader, atFollower] = world.callers.flatMap(({ habits }) => habits);
+    bulk.count = count;
+    atLeader.timeoutMs = atLeaderMs;
+    atFollower.timeoutMs = atFollowerMs;
+    const { periods } = await current.play({ ...world, callers: world.callers.slice(0, 2) });
+    expect(periods[0].map(({ failures }) => failures)).toEqual([{}, {}, {}]);
   },
   300_000,
 );

@@ -25,6 +25,7 @@ import { Executor } from '../execution/executor.ts';
 import { ReplicaCondition } from '../execution/replica-condition.ts';
 import { GuardedReplica } from '../driver/guarded-replica.ts';
 import type { ByteBudget } from '../util/byte-budget.ts';
+import { linksOfLeader } from '../links/pacer.ts';
 import { reasonOf } from '../util/errors.ts';
 import type { EndCode, GroupParts, GroupShared } from './types.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
@@ -178,6 +179,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
       gate: shared.proposalGate,
       budget: shared.budgets.proposals,
       valueSources: shared.valueSources,
+      links: linksOfLeader(driver.outbox.links, this),
       limits: tuning,
       deadlines,
       telemetry,

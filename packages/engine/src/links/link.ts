@@ -118,6 +118,14 @@ export class Link implements Due {
     this.#window = new SendWindow(parts.tuning);
   }
 
+  get deliveredBytes(): number {
+    return this.#window.deliveredBytes;
+  }
+
+  get windowBytes(): number {
+    return this.#window.bytes;
+  }
+
   get queuedBytes(): number {
     return this.#lanes.bytes;
   }

@@ -48,6 +48,7 @@ export class Links {
   /** The last payload of this turn, which the next link often sends, too. A WeakMap would cause frequent full collections. */
   #encoded: Encoded | undefined;
   readonly #dropped = new Map<number, number>();
+  readonly #whenDelivered = new Set<() => void>();
   #lastId = 0;
 
   constructor(parts: Omit<LinkParts, 'nextId' | 'encode' | 'isReceiving' | 'dropped' | 'total'>) {
@@ -139,7 +140,7 @@ export class Links {
   /** Returns a payload whose last missing fragment this was. */
   received(from: Identity, message: FlowMessage): Uint8Array | undefined {
     const { clock, transport, isBeating } = this.#parts;
-    if (message.kind === 'Ack') this.at(from.nodeId)?.acknowledged(message.id);
+    if (message.kind === 'Ack') this.#acknowledged(from.nodeId, message.id);
     else if (message.kind === 'Backlog')
       this.#arrivalsOf(from).backlog = { lanes: new Set(message.lanes), atMs: clock.monotonicMs() };
     else {
@@ -151,7 +152,19 @@ export class Links {
 
   /** The answer to a forwarded request acknowledges a mark if the request stood for one. */
   answered(nodeId: number, requestId: number): void {
-    if (requestId >= markAsRequest(this.#lastId)) this.at(nodeId)?.acknowledged(markAsRequest(requestId));
+    if (requestId >= markAsRequest(this.#lastId)) this.#acknowledged(nodeId, markAsRequest(requestId));
+  }
+
+  /** Calls back once, at the next acknowledgement from any peer. */
+  whenDelivered(callback: () => void): void {
+    this.#whenDelivered.add(callback);
+  }
+
+  #acknowledged(nodeId: number, id: number): void {
+    this.at(nodeId)?.acknowledged(id);
+    const callbacks = [...this.#whenDelivered];
+    this.#whenDelivered.clear();
+    for (const callback of callbacks) callback();
   }
 
   /** Each process of a peer counts its ids from 1. */

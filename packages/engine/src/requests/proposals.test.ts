@@ -66,6 +66,7 @@ beforeEach(() => {
   const deadlines = new Deadlines(clock);
   proposals = new Proposals({
     gate: new ProposalGate({ clock, deadlines, tuning: { announceDelayMs: 5 } }),
+    links: { toVoters: () => [], whenDelivered: () => {} },
     budget: new ByteBudget(1e6),
     valueSources: new ValueSources(1_000),
     group,

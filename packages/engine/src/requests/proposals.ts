@@ -23,6 +23,7 @@ import { withoutEnded } from '../util/lists.ts';
 import type { Skip, WaitingProposals } from '../execution/types.ts';
 import type { Driver } from '../driver/driver.ts';
 import type { GuardedReplica } from '../driver/guarded-replica.ts';
+import { Pacer, type PacerLinks } from '../links/pacer.ts';
 import type { ValueSources } from '../peers/value-sources.ts';
 import type { GroupView } from './group-view.ts';
 import type { WhyNoLeader } from './no-leader.ts';
@@ -46,6 +47,7 @@ export interface ProposalLimits extends WindowLimits {
   readonly pendingBytesMax: number;
   readonly maxWaitingForRoom: number;
   readonly batchDelayMs: number;
+  readonly batchBytes: number;
 }
 
 export interface ProposalsParts {
@@ -53,6 +55,7 @@ export interface ProposalsParts {
   readonly replica: Pick<GuardedReplica, 'propose' | 'giveUp' | 'isQueued'>;
   readonly driver: Pick<Driver, 'begin' | 'nowMs'>;
   readonly gate: ProposalGate;
+  readonly links: PacerLinks;
   readonly budget: ByteBudget;
   readonly valueSources: Pick<ValueSources, 'add' | 'overloaded'>;
   readonly limits: ProposalLimits;
@@ -175,6 +178,8 @@ export class Proposals implements Due, WaitingProposals {
   /** The calls that have room, and wait at the gate. Some of them have ended. */
   #gated: PendingProposal[] = [];
   #gatedWeight = 0;
+  /** The calls that have room, and wait for the links. */
+  readonly #pacer: Pacer<PendingProposal>;
   #pending = 0;
   readonly #window: ProposalWindow;
   /** The log counts as empty once this instance is executed, if no caller waits for anything in it. */
@@ -208,6 +213,11 @@ export class Proposals implements Due, WaitingProposals {
     this.#window = new ProposalWindow(limits, (sentMs) =>
       this.#chosenTimes?.since(sentMs, group.executor.executedUpTo),
     );
+    this.#pacer = new Pacer(parts.links, {
+      limits,
+      bytes: () => this.#bytes,
+      enter: (call) => this.#enter(call),
+    });
     this.#refusals = new RefusalRate(limits.overloadIntervalMs, (ratePercent) =>
       telemetry.emit('overload', { groupIdx: group.groupIdx, ratePercent }),
     );
@@ -314,6 +324,7 @@ export class Proposals implements Due, WaitingProposals {
 
   /** Called at the end of a turn. Notes which calls have left the queue. Without a leader, they wait for a quorum. */
   turned(): void {
+    this.#pacer.advance();
     if (this.#count === 0) this.#admitWaiting();
     if (!this.#isTiming()) return;
     const { replica, group, driver } = this.#parts;
@@ -475,8 +486,8 @@ export class Proposals implements Due, WaitingProposals {
 
   #windowTakes(lane: Lane, count: number, weight: number, leftMs: number, nowMs: number): boolean {
     const window = this.#window;
-    const allCount = this.#gated.length + count;
-    const allWeight = this.#gatedWeight + weight;
+    const allCount = this.#gated.length + count + (isPaced(lane) ? this.#pacer.calls.size : 0);
+    const allWeight = this.#gatedWeight + weight + (isPaced(lane) ? this.#pacer.weight : 0);
     // Behind a gap, a call would only wait. If its caller left there, it would make another gap.
     const isBlocked = this.#line.size > 0 && window.hasGap;
     if (!isBlocked && window.takes(lane, allCount, allWeight, leftMs, nowMs)) return true;
@@ -509,14 +520,22 @@ export class Proposals implements Due, WaitingProposals {
   }
 
   #admit(pending: PendingProposal): void {
-    const { gate, limits, deadlines, driver, valueSources } = this.#parts;
+    const { deadlines, driver, valueSources } = this.#parts;
     valueSources.add(pending.bytes, pending.lane.isRemote === true, driver.nowMs);
-    if (this.#window.shedder.stands) valueSources.overloaded(driver.nowMs);
+    // Calls that are late because they wait in the pacer hold up no remote caller.
+    if (this.#window.shedder.stands && this.#pacer.calls.size === 0) valueSources.overloaded(driver.nowMs);
     if (this.heapIndex < 0 || pending.dueMs < this.dueMs) deadlines.set(this, pending.dueMs);
     this.#count++;
     this.#bytes += pending.bytes;
     this.#parts.budget.used += pending.bytes;
     this.#pending += pending.left;
+    if (isPaced(pending.lane)) this.#pacer.add(pending);
+    else this.#enter(pending);
+    if (pending.isFenced) this.#pacer.flush();
+  }
+
+  #enter(pending: PendingProposal): void {
+    const { gate, limits } = this.#parts;
     // With a delay, the group gathers its own batches, and shares no messages.
     const waits = gate.isClosed && !pending.isFenced && limits.batchDelayMs === 0;
     if (!waits && this.#gated.length === 0) return this.#hand(pending);
@@ -550,7 +569,7 @@ export class Proposals implements Due, WaitingProposals {
 
   /** The calls that have got room, and have not ended. */
   #admitted(): PendingProposal[] {
-    return [...this.#handed.filter(isLive), ...this.#gated.filter(isGated)];
+    return [...this.#handed.filter(isLive), ...this.#gated.filter(isGated), ...this.#pacer.calls];
   }
 
   #find(seq: number): PendingProposal | undefined {
@@ -686,6 +705,7 @@ export class Proposals implements Due, WaitingProposals {
     if (pending.isUrgent) this.#urgent--;
     if (pending.isInLine) this.#line.remove(pending);
     if (pending.firstSeq === 0 && this.#outside.has(pending)) return this.#leave(pending);
+    if (pending.firstSeq === 0) this.#pacer.remove(pending);
     this.#count--;
     this.#bytes -= pending.bytes;
     this.#parts.budget.used -= pending.bytes;
@@ -739,6 +759,8 @@ const handBack = (context: SMCtx, result: unknown): void => {
 const isLive = ({ left }: PendingProposal): boolean => left > 0;
 
 const isChained = ({ lane }: PendingProposal): boolean => lane.order === 'chained';
+
+const isPaced = ({ isRemote, isUrgent }: Lane): boolean => isRemote !== true && isUrgent !== true;
 
 const isGated = (pending: PendingProposal): boolean => isLive(pending) && pending.firstSeq === 0;
 
