@@ -31,12 +31,18 @@ export const isProbe = (name: string): boolean =>
   PROBES.has(name) || name.startsWith('@@') || name.startsWith('__v_');
 
 /** A field that is set to a command or view, as it is written, or as a compiler passes it to a helper. */
-const MEMBER = /([\w$]+)["']?\s*[=,]\s*this\.(?:command|view)\(/g;
+const MEMBER = /(?<![\w$])([\w$]+)["']?\s*[=,]\s*this\.(?:command|view)\(/g;
+
+/** Each class is searched once, since `await` probes every handle that an async function returns. */
+const declared = new WeakMap<object, ReadonlySet<string | undefined>>();
 
 /** Whether the source of a class or its base classes shows this member. Only instances have members, and a caller has none. */
 export const declares = (machine: unknown, name: string): boolean => {
   if (typeof machine !== 'function') return false;
-  const source = Function.prototype.toString.call(machine);
-  const isOwn = source.includes(name) && [...source.matchAll(MEMBER)].some(([, member]) => member === name);
-  return isOwn || declares(Object.getPrototypeOf(machine), name);
+  let names = declared.get(machine);
+  if (names === undefined) {
+    const matches = Function.prototype.toString.call(machine).matchAll(MEMBER);
+    declared.set(machine, (names = new Set(Array.from(matches, ([, member]) => member))));
+  }
+  return names.has(name) || declares(Object.getPrototypeOf(machine), name);
 };
