@@ -78,9 +78,23 @@ function writeHeader(frame: Buffer, fields: FrameFields): void {
   if (key) frame.set(macOf(key, frame, body, prefix), plainHeaderBytes);
 }
 
+/** Unused HMACs, by key. They are made in batches, since making one takes several times as long with cold CPU caches. */
+const spareHmacs = new WeakMap<KeyObject, ReturnType<typeof createHmac>[]>();
+const HMAC_BATCH = 16;
+
+function newHmac(key: KeyObject): ReturnType<typeof createHmac> {
+  const spare = spareHmacs.get(key)?.pop();
+  if (spare !== undefined) return spare;
+  spareHmacs.set(
+    key,
+    Array.from({ length: HMAC_BATCH }, () => createHmac('sha256', key)),
+  );
+  return newHmac(key);
+}
+
 /** The truncated HMAC-SHA256 of the plain header of `frame`, the prefix and the body. */
 function macOf(key: KeyObject, frame: Uint8Array, body: Uint8Array, prefix?: Uint8Array): Buffer {
-  const hmac = createHmac('sha256', key).update(frame.subarray(0, plainHeaderBytes));
+  const hmac = newHmac(key).update(frame.subarray(0, plainHeaderBytes));
   if (prefix) hmac.update(prefix);
   // The digest comes as a string, since its buffer would have memory of its own, outside the pool.
   return Buffer.from(hmac.update(body).digest('binary').slice(0, macBytes), 'binary');
