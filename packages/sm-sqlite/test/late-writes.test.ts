@@ -20,17 +20,12 @@ const notes = (database) => database.run("INSERT INTO notes (text) VALUES ('a'),
 const commit = ({ machine }) => machine.getCheckpointInstanceId(0);
 const ROWS = 'SELECT hex(header) || hex(substr(records, 1, 4)) FROM gaios_header, "GAIOS_JOURNAL"';
 
-test('a command in a session takes four statements of Gaios, and a commit another four', () => {
+test('a command in a session takes three statements of Gaios, and a commit four', () => {
   const log = begun();
   const entry = sessionOn(log, 1, (last) => last + 1);
   const call = () => log.batch([entry(() => 'done')]);
   call();
-  expect(statementsOf(call).map((sql) => sql.split(' ')[0])).toEqual([
-    'DELETE',
-    'SAVEPOINT',
-    'DELETE',
-    'RELEASE',
-  ]);
+  expect(statementsOf(call).map((sql) => sql.split(' ')[0])).toEqual(['DELETE', 'SAVEPOINT', 'RELEASE']);
   expect(statementsOf(() => commit(log)).filter((sql) => !sql.startsWith('PRAGMA'))).toHaveLength(4);
 });
 

@@ -31,13 +31,13 @@ const checkpointOf = ({ machine }, instanceId) => {
   return machine.getCheckpointState(0);
 };
 
-test('one more command in an entry costs four statements besides its own', () => {
+test('one more command in an entry costs three statements besides its own', () => {
   const log = begun();
   const entry = sessionOn(log, 1);
   const [one, eleven] = [1, 11].map((count) =>
     statementsOf(() => log.batch([entry(...Array(count).fill(edit))])),
   );
-  expect((eleven.length - one.length) / 10).toBe(1 + 4);
+  expect((eleven.length - one.length) / 10).toBe(1 + 3);
   expect(eleven.filter((sql) => sql.includes('sqlite_schema'))).toEqual([]);
 });
 
@@ -186,6 +186,35 @@ test('each handler begins without a last row id and without changes', () => {
   const log = begun();
   const look = (database) => database.value("SELECT last_insert_rowid() || ' ' || changes()");
   expect(log.batch([log.entry(note, look, edit, look)])).toEqual([1, '0 0', 1, '0 0']);
+});
+
+describe('changes() does not show the handler before', () => {
+  const TRIGGER = 'CREATE TRIGGER seen BEFORE DELETE ON notes BEGIN UPDATE notes SET text = changes(); END';
+  const TWO = "INTO notes VALUES (7, 'new'), (1, 'taken')";
+
+  test.each([
+    ['after a query', [], ['SELECT 1'], 0],
+    ['after a write', [], ['DELETE FROM notes WHERE id = 1'], 1],
+    [
+      'after a write with a common table',
+      [],
+      ['WITH one AS (SELECT 1) DELETE FROM notes WHERE id IN one'],
+      1,
+    ],
+    ['after a write that cannot be compiled', [], ['DELETE FROM nothing'], 0],
+    ['after a write that fails', [], [`INSERT ${TWO}`], 0],
+    ['after a write that fails halfway', [], [`INSERT OR FAIL ${TWO}`], 1],
+    ['through a view', ['CREATE VIEW seen AS SELECT changes()'], [], 0, 'SELECT * FROM seen'],
+    ['through a new view', [], ['CREATE VIEW seen AS SELECT changes()'], 0, 'SELECT * FROM seen'],
+    ['in a trigger', [TRIGGER], ['DELETE FROM notes WHERE id = 1'], '0', 'SELECT text FROM notes'],
+  ])('%s', (...[, steps, statements, expected, query = 'SELECT changes()']) => {
+    const log = begun(['INSERT INTO notes (id) VALUES (1), (2), (3)', ...steps], 5);
+    const look = (database) => {
+      for (const sql of statements) errorOf(() => database.run(sql));
+      return database.value(query);
+    };
+    expect(log.batch([log.entry(edit, look)])).toEqual([3, expected]);
+  });
 });
 
 describe.each([1, 2])('under revision %d', (revision) => {

@@ -8,7 +8,7 @@ import type { Header } from '@gaios/machine';
 import type { ReadDatabase } from '../base/machine-database.ts';
 import type { SessionJournal } from './session-journal.ts';
 import { DEFINITIONS, StoredDates } from './stored-dates.ts';
-import { namesLateRows } from './summary.ts';
+import { concernsChanges, namesLateRows } from './summary.ts';
 
 export interface SchemaFacts {
   /** The tables for sessions, timers, events and effects exist. */
@@ -22,6 +22,8 @@ export interface SchemaFacts {
   readonly hasStatistics: boolean;
   /** A view, trigger or virtual table may show the header or the journal to SQL that does not name their tables. */
   readonly exposesLateRows: boolean;
+  /** The schema may read or set `changes()` for SQL whose own text does not. */
+  readonly concernsChanges: boolean;
   /** The tables with a partial index, in lower case. If there is one, this also has all views. */
   readonly partiallyIndexed: ReadonlySet<string>;
   readonly storedDates: StoredDates;
@@ -33,6 +35,7 @@ WITH gaios_objects AS (SELECT * FROM sqlite_schema UNION ALL SELECT * FROM sqlit
 SELECT total(name = 'gaios_header') AS store, total(name = 'gaios_rows') AS strict,
   total(sql LIKE '%deferred%' AND name <> 'gaios_deferred') AS deferring,
   total(sql LIKE 'CREATE VIRTUAL%') AS virtual, total(name = 'sqlite_stat4') AS statistics,
+  (SELECT group_concat(sql, ';') FROM gaios_objects) AS texts,
   (SELECT group_concat(sql, ';') FROM gaios_objects WHERE type IN ('view', 'trigger') OR sql LIKE 'CREATE VIRTUAL%') AS indirect,
   (SELECT json_group_array(lower(tbl_name)) FROM gaios_objects
     WHERE tbl_name IN gaios_partial OR type = 'view' AND EXISTS (SELECT 1 FROM gaios_partial)) AS partial,
@@ -70,7 +73,7 @@ export class Cache {
   /** Undefined in a batch that may have changed the schema, or before which nobody has asked. */
   get schema(): SchemaFacts | undefined {
     if (this.#schema !== undefined || !this.#transactions.isSettled) return this.#schema;
-    const { store, strict, deferring, virtual, statistics, indirect, partial, definitions } =
+    const { store, strict, deferring, virtual, statistics, texts, indirect, partial, definitions } =
       this.#reads.get(SCHEMA_FACTS) ?? {};
     return (this.#schema = {
       hasStore: store !== 0,
@@ -79,6 +82,7 @@ export class Cache {
       hasVirtualTables: virtual !== 0,
       hasStatistics: statistics !== 0,
       exposesLateRows: namesLateRows((indirect as string | null) ?? ''),
+      concernsChanges: virtual !== 0 || concernsChanges(texts as string),
       partiallyIndexed: new Set(JSON.parse(partial as string) as string[]),
       storedDates: new StoredDates(definitions as string),
     });

@@ -101,6 +101,8 @@ const CLOCK = new Set(['now', 'subsec', 'subsecond']);
 const LOCAL = new Set(['now', 'localtime', 'utc']);
 
 export const FORGET_TABLE = 'CREATE TEMP TABLE gaios_forget (id INTEGER PRIMARY KEY)';
+/** Resets `changes()`. */
+export const CHANGE_NOTHING = 'DELETE FROM temp.gaios_forget WHERE 0';
 
 /**
  * Returns a function that resets `last_insert_rowid()`, `changes()` and `lastInsertRowid` to the values of a new
@@ -109,7 +111,7 @@ export const FORGET_TABLE = 'CREATE TEMP TABLE gaios_forget (id INTEGER PRIMARY 
 export const forgetter = (database: Database.Database): (() => void) => {
   database.exec(FORGET_TABLE);
   const insert = database.prepare('REPLACE INTO temp.gaios_forget VALUES (0)');
-  const changeNothing = database.prepare('DELETE FROM temp.gaios_forget WHERE 0');
+  const changeNothing = database.prepare(CHANGE_NOTHING);
   return () => {
     if (Number(changeNothing.run().lastInsertRowid) === 0) return;
     insert.run();

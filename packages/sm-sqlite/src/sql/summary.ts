@@ -34,6 +34,8 @@ export interface Summary {
   readonly read: readonly string[];
   /** Whether the statement may show a row that is written only at the commit. */
   readonly needsFlush: boolean;
+  /** What a plain statement does with `changes()`. Undefined if the statement may read it. */
+  readonly changeCount: 'kept' | 'set' | undefined;
   readonly definition: Definition | undefined;
   /** The table of a DROP TABLE or a DELETE. */
   readonly deletesFrom: string | undefined;
@@ -63,6 +65,7 @@ const summaryOf = ({ sql, tokens: all }: SqlStatement): Summary => {
     named: others.filter(isOwn),
     read: sources.filter(isOwn),
     needsFlush: namesLateRows(sql),
+    changeCount: concernsChanges(sql) ? undefined : CHANGE_COUNTS.get(keywordAt(all, 0)),
     definition: explain > 0 ? undefined : definition,
     deletesFrom: headOf(tokens).startsWith('drop table ') ? tables[0] : deletedFrom(tokens),
     mayRollBack: tokens.some((_, index) => isRollbackClause(tokens, index)),
@@ -73,6 +76,14 @@ const summaryOf = ({ sql, tokens: all }: SqlStatement): Summary => {
 /** Whether SQL names a table whose row is written only at the commit, or `dbstat`, which shows the sizes of rows. */
 export const namesLateRows = (sql: string): boolean =>
   /\b(?:gaios_(?:header|journal|machine)|dbstat)\b/i.test(sql);
+
+/** Whether SQL may call `changes()`, or may set that count although it fails, as `OR FAIL` does. */
+export const concernsChanges = (sql: string): boolean => /\b(?:changes|fail)\b/i.test(sql);
+
+const CHANGE_COUNTS = new Map<string, Summary['changeCount']>([
+  ['select', 'kept'],
+  ...['insert', 'replace', 'update', 'delete'].map((verb) => [verb, 'set'] as const),
+]);
 
 const isOwn = (name: string): boolean => name.startsWith(OWN_PREFIX);
 

@@ -17,7 +17,7 @@ import { AS_ARRAYS, asArrays, NOTE_QUERY, packed } from '../base/machine-databas
 import { legacyObjectionTo } from '../legacy/sql-rules.ts';
 import type { Binding } from './binding.ts';
 import type { Cache } from './cache.ts';
-import type { Source, SqlFunctions } from './determinism.ts';
+import { CHANGE_NOTHING, type Source, type SqlFunctions } from './determinism.ts';
 import { creatingWithCountedNames } from './drawn-names.ts';
 import { allRows, firstColumn, firstRow, runOnly, type Method } from './methods.ts';
 import { optimize } from './optimize.ts';
@@ -63,6 +63,8 @@ export interface PartRules {
   readonly features: Features;
   /** The index in `migrations`, if the part is a step. */
   readonly step?: number;
+  /** The last row id of the connection, if it is known. */
+  readonly lastInsertRowid?: number | bigint;
 }
 
 interface Savepoint {
@@ -96,6 +98,8 @@ export class UserDatabase implements MachineDatabase {
   #storedDates: StoredDates | undefined;
   /** Counts the statements that may have changed the schema or its statistics. */
   #schemaChanges = 0;
+  /** `changes()` still has the count from before this handler. Few handlers could see that, so it is reset only for those. */
+  #hasOldChanges = false;
   #savepoints: Savepoint[] = [];
   #listeners: SavepointListener[] = [];
 
@@ -120,6 +124,7 @@ export class UserDatabase implements MachineDatabase {
    */
   static begin(database: UserDatabase, kind: 'operation' | 'migration'): void {
     database.#isInTransaction = true;
+    database.#hasOldChanges = false;
     database.#before = undefined;
     database.#isMigration = kind === 'migration';
     database.#isStrict = false;
@@ -133,7 +138,7 @@ export class UserDatabase implements MachineDatabase {
   static beginPart(
     database: MachineDatabase,
     kind: 'operation' | 'migration',
-    { isStrict, features, step }: PartRules,
+    { isStrict, features, step, lastInsertRowid }: PartRules,
     before?: StatementListener,
   ): void {
     if (!(#own in database)) return;
@@ -142,7 +147,8 @@ export class UserDatabase implements MachineDatabase {
     database.#features = isStrict ? features : NO_FEATURES;
     database.#step = step;
     database.#before = before;
-    database.#own.forget();
+    database.#hasOldChanges = lastInsertRowid === 0 && database.#own.cache.schema?.concernsChanges === false;
+    if (!database.#hasOldChanges) database.#own.forget();
   }
 
   /** Ends an operation, a handler or a migration. */
@@ -218,9 +224,12 @@ export class UserDatabase implements MachineDatabase {
 
   #statement<T>(method: Method<T>, sql: string, parameters: SqlParameters): T {
     const own = this.#own;
-    return this.#agreeing(this.#checkFirst(sql, parameters), () =>
+    const summary = this.#checkFirst(sql, parameters);
+    const result = this.#agreeing(summary, () =>
       own.execute(method, sql, own.binding.parameters(parameters)),
     );
+    if (summary?.changeCount === 'set') this.#hasOldChanges = false;
+    return result;
   }
 
   #agreeing<T>(summary: Summary | undefined, given: () => T): T {
@@ -284,6 +293,10 @@ export class UserDatabase implements MachineDatabase {
   #check(summary: Summary, isExec: boolean): void {
     const { sql, control, changed, named, read, mayRollBack } = summary;
     if (!summary.isAboutRows) this.#schemaChanges++;
+    if (this.#hasOldChanges && (isExec || summary.changeCount === undefined)) {
+      this.#hasOldChanges = false;
+      this.#own.run(CHANGE_NOTHING);
+    }
     if (summary.needsFlush) this.#own.flush();
     if (control === undefined && changed.length + named.length + read.length === 0 && !mayRollBack) return;
     const use = { isExec, isMigration: this.#isMigration, ...this.#rules };

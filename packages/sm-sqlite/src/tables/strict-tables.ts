@@ -64,11 +64,12 @@ export class StrictTables implements Omit<UserState, keyof ClassState> {
     const user = shared.database as MachineDatabase;
     const own = UserDatabase.unrestricted(user);
     const calls: unknown[] = [];
-    own.run('SAVEPOINT gaios_handler');
+    const { lastInsertRowid } = own.run('SAVEPOINT gaios_handler');
     const watch = own.batches.watch(handler);
     const features = this.featuresAt(revision);
     let mayHaveAnalyzed = false;
-    UserDatabase.beginPart(user, 'operation', { isStrict: true, features }, ({ isAboutRows }, parameters) => {
+    const rules = { isStrict: true, features, lastInsertRowid };
+    UserDatabase.beginPart(user, 'operation', rules, ({ isAboutRows }, parameters) => {
       hint?.(parameters);
       mayHaveAnalyzed ||= !isAboutRows;
       watch.beforeStatement();
