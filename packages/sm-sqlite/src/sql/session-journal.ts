@@ -6,7 +6,8 @@
  */
 
 import { crc32 } from 'node:zlib';
-import { decodeState, encodePooled } from '@gaios/codec';
+import { decodeState } from '@gaios/codec';
+import { encodeOwn } from '@gaios/codec/internal';
 import type { StoredSession } from '@gaios/machine';
 import type { Reply, ReplyStatus } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
@@ -15,7 +16,6 @@ import { GaiosError } from '@gaios/sm-base';
 export const JOURNAL_BYTES = 32 * 1024;
 const CRC_BYTES = 4;
 const LENGTH_BYTES = 2;
-const UNLIMITED = { bytesMax: Infinity };
 
 /** The kinds of records. Sessions are numbered in the order of their `NAME` records. */
 const NAME = 0;
@@ -125,7 +125,7 @@ export class SessionJournal {
   }
 
   #append(record: JournalRecord): void {
-    const encoded = encodePooled(record, UNLIMITED);
+    const encoded = encodeOwn(record, 0);
     const at = this.#length;
     this.#length += LENGTH_BYTES + encoded.length;
     this.#apply(record);
