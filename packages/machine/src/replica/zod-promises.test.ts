@@ -6,17 +6,17 @@
 import { expect, test } from '@jest/globals';
 import { z } from 'zod';
 import { z as z3 } from 'zod/v3';
-import { guardZodPromises } from './zod-promises.ts';
+import { guardZodPromises, isSynchronous } from './zod-promises.ts';
 
 const same = (value) => value;
 const at = (schema, path) => path.split('.').reduce((holder, name) => holder[name], schema);
 
 test.each([
-  ['_zod.run', z.string()],
-  ['_zod.parse', z.string()],
+  ['_zod.run', z.string().refine(same)],
+  ['_zod.parse', z.string().refine(same)],
   ['_zod.def.checks.0._zod.check', z.string().refine(same)],
   ['_zod.def.out._zod.def.transform', z.string().transform(same)],
-  ['_zod.def.shape.name._zod.run', z.object({ name: z.string() })],
+  ['_zod.def.shape.name._zod.run', z.object({ name: z.string().refine(same) })],
   ['_zod.innerType._zod.run', z.lazy(() => z.string())],
   ['_parse', z3.string()],
   ['_parseAsync', z3.string()],
@@ -30,4 +30,34 @@ test.each([
   guardZodPromises(schema);
   void schema['~standard'].validate('text');
   expect(at(schema, path)).not.toBe(original);
+});
+
+test('a schema counts as synchronous only if none of its parts can await a function', () => {
+  const holders = [
+    (part) => part,
+    (part) => z.object({ items: z.array(part.optional()).max(3) }),
+    (part) => z.object({}).catchall(part),
+    (part) => z.tuple([z.int().positive()], part),
+    (part) => z.record(z.string(), z.union([z.null(), part])),
+  ];
+  const text = z.string().trim().min(1);
+  const later = async () => true;
+  const tree = z.object({
+    get children() {
+      return z.array(tree);
+    },
+  });
+  const others = [
+    text.refine(later),
+    text.superRefine(later),
+    text.check(later),
+    text.transform(later),
+    z.custom(later),
+    z.lazy(() => text),
+    tree,
+  ];
+  for (const hold of holders) {
+    expect(isSynchronous(hold(text))).toBe(true);
+    expect(others.filter((part) => isSynchronous(hold(part)))).toEqual([]);
+  }
 });

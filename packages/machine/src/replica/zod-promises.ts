@@ -17,7 +17,56 @@ const GUARDED = Symbol('guarded');
 const AWAITS = Symbol('awaits');
 
 export const guardZodPromises = (schema: Schema): void => {
-  if (schema['~standard'].vendor === 'zod') guard(schema);
+  if (schema['~standard'].vendor === 'zod' && !isSynchronous(schema)) guard(schema);
+};
+
+/** The types and checks of zod 4 that await no function of the user. */
+const PLAIN_KINDS: ReadonlySet<unknown> = new Set([
+  ...[
+    'string',
+    'number',
+    'bigint',
+    'boolean',
+    'date',
+    'null',
+    'undefined',
+    'literal',
+    'enum',
+    'any',
+    'unknown',
+    'never',
+  ],
+  ...['object', 'array', 'tuple', 'record', 'union', 'optional', 'nullable', 'readonly'],
+  ...['less_than', 'greater_than', 'multiple_of', 'number_format', 'string_format', 'overwrite'],
+  ...['min_length', 'max_length', 'length_equals'],
+]);
+/** A recursive schema has no end, so only this many parts are examined. */
+const PARTS_MAX = 1_000;
+const synchronous = new WeakMap<Schema, boolean>();
+
+/** Whether the schema is known never to make a promise. Most are such, and need none of the precautions for asynchronous code. */
+export const isSynchronous = (schema: Schema): boolean => {
+  let known = synchronous.get(schema);
+  if (known === undefined) synchronous.set(schema, (known = hasOnlyPlainParts(schema)));
+  return known;
+};
+
+const hasOnlyPlainParts = (schema: Schema): boolean => {
+  const internalsOf = (part: unknown): Fields[] =>
+    isFields(part) && isFields(part['_zod']) ? [part['_zod']] : [];
+  const parts = schema['~standard'].vendor === 'zod' ? internalsOf(schema) : [];
+  try {
+    for (const internals of parts) {
+      const definition = internals['def'] as Fields;
+      if (!PLAIN_KINDS.has(definition['type'] ?? definition['check']) || parts.length > PARTS_MAX)
+        return false;
+      parts.push(...childrenOf(internals, definition).flatMap(internalsOf));
+    }
+  } catch {
+    // A getter in a shape has thrown. The validation reports that.
+    return false;
+  }
+  return parts.length > 0;
 };
 
 const isFields = (value: unknown): value is Fields => typeof value === 'object' && value !== null;

@@ -2,7 +2,13 @@
 
 import { encodeEntry, isNew, type Definition, type Entry, type MachineReplica } from '@gaios/machine';
 import type { AttemptOptions, Reply } from '@gaios/machine/caller';
-import { entryVersionOf, featuresOf, isOwnFunction, revisionOf } from '@gaios/machine/internal';
+import {
+  entryVersionOf,
+  featuresOf,
+  isOwnFunction,
+  isSynchronous,
+  revisionOf,
+} from '@gaios/machine/internal';
 import { EXECUTED_BEFORE, GaiosError, type ErrorCode } from '@gaios/sm-base';
 import {
   isThenable,
@@ -200,11 +206,14 @@ export class LocalMachine {
     const { userCode, schemaCalls } = this.shared;
     const release = definition.release?.hash;
     const run = { groupIdx: this.group.groupIdx, smId: this.replica.smId, kind: 'schema', name } as const;
-    const input: Input = () => [release, argument];
-    const check = (): Uint8Array | Promise<Uint8Array> =>
-      userCode.runAsync(run, input, () => definition.check(kind, name, argument), release);
+    const mayAwait = !isSynchronous(schema);
+    const body = (): Uint8Array | Promise<Uint8Array> => definition.check(kind, name, argument);
+    const check: typeof body = () =>
+      mayAwait
+        ? userCode.runAsync(run, () => [release, argument], body, release)
+        : userCode.run(run, body, release);
     // Only a command of the node's own handles can hold up the calls of its schema.
-    const mayHoldUp = kind === 'command' && lane === undefined;
+    const mayHoldUp = mayAwait && kind === 'command' && lane === undefined;
     try {
       const output = userCode.batched(
         run,
