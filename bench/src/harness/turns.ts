@@ -133,7 +133,8 @@ const runRow = async <Row extends Named>(
   comparisons: Comparisons,
 ): Promise<void> => {
   const loads = new Map<Side<Row>, Load>();
-  for (const [side, { prepare }] of running)
+  // Peers warm up first. V8 drops compiled code in an idle process, and Gaios has far more of it.
+  for (const [side, { prepare }] of [...running].toSorted(([a], [b]) => peersLast(b, a)))
     if (sides.includes(side)) loads.set(side, await blaming(side, prepare(row)));
   for (let turn = 0; turn < turns; turn++) {
     const found = new Map<Side<Row>, Figures>();

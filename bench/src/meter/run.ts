@@ -32,9 +32,10 @@ const WARM_TURNS = 80;
 
 const startSide = async (build: Build, start: Starter, folder: string, limit = NOISE): Promise<Side> => {
   const probes = new Probes(folder);
-  // Without V8's helper threads, collecting and compiling happen within the turn that causes them.
+  // Without V8's helper threads, collecting and compiling happen within the turn that causes them. V8's memory
+  // reducer would begin about 100 s after each start, and make the older side a third slower until the other's has run, too.
   const { callers, servers } = await start(
-    { ...build, flags: ['--single-threaded', ...probes.flags] },
+    { ...build, flags: ['--single-threaded', '--no-memory-reducer', ...probes.flags] },
     folder,
   );
   probes.connect([callers.pid, ...(servers?.ownPids ?? [])]);
