@@ -137,6 +137,7 @@ class Api {
     const [declaration] = symbol.declarations;
     if (symbol.flags & (ts.SymbolFlags.Function | ts.SymbolFlags.Variable)) {
       const signatures = this.#checker.getTypeOfSymbol(symbol).getCallSignatures();
+      if (signatures.length === 0) return [comment];
       const lines = signatures.map((each) => this.#signature(name, each.declaration));
       return [`\`\`\`ts\n${lines.join('\n')}\n\`\`\``, comment];
     }
