@@ -29,7 +29,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     recovery: ['api'],
     leadership: ['util', 'api', 'context', 'peers'],
     execution: ['util', 'api', 'adapters', 'recovery'],
-    requests: ['util', 'api', 'context', 'driver', 'peers', 'execution'],
+    requests: ['util', 'api', 'context', 'links', 'driver', 'peers', 'execution'],
     audits: ['util', 'api', 'execution', 'requests'],
     membership: ['util', 'api', 'context', 'recovery', 'requests'],
     checkpoints: [
