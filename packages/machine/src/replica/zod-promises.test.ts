@@ -41,7 +41,7 @@ test('a schema counts as synchronous only if none of its parts can await a funct
     (part) => z.record(z.string(), z.union([z.null(), part])),
   ];
   const text = z.string().trim().min(1);
-  const later = async () => true;
+  const later = () => Promise.resolve(true);
   const tree = z.object({
     get children() {
       return z.array(tree);
