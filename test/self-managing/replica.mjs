@@ -1,4 +1,4 @@
-/** `replica.mjs FOLDER HABIT`: the program of each replica. At SIGTERM it `closes` its node, `ignores` it, or has `no listener`. */
+/** `replica.mjs FOLDER BEHAVIOUR`: the program of each replica. At SIGTERM it `closes` its node, `ignores` it, or has `no listener`. */
 import { Node } from '../../packages/node/dist/index.js';
 import { LockMachine } from '../../packages/recipes/dist/index.js';
 import { Counter, TOKEN } from './counter.mjs';

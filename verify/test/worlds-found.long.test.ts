@@ -106,7 +106,7 @@ test.each([
   'an import of the leader in %d loops costs no call there (%d ms) or at a follower (%d ms) its result',
   async (count, atLeaderMs, atFollowerMs) => {
     const world = drawWorld(20_035);
-    const [bulk, atLeader, atFollower] = world.callers.flatMap(({ habits }) => habits);
+    const [bulk, atLeader, atFollower] = world.callers.flatMap(({ workloads }) => workloads);
     bulk.count = count;
     atLeader.timeoutMs = atLeaderMs;
     atFollower.timeoutMs = atFollowerMs;

@@ -7,7 +7,7 @@ import { Journal } from '../src/worlds/journal.ts';
 
 describe('drawing', () => {
   const worlds = Array.from({ length: 300 }, (_, at) => drawWorld(PROGRAMS_FROM + at));
-  const habits = worlds.flatMap(({ callers }) => callers.flatMap((caller) => caller.habits));
+  const workloads = worlds.flatMap(({ callers }) => callers.flatMap((caller) => caller.workloads));
 
   test('a seed determines its world, which JSON can carry', () => {
     expect(JSON.parse(JSON.stringify(drawWorld(PROGRAMS_FROM + 6)))).toEqual(worlds[6]);
@@ -35,14 +35,14 @@ describe('drawing', () => {
   });
 
   test('callers have every action, and some cancel their calls', () => {
-    expect(new Set(habits.map(({ action }) => action)).size).toBe(9);
+    expect(new Set(workloads.map(({ action }) => action)).size).toBe(9);
     for (const trait of ['cancelMs', 'isUrgent', 'hasOnlySignal', 'isLocal', 'isOfOtherMachine', 'wait'])
-      expect(habits.some((habit) => trait in habit)).toBe(true);
+      expect(workloads.some((workload) => trait in workload)).toBe(true);
   });
 });
 
 describe('judging', () => {
-  const world = { options: {}, callers: [{ habits: [{ timeoutMs: 1_000 }] }] };
+  const world = { options: {}, callers: [{ workloads: [{ timeoutMs: 1_000 }] }] };
   const tally = (given) => ({ calls: 10, failures: {}, medianMs: 100, p95Ms: 300, maxMs: 400, ...given });
   const result = (given, more) => ({
     leaders: [1],
@@ -54,9 +54,9 @@ describe('judging', () => {
   const failing = { failures: { OVERLOADED: 1 } };
 
   test.each([
-    [result(failing), 'habit 1: 1 of 10 calls fail: {"OVERLOADED":1}'],
-    [result({ medianMs: 201 }), 'habit 1: the median call takes 201 ms instead of 100'],
-    [result({ p95Ms: 601 }), 'habit 1: the 95th percentile is 601 ms instead of 300'],
+    [result(failing), 'workload 1: 1 of 10 calls fail: {"OVERLOADED":1}'],
+    [result({ medianMs: 201 }), 'workload 1: the median call takes 201 ms instead of 100'],
+    [result({ p95Ms: 601 }), 'workload 1: the 95th percentile is 601 ms instead of 300'],
     [result({}, { catchUpMs: 2_000 }), 'the last replica catches up in 2000 ms instead of 600'],
     [result({}, { error: 'it hangs' }), 'the world ends early: it hangs'],
   ])('what is worse is reported (%#)', (now, finding) => {
@@ -72,12 +72,12 @@ describe('judging', () => {
     expect(compare(world, result(was), result(failing))).toEqual({ wasServed: false, findings: [] });
   });
 
-  test('one habit without time to spare hides no other, but one that fails does', () => {
+  test('one workload without time to spare hides no other, but one that fails does', () => {
     const two = { options: {}, callers: [world.callers[0], world.callers[0]] };
     const resultOf = (...tallies) => result({}, { periods: [tallies.map(tally)] });
     const now = resultOf(failing, failing);
     expect(compare(two, resultOf({ maxMs: 900 }, {}), now).findings).toEqual([
-      expect.stringMatching(/^habit 2/),
+      expect.stringMatching(/^workload 2/),
     ]);
     expect(compare(two, resultOf(failing, {}), now).findings).toEqual([]);
   });

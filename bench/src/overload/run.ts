@@ -28,10 +28,10 @@ const targets = [
   { name: 'bytes/threads', smId: 4, via: 'node', callers: 1_000 },
 ] as const;
 
-const habits = [
-  { habit: 'give-up', attempts: 1 },
-  { habit: 'repeat', attempts: 3 },
-  { habit: 'beside-bulk', attempts: 1, target: 'memory/clients' },
+const workloads = [
+  { workload: 'give-up', attempts: 1 },
+  { workload: 'repeat', attempts: 3 },
+  { workload: 'beside-bulk', attempts: 1, target: 'memory/clients' },
 ] as const;
 
 const print = (...cells: readonly (string | number)[]): void =>
@@ -71,11 +71,11 @@ const parse = (
 /** Resolves with the exit code. @throws TypeError or RangeError if the arguments are invalid */
 export const runOverload = async (args: readonly string[]): Promise<number> => {
   const { only, dir, workMs, measureMs, burstMs, calmMs } = parse(args);
-  const habitsOf = (name: string): (typeof habits)[number][] =>
-    habits.filter(
-      (each) => `${name}/${each.habit}`.includes(only) && (!('target' in each) || each.target === name),
+  const workloadsOf = (name: string): (typeof workloads)[number][] =>
+    workloads.filter(
+      (each) => `${name}/${each.workload}`.includes(only) && (!('target' in each) || each.target === name),
     );
-  const chosen = targets.filter(({ name }) => habitsOf(name).length > 0);
+  const chosen = targets.filter(({ name }) => workloadsOf(name).length > 0);
   if (chosen.length === 0)
     throw new RangeError('--only takes a part of the name of a row, such as sqlite/http/repeat');
   const steps = Math.round(workMs * stepsPerMs());
@@ -109,8 +109,8 @@ export const runOverload = async (args: readonly string[]): Promise<number> => {
       // Fresh processes are slower, until V8 has compiled their code.
       await saturate();
       let [capacity, speed] = await saturate();
-      for (const { habit, attempts } of habitsOf(target.name)) {
-        const isBeside = habit === 'beside-bulk';
+      for (const { workload, attempts } of workloadsOf(target.name)) {
+        const isBeside = workload === 'beside-bulk';
         const [burst, speedInBurst] = await Promise.all([
           ask<Offered>(isBeside ? 'offerBeside' : 'offer', { capacity, attempts, burstMs, calmMs }),
           hostSpeed(isBeside ? burstMs / 2 : 0, burstMs),
@@ -132,7 +132,7 @@ export const runOverload = async (args: readonly string[]): Promise<number> => {
         ];
         const verdict = verdictOf(result, isBeside);
         print(
-          `${target.name}/${habit}`,
+          `${target.name}/${workload}`,
           `${Math.round(before)}, ${Math.round(capacity)}`,
           ...figures,
           ends.join(', '),

@@ -3,7 +3,7 @@
 import type { Client } from '@gaios/client';
 import type { Node } from 'gaios';
 import { encode, JOBS, ROWS, STORE, type Operation, type Stage } from './machines.ts';
-import type { Action, Habit } from './world.ts';
+import type { Action, Workload } from './world.ts';
 
 export interface Limits {
   readonly timeoutMs?: number;
@@ -18,7 +18,7 @@ export interface Calls {
 }
 
 export interface Calling extends Stage {
-  readonly habit: Habit;
+  readonly workload: Workload;
   readonly caller: Node | Client;
   /** Names the caller and the group. */
   readonly name: string;
@@ -32,20 +32,21 @@ interface Counter {
   live(view: 'count', argument: undefined, limits: Limits): AsyncIterable<number>;
 }
 
-const whereOf = ({ groupIdx, isUrgent }: Habit): { groupIdx: number; urgent: boolean } => ({
+const whereOf = ({ groupIdx, isUrgent }: Workload): { groupIdx: number; urgent: boolean } => ({
   groupIdx,
   urgent: isUrgent === true,
 });
 
-const levelOf = ({ isLocal }: Habit): { consistency?: 'local' } => (isLocal ? { consistency: 'local' } : {});
+const levelOf = ({ isLocal }: Workload): { consistency?: 'local' } =>
+  isLocal ? { consistency: 'local' } : {};
 
-const counterOf = ({ caller, habit }: Calling, smId: number): Counter =>
-  (caller as unknown as { machine(smId: number, where: object): Counter }).machine(smId, whereOf(habit));
+const counterOf = ({ caller, workload }: Calling, smId: number): Counter =>
+  (caller as unknown as { machine(smId: number, where: object): Counter }).machine(smId, whereOf(workload));
 
 const failure = (code: string): Error => Object.assign(new Error(code), { code });
 
-/** Returns a function that gives the next query of a habit. */
-const queriesOf = ({ costMs, wait }: Habit): (() => Operation) => {
+/** Returns a function that gives the next query of a workload. */
+const queriesOf = ({ costMs, wait }: Workload): (() => Operation) => {
   if (wait === undefined) return () => ({ id: 0, costMs });
   let made = 0;
   // The golden ratio spreads the quick ones evenly, without a draw.
@@ -53,13 +54,13 @@ const queriesOf = ({ costMs, wait }: Habit): (() => Operation) => {
 };
 
 const commands = (calling: Calling, smIdAt: (place: number) => number): Calls => {
-  const { habit, journal, name } = calling;
+  const { workload, journal, name } = calling;
   const [rows, jobs] = [counterOf(calling, ROWS), counterOf(calling, JOBS)];
-  const padding = new Uint8Array(habit.bytes);
+  const padding = new Uint8Array(workload.bytes);
   return {
     call: (limits, place, began) => {
       const smId = smIdAt(place);
-      const id = journal.begin(name, habit.isUrgent ? undefined : smId);
+      const id = journal.begin(name, workload.isUrgent ? undefined : smId);
       began?.(id);
       return (smId === ROWS ? rows : jobs).add({ id, padding }, limits);
     },
@@ -68,7 +69,7 @@ const commands = (calling: Calling, smIdAt: (place: number) => number): Calls =>
 };
 
 const live = (calling: Calling): Calls => {
-  const { habit, clock, ended } = calling;
+  const { workload, clock, ended } = calling;
   const writes = commands(calling, () => ROWS);
   let shown = 0;
   let waiting: { readonly count: number; readonly resolve: () => void }[] = [];
@@ -86,19 +87,19 @@ const live = (calling: Calling): Calls => {
       if (count <= shown) return;
       await new Promise<void>((resolve, reject) => {
         waiting.push({ count, resolve });
-        clock().setTimer(habit.timeoutMs, () => reject(failure('the live view stood still')));
+        clock().setTimer(workload.timeoutMs, () => reject(failure('the live view stood still')));
       });
     },
   };
 };
 
-const lock = ({ product, caller, habit, name, clock }: Calling): Calls => {
-  const locks = new product.Locks(caller, { groupIdx: habit.groupIdx });
+const lock = ({ product, caller, workload, name, clock }: Calling): Calls => {
+  const locks = new product.Locks(caller, { groupIdx: workload.groupIdx });
   return {
     call: async (limits, place) => {
       // Two loops compete for each lock.
       const held = await locks.acquire(`${name} ${Math.floor(place / 2)}`, limits);
-      await new Promise<void>((resolve) => void clock().setTimer(habit.costMs, resolve));
+      await new Promise<void>((resolve) => void clock().setTimer(workload.costMs, resolve));
       if (!held.isHeld()) throw failure('the lock was lost');
       await held.release();
     },
@@ -106,37 +107,37 @@ const lock = ({ product, caller, habit, name, clock }: Calling): Calls => {
 };
 
 export const callsOf: Record<Action, (calling: Calling) => Calls> = {
-  propose: ({ caller, habit, journal, name }) => {
-    const store = caller.stateMachine(STORE, whereOf(habit));
+  propose: ({ caller, workload, journal, name }) => {
+    const store = caller.stateMachine(STORE, whereOf(workload));
     return {
       call: (limits, _place, began) => {
         const id = journal.begin(name);
         began?.(id);
-        return store.propose(encode(id, habit.costMs, habit.bytes), limits);
+        return store.propose(encode(id, workload.costMs, workload.bytes), limits);
       },
       wasExecuted: (id, limits) => store.read({ id }, limits),
     };
   },
-  read: ({ caller, habit }) => {
-    const store = caller.stateMachine(STORE, whereOf(habit));
-    const next = queriesOf(habit);
+  read: ({ caller, workload }) => {
+    const store = caller.stateMachine(STORE, whereOf(workload));
+    const next = queriesOf(workload);
     return { call: (limits) => store.read(next(), limits) };
   },
-  'node.propose': ({ caller, habit: { groupIdx, costMs, bytes }, journal, name }) => ({
+  'node.propose': ({ caller, workload: { groupIdx, costMs, bytes }, journal, name }) => ({
     call: (limits) =>
       (caller as Node).propose(groupIdx, encode(journal.begin(name), costMs, bytes), STORE, limits),
   }),
-  'node.read': ({ caller, habit }) => {
-    const next = queriesOf(habit);
+  'node.read': ({ caller, workload }) => {
+    const next = queriesOf(workload);
     return {
       call: (limits) =>
-        (caller as Node).read(habit.groupIdx, STORE, next(), { ...limits, ...levelOf(habit) }),
+        (caller as Node).read(workload.groupIdx, STORE, next(), { ...limits, ...levelOf(workload) }),
     };
   },
   command: (calling) => commands(calling, () => ROWS),
-  commands: (calling) => commands(calling, (place) => (place === calling.habit.count - 1 ? JOBS : ROWS)),
+  commands: (calling) => commands(calling, (place) => (place === calling.workload.count - 1 ? JOBS : ROWS)),
   view: (calling) => {
-    const counter = counterOf(calling, calling.habit.isOfOtherMachine ? JOBS : ROWS);
+    const counter = counterOf(calling, calling.workload.isOfOtherMachine ? JOBS : ROWS);
     return { call: (limits) => counter.has({ id: 0 }, limits) };
   },
   live,

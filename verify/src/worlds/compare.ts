@@ -1,6 +1,6 @@
 /** Judges the result of a version by the result of a release in the same world. */
 
-import { CATCH_UP_MS_MAX, type Habit, type Result, type Tally, type World } from './world.ts';
+import { CATCH_UP_MS_MAX, type Workload, type Result, type Tally, type World } from './world.ts';
 
 /**
  * A time counts as worse if it is more than twice as long, and longer by at least this much. Two versions draw their
@@ -9,24 +9,24 @@ import { CATCH_UP_MS_MAX, type Habit, type Result, type Tally, type World } from
 const MARGINS_MS = { medianMs: 50, p95Ms: 250, catchUpMs: 1_000 };
 
 export interface Verdict {
-  /** Whether the release has served some habit with time to spare, at least in one period. */
+  /** Whether the release has served some workload with time to spare, at least in one period. */
   readonly wasServed: boolean;
   /** One sentence for each thing that has become worse. */
   readonly findings: readonly string[];
 }
 
-const habitsOf = ({ callers }: World): Habit[] => callers.flatMap(({ habits }) => habits);
+const workloadsOf = ({ callers }: World): Workload[] => callers.flatMap(({ workloads }) => workloads);
 
 const failedIn = ({ failures }: Tally): number =>
   Object.values(failures).reduce((sum, count) => sum + count, 0);
 
 const callsOf = ({ periods }: Result): number => periods.flat().reduce((sum, { calls }) => sum + calls, 0);
 
-/** For each habit, whether it was served: no call of the world has failed, and none of its own has needed half of its time. */
+/** For each workload, whether it was served: no call of the world has failed, and none of its own has needed half of its time. */
 const servedOf = (world: World, tallies: readonly Tally[]): boolean[] => {
   const waitMsMax = world.options.tuning?.proposeWaitTimeThresholdMs ?? Infinity;
   const hasNoFailure = tallies.every((tally) => failedIn(tally) === 0);
-  return habitsOf(world).map(
+  return workloadsOf(world).map(
     ({ timeoutMs }, at) => hasNoFailure && tallies[at]!.maxMs <= Math.min(timeoutMs, waitMsMax) / 2,
   );
 };
@@ -58,7 +58,7 @@ export const compare = (world: World, was: Result, now: Result): Verdict => {
       const worse = served[period]![at] ? whatIsWorse(tally, now.periods[period]![at]!) : undefined;
       return worse === undefined
         ? []
-        : `habit ${at + 1}${period > 0 ? ', long after the trouble began' : ''}: ${worse}`;
+        : `workload ${at + 1}${period > 0 ? ', long after the trouble began' : ''}: ${worse}`;
     }),
   );
   // Loops make more calls on a version that is faster, and a slow replica then has more to catch up on.

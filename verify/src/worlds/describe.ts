@@ -1,36 +1,36 @@
 /** The features of a world, as lines of a report. */
 
-import type { Habit, World } from './world.ts';
+import type { Workload, World } from './world.ts';
 
 const rateOf = (bytesPerMs: number): string => `${Number((bytesPerMs / 125).toPrecision(3))} Mbit/s`;
 
 const joined = (...parts: (string | false | undefined)[]): string => parts.filter(Boolean).join(', ');
 
-const habitText = (habit: Habit): string => {
-  const { action, groupIdx, pace, count, everyMs, bytes, costMs, timeoutMs, cancelMs } = habit;
+const workloadText = (workload: Workload): string => {
+  const { action, groupIdx, pace, count, everyMs, bytes, costMs, timeoutMs, cancelMs } = workload;
   return joined(
     `${action} in group ${groupIdx}`,
     pace === 'loops'
       ? `${count} loops with at least ${everyMs} ms between calls`
       : `${count} every ${everyMs} ms${pace === 'random' ? ' at random' : ''}`,
-    `from ${habit.fromMs} ms`,
+    `from ${workload.fromMs} ms`,
     `${bytes} bytes`,
     costMs > 0 && `costs ${costMs} ms`,
-    `${habit.hasOnlySignal ? 'signal' : 'timeout'} ${timeoutMs} ms`,
-    habit.isUrgent && 'urgent',
-    habit.isOfOtherMachine && 'of the other machine',
-    habit.wait && `waits ${habit.wait.forMs} ms, except for a share of ${habit.wait.quickShare}`,
-    habit.isLocal && 'local',
+    `${workload.hasOnlySignal ? 'signal' : 'timeout'} ${timeoutMs} ms`,
+    workload.isUrgent && 'urgent',
+    workload.isOfOtherMachine && 'of the other machine',
+    workload.wait && `waits ${workload.wait.forMs} ms, except for a share of ${workload.wait.quickShare}`,
+    workload.isLocal && 'local',
     cancelMs !== undefined && `cancels within ${cancelMs} ms`,
   );
 };
 
 export const describe = (world: World): string[] => {
   const { hosts, groups, routes, store, callers, trouble, stall, preferred } = world;
-  const habits = callers.flatMap(({ nodeId, habits: own }, at) =>
+  const workloads = callers.flatMap(({ nodeId, workloads: own }, at) =>
     own.map(
-      (habit) =>
-        `caller ${at + 1} (${nodeId === undefined ? 'client' : `node ${nodeId}`}), ${habitText(habit)}`,
+      (workload) =>
+        `caller ${at + 1} (${nodeId === undefined ? 'client' : `node ${nodeId}`}), ${workloadText(workload)}`,
     ),
   );
   const troubles = trouble === undefined ? [] : [trouble];
@@ -63,6 +63,6 @@ export const describe = (world: World): string[] => {
     ...(stall?.resetAfterMs === undefined
       ? []
       : [`at ${stall.atMs + stall.resetAfterMs} ms, the connections of clients are reset`]),
-    ...habits.map((text, at) => `habit ${at + 1}: ${text}`),
+    ...workloads.map((text, at) => `workload ${at + 1}: ${text}`),
   ];
 };

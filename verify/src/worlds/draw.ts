@@ -10,7 +10,7 @@ import {
   RECOVERY_MS,
   type Action,
   type Caller,
-  type Habit,
+  type Workload,
   type Host,
   type Route,
   type Trouble,
@@ -129,7 +129,7 @@ const BY_HANDLE: readonly Action[] = [
 const BY_NODE: readonly Action[] = [...BY_HANDLE, ...times<Action>(6, () => 'node.propose'), 'node.read'];
 
 /**
- * How likely each trait is in the habits of one world. Worlds differ more if each has a few traits often and the others
+ * How likely each trait is in the workloads of one world. Worlds differ more if each has a few traits often and the others
  * never (Groce et al., "Swarm Testing").
  */
 type Mix = Record<'busy' | 'large' | 'costly' | 'urgent' | 'cancelling', number>;
@@ -142,7 +142,11 @@ const drawMix = (dice: Dice): Mix => ({
   cancelling: dice.pick([0, 0, 0.6]),
 });
 
-const drawPace = (dice: Dice, action: Action, isBusy: boolean): Pick<Habit, 'pace' | 'count' | 'everyMs'> => {
+const drawPace = (
+  dice: Dice,
+  action: Action,
+  isBusy: boolean,
+): Pick<Workload, 'pace' | 'count' | 'everyMs'> => {
   if (action === 'lock') return { pace: 'loops', count: dice.count(1, 8), everyMs: dice.scale(50, 2_000) };
   const kind = dice.pick(['steady', 'steady', 'bursts', 'loops']);
   if (kind === 'bursts')
@@ -154,15 +158,15 @@ const drawPace = (dice: Dice, action: Action, isBusy: boolean): Pick<Habit, 'pac
 };
 
 /** Its timeout is the default one. */
-const drawHabit = (dice: Dice, site: Site, mix: Mix, nodeId: number | undefined): Habit => {
-  // Half of the habits meet in one group.
+const drawWorkload = (dice: Dice, site: Site, mix: Mix, nodeId: number | undefined): Workload => {
+  // Half of the workloads meet in one group.
   const groupIdx = dice.chance(0.5) ? site.groups.length - 1 : dice.below(site.groups.length);
   const runsGroup = nodeId !== undefined && (site.groups[groupIdx]!.members?.includes(nodeId) ?? true);
   const action = dice.pick(runsGroup ? BY_NODE : BY_HANDLE);
   const pace = drawPace(dice, action, dice.chance(mix.busy));
   const hasHandle = !action.startsWith('node.');
   const bytesMax = Math.min(hasHandle ? 500_000 : 4_000_000, (3_000 * pace.everyMs) / pace.count);
-  // A loop takes what the store gives it. Other habits take a share of its time, and at times more than it has.
+  // A loop takes what the store gives it. Other workloads take a share of its time, and at times more than it has.
   const costMsMax = pace.pace === 'loops' ? 2_000 / pace.count : (0.9 * pace.everyMs) / pace.count;
   const costMs = OF_STORE.has(action) && dice.chance(mix.costly) ? dice.scale(costMsMax / 50, costMsMax) : 0;
   return {
@@ -192,12 +196,12 @@ const drawCallers = (dice: Dice, site: Site, mix: Mix): Caller[] => {
     .filter((nodeId, at) => nodeId === undefined || places.indexOf(nodeId) === at)
     .map((nodeId) => ({
       ...(nodeId !== undefined && { nodeId }),
-      habits: times(dice.pick([1, 1, 2]), () => drawHabit(dice, site, mix, nodeId)),
+      workloads: times(dice.pick([1, 1, 2]), () => drawWorkload(dice, site, mix, nodeId)),
     }));
 };
 
 /** A lower estimate of the time that a round of calls takes in an idle cluster. */
-const roundMsOf = (site: Site, { action, count, costMs }: Habit): number =>
+const roundMsOf = (site: Site, { action, count, costMs }: Workload): number =>
   (action === 'lock' ? costMs : count * costMs) +
   (OF_STORE.has(action) ? (site.store.batchMs ?? 0) : 0) +
   roundTripOf(
@@ -206,24 +210,26 @@ const roundMsOf = (site: Site, { action, count, costMs }: Habit): number =>
   ) +
   site.hosts[0]!.diskMs;
 
-const roundsPerMsOf = (site: Site, habit: Habit): number =>
-  1 / Math.max(habit.everyMs, habit.pace === 'loops' ? roundMsOf(site, habit) : 0);
+const roundsPerMsOf = (site: Site, workload: Workload): number =>
+  1 / Math.max(workload.everyMs, workload.pace === 'loops' ? roundMsOf(site, workload) : 0);
 
-const bytesPerMsOf = (site: Site, habits: readonly Habit[]): number =>
-  sum(habits.map((it) => roundsPerMsOf(site, it) * it.count * (WRITES.has(it.action) ? it.bytes + 100 : 30)));
+const bytesPerMsOf = (site: Site, workloads: readonly Workload[]): number =>
+  sum(
+    workloads.map((it) => roundsPerMsOf(site, it) * it.count * (WRITES.has(it.action) ? it.bytes + 100 : 30)),
+  );
 
 /** An estimate of the CPU time that a millisecond of the world takes. */
-const cpuShareOf = (site: Site, habits: readonly Habit[]): number => {
+const cpuShareOf = (site: Site, workloads: readonly Workload[]): number => {
   const nodes = site.hosts.length;
   const heartbeats = (nodes * nodes) / (site.options.tuning?.heartbeatIntervalMs ?? 500);
   const rounds = sum(
-    habits.map((it) => roundsPerMsOf(site, it) * (it.pace === 'loops' ? Math.sqrt(it.count) : 1)),
+    workloads.map((it) => roundsPerMsOf(site, it) * (it.pace === 'loops' ? Math.sqrt(it.count) : 1)),
   );
   const calls = sum(
-    habits.map((it) => roundsPerMsOf(site, it) * it.count * (it.cancelMs === undefined ? 1 : 3)),
+    workloads.map((it) => roundsPerMsOf(site, it) * it.count * (it.cancelMs === undefined ? 1 : 3)),
   );
   return (
-    0.015 * heartbeats + (nodes + 1) * (0.06 * rounds + 0.015 * calls + 5e-6 * bytesPerMsOf(site, habits))
+    0.015 * heartbeats + (nodes + 1) * (0.06 * rounds + 0.015 * calls + 5e-6 * bytesPerMsOf(site, workloads))
   );
 };
 
@@ -238,14 +244,15 @@ const withRates = (dice: Dice, site: Site, neededBytesPerMs: number): World['rou
   );
 };
 
-/** Gives half of the habits a timeout of their own, of a few to a hundred times what a call should take. */
-const withTimeout = (dice: Dice, site: Site, habit: Habit): Habit => {
-  if (habit.action === 'lock' || dice.chance(0.5)) return habit;
+/** Gives half of the workloads a timeout of their own, of a few to a hundred times what a call should take. */
+const withTimeout = (dice: Dice, site: Site, workload: Workload): Workload => {
+  if (workload.action === 'lock' || dice.chance(0.5)) return workload;
   const { batchMs = 0, pause } = site.store;
   const { bytesPerMs = Infinity } = routeOf(site, 1, site.hosts.length);
-  const crossingMs = (habit.count * habit.bytes) / bytesPerMs;
-  const callMs = roundMsOf(site, habit) + batchMs + (pause?.forMs ?? 0) + 2 * site.clientDelayMs + crossingMs;
-  return { ...habit, timeoutMs: Math.min(rounded((callMs + 50) * dice.scale(3, 100)), 60_000) };
+  const crossingMs = (workload.count * workload.bytes) / bytesPerMs;
+  const callMs =
+    roundMsOf(site, workload) + batchMs + (pause?.forMs ?? 0) + 2 * site.clientDelayMs + crossingMs;
+  return { ...workload, timeoutMs: Math.min(rounded((callMs + 50) * dice.scale(3, 100)), 60_000) };
 };
 
 const drawTrouble = (dice: Dice, nodeId: number, neededBytesPerMs: number): Trouble => {
@@ -267,18 +274,18 @@ const tryWorld = (
   troubled: number | undefined,
 ): Omit<World, 'seed'> | undefined => {
   const drawn = drawCallers(dice, bare, mix);
-  const habits = drawn.flatMap((caller) => caller.habits);
-  const affordableMs = rounded(CPU_MS / cpuShareOf(bare, habits));
+  const workloads = drawn.flatMap((caller) => caller.workloads);
+  const affordableMs = rounded(CPU_MS / cpuShareOf(bare, workloads));
   if (affordableMs < (troubled === undefined ? DURATION_MS.min : TROUBLED_MS / 2)) return undefined;
   const isIdle = affordableMs > 2 * DURATION_MS.max;
   const isHopeless = troubled !== undefined && drawn.some(({ nodeId }) => nodeId === troubled);
   if ((isIdle || isHopeless) && dice.chance(0.8)) return undefined;
 
-  const neededBytesPerMs = bytesPerMsOf(bare, habits);
+  const neededBytesPerMs = bytesPerMsOf(bare, workloads);
   const site = { ...bare, routes: withRates(dice, bare, neededBytesPerMs) };
   const callers = drawn.map((it) => ({
     ...it,
-    habits: it.habits.map((habit) => withTimeout(dice, site, habit)),
+    workloads: it.workloads.map((workload) => withTimeout(dice, site, workload)),
   }));
   if (troubled === undefined)
     return { durationMs: Math.min(affordableMs, DURATION_MS.max), ...site, callers };

@@ -43,7 +43,7 @@ const replay = async (search: Search, seed: number): Promise<boolean> => {
   for (const [{ name }, { periods, ...rest }] of results) {
     print(`${name}: ${JSON.stringify(rest)}`);
     for (const tallies of periods)
-      for (const [at, tally] of tallies.entries()) print(`  habit ${at + 1}: ${JSON.stringify(tally)}`);
+      for (const [at, tally] of tallies.entries()) print(`  workload ${at + 1}: ${JSON.stringify(tally)}`);
   }
   return report === undefined;
 };

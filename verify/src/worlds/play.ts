@@ -1,7 +1,7 @@
 /** Plays one world on one version, on virtual time. It uses only what the last releases export. */
 
 import type { TestCluster } from '@gaios/testkit/cluster';
-import { HabitRun } from './habit.ts';
+import { WorkloadRun } from './workload.ts';
 import { Journal } from './journal.ts';
 import { machinesOf, STORE, type Stage } from './machines.ts';
 import { Network } from './network.ts';
@@ -81,7 +81,7 @@ class Play {
     const catchUpMs = await this.#catchUp();
     this.#ended.abort();
     const tallies = runs.map((run) => run.tallies);
-    const periods = tallies[0]!.map((_, period) => tallies.map((ofHabit) => ofHabit[period]!));
+    const periods = tallies[0]!.map((_, period) => tallies.map((ofWorkload) => ofWorkload[period]!));
     return { leaders, periods, catchUpMs, brokenOrders: journal.brokenOrders };
   }
 
@@ -131,18 +131,18 @@ class Play {
     });
   }
 
-  async #connect(): Promise<HabitRun[]> {
+  async #connect(): Promise<WorkloadRun[]> {
     const random = new this.#stage.product.SeededRandom(this.#world.seed);
-    const runs: HabitRun[] = [];
-    for (const [at, { nodeId, habits }] of this.#world.callers.entries()) {
+    const runs: WorkloadRun[] = [];
+    for (const [at, { nodeId, workloads }] of this.#world.callers.entries()) {
       const caller =
         nodeId === undefined
           ? await this.#cluster.connect({ name: `client-${at}` })
           : this.#cluster.node(nodeId);
-      for (const habit of habits) {
-        const name = `caller ${at + 1} in group ${habit.groupIdx}`;
-        const calling = { ...this.#stage, habit, caller, name, ended: this.#ended.signal };
-        runs.push(new HabitRun(calling, random.fork()));
+      for (const workload of workloads) {
+        const name = `caller ${at + 1} in group ${workload.groupIdx}`;
+        const calling = { ...this.#stage, workload, caller, name, ended: this.#ended.signal };
+        runs.push(new WorkloadRun(calling, random.fork()));
       }
     }
     return runs;

@@ -1,12 +1,12 @@
 /** Adds a common kind of program to a world. Each has several traits at once, which independent draws would seldom combine. */
 
 import { rounded, type Dice } from './dice.ts';
-import type { Caller, Habit, World } from './world.ts';
+import type { Caller, Workload, World } from './world.ts';
 
 const DURATION_MS = 12_000;
 
 /** About `perSecond` small calls a second, in group 0. */
-const steady = (dice: Dice, action: Habit['action'], perSecond: number): Habit => {
+const steady = (dice: Dice, action: Workload['action'], perSecond: number): Workload => {
   const count = Math.ceil(perSecond / 25);
   return {
     action,
@@ -35,7 +35,7 @@ const clientOrNode = (dice: Dice, { hosts }: World): Pick<Caller, 'nodeId'> =>
 /** Many requests share one caller, and some of them are cancelled. */
 const webServer = (dice: Dice, world: World): World => {
   const [write, read] = dice.chance(0.75) ? (['command', 'view'] as const) : (['propose', 'read'] as const);
-  const habits: Habit[] = [
+  const workloads: Workload[] = [
     steady(dice, write, dice.scale(5, 100)),
     { ...steady(dice, write, dice.scale(2, 30)), cancelMs: dice.scale(5, 1_000) },
     steady(dice, read, dice.scale(2, 50)),
@@ -45,7 +45,7 @@ const webServer = (dice: Dice, world: World): World => {
       timeoutMs: dice.scale(500, 10_000),
     },
   ];
-  return withCaller(dice, world, { ...clientOrNode(dice, world), habits });
+  return withCaller(dice, world, { ...clientOrNode(dice, world), workloads });
 };
 
 const stallingDisks = (dice: Dice, world: World): World => {
@@ -64,12 +64,12 @@ const stallingDisks = (dice: Dice, world: World): World => {
 const search = (dice: Dice, world: World): World => {
   const place = clientOrNode(dice, world);
   const forMs = dice.scale(300, 3_000);
-  const habit: Habit = {
+  const workload: Workload = {
     ...steady(dice, place.nodeId === undefined ? 'read' : 'node.read', dice.scale(30, 300)),
     wait: { forMs, quickShare: dice.pick([0, 0.01, 0.1, 0.5]) },
     timeoutMs: rounded(forMs * dice.scale(2.2, 8)),
   };
-  return withCaller(dice, world, { ...place, habits: [habit] });
+  return withCaller(dice, world, { ...place, workloads: [workload] });
 };
 
 /** The leader's own program fills the link to the other nodes, which are in a second region. */
@@ -81,7 +81,7 @@ const bulkImport = (dice: Dice, world: World): World => {
   const far = { delayMs: dice.scale(3, 40), bytesPerMs: dice.scale(500, 2_500) };
   const [count, bytes] = [dice.count(4, 16), dice.count(30_000, 200_000)];
   const roundMs = (count * bytes) / far.bytesPerMs + 2 * far.delayMs;
-  const habits: Habit[] = [
+  const workloads: Workload[] = [
     { ...steady(dice, 'node.propose', 1), pace: 'loops', count, everyMs: 1, bytes, timeoutMs: 30_000 },
     { ...steady(dice, 'node.propose', 10), timeoutMs: rounded(roundMs * dice.scale(2.5, 8)) },
   ];
@@ -91,7 +91,7 @@ const bulkImport = (dice: Dice, world: World): World => {
     [far, near],
   ];
   const site = { ...world, hosts, routes, ...(dice.chance(0.5) && { preferred: leader }) };
-  return withCaller(dice, site, { nodeId: leader, habits });
+  return withCaller(dice, site, { nodeId: leader, workloads });
 };
 
 const CHOICES = [

@@ -72,7 +72,7 @@ export type Trouble = { readonly nodeId: number; readonly atMs: number } & (
 /** A client, or the handles of a node. */
 export interface Caller {
   readonly nodeId?: number;
-  readonly habits: readonly Habit[];
+  readonly workloads: readonly Workload[];
 }
 
 /**
@@ -84,7 +84,7 @@ export interface Caller {
 export type Action =
   'propose' | 'read' | 'node.propose' | 'node.read' | 'command' | 'commands' | 'view' | 'live' | 'lock';
 
-export interface Habit {
+export interface Workload {
   readonly action: Action;
   readonly groupIdx: number;
   readonly fromMs: number;
@@ -112,7 +112,7 @@ export interface Habit {
   readonly wait?: { readonly forMs: number; readonly quickShare: number };
 }
 
-/** What became of the calls of one habit that began in one period. */
+/** What became of the calls of one workload that began in one period. */
 export interface Tally {
   readonly calls: number;
   /** The number of failed calls, by their code. */
@@ -127,7 +127,7 @@ export interface Result {
   /** The leader of each group before the first call. */
   readonly leaders: readonly number[];
   /**
-   * For each period, a tally of each habit. A world without trouble has one period. Otherwise the second period begins
+   * For each period, a tally of each workload. A world without trouble has one period. Otherwise the second period begins
    * when the cluster has had `RECOVERY_MS` to get over the trouble.
    */
   readonly periods: readonly (readonly Tally[])[];

@@ -1,4 +1,4 @@
-/** Makes the calls of one habit at their pace, and counts what becomes of them. */
+/** Makes the calls of one workload at their pace, and counts what becomes of them. */
 
 import type { SeededRandom } from '@gaios/testkit';
 import { callsOf, type Calling, type Calls, type Limits } from './calls.ts';
@@ -18,7 +18,7 @@ const tallyOf = ({ tookMs, failures }: Period): Tally => {
   return { calls, failures, medianMs: at(0.5), p95Ms: at(0.95), maxMs: at(1) };
 };
 
-export class HabitRun {
+export class WorkloadRun {
   readonly #calling: Calling;
   readonly #calls: Calls;
   /** Draws the pace, which must not depend on how calls end. */
@@ -29,7 +29,7 @@ export class HabitRun {
 
   constructor(calling: Calling, random: SeededRandom) {
     this.#calling = calling;
-    this.#calls = callsOf[calling.habit.action](calling);
+    this.#calls = callsOf[calling.workload.action](calling);
     this.#random = random;
     const length = calling.world.trouble === undefined ? 1 : 2;
     this.#periods = Array.from({ length }, () => ({ tookMs: [], failures: {} }));
@@ -41,14 +41,14 @@ export class HabitRun {
 
   /** Calls each machine once, uncounted, since the first call of a handle opens its session. */
   async warmUp(): Promise<void> {
-    const { action, count } = this.#calling.habit;
+    const { action, count } = this.#calling.workload;
     for (const place of action === 'commands' ? [0, count - 1] : [0])
       await this.#calls.call({ timeoutMs: 60_000 }, place);
   }
 
   /** Resolves when the last call has ended. */
   async run(): Promise<void> {
-    const { fromMs, pace, count } = this.#calling.habit;
+    const { fromMs, pace, count } = this.#calling.workload;
     this.#startMs = this.#calling.clock().monotonicMs();
     await this.#sleep(fromMs);
     if (pace === 'loops') await Promise.all(Array.from({ length: count }, (_, place) => this.#loop(place)));
@@ -60,33 +60,33 @@ export class HabitRun {
   }
 
   async #loop(place: number): Promise<void> {
-    const { world, habit } = this.#calling;
+    const { world, workload } = this.#calling;
     while (this.#elapsedMs < world.durationMs) {
-      const nextMs = this.#elapsedMs + habit.everyMs;
+      const nextMs = this.#elapsedMs + workload.everyMs;
       await this.#call(place);
       if (nextMs > this.#elapsedMs) await this.#sleep(nextMs - this.#elapsedMs);
     }
   }
 
   async #rounds(): Promise<void> {
-    const { world, habit } = this.#calling;
+    const { world, workload } = this.#calling;
     const calls: Promise<void>[] = [];
-    for (let dueMs = habit.fromMs; dueMs < world.durationMs;) {
-      for (let place = 0; place < habit.count; place++) calls.push(this.#call(place));
-      dueMs += habit.everyMs * (habit.pace === 'random' ? -Math.log(1 - this.#random.next()) : 1);
+    for (let dueMs = workload.fromMs; dueMs < world.durationMs;) {
+      for (let place = 0; place < workload.count; place++) calls.push(this.#call(place));
+      dueMs += workload.everyMs * (workload.pace === 'random' ? -Math.log(1 - this.#random.next()) : 1);
       await this.#sleep(Math.min(dueMs, world.durationMs) - this.#elapsedMs);
     }
     await Promise.all(calls);
   }
 
   async #call(place: number): Promise<void> {
-    const { world, habit } = this.#calling;
+    const { world, workload } = this.#calling;
     const beganMs = this.#elapsedMs;
     const hasRecovered = world.trouble !== undefined && beganMs >= world.trouble.atMs + RECOVERY_MS;
     const { tookMs, failures } = this.#periods[hasRecovered ? 1 : 0]!;
     try {
-      if (habit.cancelMs !== undefined && ++this.#made % CANCELS_EVERY === 0)
-        return await this.#cancel(place, habit.cancelMs);
+      if (workload.cancelMs !== undefined && ++this.#made % CANCELS_EVERY === 0)
+        return await this.#cancel(place, workload.cancelMs);
       await this.#withLimits((limits) => this.#calls.call(limits, place));
       tookMs.push(this.#elapsedMs - beganMs);
     } catch (error) {
@@ -111,7 +111,7 @@ export class HabitRun {
   }
 
   #withLimits(call: (limits: Limits) => Promise<unknown>): Promise<unknown> {
-    const { timeoutMs, hasOnlySignal } = this.#calling.habit;
+    const { timeoutMs, hasOnlySignal } = this.#calling.workload;
     return hasOnlySignal ? this.#withSignal(timeoutMs, call) : call({ timeoutMs });
   }
 
