@@ -10,7 +10,15 @@ import type { TestCluster } from '@gaios/testkit/cluster';
 import { Node, type ReleasesStatus } from 'gaios';
 import { makeReleased } from '@gaios/services/internal';
 import { nodeLoader } from 'gaios/internal';
-import { endOf, expectEqual, onCluster, withoutPromiseHooks } from '../harness/probe.ts';
+import type { StrictSqliteMachine } from '@gaios/sm-sqlite';
+import {
+  endOf,
+  expectEqual,
+  onCluster,
+  onSqlite as inFolder,
+  withoutPromiseHooks,
+} from '../harness/probe.ts';
+import { Stepped } from '../machines/subject.ts';
 
 interface Till {
   add(): Promise<number>;
@@ -307,13 +315,25 @@ export const releaseProbes = {
     ).finally(() => Reflect.deleteProperty(globalThis, 'gaiosProbeCents'));
   },
 
-  lowerLevel: () =>
-    onCluster({ voters: 1, machines: onSqlite(WITH_AGREED_SQL) }, async (cluster) => {
-      await add(cluster);
-      await cluster.deploy(onSqlite(WITH_AGREED_SQL, { level: 1 }));
-      await cluster.waitForRelease();
-      expectEqual('SQL after a release of a lower level', await endOf(() => add(cluster)), 100);
-    }),
+  /** By hand, since the switches of a cluster name the newest revision, which would hide the effect of the level. */
+  lowerLevel: async () => {
+    const [load, first] = [nodeLoader(), onSqlite(WITH_AGREED_SQL)];
+    const sum = await inFolder(
+      (directory) => makeReleased(load(first, hashOf(first)), 1, directory, load) as StrictSqliteMachine,
+      (machine) => {
+        const log = new Stepped(machine);
+        for (const [version, bytes] of [first, onSqlite(WITH_AGREED_SQL, { level: 1 })].entries()) {
+          const to = version + 1;
+          log.bytes(
+            log.encode({ kind: 'switch', version, to, hash: hashOf(bytes), bytes, isConfirmed: true }),
+          );
+          log.version = to;
+        }
+        return endOf(() => log.call('add'));
+      },
+    );
+    expectEqual('SQL after a release of a lower level', sum, 100);
+  },
 
   /** The field of `process` stands for a function that a tracer has wrapped. */
   ownChance: async () => {

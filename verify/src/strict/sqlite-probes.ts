@@ -111,7 +111,7 @@ export const sqliteProbes = {
   },
 
   longList: async (): Promise<void> => {
-    const found = await withFamily('', (log) => [log.call('among', 32_766), log.call('among', 40_000)]);
+    const found = await withFamily('', (log) => [log.call('among', 32_766), log.call('among', 60_000)]);
     expectEqual("a statement at SQLite's limit of parameters, and one beyond it", found, [1, 'failed']);
   },
 
