@@ -127,7 +127,7 @@ class Workload extends Tally implements Outsiders {
     this.#isHealed = true;
   }
 
-  /** The skips of all nodes. If the only member has lost its file, no single node may have them all. */
+  /** The skips of all nodes, each once. If the only member has lost its file, no single node may have them all. */
   async skips(): Promise<ReturnType<typeof decodeSkips>> {
     const all = [];
     for (const { disk } of this.#world.living) {
@@ -139,7 +139,7 @@ class Workload extends Tally implements Outsiders {
       for (let at = 0; at < size;) at += await file.read(bytes.subarray(at), at);
       all.push(decodeSkips(bytes, SKIPS_FILE));
     }
-    return all.flat();
+    return [...new Map(all.flat().map((skip) => [`${skip.nonce}/${skip.handler}`, skip])).values()];
   }
 
   checkNotes(groupIdx: number, notes: readonly string[]): void {
