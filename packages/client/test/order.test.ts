@@ -113,6 +113,38 @@ test.each(['rows', 'slow'])(
   },
 );
 
+test('a value on bytes is void after the next read, although a member is 400 ms away', async () => {
+  seen = new Set();
+  costMs = 0;
+  const options = { learners: 1, clients: { expose: [1] }, stateMachines: () => [new Slow()] };
+  cluster = await TestCluster.start(options);
+  for (const nodeId of [1, 2, 3]) {
+    cluster.network.setLink(nodeId, 4, { delayMs: [400, 400] });
+    cluster.network.setLink(4, nodeId, { delayMs: [400, 400] });
+  }
+  const leader = cluster.leaderOf(0);
+  const slow = (await cluster.connect({ via: [leader.nodeId] })).stateMachine(1);
+  await cluster.complete(slow.propose(Buffer.from('')));
+  await cluster.advance(2_000);
+  costMs = 50;
+  const stop = await makeBusy(leader.stateMachine(1));
+  const own = new AbortController();
+  const calls = Array.from({ length: 40 }, (_, at) =>
+    slow
+      .propose(Buffer.from(`late ${at}`), { signal: own.signal, timeoutMs: 10_000 })
+      .catch(({ outcome }) => outcome),
+  );
+  await cluster.advance(20);
+  cluster.clientNetwork.block(leader.nodeId, 'client');
+  own.abort();
+  expect(new Set(await Promise.all(calls))).toEqual(new Set(['unknown']));
+  await cluster.complete(slow.read(''));
+  const before = [...seen];
+  await stop();
+  await cluster.advance(11_000);
+  expect([...seen]).toEqual(before);
+});
+
 test('without a quorum, a view that waits says why, and a read from nearby does not wait', async () => {
   const { leader, rows } = await start();
   cluster.partition([[leader.nodeId]], { silent: true });

@@ -28,7 +28,10 @@ import type { Router } from '../machines/router.ts';
 
 export const VERSION_TOPIC = 'machineVersion';
 
-/** How long a member that is up may take for its answer, ms. A first value or a new session can do without it, but a new version or a purge cannot. */
+/**
+ * How long a member that is up may take for its answer, ms. A first value or a new session can do without it, so its caller
+ * waits only briefly. All other surveys wait longer, since a member may be far away.
+ */
 const ANSWER_MS = { optional: 500, needed: 5_000 };
 
 /** The first version of Gaios that can run a group in which a version is in force. */
@@ -255,10 +258,10 @@ export class Deployments implements PeerHandler {
     throw notDeployed(group, smId, version, lacking, survey);
   }
 
-  /** Asks the members, and puts the newest version in force that they all have. `leftMs`: the caller's time. Never rejects. */
-  attempt(group: DeployedGroup, smId: number, leftMs = Infinity, holds?: Holds): Promise<Survey> {
+  /** Asks the members, and puts the newest version in force that they all have. `leftMs`: the time of a caller who waits. Never rejects. */
+  attempt(group: DeployedGroup, smId: number, leftMs?: number, holds?: Holds): Promise<Survey> {
     const isNeeded = holds === undefined ? hasNewerVersion(group, smId) : holds === 'overrules holds';
-    const answerMs = isNeeded ? ANSWER_MS.needed : optionalAnswerMs(leftMs);
+    const answerMs = isNeeded || leftMs === undefined ? ANSWER_MS.needed : optionalAnswerMs(leftMs);
     const key = `${group.groupIdx}/${smId}/${holds}/${answerMs}`;
     const attempt =
       this.#attempts.get(key) ??

@@ -88,7 +88,7 @@ export class ByteSessions {
   }
 
   /**
-   * Call when a value of a session has run. Puts the table in force if a member was silent or old when the session opened.
+   * Call when a value of a session has run. Puts the table in force if a member was silent, far away or old when the session opened.
    * Only the table makes a value in doubt void, and a group may never see another `open`.
    */
   used(): void {
@@ -112,7 +112,8 @@ export class ByteSessions {
   }
 
   async #upgrade(): Promise<void> {
-    if (!this.#isDeclared) await this.#declare('heeds holds', OWN_WORK);
+    if (!this.#isDeclared)
+      await this.#deployments.attempt(this.#group, SESSIONS_SM_ID, undefined, 'heeds holds');
     // Any entry puts the table in force. This one names no session.
     if (this.#isDeclared && !this.#isInForce)
       await this.#propose({ kind: 'close', clientId: SESSION_PREFIX }, OWN_WORK);
