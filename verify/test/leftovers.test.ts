@@ -28,6 +28,12 @@ test('the walk finds tables in private and inherited fields, calls no getter, an
   });
 });
 
+test('only a replica that is left out may keep a part of a checkpoint, and nothing else', () => {
+  const paths = ['/c/0/.receiving/a', '/c/0/.making/a', '/c/1/.receiving/a'];
+  const left = leftOnDisk(paths, (groupIdx) => groupIdx === 0);
+  expect(left.map(({ what }) => what.split(' ').at(-1))).toEqual(['/c/0/.making', '/c/1/.receiving']);
+});
+
 test('each temporary folder or file is named once', () => {
   const paths = ['/c/0/.making/a', '/c/0/.making/b/c', '/c/0/7-a/manifest', '/skips.json', '/skips.json.new'];
   expect(leftOnDisk(paths).map(({ what }) => what.split(' ').at(-1))).toEqual([

@@ -70,8 +70,16 @@ export const leftInStatus = ({ groups, progress = [] }: NodeStatus, isLeftOut?: 
   ...progress.map(({ kind, text }) => ({ what: `a long operation (${kind})`, detail: text })),
 ];
 
+/** A replica that is left out cannot know that it will never continue the checkpoint that it has received in part. */
+const mayBeContinued = (path: string, isLeftOut?: IsLeftOut): boolean => {
+  const groupIdx = /\/(\d+)\/\.receiving$/.exec(path)?.[1];
+  return groupIdx !== undefined && isLeftOut?.(Number(groupIdx)) === true;
+};
+
 /** The names of temporary files and folders begin with a dot, or end with `.new`. */
-export const leftOnDisk = (paths: readonly string[]): Leftover[] => {
+export const leftOnDisk = (paths: readonly string[], isLeftOut?: IsLeftOut): Leftover[] => {
   const temporary = paths.flatMap((path) => /^.*?(?:\/\.[^/]+|\.new$)/.exec(path)?.[0] ?? []);
-  return [...new Set(temporary)].map((path) => ({ what: `the temporary folder or file ${path}` }));
+  return [...new Set(temporary)]
+    .filter((path) => !mayBeContinued(path, isLeftOut))
+    .map((path) => ({ what: `the temporary folder or file ${path}` }));
 };

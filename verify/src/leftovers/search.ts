@@ -66,7 +66,7 @@ const lookInside = (searched: Searched): Leftover[] => {
 
 const lookOutside = (searched: Searched): Leftover[] => [
   ...leftInStatus(searched.node.status(), searched.isLeftOut),
-  ...leftOnDisk(searched.paths()),
+  ...leftOnDisk(searched.paths(), searched.isLeftOut),
 ];
 
 /**
