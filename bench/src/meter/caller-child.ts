@@ -19,23 +19,32 @@ const REPEAT_MS = 100;
 
 const drawTransfer = transfersOf('even', ACCOUNTS);
 let bank: Bank;
-let shop = { addresses: [] as readonly string[], users: 0 };
+let shop = { addresses: [] as readonly string[], users: 0, isOtherVersion: false };
 let asks: Ask[] = [];
 
-/** With all processes on one core, a side may refuse orders. The repeats are a part of its cost. */
-const order = async (caller: number, user: number): Promise<unknown> => {
+/** With all processes on one core, a side may refuse calls. The repeats are a part of its cost. */
+const repeating = async (call: () => Promise<unknown>): Promise<unknown> => {
   try {
-    return await placeOrder(asks[caller]!, user);
+    return await call();
   } catch (error) {
     if (!String(error).includes('OVERLOADED')) throw error;
-    return sleep(REPEAT_MS).then(() => order(caller, user));
+    return sleep(REPEAT_MS).then(() => repeating(call));
   }
+};
+
+const order = (caller: number, user: number): Promise<unknown> =>
+  repeating(() => placeOrder(asks[caller]!, user));
+
+/** Up to 0.9.0, a view that is preempted gets its next calls refused. This version must refuse none. */
+const list = (caller: number): Promise<unknown> => {
+  const call = (): Promise<void> => readList(asks[caller]!, draw(READERS));
+  return shop.isOtherVersion ? repeating(call) : call();
 };
 
 const calls = {
   transfer: (caller: number) => bank.transfer(drawTransfer(), caller, false),
   order: (caller: number) => order(caller, READERS + draw(shop.users - READERS)),
-  list: (caller: number) => readList(asks[caller]!, draw(READERS)),
+  list,
 };
 
 /** A server closes an idle connection after five seconds, and the other sides may take as long for their turns. */

@@ -64,7 +64,11 @@ const template: Starter = async (build, parentFolder) => {
   const project = makeProject(build, parentFolder);
   const { servers, ports } = await startGaiosShop(build, project, parentFolder, USERS, oneZone, NO_SYNCS);
   const addresses = ports.map((port) => `127.0.0.1:${port}`);
-  return withCallers(build, servers, 'shop', { addresses, users: USERS });
+  return withCallers(build, servers, 'shop', {
+    addresses,
+    users: USERS,
+    isOtherVersion: build.isVersion === true,
+  });
 };
 
 const [bytes, memory, sqlite] = [oneNode('bytes'), oneNode('memory'), oneNode('sqlite')];

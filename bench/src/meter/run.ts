@@ -30,14 +30,20 @@ interface Pace {
 
 const WARM_TURNS = 80;
 
+/**
+ * Without V8's helper threads, collecting and compiling happen within the turn that causes them. The other flags keep the
+ * heaps alike. V8 would shrink those of the first side while it waits for the others to start, which costs that side up to a third.
+ */
+const V8_FLAGS = [
+  '--single-threaded',
+  '--no-memory-reducer',
+  '--min-semi-space-size=32',
+  '--initial-old-space-size=1024',
+];
+
 const startSide = async (build: Build, start: Starter, folder: string, limit = NOISE): Promise<Side> => {
   const probes = new Probes(folder);
-  // Without V8's helper threads, collecting and compiling happen within the turn that causes them. V8's memory
-  // reducer would begin about 100 s after each start, and make the older side a third slower until the other's has run, too.
-  const { callers, servers } = await start(
-    { ...build, flags: ['--single-threaded', '--no-memory-reducer', ...probes.flags] },
-    folder,
-  );
+  const { callers, servers } = await start({ ...build, flags: [...V8_FLAGS, ...probes.flags] }, folder);
   probes.connect([callers.pid, ...(servers?.ownPids ?? [])]);
   return {
     name: build.name,
