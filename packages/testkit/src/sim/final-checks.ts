@@ -107,10 +107,11 @@ export class FinalChecks {
 
   /** Checks that every live replica of a member has executed the whole history, or what is due, in its present life. */
   check(): void {
-    const { living, watcher, roster } = this.#world;
-    for (const { life, nodeId } of living) {
+    const { living, watcher } = this.#world;
+    for (const node of living) {
+      const { life } = node;
       for (const groupIdx of this.#groups) {
-        if (!roster.isMember(nodeId, groupIdx)) continue;
+        if (!this.#mustRun(node, groupIdx)) continue;
         const whole = watcher.operations.count(groupIdx);
         const own = watcher.operations.countOf(`${life}/${groupIdx}`, groupIdx);
         if (own > whole || own < (this.#due[groupIdx]?.operations ?? whole))
@@ -219,6 +220,17 @@ export class FinalChecks {
     return roster.isUnbound(node) || roster.mayLose(node.nodeId);
   }
 
+  /**
+   * Every member must run its group, with one exception. A disk that has lost its binding in group 0 starts no further
+   * groups, and the operator cannot replace that disk while another group needs it for its quorum.
+   */
+  #mustRun(node: SimNode, groupIdx: number): boolean {
+    const { roster } = this.#world;
+    if (!roster.isMember(node.nodeId, groupIdx)) return false;
+    if (node.position(groupIdx) !== undefined || roster.isBound(node, groupIdx)) return true;
+    return !roster.isFormer(node, 0) || this.#mayBeEmptied(node);
+  }
+
   #wantFrom(nodes: readonly SimNode[]): void {
     for (const node of nodes) {
       for (const groupIdx of this.#groups) {
@@ -273,7 +285,7 @@ export class FinalChecks {
   /** Whether all members have executed the same instances, or those `due`, and all that can be bound are bound. */
   #isEqual(groupIdx: number, due?: LogEnd): boolean {
     const { living, roster } = this.#world;
-    const members = living.filter(({ nodeId }) => roster.isMember(nodeId, groupIdx));
+    const members = living.filter((node) => this.#mustRun(node, groupIdx));
     const first = members[0]?.position(groupIdx);
     return members.every((node) => {
       const group = node.position(groupIdx);
