@@ -1,6 +1,10 @@
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { encodeValue } from '@gaios/codec';
 import { expect, test } from '@jest/globals';
 import { encodeEntry, Machine, replicaOf } from '../index.ts';
+import { Outcomes } from './outcomes.ts';
 
 const entry = {
   kind: 'command',
@@ -84,4 +88,16 @@ test('the hashes are those of other releases', () => {
      "timers": "a8wair",
    }
   `);
+});
+
+test('the store of an entry that has ended can be collected', async () => {
+  const outcomes = new Outcomes();
+  const store = new WeakRef({});
+  outcomes.begin(store.deref());
+  outcomes.end({ status: 'result', value });
+  // A WeakRef keeps its target until the present job has ended.
+  await setImmediate();
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc')();
+  expect([store.deref(), outcomes.entries]).toEqual([undefined, 1]);
 });

@@ -40,8 +40,8 @@ export class Outcomes implements Store {
   /** False: the node compares nothing, so entries are spared the work. */
   isOn = true;
   #sums = noSums();
+  // Of the entry that is being executed. Its hashes count only once it has ended.
   #store!: Store;
-  // Of the entry that is being executed. They count only once it has ended.
   #replies = 0;
   #events = 0;
   #timers = 0;
@@ -84,6 +84,8 @@ export class Outcomes implements Store {
 
   end(reply: Reply): Reply {
     if (!this.isOn) return reply;
+    // A checkpoint may replace the store, and an idle replica would keep the old one in memory.
+    this.#store = undefined as never;
     const sums = this.#sums;
     sums.entries++;
     if (reply.replies !== undefined) this.#replies = reply.replies.reduce(mixReply, this.#replies);
