@@ -341,7 +341,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     callers: ['harness', 'purges'],
     strict: ['harness', 'machines'],
     messages: ['harness', 'purges'],
-    releases: ['harness'],
+    releases: ['harness', 'machines'],
     search: [
       'machines',
       'strict',
