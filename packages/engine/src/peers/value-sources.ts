@@ -8,8 +8,10 @@ const OWN_WEIGHT = 9;
 
 export class ValueSources {
   readonly #halfLifeMs: number;
-  /** The bytes of remote callers, less those of the own program. Older bytes count less. */
+  /** The bytes of remote callers, less those of the own program's calls that have ended. Older bytes count less. */
   #balance = 0;
+  /** These count in full however old they are, because an import may fill the links long after it was handed in. */
+  #ownBytesUnderWay = 0;
   #agedMs = -Infinity;
   #remoteMs = -Infinity;
   #overloadedMs = -Infinity;
@@ -18,13 +20,18 @@ export class ValueSources {
     this.#halfLifeMs = halfLifeMs;
   }
 
-  add(bytes: number, isRemote: boolean, nowMs: number): void {
-    if (nowMs >= this.#agedMs + this.#halfLifeMs) {
-      this.#balance /= 2 ** ((nowMs - this.#agedMs) / this.#halfLifeMs);
-      this.#agedMs = nowMs;
-    }
-    this.#balance += isRemote ? bytes : -OWN_WEIGHT * bytes;
-    if (isRemote) this.#remoteMs = nowMs;
+  remoteArrived(bytes: number, nowMs: number): void {
+    this.#add(bytes, nowMs);
+    this.#remoteMs = nowMs;
+  }
+
+  ownBegan(bytes: number): void {
+    this.#ownBytesUnderWay += bytes;
+  }
+
+  ownEnded(bytes: number, nowMs: number): void {
+    this.#ownBytesUnderWay -= bytes;
+    this.#add(-OWN_WEIGHT * bytes, nowMs);
   }
 
   /** The line of a group stands, so its callers are running out of time. */
@@ -34,6 +41,15 @@ export class ValueSources {
 
   /** Whether remote callers have written since then, and either cause nearly all of the load or suffer from it. */
   favoursAnotherLeader(sinceMs: number): boolean {
-    return this.#remoteMs > sinceMs && (this.#balance > 0 || this.#overloadedMs > sinceMs);
+    const isMostlyRemote = this.#balance > OWN_WEIGHT * this.#ownBytesUnderWay;
+    return this.#remoteMs > sinceMs && (isMostlyRemote || this.#overloadedMs > sinceMs);
+  }
+
+  #add(bytes: number, nowMs: number): void {
+    if (nowMs >= this.#agedMs + this.#halfLifeMs) {
+      this.#balance /= 2 ** ((nowMs - this.#agedMs) / this.#halfLifeMs);
+      this.#agedMs = nowMs;
+    }
+    this.#balance += bytes;
   }
 }

@@ -57,7 +57,7 @@ export interface ProposalsParts {
   readonly gate: ProposalGate;
   readonly links: PacerLinks;
   readonly budget: ByteBudget;
-  readonly valueSources: Pick<ValueSources, 'add' | 'overloaded'>;
+  readonly valueSources: Omit<ValueSources, 'favoursAnotherLeader'>;
   readonly limits: ProposalLimits;
   readonly deadlines: Deadlines;
   readonly telemetry: Telemetry;
@@ -521,7 +521,8 @@ export class Proposals implements Due, WaitingProposals {
 
   #admit(pending: PendingProposal): void {
     const { deadlines, driver, valueSources } = this.#parts;
-    valueSources.add(pending.bytes, pending.lane.isRemote === true, driver.nowMs);
+    if (pending.lane.isRemote === true) valueSources.remoteArrived(pending.bytes, driver.nowMs);
+    else valueSources.ownBegan(pending.bytes);
     // Calls that are late because they wait in the pacer hold up no remote caller.
     if (this.#window.shedder.stands && this.#pacer.calls.size === 0) valueSources.overloaded(driver.nowMs);
     if (this.heapIndex < 0 || pending.dueMs < this.dueMs) deadlines.set(this, pending.dueMs);
@@ -708,6 +709,8 @@ export class Proposals implements Due, WaitingProposals {
     if (pending.firstSeq === 0) this.#pacer.remove(pending);
     this.#count--;
     this.#bytes -= pending.bytes;
+    if (pending.lane.isRemote !== true)
+      this.#parts.valueSources.ownEnded(pending.bytes, this.#parts.driver.nowMs);
     this.#parts.budget.used -= pending.bytes;
     this.#pending -= pending.left;
     pending.left = 0;

@@ -155,8 +155,8 @@ export const linkBugs = {
     { fault: 'mostly own values' },
     'a leader gives up during an import of its own program, because another node makes small calls',
     engine('peers/value-sources'),
-    'this.#balance > 0',
-    'this.#balance !== 0',
+    'this.#balance > OWN_WEIGHT',
+    'this.#balance !== OWN_WEIGHT',
   ),
   'short-delay-moves-the-preferred-leader': bug(
     'trouble',
