@@ -44,6 +44,18 @@ test('a hundred groups take turns on one link', async () => {
   expect((await run(1, given)).failure).toBeUndefined();
 }, 120_000);
 
+test('acknowledgements keep up beside a burst in the other direction', async () => {
+  const route = { electionTimeoutMs: 250, roundTripMs: 100, mbit: 10, queueMs: 20 };
+  const given = {
+    ...route,
+    groups: 1,
+    valueBytes: 200 * 1024,
+    busyMs: 7_800,
+    hardship: 'leader dies',
+  } as const;
+  expect((await run(11_798_958_416_662, given)).failure).toBeUndefined();
+}, 120_000);
+
 test('a seed repeats its run', async () => {
   const [first, second] = [await run(4, { groups: 1 }), await run(4, { groups: 1 })];
   expect(second.traceHash).toBe(first.traceHash);

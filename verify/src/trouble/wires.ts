@@ -56,12 +56,16 @@ class Wire {
     const nowMs = this.#clock.monotonicMs();
     while (this.#turns.length > 0 && this.#busyUntilMs - nowMs <= queueMs) {
       const waiting = this.#turns.shift() as Waiting[];
-      const first = waiting[0] as Waiting;
-      const bytes = Math.min(first.bytes, SEGMENT_MS * bytesPerMs);
-      first.bytes -= bytes;
-      this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs) + bytes / bytesPerMs;
-      if (first.bytes === 0)
-        this.#clock.setTimer(this.#busyUntilMs - nowMs, (waiting.shift() as Waiting).crossed);
+      // TCP carries a stream of bytes, so small messages share a segment.
+      for (let room = SEGMENT_MS * bytesPerMs; room > 0 && waiting.length > 0;) {
+        const first = waiting[0] as Waiting;
+        const bytes = Math.min(first.bytes, room);
+        room -= bytes;
+        first.bytes -= bytes;
+        this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs) + bytes / bytesPerMs;
+        if (first.bytes === 0)
+          this.#clock.setTimer(this.#busyUntilMs - nowMs, (waiting.shift() as Waiting).crossed);
+      }
       if (waiting.length > 0) this.#turns.push(waiting);
     }
     this.#isFull = this.#turns.length > 0;
