@@ -411,7 +411,7 @@ export class Proposals implements Due, WaitingProposals {
     const nowMs = this.#turnMs();
     if (pending.isInLine) this.#line.left(pending, nowMs);
     else if (pending.firstSeq > 0) this.#window.shedder.left(pending, nowMs);
-    if (pending.lane.isRemote === true && pending.firstSeq > 0) return;
+    if (pending.lane.isRemote === true && !this.#outside.has(pending)) return;
     this.#giveUp(pending, 'ABORTED', {}, pending.signal?.reason);
   }
 
@@ -658,14 +658,25 @@ export class Proposals implements Due, WaitingProposals {
 
   #reject(pending: PendingProposal, error: GaiosError): void {
     // The machine would not execute the commands behind a gap. Their handle sends them again.
-    const behind =
-      pending.isInLine && isChained(pending) ? this.#line.behind(pending).filter(isChained) : NONE;
+    const leavesGap = pending.isInLine || (error.code === 'ABORTED' && error.outcome === 'not-executed');
+    const behind = leavesGap && isChained(pending) ? this.#behind(pending).filter(isChained) : NONE;
     this.#settle(pending, error);
     if (behind.length > 0) {
       const gap = this.#error('NOT_EXECUTED', 'not-executed', { detail: BEHIND_GAP });
-      for (const each of behind) this.#settle(each, gap);
+      for (const each of behind)
+        this.#settle(
+          each,
+          this.#verdict(each) === 'never-sent' ? gap : this.#error('ABORTED', 'unknown', {}),
+        );
     }
     this.#admitWaiting();
+  }
+
+  /** The calls that came after this one in its lane. */
+  #behind(pending: PendingProposal): PendingProposal[] {
+    if (pending.isInLine) return this.#line.behind(pending);
+    const calls = [...this.#admitted(), ...this.#outside.keys()];
+    return calls.slice(calls.indexOf(pending) + 1).filter(({ lane }) => lane.id === pending.lane.id);
   }
 
   #settle(pending: PendingProposal, error: GaiosError): void {

@@ -2,7 +2,7 @@
 
 import { FIRST_LEDGER, ON_BYTES, SECOND_LEDGER } from '../../order/machines.ts';
 import type { OrderPlan } from '../../order/workload.ts';
-import { bug, machine, probe, services, type ByOrder } from '../bug.ts';
+import { bug, engine, machine, probe, services, type ByOrder } from '../bug.ts';
 
 const PATIENT = { timeoutMs: 60_000 };
 const LEAVING = { timeoutMs: 60_000, leavesAfterMs: 100 };
@@ -56,6 +56,18 @@ export const orderBugs = {
     'a command that is called right after `abort()` does not wait for the cancelled ones',
     probe('commandAfterLostCancellation'),
     { file: machine('handle/call'), find: 'this.isOver || this.number === 0', replace: 'this.number >= 0' },
+  ),
+  'unsent-cancellation-leaves-gap': bug(
+    'order',
+    'the commands behind one that was cancelled before it was sent stay in the queue',
+    probe('cancellationBeforeSending'),
+    { file: engine('requests/proposals'), find: "error.code === 'ABORTED' &&", replace: 'false &&' },
+  ),
+  'cancellable-caller-shares-entries': bug(
+    'order',
+    "a command that may have to be dropped shares another caller's entry",
+    probe('cancellationBeforeSending'),
+    { file: services('machines/commands/open-batches'), find: 'this.#cancellable++;', replace: 'return;' },
   ),
   'doubt-without-proof': bug(
     'order',

@@ -13,7 +13,7 @@ import { featuresOf, revisionOf } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { notExecuted, type Lane } from '@gaios/engine/internal';
 import type { CommandOptions, LocalMachine } from '../local-machine.ts';
-import { OpenBatches, type BatchHolder } from './open-batches.ts';
+import { isOwn, OpenBatches, type BatchHolder } from './open-batches.ts';
 
 const COMMANDS_MAX = 16;
 const BYTES_MAX = 64 * 1024;
@@ -99,11 +99,16 @@ export class CommandBatches implements BatchHolder {
     if (!hasRoom || isAlone || lane.isUrgent === true || !this.#quick.has(command.name)) {
       this.flush();
       const entry: Entry = { kind: 'commands', commands: [command], ...origin };
-      return this.#machine.proposeCommands(entry, options, lane).then(this.#explained);
+      const reply = this.#machine.proposeCommands(entry, options, lane);
+      if (signal !== undefined && isOwn(lane)) this.#ofGroup.countCancellable(reply);
+      return reply.then(this.#explained);
     }
     this.#flushLater(command.session);
     // The caller's commands for another machine may have entered the line since the batch was opened.
-    const mayJoin = last?.skipsLine === true ? !proposals.hasLine : last?.lane.id === lane.id;
+    const mayJoin =
+      last?.skipsLine === true
+        ? !proposals.hasLine && this.#ofGroup.mayShare(last.lane, lane)
+        : last?.lane.id === lane.id;
     const fits = last && mayJoin && this.#fits(last, command, origin, options);
     const batch = last && fits ? last : this.#begin(origin, options, lane, skipsLine());
     const part = batch.parts.at(-1);

@@ -10,8 +10,13 @@ export interface BatchHolder {
   flush(): void;
 }
 
+/** Whether it is the lane of a handle on this node. */
+export const isOwn = ({ order, isRemote }: Lane): boolean => order !== 'none' && isRemote !== true;
+
 export class OpenBatches {
   readonly #holders: BatchHolder[] = [];
+  /** The commands of the node's own handles that are under way, and have a signal. */
+  #cancellable = 0;
 
   opened(holder: BatchHolder): void {
     this.#holders.push(holder);
@@ -19,6 +24,22 @@ export class OpenBatches {
 
   flushed(holder: BatchHolder): void {
     this.#holders.splice(this.#holders.indexOf(holder), 1);
+  }
+
+  /** Counts a command of the node's own handles that has a signal, until it has ended. */
+  countCancellable(reply: Promise<unknown>): void {
+    this.#cancellable++;
+    reply.then(this.#ended, this.#ended);
+  }
+
+  readonly #ended = (): void => void this.#cancellable--;
+
+  /**
+   * Whether the commands of these callers may share an entry. When a command of the node's own handles is cancelled, the
+   * later entries of its caller are dropped with it, so those must hold no command of another caller.
+   */
+  mayShare(a: Lane, b: Lane): boolean {
+    return this.#cancellable === 0 || a.id === b.id || (!isOwn(a) && !isOwn(b));
   }
 
   /** A command for the machine of `holder` is about to be proposed. Its caller's commands for another machine go first. */
