@@ -57,7 +57,7 @@ export interface ProposalsParts {
   readonly gate: ProposalGate;
   readonly links: PacerLinks;
   readonly budget: ByteBudget;
-  readonly valueSources: Omit<ValueSources, 'favoursAnotherLeader'>;
+  readonly valueSources: ValueSources;
   readonly limits: ProposalLimits;
   readonly deadlines: Deadlines;
   readonly telemetry: Telemetry;
@@ -672,11 +672,17 @@ export class Proposals implements Due, WaitingProposals {
     this.#admitWaiting();
   }
 
-  /** The calls that came after this one in its lane. */
+  /**
+   * The later calls of its lane that end with this one. In the log, those for its own machine keep their room: the machine
+   * refuses them behind the gap. Those for other machines would overtake their repeats.
+   */
   #behind(pending: PendingProposal): PendingProposal[] {
     if (pending.isInLine) return this.#line.behind(pending);
     const calls = [...this.#admitted(), ...this.#outside.keys()];
-    return calls.slice(calls.indexOf(pending) + 1).filter(({ lane }) => lane.id === pending.lane.id);
+    const smId = pending.requests[0]?.smId;
+    return calls
+      .slice(calls.indexOf(pending) + 1)
+      .filter(({ lane, requests }) => lane.id === pending.lane.id && requests[0]?.smId !== smId);
   }
 
   #settle(pending: PendingProposal, error: GaiosError): void {

@@ -63,6 +63,12 @@ export const orderBugs = {
     probe('cancellationBeforeSending'),
     { file: engine('requests/proposals'), find: "error.code === 'ABORTED' &&", replace: 'false &&' },
   ),
+  'repeat-passes-gap': bug(
+    'order',
+    'a command is sent again before those that wait behind a cancelled command of another machine',
+    probe('cancellationBeforeSending'),
+    { file: machine('handle/sessions/session'), find: "known?.code === 'ABORTED' &&", replace: 'false &&' },
+  ),
   'cancellable-caller-shares-entries': bug(
     'order',
     "a command that may have to be dropped shares another caller's entry",

@@ -65,6 +65,8 @@ export class Session implements Sender {
   #due: Slot[] = [];
   /** Since the last repeat, a command has ended without a reply. Those behind it may have failed only for that reason. */
   #hasGivenUp = false;
+  /** A command was dropped while later ones were under way, so those will have to be sent again. */
+  #hasGap = false;
   #failures = 0;
   #backoff: Timer | undefined;
   /** Why the machine no longer knows this session. */
@@ -93,7 +95,7 @@ export class Session implements Sender {
 
   get firstToRepeat(): number {
     if (this.#due.length > 0) return (this.#due[0] as Slot).call.position;
-    if (!this.#mustRepeat || this.#floor() === this.#nextNumber) return Infinity;
+    if (!(this.#mustRepeat || this.#hasGap) || this.#floor() === this.#nextNumber) return Infinity;
     return (this.#slots[this.#first] as Slot).call.position;
   }
 
@@ -284,6 +286,7 @@ export class Session implements Sender {
     this.#bytesUnderWay -= slot.call.argument.length;
     if (reply === undefined) this.#failed(slot.call, error);
     else this.#replied(slot, reply);
+    if (this.#queue.underWay === 0) this.#hasGap = false;
     if (!slot.call.isOver) {
       this.#mustRepeat = true;
       slot.call.wait(this.advance);
@@ -323,6 +326,7 @@ export class Session implements Sender {
       this.#mustRepeat = true;
     }
     this.#hasGivenUp ||= call.isOver;
+    this.#hasGap ||= known?.code === 'ABORTED' && !call.isUnaccounted && call.number < this.#nextNumber - 1;
     if (error instanceof Withdrawn) void this.inDoubt?.expect(this.#isSettledBy(error, isOnlyCopy));
   }
 
