@@ -75,6 +75,12 @@ test.each([
   300_000,
 );
 
+test('a throttled leader gives up although its own program causes half of the load', async () => {
+  const { results } = await playWorld({ version: current, releases: [later], flags: '' }, 40_135);
+  const failuresOf = (version) => results.get(version).periods.map((all) => all.map((it) => it.failures));
+  expect(failuresOf(current)).toEqual(failuresOf(later));
+}, 300_000);
+
 test.each([
   ['a cancellation, stalling disks and a lost connection', 20_527, 'SESSION_EXPIRED'],
   ['views of another machine beside a cancellation', 20_010, 'TIMEOUT'],

@@ -22,6 +22,7 @@ export interface PoorLink {
   readonly isStuck: boolean;
   /** Since when values have been waiting. */
   readonly sinceMs: number;
+  readonly bytesPerMs: number;
   /** What all links of this node have delivered together. They may share one port. */
   readonly nodeBytesPerMs: number;
 }
@@ -98,7 +99,13 @@ export class Links {
     return [...this.#links].flatMap(([nodeId, { standing, isStuck }]) =>
       standing?.rates === undefined
         ? []
-        : { nodeId, isStuck, sinceMs: standing.sinceMs, nodeBytesPerMs: standing.rates.node },
+        : {
+            nodeId,
+            isStuck,
+            sinceMs: standing.sinceMs,
+            bytesPerMs: standing.rates.link,
+            nodeBytesPerMs: standing.rates.node,
+          },
     );
   }
 

@@ -108,10 +108,13 @@ export class LinkComparison implements Due {
 
   /** The poor links that another leader would avoid. */
   get #poor(): PoorLink[] {
-    const { electionTimeoutMs } = this.#node.options.tuning;
+    const { clock, options } = this.#node;
+    const { valueSources } = this.#peers;
     return this.#links.poor.filter(
-      ({ isStuck, sinceMs }) =>
-        isStuck || this.#peers.valueSources.favoursAnotherLeader(sinceMs - electionTimeoutMs),
+      ({ isStuck, sinceMs, bytesPerMs }) =>
+        isStuck ||
+        valueSources.favoursAnotherLeader(sinceMs - options.tuning.electionTimeoutMs) ||
+        valueSources.hasLargeRemoteShare(bytesPerMs, clock.monotonicMs()),
     );
   }
 

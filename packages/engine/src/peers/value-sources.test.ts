@@ -20,3 +20,12 @@ test('a small call of the own program does not outweigh the load of remote calle
   sources.remoteArrived(100_000, 1);
   expect(sources.favoursAnotherLeader(0)).toBe(true);
 });
+
+test('a steady remote load is a large share of a link, and one large value is not', () => {
+  const [steady, single] = [new ValueSources(1_000), new ValueSources(1_000)];
+  for (let nowMs = 0; nowMs < 20_000; nowMs += 100) steady.remoteArrived(10_000, nowMs);
+  single.remoteArrived(100_000, 20_000);
+  expect([250, 1_000].map((rate) => steady.hasLargeRemoteShare(rate, 20_000))).toEqual([true, false]);
+  expect(single.hasLargeRemoteShare(250, 20_000)).toBe(false);
+  expect(steady.hasLargeRemoteShare(250, 40_000)).toBe(false);
+});

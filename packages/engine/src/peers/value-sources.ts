@@ -5,23 +5,53 @@
 
 /** The own program's calls get slower under another leader, so its bytes count this many times. */
 const OWN_WEIGHT = 9;
+/** Remote callers that take this share of a link are more than a few calls beside an import. */
+const LARGE_SHARE = 1 / 5;
+/** The half-life of that share, in election timeouts. It is long, so that one large value does not count as a load. */
+const SHARE_TIMEOUTS = 4;
 
-export class ValueSources {
+/** A sum in which older amounts count less. It fades only when an amount is added. */
+class FadingSum {
+  value = 0;
   readonly #halfLifeMs: number;
-  /** The bytes of remote callers, less those of the own program's calls that have ended. Older bytes count less. */
-  #balance = 0;
-  /** These count in full however old they are, because an import may fill the links long after it was handed in. */
-  #ownBytesUnderWay = 0;
-  #agedMs = -Infinity;
-  #remoteMs = -Infinity;
-  #overloadedMs = -Infinity;
+  #fadedMs = -Infinity;
 
   constructor(halfLifeMs: number) {
     this.#halfLifeMs = halfLifeMs;
   }
 
+  add(amount: number, nowMs: number): void {
+    if (nowMs >= this.#fadedMs + this.#halfLifeMs) {
+      this.value /= 2 ** ((nowMs - this.#fadedMs) / this.#halfLifeMs);
+      this.#fadedMs = nowMs;
+    }
+    this.value += amount;
+  }
+
+  /** The amount per ms. A steady flow keeps between one and two half-lives of itself in the sum. */
+  rate(nowMs: number): number {
+    this.add(0, nowMs);
+    return this.value / (this.#halfLifeMs + nowMs - this.#fadedMs);
+  }
+}
+
+export class ValueSources {
+  /** The bytes of remote callers, less those of the own program's calls that have ended. */
+  readonly #balance: FadingSum;
+  readonly #remoteBytes: FadingSum;
+  /** These count in full however old they are, because an import may fill the links long after it was handed in. */
+  #ownBytesUnderWay = 0;
+  #remoteMs = -Infinity;
+  #overloadedMs = -Infinity;
+
+  constructor(electionTimeoutMs: number) {
+    this.#balance = new FadingSum(electionTimeoutMs);
+    this.#remoteBytes = new FadingSum(SHARE_TIMEOUTS * electionTimeoutMs);
+  }
+
   remoteArrived(bytes: number, nowMs: number): void {
-    this.#add(bytes, nowMs);
+    this.#balance.add(bytes, nowMs);
+    this.#remoteBytes.add(bytes, nowMs);
     this.#remoteMs = nowMs;
   }
 
@@ -31,7 +61,7 @@ export class ValueSources {
 
   ownEnded(bytes: number, nowMs: number): void {
     this.#ownBytesUnderWay -= bytes;
-    this.#add(-OWN_WEIGHT * bytes, nowMs);
+    this.#balance.add(-OWN_WEIGHT * bytes, nowMs);
   }
 
   /** The line of a group stands, so its callers are running out of time. */
@@ -41,15 +71,12 @@ export class ValueSources {
 
   /** Whether remote callers have written since then, and either cause nearly all of the load or suffer from it. */
   favoursAnotherLeader(sinceMs: number): boolean {
-    const isMostlyRemote = this.#balance > OWN_WEIGHT * this.#ownBytesUnderWay;
+    const isMostlyRemote = this.#balance.value > OWN_WEIGHT * this.#ownBytesUnderWay;
     return this.#remoteMs > sinceMs && (isMostlyRemote || this.#overloadedMs > sinceMs);
   }
 
-  #add(bytes: number, nowMs: number): void {
-    if (nowMs >= this.#agedMs + this.#halfLifeMs) {
-      this.#balance /= 2 ** ((nowMs - this.#agedMs) / this.#halfLifeMs);
-      this.#agedMs = nowMs;
-    }
-    this.#balance += bytes;
+  /** Whether remote callers write a large share of what a link with this rate carries. */
+  hasLargeRemoteShare(bytesPerMs: number, nowMs: number): boolean {
+    return this.#remoteBytes.rate(nowMs) > LARGE_SHARE * bytesPerMs;
   }
 }
