@@ -42,6 +42,8 @@ interface GroupRoute {
   preferred: readonly number[];
   /** When each connection last failed the group. */
   readonly failedMs: WeakMap<Connection, number>;
+  /** When a read from nearby has last timed out on each connection. */
+  readonly timedOutMs: WeakMap<Connection, number>;
   /** The nodes that run the group, as a node that does not has last told. Empty: any node may. */
   members: readonly number[];
   /** Set while commands are under way on the group's last connection. Later ones wait here, so that they overtake none. */
@@ -246,19 +248,19 @@ export class RemoteService implements MachineService, ConnectionListener {
     const route = this.#routeOf(attempt.request.groupIdx);
     if (route.parked !== undefined && isOrdinaryCommand(attempt)) return void route.parked.push(attempt);
     const isNearby = attempt.request.kind === 'view' && attempt.request.nearby !== undefined;
-    const nearest = isNearby ? this.#nearest(route) : undefined;
+    const nearest = isNearby ? this.#nearest(route, attempt) : undefined;
     if (nearest !== undefined) this.#avoidAfterTimeout(attempt, route, nearest);
     const connection = nearest ?? (route.connection ??= this.#choose(route));
     if (connection !== undefined) return connection.send(attempt);
     if (this.#waiting.push(attempt) === 1) this.#pool.dialSome();
   }
 
-  /** Any timeout counts here, however short, since it harms nobody to read from another replica for a while. */
-  #avoidAfterTimeout({ promise }: Attempt, { failedMs }: GroupRoute, connection: Connection): void {
+  /** Any timeout counts here, however short, since another replica may answer in time. */
+  #avoidAfterTimeout({ promise }: Attempt, { timedOutMs }: GroupRoute, connection: Connection): void {
     promise.catch(({ code, cause }: GaiosError) => {
       // The second is the reason that `AbortSignal.timeout` gives.
       if (code === 'TIMEOUT' || (cause as Error | undefined)?.name === 'TimeoutError')
-        failedMs.set(connection, this.#clock.monotonicMs());
+        timedOutMs.set(connection, this.#clock.monotonicMs());
     });
   }
 
@@ -269,6 +271,7 @@ export class RemoteService implements MachineService, ConnectionListener {
         connection: undefined,
         preferred: [],
         failedMs: new WeakMap(),
+        timedOutMs: new WeakMap(),
         members: [],
         parked: undefined,
       };
@@ -277,14 +280,15 @@ export class RemoteService implements MachineService, ConnectionListener {
     return route;
   }
 
-  #nearest({ members, failedMs }: GroupRoute): Connection | undefined {
+  /** A replica at which a read has timed out is only left for one that may do better. */
+  #nearest({ members, failedMs, timedOutMs }: GroupRoute, { timeoutMs }: Attempt): Connection | undefined {
     const sinceMs = this.#clock.monotonicMs() - NEARBY_COOLDOWN_MS;
-    return this.#pool.nearest(
-      (each) =>
-        (members.length === 0 || members.includes(each.nodeId)) &&
-        each.silentTicks < SUSPECT_TICKS &&
-        (failedMs.get(each) ?? -Infinity) < sinceMs,
-    );
+    const suits = (each: Connection): boolean =>
+      (members.length === 0 || members.includes(each.nodeId)) &&
+      each.silentTicks < SUSPECT_TICKS &&
+      (failedMs.get(each) ?? -Infinity) < sinceMs;
+    const other = this.#pool.nearest((each) => suits(each) && (timedOutMs.get(each) ?? -Infinity) < sinceMs);
+    return other !== undefined && other.distanceMs < timeoutMs ? other : this.#pool.nearest(suits);
   }
 
   /** One that is not suspected, and has failed the group longest ago, so that all get their turn. */

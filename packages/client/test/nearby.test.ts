@@ -195,3 +195,17 @@ test.each([
     expect([await read(), await read()]).toEqual(['failed', 1]);
   },
 );
+
+test.each([
+  ['timeout', () => ({ timeoutMs: FAR_MS / 2 }), ['failed', 1, 1, 1]],
+  ['signal', () => ({ signal: timeoutSignal(FAR_MS / 2) }), ['failed', 'failed', 'failed', 1]],
+])('after the %s of a read, the nearest replica is not left for slower ones', async (_, limit, expected) => {
+  const { counter } = await start();
+  const read = () => cluster.complete(counter.count({ ...LOCAL, ...limit() }).catch(() => 'failed'));
+  const { delayMs } = cluster.clientNetwork;
+  cluster.clientNetwork.delayMs = [FAR_MS / 2, FAR_MS / 2];
+  const first = await read();
+  cluster.clientNetwork.delayMs = delayMs;
+  await cluster.advance(FAR_MS);
+  expect([first, await read(), await read(), await read()]).toEqual(expected);
+});
