@@ -34,6 +34,8 @@ export interface CheckedOptions extends Omit<Defaulted<typeof engineRows>, 'mast
   readonly useMaster: (groupIdx: number) => boolean;
   /** False if `useMaster` rules out every group. */
   readonly mayHaveMasters: boolean;
+  /** Whether the options name any state machines. */
+  readonly namesMachines: boolean;
   /** The rows of `tuning` that the user has set. Some defaults adapt to the state or the load, and these must not. */
   readonly tuned: readonly OptionName[];
   readonly tuning: Tuning;
@@ -92,6 +94,7 @@ export const checkEngineOptions = <Options extends EngineOptions>(
     followNodeId: options.followNodeId,
     useMaster: (groupIdx) => usesMaster(options, groupIdx),
     mayHaveMasters: options.useMaster !== false,
+    namesMachines: (options.stateMachines ?? options.threads) !== undefined,
     tuned: [...Object.entries(options.tuning ?? {}), ['timeoutMs', options.timeoutMs]].flatMap(
       ([name, value]) => (value === undefined ? [] : (name as OptionName)),
     ),

@@ -1,12 +1,12 @@
 /** Holds up the start of a new node until it has proved fit, and the leader of group 0 lets it go (gates.ts). */
 
-import { boundStorage } from '@gaios/core';
+import { boundStorage, type Member } from '@gaios/core';
 import type { AutopilotContext } from './context.ts';
 import { runsKind } from './facts.ts';
 import { hasCaughtUp, type Fitness } from './fitness.ts';
 import type { LastOrders } from './last-orders.ts';
 import type { GroupPreparation } from './new-groups.ts';
-import type { Roster } from './roster.ts';
+import type { Presence, Roster } from './roster.ts';
 
 interface JoiningParts {
   readonly roster: Roster;
@@ -42,7 +42,8 @@ export class Joining {
 
   /**
    * Whether this node needs `addStateMachine`, which its program can call only after the start. An image that has lost a
-   * machine stalls in the same way, so that counts only if a peer's program has made such a call, or cannot tell.
+   * machine stalls in the same way. So that counts only if some node's program may make such a call, or if most voters are new
+   * themselves, as after a restore. No peer could have made the call then.
    */
   get awaitsMachines(): boolean {
     const { groups } = this.#context;
@@ -56,9 +57,12 @@ export class Joining {
     const hasAllGroups =
       lacksMachine(0) || this.#needed.every((groupIdx) => groups.at(groupIdx) !== undefined);
     const { members = [] } = groups.at(0) ?? {};
+    const presenceOf = ({ nodeId }: Member): Presence | undefined =>
+      this.#parts.roster.lastPresenceOf(nodeId);
+    const voters = members.filter(({ role }) => role === 'voter');
+    const areMostNew = 2 * voters.filter((each) => presenceOf(each)?.phase === 'new').length > voters.length;
     return (
-      hasAllGroups &&
-      members.some(({ nodeId }) => this.#parts.roster.lastPresenceOf(nodeId)?.hasFixedMachines === false)
+      hasAllGroups && (areMostNew || members.some((each) => presenceOf(each)?.hasFixedMachines === false))
     );
   }
 

@@ -46,8 +46,8 @@ export interface Components {
   readonly services: Services;
   /** Undefined without the option `discover`. */
   readonly autopilot: Autopilot | undefined;
-  /** With `discover`: the peers that are down, and have a vote in no group. */
   readonly sharedMachines: SharedMachines;
+  /** With `discover`: the peers that are down, and have a vote in no group. */
   readonly absentLearners: readonly number[];
   /** A write or read of the log has failed. */
   storageFailed(error: unknown): void;

@@ -80,6 +80,29 @@ test('a program that adds its machine after the start gets its node', async () =
   expect(await add(0)).toBe(2);
 });
 
+test('a new program without stateMachines gets its node, although its peers have that option', async () => {
+  await start({ groupCount: 1 });
+  await add(0);
+  cluster.loseDisk(3);
+  const node = await cluster.complete(cluster.boot(3, { stateMachines: undefined }));
+  node.addStateMachine(0, new Counter());
+  await cluster.scale(3);
+  expect(await add(0)).toBe(2);
+});
+
+test('programs that add their machines get their nodes when all are new at once', async () => {
+  await start({ groupCount: 1, stateMachines: () => [] });
+  for (const node of cluster.nodes) node.addStateMachine(0, new Counter());
+  await add(0);
+  await cluster.advance(1_000);
+  for (const nodeId of [1, 2, 3]) cluster.crash(nodeId);
+  const run = async (nodeId) =>
+    (await cluster.boot(nodeId, { placement: 'everywhere' })).addStateMachine(0, new Counter());
+  await cluster.complete(Promise.all([1, 2, 3].map(run)));
+  await cluster.scale(3);
+  expect(await add(0)).toBe(2);
+});
+
 test('a new node that computes another state gets no vote, although one is waiting', async () => {
   const hashed = (step) => () => [
     Object.assign(new Counter(), {
