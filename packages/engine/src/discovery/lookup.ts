@@ -52,6 +52,8 @@ export class Lookup {
   readonly #pauses: (typeof PAUSES)['dns'];
   /** When the lookup began that is under way. */
   #pendingSinceMs: number | undefined;
+  /** Resolves when the latest lookup has ended. */
+  #ended: Promise<void> = Promise.resolve();
   #endedMs = -Infinity;
   #failures = 0;
   #backoff = 0;
@@ -74,13 +76,20 @@ export class Lookup {
     if (nowMs >= (this.#pendingSinceMs ?? Infinity) + HUNG * this.#silentAfterMs)
       this.#failed('there is no answer in time');
     const dueMs = this.#endedMs + Math.max(this.#pauses[need], this.#backoff) * this.#silentAfterMs;
-    if (this.#pendingSinceMs !== undefined || nowMs < dueMs) return;
-    this.#pendingSinceMs = nowMs;
-    const ended = this.#endpoints().then(
-      (endpoints) => this.#succeeded({ endpoints, beganMs: nowMs, endedMs: clock.monotonicMs() }),
-      (error: unknown) => (this.#pendingSinceMs === nowMs ? this.#failed(messageOf(error)) : undefined),
-    );
-    await limited(clock, ended, { timeoutMs, facts: {} }).catch(() => {});
+    if (this.#pendingSinceMs === undefined && nowMs >= dueMs) await this.lookNow(timeoutMs);
+  }
+
+  /** Waits at most `timeoutMs` for the lookup that is under way, or begins one without a pause. Never rejects. */
+  async lookNow(timeoutMs = this.#silentAfterMs / 2): Promise<void> {
+    const { clock } = this.#ports;
+    if (this.#pendingSinceMs === undefined) {
+      const nowMs = (this.#pendingSinceMs = clock.monotonicMs());
+      this.#ended = this.#endpoints().then(
+        (endpoints) => this.#succeeded({ endpoints, beganMs: nowMs, endedMs: clock.monotonicMs() }),
+        (error: unknown) => (this.#pendingSinceMs === nowMs ? this.#failed(messageOf(error)) : undefined),
+      );
+    }
+    await limited(clock, this.#ended, { timeoutMs, facts: {} }).catch(() => {});
   }
 
   /** Never rejects. */

@@ -122,8 +122,10 @@ class StartingNode {
   async #return(disk: Disk): Promise<Startup | undefined> {
     const { clock, telemetry } = this.#parts;
     const info = this.#introduceAs(disk.info);
-    const { addresses } = this.#discovery.lookup;
-    const asked = addresses.map((address) => this.#discovery.ask(address, info));
+    const { lookup } = this.#discovery;
+    // The first call of a cloud's API is often slow or refused. Without addresses, this node could not hear that it was replaced.
+    if (lookup.problem !== undefined) await lookup.lookNow();
+    const asked = lookup.addresses.map((address) => this.#discovery.ask(address, info));
     const replies = await allOrUntil(asked, ({ answer }) => answer?.leader !== undefined, {
       clock,
       graceMs: 0,
