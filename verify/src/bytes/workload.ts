@@ -53,8 +53,12 @@ class Workload extends HostWorkload<Task> {
   /** The same for each handle alone. */
   readonly #seenBy = new WeakMap<Task['handle'], Map<string, string>>();
 
-  constructor({ seed }: Scenario, world: World) {
+  /** A sole voter trusts its clock, so a jump of that clock can make a session an hour old. */
+  readonly #sessionsMayExpire: boolean;
+
+  constructor({ seed, faults }: Scenario, world: World) {
     super(seed, world);
+    this.#sessionsMayExpire = faults.some(({ kind }) => kind === 'leaderWallJump' || kind === 'wallJump');
     this.hosts = [1, 2, 3].map((number) => new Host(`client ${number}`, world, this.random.fork()));
     const authorize = this.random.chance(0.5) ? () => Promise.resolve(true) : undefined;
     openClientPorts(world, this.hosts, () => ({ expose: [KV], authorize }));
@@ -80,7 +84,7 @@ class Workload extends HostWorkload<Task> {
   }
 
   protected isExpected({ code }: CallError): boolean {
-    return OF_FAULTS.has(code);
+    return OF_FAULTS.has(code) || (code === 'SESSION_EXPIRED' && this.#sessionsMayExpire);
   }
 
   #burst(task: Task): Promise<unknown> {
