@@ -130,6 +130,12 @@ export class Cleaner {
   }
 }
 
+/**
+ * The archive may always lag by this many entries for each member. A backup adds entries and makes a checkpoint. If that
+ * checkpoint deleted them, the gap would call for the next backup, without end.
+ */
+const ARCHIVE_COUNT_MIN = 4;
+
 /** The holds on a group's log that follow from the facts. Nobody takes or ends them. */
 export const impliedHolds = (
   facts: LogFacts,
@@ -148,7 +154,8 @@ export const impliedHolds = (
   };
   hold('reserve', Math.max(next - holdCount, holdFrom, released));
   if (facts.needsOlder === true) hold('only voter', Math.max(past(older.at(-1)), released));
-  if (archiveFrom >= lagFrom) hold('archive', archiveFrom);
+  const archiveCountMax = Math.max(lagCountMax, ARCHIVE_COUNT_MIN * (facts.peers.length + 1));
+  if (archiveFrom >= Math.max(next - archiveCountMax, facts.lagFrom ?? 1)) hold('archive', archiveFrom);
   if (startedAt !== undefined) hold('start', startedAt + 1);
   // An earlier process may have been sending one of its checkpoints. What a start holds is bounded, however often it comes.
   const startFrom = Math.min(lagFrom, (older[0] ?? checkpointInstanceId) + 1);

@@ -155,6 +155,11 @@ test.each([{ cleanLagMax: 10 }, { cleanLagBytes: 2_000 }])(
   },
 );
 
+test('a backup causes no gap, although the nodes keep no log for their peers', async () => {
+  const { entries } = await start({}, { cleanLagMax: 0 }, 60 * SECOND);
+  expect(entries.map(({ isExtra }) => isExtra)).toEqual([undefined]);
+});
+
 test('a damaged newest piece counts as a gap', async () => {
   const { cluster, store, entries, write } = await start({ voters: 1 });
   store.files.set(store.pieces.at(-1)!, Buffer.from('rubbish'));
