@@ -20,7 +20,7 @@ type ProbeMessage = Extract<PeerPayload, { kind: 'probe' }>['message'];
 export interface PoorPeers {
   readonly poor: readonly number[];
   readonly stuck: readonly number[];
-  /** The links only delay values, and have not done so for long. A burst or a detour may be the cause. */
+  /** The links only delay values: not for long yet, or beside a load of the own program that is still served. */
   readonly mayPass: boolean;
 }
 
@@ -87,7 +87,10 @@ export class LinkComparison implements Due {
     const poor = [...new Set([...links.map(({ nodeId }) => nodeId), ...this.#peers.liveness.loss.lossy])];
     const { clock, options } = this.#node;
     const recentMs = clock.monotonicMs() - LASTING_TIMEOUTS * options.tuning.electionTimeoutMs;
-    const mayPass = links.every(({ isStuck, sinceMs }) => !isStuck && sinceMs > recentMs);
+    const hasFailedCalls = this.#peers.valueSources.failedMs > recentMs;
+    const mayPass = links.every(
+      (link) => !link.isStuck && (link.sinceMs > recentMs || !(hasFailedCalls || this.#favoursAnother(link))),
+    );
     return { poor, stuck: links.flatMap(({ nodeId, isStuck }) => (isStuck ? nodeId : [])), mayPass };
   }
 
@@ -108,13 +111,19 @@ export class LinkComparison implements Due {
 
   /** The poor links that another leader would avoid. */
   get #poor(): PoorLink[] {
-    const { clock, options } = this.#node;
     const { valueSources } = this.#peers;
+    const nowMs = this.#node.clock.monotonicMs();
     return this.#links.poor.filter(
-      ({ isStuck, sinceMs, bytesPerMs }) =>
-        isStuck ||
-        valueSources.favoursAnotherLeader(sinceMs - options.tuning.electionTimeoutMs) ||
-        valueSources.hasLargeRemoteShare(bytesPerMs, clock.monotonicMs()),
+      (link) =>
+        link.isStuck ||
+        this.#favoursAnother(link) ||
+        valueSources.hasLargeRemoteShare(link.bytesPerMs, nowMs),
+    );
+  }
+
+  #favoursAnother({ sinceMs }: PoorLink): boolean {
+    return this.#peers.valueSources.favoursAnotherLeader(
+      sinceMs - this.#node.options.tuning.electionTimeoutMs,
     );
   }
 
