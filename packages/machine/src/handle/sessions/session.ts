@@ -65,7 +65,7 @@ export class Session implements Sender {
   #due: Slot[] = [];
   /** Since the last repeat, a command has ended without a reply. Those behind it may have failed only for that reason. */
   #hasGivenUp = false;
-  /** A command was dropped while later ones were under way, so those will have to be sent again. */
+  /** A command was cancelled while others were under way, so those behind its number may have to be sent again. */
   #hasGap = false;
   #failures = 0;
   #backoff: Timer | undefined;
@@ -151,9 +151,9 @@ export class Session implements Sender {
     this.inDoubt?.advance();
     for (; this.#due.length > 0; this.#due.shift()) {
       const slot = this.#due[0] as Slot;
-      if (slot.call.isOver) continue;
-      if (!this.#order.admitsRepeat(slot.call, this)) return;
-      this.#send(slot);
+      if (slot.call.isOver) this.#hasGap ||= this.isBusy;
+      else if (this.#order.admitsRepeat(slot.call, this)) this.#send(slot);
+      else return;
     }
     if (this.#mustRepeat) {
       if (this.#queue.underWay === 0)
@@ -326,7 +326,7 @@ export class Session implements Sender {
       this.#mustRepeat = true;
     }
     this.#hasGivenUp ||= call.isOver;
-    this.#hasGap ||= known?.code === 'ABORTED' && !call.isUnaccounted && call.number < this.#nextNumber - 1;
+    this.#hasGap ||= known?.code === 'ABORTED' && !call.isUnaccounted;
     if (error instanceof Withdrawn) void this.inDoubt?.expect(this.#isSettledBy(error, isOnlyCopy));
   }
 
