@@ -151,7 +151,9 @@ export class Session implements Sender {
     this.inDoubt?.advance();
     for (; this.#due.length > 0; this.#due.shift()) {
       const slot = this.#due[0] as Slot;
-      if (slot.call.isOver) this.#hasGap ||= this.isBusy;
+      // The commands behind a gap would be early while an earlier one is under way.
+      if (this.#hasGap || (slot.call.isOver && this.isBusy)) this.#repeatLater();
+      else if (slot.call.isOver) continue;
       else if (this.#order.admitsRepeat(slot.call, this)) this.#send(slot);
       else return;
     }
@@ -286,9 +288,9 @@ export class Session implements Sender {
     this.#bytesUnderWay -= slot.call.argument.length;
     if (reply === undefined) this.#failed(slot.call, error);
     else this.#replied(slot, reply);
-    if (this.#queue.underWay === 0) this.#hasGap = false;
+    this.#hasGap &&= this.isBusy;
     if (!slot.call.isOver) {
-      this.#mustRepeat = true;
+      this.#repeatLater();
       slot.call.wait(this.advance);
     }
     this.advance();
@@ -362,7 +364,13 @@ export class Session implements Sender {
       if (!(error instanceof GaiosError) || error.outcome !== 'not-executed') return false;
     }
     // The node has dropped the commands behind this one, too. No command of another machine may overtake their repeats.
-    this.#mustRepeat ||= this.#queue.underWay > 0;
+    if (this.isBusy) this.#repeatLater();
     return isOnlyCopy;
+  }
+
+  /** All that are unanswered are sent again once no attempt is under way. That includes those that were due now. */
+  #repeatLater(): void {
+    this.#mustRepeat = true;
+    this.#due = [];
   }
 }
