@@ -12,6 +12,8 @@ export interface Command {
   /** How many of the caller's commands had ended with `unknown` when it was called. */
   readonly unknownBefore: number;
   outcome: Outcome | undefined;
+  /** If it has ended with `unknown`: how many commands its caller had called by then. */
+  calledAtUnknown?: number;
 }
 
 /** The calls of one client, or of the handles of one node. */
@@ -61,8 +63,13 @@ export class OrderChecker {
     if (first !== undefined) violated(...first);
     const isAcross = isCalm && !history.wasRefused;
     const latest = new Map<number, Command>();
-    for (const command of history.commands) {
+    let latestAcross: Command | undefined;
+    let calledAtUnknown = 0;
+    for (const [index, command] of history.commands.entries()) {
       const { id, smId, outcome } = command;
+      // As the manual says, a command may be overtaken across machines if an earlier one ends with `unknown` after its call.
+      const mayFallBehind = index < calledAtUnknown;
+      calledAtUnknown = Math.max(calledAtUnknown, command.calledAtUnknown ?? 0);
       if (outcome === 'not-executed' && this.hasRun(id))
         violated('outcome', `${id} was executed, but ${name} was told otherwise`);
       if (outcome === 'executed' && !this.hasRun(id))
@@ -71,9 +78,10 @@ export class OrderChecker {
       for (const earlier of history.unknown.slice(0, command.unknownBefore))
         this.#checkPair(earlier, command, 'which was called after it had ended with unknown');
       if (!command.isOrdered) continue;
-      const earlier = latest.get(isAcross ? 0 : smId);
-      if (earlier !== undefined) this.#checkPair(earlier, command, `which ${name} has called later`);
-      latest.set(isAcross ? 0 : smId, command);
+      for (const earlier of [latest.get(smId), latestAcross])
+        if (earlier !== undefined) this.#checkPair(earlier, command, `which ${name} has called later`);
+      latest.set(smId, command);
+      if (isAcross && !mayFallBehind) latestAcross = command;
     }
   }
 

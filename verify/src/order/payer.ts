@@ -108,7 +108,10 @@ export class Payer {
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       command.outcome = error.outcome;
-      if (error.outcome === 'unknown') unknown.push(command);
+      if (error.outcome === 'unknown') {
+        unknown.push(command);
+        command.calledAtUnknown = commands.length;
+      }
       if (error.code === 'ABORTED') this.#watchCancellation(id);
       else this.history.wasRefused = true;
       count(`${error.code}, ${error.outcome}`);
