@@ -54,7 +54,7 @@ export interface AutopilotMessageMap {
     readonly groups: readonly GroupReport[];
     /** The sender's `placement` is 'everywhere'. Gaios 0.9.0 sends none of these last four fields. */
     readonly isEverywhere: boolean;
-    /** The sender's program has its machines from the options, and has not called `addStateMachine`. */
+    /** The sender's program has not called `addStateMachine`. */
     readonly hasFixedMachines: boolean;
     /** The sender's option `groupCount`. */
     readonly groupCount: number;

@@ -29,8 +29,8 @@ const UNFIT_MAX = 256;
 export class Autopilot implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  /** The program has its machines from the options, and has not called `addStateMachine`. */
-  hasFixedMachines: boolean;
+  /** The program has not called `addStateMachine`. */
+  hasFixedMachines = true;
   readonly newGroups: GroupPreparation;
   readonly #context: AutopilotContext;
   readonly #roster: Roster;
@@ -52,7 +52,6 @@ export class Autopilot implements Due {
   constructor(context: AutopilotContext, startup: Startup) {
     const { node, peers } = context;
     this.#context = context;
-    this.hasFixedMachines = node.options.namesMachines;
     this.#roster = new Roster(
       node.options.tuning,
       (nodeId) => (nodeId === node.nodeId ? node.self : peers.liveness.speaker(nodeId)),

@@ -42,11 +42,11 @@ export class Joining {
 
   /**
    * Whether this node needs `addStateMachine`, which its program can call only after the start. An image that has lost a
-   * machine stalls in the same way. So that counts only if some node's program may make such a call, or if most voters are new
-   * themselves, as after a restore. No peer could have made the call then.
+   * machine stalls in the same way. So that counts only if the options name no machine, if a peer's program has made such a
+   * call or cannot tell, or if most voters are new themselves, as after a restore.
    */
   get awaitsMachines(): boolean {
-    const { groups } = this.#context;
+    const { node, groups } = this.#context;
     const lacksMachine = (groupIdx: number): boolean => {
       const group = groups.at(groupIdx);
       const stall = group?.executor.stall;
@@ -61,9 +61,8 @@ export class Joining {
       this.#parts.roster.lastPresenceOf(nodeId);
     const voters = members.filter(({ role }) => role === 'voter');
     const areMostNew = 2 * voters.filter((each) => presenceOf(each)?.phase === 'new').length > voters.length;
-    return (
-      hasAllGroups && (areMostNew || members.some((each) => presenceOf(each)?.hasFixedMachines === false))
-    );
+    const peerAdds = members.some((each) => presenceOf(each)?.hasFixedMachines === false);
+    return hasAllGroups && (!node.options.namesMachines || peerAdds || areMostNew);
   }
 
   /** A node that the platform has just killed still seems to be up for an election timeout. */
