@@ -80,11 +80,15 @@ export class ByteSessions {
     return { gid: group.gid, id };
   }
 
-  /** A handle takes the answer as proof that no value of the session runs any more, so a lagging replica must not skip the entry. */
+  /**
+   * A handle takes the answer as proof that no value of the session runs any more. So a lagging replica must not skip the entry,
+   * and the members are asked again if the session has opened in too much of a hurry to hear them.
+   */
   async close({ id }: SessionId, owner: string | undefined, options: AttemptOptions): Promise<void> {
     const left = timeLeft(this.#context.clock, options);
-    if (!this.#isInForce) await this.#barrier(left());
-    if (this.#isInForce) await this.#propose({ kind: 'close', clientId: clientIdOf(id, owner) }, left());
+    if (!this.#isDeclared)
+      await (this.#isHeldBack ? this.#barrier(left()) : this.#declare('heeds holds', left()));
+    if (this.#isDeclared) await this.#propose({ kind: 'close', clientId: clientIdOf(id, owner) }, left());
   }
 
   /**
@@ -97,8 +101,7 @@ export class ByteSessions {
     const { clock } = this.#context;
     const { dueMs = -Infinity, pauseMs = ASK_AGAIN_MS.min } = upgrades.get(group) ?? {};
     if (clock.monotonicMs() < dueMs) return;
-    if (!this.#isDeclared && this.#deployments.knownToLack(group, SESSIONS_SM_ID, TABLE_VERSION).length > 0)
-      return;
+    if (!this.#isDeclared && this.#isHeldBack) return;
     upgrades.set(group, { dueMs: Infinity, pauseMs });
     // After a failure, a later value leads to another attempt.
     void this.#upgrade()
@@ -152,6 +155,11 @@ export class ByteSessions {
 
   get #isDeclared(): boolean {
     return this.#group.executor.declarationOf(SESSIONS_SM_ID).version > 1;
+  }
+
+  /** A member has said that it lacks the table's version. */
+  get #isHeldBack(): boolean {
+    return this.#deployments.knownToLack(this.#group, SESSIONS_SM_ID, TABLE_VERSION).length > 0;
   }
 
   get #isInForce(): boolean {
