@@ -69,6 +69,9 @@ const lookOutside = (searched: Searched): Leftover[] => [
   ...leftOnDisk(searched.paths(), searched.isLeftOut),
 ];
 
+const holdsForReceiver = (searched: Searched): boolean =>
+  searched.isRunning() && lookOutside(searched).some(({ isForReceiver }) => isForReceiver);
+
 /**
  * Returns a function to poll, which says whether all is gone, and throws a SimViolation if that takes too long.
  * `looksInside` costs more time than all the rest of a short run.
@@ -92,6 +95,9 @@ export const searchForLeftovers = (
       );
     // What waits for such a hold gets its time afterwards.
     if (all.some(({ isForReceiver }) => isForReceiver) && nowMs < startMs + RECEIVER_HOLD_MS) sinceMs = nowMs;
+    // At the first look, another hold may have hidden it.
+    if (nowMs >= sinceMs + LIMIT_MS && nodes.some(holdsForReceiver))
+      sinceMs = Math.max(sinceMs, startMs + RECEIVER_HOLD_MS);
     if (all.length === 0 || nowMs < sinceMs + LIMIT_MS) return all.length === 0;
     const lines = all.map(
       ({ nodeId, what, detail }) => `node ${nodeId} still has ${what}${detail ? `: ${detail}` : ''}`,
