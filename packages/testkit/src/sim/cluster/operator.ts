@@ -249,7 +249,11 @@ export class Operator {
     const done = [...(facts.done ?? []), ...(facts.unsure ?? [])];
     this.counts.failed[code] = (this.counts.failed[code] ?? 0) + 1;
     watcher.tell(part.at.nodeId, `change #${part.id}: ${code}`);
-    watcher.check(() => watcher.changes.ended(part.id, { kind: 'failed', code, done }));
+    // The directory has taken the group from this node while the call waited.
+    const isMoved = code === 'UNKNOWN_GROUP' && part.at.position(part.groupIdx) === undefined;
+    watcher.check(() =>
+      watcher.changes.ended(part.id, { kind: 'failed', code: isMoved ? 'NOT_A_MEMBER' : code, done }),
+    );
     part.ended?.(false);
   }
 
