@@ -134,8 +134,8 @@ export const linkBugs = {
     { fault: 'throttled port' },
     'a leader that cannot send its values keeps the lead, although the other voters could send them',
     comparison,
-    'favoursAnotherLeader(sinceMs - electionTimeoutMs)',
-    'favoursAnotherLeader(Infinity)',
+    'this.#links.poor.filter(',
+    'this.#links.poor.filter((it) => it.isStuck).filter(',
   ),
   'equal-ports-move-the-lead': byPoorLinks(
     { fault: 'all ports throttled' },
