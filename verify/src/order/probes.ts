@@ -24,7 +24,7 @@ export const orderProbes = {
       const [first, second, other] = [
         node.machine(FIRST_LEDGER),
         node.machine(SECOND_LEDGER),
-        node.machine(FIRST_LEDGER, { lane: 'other' }),
+        node.machine(SECOND_LEDGER, { lane: 'other' }),
       ] as unknown as [Ledger, Ledger, Ledger];
       for (const [at, ledger] of [first, second, other].entries())
         await cluster.complete(ledger.pay(`opening ${at}`, {}));
@@ -34,8 +34,8 @@ export const orderProbes = {
       const patient = { timeoutMs: 60_000 };
       const calls = Promise.allSettled([
         first.pay('cancelled', { ...patient, signal: leaving.signal }),
-        other.pay('other', patient),
         first.pay('own earlier', patient),
+        other.pay('other', patient),
         second.pay('own later', patient),
       ]);
       await cluster.advance(100);
