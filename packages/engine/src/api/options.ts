@@ -41,6 +41,8 @@ export interface CheckedOptions extends Omit<Defaulted<typeof engineRows>, 'mast
   readonly tuning: Tuning;
 }
 
+/** The last one is an option of `Node.run` that the engine does not read otherwise. */
+const MACHINE_OPTIONS = ['stateMachines', 'threads', 'machines'];
 const CHECKPOINT_SEND_BYTES_MIN = 32 * 1024;
 export const SECRET_BYTES_MIN = 16;
 /** A change needs two. Each further one may cost a dial. */
@@ -94,7 +96,7 @@ export const checkEngineOptions = <Options extends EngineOptions>(
     followNodeId: options.followNodeId,
     useMaster: (groupIdx) => usesMaster(options, groupIdx),
     mayHaveMasters: options.useMaster !== false,
-    namesMachines: (options.stateMachines ?? options.threads) !== undefined,
+    namesMachines: MACHINE_OPTIONS.some((name) => Reflect.get(options, name) !== undefined),
     tuned: [...Object.entries(options.tuning ?? {}), ['timeoutMs', options.timeoutMs]].flatMap(
       ([name, value]) => (value === undefined ? [] : (name as OptionName)),
     ),
