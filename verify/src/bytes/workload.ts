@@ -18,6 +18,8 @@ const KEYS = ['a', 'b', 'c'];
 const OF_NODES = 0.25;
 const LEVELS: readonly Consistency[] = ['linearizable', 'linearizable', 'local', bounded(200)];
 const OF_FAULTS = new Set(['TIMEOUT', 'NO_QUORUM', 'UNAVAILABLE', 'RESULT_LOST']);
+/** The hour after which a silent session ends, less the time that a run may take. */
+const EXPIRING_JUMP_MS = 3_500_000;
 /** A client passes over a node that says this. The node's own handles report it. */
 const OF_A_NODE = new Set(['CLOSED', 'GROUP_STALLED', 'GROUP_STOPPED', 'UNKNOWN_GROUP']);
 
@@ -58,7 +60,10 @@ class Workload extends HostWorkload<Task> {
 
   constructor({ seed, faults }: Scenario, world: World) {
     super(seed, world);
-    this.#sessionsMayExpire = faults.some(({ kind }) => kind === 'leaderWallJump' || kind === 'wallJump');
+    this.#sessionsMayExpire = faults.some(
+      ({ kind, amount }) =>
+        (kind === 'leaderWallJump' || kind === 'wallJump') && Math.abs(amount) > EXPIRING_JUMP_MS,
+    );
     this.hosts = [1, 2, 3].map((number) => new Host(`client ${number}`, world, this.random.fork()));
     const authorize = this.random.chance(0.5) ? () => Promise.resolve(true) : undefined;
     openClientPorts(world, this.hosts, () => ({ expose: [KV], authorize }));
