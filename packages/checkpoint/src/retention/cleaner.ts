@@ -131,7 +131,7 @@ export class Cleaner {
 }
 
 /**
- * The archive may always lag by this many entries for each member. A backup adds entries and makes a checkpoint. If that
+ * The archive may lag by this many entries for each member, however low `lagCountMax` is. A backup adds entries and makes a checkpoint. If that
  * checkpoint deleted them, the gap would call for the next backup, without end.
  */
 const ARCHIVE_COUNT_MIN = 4;

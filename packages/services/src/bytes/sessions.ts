@@ -81,8 +81,8 @@ export class ByteSessions {
   }
 
   /**
-   * A handle takes the answer as proof that no value of the session runs any more. So a lagging replica must not skip the entry,
-   * and the members are asked again if the session has opened in too much of a hurry to hear them.
+   * A handle takes the answer as proof that no value of the session runs any more. So a lagging replica must not skip the entry.
+   * The members are asked again, because a short timeout may have ended the wait for their answers when the session opened.
    */
   async close({ id }: SessionId, owner: string | undefined, options: AttemptOptions): Promise<void> {
     const left = timeLeft(this.#context.clock, options);
@@ -157,7 +157,7 @@ export class ByteSessions {
     return this.#group.executor.declarationOf(SESSIONS_SM_ID).version > 1;
   }
 
-  /** A member has said that it lacks the table's version. */
+  /** At the last survey, a member lacked the table's version, or was down and still is. */
   get #isHeldBack(): boolean {
     return this.#deployments.knownToLack(this.#group, SESSIONS_SM_ID, TABLE_VERSION).length > 0;
   }
