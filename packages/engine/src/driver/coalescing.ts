@@ -195,7 +195,7 @@ export class Coalescing {
       const isOnePair = mine?.group === group && mine?.gid === gid && isSameVote(mine.step, step);
       if (mine !== undefined && !isOnePair) this.#countOne(mine);
       // A late vote may be for a former incarnation of the group. A new replica that hears a gid concludes that its
-      // group already has a log, and would never found it.
+      // group already has a log, and would never bootstrap it.
       if (group?.gid === gid) group.count(isOnePair ? both : theirs, gid, step);
     }
     for (; at < own.length; at++) this.#countOne(own[at] as Step);

@@ -150,7 +150,7 @@ const newDirectory = (
     const entry = entryOf(groupIdx, configuration.life ?? 0, entries.get(groupIdx), kinds.get(groupIdx));
     renewed.set(groupIdx, moved(entry, configuration));
   }
-  // A new incarnation, which its members found like a group that was just created.
+  // A new incarnation, which its members bootstrap like a group that was just created.
   const notBootstrapped = [...renewed.values()].filter(
     (entry) => entry.state === 'live' && awaitsBootstrap(entry),
   );
