@@ -1,7 +1,7 @@
 import inspector from 'node:inspector';
 import { availableParallelism } from 'node:os';
 
-const tier = process.env.GAIOS_TESTS ?? 'all';
+const tier = process.env.TEST_TIER ?? 'all';
 
 /** `npm test` runs the quick tests and `test:long` and `test:full` the others. Jest by itself finds both. */
 const testMatch = {

@@ -12,9 +12,9 @@ const cpuSeconds = () => {
   return fromThird.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0) / TICKS_PER_SECOND;
 };
 
-/** Returns a function that appends the time since this call to the file `GAIOS_TEST_TIMES`, if there is such a variable. */
+/** Returns a function that appends the time since this call to the file `TEST_TIMES_FILE`, if there is such a variable. */
 export const measureCpuTime = (testPath) => {
-  const file = process.env.GAIOS_TEST_TIMES;
+  const file = process.env.TEST_TIMES_FILE;
   if (file === undefined) return () => {};
   const before = cpuSeconds();
   return () => appendFileSync(file, `${Math.ceil(cpuSeconds() - before)} ${relative('.', testPath)}\n`);

@@ -32,7 +32,7 @@ export default class SummaryReporter {
       .map(({ testFilePath, perfStats }) => ({ path: relative('.', testFilePath), ms: perfStats.runtime }))
       .filter(({ ms }) => ms > QUICK_MS);
     const summary = { passed, failed, skipped, failedFiles, slowFiles };
-    const file = process.env.GAIOS_TEST_SUMMARY;
+    const file = process.env.TEST_SUMMARY_FILE;
     if (file !== undefined) writeFileSync(file, JSON.stringify(summary));
     // Print at the exit, because Jest's own summary comes after this call.
     else process.once('exit', () => console.log(`${passed} passed, ${failed} failed`));

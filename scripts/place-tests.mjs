@@ -14,7 +14,7 @@ const measure = async (files) => {
   const times = join(folder, 'times');
   try {
     const jest = ['--experimental-vm-modules', tool.jest, '--runTestsByPath', ...files];
-    if ((await runNode(jest, { GAIOS_TESTS: 'long', GAIOS_TEST_TIMES: times })) !== 0) return undefined;
+    if ((await runNode(jest, { TEST_TIER: 'long', TEST_TIMES_FILE: times })) !== 0) return undefined;
     const lines = readFileSync(times, 'utf8').trim().split('\n');
     return lines
       .map((line) => line.split(' '))

@@ -68,8 +68,9 @@ const jest = async () => {
     const args = ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning', tool.jest, '--ci'];
     // Tests start many short processes. With a shared compile cache, each starts a quarter faster. Node.js 20 has none.
     const env = {
-      GAIOS_TEST_SUMMARY: summary,
-      GAIOS_TESTS: tier,
+      // Nodes inherit these variables, and would refuse an unknown name that begins with GAIOS_.
+      TEST_SUMMARY_FILE: summary,
+      TEST_TIER: tier,
       NODE_COMPILE_CACHE: join(directory, 'compiled'),
     };
     const code = await runNode([...args, ...jestArguments], env);

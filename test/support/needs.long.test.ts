@@ -19,7 +19,7 @@ beforeAll(() => {
   try {
     spawnSync(process.execPath, [...jest, 'examples/kv/test/clients.test.ts'], {
       cwd: root,
-      env: { PATH: empty, GAIOS_TEST_SUMMARY: file },
+      env: { PATH: empty, TEST_SUMMARY_FILE: file },
     });
     summary = { ...JSON.parse(readFileSync(file, 'utf8')), slowFiles: [] };
   } finally {

@@ -3,7 +3,7 @@
  * them all.
  */
 
-export const isFull = process.env['GAIOS_TESTS'] === 'full';
+export const isFull = process.env['TEST_TIER'] === 'full';
 
 /** `share(4, 12)` is 12 under `npm run test:full`, and otherwise 4. */
 export const share = <T>(usual: T, full: T): T => (isFull ? full : usual);
