@@ -1,6 +1,6 @@
-/** The cancellations that the workload `order` reaches only by luck. */
+/** The situations that the workload `order` reaches only by luck. */
 
-import type { TestCluster } from '@gaios/testkit/cluster';
+import type { TestCluster, TestClusterOptions } from '@gaios/testkit/cluster';
 import { expectEqual, onCluster } from '../harness/probe.ts';
 import { FIRST_LEDGER, machinesOf, ON_BYTES, SECOND_LEDGER } from './machines.ts';
 import type { Ledger } from './payer.ts';
@@ -8,18 +8,24 @@ import type { Ledger } from './payer.ts';
 const VALUES = 40;
 const COST_MS = 100;
 
+/** Runs a probe on the machines of the workload. `executed` has the ids in the order in which they have first run. */
+const onLedgers = (
+  { costMs = 0, ...options }: TestClusterOptions & { readonly costMs?: number },
+  probe: (cluster: TestCluster, executed: ReadonlySet<string>) => Promise<void>,
+): Promise<void> => {
+  const executed = new Set<string>();
+  let running!: TestCluster;
+  const witness = { executed: (id: string) => void executed.add(id), clock: () => running.clock, costMs };
+  return onCluster({ ...options, stateMachines: () => machinesOf(witness) }, (cluster) => {
+    running = cluster;
+    return probe(cluster, executed);
+  });
+};
+
 export const orderProbes = {
   /** A node's own handle cancels a command that its replica has not sent yet. Another lane calls at the same time. */
-  cancellationBeforeSending: (): Promise<void> => {
-    const executed = new Set<string>();
-    let running!: TestCluster;
-    const witness = {
-      executed: (id: string) => void executed.add(id),
-      clock: () => running.clock,
-      costMs: 0,
-    };
-    return onCluster({ stateMachines: () => machinesOf(witness) }, async (cluster) => {
-      running = cluster;
+  cancellationBeforeSending: (): Promise<void> =>
+    onLedgers({}, async (cluster, executed) => {
       const node = cluster.node(3);
       const [first, second, other] = [
         node.machine(FIRST_LEDGER),
@@ -46,46 +52,64 @@ export const orderProbes = {
       const own = [...executed].filter((id) => id.startsWith('own'));
       expectEqual('the order of the commands', own, ['own earlier', 'own later']);
       expectEqual('what else has run', [executed.has('cancelled'), executed.has('other')], [false, true]);
-    });
-  },
+    }),
+
+  /** A client and the leader's own handles call two machines in the same turns, while an import of the leader is paced. */
+  commandsBesideImport: (): Promise<void> =>
+    onLedgers({ clients: {} }, async (cluster, executed) => {
+      const leader = cluster.leaderOf(0) ?? cluster.node(1);
+      const client = await cluster.connect({ via: [leader.nodeId] });
+      const own = [leader.machine(FIRST_LEDGER), leader.machine(SECOND_LEDGER)] as unknown as Ledger[];
+      const remote = [client.machine(FIRST_LEDGER), client.machine(SECOND_LEDGER)] as unknown as Ledger[];
+      for (const ledger of [...own, ...remote]) await cluster.complete(ledger.pay('opening', {}));
+      cluster.network.setBehaviour({ delayMs: [5, 5] });
+      cluster.clientNetwork.delayMs = [1, 1];
+      const called: string[] = [];
+      const calls: Promise<unknown>[] = [];
+      const pay = (caller: string, ledgers: readonly Ledger[], at: number): void => {
+        const id = `${caller} ${called.length}`;
+        called.push(id);
+        calls.push((ledgers[at % ledgers.length] as Ledger).pay(id, {}));
+      };
+      for (let count = 0; count < 8; count++) calls.push(leader.propose(0, Buffer.alloc(500_000), ON_BYTES));
+      for (let step = 0; step < 12; step++) {
+        pay('remote', remote, step);
+        // That is when the client's command arrives. In half of the steps, both commands are for the same machine.
+        cluster.clock.setTimer(1, () => pay('own', own, Math.floor(step / 2)));
+        await cluster.advance(2);
+      }
+      await cluster.complete(Promise.all(calls));
+      for (const caller of ['own', 'remote']) {
+        const ofCaller = (ids: Iterable<string>): string[] => [...ids].filter((id) => id.startsWith(caller));
+        expectEqual('the order of the commands', ofCaller(executed), ofCaller(called));
+      }
+    }),
 
   /** The caller cancels its values, and then calls another machine through another node, as if it released a lock. */
-  commandAfterLostCancellation: (): Promise<void> => {
-    const executed = new Set<string>();
-    let running!: TestCluster;
-    const witness = {
-      executed: (id: string) => void executed.add(id),
-      clock: () => running.clock,
-      costMs: COST_MS,
-    };
-    return onCluster(
-      { clients: { expose: [ON_BYTES] }, stateMachines: () => machinesOf(witness) },
-      async (cluster) => {
-        running = cluster;
-        const leader = cluster.leaderOf(0)?.nodeId ?? 1;
-        const client = await cluster.connect({ via: [leader] });
-        const payments = client.stateMachine(ON_BYTES);
-        const ledger = client.machine(FIRST_LEDGER) as unknown as Ledger;
-        await cluster.complete(ledger.pay('first', {}));
-        const leaving = new AbortController();
-        const propose = (name: string): void => {
-          for (let count = 0; count < VALUES; count++)
-            payments
-              .propose(Buffer.from(`${name} ${count}`), { timeoutMs: 60_000, signal: leaving.signal })
-              .catch(() => {});
-        };
-        propose('early');
-        // Once the node knows what the values cost, it keeps the next ones in the line.
-        await cluster.advance(0.8 * VALUES * COST_MS);
-        propose('late');
-        await cluster.advance(COST_MS);
-        cluster.clientNetwork.block(leader);
-        leaving.abort();
-        await cluster.complete(ledger.pay('release', {}));
-        await cluster.advance(2 * VALUES * COST_MS);
-        expectEqual('the last command', [...executed].at(-1), 'release');
-        expectEqual('whether the last value was dropped', executed.has(`late ${VALUES - 1}`), false);
-      },
-    );
-  },
+  commandAfterLostCancellation: (): Promise<void> =>
+    onLedgers({ clients: { expose: [ON_BYTES] }, costMs: COST_MS }, async (cluster, executed) => {
+      const leader = cluster.leaderOf(0)?.nodeId ?? 1;
+      const client = await cluster.connect({ via: [leader] });
+      const payments = client.stateMachine(ON_BYTES);
+      const ledger = client.machine(FIRST_LEDGER) as unknown as Ledger;
+      await cluster.complete(ledger.pay('first', {}));
+      const leaving = new AbortController();
+      const propose = (name: string): void => {
+        for (let count = 0; count < VALUES; count++)
+          payments
+            .propose(Buffer.from(`${name} ${count}`), { timeoutMs: 60_000, signal: leaving.signal })
+            .catch(() => {});
+      };
+      propose('early');
+      // Once the node knows what the values cost, it keeps the next ones in the line.
+      await cluster.advance(0.8 * VALUES * COST_MS);
+      propose('late');
+      await cluster.advance(COST_MS);
+      cluster.clientNetwork.block(leader);
+      leaving.abort();
+      await cluster.complete(ledger.pay('release', {}));
+      await cluster.advance(2 * VALUES * COST_MS);
+      expectEqual('the last command', [...executed].at(-1), 'release');
+      expectEqual('whether the last value was dropped', executed.has(`late ${VALUES - 1}`), false);
+    }),
 };

@@ -75,6 +75,16 @@ export const orderBugs = {
     probe('cancellationBeforeSending'),
     { file: services('machines/commands/open-batches'), find: 'this.#cancellable++;', replace: 'return;' },
   ),
+  'remote-caller-shares-paced-entry': bug(
+    'order',
+    "a client's command shares an entry with one of the leader's own program, which may have to wait",
+    probe('commandsBesideImport'),
+    {
+      file: services('machines/commands/open-batches'),
+      find: '(a.isRemote === true) !== (b.isRemote === true)',
+      replace: 'false',
+    },
+  ),
   'doubt-without-proof': bug(
     'order',
     'a handle gives up a session without closing it',

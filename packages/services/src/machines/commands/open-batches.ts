@@ -35,10 +35,14 @@ export class OpenBatches {
   readonly #ended = (): void => void this.#cancellable--;
 
   /**
-   * Whether the commands of these callers may share an entry. When a command of the node's own handles is cancelled, the
-   * later entries of its caller are dropped with it, so those must hold no command of another caller.
+   * Whether the commands of these callers may share an entry. An entry has only one lane, so the engine must treat both
+   * lanes alike, or a caller's commands could change their order. It treats lanes differently in two ways:
+   *
+   * - The entries of remote callers pass those that wait in the pacer.
+   * - When a command of the node's own handles is cancelled, the later entries of its caller are dropped with it.
    */
   mayShare(a: Lane, b: Lane): boolean {
+    if ((a.isRemote === true) !== (b.isRemote === true)) return false;
     return this.#cancellable === 0 || a.id === b.id || (!isOwn(a) && !isOwn(b));
   }
 
