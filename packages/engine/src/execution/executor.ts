@@ -30,7 +30,7 @@ import type { QueuedValue } from './execution-queue.ts';
 import { Feeder } from './feeder.ts';
 import { freezeFramework } from './framework-state.ts';
 import type { ExecutorParts, Skip } from './types.ts';
-import { RestoreQueue, missingMachine, type Restore } from './restore.ts';
+import { RestoreQueue, isMissingMachine, missingMachine, type Restore } from './restore.ts';
 import { LogFeed } from './log-feed.ts';
 import { checkpointInstanceOf } from '../api/machine-results.ts';
 import { MachineRecords } from './machine-records.ts';
@@ -347,6 +347,8 @@ export class Executor {
     this.#noteCheckpoint(machine);
     this.#declare(this.#declarations);
     this.#stalls.retry();
+    // Callers need not wait for the retry to learn that the machine is no longer missing.
+    if (this.stall?.smId === machine.smId && isMissingMachine(this.stall.error)) this.#stalls.end();
   }
 
   /**

@@ -264,3 +264,6 @@ export const missingMachine = (
       facts: { groupIdx, smId, instanceId },
     },
   );
+
+export const isMissingMachine = (error: unknown): boolean =>
+  error instanceof GaiosError && error.code === 'UNKNOWN_STATE_MACHINE';

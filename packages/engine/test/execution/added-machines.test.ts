@@ -152,3 +152,31 @@ test('the state of an added machine is deleted when its group is destroyed', asy
   await cluster.complete(cluster.node(1).propose(4, text('new'), LOG));
   expect(disks.get(1)?.log).toEqual(['new']);
 });
+
+test.each([
+  ['the log', false],
+  ['a checkpoint', true],
+])(
+  'calls right after a late addStateMachine wait until the machine has its state from %s',
+  async (_, isSaved) => {
+    cluster = await TestCluster.start({
+      nodes: 1,
+      stateMachines: () => [new LogMachine(), new LogMachine(8)],
+    });
+    for (const smId of [LOG, 8]) await cluster.complete(cluster.node(1).propose(0, text('early'), smId));
+    if (isSaved) await cluster.complete(cluster.node(1).checkpoint(0));
+    cluster.crash(1);
+    const node = await cluster.complete(cluster.boot(1, { stateMachines: () => [] }));
+    await cluster.advance(1_000);
+    const propose = () => cluster.complete(node.propose(0, text('late'), 8));
+
+    // The machine that is still missing goes on stalling the group.
+    node.addStateMachine(0, new LogMachine(8));
+    await expect(propose()).rejects.toMatchObject({ code: 'GROUP_STALLED', facts: { smId: LOG } });
+
+    const machine = new LogMachine();
+    node.addStateMachine(0, machine);
+    await cluster.complete(Promise.all([node.propose(0, text('late'), LOG), node.readBarrier(0)]));
+    expect(machine.log).toEqual(['early', 'late']);
+  },
+);
