@@ -345,3 +345,19 @@ test('a node that lags behind the directory finds a new group, also for its clie
     code: 'UNKNOWN_GROUP',
   });
 });
+
+test('a caller whose result is an Error is told that results must be plain data', async () => {
+  class Stock extends StateMachine {
+    smId = SUM;
+    execute() {
+      return { refusal: new RangeError('sold out') };
+    }
+  }
+  const client = await start({ stateMachines: () => [new Stock()], clients: { expose: [SUM] } });
+  for (const caller of [client, cluster.node(1)])
+    expect(await failureOf(caller.stateMachine(SUM).propose(ONE))).toMatchObject({
+      code: 'RESULT_LOST',
+      outcome: 'executed',
+      message: expect.stringMatching(/result\.refusal cannot be encoded: a result must be plain data.*Error/),
+    });
+});

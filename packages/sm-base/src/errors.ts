@@ -193,7 +193,8 @@ export const errorCodes = {
   /**
    * The operation was executed, but its result could not be stored or is no longer remembered.
    *
-   * What to do: Do not send the operation again. Read the state to learn what it did.
+   * What to do: Do not send the operation again. Read the state to learn what it did. If the result was not plain data,
+   * change the machine: return `{ error: 'sold out' }`, for example, and not an `Error`.
    */
   RESULT_LOST: 'the operation was executed, but its result is not available',
   /**

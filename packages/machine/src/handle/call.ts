@@ -231,7 +231,10 @@ export const resultOf = (
     const lost = 'the value was executed, but no replica that is up has its result; read the state instead';
     throw new CallError(new GaiosError('RESULT_LOST', lost, { facts: { name, reason } }), 'executed');
   }
-  const why = reason === 'NOT_ENCODABLE' ? 'cannot be encoded' : 'is too large or too deep';
+  const why =
+    reason === 'NOT_ENCODABLE'
+      ? 'cannot be encoded: a result must be plain data, without any Error, function or other instance of a class'
+      : 'is too large or too deep';
   const detail = `${printable(name)} was executed, but ${path} ${why}`;
   throw new CallError(new GaiosError('RESULT_LOST', detail, { facts: { name, reason, path } }), 'executed');
 };
