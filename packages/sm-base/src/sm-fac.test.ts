@@ -44,6 +44,15 @@ describe('SMFac', () => {
     expect(add(undefined)).toBe('INVALID_ARGUMENT');
   });
 
+  test('names the class whose smId is static, and accepts one that also has the field', () => {
+    class Stock extends StateMachine {
+      static smId = 1;
+      execute() {}
+    }
+    expect(() => new SMFac(0, [new Stock()])).toThrow(/^Stock has `static smId`.*remove `static`$/);
+    expect(new SMFac(0, [Object.assign(new Stock(), { smId: 1 })]).users()).toHaveLength(1);
+  });
+
   test('refuses a state machine that gives snapshots, but cannot load them', () => {
     const saves: object = Object.create(SnapshotStateMachine.prototype, {
       smId: { value: 1 },

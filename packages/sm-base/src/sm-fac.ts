@@ -3,6 +3,7 @@
 import { GaiosError } from './errors.ts';
 import { SnapshotStateMachine } from './snapshot-state-machine.ts';
 import { RESERVED_SM_ID, type StateMachine } from './state-machine.ts';
+import { printable } from './text.ts';
 
 /** Checked when a state machine is added, since a missing one would show only when it is first called. */
 const METHODS = ['execute', 'getCheckpointInstanceId'] as const;
@@ -10,6 +11,9 @@ const METHODS = ['execute', 'getCheckpointInstanceId'] as const;
 const whyInvalid = (machine: StateMachine, smId: number): string | undefined => {
   if (typeof machine === 'function' && smId === undefined)
     return 'a state machine must be an object, not a class or a function: create it with `new`';
+  const Class: unknown = (machine as StateMachine | undefined)?.constructor;
+  if (smId === undefined && typeof Class === 'function' && 'smId' in Class)
+    return `${printable(Class.name || 'the class')} has \`static smId\`, but a StateMachine needs \`smId\` on the object: remove \`static\``;
   if (typeof smId !== 'number')
     return `a state machine must be an object whose smId is a number from 1 to ${RESERVED_SM_ID - 1}, not of type ${typeof smId}`;
   if (!Number.isInteger(smId) || smId < 1 || smId >= RESERVED_SM_ID)

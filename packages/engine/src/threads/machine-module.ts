@@ -75,6 +75,8 @@ export const importMachines = async (url: string, options: unknown): Promise<Mak
     if ((machine.smId as number | undefined) !== undefined) return [takingBuffers(machine)];
     // A class without an id that other exported classes extend is their abstract base.
     if (classes.some((other) => other.prototype instanceof Class)) return [];
+    // `SMFac` explains why a `static smId` is not enough.
+    if ('smId' in Class) return [machine];
     throw refusal(`exports ${Class.name}, which has no smId: give its objects one, or do not export it`);
   };
   return (directory, kind) => {
