@@ -1,6 +1,6 @@
 /** A user's machine that keeps real files runs in the testkit, and is compared by its state. */
 
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +8,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { StateMachine, type CheckpointFiles } from '@gaios/sm-base';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { simulate } from '@gaios/testkit/sim';
+import { FolderStateMachine } from 'gaios/engine';
 
 let root: string;
 beforeEach(() => void (root = mkdtempSync(join(tmpdir(), 'gaios-test-'))));
@@ -118,17 +119,20 @@ describe('in TestCluster', () => {
 });
 
 describe('in simulate', () => {
+  const options = {
+    seed: 3,
+    nodes: 3,
+    learners: 0,
+    spares: 0,
+    groups: 1,
+    simulatedMs: 500,
+    faults: false,
+    mix: 'checkpoints',
+  } as const;
   const run = async (Class: typeof Counter) => {
     const disks = new Map<string, Stored>();
     const { failure } = await simulate({
-      seed: 3,
-      nodes: 3,
-      learners: 0,
-      spares: 0,
-      groups: 1,
-      simulatedMs: 500,
-      faults: false,
-      mix: 'checkpoints',
+      ...options,
       stateMachine: (_groupIdx, nodeId, disk) => {
         const machine = new Class(`${nodeId}-${disk}`, disks.get(`${nodeId}-${disk}`));
         disks.set(`${nodeId}-${disk}`, machine.stored);
@@ -141,6 +145,42 @@ describe('in simulate', () => {
 
   test('a sound machine passes', async () => {
     expect(await run(Counter)).toBeUndefined();
+  });
+
+  test('a FolderStateMachine is read and hashed while it is copied', async () => {
+    class InFolder extends FolderStateMachine<{ file: string; count: number; position?: string }> {
+      readonly smId = 1;
+      openStore(folder) {
+        const file = join(folder, 'state');
+        return { count: 0, ...(existsSync(file) && JSON.parse(readFileSync(file, 'utf8'))), file };
+      }
+      closeStore() {}
+      readPosition(store) {
+        return store.position;
+      }
+      applyBatch(store, operations, position) {
+        const results = operations.map(() => ++store.count);
+        writeFileSync(store.file, JSON.stringify(Object.assign(store, { position })));
+        return results;
+      }
+      override query() {
+        return this.store.count;
+      }
+      override stateHash() {
+        return Buffer.from(`${this.store.count}`);
+      }
+    }
+    const { failure } = await simulate({
+      ...options,
+      stateMachine: (_groupIdx, nodeId, disk) => new InFolder({ directory: join(root, `${nodeId}-${disk}`) }),
+      workload: {
+        operation: (index) =>
+          index % 2 === 0
+            ? { kind: 'propose', smId: 1, values: [Buffer.from(`${index}`)] }
+            : { kind: 'read', smId: 1, query: '', consistency: 'local' },
+      },
+    });
+    expect(failure).toBeUndefined();
   });
 
   test('a machine that loads a wrong state fails, even without faults', async () => {

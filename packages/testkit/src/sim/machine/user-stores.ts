@@ -13,7 +13,7 @@ import {
   type Slices,
   type StateMachine,
 } from '@gaios/sm-base';
-import { KEEP_STORE_IN } from '@gaios/sm-base/internal';
+import { KEEP_STORE_IN, WHILE_READABLE } from '@gaios/sm-base/internal';
 import { overriding } from './overriding.ts';
 import { readCopy, type FilesHost, type RealFiles } from './real-files.ts';
 
@@ -34,8 +34,6 @@ const WAITING = [
   'executeBatch',
   'executeForCheckpoint',
   'executeBatchForCheckpoint',
-  'query',
-  'stateHash',
   'lockCheckpointState',
   'setAsideGroup',
   'removeGroup',
@@ -106,7 +104,12 @@ export class UserStores {
         return run(() => call('loadCheckpointState', groupIdx, directory, paths, ...rest));
       },
     };
-    for (const name of WAITING) methods[name] = (...given: unknown[]) => run(() => call(name, ...given));
+    const reads = ['query', 'stateHash'];
+    for (const name of reads) methods[name] = (...given: unknown[]) => call(name, ...given);
+    // A read must not wait for virtual time while it has the store's lock. A copy or a closing would wait for that lock, and
+    // virtual time for them.
+    for (const name of [...WAITING, ...(isInFolder ? [WHILE_READABLE] : reads)])
+      methods[name] = (...given: unknown[]) => run(() => call(name, ...given));
     return overriding(machine, methods);
   }
 
