@@ -418,6 +418,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     await this.runtime.checkpoints.openMachines();
     await this.runtime.replayed();
     await this.runtime.peers.awaitRebuild();
+    // A new node waits for these groups while it joins.
+    if (autopilot?.whyJoining === undefined) await this.runtime.directory.added.arrived();
     for (const warning of release ? warningsOf(release.own) : []) this.telemetry.log('warn', warning, {});
     if (!checked.performEffects) this.telemetry.log('warn', EFFECTS_OFF, {});
     for (const each of options.performers ?? [])

@@ -109,6 +109,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   /**
    * Opens the data folder, joins all groups, and resolves when the state machines have executed the log that this node
    * has on disk. The groups may not have a leader yet; `waitFor({ groupIdx, leader: true })` waits for one.
+   * If `groupCount` was raised, it also waits briefly for the new groups, unless they cannot be created now.
    *
    * With `discover`, a node on an empty folder first waits until it has joined or bootstrapped a cluster, has shown that
    * it can run the groups, and has taken the votes that were waiting for it. That has no time limit, and SIGTERM ends it with

@@ -162,7 +162,8 @@ export class Autopilot implements Due {
     if (message.kind === 'Presence') {
       this.#roster.heard(from, message, nowMs);
       this.#neighbours.heard(from, message.address);
-      if (message.groupCount > this.newGroups.limit) this.newGroups.heard(message.groupCount);
+      // The start of that peer waits for the outcome.
+      if (this.newGroups.prepare(message.groupCount)) this.hurry();
       if (this.#coordinator !== undefined && message.phase !== 'serving') this.hurry();
     } else if (from.nodeId === this.#context.groups.at(0)?.view.leader) {
       this.#orders.received(message, nowMs);

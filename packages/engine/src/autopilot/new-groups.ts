@@ -22,10 +22,11 @@ export class GroupPreparation implements NewGroups {
     this.limit = context.node.options.groupCount;
   }
 
-  /** A peer has this `groupCount`. */
-  heard(groupCount: number): void {
+  /** Makes the machines of the groups that a peer's `groupCount` adds. Returns whether there was anything to try. */
+  prepare(groupCount: number): boolean {
     const { groups, directory, node } = this.#context;
-    if (this.hasFailed || groups.at(0)?.view.votes !== true || !directory.machine.hasStarted) return;
+    if (groupCount <= this.limit || this.hasFailed) return false;
+    if (groups.at(0)?.view.votes !== true || !directory.machine.hasStarted) return false;
     try {
       for (; this.limit < groupCount; this.limit++)
         if (directory.machine.get(this.limit) === undefined) this.#context.prepareGroup(this.limit);
@@ -34,6 +35,7 @@ export class GroupPreparation implements NewGroups {
       const message = 'a peer has a higher groupCount, and this node lacks the code of its new groups';
       node.telemetry.log('info', message, { groupIdx: this.limit, error });
     }
+    return true;
   }
 
   /** A voter that is down is not waited for, unless it has failed. Gaios 0.9.0 tries nothing, and names no limit. */

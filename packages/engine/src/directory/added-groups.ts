@@ -4,9 +4,11 @@
  */
 
 import { toTarget, type TargetMember } from '@gaios/config-sm';
+import { quorumSystem } from '@gaios/core';
 import { GaiosError } from '@gaios/sm-base';
 import { bootstrappedCount } from '../recovery/bootstrap.ts';
 import type { Due } from '../util/deadlines.ts';
+import { waitUntil } from '../util/sleep.ts';
 import type { DirectoryCalls } from './calls.ts';
 import type { DirectoryContext } from './context.ts';
 import type { GroupReconciler } from './reconciler.ts';
@@ -14,6 +16,9 @@ import type { GroupReconciler } from './reconciler.ts';
 /** How many groups are created at the same time. Group 0 has other work, too. */
 const AT_ONCE = 64;
 const RETRY_MS = 1_000;
+/** The longest that a start waits for new groups, in election timeouts. It may take an election to create them. */
+const START_TIMEOUTS = 3;
+const FIRST_DIAL_MS = 10;
 /** Refusals that only an operator can end. */
 const LASTING: ReadonlySet<string> = new Set(['GROUP_LIMIT', 'UNKNOWN_KIND']);
 
@@ -21,14 +26,15 @@ export class AddedGroups implements Due {
   dueMs = Infinity;
   heapIndex = -1;
   readonly #context: DirectoryContext;
-  readonly #reconciler: Pick<GroupReconciler, 'groupCount'>;
+  readonly #reconciler: Pick<GroupReconciler, 'groupCount' | 'failed'>;
   readonly #calls: Pick<DirectoryCalls, 'create' | 'bootstrap'>;
   #state: 'waiting' | 'working' | 'done' = 'waiting';
-  #hasWarned = false;
+  /** A creation has been refused for a lasting reason. */
+  #isRefused = false;
 
   constructor(
     context: DirectoryContext,
-    reconciler: Pick<GroupReconciler, 'groupCount'>,
+    reconciler: Pick<GroupReconciler, 'groupCount' | 'failed'>,
     calls: Pick<DirectoryCalls, 'create' | 'bootstrap'>,
   ) {
     this.#context = context;
@@ -57,6 +63,38 @@ export class AddedGroups implements Due {
         this.#continueIn(RETRY_MS);
       },
     );
+  }
+
+  /** Whether this group of `groupCount` does not run here yet, and will as soon as group 0 has a quorum. */
+  isComing(groupIdx: number): boolean {
+    const { table, directory, group0, host, options, nodeId } = this.#context;
+    const isNamed = Number.isInteger(groupIdx) && groupIdx > 0 && groupIdx < options.groupCount;
+    if (table.at(groupIdx) !== undefined || !isNamed || !group0.mayPropose) return false;
+    const entry = directory.get(groupIdx);
+    if (entry === undefined) return !this.#isRefused && host.newGroups?.whyPostponed === undefined;
+    const isMember = entry.members.some((member) => member.nodeId === nodeId);
+    return (
+      entry.state === 'live' && entry.life > 0 && isMember && !this.#reconciler.failed.includes(groupIdx)
+    );
+  }
+
+  /** Waits briefly for the groups that are coming. Never waits for a quorum, since the program may be about to start it. */
+  arrived(): Promise<void> {
+    const { clock, options, table, transport, nodeId: self } = this.#context;
+    const { electionTimeoutMs } = options.tuning;
+    const named = Array.from({ length: options.groupCount }, (_, groupIdx) => groupIdx);
+    const beganMs = clock.monotonicMs();
+    const mayHaveQuorum = (): boolean => {
+      const waitedMs = clock.monotonicMs() - beganMs;
+      const peers = transport
+        .peers()
+        .filter(({ state }) => state === 'up' || (state === 'connecting' && waitedMs < electionTimeoutMs));
+      const reached = new Set([self, ...peers.map(({ nodeId }) => nodeId)]);
+      // Not every transport tells that its first dial is under way.
+      return waitedMs < FIRST_DIAL_MS || quorumSystem(table.at(0)!.view.configuration).isQuorum(reached);
+    };
+    const isOver = (): boolean => !named.some((groupIdx) => this.isComing(groupIdx)) || !mayHaveQuorum();
+    return waitUntil(clock, isOver, START_TIMEOUTS * electionTimeoutMs);
   }
 
   /** A group that was destroyed keeps its entry, and so it is not created again. */
@@ -99,8 +137,8 @@ export class AddedGroups implements Due {
   }
 
   #warn(error: unknown): void {
-    if (this.#hasWarned || !(error instanceof GaiosError) || !LASTING.has(error.code)) return;
-    this.#hasWarned = true;
+    if (this.#isRefused || !(error instanceof GaiosError) || !LASTING.has(error.code)) return;
+    this.#isRefused = true;
     const { telemetry, options } = this.#context;
     const detail = 'some of the groups in `groupCount` do not exist, and cannot be created';
     telemetry.log('warn', detail, { groupCount: options.groupCount, error });

@@ -22,6 +22,8 @@ export interface DirectoryContext extends NodeContext {
 export interface NewGroups {
   /** Whether the voters of group 0 can make the machines of all groups in this node's `groupCount`. */
   readonly canCreateAll: boolean;
+  /** Why the missing groups wait for the end of a rollout, if they do. */
+  readonly whyPostponed: string | undefined;
   /** The nodes that ask for every group of this kind. */
   wanting(kind: string): readonly number[];
 }

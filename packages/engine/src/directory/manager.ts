@@ -35,11 +35,11 @@ export class DirectoryManager {
   readonly group0: Group0;
   readonly calls: DirectoryCalls;
   readonly reconciler: GroupReconciler;
+  readonly added: AddedGroups;
   readonly #context: DirectoryContext;
   readonly #host: GroupHost;
   readonly #reports: DirectoryReports;
   readonly #startBarrier: StartBarrier;
-  readonly #added: AddedGroups;
   readonly #retry: Alarm;
   readonly #replayTo: number;
   #isRead = false;
@@ -96,7 +96,7 @@ export class DirectoryManager {
       this.#safely(() => this.reconciler.barrierPassed(groupIdx)),
     );
     this.calls = new DirectoryCalls(context, this.reconciler);
-    this.#added = new AddedGroups(context, this.reconciler, this.calls);
+    this.added = new AddedGroups(context, this.reconciler, this.calls);
     this.#reports = new DirectoryReports(context, this.reconciler, () => this.calls.checkAll());
   }
 
@@ -166,7 +166,7 @@ export class DirectoryManager {
     if (groupIdx !== 0 || upTo < this.#replayTo) return;
     this.calls.check(0);
     this.startGroups();
-    this.#added.check();
+    this.added.check();
   }
 
   /** Runs the groups that the directory names so far. Call it if the replay of group 0 has to wait for an operator. */
@@ -209,7 +209,7 @@ export class DirectoryManager {
   end(code: 'CLOSED' | 'GROUP_STOPPED', cause?: unknown): void {
     this.#reports.stop();
     this.#startBarrier.stop();
-    this.#added.stop();
+    this.added.stop();
     this.#retry.cancel();
     this.calls.endAll(code, cause);
   }

@@ -28,7 +28,8 @@ import {
 } from '../requests/validate-proposal.ts';
 import { notExecuted } from '../util/errors.ts';
 import type { Components } from './components.ts';
-import { BY_PROGRESS } from '../util/with-timeout.ts';
+import { waitUntil } from '../util/sleep.ts';
+import { BY_PROGRESS, timeLeft } from '../util/with-timeout.ts';
 
 const NO_CONTEXTS: readonly undefined[] = [];
 
@@ -146,6 +147,7 @@ export class Calls {
   }
 
   async readBarrier(groupIdx: number, options: ReadOptions): Promise<number> {
+    if (this.#components.directory.added.isComing(groupIdx)) options = await this.#arrival(groupIdx, options);
     const { instanceId } = await this.#read(this.group(groupIdx), 0, undefined, options);
     return instanceId;
   }
@@ -173,7 +175,9 @@ export class Calls {
 
   async waitFor(target: WaitTarget, options: CallOptions): Promise<void> {
     checkTarget(target);
-    const group = this.group(target.groupIdx);
+    const { groupIdx } = target;
+    if (this.#components.directory.added.isComing(groupIdx)) options = await this.#arrival(groupIdx, options);
+    const group = this.group(groupIdx);
     if (target.master !== undefined) group.master.check();
     const refusal = group.isStopped ? group.refusal(false) : undefined;
     if (refusal !== undefined) throw refusal;
@@ -182,6 +186,19 @@ export class Calls {
 
   async readLog(groupIdx: number, from: number, to: number): Promise<LoggedInstance[]> {
     return readInstances(this.group(groupIdx), from, to);
+  }
+
+  /** Waits for a group that a raised `groupCount` adds. Resolves with the options for the rest of the call. */
+  async #arrival<O extends CallOptions>(groupIdx: number, options: O): Promise<O> {
+    const { directory, node } = this.#components;
+    const checked = { ...this.check(options) } as O & WithTimeout;
+    const { signal, timeoutMs } = checked;
+    const left = timeLeft(node.clock, checked);
+    const isOver = (): boolean => this.isClosed || signal?.aborted || !directory.added.isComing(groupIdx);
+    await waitUntil(node.clock, isOver, timeoutMs);
+    if (signal?.aborted)
+      throw new GaiosError('ABORTED', undefined, { facts: { groupIdx }, cause: signal.reason });
+    return this.check({ ...checked, ...left() });
   }
 
   /** @throws GaiosError */

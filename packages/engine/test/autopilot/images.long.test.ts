@@ -61,6 +61,18 @@ describe.each(['spread', 'everywhere'])('with the placement %s', (placement) => 
   );
 });
 
+test('a node that restarts with more groups does not wait for the end of the rollout', async () => {
+  const stateMachines = (groupIdx) => [groupIdx === 0 ? new Counter() : JSON.parse('{')];
+  await start({ groupCount: 1, stateMachines });
+  await cluster.stop(3);
+  const fromMs = cluster.clock.monotonicMs();
+  const node = await cluster.complete(
+    cluster.boot(3, { groupCount: 2, stateMachines: () => [new Counter()] }),
+  );
+  expect(cluster.clock.monotonicMs() - fromMs).toBeLessThan(500);
+  await expect(node.readBarrier(1)).rejects.toMatchObject({ code: 'UNKNOWN_GROUP' });
+});
+
 test('a node whose replay of group 0 stalls runs its other groups', async () => {
   await start({ stateMachines: () => [new Faulty()] });
   await add(0, {}, POISON).catch(() => {});

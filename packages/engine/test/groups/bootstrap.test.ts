@@ -151,6 +151,62 @@ test('a node that has missed the creation and the end of a group does not create
   expect(cluster.node(3).showGroups()[1]).toMatchObject({ state: 'destroyed', life: 1 });
 });
 
+/** The virtual time that `Node.run` takes. */
+const startMs = async (nodeId: number, options: object): Promise<number> => {
+  const beganMs = cluster.clock.monotonicMs();
+  const boot = cluster.boot(nodeId, options).then(() => cluster.clock.monotonicMs() - beganMs);
+  return cluster.complete(boot);
+};
+
+test.each([1, 3])(
+  'with %i voters, a program can use the new groups as soon as it has its node',
+  async (voters) => {
+    cluster = await TestCluster.start({ voters, groupCount: 2 });
+    await cluster.stop(1);
+    const program = async (): Promise<unknown> => {
+      const node = await cluster.boot(1, { groupCount: 4 });
+      node.addStateMachine(3, new Counter());
+      return node.status().groups.length;
+    };
+    expect(await cluster.complete(program())).toBe(4);
+  },
+);
+
+test('a start does not wait for the old nodes to get the code of the new groups', async () => {
+  const stateMachines = (groupIdx: number) => {
+    if (groupIdx > 0) throw new Error('no such group');
+    return [];
+  };
+  cluster = await TestCluster.start({ stateMachines });
+  await cluster.stop(3);
+  expect(await startMs(3, { groupCount: 3, stateMachines: () => [] })).toBeLessThan(500);
+  expect(cluster.node(3).status().groups).toHaveLength(3);
+});
+
+test('a start does not wait for a group that is destroyed, or runs elsewhere', async () => {
+  await start(1);
+  await cluster.complete(create(1, 1));
+  await cluster.complete(cluster.node(1).destroyGroup(1));
+  await cluster.complete(cluster.node(1).createGroup({ groupIdx: 2, members: [2], kind: '' }));
+  await cluster.stop(1);
+  const usualMs = await startMs(1, { groupCount: 1 });
+  await cluster.stop(1);
+  expect(await startMs(1, { groupCount: 3 })).toBeLessThanOrEqual(usualMs);
+});
+
+test('without a quorum, the start does not wait for the new groups, but readBarrier and waitFor do', async () => {
+  await start(1);
+  await propose(0, 'kept');
+  for (const nodeId of [1, 2, 3]) await cluster.stop(nodeId);
+  expect(await startMs(1, { groupCount: 2 })).toBeLessThan(100);
+  const node = cluster.node(1);
+  expect(await codeOf(node.readBarrier(1, { timeoutMs: 100 }))).toBe('UNKNOWN_GROUP');
+  expect(await codeOf(node.readBarrier(1, { signal: AbortSignal.abort() }))).toBe('ABORTED');
+  const waits = Promise.all([node.readBarrier(1), node.waitFor({ groupIdx: 1, leader: true })]);
+  const boots = [2, 3].map((nodeId) => cluster.boot(nodeId, { groupCount: 2 }));
+  expect(await codeOf(Promise.all([waits, ...boots]))).toBe('done');
+});
+
 test('groups that cannot be created are named once', async () => {
   const warnings: unknown[] = [];
   const logger = { log: (level, message) => void (level === 'warn' && warnings.push(message)) };
