@@ -2,46 +2,65 @@
 
 import type { Register } from './command.ts';
 
-/** By name, in the order of the help. */
-const commands: Readonly<Record<string, () => Promise<Register>>> = {
-  init: async () => (await import('./commands/init.ts')).registerInit,
-  dev: async () => (await import('./commands/dev.ts')).registerDev,
-  build: async () => (await import('./commands/build.ts')).registerBuild,
-  serve: async () => (await import('./commands/serve.ts')).registerServe,
-  call: async () => (await import('./commands/call.ts')).registerCall,
-  watch: async () => (await import('./commands/watch.ts')).registerWatch,
-  map: async () => (await import('./commands/recipes/map.ts')).registerMap,
-  queue: async () => (await import('./commands/recipes/queue.ts')).registerQueue,
-  lock: async () => (await import('./commands/recipes/lock.ts')).registerLock,
-  status: async () => (await import('./commands/status.ts')).registerStatus,
-  top: async () => (await import('./commands/top.ts')).registerTop,
-  ready: async () => (await import('./commands/ready.ts')).registerReady,
-  machine: async () => (await import('./commands/machine/machine.ts')).registerMachine,
-  sql: async () => (await import('./commands/sql.ts')).registerSql,
-  import: async () => (await import('./commands/import.ts')).registerImport,
-  export: async () => (await import('./commands/export.ts')).registerExport,
-  member: async () => (await import('./commands/member/member.ts')).registerMember,
-  group: async () => (await import('./commands/member/member.ts')).registerGroup,
-  master: async () => (await import('./commands/master.ts')).registerMaster,
-  autopilot: async () => (await import('./commands/member/autopilot.ts')).registerAutopilot,
-  rebalance: async () => (await import('./commands/rebalance.ts')).registerRebalance,
-  drain: async () => (await import('./commands/rebalance.ts')).registerDrain,
-  disk: async () => (await import('./commands/disk/disk.ts')).registerDisk,
-  backup: async () => (await import('./commands/backup.ts')).registerBackup,
-  checkpoint: async () => (await import('./commands/checkpoint/checkpoint.ts')).registerCheckpoint,
-  purge: async () => (await import('./commands/purge.ts')).registerPurge,
-  log: async () => (await import('./commands/log/log.ts')).registerLog,
-  fork: async () => (await import('./commands/fork.ts')).registerFork,
-  repair: async () => (await import('./commands/repair.ts')).registerRepair,
+/** By heading and name, in the order of the help. */
+const headings: Readonly<Record<string, Readonly<Record<string, () => Promise<Register>>>>> = {
+  'Develop and run:': {
+    init: async () => (await import('./commands/init.ts')).registerInit,
+    dev: async () => (await import('./commands/dev.ts')).registerDev,
+    build: async () => (await import('./commands/build.ts')).registerBuild,
+    serve: async () => (await import('./commands/serve.ts')).registerServe,
+  },
+  'Watch a cluster:': {
+    status: async () => (await import('./commands/status.ts')).registerStatus,
+    ready: async () => (await import('./commands/ready.ts')).registerReady,
+    top: async () => (await import('./commands/top.ts')).registerTop,
+    machine: async () => (await import('./commands/machine/machine.ts')).registerMachine,
+    log: async () => (await import('./commands/log/log.ts')).registerLog,
+  },
+  'Change a cluster:': {
+    member: async () => (await import('./commands/member/member.ts')).registerMember,
+    master: async () => (await import('./commands/master.ts')).registerMaster,
+    group: async () => (await import('./commands/member/member.ts')).registerGroup,
+    autopilot: async () => (await import('./commands/member/autopilot.ts')).registerAutopilot,
+    rebalance: async () => (await import('./commands/rebalance.ts')).registerRebalance,
+    drain: async () => (await import('./commands/rebalance.ts')).registerDrain,
+  },
+  'Back up and repair:': {
+    backup: async () => (await import('./commands/backup.ts')).registerBackup,
+    checkpoint: async () => (await import('./commands/checkpoint/checkpoint.ts')).registerCheckpoint,
+    purge: async () => (await import('./commands/purge.ts')).registerPurge,
+    disk: async () => (await import('./commands/disk/disk.ts')).registerDisk,
+    fork: async () => (await import('./commands/fork.ts')).registerFork,
+    repair: async () => (await import('./commands/repair.ts')).registerRepair,
+  },
+  'Call and query typed machines:': {
+    call: async () => (await import('./commands/call.ts')).registerCall,
+    watch: async () => (await import('./commands/watch.ts')).registerWatch,
+    sql: async () => (await import('./commands/sql.ts')).registerSql,
+    import: async () => (await import('./commands/import.ts')).registerImport,
+    export: async () => (await import('./commands/export.ts')).registerExport,
+  },
+  'Use the built-in machines:': {
+    map: async () => (await import('./commands/recipes/map.ts')).registerMap,
+    queue: async () => (await import('./commands/recipes/queue.ts')).registerQueue,
+    lock: async () => (await import('./commands/recipes/lock.ts')).registerLock,
+  },
 };
 
-export const commandNames: readonly string[] = Object.keys(commands);
+const commands = Object.entries(headings).flatMap(([heading, rows]) =>
+  Object.entries(rows).map(([name, load]) => ({ heading, name, load })),
+);
+
+export const commandNames: readonly string[] = commands.map(({ name }) => name);
 
 /** Loads the command with which the line begins. Any other line gets all commands, for the help and for suggestions. */
 export const loadCommands = async ([first]: readonly string[]): Promise<Register[]> => {
-  const named = Object.entries(commands).find(([name]) => name === first)?.[1];
+  const named = commands.filter(({ name }) => name === first);
   const loaded: Register[] = [];
   // One after the other, since Jest on Node.js 20 cannot link two imports at once that share a module.
-  for (const load of named === undefined ? Object.values(commands) : [named]) loaded.push(await load());
+  for (const { heading, load } of named.length === 0 ? commands : named) {
+    const register = await load();
+    loaded.push((program, io) => register(program.commandsGroup(heading), io));
+  }
   return loaded;
 };

@@ -45,6 +45,8 @@ const build = (io: CliIo, json: boolean, argv: readonly string[]): Command => {
   const program = new Command('gaios')
     .description('Runs, inspects and changes Gaios clusters.')
     .version(version)
+    .commandsGroup('Help:')
+    .helpCommand(true)
     .addHelpText('after', EXIT_CODES)
     .showSuggestionAfterError();
   // Both settings must come before the sub-commands are created, because these inherit them.

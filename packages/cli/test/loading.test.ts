@@ -48,6 +48,8 @@ test('each row of the table declares the command of its name', async () => {
 test('the help and the suggestions know all commands', async () => {
   const { out } = await gaios(['--help']);
   for (const name of commandNames) expect(out).toContain(`\n  ${name} `);
+  expect(out).toMatch(/\nDevelop and run:\n {2}init .*\nWatch a cluster:\n {2}status .*\nHelp:\n {2}help /s);
+  expect(out).not.toMatch(/^Commands:|this machine/m);
   expect((await gaios(['stats'])).err).toContain('Did you mean status?');
   expect((await gaios(['constructor'])).err).toContain("unknown command 'constructor'");
 });

@@ -1,4 +1,4 @@
-/** `gaios dev`: runs a cluster of three nodes on this machine, for development (docs/server.md). */
+/** `gaios dev`: runs a cluster of three nodes on this computer, for development (docs/server.md). */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,7 +25,7 @@ interface Flags extends StagingFlags {
 export const registerDev: Register = (parent, io) => {
   const command = parent
     .command('dev')
-    .description('run three nodes on this machine, and reload them when you change the code')
+    .description('run three nodes on this computer, and reload them when you change the code')
     .argument(
       '[module]',
       'JavaScript or TypeScript file that exports the machines; default: locks, queues and maps',

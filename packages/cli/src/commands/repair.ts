@@ -103,7 +103,7 @@ const appliedText = (applied: readonly Applied[]): string => {
   ]);
   return [
     `${table(['node', 'groups', 'folder'], rows)}\n`,
-    'Start these nodes now. If a folder goes back to another machine, move it there without keeping a copy, and run\n',
+    'Start these nodes now. If a folder goes back to another host, move it there without keeping a copy, and run\n',
     '`gaios disk adopt` on it before the first start. Never start the removed nodes on their old folders.\n',
   ].join('');
 };

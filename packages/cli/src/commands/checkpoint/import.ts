@@ -154,7 +154,7 @@ const importedText = (
     groupsText(groups, points),
     table(['node', 'address', 'role', 'disk', 'folder'], rows),
     'This is a new cluster. It refuses the nodes of the old cluster and of other imports.',
-    'Start each node on its folder. If a folder goes to another machine, move it there without keeping a copy, and run',
+    'Start each node on its folder. If a folder goes to another host, move it there without keeping a copy, and run',
     '`gaios disk adopt` on it before the first start.',
     lacksText(lacks),
   ].join('\n');
