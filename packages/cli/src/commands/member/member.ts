@@ -13,7 +13,6 @@ import { addOperation, operationRows, type OperationRow, type TypedOperation } f
 import { Progress } from '../../member/progress.ts';
 import { askMembers } from '../../member/spread.ts';
 import { changeText, membershipText, planText } from '../../member/text.ts';
-import { progressWords } from '../../member/words.ts';
 import { groupIdx, instanceId } from '../../parse.ts';
 import { longCall, longTimeoutOption, type LongFlags } from '../../admin/long-call.ts';
 
@@ -114,19 +113,16 @@ const change = async (operation: TypedOperation, flags: ChangeFlags, io: CliIo):
   const { fromVersion: version, force } = flags;
   const options = longCall(flags, io, CHANGE_MS);
   const fields = { operation, version, force, timeoutMs: options.timeoutMs };
-  const progress = new Progress(io);
-  const onProgress = (event: unknown): void => {
-    const { groupIdx: at } = event as WireProgress;
-    if (!flags.json) progress.say(at, progressWords(event as WireProgress));
-  };
   const clients = await chosen(operation, flags, io);
   if (!LASTING.has(operation.kind)) refuseIfManaged(await statusesOf(clients));
+  const progress = flags.json ? undefined : new Progress(io);
+  const onProgress = (event: unknown): void => progress?.add(event as WireProgress);
   try {
     return await askMembers(clients, operation, flags.group, (client, group) =>
       client.post('/membership/change', { ...fields, group }, { ...options, onProgress }),
     );
   } finally {
-    progress.flush();
+    progress?.end();
   }
 };
 
