@@ -101,6 +101,7 @@ export const ADVICE = {
 export const ONLY_SHOW = [
   'status',
   'member list',
+  'machine list',
   'machine failures',
   'machine dead-letters',
   'machine messages',

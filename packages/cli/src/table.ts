@@ -3,7 +3,14 @@
 import { printable } from '@gaios/sm-base';
 import { ranges } from '@gaios/operations/client/internal';
 
-export { counted, groupsText, nodesText, ranges, timeText } from '@gaios/operations/client/internal';
+export {
+  counted,
+  groupsText,
+  nodesText,
+  ranges,
+  shortRanges,
+  timeText,
+} from '@gaios/operations/client/internal';
 
 /** `null` is the NULL of SQL. */
 export type Cell = string | number | bigint | null | undefined;

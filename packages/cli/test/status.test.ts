@@ -1,4 +1,4 @@
-/** What `gaios status` prints for a large cluster, from made-up statuses, and which nodes a name in `--admin` reaches. */
+/** What `gaios status` prints from made-up statuses, and which nodes a name in `--admin` reaches. */
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -119,6 +119,60 @@ test('absent learners are no problem, and get one line', async () => {
   expect(out.split('\n').filter((line) => /35|down/.test(line.replaceAll(/:\d{4,}/g, '')))).toEqual([
     expect.stringContaining('nodes 4-35. That needs no action'),
   ]);
+});
+
+const withGroups = (answers, fieldsOf) =>
+  answers.map((each) => ({
+    ...each,
+    groups: each.groups.map((group) => ({ ...group, ...fieldsOf(group.groupIdx, each.nodeId) })),
+  }));
+
+test.each([
+  [5, undefined],
+  [10, undefined],
+  [10, { state: 'idle' }],
+  [1_000, { state: 'idle' }],
+])('a healthy cluster of five nodes with %d groups fits into 25 lines (%j)', async (groups, autopilot) => {
+  const answers = withGroups(statuses({ nodes: 5, groups, autopilot }), (groupIdx) => ({
+    membershipSteps: ['this disk is bound, since instance 7'],
+    minGaiosVersion: '0.8.0',
+    stateMachines: [
+      { smId: 1, name: 'Queue' },
+      { smId: 2, name: `Tenant${groupIdx % 50}` },
+    ],
+  })).map((each) => ({
+    ...each,
+    version: '0.100.0',
+    peers: [...each.peers, { nodeId: 6, state: 'down', reason: 'ECONNREFUSED' }],
+  }));
+  const { out } = await status(answers);
+  expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(25);
+  expect(out).toMatch(/^The cluster is healthy\.\n/);
+  expect(out).toContain(`State machine 1 (Queue) has version 1 in groups 0-${groups - 1}.`);
+  expect(out).toContain(`\`gaios machine list\` shows ${Math.min(groups, 50) - 3} more.`);
+  expect(out).not.toMatch(/bound|down|way back|0\.8\.0/);
+  expect((await status(answers, '--all')).out).toMatch(/way back.*Tenant4.*link to 6 is down.*is bound/s);
+});
+
+test('the verdict comes first, and only --check makes it the exit code and a part of the JSON', async () => {
+  const answers = statuses({ nodes: 3, groups: 1, dead: [3] });
+  expect(await status(answers)).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/^The cluster is not healthy:\n {2}node 1 has no link.*link to 3 is down/s),
+  });
+  expect(JSON.parse((await status(answers, '--json')).out)).not.toHaveProperty('healthy');
+});
+
+test('during an upgrade, the newer nodes name the classes, and the way back is shown', async () => {
+  const answers = withGroups(statuses({ nodes: 3, groups: 2 }), (_, nodeId) => ({
+    versions: [{ smId: 7, inForce: 2, own: 2 }],
+    ...(nodeId === 3 && { stateMachines: [{ smId: 7, name: 'Queue\u001B[2J' }] }),
+  }));
+  answers[2].version = '0.100.0';
+  const { out } = await status(answers);
+  expect(out).toMatch(/The way back .* is open\.\nState machine 7 \(Queue.+\) has version 2 in groups 0-1/);
+  expect(out).not.toContain('\u001B');
+  expect((await status(answers.slice(0, 2))).out).toContain('State machine 7 has version 2 in groups 0-1');
 });
 
 test('a name with several addresses stands for each node that answers, once', async () => {

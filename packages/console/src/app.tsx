@@ -15,6 +15,7 @@ import { GivenUp } from './given-up.tsx';
 import { Machines } from './machines.tsx';
 import { Nodes } from './nodes.tsx';
 import { Releases } from './releases.tsx';
+import { StateMachines } from './state-machines.tsx';
 
 export const App = (): VNode => {
   const [client, setClient] = useState(() => new Client());
@@ -75,6 +76,7 @@ const Cards = (props: { client: Client; overview: Overview; isStale: boolean }):
         {overview.givenUp.length > 0 && (
           <GivenUp {...shared} givenUp={overview.givenUp} valuesNeed={valuesNeed} />
         )}
+        {overview.stateMachines.length > 0 && <StateMachines {...overview} />}
         {machines.length > 0 && <Machines {...shared} machines={machines} valuesNeed={valuesNeed} />}
         {overview.releases && <Releases {...overview.releases} />}
         {machines.length > 0 && <Load {...shared} valuesNeed={valuesNeed} />}

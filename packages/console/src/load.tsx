@@ -78,10 +78,12 @@ const Table = ({ what, rows }: { what: string; rows: Top['members'] }): VNode =>
         </tr>
       </thead>
       <tbody>
-        {rows.map(({ machine, name, callsPerSecond, msPerSecond }) => (
+        {rows.map(({ machine, className, name, callsPerSecond, msPerSecond }) => (
           <tr>
             <td class="wide">
-              {machine !== '' && <span class="muted">{machine} </span>}
+              {machine !== '' && (
+                <span class="muted">{className ? `${className} (not timed)` : machine} </span>
+              )}
               <bdi>{name}</bdi>
             </td>
             <td class="number">{duration(msPerSecond / 1000)}</td>

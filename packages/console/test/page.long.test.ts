@@ -30,7 +30,8 @@ needs('chromium')(
     await expectText(page.getByRole('alert'), 'refused that token');
     await enter('Admin token', ` ${TOKEN} `);
     const log = page.getByRole('table', { name: 'Log' });
-    await expectText(log, 'hidden');
+    await expectText(log, /Counter.*hidden/);
+    await expectText(card(page, 'State machines'), new RegExp(`Counter id ${COUNTER}\\s*1\\s*0$`));
 
     await enter('Secret of the nodes', 'a wrong secret');
     await expectText(page.getByRole('alert'), 'refused that secret');

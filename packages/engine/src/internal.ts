@@ -144,7 +144,7 @@ export { ThreadPool } from './threads/pool.ts';
 export type { WorkerData } from './threads/messages.ts';
 export { warnOfSwitch } from './threads/switch.ts';
 export { WorkerSide, type LoadedModule } from './threads/worker-side.ts';
-export { keyGroupsOf, traitsOf } from './api/machine-results.ts';
+export { classNameOf, keyGroupsOf, traitsOf } from './api/machine-results.ts';
 export { OWN_MACHINE_NAMES, RELEASES_SM_ID } from './api/own-machines.ts';
 export { Arrivals } from './links/arrivals.ts';
 export { HeldCalls } from './requests/held-calls.ts';

@@ -60,6 +60,13 @@ describe('a node with two threads', () => {
     }
   };
 
+  test('the status names the classes on the threads', () => {
+    expect(node.status().groups[0]?.stateMachines).toEqual([
+      { smId: MEMORY, name: 'Memory' },
+      { smId: STORED, name: 'Stored' },
+    ]);
+  });
+
   test('a machine that blocks its thread delays no group on the other', async () => {
     const [zero, one, two] = await Promise.all([0, 1, 2].map((groupIdx) => read(groupIdx, 'thread')));
     expect([zero === two, zero === one, zero === 0]).toEqual([true, false, false]);

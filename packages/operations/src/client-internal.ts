@@ -9,10 +9,21 @@ export { quantity } from './config/quantities.ts';
 export { archiveProblems, encryptionProblems, summarizeBackups } from './console/backups.ts';
 export { summarizeMachines } from './console/machines.ts';
 export { costText, summarizeReleases } from './console/releases.ts';
+export { isRoutineStep } from './console/routine.ts';
+export { summarizeStateMachines } from './console/state-machines.ts';
 export { awaitedPeers, clusterHealth, lacksQuorum } from './health/cluster.ts';
 export { autopilotLines } from './health/members.ts';
 export { runs } from './health/group.ts';
 export { TOP_GRACE_MS, TOP_ROWS_MAX, TOP_SECONDS_MAX } from './top/limits.ts';
-export { counted, distinct, groupBy, grouped, groupsText, nodesText, ranges } from './util/lists.ts';
+export {
+  counted,
+  distinct,
+  groupBy,
+  grouped,
+  groupsText,
+  nodesText,
+  ranges,
+  shortRanges,
+} from './util/lists.ts';
 export { ReplayError } from './util/replay-error.ts';
 export { timeText } from './util/time-text.ts';

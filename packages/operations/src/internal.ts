@@ -107,6 +107,7 @@ export type {
   MachineCounts,
   MachineRow,
   MachineSummary,
+  StateMachineSummary,
   MemberRow,
   NodeRow,
   Overview,

@@ -2,15 +2,12 @@
 
 import type { GroupStatus, NodeStatus } from 'gaios';
 import { awaitedPeers, distinct, groupBy, grouped, lacksQuorum } from '@gaios/operations/client/internal';
-import { groupRanges, nodesText, ranges, table, type Cell } from '../table.ts';
+import { groupRanges, nodesText, ranges, shortRanges, table, type Cell } from '../table.ts';
 import type { Heard } from './ask.ts';
 
 /** The most nodes, and the most rows of groups, that are listed one by one. */
 const NODES_MAX = 7;
 const ROWS_MAX = 12;
-const RANGES_LENGTH_MAX = 30;
-
-type InGroups = readonly { readonly groupIdx: number }[];
 
 export const isLarge = (answers: readonly NodeStatus[]): boolean =>
   answers.some((status) => awaitedPeers(status).length >= NODES_MAX) || groupRows(answers).length > ROWS_MAX;
@@ -72,23 +69,19 @@ const span = (counts: readonly number[]): string =>
   distinct([Math.min(...counts), Math.max(...counts)]).join(' to ');
 
 /** `short`: long lists of groups are cut. */
-export const groupsTable = (answers: readonly NodeStatus[], form: 'all' | 'short' | 'summary'): string => {
+export type GroupsForm = 'all' | 'short' | 'summary';
+
+export const groupsTable = (answers: readonly NodeStatus[], form: GroupsForm): string => {
   const rows = form === 'summary' ? summaryRows(answers) : groupRows(answers);
   const head = form === 'summary' ? ['voters'] : ['leader', 'members (L: learner)', 'on nodes'];
   return table(
     ['groups', 'state', ...head, 'behind'],
     rows.map((some) => [
-      form === 'all' ? groupRanges(some) : shortRanges(some),
+      form === 'all' ? groupRanges(some) : shortRanges(some.map(({ groupIdx }) => groupIdx)),
       ...some[0].cells,
       some.reduce((most, { lag }) => Math.max(most, lag), 0),
     ]),
   );
-};
-
-const shortRanges = (some: InGroups): string => {
-  const text = groupRanges(some);
-  if (text.length <= RANGES_LENGTH_MAX) return text;
-  return `${text.slice(0, text.lastIndexOf(',', RANGES_LENGTH_MAX / 2))},... (${some.length} groups)`;
 };
 
 interface Standing {

@@ -1,4 +1,4 @@
-/** `gaios status`: shows the named nodes, and the groups as these nodes see them. */
+/** `gaios status`: says whether the cluster is healthy, and shows the named nodes, and the groups as these nodes see them. */
 
 import { printable } from '@gaios/sm-base';
 import type { NodeStatus } from 'gaios';
@@ -7,14 +7,16 @@ import {
   encryptionProblems,
   autopilotLines,
   clusterHealth,
+  isRoutineStep,
   summarizeBackups,
   summarizeReleases,
+  summarizeStateMachines,
 } from '@gaios/operations/client/internal';
 import { answersOf, askAll, errorsOf, type Heard } from '../admin/ask.ts';
 import { holdLines } from '../admin/holds.ts';
 import { clustersProblem, NAME_ONE_CLUSTER } from '../admin/one-cluster.ts';
 import { allClients, finishAdmin, type AdminFlags } from '../admin/options.ts';
-import { groupsTable, isLarge, nodesTable } from '../admin/status-tables.ts';
+import { groupsTable, isLarge, nodesTable, type GroupsForm } from '../admin/status-tables.ts';
 import { versionsOf, versionsText, wayBackText } from '../admin/versions.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
@@ -29,6 +31,10 @@ const RELEASES_SHOWN = 3;
 const OPERATIONS_SHOWN = 8;
 /** Of a large cluster. */
 const REMARKS_SHOWN = 8;
+/** `gaios machine list` shows them all. */
+const CLASSES_SHOWN = 4;
+/** If the status of a healthy cluster has more lines, its groups are summed up. */
+const SCREEN_LINES = 25;
 
 interface Flags extends AdminFlags {
   readonly check?: true;
@@ -38,21 +44,19 @@ interface Flags extends AdminFlags {
 export const registerStatus: Register = (parent, io) => {
   const command = parent
     .command('status')
-    .description('show nodes, their links and their groups')
+    .description('say whether the cluster is healthy, and show its nodes, groups and machines')
     .option('--check', 'exit with code 1 unless the cluster is healthy')
-    .option('--all', 'list every node, group and remark of a large cluster, instead of a summary')
+    .option('--all', 'list every node, group and class instead of a summary, and add the routine remarks')
     .action(async (flags: Flags) => {
       const heard = await askAll(await allClients(flags, io), (client) => client.status());
-      if (flags.check === undefined)
-        return io.out(flags.json ? jsonLine(toJson(heard)) : await toText(heard, flags));
       const problems = problemsOf(heard);
       const healthy = problems.length === 0;
       io.out(
         flags.json
-          ? jsonLine({ ...toJson(heard), healthy, problems })
-          : (await toText(heard, flags)) + verdict(problems),
+          ? jsonLine({ ...toJson(heard), ...(flags.check && { healthy, problems }) })
+          : await toText(heard, problems, flags.all === true),
       );
-      if (!healthy) throw new CliError('', { exit: 'told' });
+      if (flags.check && !healthy) throw new CliError('', { exit: 'told' });
     });
   finishAdmin(
     command,
@@ -73,8 +77,8 @@ const problemsOf = (heard: readonly HeardStatus[]): readonly string[] => {
 
 const verdict = (problems: readonly string[]): string =>
   problems.length === 0
-    ? '\nThe cluster is healthy.\n'
-    : `\nThe cluster is not healthy:\n${problems.map((problem) => `  ${printable(problem)}\n`).join('')}`;
+    ? 'The cluster is healthy.\n\n'
+    : `The cluster is not healthy:\n${problems.map((problem) => `  ${printable(problem)}\n`).join('')}\n`;
 
 const toJson = (heard: readonly HeardStatus[]): object => ({
   nodes: heard.map((each) =>
@@ -84,25 +88,37 @@ const toJson = (heard: readonly HeardStatus[]): object => ({
   ),
   versions: versionsOf(answersOf(heard)),
   machines: clustersProblem(heard) === undefined ? machinesOf(answersOf(heard)) : [],
+  stateMachines: clustersProblem(heard) === undefined ? summarizeStateMachines(answersOf(heard)) : [],
 });
 
-const toText = async (heard: readonly HeardStatus[], { all }: Pick<Flags, 'all'>): Promise<string> => {
-  const answers = answersOf(heard);
-  const failures = errorsOf(heard).map(({ message }) => `${printable(message)}\n`);
+const toText = async (
+  heard: readonly HeardStatus[],
+  problems: readonly string[],
+  all: boolean,
+): Promise<string> => {
+  const shown = all
+    ? heard
+    : heard.map((each) => ('answer' in each ? { ...each, answer: withoutRoutine(each.answer) } : each));
+  const answers = answersOf(shown);
   const clusters = clustersProblem(heard);
-  const isSummary = all === undefined && clusters === undefined && isLarge(answers);
-  const nodes = nodesTable(heard, isSummary);
+  const isSummary = !all && clusters === undefined && isLarge(answers);
+  const top = verdict(problems) + nodesTable(shown, isSummary);
   // Different clusters use the same numbers for groups and machines, so any sum over them would be wrong.
   if (clusters !== undefined) {
+    const failures = errorsOf(heard).map(({ message }) => `${printable(message)}\n`);
     const notices = heard.flatMap((each) =>
       'answer' in each
         ? each.answer.notices.map((line) => `${each.client.address}: ${printable(line)}\n`)
         : [],
     );
     const why = `\nNo groups are shown, because ${clusters}. ${NAME_ONE_CLUSTER}.\n`;
-    return [nodes, ...failures, why, ...notices].join('');
+    return [top, ...failures, why, ...notices].join('');
   }
-  const versions = versionsText(versionsOf(answers)) + wayBackText(answers) + machineVersionsText(answers);
+  const gaios = versionsOf(answers);
+  // No node knows whether its cluster has ever run an older release, except during the upgrade.
+  const wayBack = all || gaios.known.length > 1 ? wayBackText(answers) : '';
+  const versions =
+    versionsText(gaios) + wayBack + machineVersionsText(answers, all ? Infinity : CLASSES_SHOWN);
   const summary = summarizeBackups(answers.map((each) => each.backups));
   const backups = [summary, summary?.log]
     .map((each) => (each === undefined ? '' : `${each.text}\n`))
@@ -120,9 +136,36 @@ const toText = async (heard: readonly HeardStatus[], { all }: Pick<Flags, 'all'>
   ];
   const hidden = isSummary ? remarks.splice(REMARKS_SHOWN).length : 0;
   if (hidden > 0) remarks.push(`and ${hidden} more, which --all shows`);
-  const groups = groupsTable(answers, isSummary ? 'summary' : all ? 'all' : 'short');
   const below = [remarks, autopilotText(answers), health.nextSteps].map(paragraph);
-  return [nodes, ...failures, '\n', groups, '\n', versions, backups, releases, ...below].join('');
+  const textWith = (form: GroupsForm): string =>
+    [top, '\n', groupsTable(answers, form), '\n', versions, backups, releases, ...below].join('');
+  if (all || isSummary) return textWith(all ? 'all' : 'summary');
+  const text = textWith('short');
+  return problems.length === 0 && text.trimEnd().split('\n').length > SCREEN_LINES
+    ? textWith('summary')
+    : text;
+};
+
+/** Leaves out that a disk is bound, and the lost links to removed nodes, which stay among the peers for a while. */
+const withoutRoutine = (status: NodeStatus): NodeStatus => {
+  const needed = new Set(
+    status.groups.flatMap(({ members, quorumWaitsFor = [] }) => [
+      ...members.map(({ nodeId }) => nodeId),
+      ...quorumWaitsFor,
+    ]),
+  );
+  // Every node is a member of group 0, but a node that is joining has yet to learn who they are.
+  const knowsMembers = status.groups.some(({ groupIdx, state }) => groupIdx === 0 && state === 'running');
+  return {
+    ...status,
+    peers: status.peers.filter(
+      ({ nodeId, state }) => state !== 'down' || needed.has(nodeId) || !knowsMembers,
+    ),
+    groups: status.groups.map((group) => ({
+      ...group,
+      membershipSteps: group.membershipSteps.filter((line) => !isRoutineStep(line)),
+    })),
+  };
 };
 
 /** The leader of group 0 has the newest facts. */

@@ -20,6 +20,8 @@ interface Flags extends AdminFlags {
 
 type Rows = Top['members'];
 
+const NO_CALLS = 'No handler or view has run. Calls of node.propose and node.read are not counted.\n';
+
 export const registerTop: Register = (parent, io) => {
   const command = parent
     .command('top')
@@ -83,7 +85,7 @@ const toText = ({ seconds, nodeIds, missing, members, subjects, keys }: Top): st
   ].join('');
   const parts = [
     head,
-    members.length === 0 ? 'No handler or view has run.\n' : tableOf('member', members),
+    members.length === 0 ? NO_CALLS : tableOf('member', members),
     subjects === undefined ? `Subjects and keys ${VALUES_HIDDEN}` : tableOf('subject', subjects),
     tableOf('key', keys ?? []),
   ];
@@ -92,11 +94,11 @@ const toText = ({ seconds, nodeIds, missing, members, subjects, keys }: Top): st
 
 const tableOf = (what: 'member' | 'subject' | 'key', rows: Rows): string => {
   if (rows.length === 0) return '';
-  const cells = rows.map(({ machine, name, callsPerSecond, msPerSecond }) => [
+  const cells = rows.map(({ machine, className, name, callsPerSecond, msPerSecond }) => [
     rounded(msPerSecond),
     rounded(callsPerSecond),
     rounded(msPerSecond / callsPerSecond),
-    ...(what === 'subject' ? [name] : [machine, name]),
+    ...(what === 'subject' ? [name] : [className ? `${className} (not timed)` : machine, name]),
   ]);
   return table(['ms/s', 'calls/s', 'ms/call', ...(what === 'subject' ? [] : ['machine']), what], cells);
 };

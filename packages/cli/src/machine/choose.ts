@@ -1,7 +1,8 @@
 /** The machines and groups that a command of `gaios machine` is about, and the nodes to ask for them. */
 
 import { printable } from '@gaios/sm-base';
-import { runs } from '@gaios/operations/client/internal';
+import type { StateMachineSummary } from '@gaios/operations/internal';
+import { runs, summarizeStateMachines } from '@gaios/operations/client/internal';
 import { serves } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
 import { askCluster, type Cluster } from '../admin/cluster.ts';
@@ -10,6 +11,7 @@ import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { groupsText } from '../table.ts';
 import { machinesOf, type MachineReport } from './report.ts';
+import { classText } from './versions.ts';
 
 export interface MachineFlags extends AdminFlags {
   readonly group?: number;
@@ -18,6 +20,7 @@ export interface MachineFlags extends AdminFlags {
 export interface Chosen {
   readonly cluster: Cluster;
   readonly machines: readonly MachineReport[];
+  readonly stateMachines: readonly StateMachineSummary[];
   /** The groups of whose machines nothing is known: no node that answered serves them. */
   readonly unknownGroups: readonly number[];
 }
@@ -27,7 +30,7 @@ export interface Chosen {
  * out those that are not bootstrapped, and those that `isLeftOut`.
  * @throws CliError
  */
-export const choose = async (
+export const chooseAny = async (
   wanted: string | undefined,
   flags: MachineFlags,
   io: CliIo,
@@ -56,20 +59,35 @@ export const choose = async (
       groups.flatMap((group) => [...(group.machines ?? []), ...(group.unreadableMachines ?? [])]),
     )
     .filter(({ smName }) => smName === wanted);
-  const isWanted = ({ name, smId }: MachineReport): boolean =>
+  const onBytes = summarizeStateMachines(statuses);
+  const isWanted = ({ name, smId }: MachineReport | StateMachineSummary): boolean =>
     named.length > 0
       ? named.some((each) => each.smId === smId && each.name === name)
       : name === wanted || String(smId) === wanted;
   const machines = wanted === undefined ? all : all.filter(isWanted);
-  if (wanted === undefined || machines.length > 0) return { cluster, machines, unknownGroups };
-  const known = all.map(({ name, smId }) => `${name} (${smId})`).join(', ') || 'none';
+  const stateMachines = wanted === undefined ? onBytes : onBytes.filter(isWanted);
+  if (wanted === undefined || machines.length + stateMachines.length > 0)
+    return { cluster, machines, stateMachines, unknownGroups };
+  const names = [
+    ...all.map(({ name, smId }) => `${name} (${smId})`),
+    ...onBytes.map((each) => `${classText(each)} (${each.smId})`),
+  ];
+  const known = [...new Set(names)].join(', ') || 'none';
   const unknown = unknownGroups.length === 0 ? '' : `. ${unknownText({ cluster, unknownGroups })}`;
   throw new CliError(printable(`the nodes have no machine ${wanted}; they have ${known}${unknown}`), {
     code: 'UNKNOWN_STATE_MACHINE',
   });
 };
 
-const unknownText = ({ cluster, unknownGroups }: Omit<Chosen, 'machines'>): string => {
+/** Like `chooseAny`, for the commands that do not apply to a `StateMachine`. @throws CliError */
+export const choose: typeof chooseAny = async (wanted, ...rest) => {
+  const chosen = await chooseAny(wanted, ...rest);
+  if (wanted === undefined || chosen.machines.length > 0) return chosen;
+  const detail = `machine ${wanted} is a StateMachine, and this command is only for machines with commands and views`;
+  throw new CliError(printable(detail), { code: 'UNKNOWN_STATE_MACHINE' });
+};
+
+const unknownText = ({ cluster, unknownGroups }: Pick<Chosen, 'cluster' | 'unknownGroups'>): string => {
   const stalled = new Set(
     cluster.nodes.flatMap(({ status }) =>
       status.groups.filter(({ stall }) => stall?.extent === 'all').map(({ groupIdx }) => groupIdx),

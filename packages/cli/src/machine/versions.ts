@@ -1,21 +1,25 @@
-/** What `gaios status` says about the versions of the user's machines. A machine that has only version 1 gets no line. */
+/** What `gaios status` and `gaios machine list` say about the user's classes and their versions. */
 
 import { printable } from '@gaios/sm-base';
-import type { GroupStatus, NodeStatus } from 'gaios';
-import { distinct, groupBy, grouped } from '@gaios/operations/client/internal';
-import { groupsText, nodesText } from '../table.ts';
+import type { NodeStatus } from 'gaios';
+import type { StateMachineSummary } from '@gaios/operations/internal';
+import { summarizeStateMachines } from '@gaios/operations/client/internal';
+import { groupsText, nodesText, shortRanges } from '../table.ts';
 import { isRecipe, machinesOf } from './report.ts';
 
-interface Replica {
-  readonly nodeId: number;
-  readonly group: GroupStatus;
-  readonly absentLearners: readonly number[];
-}
+/** Of the `StateMachine` classes that wait for no upgrade, only the first `countMax` get a line. */
+export const machineVersionsText = (answers: readonly NodeStatus[], countMax = Infinity): string => {
+  const all = summarizeStateMachines(answers);
+  const hidden = new Set(all.filter(({ upgrade }) => upgrade === undefined).slice(countMax));
+  const lines = [
+    ...typedLines(answers),
+    ...all.filter((each) => !hidden.has(each)).map(stateMachineLine),
+    ...(hidden.size > 0 ? [`\`gaios machine list\` shows ${hidden.size} more.`] : []),
+  ];
+  return lines.map((line) => `${printable(line)}\n`).join('');
+};
 
-export const machineVersionsText = (answers: readonly NodeStatus[]): string =>
-  [...typedLines(answers), ...linesOnBytes(answers)].map((line) => `${printable(line)}\n`).join('');
-
-/** `machineLines` says what the upgrade of a typed machine waits for. */
+/** A typed machine that has only version 1 gets no line. `machineLines` says what its upgrade waits for. */
 const typedLines = (answers: readonly NodeStatus[]): string[] =>
   machinesOf(answers)
     .filter((machine) => !isRecipe(machine) && machine.versions.some(({ version }) => version > 1))
@@ -25,43 +29,33 @@ const typedLines = (answers: readonly NodeStatus[]): string[] =>
         .map(({ version, groups }) => `${name} has version ${version} in ${groupsText(groups)}.`),
     );
 
-/** Groups with the same text share a line. */
-const linesOnBytes = (answers: readonly NodeStatus[]): string[] => {
-  const replicas = answers.flatMap(({ nodeId, groups, absentLearners = [] }) =>
-    groups.map((group) => ({ nodeId, group, absentLearners })),
-  );
-  const standings = [...groupBy(replicas, ({ group }) => group.groupIdx)].flatMap(([groupIdx, all]) =>
-    distinct(all.flatMap(({ group }) => group.versions ?? []).map(({ smId }) => smId)).map((smId) => ({
-      groupIdx,
-      ...standingOf(smId, all),
-    })),
-  );
-  return grouped(standings, ({ has, waits }) => has + waits).map(
-    (some) => `${some[0].has} in ${groupsText(some.map(({ groupIdx }) => groupIdx))}.${some[0].waits}`,
-  );
+export const stateMachineLine = ({ smId, name, version, groups, upgrade }: StateMachineSummary): string => {
+  const where = `${groups.length === 1 ? 'group' : 'groups'} ${shortRanges(groups)}`;
+  const has = `State machine ${smId}${name ? ` (${name})` : ''} has version ${version} in ${where}.`;
+  if (upgrade === undefined) return has;
+  const { to, waitsFor, unheard } = upgrade;
+  const sentences = [
+    has,
+    waitsFor.length > 0
+      ? `Version ${to} waits until it runs on ${nodesText(waitsFor)}.`
+      : `Version ${to} is not in force yet.`,
+    ...(unheard.length > 0 ? [`It may wait for ${nodesText(unheard)} (not asked, or no answer).`] : []),
+  ];
+  return sentences.join(' ');
 };
 
-const standingOf = (smId: number, replicas: readonly Replica[]): { has: string; waits: string } => {
-  const known = new Map(
-    replicas.map(({ nodeId, group }) => [
-      nodeId,
-      group.versions?.find((each) => each.smId === smId) ?? { inForce: 1, own: 1 },
-    ]),
+export const classText = ({ name }: StateMachineSummary): string =>
+  name === undefined ? '(unknown)' : name || '(anonymous)';
+
+/** Names the older nodes that run a group for which no node has reported the classes. */
+export const unreportedLines = (answers: readonly NodeStatus[]): string[] => {
+  const reported = new Set(
+    answers.flatMap(({ groups }) => groups.flatMap((group) => (group.stateMachines ? group.groupIdx : []))),
   );
-  const inForce = Math.max(...Array.from(known.values(), (each) => each.inForce));
-  const newest = Math.max(...Array.from(known.values(), (each) => each.own));
-  const has = `State machine ${smId} has version ${inForce}`;
-  if (newest <= inForce) return { has, waits: '' };
-  const members = distinct(replicas.flatMap(({ group }) => group.members.map(({ nodeId }) => nodeId)));
-  const older = members.filter((nodeId) => (known.get(nodeId)?.own ?? newest) < newest);
-  const unknown = members.filter(
-    (nodeId) => !known.has(nodeId) && !replicas.some((each) => each.absentLearners.includes(nodeId)),
-  );
-  const sentences = [
-    older.length > 0
-      ? `Version ${newest} waits until it runs on ${nodesText(older)}.`
-      : `Version ${newest} is not in force yet.`,
-    ...(unknown.length > 0 ? [`It may wait for ${nodesText(unknown)} (not asked, or no answer).`] : []),
+  const older = answers.filter(({ groups }) => groups.some(({ groupIdx }) => !reported.has(groupIdx)));
+  if (older.length === 0) return [];
+  const nodes = nodesText(older.map(({ nodeId }) => nodeId));
+  return [
+    `StateMachine classes may be missing, because Gaios 0.10.0 or earlier on ${nodes} does not report them.`,
   ];
-  return { has, waits: ` ${sentences.join(' ')}` };
 };

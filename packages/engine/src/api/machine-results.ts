@@ -4,7 +4,7 @@
  */
 
 import { types } from 'node:util';
-import { CHECK_VALUE, CONTENTS, GaiosError, type StateMachine } from '@gaios/sm-base';
+import { CHECK_VALUE, CONTENTS, GaiosError, printable, type StateMachine } from '@gaios/sm-base';
 import { reasonOf } from '../util/errors.ts';
 import { isThenable } from '../util/thenable.ts';
 import { abandon } from './hooks.ts';
@@ -72,6 +72,7 @@ export const keyGroupsOf = (machine: StateMachine): number => {
 
 /** What the node reads from the class of a machine on bytes. For a machine on a thread, the worker reads it. */
 export interface Traits {
+  readonly className: string;
   /** Why a `version` that the class has does not count. */
   readonly versionMistake: string | undefined;
   readonly hasAsyncHashWithoutSlices: boolean;
@@ -87,10 +88,19 @@ export const traitsOf = (machine: StateMachine): Traits => {
   const hash: unknown = Reflect.get(machine, 'stateHash');
   const migrations: unknown = CONTENTS in machine && Reflect.get(machine, 'migrations');
   return {
+    className: classNameOf(machine),
     versionMistake: versionMistakeOf(machine),
     hasAsyncHashWithoutSlices: typeof hash === 'function' && types.isAsyncFunction(hash) && hash.length < 2,
     migrations: Array.isArray(migrations) ? migrations.length : 0,
   };
+};
+
+/** The name of the user's class, as printable text. It is empty for an anonymous class, and for an object without a class. */
+export const classNameOf = (machine: StateMachine): string => {
+  if (TRAITS in machine) return (machine[TRAITS] as Traits).className;
+  const { constructor } = Object.getPrototypeOf(machine) as object;
+  const name: unknown = constructor.name;
+  return typeof name === 'string' && name !== 'Object' ? printable(name) : '';
 };
 
 const versionMistakeOf = (machine: StateMachine): string | undefined => {

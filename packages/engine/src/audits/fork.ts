@@ -47,10 +47,11 @@ export const subjectOf = ({ smId, name, aspects }: Pick<Fork, 'smId' | 'name' | 
   return printable(`the ${listed} of ${name === '' ? `machine ${smId}` : `${name} (machine ${smId})`}`);
 };
 
-export const statusOf = (fork: Fork, nodeId: number, groupIdx: number): ForkStatus => {
+/** `className` names a machine on bytes, whose forks have no name. */
+export const statusOf = (fork: Fork, nodeId: number, groupIdx: number, className = ''): ForkStatus => {
   const { smId, instanceId, cause } = fork;
   const reaction = fork.isUnanswered === true ? 'waits' : fork.reaction;
-  const found = `${subjectOf(fork)} in group ${groupIdx}, since instance ${instanceId}`;
+  const found = `${subjectOf({ ...fork, name: fork.name || className })} in group ${groupIdx}, since instance ${instanceId}`;
   const text = `${findingOf(fork, nodeId, found)}. ${sqliteOf(fork)}${builtInsOf(fork)}${adviceOf(fork, nodeId, groupIdx)}`;
   return { nodeId, smId, instanceId, cause, reaction, text };
 };

@@ -6,6 +6,7 @@
 
 import { AUDIT_SM_ID, GaiosError } from '@gaios/sm-base';
 import { isOutvoted, type ForkStatus } from '../api/fork-types.ts';
+import { classNameOf } from '../api/machine-results.ts';
 import type { Due } from '../util/deadlines.ts';
 import { sleep } from '../util/sleep.ts';
 import type { OwnForks } from './comparison-values.ts';
@@ -95,15 +96,19 @@ export class Forks implements Due {
 
   /** The forks of this replica, and those of the other replicas that are up. */
   get status(): ForkStatus[] {
-    const { self, group, speaker } = this.#parts;
+    const { self, speaker } = this.#parts;
     const own = { nodeId: self.nodeId, forks: [...this.#own.values()] };
     const peers = [...this.#ofPeers.values()].filter(({ nodeId, storageId, boot }) => {
       const present = speaker(nodeId);
       return present?.storageId === storageId && present.boot === boot && this.#isMember(nodeId);
     });
-    return [own, ...peers].flatMap(({ nodeId, forks }) =>
-      forks.map((fork) => statusOf(fork, nodeId, group.groupIdx)),
-    );
+    return [own, ...peers].flatMap(({ nodeId, forks }) => forks.map((fork) => this.#statusOf(fork, nodeId)));
+  }
+
+  #statusOf(fork: Fork, nodeId: number): ForkStatus {
+    const { groupIdx, machines } = this.#parts.group;
+    const machine = machines.users().find(({ smId }) => smId === fork.smId);
+    return statusOf(fork, nodeId, groupIdx, machine && classNameOf(machine));
   }
 
   /** Whether this replica is known to differ from any other. */
@@ -265,8 +270,7 @@ export class Forks implements Due {
     if (smId === AUDIT_SM_ID) return;
     const odd = isOutvoted(fork) ? nodeId : 0;
     telemetry.emit('auditDivergence', { groupIdx, instanceId, nodeId: odd, differences: [subjectOf(fork)] });
-    if (nodeId === self.nodeId)
-      telemetry.log('error', statusOf(fork, nodeId, groupIdx).text, { groupIdx, smId });
+    if (nodeId === self.nodeId) telemetry.log('error', this.#statusOf(fork, nodeId).text, { groupIdx, smId });
   }
 
   // ---------------------------------------------------------------- stopping, and going on
@@ -306,7 +310,7 @@ export class Forks implements Due {
     const { groupIdx } = group;
     const waits = fork.reaction === 'waits';
     const detail = waits
-      ? statusOf(fork, self.nodeId, groupIdx).text
+      ? this.#statusOf(fork, self.nodeId).text
       : `at instance ${fork.instanceId} this replica differs from a majority in ${subjectOf(fork)}`;
     const facts = { groupIdx, smId: fork.smId, instanceId: fork.instanceId, differences: [subjectOf(fork)] };
     const error = new GaiosError('REPLICA_DIFFERS', detail, { facts });

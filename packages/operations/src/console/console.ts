@@ -1,13 +1,13 @@
 /** Gathers what the console shows (docs/console.md) from the parts of a running node. It changes nothing. */
 
 import { quorumSystem, type Member } from '@gaios/core';
-import { replicaOf } from '@gaios/machine';
-import { printable } from '@gaios/sm-base';
+import { printable, RESERVED_SM_ID } from '@gaios/sm-base';
 import type { OperatedGroup, OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 import { runs } from '../health/group.ts';
 import { autopilotLines } from '../health/members.ts';
+import { shortRanges } from '../util/lists.ts';
 import { summarizeBackups } from './backups.ts';
 import type {
   Condition,
@@ -19,12 +19,14 @@ import type {
   NodeRow,
   Overview,
 } from './data.ts';
-import { newestEntries } from './entries.ts';
+import { machineNameOf, newestEntries } from './entries.ts';
 import { RecentEvents } from './events.ts';
 import { healthOf, isOut, type GroupHealth } from './health.ts';
 import { machineRow, summarizeMachines, type SeenGroup } from './machines.ts';
 import { linksOf, nodeStateOf, type Reaches } from './reach.ts';
 import { summarizeReleases } from './releases.ts';
+import { isRoutineStep } from './routine.ts';
+import { summarizeStateMachines } from './state-machines.ts';
 import { Survey } from './survey.ts';
 
 /** An overview looks at every group. It lets the node work after this many, or heartbeats would be late. */
@@ -49,9 +51,8 @@ export class NodeConsole {
     this.#own = own;
     this.#nodeId = runtime.options.nodeId;
     this.#survey = new Survey(this.#nodeId);
-    this.#events = new RecentEvents(
-      runtime.ports.clock,
-      (groupIdx, smId) => replicaOf(runtime.groups.at(groupIdx)?.machines.get(smId))?.name,
+    this.#events = new RecentEvents(runtime.ports.clock, (groupIdx, smId) =>
+      smId < RESERVED_SM_ID ? machineNameOf(runtime.groups.at(groupIdx)?.machines.get(smId)) : undefined,
     );
     runtime.telemetry.onLogged = (name, event) => this.#events.add(name, event);
   }
@@ -86,7 +87,9 @@ export class NodeConsole {
       minChosen,
       chosenUpTo,
       members: group.members.map((member) => this.#memberRow(group, member)),
-      membershipSteps: [...group.membership.steps.values(), ...group.disk.lines],
+      membershipSteps: [...group.membership.steps.values(), ...group.disk.lines].filter(
+        (line) => !isRoutineStep(line),
+      ),
       checkpoints: checkpoints?.notOfferedBy.length === 0 ? checkpoints.stored.toReversed() : undefined,
     };
   }
@@ -139,6 +142,10 @@ export class NodeConsole {
       links,
       grid: gridOf(here),
       machines: summarizeMachines([{ nodeId, version, down, groups: seen }]).map(machineRow),
+      stateMachines: summarizeStateMachines([{ nodeId, groups: seen }]).map((each) => ({
+        ...each,
+        groups: shortRanges(each.groups),
+      })),
       givenUp: seen.flatMap(givenUpRows).slice(0, GIVEN_UP_MAX),
       releases: summarizeReleases([{ nodeId, releases, groups: seen }]),
       events: this.#events.rows,
@@ -174,19 +181,30 @@ export class NodeConsole {
       ...ports.transport.peers(),
     ];
     const nodeIds = all.map(({ nodeId }) => nodeId);
+    const voters = this.#voters();
     return all
       .map(({ nodeId, address, reason }) => {
         const state = nodeStateOf({ nodeId, seenFrom: this.#nodeId }, nodeIds, reaches);
         return {
           nodeId,
           address,
-          isLearner: members.some((member) => member.nodeId === nodeId && member.role === 'learner'),
+          isLearner: members.some((member) => member.nodeId === nodeId) && !voters.has(nodeId),
           state,
           reason: state === 'up' ? undefined : reason && printable(reason),
           masterOf: groups.filter((group) => group.master === nodeId && !isOut(group)).length,
         };
       })
       .toSorted((a, b) => a.nodeId - b.nodeId);
+  }
+
+  /** The nodes that have a vote in some group. The directory knows the groups that run elsewhere. */
+  #voters(): Set<number> {
+    const { directory, groups } = this.#runtime;
+    const elsewhere = directory.machine.entries.filter(
+      ({ groupIdx, state }) => state === 'live' && groups.at(groupIdx) === undefined,
+    );
+    const members = [...groups.all, ...elsewhere].flatMap((group) => group.members);
+    return new Set(members.filter(({ role }) => role !== 'learner').map(({ nodeId }) => nodeId));
   }
 
   #healthOf(group: OperatedGroup, reaches: Reaches): GroupHealth {

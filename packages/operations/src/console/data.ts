@@ -22,6 +22,7 @@ export interface Health {
 export interface NodeRow {
   readonly nodeId: number;
   readonly address: string;
+  /** The node is a member, and has a vote in no group. */
   readonly isLearner: boolean;
   /** `cut off`: this node does not reach it, but another one does. */
   readonly state: 'up' | 'cut off' | 'down';
@@ -116,6 +117,22 @@ export interface MachineSummary<Groups = readonly number[]> {
   readonly failures: readonly FailingHandler[];
 }
 
+/** One `StateMachine` class, in the groups in which it has the same version. */
+export interface StateMachineSummary<Groups = readonly number[]> {
+  readonly smId: number;
+  /** Empty for an anonymous class. Absent if only nodes of Gaios 0.10.0 or earlier have reported the machine. */
+  readonly name?: string;
+  /** The version in force. */
+  readonly version: number;
+  readonly groups: Groups;
+  /** A newer version that some node has. It waits for the members with older code, and may wait for those that were not heard. */
+  readonly upgrade?: {
+    readonly to: number;
+    readonly waitsFor: readonly number[];
+    readonly unheard: readonly number[];
+  };
+}
+
 /** A list of thousands of groups would be too much to send every second. */
 export interface SomeGroups {
   readonly first: number;
@@ -188,6 +205,7 @@ export interface Overview {
   readonly links: readonly Link[];
   readonly grid: Grid;
   readonly machines: readonly MachineRow[];
+  readonly stateMachines: readonly StateMachineSummary<string>[];
   /** The first ones. */
   readonly givenUp: readonly GivenUpRow[];
   readonly releases: ReleaseSummary | undefined;
@@ -242,7 +260,7 @@ export interface Entry {
   readonly timeMs: number;
   /** The node that proposed it; 0: none did. */
   readonly origin: number;
-  /** The name of the machine, or its id if it works on bytes. */
+  /** The name of the machine, or its id if it has none. */
   readonly machine: number | string;
   /** Whether Gaios wrote it for itself. */
   readonly isOwn: boolean;

@@ -1,14 +1,24 @@
 /** Reads the newest entries of a group's log. */
 
 import { replicaOf } from '@gaios/machine';
-import { decodeBatch, RESERVED_SM_ID, unwrapRequest, type LogRecord } from '@gaios/sm-base';
-import { OWN_MACHINE_NAMES, type OperatedGroup } from '@gaios/engine/internal';
+import {
+  decodeBatch,
+  RESERVED_SM_ID,
+  unwrapRequest,
+  type LogRecord,
+  type StateMachine,
+} from '@gaios/sm-base';
+import { classNameOf, OWN_MACHINE_NAMES, type OperatedGroup } from '@gaios/engine/internal';
 import type { Entry } from './data.ts';
 import { showValue } from './values.ts';
 
 const ENTRIES_MAX = 25;
 /** No further instance is read once this much has been. */
 const READ_BYTES_MAX = 1024 * 1024;
+
+/** Undefined for a machine that is missing or anonymous. */
+export const machineNameOf = (machine: StateMachine | undefined): string | undefined =>
+  (machine && (replicaOf(machine)?.name ?? classNameOf(machine))) || undefined;
 
 /** The newest first. @throws GaiosError STORAGE_DAMAGED */
 export const newestEntries = async (group: OperatedGroup, withValues: boolean): Promise<Entry[]> => {
@@ -48,7 +58,7 @@ const entriesOf = (
         timeMs,
         origin: proposal.nodeId,
         machine:
-          (smId === 0 ? 'none' : OWN_MACHINE_NAMES.get(smId)) ?? replicaOf(machines.get(smId))?.name ?? smId,
+          (smId === 0 ? 'none' : OWN_MACHINE_NAMES.get(smId)) ?? machineNameOf(machines.get(smId)) ?? smId,
         isOwn: smId >= RESERVED_SM_ID,
         bytes: payload.length,
       };

@@ -15,7 +15,15 @@ import type {
 
 export type SeenGroup = Pick<
   GroupStatus,
-  'groupIdx' | 'leader' | 'executedUpTo' | 'members' | 'machines' | 'unreadableMachines' | 'givenUp'
+  | 'groupIdx'
+  | 'leader'
+  | 'executedUpTo'
+  | 'members'
+  | 'stateMachines'
+  | 'versions'
+  | 'machines'
+  | 'unreadableMachines'
+  | 'givenUp'
 >;
 
 export interface SeenNode {

@@ -103,12 +103,11 @@ export class ClusterLoad {
 
 const summed = (rows: readonly LoadRow[]): LoadRow[] => {
   const sums = new Map<string, LoadRow>();
-  for (const { machine, name, callsPerSecond, msPerSecond } of rows) {
-    const id = `${machine}\0${name}`;
+  for (const { callsPerSecond, msPerSecond, ...names } of rows) {
+    const id = `${names.machine}\0${names.className}\0${names.name}`;
     const sum = sums.get(id);
     sums.set(id, {
-      machine,
-      name,
+      ...names,
       callsPerSecond: callsPerSecond + (sum?.callsPerSecond ?? 0),
       msPerSecond: msPerSecond + (sum?.msPerSecond ?? 0),
     });

@@ -31,6 +31,15 @@ export const ranges = (numbers: readonly number[]): string => {
   return parts.map(([from, to]) => (from === to ? `${from}` : `${from}-${to}`)).join(',');
 };
 
+const RANGES_LENGTH_MAX = 30;
+
+/** The ranges of these groups, cut if they are long: `0,2,4,... (500 groups)`. */
+export const shortRanges = (groupIdxs: readonly number[]): string => {
+  const text = ranges(groupIdxs);
+  if (text.length <= RANGES_LENGTH_MAX) return text;
+  return `${text.slice(0, text.lastIndexOf(',', RANGES_LENGTH_MAX / 2))},... (${groupIdxs.length} groups)`;
+};
+
 /** `1 group`, or `2 groups`. */
 export const counted = (count: number, noun: string, format: (count: number) => string = String): string =>
   `${format(count)} ${noun}${count === 1 ? '' : 's'}`;

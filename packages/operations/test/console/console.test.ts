@@ -127,7 +127,11 @@ test('values need the proof for a change, which serves once; the token is not en
   const { challenge } = JSON.parse((await ask(node, '/challenge')).body);
   const authorization = proveRequest(SECRET, challenge, { method: 'GET', path: VALUES, body: '' });
   const { entries } = JSON.parse((await ask(node, VALUES, { authorization })).body);
-  expect(entries[0]).toMatchObject({ origin: 1, machine: COUNTER, value: { form: 'text', text: 'private' } });
+  expect(entries[0]).toMatchObject({
+    origin: 1,
+    machine: 'Counter',
+    value: { form: 'text', text: 'private' },
+  });
   expect(await codesOf(node, [VALUES], { authorization })).toEqual([401]);
 });
 

@@ -34,6 +34,11 @@ export interface MachinesStatus {
   /** The `Machine`s that cannot be read, because this replica is stalled or stopped. Absent if there are none. */
   readonly unreadableMachines?: readonly Pick<MachineStatus, 'smId' | 'name' | 'smName' | 'versions'>[];
   /**
+   * The group's state machines on bytes, each with the name of its class, which is empty if the class is anonymous. Gaios
+   * 0.10.0 and earlier do not report them.
+   */
+  readonly stateMachines?: readonly { readonly smId: number; readonly name: string }[];
+  /**
    * The group's state machines on bytes that have a version above 1: the version in force, and the `static version` on this
    * node. Absent if there are none.
    */

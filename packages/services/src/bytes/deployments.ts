@@ -12,6 +12,7 @@ import { SESSIONS_SM_ID, versionOf } from '@gaios/sm-base/internal';
 import {
   awaitedMembers,
   checkValue,
+  classNameOf,
   HeldCalls,
   limited,
   timeLeft,
@@ -135,10 +136,11 @@ export class Deployments implements PeerHandler {
     );
   }
 
-  status(groupIdx: number): Pick<MachinesStatus, 'versions' | 'minGaiosVersion'> {
+  status(groupIdx: number): Pick<MachinesStatus, 'stateMachines' | 'versions' | 'minGaiosVersion'> {
     const group = this.#context.groups.at(groupIdx);
     if (group === undefined) return {};
-    const versions = machinesOnBytes(group)
+    const machines = machinesOnBytes(group);
+    const versions = machines
       .map((each) => ({
         smId: each.smId,
         inForce: group.executor.declarationOf(each.smId).version,
@@ -146,6 +148,7 @@ export class Deployments implements PeerHandler {
       }))
       .filter(({ inForce, own }) => inForce > 1 || own > 1);
     return {
+      stateMachines: machines.map((each) => ({ smId: each.smId, name: classNameOf(each) })),
       ...(versions.length > 0 && { versions }),
       ...(hasVersionInForce(group) && { minGaiosVersion: VERSIONS_SINCE }),
     };

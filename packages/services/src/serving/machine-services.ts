@@ -541,7 +541,7 @@ export class MachineServices implements Services {
       mayReach && smId < RESERVED_SM_ID && !this.#isClosed ? this.#context.groups.at(groupIdx) : undefined;
     const machine = group?.machines.get(smId);
     if (group === undefined || machine === undefined || replicaOf(machine) !== undefined) return undefined;
-    if (this.meter.isMeasuring) countCall(this.meter, request);
+    if (this.meter.isMeasuring) countCall(this.meter, request, machine);
     return new ByteMachine(
       this.#context,
       this.#router,

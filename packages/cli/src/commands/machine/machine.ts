@@ -9,15 +9,16 @@ import { finishAdmin } from '../../admin/options.ts';
 import { jsonLine, type Register } from '../../command.ts';
 import { registerShow } from './show.ts';
 import type { CliIo } from '../../io.ts';
-import { choose, gapsText, VALUES_HIDDEN } from '../../machine/choose.ts';
+import { choose, chooseAny, gapsText, VALUES_HIDDEN } from '../../machine/choose.ts';
 import type { MachineFlags } from '../../machine/choose.ts';
 import { registerDeadLetters } from './dead-letters.ts';
 import { registerMessages } from './messages.ts';
 import { failingSwitches, releasesText, type FailingSwitch } from '../../machine/releases.ts';
 import { machineLines } from '../../machine/report.ts';
+import { classText, stateMachineLine, unreportedLines } from '../../machine/versions.ts';
 import { registerSkip } from './skip.ts';
 import { registerUpgrade } from './upgrade.ts';
-import { counted, ranges, table, timeText } from '../../table.ts';
+import { counted, ranges, shortRanges, table, timeText } from '../../table.ts';
 
 const MACHINE = "the machine's class name or id (default: all machines)";
 
@@ -33,7 +34,7 @@ export const registerMachine: Register = (parent, io) => {
   };
   add(
     'list',
-    'show each machine with its version, the releases, and what a switch waits for',
+    'show each machine with its id, groups and version, the releases, and what a switch waits for',
     '--admin a:7201,b:7201,c:7201',
   ).action((wanted: string | undefined, flags: MachineFlags) => list(wanted, flags, io));
   add(
@@ -49,25 +50,35 @@ export const registerMachine: Register = (parent, io) => {
 };
 
 const list = async (wanted: string | undefined, flags: MachineFlags, io: CliIo): Promise<void> => {
-  const chosen = await choose(wanted, flags, io);
-  const { machines, unknownGroups } = chosen;
-  const releases = summarizeReleases(chosen.cluster.nodes.map(({ status }) => status));
-  if (flags.json) return io.out(jsonLine({ machines, unknownGroups, releases }));
-  const head = ['machine', 'id', 'groups', 'version', 'timers', 'outbox', 'messages', 'dead letters'];
-  const rows = machines.map(({ name, smId, groups, unreadableGroups, versions, counts }) => [
-    name,
-    smId,
-    ranges([...groups, ...unreadableGroups]),
-    versionsText(versions, unreadableGroups),
-    ...[counts.timers, counts.effects, counts.messages, counts.deadLetters].map((count) =>
-      groups.length === 0 ? '?' : count,
-    ),
-  ]);
-  const lines = machines.flatMap(machineLines);
-  const remarks = lines.map((line) => `${line}\n`).join('') + gapsText(chosen);
-  io.out(
-    `${rows.length === 0 ? 'The nodes serve no machines.\n' : table(head, rows)}${releasesText(releases)}${remarks && `\n${remarks}`}`,
-  );
+  const chosen = await chooseAny(wanted, flags, io);
+  const { machines, stateMachines, unknownGroups } = chosen;
+  const statuses = chosen.cluster.nodes.map(({ status }) => status);
+  const releases = summarizeReleases(statuses);
+  if (flags.json) return io.out(jsonLine({ machines, stateMachines, unknownGroups, releases }));
+  const countsHead = machines.length === 0 ? [] : ['timers', 'outbox', 'messages', 'dead letters'];
+  const rows = [
+    ...machines.map(({ name, smId, groups, unreadableGroups, versions, counts }) => [
+      name,
+      smId,
+      ranges([...groups, ...unreadableGroups]),
+      versionsText(versions, unreadableGroups),
+      ...[counts.timers, counts.effects, counts.messages, counts.deadLetters].map((count) =>
+        groups.length === 0 ? '?' : count,
+      ),
+    ]),
+    ...stateMachines.map((each) => [classText(each), each.smId, shortRanges(each.groups), `${each.version}`]),
+  ];
+  const unreported = wanted === undefined ? unreportedLines(statuses) : [];
+  const lines = [
+    ...machines.flatMap(machineLines),
+    ...stateMachines.filter(({ upgrade }) => upgrade !== undefined).map(stateMachineLine),
+    ...unreported,
+  ];
+  const remarks = lines.map((line) => `${printable(line)}\n`).join('') + gapsText(chosen);
+  const none = unreported.length === 0 ? 'The nodes serve no machines.\n' : 'The nodes report no machines.\n';
+  const listed =
+    rows.length === 0 ? none : table(['machine', 'id', 'groups', 'version', ...countsHead], rows);
+  io.out(`${listed}${releasesText(releases)}${remarks && `\n${remarks}`}`);
 };
 
 const versionsText = (versions: MachineSummary['versions'], unreadable: readonly number[]): string => {

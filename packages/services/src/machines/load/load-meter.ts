@@ -11,6 +11,8 @@ type Table = 'members' | 'subjects' | 'keys';
 export interface LoadRow {
   /** The name of the class. Empty for a subject. */
   readonly machine: string;
+  /** The class of a machine on bytes, for which `machine` has the id. */
+  readonly className?: string;
   /** The member, subject or key. */
   readonly name: string;
   readonly callsPerSecond: number;
@@ -36,8 +38,8 @@ export class LoadMeter {
     return this.#running.size > 0;
   }
 
-  count(table: Table, machine: string, name: string, ms: number): void {
-    const id = `${machine}\0${name}`;
+  count(table: Table, machine: string, name: string, ms: number, className = ''): void {
+    const id = `${machine}\0${className}\0${name}`;
     for (const tables of this.#running.keys()) tables[table].add(id, ms);
   }
 
@@ -76,7 +78,12 @@ export const byTable = <T>(make: (table: Table) => T): Record<Table, T> => ({
 
 const rowsOf = (hitters: HeavyHitters, seconds: number): LoadRow[] =>
   hitters.tallies().map(({ id, calls, ms }) => {
-    const at = id.indexOf('\0');
-    const [machine, name] = [id.slice(0, at), id.slice(at + 1)];
-    return { machine, name, callsPerSecond: calls / seconds, msPerSecond: ms / seconds };
+    const [machine = '', className, ...name] = id.split('\0');
+    return {
+      machine,
+      ...(className && { className }),
+      name: name.join('\0'),
+      callsPerSecond: calls / seconds,
+      msPerSecond: ms / seconds,
+    };
   });
