@@ -130,8 +130,6 @@ test(
     expect(await live.run(['member', 'demote', 5, '--group', 0])).toMatchObject({ code: 0 });
     await live.node(5).readBarrier(0);
     expect((await ask(5, '/console/group?group=1')).membershipSteps).toEqual([]);
-    const { events } = await ask(5, '/console/overview');
-    expect(events.find(({ text }) => text.includes('this disk is bound')).level).toBe('info');
     const isLearner = async () =>
       (await ask(5, '/console/overview')).nodes.find(({ nodeId }) => nodeId === 5).isLearner;
     expect(await isLearner()).toBe(false);

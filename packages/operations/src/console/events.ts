@@ -11,11 +11,7 @@ const TEXT_LENGTH_MAX = 500;
 const MERGE_MS = 3_000;
 
 /** `machine` is the name of the event's machine, or else its id. */
-type Wording<E> = readonly [
-  EventRow['topic'],
-  EventRow['level'] | ((event: E) => EventRow['level']),
-  (event: E, machine: string) => string,
-];
+type Wording<E> = readonly [EventRow['topic'], EventRow['level'], (event: E, machine: string) => string];
 
 /** Undefined for a machine without a name. */
 type NameOf = (groupIdx: number, smId: number) => string | undefined;
@@ -58,7 +54,7 @@ const wordings: { readonly [K in keyof NodeEvents]?: Wording<NodeEvents[K][0]> }
     ({ peer }) => `The checkpoint differs from the checkpoint on node ${peer}`,
   ],
   diskReplaced: ['disk', 'error', ({ line }) => line],
-  diskStep: ['disk', ({ step }) => (step === 'bound' ? 'info' : 'warn'), ({ line }) => line],
+  diskStep: ['disk', 'warn', ({ line }) => line],
   copyRefused: ['disk', 'error', ({ peer, reason }) => `Node ${peer.nodeId} is refused: ${reason}`],
   logDamaged: ['disk', 'error', ({ line }) => line],
   logRepaired: ['disk', 'warn', ({ peer }) => `Damaged log entries were repaired from node ${peer}`],
@@ -104,8 +100,7 @@ export class RecentEvents {
   add(name: string, event: object): void {
     const wording = wordings[name as keyof NodeEvents] as Wording<object> | undefined;
     if (wording === undefined) return;
-    const [topic, levelOf, say] = wording;
-    const level = typeof levelOf === 'string' ? levelOf : levelOf(event);
+    const [topic, level, say] = wording;
     const { groupIdx, smId } = event as { readonly groupIdx?: number; readonly smId?: number };
     const machine = smId === undefined ? '' : (this.#nameOf(groupIdx ?? 0, smId) ?? String(smId));
     const text = printable(say(event, machine).slice(0, TEXT_LENGTH_MAX));
