@@ -155,12 +155,14 @@ export {
   type SelfManagedOptions,
   type NodePorts,
   type NodeStatus,
+  type OptionSources,
   type PinoLike,
   pinoLogger,
   type PromClientLike,
   promMetrics,
+  readOptions,
 } from '@gaios/operations/internal';
-export { CallError, type OpenTelemetryApi, type StateMachineHandle } from '@gaios/machine/caller';
+export { CallError, groupOfKey, type OpenTelemetryApi, type StateMachineHandle } from '@gaios/machine/caller';
 export { decodeValue, encodeValue } from '@gaios/codec';
 export { Node } from './node.ts';
 export { version } from './version.ts';

@@ -8,7 +8,9 @@ import * as engine from 'gaios/engine';
 const read = (path) => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
 
 test('its exports are those of gaios, and no copies', () => {
-  expect(Object.keys(engine)).toEqual(expect.arrayContaining(['Node', 'SMCtx', 'SMFac', 'StateMachine']));
+  expect(Object.keys(engine)).toEqual(
+    expect.arrayContaining(['Node', 'SMCtx', 'SMFac', 'StateMachine', 'groupOfKey', 'readOptions']),
+  );
   expect(Object.entries(engine).filter(([name, value]) => value !== Reflect.get(gaios, name))).toEqual([]);
 });
 
