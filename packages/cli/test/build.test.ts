@@ -193,8 +193,29 @@ test('a built server does what its sources do, also after its project has moved'
   expect(checked(moved, 'dist/server.mjs')).toBe(fromSources);
 });
 
+test('a server of state machines on bytes is built without a release', async () => {
+  const server = saved(
+    'bytes.mjs',
+    `import { StateMachine } from 'gaios/engine';
+     export class Echo extends StateMachine { smId = 1; execute(value) { return value; } }
+     export const expose = [1];`,
+  );
+  const out = join(folder, 'bytes/server.mjs');
+  const build = (...flags: string[]) => gaios(['build', server, '--out', out, ...flags]);
+  expect(await build('--label', 'v1')).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('names a release'),
+  });
+  expect(await build()).toEqual({ code: 0, out: `${out}: the server\n`, err: '' });
+  expect(JSON.parse((await build('--json')).out)).toEqual({ server: out, warnings: [] });
+  expect(readdirSync(dirname(out))).toEqual(['server.mjs', 'server.mjs.map']);
+  rmSync(server);
+  expect(JSON.parse((await check(out)).out)).toMatchObject({ machines: 'Echo' });
+});
+
 test.each([
   ['none.mjs', `export * from './machines.mjs';`, 'name the module of the server'],
+  ['path.mjs', `export const machines = './machines.mjs', expose = [];`, 'needs exactly one line'],
   ['threads.mjs', `${NAMES_RELEASE} export const threads = {};`, 'exports `threads` cannot be built'],
   ['missing.mjs', `${NAMES_RELEASE}\nimport 'nothing';`, 'missing.mjs:3: Could not resolve "nothing"'],
   ['script.cjs', NAMES_RELEASE, 'only ES modules'],

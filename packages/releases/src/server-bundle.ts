@@ -18,8 +18,8 @@ export const SERVER_BANNER = '// Written by `gaios build`. Do not edit it.';
 export interface ServerBundle {
   readonly code: string;
   readonly map: string;
-  /** The path that the source exports as `machines`. */
-  readonly machines: string;
+  /** The path that the source exports as `machines`. Undefined for a server without a release. */
+  readonly machines: string | undefined;
   readonly warnings: readonly string[];
 }
 
@@ -34,8 +34,11 @@ export interface ServerPaths {
 const MACHINES =
   /^(export const machines(?:: URL)? =\s+new URL\(\s*)(['"])(.+?)\2(?=,\s*import\.meta\.url,?\s*\))/gm;
 
+/** A module without a release needs one of these exports. The module of the machines has none of them. */
+const OF_A_SERVER = ['expose', 'start', 'stateMachines'];
+
 const SERVE_SOURCES = 'or serve the sources';
-const NO_MACHINES = `to build a server, name the module of the server, not that of the machines. It needs exactly one line such as \`export const machines = new URL('./machines.ts', import.meta.url)\`. Write it so, ${SERVE_SOURCES}`;
+const NO_MACHINES = `to build a server, name the module of the server, not that of the machines. It needs exactly one line such as \`export const machines = new URL('./machines.ts', import.meta.url)\`. A server without a release must export \`expose\`, \`start\` or \`stateMachines\`, and no \`machines\`. Write it so, ${SERVE_SOURCES}`;
 const NOT_A_MODULE = `only ES modules can be built into a server. Add "type": "module" to package.json, ${SERVE_SOURCES}`;
 const HAS_THREADS = 'a server that exports `threads` cannot be built, so serve the sources';
 const COMPUTED = `this imports a module by a computed name, so the built server may not find it. Import each module by a fixed name, ${SERVE_SOURCES}`;
@@ -50,7 +53,7 @@ export const bundleServer = async (module: string, { out, release }: ServerPaths
   if (!isEsModule(entry)) refuse(NOT_A_MODULE);
   const source = readFileSync(entry, 'utf8').replace(/^\uFEFF/, '');
   const [named, other] = source.matchAll(MACHINES);
-  if (named === undefined || other !== undefined) return refuse(NO_MACHINES);
+  if (other !== undefined) refuse(NO_MACHINES);
   const built = JSON.stringify(relativeUrl(entry, release));
   const edited = source.replace(MACHINES, (_all, head: string) => head + built);
   const textOf = (path: string): string => (path === entry ? edited : readFileSync(path, 'utf8'));
@@ -76,12 +79,15 @@ export const bundleServer = async (module: string, { out, release }: ServerPaths
         root,
       );
     });
-  if (Object.values(metafile.outputs).some(({ exports }) => exports.includes('threads'))) refuse(HAS_THREADS);
+  const exported = Object.values(metafile.outputs).flatMap(({ exports }) => exports);
+  if (exported.includes('threads')) refuse(HAS_THREADS);
+  const needsRelease = exported.includes('machines') || !OF_A_SERVER.some((name) => exported.includes(name));
+  if (named === undefined && needsRelease) refuse(NO_MACHINES);
   const [map, code] = outputFiles.map(({ text }) => text) as [string, string];
   const computed = warnings
     .filter(({ id }) => id === 'unsupported-dynamic-import')
     .map(({ location }) => ({ file: location?.file, line: location?.line, text: COMPUTED }));
-  const machines = fileURLToPath(new URL(named[3] ?? '', pathToFileURL(entry)));
+  const machines = named && fileURLToPath(new URL(named[3] ?? '', pathToFileURL(entry)));
   return { code, map, machines, warnings: linesOf([...computed, ...patternsIn(metafile)], (file) => file) };
 };
 

@@ -8,7 +8,7 @@ import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import { checkRelease } from '../server/check.ts';
 import { builtServer, SERVER_SUFFIX } from '../module/built-server.ts';
-import { BUILT_SUFFIX, builtRelease, releaseBeside } from '../module/release.ts';
+import { BUILT_SUFFIX, builtRelease, releaseBeside, type BuiltRelease } from '../module/release.ts';
 
 interface Flags {
   readonly out?: string;
@@ -37,23 +37,22 @@ export const registerBuild: Register = (parent, io) => {
         throw usageError(
           `--out: give a release a name that ends in ${BUILT_SUFFIX}, and a server one that ends in ${SERVER_SUFFIX}`,
         );
-      const release = await builtRelease(server?.machines ?? module, { label: flags.label });
-      await checkRelease(release);
-      const warnings = [...warningsOf(release), ...(server?.warnings ?? [])];
+      const source = server === undefined ? module : server.machines;
+      const release = source === undefined ? undefined : await builtRelease(source, { label: flags.label });
+      if (release !== undefined) await checkRelease(release);
+      else if (flags.label !== undefined)
+        throw usageError(`--label names a release, but ${printable(module)} does not export \`machines\``);
+      const warnings = [...(release ? warningsOf(release) : []), ...(server?.warnings ?? [])];
       for (const warning of warnings) io.err(`warning: ${warning}\n`);
-      const { hash, label, bytes, classes } = release;
-      write(file, bytes);
+      const { facts, lines } = release ? writeRelease(file, release) : { facts: {}, lines: [] };
       if (server !== undefined) {
         write(`${server.file}.map`, server.map);
         write(server.file, server.code);
+        lines.push(`${server.file}: the server${release ? ', with that release' : ''}`);
       }
-      const machines = [...classes.values()].map((each) => each.name);
-      const text = `${file}: release ${hash.slice(0, 12)}${label === undefined ? '' : ` (${label})`}, ${Math.ceil(bytes.length / 1000)} kB, with ${machines.join(', ')}`;
-      const facts = { file: resolve(file), hash, label, bytes: bytes.length, machines, warnings };
-      const lines = server === undefined ? [text] : [text, `${server.file}: the server, with that release`];
       io.out(
         flags.json
-          ? jsonLine({ ...facts, server: server && resolve(server.file) })
+          ? jsonLine({ ...facts, warnings, server: server && resolve(server.file) })
           : lines.map((line) => `${printable(line)}\n`).join(''),
       );
     });
@@ -63,6 +62,17 @@ export const registerBuild: Register = (parent, io) => {
     'gaios build src/machines.ts --out machines.release --label "$(git rev-parse --short HEAD)"',
     'gaios build src/server.ts --out dist/server.mjs',
   );
+};
+
+/** Returns what the command prints about the release, with and without `--json`. */
+const writeRelease = (
+  file: string,
+  { hash, label, bytes, classes }: BuiltRelease,
+): { readonly facts: object; readonly lines: string[] } => {
+  write(file, bytes);
+  const machines = [...classes.values()].map((each) => each.name);
+  const text = `${file}: release ${hash.slice(0, 12)}${label === undefined ? '' : ` (${label})`}, ${Math.ceil(bytes.length / 1000)} kB, with ${machines.join(', ')}`;
+  return { facts: { file: resolve(file), hash, label, bytes: bytes.length, machines }, lines: [text] };
 };
 
 /** A node that starts meanwhile finds the old file or the new one. */
