@@ -24,11 +24,8 @@ test('the counter of the README keeps its count', async () => {
   expect(await project.run('node counter.mjs && node counter.mjs')).toMatch(/^2\n(.*\n)*4\n/m);
 }, 120_000);
 
-test('a fourth node joins the warehouse by a checkpoint, and both callbacks report', async () => {
-  const reads = codeBlocks('docs/requests.md', 'js')
-    .join('')
-    .replaceAll('instanceId }', 'instanceId: written }')
-    .replace('0, instanceId', '0, written');
+test('a fourth node joins the warehouse, and both callbacks report', async () => {
+  const reads = codeBlocks('docs/requests.md', 'js').join('');
   await save('docs/engine.md', (text) => text.replace('await Promise.all([...nodes', `${reads}$&`));
   expect(await project.run('node main.mjs 2>reports')).toBe(codeBlocks('docs/engine.md', 'text')[0]);
   const reports = await project.run('cat reports');

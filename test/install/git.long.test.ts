@@ -47,3 +47,17 @@ if (isFull)
     },
     LONG_MS,
   );
+
+if (isFull)
+  needs('git')(
+    'the project of the guide to the engine passes its tests',
+    async () => {
+      await clone();
+      const parent = new Project(scratch, { ...env, npm_config_cache: join(scratch, 'cache') });
+      await parent.run(command('docs/engine.md', 'npx --yes git+'));
+      expect(await new Project(join(scratch, 'chat'), env).run('npm test')).toMatch(
+        /pass [1-9]\d+\n.*fail 0\n/,
+      );
+    },
+    LONG_MS,
+  );

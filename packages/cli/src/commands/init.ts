@@ -1,4 +1,4 @@
-/** `gaios init`: writes a small project from the files in `templates/common/` and in the folder of one template. */
+/** `gaios init`: writes a small project from the files in `templates/common/` and in the folders of one template. */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -12,13 +12,42 @@ import { installProject, needsCompiler } from '../init/install.ts';
 import { packOwnPackage } from '../init/own-package.ts';
 
 interface Flags {
-  readonly template: string;
+  readonly template: keyof typeof TEMPLATES;
   readonly gaios?: string;
   readonly install?: true;
   readonly json?: true;
 }
 
-const TEMPLATES = fileURLToPath(new URL('../../templates/', import.meta.url));
+interface Template {
+  /** Its folders under `templates/`, besides `common`. */
+  readonly folders: readonly string[];
+  /** The sentence that says what to read first. */
+  readonly first: string;
+  /** The last steps that the command suggests. */
+  readonly steps: readonly string[];
+  /** Further variables of the image, each after a space. */
+  readonly variables: string;
+}
+
+const TYPED = {
+  first: 'Its machine is in src/machines.ts',
+  steps: ['npm run page     a page that stays current', 'npm test'],
+  variables: '',
+};
+
+const TEMPLATES = {
+  memory: { ...TYPED, folders: ['typed', 'memory'] },
+  sqlite: { ...TYPED, folders: ['typed', 'sqlite'] },
+  engine: {
+    folders: ['engine'],
+    first: 'Its README.md says what each file does',
+    steps: ['npm test'],
+    // Without a release, a server does not take the number of groups from the classes.
+    variables: ' GAIOS_GROUP_COUNT=4',
+  },
+} satisfies Record<string, Template>;
+
+const FOLDER = fileURLToPath(new URL('../../templates/', import.meta.url));
 /**
  * The suffix of the templates' files. It keeps the tools of this repository away from the templates, and npm from
  * dropping `.gitignore`.
@@ -31,11 +60,14 @@ const HARMLESS = new Set(['.git', '.DS_Store']);
 export const registerInit: Register = (parent, io) => {
   const command = parent
     .command('init')
-    .description('write a small TypeScript project with a machine, a client, a page, a test and a Dockerfile')
+    .description('write a small TypeScript project with a service, a client, tests and a Dockerfile')
     .argument('<folder>', 'folder for the project; it must be new or empty')
     .addOption(
-      new Option('--template <name>', 'a wallet in memory, or a shop on SQLite with Drizzle')
-        .choices(['memory', 'sqlite'])
+      new Option(
+        '--template <name>',
+        'memory: a wallet on a typed machine; sqlite: a shop on SQLite with Drizzle; engine: a chat on two StateMachine classes in several groups',
+      )
+        .choices(Object.keys(TEMPLATES))
         .default('memory'),
     )
     .option(
@@ -46,7 +78,9 @@ export const registerInit: Register = (parent, io) => {
     .action(async (folder: string, flags: Flags) => {
       checkEmpty(folder);
       const hasCopy = flags.gaios === undefined;
-      const files = filledTemplates(flags.template, {
+      const { folders, variables } = TEMPLATES[flags.template];
+      const files = filledTemplates(folders, {
+        variables,
         name: packageName(folder),
         gaios: flags.gaios ?? `file:${ARCHIVE}`,
         compiles: String(needsCompiler()),
@@ -64,6 +98,7 @@ export const registerInit: Register = (parent, io) => {
   withExamples(
     withJson(command),
     'gaios init wallet --install',
+    'gaios init chat --template engine --install',
     'gaios init shop --template sqlite --install',
   );
 };
@@ -86,20 +121,20 @@ const packageName = (folder: string): string => {
 };
 
 const filledTemplates = (
-  template: string,
+  folders: readonly string[],
   values: Readonly<Record<string, string>>,
 ): Map<string, string | Uint8Array> => {
   // Only the manifest takes text from the user, so each value is written as in a string of JSON.
   const fill = (text: string): string =>
     text.replaceAll(/\{\{(\w+)\}\}/g, (_, key: string) => JSON.stringify(values[key]).slice(1, -1));
   return new Map(
-    ['common', template].flatMap((folder) =>
-      readdirSync(join(TEMPLATES, folder), { recursive: true, encoding: 'utf8' })
+    ['common', ...folders].flatMap((folder) =>
+      readdirSync(join(FOLDER, folder), { recursive: true, encoding: 'utf8' })
         .filter((name) => name.endsWith(SUFFIX))
         .toSorted()
         .map((name) => [
           name.slice(0, -SUFFIX.length),
-          fill(readFileSync(join(TEMPLATES, folder, name), 'utf8')),
+          fill(readFileSync(join(FOLDER, folder, name), 'utf8')),
         ]),
     ),
   );
@@ -116,17 +151,17 @@ const write = (folder: string, files: ReadonlyMap<string, string | Uint8Array>):
   }
 };
 
-const nextSteps = (folder: string, { install }: Flags): string => {
+const nextSteps = (folder: string, { install, template }: Flags): string => {
+  const { first, steps } = TEMPLATES[template];
   const shown = printable(folder);
   return [
-    `Your project is in ${shown}. Its machine is in src/machines.ts. Next:`,
+    `Your project is in ${shown}. ${first}. Next:`,
     '',
     `  cd ${/^[\w./][\w./-]*$/.test(shown) ? shown : `-- '${shown.replaceAll("'", "'\\''")}'`}`,
     ...(install ? [] : ['  npm install']),
     '  npm run dev      three nodes, which reload when you save',
     '  npm run client   in another terminal',
-    '  npm run page     a page that stays current',
-    '  npm test',
+    ...steps.map((step) => `  ${step}`),
     '',
   ].join('\n');
 };
