@@ -154,6 +154,22 @@ test.each([
   expect((await status(answers, '--all')).out).toMatch(/way back.*Tenant4.*link to 6 is down.*is bound/s);
 });
 
+test('the holds of a healthy cluster are summed up if they do not fit, but its warnings are not', async () => {
+  const holds = range(4, 1).map((nodeId) => ({
+    holder: 'peer',
+    nodeId,
+    logFrom: 1,
+    until: 'it has learned',
+  }));
+  const checkpoints = { stored: [{ instanceId: 9 }], holds };
+  const answers = withGroups(statuses({ nodes: 5, groups: 2 }), () => ({ checkpoints }));
+  answers[4].notices = ['the heap is nearly full'];
+  const { out } = await status(answers);
+  expect(out).toContain('node 5: the heap is nearly full\n20 holds keep old log, which --all shows\n');
+  expectOneScreen(out);
+  expect((await status(answers, '--all')).out.match(/is held/g)).toHaveLength(20);
+});
+
 test('the verdict comes first, and only --check makes it the exit code and a part of the JSON', async () => {
   const answers = statuses({ nodes: 3, groups: 1, dead: [3] });
   expect(await status(answers)).toMatchObject({

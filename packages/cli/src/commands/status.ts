@@ -33,7 +33,7 @@ const OPERATIONS_SHOWN = 8;
 const REMARKS_SHOWN = 8;
 /** `gaios machine list` shows them all. */
 const CLASSES_SHOWN = 4;
-/** If the status of a healthy cluster has more lines, its groups are summed up. */
+/** If the status of a healthy cluster has more lines, its groups and holds are summed up. */
 const SCREEN_LINES = 25;
 
 interface Flags extends AdminFlags {
@@ -125,25 +125,29 @@ const toText = async (
     .join('');
   const releases = releasesText(summarizeReleases(answers), RELEASES_SHOWN);
   const health = clusterHealth(answers);
-  const remarks = [
-    ...health.remarks,
-    ...answers.flatMap(({ nodeId, progress = [] }) =>
-      progress.slice(0, OPERATIONS_SHOWN).map(({ text }) => `node ${nodeId}: ${text}`),
-    ),
-    ...answers.flatMap(holdLines),
-    ...(await skipRemarks(heard)),
-    ...machinesOf(answers).flatMap(machineLines),
-  ];
-  const hidden = isSummary ? remarks.splice(REMARKS_SHOWN).length : 0;
-  if (hidden > 0) remarks.push(`and ${hidden} more, which --all shows`);
-  const below = [remarks, autopilotText(answers), health.nextSteps].map(paragraph);
-  const textWith = (form: GroupsForm): string =>
-    [top, '\n', groupsTable(answers, form), '\n', versions, backups, releases, ...below].join('');
-  if (all || isSummary) return textWith(all ? 'all' : 'summary');
-  const text = textWith('short');
-  return problems.length === 0 && text.trimEnd().split('\n').length > SCREEN_LINES
-    ? textWith('summary')
-    : text;
+  const skips = await skipRemarks(heard);
+  const textWith = (form: GroupsForm, holds: readonly string[]): string => {
+    const remarks = [
+      ...health.remarks,
+      ...answers.flatMap(({ nodeId, progress = [] }) =>
+        progress.slice(0, OPERATIONS_SHOWN).map(({ text }) => `node ${nodeId}: ${text}`),
+      ),
+      ...holds,
+      ...skips,
+      ...machinesOf(answers).flatMap(machineLines),
+    ];
+    const hidden = isSummary ? remarks.splice(REMARKS_SHOWN).length : 0;
+    if (hidden > 0) remarks.push(`and ${hidden} more, which --all shows`);
+    const below = [remarks, autopilotText(answers), health.nextSteps].map(paragraph);
+    return [top, '\n', groupsTable(answers, form), '\n', versions, backups, releases, ...below].join('');
+  };
+  const holds = answers.flatMap(holdLines);
+  const text = textWith(all ? 'all' : isSummary ? 'summary' : 'short', holds);
+  if (all || problems.length > 0 || text.trimEnd().split('\n').length <= SCREEN_LINES) return text;
+  return textWith(
+    'summary',
+    holds.length > 1 ? [`${holds.length} holds keep old log, which --all shows`] : holds,
+  );
 };
 
 /** Leaves out that a disk is bound, and the lost links to removed nodes, which stay among the peers for a while. */
