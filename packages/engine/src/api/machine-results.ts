@@ -5,6 +5,7 @@
 
 import { types } from 'node:util';
 import { CHECK_VALUE, CONTENTS, GaiosError, printable, type StateMachine } from '@gaios/sm-base';
+import { STATIC_VERSION } from '@gaios/sm-base/internal';
 import { reasonOf } from '../util/errors.ts';
 import { isThenable } from '../util/thenable.ts';
 import { abandon } from './hooks.ts';
@@ -98,6 +99,8 @@ export const traitsOf = (machine: StateMachine): Traits => {
 /** The name of the user's class, as printable text. It is empty for an anonymous class, and for an object without a class. */
 export const classNameOf = (machine: StateMachine): string => {
   if (TRAITS in machine) return (machine[TRAITS] as Traits).className;
+  // Any other object that stands for a user's machine, as in the simulator, would give the name of its own class.
+  if (STATIC_VERSION in machine) return '';
   const { constructor } = Object.getPrototypeOf(machine) as object;
   const name: unknown = constructor.name;
   return typeof name === 'string' && name !== 'Object' ? printable(name) : '';
