@@ -361,3 +361,27 @@ test('a caller whose result is an Error is told that results must be plain data'
       message: expect.stringMatching(/result\.refusal cannot be encoded: a result must be plain data.*Error/),
     });
 });
+
+test('a key that leads beyond groupCount is refused with the class and the option to raise', async () => {
+  const client = await start({ groupCount: 1 });
+  const key = ['a', 'b', 'c', 'd'].find((each) => groupOfKey(each, Sum.groups) === 1);
+  for (const caller of [client, cluster.node(1)])
+    expect(await failureOf(caller.stateMachine(SUM, { key }).propose(ONE))).toMatchObject({
+      code: 'UNKNOWN_GROUP',
+      message: expect.stringContaining(
+        'Sum (state machine 1) has `static groups = 2`, so raise the option groupCount from 1 to 2',
+      ),
+    });
+  expect((await failureOf(cluster.node(1).readBarrier(2))).message).toBe('there is no group 2 here');
+});
+
+test('a refused checkpoint names the classes that offer none', async () => {
+  await start();
+  expect(await failureOf(cluster.node(1).checkpoint(1))).toMatchObject({
+    code: 'CHECKPOINT_NOT_OFFERED',
+    message: expect.stringMatching(
+      /^Sum \(state machine 1\) and Sum \(state machine 2\) offer no .* group 1 /,
+    ),
+    facts: { groupIdx: 1, smIds: [SUM, HIDDEN] },
+  });
+});

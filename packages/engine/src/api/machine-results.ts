@@ -106,6 +106,12 @@ export const classNameOf = (machine: StateMachine): string => {
   return typeof name === 'string' && name !== 'Object' ? printable(name) : '';
 };
 
+/** For messages: "Stock (state machine 1)". */
+export const classInWords = (machine: StateMachine): string => {
+  const name = classNameOf(machine);
+  return name === '' ? `state machine ${machine.smId}` : `${name} (state machine ${machine.smId})`;
+};
+
 const versionMistakeOf = (machine: StateMachine): string | undefined => {
   const { constructor } = Object.getPrototypeOf(machine) as object;
   const version: unknown = Reflect.get(constructor, 'version');

@@ -21,6 +21,7 @@ import {
   type TemporaryFolder,
 } from '@gaios/checkpoint/internal';
 import { frameworkPieces, type FrameworkState } from '@gaios/proto';
+import { classInWords } from '../api/machine-results.ts';
 import type { MadeReport } from '../audits/checkpoint-rounds.ts';
 import { comparablePieces } from '../execution/framework-state.ts';
 import type { SlicedWork } from '../execution/sliced-work.ts';
@@ -128,6 +129,16 @@ export class CheckpointCreation {
   /** The machines that offer no checkpoints. If there are any, the group has none. */
   get without(): readonly number[] {
     return withoutCheckpoints(this.#group.machines.users());
+  }
+
+  /** @throws GaiosError CHECKPOINT_NOT_OFFERED */
+  checkOffered(): void {
+    const smIds = this.without;
+    if (smIds.length === 0) return;
+    const { groupIdx, machines } = this.#group;
+    const names = smIds.map((smId) => classInWords(machines.get(smId)!)).join(' and ');
+    const detail = `${names} ${smIds.length === 1 ? 'offers' : 'offer'} no checkpoints, so the log of group ${groupIdx} cannot be deleted. Extend SnapshotStateMachine or FolderStateMachine, or write getCheckpointState and loadCheckpointState`;
+    throw new GaiosError('CHECKPOINT_NOT_OFFERED', detail, { facts: { groupIdx, smIds } });
   }
 
   /** The group's state is that of a checkpoint at this instance; 0: that of the beginning of the log. */

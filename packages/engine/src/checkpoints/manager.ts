@@ -369,11 +369,7 @@ export class CheckpointManager {
 
   /** @throws GaiosError CHECKPOINT_NOT_OFFERED, and why the group refuses proposals */
   checkCanTake(group: CheckpointedGroup): void {
-    const { groupIdx } = group;
-    const { without: smIds } = this.of(groupIdx).creation;
-    if (smIds.length > 0) {
-      throw new GaiosError('CHECKPOINT_NOT_OFFERED', undefined, { facts: { groupIdx, smIds } });
-    }
+    this.of(group.groupIdx).creation.checkOffered();
     const refusal = group.refusal(true);
     if (refusal !== undefined) throw refusal;
   }

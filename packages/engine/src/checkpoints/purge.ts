@@ -36,11 +36,7 @@ export class GroupPurge {
   async checkpoint(): Promise<StoredCheckpoint> {
     const { creation, checks } = this.#parts;
     const { groupIdx, condition } = this.#group;
-    const smIds = creation.without;
-    if (smIds.length > 0) {
-      const detail = `machine ${smIds.join(', ')} offers no checkpoints, so the log cannot be deleted`;
-      throw new GaiosError('CHECKPOINT_NOT_OFFERED', detail, { facts: { groupIdx, smIds } });
-    }
+    creation.checkOffered();
     // The log and the older checkpoints may be all that can mend it.
     if (isSuspect(condition.now) || this.#shared.store.differsAt(groupIdx) > 0)
       throw new GaiosError('REPLICA_DIFFERS', undefined, { facts: { groupIdx } });

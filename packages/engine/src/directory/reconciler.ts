@@ -12,6 +12,7 @@ import { mayDelete, type Proof } from '@gaios/checkpoint/internal';
 import { GaiosError, InvariantViolation } from '@gaios/sm-base';
 import type { Configuration, Numbers, StoredReplica } from '@gaios/core';
 import { GROUP_IDX_MAX, type GroupDirectory, type GroupEntry } from '@gaios/config-sm';
+import { classInWords, keyGroupsOf } from '../api/machine-results.ts';
 import type { Group } from '../group/group.ts';
 import type { EndCode } from '../group/types.ts';
 import {
@@ -253,7 +254,8 @@ export class GroupReconciler {
     if (failed !== undefined) return failed.error;
     if (entry === undefined) {
       const facts = { groupIdx, groupCount: table.size };
-      return new GaiosError('UNKNOWN_GROUP', `there is no group ${groupIdx} here`, { facts });
+      const detail = `there is no group ${groupIdx} here${this.#groupCountAdvice(groupIdx)}`;
+      return new GaiosError('UNKNOWN_GROUP', detail, { facts });
     }
     const { state, gid, members } = entry;
     if (state === 'destroyed')
@@ -261,6 +263,18 @@ export class GroupReconciler {
     if (!isMember(entry, this.#parts.nodeId)) return this.#notMember(entry);
     const detail = 'this node does not run the group yet';
     return new GaiosError('UNKNOWN_GROUP', detail, { facts: { groupIdx, state, gid, members } });
+  }
+
+  /** A key leads to a missing group if a class spreads its keys over more groups than the options create. */
+  #groupCountAdvice(groupIdx: number): string {
+    const { table, groupCount } = this.#parts;
+    const machine = table
+      .at(0)
+      ?.machines.users()
+      .find((each) => groupIdx >= groupCount && groupIdx < keyGroupsOf(each));
+    if (machine === undefined) return '';
+    const groups = keyGroupsOf(machine);
+    return `. ${classInWords(machine)} has \`static groups = ${groups}\`, so raise the option groupCount from ${groupCount} to ${groups}`;
   }
 
   #notMember({ groupIdx, gid, members }: GroupEntry): GaiosError {
