@@ -33,8 +33,8 @@ import { prepareIncoming, type Received } from './checkpoints/installing.ts';
 import type { MachineDatabase, ReadDatabase } from './base/machine-database.ts';
 import { Pin } from './checkpoints/pin.ts';
 import { DatabaseFile } from './database/database-file.ts';
-import { shareCache } from './database/page-caches.ts';
-import type { Position } from './database/position.ts';
+import { cacheBytesOf, shareCache } from './database/page-caches.ts';
+import { contains, type Position } from './database/position.ts';
 import type { Transactions } from './database/transactions.ts';
 import { bytesToExecute, FORGETS_STATISTICS } from './database/trial.ts';
 import { rebuild, shrinksQuickly } from './purge/shrinking.ts';
@@ -47,7 +47,7 @@ const MORE_ROOM_BYTES = 2 ** 20;
 export const damageText = (path: string, fault: string): string =>
   `the database ${path} is damaged: ${fault}`;
 
-/** A batch that did not fit on the disk, and how much it had written. */
+/** A batch that did not fit on the disk by itself, and how much it had written. */
 interface Unfit {
   readonly end: Position;
   readonly bytes: number;
@@ -165,7 +165,10 @@ export class GroupState {
         ...this.#options.owner,
         instanceId: last.instanceId,
       });
-      if (isLackOfRoom(error)) this.#unfit = { end, bytes: this.#file.dropUncommitted(), error };
+      if (!isLackOfRoom(error)) throw error;
+      const bytes = this.#file.dropUncommitted();
+      // Waiting batches have taken some of the room, and the next attempt commits them first.
+      if (!writes.transactions.isWaiting) this.#unfit = { end, bytes, error };
       throw error;
     }
     if (writes.transactions.isWaiting) this.#timer.start();
@@ -175,6 +178,8 @@ export class GroupState {
   /** An attempt that cannot succeed would block the event loop, and take the room of the group's log while it runs. */
   #checkRoom(end: Position, { end: failed, bytes, error }: Unfit): void {
     const isSame = end.instanceId === failed.instanceId && end.batchIndex === failed.batchIndex;
+    // The write-ahead log of earlier commits may have the room that the batch lacks.
+    if (isSame) this.#file.tryToMove();
     if (isSame && (roomIn(this.#folder.path)?.freeBytes ?? Infinity) < bytes + MORE_ROOM_BYTES) throw error;
     this.#unfit = undefined;
   }
@@ -549,12 +554,11 @@ export class GroupState {
     if (options.settings.sharesCache === true) shareCache(connection.raw);
     connection.statements.onError = this.#noteError;
     const { transactions } = connection.writes;
+    transactions.isSmall = () => this.#file.hasSmallWal;
     transactions.aroundCommit = (commit) => {
-      const redoBytes = transactions.isWaiting ? transactions.redo.bytes : 0;
       this.#file.committing(this.#gate?.hasReaders === true);
       commit();
-      if (redoBytes > 0) this.#timer.committed(redoBytes, this.#file.takeWalGrowth());
-      transactions.redo.allow(this.#timer.smallRedoBytes);
+      transactions.redo.allow(cacheBytesOf(options.settings));
       this.#file.committed(this.isDiskFull);
       this.#gate?.committed();
     };
@@ -607,11 +611,6 @@ export class GroupState {
     throw new InvariantViolation('no operation comes after its instance was complete', facts);
   }
 }
-
-const contains = (
-  at: Position,
-  { instanceId, batchIndex }: Pick<ExecuteContext, 'instanceId' | 'batchIndex'>,
-): boolean => instanceId < at.instanceId || (instanceId === at.instanceId && batchIndex <= at.batchIndex);
 
 const positionAfter = (at: Position, { instanceId, batchIndex }: ExecuteContext): Position => ({
   instanceId,

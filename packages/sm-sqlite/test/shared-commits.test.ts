@@ -1,12 +1,13 @@
 /** The batches of a strict machine share a commit. Whatever happens until then, none is lost and none takes effect twice. */
 
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { allowReaders, delayCommits, sharedFileOf } from '@gaios/machine/internal';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import Database from 'better-sqlite3';
-import { COMMIT_DELAY_MS, COMMIT_DELAY_MS_MAX, REDO_BYTES_MAX } from '../src/base/settings.ts';
+import { COMMIT_DELAY_MS, COMMIT_DELAY_MS_MAX, REDO_BYTES } from '../src/base/settings.ts';
 import { openSnapshot } from '../src/database/connection.ts';
+import { DatabaseFile } from '../src/database/database-file.ts';
 import { PURGE } from '../src/sqlite-state-machine.ts';
 import { Bench } from './support/numbers.ts';
 import { errorOf, StrictLog } from './support/strict-log.ts';
@@ -40,6 +41,9 @@ const withNotes = (...parameters) => {
   return log;
 };
 
+/** The wait ends after a delay in which no batch has come. */
+const endWait = () => jest.advanceTimersByTime(2 * COMMIT_DELAY_MS);
+
 const failBatch = (log) => expect(errorOf(() => log.call(tooLarge)).code).toBe('STORAGE_FULL');
 
 const countIn = (database) => {
@@ -59,6 +63,8 @@ const leftBy = (log) => {
 
 const committedIn = (log) => countIn(new Database(join(leftBy(log), 'group-0-sm-1', 'state-1.db')));
 
+const walBytesOf = (log) => statSync(join(log.directory, 'group-0-sm-1', 'state-1.db-wal')).size;
+
 /** Until the mocks are restored, `instead` runs for each statement with this beginning. It gets the real call. */
 const intercept = (beginning, instead) => {
   const memory = new Database(':memory:');
@@ -67,7 +73,7 @@ const intercept = (beginning, instead) => {
   const { run } = prototype;
   jest.spyOn(prototype, 'run').mockImplementation(function (...parameters) {
     const real = () => run.apply(this, parameters);
-    return this.source.startsWith(beginning) ? instead(real, this.database) : real();
+    return this.source.startsWith(beginning) ? instead(real, this.database, this.source) : real();
   });
 };
 
@@ -81,10 +87,11 @@ const checkpointOf = async ({ machine }, instanceId) => {
   return { ...checkpoint, path: join(checkpoint.directory, 'state.db') };
 };
 
-test('views see the batches that wait, and one commit follows them after the delay', () => {
+test('views see the batches that wait, and one commit follows them after a delay without batches', () => {
   const log = withNotes();
   jest.advanceTimersByTime(COMMIT_DELAY_MS - 1);
   log.call(note);
+  jest.advanceTimersByTime(COMMIT_DELAY_MS);
   expect([log.value(COUNT), committedIn(log)]).toEqual([4, 0]);
   jest.advanceTimersByTime(1);
   expect([committedIn(log), jest.getTimerCount()]).toEqual([4, 0]);
@@ -109,20 +116,32 @@ describe('under a steady load', () => {
   test('batches that change few pages share a commit for a second, which follows soon when they stop', () => {
     const log = begun([], { walBytesMax: 2 ** 22 });
     expect(commitsOf(log, note)).toBe(2_000 / COMMIT_DELAY_MS_MAX);
-    jest.advanceTimersByTime(2 * COMMIT_DELAY_MS);
+    endWait();
     expect([committedIn(log), jest.getTimerCount()]).toEqual([60, 0]);
   });
 
-  test('no commit is put off that would fill half of the write-ahead log', () => {
-    const log = begun([], { walBytesMax: 2 ** 20, databaseBytesMax: 2 ** 30 });
-    const large = (database) => database.run('INSERT INTO notes (text) VALUES (zeroblob(200000))');
-    expect(commitsOf(log, large)).toBe(2_000 / COMMIT_DELAY_MS);
+  test('also while a checkpoint keeps a large write-ahead log', () => {
+    const log = begun([], { walBytesMax: 2 ** 17, cacheBytes: 2 ** 18 });
+    log.machine.pinCheckpointState(0, 1);
+    log.call((database) => database.run('INSERT INTO notes (text) VALUES (zeroblob(500000))'));
+    expect(commitsOf(log, note)).toBe(2_000 / COMMIT_DELAY_MS_MAX);
   });
 
-  test('nor one whose redo log would outgrow the page cache', () => {
-    const log = begun([], { walBytesMax: 2 ** 22, cacheBytes: 2 ** 18 });
-    const wordy = (database) => database.run('DELETE FROM notes WHERE text = ?', 'y'.repeat(100_000));
-    expect(commitsOf(log, wordy)).toBe(2_000 / COMMIT_DELAY_MS);
+  test('no commit is put off if the page cache can hide many changed pages', () => {
+    const log = begun([], { walBytesMax: 2 ** 22, cacheBytes: 2 ** 24 });
+    expect(commitsOf(log, note)).toBe(2_000 / COMMIT_DELAY_MS);
+  });
+
+  test('after small batches, large ones add at most the page cache and walBytesMax to their own size', () => {
+    const [walBytesMax, cacheBytes, batchBytes] = [2 ** 17, 2 ** 18, 150_000];
+    const log = begun([], { walBytesMax, cacheBytes, databaseBytesMax: 2 ** 30 });
+    commitsOf(log, note);
+    const sizes = Array.from({ length: 30 }, () => {
+      log.call((database) => database.run('INSERT INTO notes (text) VALUES (zeroblob(?))', batchBytes));
+      return walBytesOf(log);
+    });
+    log.machine.getCheckpointInstanceId(0);
+    expect(Math.max(...sizes, walBytesOf(log))).toBeLessThan(walBytesMax + cacheBytes + batchBytes);
   });
 });
 
@@ -139,7 +158,7 @@ test('after a kill, exactly the batches that waited are executed again', () => {
   const batches = [1, 2, 3].map(() => {
     const entries = [log.entry(note)];
     const encoded = log.encoded(entries);
-    if (log.batch(entries)[0] === 1) jest.advanceTimersByTime(COMMIT_DELAY_MS);
+    if (log.batch(entries)[0] === 1) endWait();
     return encoded;
   });
   log.restart({ directory: leftBy(log) });
@@ -161,7 +180,7 @@ describe.each([
   };
 
   test.each([
-    ['the end of the delay', () => jest.advanceTimersByTime(COMMIT_DELAY_MS)],
+    ['the end of the delay', endWait],
     ['close', ({ machine }) => machine.close()],
     ['getCheckpointInstanceId', ({ machine }) => machine.getCheckpointInstanceId(0)],
     ['a checkpoint of an earlier instance', ({ machine }) => machine.lockCheckpointState(0, 1)],
@@ -217,7 +236,7 @@ test('a loaded checkpoint replaces the batches that wait', async () => {
   donor.call(note);
   const { directory, files } = await checkpointOf(donor, 5);
   await log.machine.loadCheckpointState(0, directory, files, 5);
-  jest.advanceTimersByTime(COMMIT_DELAY_MS);
+  endWait();
   expect(log.value(COUNT)).toBe(4);
 });
 
@@ -238,11 +257,11 @@ describe('no batch waits', () => {
     ['a failed statement', (database) => errorOf(() => database.run('INSERT INTO notes (id) VALUES (1)'))],
     [
       'a large parameter',
-      (database) => database.run('DELETE FROM notes WHERE text = ?', 'y'.repeat(REDO_BYTES_MAX)),
+      (database) => database.run('DELETE FROM notes WHERE text = ?', 'y'.repeat(REDO_BYTES.max)),
     ],
     [
       'many statements',
-      (database) => void Array.from({ length: 20_000 }, () => database.run('DELETE FROM notes WHERE 0')),
+      (database) => void Array.from({ length: 120_000 }, () => database.run('DELETE FROM notes WHERE 0')),
     ],
   ])('after %s', (_, body) => {
     const log = withNotes();
@@ -297,7 +316,7 @@ describe.each([1, 2, 5])('under revision %d, a redo', (revision) => {
       expect(spies.map(({ mock }) => mock.calls.length)).toEqual(bodies.map(() => 1));
       return readFileSync((await checkpointOf(log, bodies.length + 1)).path);
     };
-    const expected = await fileOf(() => jest.advanceTimersByTime(COMMIT_DELAY_MS));
+    const expected = await fileOf(endWait);
     for (const failsAfter of [-1, 3, bodies.length - 1]) {
       const file = await fileOf((log, index) => index === failsAfter && failBatch(log));
       expect(file.equals(expected)).toBe(true);
@@ -312,7 +331,7 @@ describe('if the disk is full', () => {
   ])('and a commit %s, views go on, and batches fail until a commit succeeds', (_, commit) => {
     const log = withNotes();
     intercept('COMMIT', commit);
-    jest.advanceTimersByTime(COMMIT_DELAY_MS);
+    endWait();
     const acts = [
       () => log.call(note),
       () => sharedFileOf(log.machine, 0).enter(),
@@ -332,10 +351,71 @@ describe('if the disk is full', () => {
     expect([log.batch(entries), committedIn(log)]).toEqual([[undefined, 5], 5]);
   });
 
+  /** A disk that has room only for commits with one new note. Three notes wait. */
+  const haveRoomForOne = () => {
+    let notes = 3;
+    intercept('', (real, _raw, source) => {
+      if (source.startsWith('BEGIN')) notes = 0;
+      if (source.startsWith('INSERT INTO notes')) notes++;
+      return source === 'COMMIT' && notes > 1 ? diskIsFull() : real();
+    });
+  };
+
+  test.each([2, 5])('batches that fit only one by one are committed so, under revision %d', (revision) => {
+    const log = withNotes([], { revision });
+    haveRoomForOne();
+    endWait();
+    expect([log.value(COUNT), committedIn(log)]).toEqual([3, 0]);
+    jest.advanceTimersByTime(1_000);
+    expect([committedIn(log), log.call(note), jest.getTimerCount()]).toEqual([3, 4, 1]);
+  });
+
+  test.each([
+    ['before', diskIsFull, 1],
+    ['after', (real) => [real(), diskIsFull()], 2],
+  ])('one such commit that fails %s it takes effect leaves each batch once', (_, fail, committed) => {
+    const log = withNotes();
+    failBatch(log);
+    let commits = 0;
+    intercept('COMMIT', (real) => (++commits === 2 ? fail(real) : real()));
+    endWait();
+    const killed = leftBy(log);
+    expect([log.value(COUNT), committedIn(log), log.call(note)]).toEqual([3, committed, 4]);
+    log.restart({ directory: killed });
+    expect([log.value(COUNT), log.machine.getCheckpointInstanceId(0)]).toEqual([committed, committed]);
+  });
+
+  test('a batch is not blamed for the room that the waiting ones have taken', () => {
+    const log = withNotes();
+    jest.spyOn(DatabaseFile.prototype, 'dropUncommitted').mockReturnValue(Number.MAX_SAFE_INTEGER);
+    haveRoomForOne();
+    const entries = [log.entry('SELECT 1', note)];
+    expect(errorOf(() => log.batch(entries)).code).toBe('STORAGE_FULL');
+    expect([log.batch(entries), committedIn(log)]).toEqual([[undefined, 4], 4]);
+  });
+
+  test('a batch that does not fit by itself gets the room of earlier commits, and waits for more', () => {
+    const log = withNotes();
+    endWait();
+    jest.spyOn(DatabaseFile.prototype, 'dropUncommitted').mockReturnValue(Number.MAX_SAFE_INTEGER);
+    const body = jest.fn(tooLarge);
+    for (let attempt = 0; attempt < 3; attempt++)
+      expect(errorOf(() => log.call(body)).code).toBe('STORAGE_FULL');
+    expect([body.mock.calls.length, walBytesOf(log)]).toEqual([1, 0]);
+  });
+
+  test('the commit of a later batch that has taken effect despite its error ends the wait', () => {
+    const log = withNotes();
+    intercept('COMMIT', (real) => [real(), diskIsFull()]);
+    expect(errorOf(() => log.call("INSERT INTO notes (text) VALUES ('exec')")).code).toBe('STORAGE_FULL');
+    jest.restoreAllMocks();
+    expect(log.value(COUNT)).toBe(4);
+  });
+
   test('a commit that has taken effect despite its error is not redone', () => {
     const log = withNotes();
     intercept('COMMIT', (real) => [real(), diskIsFull()]);
-    jest.advanceTimersByTime(COMMIT_DELAY_MS);
+    endWait();
     jest.restoreAllMocks();
     expect([log.value(COUNT), log.call(note)]).toEqual([3, 4]);
   });
@@ -355,7 +435,7 @@ describe('if the disk is full', () => {
     jest.spyOn(Database.prototype, 'exec').mockImplementationOnce(diskIsFull);
     expect(errorOf(() => log.call(note)).code).toBe('STORAGE_FULL');
     jest.restoreAllMocks();
-    jest.advanceTimersByTime(COMMIT_DELAY_MS);
+    endWait();
     expect(committedIn(log)).toBe(3);
   });
 });

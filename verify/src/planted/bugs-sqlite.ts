@@ -52,7 +52,13 @@ export const sqliteBugs = {
   'no-redo': {
     rule: 'transactions',
     does: 'a rollback loses the batches that waited for their commit',
-    change: [{ file: sqlite('database/transactions'), find: 'this.redo.replay();', replace: '' }],
+    change: [
+      {
+        file: sqlite('database/transactions'),
+        find: 'this.redo.replay(this.#waiting[0]!.start);',
+        replace: '',
+      },
+    ],
     detectors: [probe('sharedCommit')],
   },
   'reader-before-commit': {

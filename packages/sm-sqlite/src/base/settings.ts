@@ -83,11 +83,11 @@ export const PAGE_BYTES = 4096;
 
 /** A batch of a strict machine waits this long for its commit, so that later batches can share it. */
 export const COMMIT_DELAY_MS = 100;
-/** While further batches come and the commit stays small, the wait is extended up to this time. */
+/** While further batches come, the wait is extended up to this time. */
 export const COMMIT_DELAY_MS_MAX = 1_000;
 
-/** The wait ends earlier when the statements since the last commit take this much memory, unless they change few pages. */
-export const REDO_BYTES_MAX = 2 ** 20;
+/** The wait ends earlier when the statements since the last commit take as much memory as the page cache, within these limits. */
+export const REDO_BYTES = { min: 2 ** 20, max: 8 * 2 ** 20 };
 /** What an item of the redo log takes, besides its text or blob. A statement has three, and one or two for each parameter. */
 export const REDO_BYTES_PER_ITEM = 24;
 

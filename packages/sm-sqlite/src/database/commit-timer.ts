@@ -1,13 +1,13 @@
 /**
  * Decides how long batches wait for their commit (docs/internals/machines.md, "Commits on SQLite"). A commit writes each
- * changed page once, so rare commits save work. But a commit blocks the event loop, and the redo log takes memory. SQLite
- * does not tell how many pages are dirty, so the last commit serves as the estimate.
+ * changed page once, so rare commits save work. But a commit blocks the event loop. SQLite does not tell how many pages
+ * are dirty, so the wait is extended only if the page cache, which holds them, is small.
  */
 
 import type { CommitClock } from '@gaios/machine/internal';
 import type { Timer } from '@gaios/sm-base';
 
-import { COMMIT_DELAY_MS, COMMIT_DELAY_MS_MAX, settingRows, type Settings } from '../base/settings.ts';
+import { COMMIT_DELAY_MS, COMMIT_DELAY_MS_MAX, type Settings } from '../base/settings.ts';
 import { cacheBytesOf } from './page-caches.ts';
 
 const RETRY_MS = 1_000;
@@ -22,8 +22,6 @@ export interface CommitTimerParts {
 }
 
 export class CommitTimer {
-  /** The size of the redo log up to which a commit counts as small. */
-  smallRedoBytes = 0;
   readonly #parts: CommitTimerParts;
   #timer: Timer | undefined;
 
@@ -41,27 +39,15 @@ export class CommitTimer {
     this.#timer = undefined;
   }
 
-  /**
-   * Learns from a commit whose statements took `redoBytes`, and which has added `walBytes` to the write-ahead log. A small
-   * commit fills at most half of that log. Its redo log is no larger than the page cache, which shrinks as groups are added.
-   */
-  committed(redoBytes: number, walBytes: number): void {
-    const { settings } = this.#parts;
-    const memoryBytes = Math.min(cacheBytesOf(settings), settingRows.cacheBytes.default);
-    const growth = settings.walBytesMax / 2 / Math.max(1, walBytes);
-    this.smallRedoBytes = Math.min(memoryBytes, growth * redoBytes);
-  }
-
   #wait(delayMs: number, waitedMs: number): void {
     const bytesBefore = this.#parts.redoBytes();
     this.#timer = this.#parts.clock()?.setTimer(delayMs, () => this.#due(waitedMs + delayMs, bytesBefore));
   }
 
   #due(waitedMs: number, bytesBefore: number): void {
-    const { groupIdx, clock, redoBytes, commit } = this.#parts;
-    const addedBytes = redoBytes() - bytesBefore;
-    const staysSmall = redoBytes() + addedBytes <= this.smallRedoBytes;
-    if (addedBytes > 0 && staysSmall && waitedMs < COMMIT_DELAY_MS_MAX)
+    const { groupIdx, settings, clock, redoBytes, commit } = this.#parts;
+    const isCacheSmall = cacheBytesOf(settings) <= 2 * settings.walBytesMax;
+    if (isCacheSmall && redoBytes() > bytesBefore && waitedMs < COMMIT_DELAY_MS_MAX)
       return this.#wait(COMMIT_DELAY_MS, waitedMs);
     let failure: unknown;
     this.#timer = undefined;

@@ -39,8 +39,8 @@ export class DatabaseFile {
   #walDescriptor: number | undefined;
   /** The size of the write-ahead log after the last move. */
   #walBytes = 0;
-  /** The frames of the write-ahead log that `takeWalGrowth` has counted. */
-  #countedFrames = 0;
+  /** The size of the write-ahead log after the last commit or move, if readers or watchers keep SQLite from reusing it. */
+  #keptBytes = 0;
   #hasReaders = false;
   /** SQLite does not move the write-ahead log into the file by itself. */
   #isStill = false;
@@ -100,11 +100,10 @@ export class DatabaseFile {
       const [moved] = this.raw.pragma('wal_checkpoint(TRUNCATE)') as [Moved];
       this.isWhole = moved.busy === 0;
       this.#walOfHash &&= moved;
-      this.#countedFrames = moved.log;
       return moved;
     } finally {
       this.raw.pragma(`busy_timeout = ${timeoutMs}`);
-      this.#walBytes = walBytesOf(this.path);
+      this.#walBytes = this.#keptBytes = walBytesOf(this.path);
     }
   }
 
@@ -146,23 +145,18 @@ export class DatabaseFile {
 
   /** Call this after each commit. On a full disk, a large write-ahead log must not keep its room until the next one. */
   committed(isDiskFull: boolean): void {
+    this.#keptBytes = this.#isStill ? walBytesOf(this.path) : 0;
     if (isDiskFull && walBytesOf(this.path) > this.#settings.walBytesMax) return this.tryToMove();
     if (this.watchers.size === 0 || this.#hasReaders) return;
-    if (walBytesOf(this.path) - this.#walBytes > this.#settings.pinnedWalBytesMax) this.tryToMove();
+    if (this.#keptBytes - this.#walBytes > this.#settings.pinnedWalBytesMax) this.tryToMove();
   }
 
-  /** The bytes that commits have added to the write-ahead log since the last call, or since that log has begun anew. */
-  takeWalGrowth(): number {
-    try {
-      const [{ log, checkpointed }] = this.raw.pragma('wal_checkpoint(NOOP)') as [Moved];
-      const frames = log > this.#countedFrames ? log - this.#countedFrames : log;
-      // The next transaction overwrites a log that was moved completely.
-      this.#countedFrames = checkpointed === log ? 0 : log;
-      return frames < 0 ? Infinity : frames * FRAME_BYTES;
-    } catch {
-      // The commit has succeeded, and a later one reports the error.
-      return Infinity;
-    }
+  /**
+   * Whether the open transaction has put at most `walBytesMax` into the write-ahead log. SQLite writes changed pages there
+   * once they fill the page cache. A file that is still large from the last commit tells nothing, and the next commit cuts it.
+   */
+  get hasSmallWal(): boolean {
+    return walBytesOf(this.path) - this.#keptBytes <= this.#settings.walBytesMax;
   }
 
   checkOpen(): void {

@@ -24,8 +24,8 @@ export class LateWrites {
     this.pending = pending;
   }
 
-  run(): void {
-    for (const [sql, parameters] of Object.entries(this.pending))
+  run(writes: LateWrites['pending'] = this.pending): void {
+    for (const [sql, parameters] of Object.entries(writes))
       if (parameters !== undefined) (this.#statements[sql] ??= this.#raw.prepare(sql)).run(...parameters());
   }
 

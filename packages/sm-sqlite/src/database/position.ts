@@ -16,6 +16,12 @@ export interface Position {
   readonly completeUpTo: number;
 }
 
+/** Whether the tables have this operation when they are at `at`. */
+export const contains = (
+  at: Position,
+  { instanceId, batchIndex }: Pick<Position, 'instanceId' | 'batchIndex'>,
+): boolean => instanceId < at.instanceId || (instanceId === at.instanceId && batchIndex <= at.batchIndex);
+
 /** Describes a position that no execution leads to. With it, operations could be passed over or executed again. */
 export const damageOfPosition = (raw: Database.Database): string | undefined => {
   const row = raw

@@ -8,7 +8,7 @@
 import { types } from 'node:util';
 
 import { packed, type SqlParameters } from '../base/machine-database.ts';
-import { REDO_BYTES_MAX, REDO_BYTES_PER_ITEM } from '../base/settings.ts';
+import { REDO_BYTES, REDO_BYTES_PER_ITEM } from '../base/settings.ts';
 
 export type Redo<S> = (statement: S, parameters: readonly unknown[]) => unknown;
 
@@ -22,7 +22,7 @@ export class RedoLog {
   #items: unknown[] = [];
   /** The size of the texts, blobs and named parameters. */
   #dataBytes = 0;
-  #bytesMax = REDO_BYTES_MAX;
+  #bytesMax: number = REDO_BYTES.min;
   #isComplete = true;
 
   get length(): number {
@@ -33,9 +33,9 @@ export class RedoLog {
     return this.#items.length * REDO_BYTES_PER_ITEM + this.#dataBytes;
   }
 
-  /** Lets the log grow to this size, if that is more than the usual limit. */
+  /** Lets the log grow to this size, within the limits of `REDO_BYTES`. */
   allow(bytes: number): void {
-    this.#bytesMax = Math.max(REDO_BYTES_MAX, bytes);
+    this.#bytesMax = Math.max(REDO_BYTES.min, Math.min(bytes, REDO_BYTES.max));
   }
 
   /** Call this after the statement has succeeded. False if the log cannot take it, and so is incomplete from here on. */
@@ -45,10 +45,11 @@ export class RedoLog {
     return this.#isComplete && this.bytes <= this.#bytesMax;
   }
 
-  replay(): void {
+  /** Runs the statements that were added between two values of `length`. */
+  replay(from: number, to: number = this.length): void {
     const items = this.#items;
     const parameters: unknown[] = [];
-    for (let at = 0; at < items.length; at++) {
+    for (let at = from; at < to; at++) {
       const item = items[at];
       if (item === INTEGER) parameters.push(BigInt(items[++at] as number));
       else if (item === BLOB) parameters.push(Buffer.from(items[++at] as string, 'latin1'));
