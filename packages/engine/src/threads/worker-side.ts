@@ -1,6 +1,7 @@
 /** What a worker does: it keeps the user's machines of its groups, and calls them for the main thread. */
 
 import { AsyncLocalStorage, createHook } from 'node:async_hooks';
+import { checkFiles } from '@gaios/checkpoint/internal';
 import {
   CHECK_VALUE,
   CLOSE_GROUP,
@@ -119,6 +120,7 @@ export class WorkerSide {
     return Math.min(countOf(given[0] as PackedBatch), BATCH_LIMITS_MAX);
   }
 
+  /** Answers only with what the node uses. A method in plain JavaScript may return more, even what cannot be copied. */
   #serve(request: Request): unknown {
     const { incarnation, smId, method, given, callbacksId = 0 } = request;
     const { groupIdx } = incarnation;
@@ -139,9 +141,9 @@ export class WorkerSide {
       case 'checkValue':
         return refusalOf(machine, given[0] as Uint8Array);
       case 'open':
-        return positioned(call(OPEN_GROUP, groupIdx));
+        return positioned(ended(call(OPEN_GROUP, groupIdx)));
       case 'close':
-        return call(CLOSE_GROUP, groupIdx);
+        return ended(call(CLOSE_GROUP, groupIdx));
       case 'removeGroup':
         return Promise.resolve(call(method, groupIdx)).then(() => this.#machines.delete(keyOf(request)));
       case 'beginSnapshot':
@@ -153,12 +155,23 @@ export class WorkerSide {
         );
       case 'loadCheckpoint':
         return positioned(
-          call(method, groupIdx, this.#piecesOf(callbacksId), given[0], this.#slices(callbacksId), given[1]),
+          loaded(
+            call(
+              method,
+              groupIdx,
+              this.#piecesOf(callbacksId),
+              given[0],
+              this.#slices(callbacksId),
+              given[1],
+            ),
+          ),
         );
       case 'getCheckpointState':
         return positioned(checkpointState(machine, groupIdx, this.#slices(callbacksId)));
       case 'lockCheckpointState':
+        return positioned(ended(call(method, ...given, this.#slices(callbacksId))));
       case 'loadCheckpointState':
+        return positioned(loaded(call(method, ...given, this.#slices(callbacksId))));
       case 'setAsideGroup':
         return positioned(call(method, ...given, this.#slices(callbacksId)));
       case 'stateHash':
@@ -171,7 +184,7 @@ export class WorkerSide {
       case 'unlockCheckpointState':
         break;
     }
-    return call(method, ...given);
+    return ended(call(method, ...given));
   }
 
   #machineFor(request: Request): StateMachine {
@@ -246,7 +259,7 @@ export class WorkerSide {
       const next = await open.pieces.next();
       if (next.done === true) {
         this.#snapshots.delete(callbacksId);
-        const comparable = open.snapshot.comparable?.();
+        const comparable = await digestOf(open.snapshot);
         return { bytes: Buffer.concat(gathered), isLast: true, isBlocking: false, comparable };
       }
       // The machine may use the memory again. This also refuses whatever is not bytes.
@@ -259,7 +272,8 @@ export class WorkerSide {
   async #abortSnapshot(callbacksId: number): Promise<void> {
     const open = this.#snapshots.get(callbacksId);
     this.#snapshots.delete(callbacksId);
-    open?.snapshot.abort();
+    // Nobody waits for the result, and a rejection must not end the thread.
+    ended(open?.snapshot.abort()).catch(() => {});
     await open?.pieces.return(undefined);
   }
 }
@@ -276,9 +290,23 @@ const shapeOf = (machine: StateMachine): Shape => ({
   traits: traitsOf(machine),
 });
 
+const ended = async (result: unknown): Promise<void> => void (await result);
+
+/** Of the result of a load, the node looks only at a boolean or a number, by which ported code reports a failure. */
+const loaded = async (loading: unknown): Promise<unknown> => {
+  const result = await loading;
+  return typeof result === 'boolean' || typeof result === 'number' ? result : undefined;
+};
+
+const digestOf = async (snapshot: Snapshot): Promise<SnapshotPiece['comparable']> => {
+  if (typeof snapshot.comparable !== 'function') return undefined;
+  const digest = await Promise.resolve(snapshot.comparable());
+  return digest && { size: digest.size, sha256: digest.sha256 };
+};
+
 /** The node cannot look into a database on a thread, and its files may differ although its rows are equal. */
 const checkpointState = async (machine: StateMachine, groupIdx: number, slices: Slices): Promise<unknown> => {
-  const state = await machine.getCheckpointState?.(groupIdx, slices);
+  const state = checkFiles(await machine.getCheckpointState?.(groupIdx, slices));
   return CONTENTS in machine ? { ...state, comparable: false } : state;
 };
 
