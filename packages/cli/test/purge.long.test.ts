@@ -1,6 +1,6 @@
 /** `gaios purge` on real folders, which are then searched for the erased text. */
 
-import { cpSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
@@ -123,6 +123,14 @@ test.each([
         .counts(),
     ).toEqual({ added, greeted: added });
   expect(live.all.flatMap((node) => node.status().groups.flatMap(({ forks = [] }) => forks))).toEqual([]);
+});
+
+test('the command names the files that it cannot judge', async () => {
+  await start(classes, [1]);
+  const path = join(root, '1/machines/5-1-set-aside-1798000000000/notes');
+  mkdirSync(path, { recursive: true });
+  const { code, out } = await live.run(['purge']);
+  expect([code, out]).toEqual([0, expect.stringContaining(`delete them yourself:\n  node 1: ${path}\n`)]);
 });
 
 test('a recipe and an older class are purged, and the oldest backup is named', async () => {

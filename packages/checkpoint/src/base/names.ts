@@ -79,5 +79,7 @@ export const DIFFERS = 'differs-';
 export const DAMAGED = 'damaged-';
 /** Prefix of a folder with the checkpoints of another cluster or incarnation, which ends with the gid of its first group. */
 export const FOREIGN = 'set-aside-gid-';
+/** The whole name counts, since an operator may have put a copy beside such a folder. */
+export const isForeignFolder = (name: string): boolean => /^set-aside-gid-\d+(-outvoted-\d+)?$/.test(name);
 /** Prefix of a checkpoint that is being removed, so that an incomplete folder never has the name of a complete one. */
 export const GONE = '.gone-';

@@ -33,6 +33,7 @@ import {
   FRAMEWORK_SM_ID,
   GONE,
   isCheckpointId,
+  isForeignFolder,
   join,
   machineFolder,
   MAKING,
@@ -209,7 +210,7 @@ export class CheckpointStore {
     for (const name of await ports.files.list(options.root)) {
       if (/^\d{1,5}$/.test(name)) await store.#scan(Number(name));
       else if (name.startsWith(GONE)) await ports.files.remove(join(options.root, name));
-      else if (name.startsWith(FOREIGN)) store.#setAside.add(join(options.root, name));
+      else if (isForeignFolder(name)) store.#setAside.add(join(options.root, name));
     }
     return store;
   }

@@ -36,7 +36,7 @@ export const registerPurge: Register = (parent, io) => {
       const result = await askFirst(ableFirst(await clientsOf(flags, io)), (client) =>
         client.post('/purge', { olderThanMs, shrink: flags.shrink, timeoutMs: options.timeoutMs }, options),
       );
-      io.out(flags.json ? jsonLine(result) : resultText(result));
+      io.out(flags.json ? jsonLine(result) : resultText(result) + unpurgedText(result));
     });
   finishAdmin(
     command,
@@ -62,6 +62,12 @@ const resultText = ({ nodeIds, oldestBackup, backupsExpireMs }: PurgeResult): st
       ? 'Backups and log archives from before a restore or a repair never expire. Delete them yourself.'
       : `Scheduled backups and the log archive keep the purged data until the backup of ${new Date(backupsExpireMs).toISOString()} is complete.`;
   return `${purged} ${oldest}\n${until}\n`;
+};
+
+const unpurgedText = ({ unpurged }: PurgeResult): string => {
+  if (unpurged === undefined) return '';
+  const lines = unpurged.map(({ nodeId, path }) => `  node ${nodeId}: ${printable(path)}\n`).join('');
+  return `These files were not purged, and may belong to a group that has ended. If no machine uses them, delete them yourself:\n${lines}`;
 };
 
 const ageText = (ms: number): string => {

@@ -323,13 +323,24 @@ export class CheckpointManager {
   /** Lets these machines delete what they keep of a group that is gone. */
   removeStates(groupIdx: number, machinesOf: () => readonly StateMachine[]): Promise<void> {
     return this.#deleting(groupIdx, async () => {
+      const filled = await this.#filledFolders(groupIdx);
       for (const machine of machinesOf())
         await this.#deleting(groupIdx, () => machine.removeGroup?.(groupIdx));
-      const folder = this.#machinesFolder;
-      // Only empty folders go.
-      for (const name of folder === undefined ? [] : await readdir(folder).catch(() => []))
-        if (name.startsWith(`${groupIdx}-`)) await rmdir(`${folder}/${name}`).catch(() => {});
+      // Only the folders that these machines have emptied go. One that was empty before may be that of another machine.
+      for (const folder of filled) await rmdir(folder).catch(() => {});
     });
+  }
+
+  /** The folders `machines/GROUP-…` that are not empty. */
+  async #filledFolders(groupIdx: number): Promise<string[]> {
+    const parent = this.#machinesFolder;
+    const filled: string[] = [];
+    for (const name of parent === undefined ? [] : await readdir(parent).catch(() => [])) {
+      const folder = `${parent}/${name}`;
+      if (name.startsWith(`${groupIdx}-`) && (await readdir(folder).catch(() => [])).length > 0)
+        filled.push(folder);
+    }
+    return filled;
   }
 
   /**

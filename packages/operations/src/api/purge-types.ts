@@ -23,6 +23,11 @@ export interface PurgeSchedule {
 export interface PurgeResult {
   /** All members of the cluster. Each has purged its disk. */
   readonly nodeIds: readonly number[];
+  /**
+   * Files and folders that the purge has left alone, although they may belong to a group that has ended. Gaios cannot
+   * tell whether a machine uses them. Absent if there are none.
+   */
+  readonly unpurged?: readonly { readonly nodeId: number; readonly path: string }[];
   /** The oldest backup at the destination of the option `backups`. A purge changes no backup. */
   readonly oldestBackup?: { readonly to: string; readonly atMs: number; readonly ageMs: number };
   /**

@@ -184,8 +184,7 @@ export class PurgeMember {
         await this.#repeating(left, () => this.#checkStored(starts));
         // Otherwise they may be the last copy of their group.
         if (hasNoProblems) await this.#repeating(left, () => this.#dropLeftovers());
-        await this.#purgeFolders(ageMs, hasNoProblems);
-        return cut;
+        return { ...cut, unproven: await this.#purgeFolders(ageMs, hasNoProblems) };
       } catch (error) {
         return { groups: [], problems: [...cut.problems, { reason: reasonOf(error) }] };
       }
@@ -224,15 +223,16 @@ export class PurgeMember {
       throw new GaiosError('UNAVAILABLE', `it has left ${groupsText(left)}, but still has data of it`);
   }
 
-  async #purgeFolders(ageMs: number, hasNoProblems: boolean): Promise<void> {
+  /** Resolves with `StepResult.unproven`. */
+  async #purgeFolders(ageMs: number, hasNoProblems: boolean): Promise<string[]> {
     const { groups, directory } = this.#runtime;
     const unbound = groups.all.flatMap(({ groupIdx, view }) =>
       view.bound || directory.awaitsBootstrap(groupIdx) ? [] : groupIdx,
     );
     // Until the new disk has taken the place of the old one, the old one may be needed to recover the cluster.
     // A new disk does not even know of a group whose other members are gone, but the purge has a problem there.
-    const staying = await this.setAside.purge(ageMs, unbound.length === 0 && hasNoProblems);
-    if (staying.length === 0) return;
+    const { staying, unproven } = await this.setAside.purge(ageMs, unbound.length === 0 && hasNoProblems);
+    if (staying.length === 0) return unproven;
     const until =
       unbound.length > 0
         ? `the new disk is bound in ${groupsText(unbound)}`

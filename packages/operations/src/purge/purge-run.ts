@@ -38,6 +38,7 @@ export class PurgeRun {
   readonly #left: TimeLeft;
   readonly #begunMs: number;
   readonly #problems: (Problem & { readonly nodeId: number })[] = [];
+  readonly #unpurged: { readonly nodeId: number; readonly path: string }[] = [];
 
   constructor(parts: RunParts) {
     this.#parts = parts;
@@ -65,7 +66,9 @@ export class PurgeRun {
     }
     for (const nodeId of this.skipped) this.#problems.push({ nodeId, reason: ABSENT });
     if (this.#problems.length > 0) throw this.#incomplete();
-    return this.#finish(distinct(after.keys()));
+    const result = await this.#finish(distinct(after.keys()));
+    const unpurged = this.#unpurged.toSorted((a, b) => a.nodeId - b.nodeId);
+    return unpurged.length === 0 ? result : { ...result, unpurged };
   }
 
   /** Asks this node, and every member of which any node knows. */
@@ -159,6 +162,7 @@ export class PurgeRun {
       if (typeof result === 'number') endMs = node.clock.monotonicMs() + result + TIMEOUTS.purge.reportMs;
       if (typeof result !== 'object') continue;
       for (const problem of result.problems) this.#problems.push({ nodeId, ...problem });
+      for (const path of result.unproven ?? []) this.#unpurged.push({ nodeId, path });
       return result.groups;
     }
     this.#problems.push({ nodeId, reason: 'it has not finished in time' });

@@ -1,11 +1,15 @@
 /** The folders that a node has set aside because they may be the last copy of some data. Only a purge deletes them. */
 
-import { existsSync, readdirSync, renameSync, statSync } from 'node:fs';
+import { existsSync, rmdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { nodeFiles } from '@gaios/checkpoint';
 import { internalsOf, mayDelete, TIMEOUTS } from '@gaios/checkpoint/internal';
 import type { OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
+import { setAsideOrphans } from './orphans.ts';
+
+const UNPROVEN =
+  'a purge has left files that may belong to a group that has ended. If no machine uses them, delete them yourself';
 
 export class SetAsideFolders {
   readonly #runtime: OperatedRuntime<MachineServices>;
@@ -33,17 +37,24 @@ export class SetAsideFolders {
       );
   }
 
-  /** Deletes those that the gate lets go. Returns those that stay only because the cluster is not whole. */
-  async purge(olderThanMs: number, isClusterWhole: boolean): Promise<string[]> {
-    const { ports, checkpoints, node } = this.#runtime;
-    const { foreign } = checkpoints;
+  /**
+   * Deletes those that the gate lets go. `staying` stay only because the cluster is not whole, and `unproven` because they may
+   * be in use.
+   */
+  async purge(
+    olderThanMs: number,
+    isClusterWhole: boolean,
+  ): Promise<{ staying: string[]; unproven: string[] }> {
+    const { ports, checkpoints, directory, node } = this.#runtime;
+    const { foreign, dataFolder } = checkpoints;
+    const disks = (await ports.storage.purge?.()) ?? [];
+    const { setAside: orphans, unproven } =
+      dataFolder === undefined
+        ? { setAside: [], unproven: [] }
+        : setAsideOrphans(join(dataFolder, 'machines'), directory, node.clock.wallMs());
+    if (unproven.length > 0) node.telemetry.log('warn', UNPROVEN, { paths: unproven });
     const staying: string[] = [];
-    for (const path of new Set([
-      ...((await ports.storage.purge?.()) ?? []),
-      ...this.#databases,
-      ...this.#setAsideOrphans(),
-      ...foreign,
-    ])) {
+    for (const path of new Set([...disks, ...this.#databases, ...orphans, ...foreign])) {
       const sinceMs = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Infinity;
       const data = { kind: 'set aside', ageMs: Math.max(0, node.clock.wallMs() - sinceMs) } as const;
       if (mayDelete(data, { kind: 'order', olderThanMs, isClusterWhole })) {
@@ -53,28 +64,8 @@ export class SetAsideFolders {
         if (foreign.includes(path)) internalsOf(checkpoints.store).setAside.delete(path);
       } else if (data.ageMs >= olderThanMs) staying.push(path);
     }
-    return staying;
-  }
-
-  /**
-   * Sets aside the folders `machines/GROUP-LIFE` of the groups that have ended on this node, and returns all such folders.
-   * They are renamed at once, because the group may return while they are being deleted.
-   */
-  #setAsideOrphans(): string[] {
-    const { checkpoints, directory, node } = this.#runtime;
-    const parent = checkpoints.dataFolder && join(checkpoints.dataFolder, 'machines');
-    if (parent === undefined || !existsSync(parent)) return [];
-    return readdirSync(parent).flatMap((name) => {
-      const [, group, nth, suffix] = /^(\d+)-(\d+)(-set-aside-\d+)?$/.exec(name) ?? [];
-      const [groupIdx, life, path] = [Number(group), Number(nth), join(parent, name)];
-      if (suffix !== undefined) return path;
-      const { reconciler } = directory;
-      if (group === undefined || reconciler.hasData(groupIdx, life) || !reconciler.isOver(groupIdx, life))
-        return [];
-      const kept = `${path}-set-aside-${Math.floor(node.clock.wallMs())}`;
-      renameSync(path, kept);
-      return kept;
-    });
+    for (const path of orphans) removeIfEmpty(dirname(path));
+    return { staying, unproven };
   }
 
   get #disks(): readonly string[] {
@@ -91,3 +82,9 @@ export class SetAsideFolders {
     return groups.all.flatMap(({ groupIdx }) => services.purging(groupIdx)).flatMap((each) => each.setAside);
   }
 }
+
+const removeIfEmpty = (folder: string): void => {
+  try {
+    rmdirSync(folder);
+  } catch {}
+};

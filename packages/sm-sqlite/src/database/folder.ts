@@ -1,7 +1,7 @@
 /**
  * The folder of a state machine in one group. The valid state is the `state-<n>.db` with the highest number. A new
  * state is completed and synced before it is renamed to this name, so a crash leaves either the old or the new one. All
- * other files are remains of interrupted work.
+ * other files that Gaios makes here are remains of interrupted work.
  */
 
 import { existsSync, fsync, mkdirSync, readdirSync, renameSync, rmSync, utimesSync } from 'node:fs';
@@ -17,6 +17,8 @@ import type { Owner } from './connection-options.ts';
 export const CHECKPOINT_FILE = 'state.db';
 
 const STATE = /^state-(\d{1,15})\.db$/;
+/** The whole names, since an operator may have put a `state-1.db.bak` beside the database. */
+const OWN = /^(copy|copy-examined|copy-on-write|(state-\d+|incoming|copy-rebuilt)\.db(-wal|-shm|-journal)?)$/;
 
 export class MachineFolder {
   readonly path: string;
@@ -63,7 +65,7 @@ export class MachineFolder {
   }
 
   #remove(name: string): void {
-    if (!/^(?:state-\d+\.db|incoming\.db|copy)/.test(name)) return;
+    if (!OWN.test(name)) return;
     rmSync(join(this.path, name), { recursive: true, force: true });
   }
 }

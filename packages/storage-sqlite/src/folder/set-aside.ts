@@ -4,7 +4,16 @@
  * that was interrupted.
  */
 
-import { cpSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+} from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { codeOf } from '../base/errors.ts';
 import { exists, folderPaths, segmentPath, segmentsIn, syncPath } from './files.ts';
@@ -28,8 +37,16 @@ export function setAsideFolders({ folder, checkpoints }: FolderPaths): string[] 
   return [checkpoints, folder].filter(exists).flatMap((parent) =>
     readdirSync(parent)
       .filter((name) => /^set-aside-[\da-f]{0,8}-\d+$/.test(name))
-      .map((name) => join(parent, name)),
+      .map((name) => join(parent, name))
+      .filter((path) => parent === checkpoints || mayBeDisk(path)),
   );
+}
+
+/** A program may keep files of its own under such a name. An interrupted purge leaves any part of a disk, or nothing. */
+function mayBeDisk(path: string): boolean {
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return false;
+  const names = readdirSync(path);
+  return names.length === 0 || names.some((name) => name.startsWith('gaios.') || name === 'checkpoints');
 }
 
 function setAside(
