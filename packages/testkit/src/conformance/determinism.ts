@@ -9,6 +9,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { CLOSE_GROUP, GaiosError, OPEN_GROUP, type ExecuteContext, type StateMachine } from '@gaios/sm-base';
 import { versionOf } from '@gaios/sm-base/internal';
 import { withTraps } from './determinism-traps.ts';
+import { inTurn } from './in-turn.ts';
 
 export interface DeterminismOptions {
   /** Default 0. */
@@ -68,15 +69,14 @@ export const checkDeterminism = async (
   }
   const { groupIdx } = contextAt(0, options);
   const open: StateMachine[] = [];
-  try {
+  const check = async (): Promise<void> => {
     for (const machine of machines) {
       await machine[OPEN_GROUP]?.(groupIdx);
       open.push(machine);
     }
     await compareAll(machines, operations, options);
-  } finally {
-    for (const machine of open) await machine[CLOSE_GROUP]?.(groupIdx);
-  }
+  };
+  await inTurn([check, () => inTurn(open.map((machine) => () => machine[CLOSE_GROUP]?.(groupIdx)))]);
 };
 
 const compareAll = async (

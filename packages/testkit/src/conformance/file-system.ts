@@ -7,6 +7,7 @@
 import assert from 'node:assert/strict';
 import { GaiosError, type FileSystem, type OpenFile } from '@gaios/sm-base';
 import type { TestFramework } from './storage.ts';
+import { inTurn } from './in-turn.ts';
 
 export interface FileSystemFixture {
   readonly files: FileSystem;
@@ -67,11 +68,7 @@ export function fileSystemConformance(
   const test = (title: string, body: Body): void =>
     framework.it(title, async () => {
       const fixture = await makeFixture();
-      try {
-        await body(fixture);
-      } finally {
-        await fixture.dispose();
-      }
+      await inTurn([() => body(fixture), () => fixture.dispose()]);
     });
   framework.describe(`file system conformance: ${name}`, () => {
     test('makes folders together with their parents, and accepts existing ones', makesFolders);

@@ -4,6 +4,7 @@ import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
+  CLOSE_GROUP,
   EXECUTED_BEFORE,
   SnapshotStateMachine,
   StateMachine,
@@ -165,6 +166,36 @@ stateMachineConformance(
   { describe, it },
   fixtureOf(() => new Tally()),
 );
+
+test('a failure is not hidden by a closing that fails, too, and everything is cleaned up', async () => {
+  class Broken extends StateMachine {
+    readonly smId = 1;
+    override execute(): never {
+      throw new Error('the first error');
+    }
+    override [CLOSE_GROUP](): never {
+      throw new Error('a later error');
+    }
+  }
+  const tests = new Map<string, () => Promise<void>>();
+  const framework = { describe: (_name, body) => body(), it: (name, body) => void tests.set(name, body) };
+  let disposed = 0;
+  stateMachineConformance('broken', framework, {
+    ...fixtureOf(() => new Broken()),
+    dispose: () => void disposed++,
+  });
+
+  await expect(tests.get('replays to the same results and the same state')!()).rejects.toThrow(
+    'the first error',
+  );
+  expect(disposed).toBe(2);
+  await expect(tests.get('depends only on state, value and context')!()).rejects.toThrow(
+    'operation 0 throws',
+  );
+  await expect(tests.get('has a valid id, which is the same for every instance')!()).rejects.toThrow(
+    'a later error',
+  );
+});
 
 describe('the suite finds', () => {
   test.each<readonly [string, string, () => StateMachine]>([

@@ -20,6 +20,7 @@ import {
 } from '@gaios/sm-base';
 import { versionOf, whileReadable } from '@gaios/sm-base/internal';
 import { checkDeterminism, contextFor } from './determinism.ts';
+import { inTurn } from './in-turn.ts';
 import type { TestFramework } from './storage.ts';
 
 export interface StateMachineFixture {
@@ -54,11 +55,7 @@ export function stateMachineConformance(
   const test = (title: string, body: Body): void =>
     framework.it(title, async () => {
       const suite = new Suite(fixture);
-      try {
-        await body(suite);
-      } finally {
-        await suite.dispose();
-      }
+      await inTurn([() => body(suite), () => suite.dispose()]);
     });
   framework.describe(`state machine conformance: ${name}`, () => {
     test('has a valid id, which is the same for every instance', hasAnId);
@@ -113,10 +110,12 @@ class Suite {
     return folder;
   }
 
-  async dispose(): Promise<void> {
-    for (const machine of this.#made) await this.close(machine);
-    for (const machine of this.#made) await this.fixture.dispose?.(machine);
-    for (const folder of this.#folders) await rm(folder, { recursive: true, force: true });
+  dispose(): Promise<void> {
+    return inTurn([
+      ...this.#made.map((machine) => () => this.close(machine)),
+      ...this.#made.map((machine) => () => this.fixture.dispose?.(machine)),
+      ...this.#folders.map((folder) => () => rm(folder, { recursive: true, force: true })),
+    ]);
   }
 
   /** Executes the operations at positions `from` up to `to`, exclusive. */

@@ -10,6 +10,7 @@ import assert from 'node:assert/strict';
 import { GaiosError } from '@gaios/sm-base';
 import type { ErrorCode, GroupMeta, GroupWrite, LogRecord, LogStorage, ReadRange } from '@gaios/sm-base';
 import { SeededRandom } from '../ports/seeded-random.ts';
+import { inTurn } from './in-turn.ts';
 
 export interface TestFramework {
   describe(name: string, body: () => void): void;
@@ -60,11 +61,7 @@ type Test = (title: string, body: Body) => void;
 
 async function inFixture(makeFixture: () => Promise<StorageFixture>, body: Body): Promise<void> {
   const fixture = await makeFixture();
-  try {
-    await body(fixture, await fixture.open({ nodeId }));
-  } finally {
-    await fixture.dispose();
-  }
+  await inTurn([async () => body(fixture, await fixture.open({ nodeId })), () => fixture.dispose()]);
 }
 
 function openings(test: Test): void {

@@ -11,6 +11,7 @@
 import assert from 'node:assert/strict';
 import type { Channel, Identity, Transport, TransportHandlers } from '@gaios/sm-base';
 import type { TestFramework } from './storage.ts';
+import { inTurn } from './in-turn.ts';
 
 /** A cluster of nodes 1, 2 and 3. None is started at first. */
 export interface TransportFixture {
@@ -62,11 +63,7 @@ export function transportConformance(
 
 async function inFixture(makeFixture: () => Promise<TransportFixture>, body: Body): Promise<void> {
   const fixture = await makeFixture();
-  try {
-    await body(fixture);
-  } finally {
-    await fixture.dispose();
-  }
+  await inTurn([() => body(fixture), () => fixture.dispose()]);
 }
 
 function identity(nodeId: number, boot = 1): Identity {
