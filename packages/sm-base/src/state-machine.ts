@@ -126,6 +126,9 @@ export abstract class StateMachine<R = unknown> {
    * Applies one operation. The proposer gets the returned value. A group executes one operation at a time, so `execute`
    * must not wait for a call to its own group: that call would wait for `execute`.
    *
+   * Read no other state machine, not even in the same group. After a restart each continues from its own position, so a
+   * replay would see a later state of the other. Keep state that is checked together in one state machine.
+   *
    * For speed, neither `value` nor the result is copied. Do not modify `value`, which is a part of the log. Return no part
    * of the state, since the proposer may edit the result.
    */
