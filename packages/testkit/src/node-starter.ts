@@ -131,7 +131,7 @@ export class NodeStarter {
   #adapted(machine: StateMachine, life: Life): StateMachine {
     if (REPLICA in Object(machine)) return machine;
     if (EXAMINER in Object(machine)) return this.#files.adapt(machine, life);
-    const host = { ...life, hasCrashed: () => life.hasCrashed === true, takesTime: false };
+    const host = { ...life, hasCrashed: () => life.hasCrashed === true, isSimulated: false };
     const adapted = life.adapted?.get(machine) ?? this.#stores.adapt(machine, host);
     if (adapted !== machine) (life.adapted ??= new WeakMap()).set(machine, adapted);
     return adapted;

@@ -60,7 +60,7 @@ describe('docs/internals/invariants.md', () => {
   });
 
   test('says for every checker of the simulator which invariant it checks', () => {
-    const helpers = ['violation.ts', 'neighbours.ts'];
+    const helpers = ['violation.ts', 'neighbours.ts', 'findings.ts'];
     const checkers = readdirSync(new URL('../src/sim/checkers', import.meta.url)).filter(
       (name) => !helpers.includes(name) && !name.endsWith('.test.ts'),
     );

@@ -48,6 +48,7 @@ describe('operations', () => {
     const operations = proposed('a');
     operations.executed('1.2', operation(1, 'a', { result: 'executed before', state: '' }));
     operations.executed('2.1', operation(1, 'a'));
+    expect(operations.placeOf(0, 'a')?.result).toBe('result of a');
     expect(() => operations.executed('3.1', operation(1, 'a', { result: 'other' }))).toThrow(
       'other instead of result of a',
     );

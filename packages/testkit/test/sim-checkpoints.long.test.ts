@@ -260,7 +260,30 @@ describe('the state of a machine', () => {
     const state = { smId: 1, instanceId: 3, state: 's0' };
     expect(() => executed().loaded('2.1/0', 0, state)).not.toThrow();
     expect(() => executed().loaded('2.1/0', 0, { ...state, state: 's2' })).toThrow(/^checkpoint: machine 1/);
-    expect(() => executed().loaded('2.1/0', 0, { ...state, instanceId: 4 })).toThrow(/was s2 after 0\/4.0/);
+    expect(() => executed().loaded('2.1/0', 0, { ...state, instanceId: 4 })).toThrow(
+      /after the value "c" .* on node 1/,
+    );
+  });
+
+  describe('that may be ahead of its instance', () => {
+    const at = { groupIdx: 0, instanceId: 4, batchIndex: 0, nowMs: 1, smId: 1, value: 'c' };
+    const loaded = (state: string) => {
+      const operations = executed();
+      operations.begins('2.1/0', 4, 2);
+      operations.loaded('2.1/0', 0, { smId: 1, instanceId: 3, state, mayBeAhead: true });
+      return operations;
+    };
+
+    test('is still one of the states that the machine has had', () => {
+      expect(() => loaded('s1')).toThrow(/^checkpoint:/);
+    });
+
+    test('does not execute again what it contains, even if that changes nothing', () => {
+      loaded('s2').executed('2.1/0', { ...at, result: 'executed before', state: '' });
+      expect(() => loaded('s2').executed('2.1/0', { ...at, result: '', state: 's2' })).toThrow(
+        /^checkpoint:/,
+      );
+    });
   });
 
   test('is tracked by machine, so that none executes an operation again', () => {

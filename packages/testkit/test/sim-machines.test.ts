@@ -33,6 +33,26 @@ test('a machine whose state differs although its results do not', async () => {
   expect(failure).toMatchObject({ check: 'state' });
 });
 
+test('a result may be a bigint, and a stateHash may throw', async () => {
+  class Large extends StateMachine {
+    readonly smId = 1;
+    total = 0n;
+    execute() {
+      return { total: ++this.total };
+    }
+    override stateHash(): Uint8Array {
+      throw new Error('not now');
+    }
+  }
+  const workload: Workload = {
+    operation: (index) => ({ kind: 'propose', smId: 1, values: [Buffer.from(`${index}`)] }),
+  };
+  const run = (stateMachine) => simulate({ ...options, simulatedMs: 500, workload, stateMachine });
+  expect((await run(() => new Large())).failure).toBeUndefined();
+  const local = await run((_, nodeId) => Object.assign(new Large(), { total: BigInt(nodeId) }));
+  expect(local.failure?.message).toMatch(/\{ total: \dn \} instead of \{ total: \dn \}/);
+});
+
 test('a machine that throws', async () => {
   class Broken extends KvMachine {
     override execute(): string {

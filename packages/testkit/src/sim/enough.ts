@@ -3,6 +3,7 @@
  * cluster has recovered, and the operator asks for a checkpoint. Only if that does not help either, the run fails.
  */
 
+import { isSnapshotMachine } from '@gaios/sm-base';
 import type { PlannedOperation } from './cluster/clients.ts';
 import type { SimNode } from './cluster/sim-node.ts';
 import type { Phase } from './cluster/phase.ts';
@@ -37,7 +38,15 @@ export const enoughPhases = ({ world, minimum, lastIndex, operations, call }: En
     const [done, wanted] = [operations(), minimum.operations ?? 0];
     if (done < wanted) return `${done} operations were executed, and atLeast.operations is ${wanted}`;
     if (counts.made >= (minimum.checkpoints ?? 0)) return undefined;
-    return `${counts.made} checkpoints were made, and atLeast.checkpoints is ${minimum.checkpoints}. Do all machines offer them?`;
+    const lacking = world.living
+      .flatMap(({ checkpoints }) => [...checkpoints.witnesses.values()].flat())
+      .find(
+        ({ inner }) => !isSnapshotMachine(inner) && !(inner.getCheckpointState && inner.loadCheckpointState),
+      );
+    const cause =
+      lacking &&
+      `, but machine ${lacking.smId} offers none. Give it checkpoints, or pass atLeast: { checkpoints: 0 }`;
+    return `${counts.made} checkpoints were made, and atLeast.checkpoints is ${minimum.checkpoints}${cause ?? ''}`;
   };
   const goOn = (): void => {
     const groupIdx = ++index % world.groupCount;

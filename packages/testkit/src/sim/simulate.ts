@@ -4,11 +4,14 @@
  * only a bare majority, which has to serve.
  */
 
+import { REPLICA } from '@gaios/machine';
 import { buildOwnRelease } from '@gaios/releases/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import { EXAMINER } from '@gaios/sm-base/internal';
+import { optionRows } from 'gaios';
 import { nodeLoader } from 'gaios/internal';
 import { withTraps } from '../conformance/determinism-traps.ts';
+import { classNameOf } from './checkers/findings.ts';
 import { Lag } from './checkers/lag.ts';
 import { Leadership, leaderlessLimitMs } from './checkers/leadership.ts';
 import { Leases } from './checkers/leases.ts';
@@ -21,6 +24,7 @@ import { enoughPhases, type EnoughParts, type Minimum } from './enough.ts';
 import { errorOf } from './failure.ts';
 import type { Phase } from './cluster/phase.ts';
 import { FinalChecks } from './final-checks.ts';
+import { compareFinalHashes } from './final-hashes.ts';
 import { WHEN_QUIET, type InternalOptions } from './internal-options.ts';
 import { loadPhase } from './load-phase.ts';
 import { trueClock } from './machine/clock.ts';
@@ -46,7 +50,7 @@ import { World } from './world.ts';
 
 export interface RunOptions<Class extends SimulatedClass = SimulatedClass> extends MachineOptions<Class> {
   /**
-   * Called again for each life of a node. A machine that keeps files names their folder after `nodeId` and `disk`, since it
+   * Returns the machine of a group, or several. Called again for each life of a node. A machine that keeps files names their folder after `nodeId` and `disk`, since it
    * must begin empty on a new disk. Default: a key-value machine.
    */
   readonly stateMachine?: (groupIdx: number, nodeId: number, disk: number) => StateMachine | StateMachine[];
@@ -247,8 +251,8 @@ class Simulation {
   readonly #typed: TypedRun | undefined;
   readonly #outsiders: Outsiders | undefined;
   readonly #whenQuiet: InternalOptions[typeof WHEN_QUIET];
-  readonly #files = new RealFiles();
-  readonly #stores = new UserStores(this.#files);
+  readonly #files: RealFiles;
+  readonly #stores: UserStores;
   readonly #minimum: Minimum;
   readonly #mustLoad: boolean;
   readonly #leadership = new Leadership();
@@ -266,6 +270,15 @@ class Simulation {
     this.#scenario = scenario;
     const { checkpoints } = scenario;
     checkOptions(options);
+    const limitMs = Math.max(tuning.executeSilenceMs ?? 0, optionRows.executeSilenceMs.default);
+    const exceeded = (what: string): void => {
+      const advice = 'Make sure that its promise settles, and that it waits for no other call to this group';
+      this.#world.watcher.fail(
+        new SimViolation('hang', `${what} has not ended after ${limitMs / 1000} s of real time. ${advice}.`),
+      );
+    };
+    this.#files = new RealFiles({ limitMs, exceeded });
+    this.#stores = new UserStores(this.#files);
     const isOwn = options.stateMachine !== undefined || options.machines !== undefined;
     this.#plan = isOwn ? undefined : checkpoints;
     this.#minimum = options.atLeast ?? {};
@@ -293,7 +306,7 @@ class Simulation {
           : machinesOf(checkpoints),
       release: (node) => this.#typed?.deployment.releaseFor(node),
       released: (node, ...rest) =>
-        this.#adapted(node, (this.#typed as TypedRun).replicas.make(node, ...rest)),
+        this.#adapted(node, rest[0], (this.#typed as TypedRun).replicas.make(node, ...rest)),
       started: (node, process) => this.#typed?.started(node, process),
       hasFiles: checkpoints !== undefined,
       clocksGoOn: !isBeyond,
@@ -361,14 +374,21 @@ class Simulation {
   #ownMachines({ stateMachine }: RunOptions, groupIdx: number, node: SimNode): StateMachine[] {
     const machines =
       this.#typed?.replicas.makeAll(node, groupIdx) ?? stateMachine?.(groupIdx, node.nodeId, node.disks);
-    return [machines ?? []].flat().map((machine) => this.#adapted(node, machine));
+    return [machines ?? []].flat().map((machine) => this.#adapted(node, groupIdx, machine));
   }
 
-  #adapted({ process, checkpoints }: SimNode, machine: StateMachine): StateMachine {
+  #adapted({ nodeId, process, checkpoints }: SimNode, groupIdx: number, machine: StateMachine): StateMachine {
     if (process === undefined) return machine;
-    const host = { files: checkpoints.files, clock: trueClock(this.#world.clock, process) };
-    if (EXAMINER in machine) return this.#files.adapt(machine, host);
-    return this.#stores.adapt(machine, { ...host, hasCrashed: () => process.isDead, takesTime: true });
+    const { clock, watcher } = this.#world;
+    const ports = { files: checkpoints.files, clock: trueClock(clock, process) };
+    if (REPLICA in machine) return this.#files.adapt(machine, ports);
+    watcher.classes.add(machine);
+    const nameOf = (method: string): string =>
+      `${method} of ${classNameOf(machine)} in group ${groupIdx} on node ${nodeId}`;
+    const host = { ...ports, nameOf, hasCrashed: () => process.isDead, isSimulated: true };
+    if (!(EXAMINER in machine)) return this.#stores.adapt(machine, host);
+    this.#stores.replaceDatabase(`${nodeId}/${groupIdx}/${machine.smId}`, machine, host);
+    return this.#stores.adapt(this.#files.adapt(machine, host), host);
   }
 
   #call(planned: PlannedOperation, at: SimNode): void {
@@ -439,6 +459,9 @@ class Simulation {
       this.#workload.check?.(this.#clients.history, (groupIdx) => watcher.operations.history(groupIdx)),
     );
     if (watcher.failure === undefined) watcher.check(() => this.#outsiders?.check?.());
+    const isAtRest = this.#outsiders?.keepsWriting !== true;
+    if (watcher.failure === undefined && isAtRest && !watcher.classes.isEmpty)
+      await compareFinalHashes(world, this.#files);
     if (watcher.failure === undefined) await this.#typed?.check(await this.#outsiders?.skips?.());
   }
 

@@ -4,6 +4,7 @@
  * within a group.
  */
 
+import { causesOf, LOADED_CAUSES, nodeOf, otherThan, textOfOperation } from './findings.ts';
 import { violated } from './violation.ts';
 
 /** The place of an operation in the history of its group. */
@@ -29,6 +30,14 @@ export interface LoadedState {
   readonly smId: number;
   readonly instanceId: number;
   readonly state: string;
+  /** Whether the state may include later operations, too. The machine must then return `EXECUTED_BEFORE` for them. */
+  readonly mayBeAhead?: boolean;
+}
+
+/** A loaded state that no executed operation has followed yet. */
+interface Unproven extends LoadedState {
+  /** The last operation that the machine claims to contain. */
+  last: ExecutedOperation | undefined;
 }
 
 /** A process. Its proposals to one group must be executed in order. */
@@ -62,6 +71,8 @@ const comesAfter = (places: readonly Place[], place: Place): boolean => {
 const name = ({ groupIdx, instanceId, batchIndex }: Place): string =>
   `${groupIdx}/${instanceId}.${batchIndex}`;
 
+const areKnownToDiffer = (one: string, other: string): boolean => one !== '' && other !== '' && one !== other;
+
 /** The result of an operation that a machine's durable state contained already. */
 export const NO_RESULT = 'executed before';
 
@@ -85,6 +96,10 @@ export class Operations {
    * machine.
    */
   readonly #held = new Map<string, number>();
+  /** By life and machine. */
+  readonly #unproven = new Map<string, Unproven>();
+  /** The life that has reported an operation of the history. */
+  readonly #reporters = new WeakMap<ExecutedOperation, string>();
   /** Position of the last executed proposal, by process and group. */
   readonly #lastOrder = new Map<string, number>();
   /** The latest boot from which something was executed, by node and group. */
@@ -95,7 +110,7 @@ export class Operations {
     const order = (this.#orders.get(by) ?? 0) + 1;
     this.#orders.set(by, order);
     const key = `${groupIdx} ${value}`;
-    if (this.#proposed.has(key)) violated('workload', `the value ${value} is proposed twice`);
+    if (this.#proposed.has(key)) violated('workload', `the value ${JSON.stringify(value)} is proposed twice`);
     const node = `${nodeId}/${groupIdx}`;
     this.#proposed.set(key, { value, by, node, boot, order, executed: undefined, refused: false });
   }
@@ -112,16 +127,19 @@ export class Operations {
    */
   begins(life: string, instanceId: number, smId = 0): void {
     this.#held.set(`${life}/${smId}`, instanceId);
+    this.#unproven.delete(`${life}/${smId}`);
   }
 
   /** The process has deleted its replica of the group. A later one executes the history again. */
   dropped(life: string, groupIdx: number): void {
     this.#progress.delete(`${life}/${groupIdx}`);
-    for (const key of this.#held.keys()) if (key.startsWith(`${life}/${groupIdx}/`)) this.#held.delete(key);
+    for (const byMachine of [this.#held, this.#unproven])
+      for (const key of byMachine.keys()) if (key.startsWith(`${life}/${groupIdx}/`)) byMachine.delete(key);
   }
 
-  /** A machine has loaded a checkpoint. Its state must equal the one after executing everything up to this instance. */
-  loaded(life: string, groupIdx: number, { smId, instanceId, state }: LoadedState): void {
+  /** A machine has loaded a checkpoint. Its state must equal the one after the last operation that it contains. */
+  loaded(life: string, groupIdx: number, loaded: LoadedState): void {
+    const { smId, instanceId, state, mayBeAhead = false } = loaded;
     this.begins(life, instanceId, smId);
     const isOf = (operation: ExecutedOperation): boolean =>
       operation.smId === smId && operation.instanceId <= instanceId;
@@ -129,12 +147,15 @@ export class Operations {
       const history = this.#historyOf(groupIdx);
       if (comesAfter(history, operation)) this.#extend(history, operation);
     }
-    const last = this.history(groupIdx).findLast(isOf);
-    if (last === undefined || state === '' || last.state === '' || last.state === state) return;
-    violated(
-      'checkpoint',
-      `machine ${smId} of ${life} is loaded as of ${instanceId} with ${state}, but was ${last.state} after ${name(last)}`,
-    );
+    const history = this.history(groupIdx);
+    const unproven = { ...loaded, last: history.findLast(isOf) };
+    const unreported = this.#failed.get(groupIdx)?.filter((each) => comesAfter(history, each)) ?? [];
+    const fits = (each: ExecutedOperation): boolean =>
+      each.smId === smId && each.instanceId > instanceId && [state, ''].includes(each.state);
+    // Which of the later operations it contains shows only in its results.
+    if (mayBeAhead && (history.some(fits) || unreported.some(fits)))
+      this.#unproven.set(`${life}/${smId}`, unproven);
+    else this.#checkLoaded(life, unproven);
   }
 
   /** `life` identifies one life of one replica. */
@@ -144,15 +165,21 @@ export class Operations {
     const index = this.#position(life, groupIdx);
     this.#progress.set(life, index + 1);
     const canonical = history[index];
+    this.#reporters.set(operation, life);
+    this.#prove(life, operation, canonical ?? operation);
     if (canonical === undefined) return this.#extend(history, operation);
     this.#match(life, canonical, operation);
-    // The first replica may have committed a part of a batch, and died before it reported any result.
-    if (canonical.result === NO_RESULT) history[index] = operation;
+    // The first replica may have died before it reported a result, or may have executed the operation within a batch.
+    if (canonical.result !== NO_RESULT && (canonical.state !== '' || operation.state === '')) return;
+    history[index] = operation;
+    const proposed = this.#proposed.get(`${groupIdx} ${operation.value}`);
+    if (proposed !== undefined) proposed.executed = operation;
   }
 
   /**
-   * A machine has thrown in this batch, and so has reported none of its operations. It may have committed the first ones,
-   * though. They enter the history if a machine turns out to hold them before any replica has reported them.
+   * A machine has thrown in this batch, or is still at it, and so has reported none of its operations. It may have
+   * committed the first ones, though.
+   * They enter the history if a machine turns out to hold them before any replica has reported them.
    * @internal
    */
   failed(groupIdx: number, batch: readonly ExecutedOperation[]): void {
@@ -268,21 +295,49 @@ export class Operations {
     this.#lastBoot.set(node, boot);
   }
 
+  /** The first operation that a machine really executes after a load shows what the loaded state had to contain. */
+  #prove(life: string, { smId = 0, result }: ExecutedOperation, canonical: ExecutedOperation): void {
+    const unproven = this.#unproven.get(`${life}/${smId}`);
+    if (unproven === undefined) return;
+    if (result === NO_RESULT) return void (unproven.last = canonical);
+    this.#unproven.delete(`${life}/${smId}`);
+    this.#checkLoaded(life, unproven);
+  }
+
+  #checkLoaded(life: string, { smId, instanceId, state, last }: Unproven): void {
+    if (last === undefined || !areKnownToDiffer(state, last.state)) return;
+    violated(
+      'checkpoint',
+      `machine ${smId} on ${nodeOf(life)} has loaded its state as of instance ${instanceId}, but its stateHash is not the one ` +
+        `that it had after ${textOfOperation(last)} on ${otherThan(life, this.#reporters.get(last))}. ${LOADED_CAUSES}`,
+    );
+  }
+
   #match(life: string, canonical: ExecutedOperation, operation: ExecutedOperation): void {
-    if (name(canonical) !== name(operation) || canonical.value !== operation.value) {
+    const { smId = 0, instanceId } = operation;
+    const who = `machine ${smId} on ${nodeOf(life)}`;
+    const other = otherThan(life, this.#reporters.get(canonical));
+    if (name(canonical) !== name(operation) || canonical.value !== operation.value)
       violated(
         'history',
-        `replica ${life} executes ${operation.value} at ${name(operation)}, the others ${canonical.value} at ${name(canonical)}`,
+        `${who} executes ${textOfOperation(operation)}, but ${textOfOperation(canonical)} came next on ${other}`,
       );
-    }
-    for (const what of ['result', 'nowMs', 'state'] as const) {
-      if (canonical[what] === operation[what]) continue;
-      if ([canonical.result, operation.result].includes(NO_RESULT) && what !== 'nowMs') continue;
-      violated(
+    const differs = (what: string): never => {
+      const held = [...this.#held].flatMap(([key, upTo]) =>
+        key.startsWith(`${life}/`) ? [[Number(key.slice(life.length + 1)), upTo] as const] : [],
+      );
+      const causes = this.typed.has(smId) ? '' : ` ${causesOf(smId, instanceId, new Map(held))}`;
+      return violated(
         'state',
-        `after ${name(operation)}, replica ${life} has a different ${what}: ${operation[what]} instead of ${canonical[what]}`,
+        `after ${textOfOperation(operation)}, ${who} has a different ${what}.${causes}`,
       );
-    }
+    };
+    if (canonical.nowMs !== operation.nowMs)
+      differs(`nowMs than on ${other}: ${operation.nowMs} instead of ${canonical.nowMs}`);
+    if ([canonical.result, operation.result].includes(NO_RESULT)) return;
+    if (canonical.result !== operation.result)
+      differs(`result than on ${other}: ${operation.result} instead of ${canonical.result}`);
+    if (areKnownToDiffer(canonical.state, operation.state)) differs(`stateHash than on ${other}`);
   }
 
   #refusedButExecuted({ value }: Proposed): never {

@@ -103,9 +103,13 @@ export class CheckpointWatcher {
       tell(`group ${groupIdx}: needs a checkpoint: its log misses ${from}`),
     );
     running.on('checkpointFailed', (failure) => this.#failed(node, failure));
-    running.on('checkpointDivergence', (event) => {
-      if (!this.excuses.has('fork', [nodeId], event.groupIdx))
-        this.#fail('checkpoint', `node ${nodeId}: checkpoints differ: ${JSON.stringify(event)}`);
+    running.on('checkpointDivergence', ({ groupIdx, instanceId, peer, differences }) => {
+      if (this.excuses.has('fork', [nodeId], groupIdx)) return;
+      this.#fail(
+        'checkpoint',
+        `nodes ${nodeId} and ${peer} have made different checkpoints of instance ${instanceId} in group ${groupIdx}: ${differences.join('; ')}. ` +
+          'If equal states may have different files, give the machine a stateHash. Otherwise the states differ.',
+      );
     });
   }
 
@@ -203,7 +207,10 @@ export class CheckpointWatcher {
     this.#parts.tell(nodeId, `group ${groupIdx}: a checkpoint fails (${stage}, ${peer}): ${reason}`);
     if (this.#isExplained(nodeId, failure)) return;
     const cause = error instanceof Error ? `\n${error.stack ?? error.message}` : '';
-    this.#fail('checkpoint', `node ${nodeId}: group ${groupIdx}: stage ${stage} fails: ${reason}${cause}`);
+    this.#fail(
+      'checkpoint',
+      `a checkpoint of group ${groupIdx} fails on node ${nodeId} at the stage "${stage}": ${reason}${cause}`,
+    );
   }
 
   /** Whether a fault of this node, or of its peer in the transfer, explains the failure. */

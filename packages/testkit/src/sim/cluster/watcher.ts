@@ -4,6 +4,7 @@
  */
 
 import { decodeMembership } from '@gaios/config-sm';
+import { inspect } from 'node:util';
 import { crc32 } from 'node:zlib';
 import type { Reply } from '@gaios/machine/caller';
 import { decodePayload } from '@gaios/proto';
@@ -13,6 +14,7 @@ import type { Member } from '@gaios/core';
 import type { GroupStatus, Node, NodeEvents, NodeStatus } from 'gaios';
 import type { UnderWay } from '../../ports/memory-disk.ts';
 import { Calls } from '../checkers/calls.ts';
+import { UserClasses } from '../checkers/findings.ts';
 import { Joins } from '../checkers/joins.ts';
 import { LogChecker } from '../checkers/log.ts';
 import { Masters } from '../checkers/masters.ts';
@@ -35,7 +37,19 @@ import { Recorder, type Loaded, type RecordedExecution } from '../machine/record
 
 /** Converts a value of a state machine to text. Equal values give equal texts. */
 export const textOfValue = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');
-export const textOfResult = (result: unknown): string => JSON.stringify(result) ?? 'undefined';
+export const textOfResult = (result: unknown): string => {
+  try {
+    return JSON.stringify(result) ?? 'undefined';
+  } catch {
+    // It has a bigint or a cycle.
+    return inspect(result, {
+      depth: null,
+      maxArrayLength: null,
+      maxStringLength: null,
+      breakLength: Infinity,
+    });
+  }
+};
 
 /** The same for the result of a `Machine`. An entry with several commands has a line for each. */
 export const textOfReply = (reply: unknown): string => {
@@ -80,6 +94,7 @@ export interface WatcherOptions {
 export class Watcher {
   readonly operations = new Operations();
   readonly calls = new Calls(this.operations);
+  readonly classes = new UserClasses();
   readonly progress = new Progress();
   readonly reads: Reads;
   readonly masters = new Masters();
@@ -130,7 +145,10 @@ export class Watcher {
   fail(error: unknown): void {
     if (this.failure !== undefined) return;
     const check = error instanceof SimViolation ? error.check : 'error';
-    const message = error instanceof SimViolation ? error.message : describe(error);
+    const message = this.classes.explain(
+      check,
+      error instanceof SimViolation ? error.message : describe(error),
+    );
     this.failure = { check, message, atMs: this.#options.nowMs() };
     this.tell(0, `FAILED ${message}`);
   }
@@ -189,7 +207,12 @@ export class Watcher {
     running.on('divergence', (event) =>
       this.fail(new SimViolation('divergence', `node ${node.nodeId}: ${JSON.stringify(event)}`)),
     );
-    running.on('auditDivergence', (event) => this.#differs(node, event.groupIdx, JSON.stringify(event)));
+    running.on('auditDivergence', (event) => {
+      const { groupIdx, instanceId, nodeId, differences } = event;
+      const who = nodeId === 0 ? 'the replicas differ' : `node ${nodeId} differs from the majority`;
+      const finding = `${who} in ${differences.join(' and ')} (group ${groupIdx}, instance ${instanceId})`;
+      this.#differs(node, groupIdx, JSON.stringify(event), finding);
+    });
   }
 
   /** Hears of the events that can happen during a start, before anybody can listen to the node. */
@@ -213,14 +236,19 @@ export class Watcher {
     else this.fail(new SimViolation('damage', `node ${nodeId} takes an intact machine for damaged`));
   }
 
-  #stalled(node: WatchedNode, { groupIdx, error }: NodeEvents['stalled'][0]): void {
+  #stalled(node: WatchedNode, { groupIdx, smId, error }: NodeEvents['stalled'][0]): void {
     if (this.expectedStalls.some((isExpected) => isExpected(node.nodeId, error)))
       return this.tell(node.nodeId, `group ${groupIdx}: stalls: ${brief(error)}`);
     // An injected failure: the node loads a checkpoint and tries again.
     if (error instanceof GaiosError && error.facts['injected'] === true) return;
     if (error instanceof GaiosError && error.code === 'REPLICA_DIFFERS')
       return this.#differs(node, groupIdx, error.message);
-    this.fail(new SimViolation('stalled', `group ${groupIdx} of node ${node.nodeId}: ${describe(error)}`));
+    this.fail(
+      new SimViolation(
+        'stalled',
+        `machine ${smId} stalls group ${groupIdx} on node ${node.nodeId}: ${describe(error)}`,
+      ),
+    );
   }
 
   crashed(node: WatchedNode, underWay: UnderWay): void {
@@ -335,7 +363,7 @@ export class Watcher {
       before: ({ instanceId }) =>
         this.check(() => this.logs[groupIdx]?.executing(node.nodeId, node.disk.storageId, instanceId)),
       executed: (execution) => this.#executed(node, life, execution),
-      failed: (values, contexts) => {
+      inDoubt: (values, contexts) => {
         const batch = contexts.map((context, at) =>
           operationOf({ smId, value: values[at] as Uint8Array, context, state: '' }, NO_RESULT),
         );
@@ -344,9 +372,7 @@ export class Watcher {
       loaded: (loaded) => this.#loaded(node, life, loaded),
     });
     checkOverlaps(recorder, (violation) => this.fail(violation));
-    const instanceId = recorder.getCheckpointInstanceId(groupIdx);
-    const state = recorder.state(groupIdx);
-    if (instanceId > 0) this.#loaded(node, life, { groupIdx, smId, instanceId, state });
+    recorder.reportStored(groupIdx);
     return recorder;
   }
 
@@ -363,9 +389,9 @@ export class Watcher {
     });
   }
 
-  #differs({ nodeId }: WatchedNode, groupIdx: number, text: string): void {
+  #differs({ nodeId }: WatchedNode, groupIdx: number, text: string, finding = text): void {
     if (this.checkpoints.excuses.has('fork', [nodeId], groupIdx)) this.tell(nodeId, text);
-    else this.fail(new SimViolation('audit', `node ${nodeId}: ${text}`));
+    else this.fail(new SimViolation('audit', `node ${nodeId}: ${finding}`));
   }
 
   #loaded({ nodeId }: WatchedNode, life: string, loaded: Loaded): void {

@@ -26,6 +26,8 @@ export interface FilesHost {
   readonly files: FileSystem | undefined;
   /** A clock with true time. Its timers enter the process. */
   readonly clock: Clock;
+  /** Names a call of the machine for people. Without it, virtual time waits for the machine without a limit. */
+  readonly nameOf?: (method: string) => string;
 }
 
 /** How long real work takes in virtual time, ms. */
@@ -41,12 +43,30 @@ type Copy = Iterable<readonly [path: string, bytes: Uint8Array]>;
 export const readCopy = ({ directory, files }: CheckpointFiles): Copy =>
   files.map((path) => [path, readFileSync(join(directory, path))] as const);
 
+/** How long virtual time waits for a call of a user's machine, in real time, and who hears of a call that takes longer. */
+export interface CallLimit {
+  readonly limitMs: number;
+  readonly exceeded: (what: string) => void;
+}
+
+/** The limit is counted in ticks, so that time in which the event loop was blocked does not count. */
+const TICK_MS = 250;
+
+const { setInterval, clearInterval } = globalThis;
+
 export class RealFiles {
+  readonly #limit: CallLimit | undefined;
+  /** Once a call has exceeded the limit, others may wait behind it, and get only one tick. */
+  #isExceeded = false;
   #root: string | undefined;
   #folders = 0;
   /** What the examination of files has found, by the hash of their contents. Replicas often have the same files. */
   readonly #examined = new Map<string, Promise<string | undefined>>();
   readonly #work: Promise<unknown>[] = [];
+
+  constructor(limit?: CallLimit) {
+    this.#limit = limit;
+  }
 
   /** The path of a temporary folder that does not exist yet. */
   newFolder(): string {
@@ -69,6 +89,24 @@ export class RealFiles {
     return work;
   }
 
+  /** As `hold`, but only up to the limit. `what` names the call. Resolves when the wait is over, and never rejects. */
+  waited(work: Promise<unknown>, what: string): Promise<void> {
+    const limit = this.#limit;
+    const over = new Promise<void>((resolve) => {
+      let waitedMs = 0;
+      const tick = (): void => {
+        if (limit === undefined || ((waitedMs += TICK_MS) < limit.limitMs && !this.#isExceeded)) return;
+        this.#isExceeded = true;
+        limit.exceeded(what);
+        end();
+      };
+      const timer = limit && setInterval(tick, TICK_MS);
+      const end = (): void => resolve(clearInterval(timer));
+      work.then(end, end);
+    });
+    return this.hold(over);
+  }
+
   /** Runs the clock until the condition holds, as `VirtualClock.runUntil` does, but waits for real work. */
   async runUntil(clock: VirtualClock, condition: () => boolean, limitMs: number): Promise<boolean> {
     const endMs = clock.monotonicMs() + limitMs;
@@ -85,16 +123,18 @@ export class RealFiles {
     if (this.#root !== undefined) rmSync(this.#root, { recursive: true, force: true, maxRetries: 3 });
   }
 
-  adapt(machine: StateMachine, { files, clock }: FilesHost): StateMachine {
+  adapt(machine: StateMachine, { files, clock, nameOf }: FilesHost): StateMachine {
     if (machine.getCheckpointState === undefined) return machine;
+    const call = <T>(method: string, work: () => T | Promise<T>): Promise<T> =>
+      this.wait(clock, work, WORK_MS, nameOf?.(method));
     const own = machine as Required<StateMachine>;
     const examiner = {
       [EXAMINER]: (groupIdx: number) => this.#examiner(examinerOf(machine, groupIdx), { files, clock }),
     };
     const removal: Partial<StateMachine> = {
       ...examiner,
-      removeGroup: (groupIdx) => this.wait(clock, () => own.removeGroup(groupIdx)),
-      setAsideGroup: (groupIdx) => this.wait(clock, () => own.setAsideGroup(groupIdx)),
+      removeGroup: (groupIdx) => call('removeGroup', () => own.removeGroup(groupIdx)),
+      setAsideGroup: (groupIdx) => call('setAsideGroup', () => own.setAsideGroup(groupIdx)),
     };
     if (files === undefined) return overriding(machine, removal);
     // Hide the pinned file, whose reads would take real time.
@@ -108,7 +148,7 @@ export class RealFiles {
       ...hashing,
       ...withoutPinnedFile,
       getCheckpointState: async (groupIdx) => {
-        const { state, contents } = await this.wait(clock, async () => {
+        const { state, contents } = await call('getCheckpointState', async () => {
           const made = await own.getCheckpointState(groupIdx);
           return { state: made, contents: readCopy(made) };
         });
@@ -118,7 +158,7 @@ export class RealFiles {
       },
       loadCheckpointState: async (groupIdx, directory, paths, instanceId) => {
         const folder = await this.fromVolume(files, directory, paths);
-        await this.wait(clock, () => own.loadCheckpointState(groupIdx, folder, paths, instanceId));
+        await call('loadCheckpointState', () => own.loadCheckpointState(groupIdx, folder, paths, instanceId));
       },
     });
   }
@@ -184,9 +224,10 @@ export class RealFiles {
   }
 
   /** The outcome reaches the process through a timer that is set now, and so always at the same point of the run. */
-  async wait<T>(clock: Clock, work: () => T | Promise<T>, takesMs = WORK_MS): Promise<T> {
+  async wait<T>(clock: Clock, work: () => T | Promise<T>, takesMs = WORK_MS, what?: string): Promise<T> {
     const passed = new Promise<void>((resolve) => void clock.setTimer(takesMs, resolve));
-    const done = this.hold(Promise.resolve(work()));
+    const done = Promise.resolve(work());
+    void (what === undefined ? this.hold(done) : this.waited(done, what));
     await passed;
     return done;
   }

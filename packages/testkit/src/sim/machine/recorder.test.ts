@@ -21,13 +21,13 @@ test.each([
     execute = ends[how];
     executeBatch = ends[how];
   }
-  const listener = { before: jest.fn(), executed: jest.fn(), failed: jest.fn(), loaded: jest.fn() };
+  const listener = { before: jest.fn(), executed: jest.fn(), inDoubt: jest.fn(), loaded: jest.fn() };
   const recorder = new Recorder(new Failing(), listener);
   const [value, context] = [Uint8Array.of(7), { groupIdx: 0, instanceId: 5, batchIndex: 0, nowMs: 1 }];
   const call = () =>
     method === 'execute' ? recorder.execute(value, context) : recorder.executeBatch([value], [context]);
 
   await expect(Promise.resolve().then(call)).rejects.toBe(error);
-  expect(listener.failed.mock.calls).toEqual([[[value], [context]]]);
+  expect(listener.inDoubt.mock.calls).toEqual([[[value], [context]]]);
   expect(listener.executed).not.toHaveBeenCalled();
 });

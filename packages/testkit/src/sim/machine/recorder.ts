@@ -1,11 +1,13 @@
 /** Wraps a user's state machine, and reports its inputs, results and states to the checkers. */
 
+import { types } from 'node:util';
 import { REPLICA, replicaOf } from '@gaios/machine';
 import {
   CHECK_VALUE,
   CLOSE_GROUP,
   CONTENTS,
   contentsOf,
+  EXECUTED_BEFORE,
   isSnapshotMachine,
   OPEN_GROUP,
   StateMachine,
@@ -22,13 +24,14 @@ import {
   whileReadable,
 } from '@gaios/sm-base/internal';
 import { hashOf } from '../checkers/trace.ts';
+import { originalOf } from './overriding.ts';
 
 export interface RecordedExecution {
   readonly smId: number;
   readonly value: Uint8Array;
   readonly context: ExecuteContext;
   readonly result: unknown;
-  /** Hash of the state after the operation. Empty if the machine has no `stateHash`, or computes it asynchronously. */
+  /** Hash of the state after the operation. Empty if it is not known. */
   readonly state: string;
 }
 
@@ -39,14 +42,16 @@ export interface Loaded {
   /** The state includes all instances up to this one. */
   readonly instanceId: number;
   readonly state: string;
+  /** Whether the state may include later operations, too. */
+  readonly mayBeAhead?: boolean;
 }
 
 export interface RecorderListener {
   /** Called before an operation is executed. */
   before(context: ExecuteContext): void;
   executed(execution: RecordedExecution): void;
-  /** Called instead of `executed` if the machine throws or rejects. */
-  failed(values: readonly Uint8Array[], contexts: readonly ExecuteContext[]): void;
+  /** Called if the machine throws or returns a promise. Its store may then get operations that are never reported. */
+  inDoubt(values: readonly Uint8Array[], contexts: readonly ExecuteContext[]): void;
   loaded(loaded: Loaded): void;
 }
 
@@ -78,7 +83,7 @@ export class Recorder extends StateMachine {
   readonly #listener: RecorderListener;
   #isOpen: boolean;
   /** An asynchronous hash would overlap with the next call of the node. */
-  #hashesAtOnce = true;
+  #hashesAtOnce: boolean;
   declare executeBatch?: NonNullable<StateMachine['executeBatch']>;
   declare query?: NonNullable<StateMachine['query']>;
   declare loadCheckpointState?: LoadState;
@@ -97,6 +102,7 @@ export class Recorder extends StateMachine {
     this.inner = inner;
     this.#listener = listener;
     this.#isOpen = inner[OPEN_GROUP] === undefined;
+    this.#hashesAtOnce = !types.isAsyncFunction(Reflect.get(originalOf(inner), 'stateHash'));
     const replica = replicaOf(inner);
     if (replica !== undefined) Object.defineProperty(this, REPLICA, { value: () => replica });
     Object.defineProperty(this, STATIC_VERSION, { value: versionOf(inner) });
@@ -121,9 +127,7 @@ export class Recorder extends StateMachine {
       this[OPEN_GROUP] = async (groupIdx) => {
         await inner[OPEN_GROUP]?.(groupIdx);
         this.#isOpen = true;
-        const instanceId = inner.getCheckpointInstanceId(groupIdx);
-        if (instanceId > 0)
-          listener.loaded({ groupIdx, smId: this.smId, instanceId, state: this.state(groupIdx) });
+        this.reportStored(groupIdx);
       };
     }
     if (inner.setAsideGroup !== undefined) {
@@ -156,6 +160,12 @@ export class Recorder extends StateMachine {
     return this.#isOpen ? this.inner.getCheckpointInstanceId(groupIdx) : 0;
   }
 
+  /** Reports the state that the machine has from an earlier process, if it has one. */
+  reportStored(groupIdx: number): void {
+    const instanceId = this.getCheckpointInstanceId(groupIdx);
+    if (instanceId > 0) this.#reportLoaded(groupIdx, instanceId);
+  }
+
   execute(value: Uint8Array, context: ExecuteContext): unknown {
     this.#listener.before(context);
     this.works(value);
@@ -173,19 +183,27 @@ export class Recorder extends StateMachine {
   }
 
   /**
-   * Hash of the present state. Empty if there is none, or if it is computed asynchronously. It is always that of version 1, since
+   * Hash of the present state. Empty if `stateHash` does not return one at once. It is always that of version 1, since
    * the checkers compare hashes that were taken before and after a version took effect.
    */
   state(groupIdx: number): string {
-    const { inner } = this;
-    const hash =
-      this.#isOpen && this.#hashesAtOnce && inner.stateHash !== undefined
-        ? whileReadable(inner, () => inner.stateHash?.(groupIdx, undefined, { version: 1 }))
-        : undefined;
-    if (!isPromise(hash)) return hash === undefined ? '' : String(hashOf(hash));
-    this.#hashesAtOnce = false;
-    hash.catch(() => {});
-    return '';
+    const machine = originalOf(this.inner);
+    if (!this.#isOpen || !this.#hashesAtOnce || machine.stateHash === undefined) return '';
+    let state: string | undefined;
+    const read = (): void => {
+      // The store was busy, and the moment has passed.
+      if (state !== undefined) return;
+      const hash = machine.stateHash?.(groupIdx, undefined, { version: 1 });
+      this.#hashesAtOnce = !isPromise(hash);
+      if (isPromise(hash)) hash.catch(() => {});
+      else if (hash !== undefined) state = String(hashOf(hash));
+    };
+    try {
+      void Promise.resolve(whileReadable(machine, read)).catch(() => {});
+    } catch {
+      // A node does not compare such a machine either.
+    }
+    return (state ??= '');
   }
 
   #executeBatch(
@@ -197,48 +215,52 @@ export class Recorder extends StateMachine {
       this.works(values[index]);
     }
     const record = (done: unknown[]): unknown[] => {
-      // No states are reported here. Only the state after the whole batch is known, and replicas may cut batches
-      // differently.
+      // Only the state after the whole batch is known. Typed machines are compared by a replay instead.
+      const last = replicaOf(this.inner) === undefined ? values.length - 1 : -1;
       for (const [index, value] of values.entries()) {
-        this.#record(value, contexts[index] as ExecuteContext, done[index], false);
+        this.#record(value, contexts[index] as ExecuteContext, done[index], index === last);
       }
       return done;
     };
     return this.#recording(values, contexts, () => this.inner.executeBatch?.(values, contexts) ?? [], record);
   }
 
-  /** Executes the operations, and passes the result to `record`, or the failure to the listener. */
+  /** Executes the operations, and passes the result to `record`. */
   #recording<T>(
     values: readonly Uint8Array[],
     contexts: readonly ExecuteContext[],
     execute: () => T | Promise<T>,
     record: (done: T) => T,
   ): T | Promise<T> {
-    const fail = (error: unknown): never => {
-      this.#listener.failed(values, contexts);
-      throw error;
-    };
     let result: T | Promise<T>;
     try {
       result = execute();
     } catch (error) {
-      return fail(error);
+      this.#listener.inDoubt(values, contexts);
+      throw error;
     }
-    return isPromise(result) ? result.then(record, fail) : record(result);
+    if (!isPromise(result)) return record(result);
+    this.#listener.inDoubt(values, contexts);
+    return result.then(record);
   }
 
   #loaded(groupIdx: number, instanceId: number, loading: void | Promise<void>): void | Promise<void> {
-    const { smId } = this;
     const report = (): void => {
       this.hasLoaded = true;
-      this.#listener.loaded({ groupIdx, smId, instanceId, state: this.state(groupIdx) });
+      this.#reportLoaded(groupIdx, instanceId);
     };
     return isPromise(loading) ? loading.then(report) : report();
   }
 
+  #reportLoaded(groupIdx: number, instanceId: number): void {
+    const { smId, inner } = this;
+    const mayBeAhead = !isSnapshotMachine(inner) && replicaOf(inner) === undefined;
+    this.#listener.loaded({ groupIdx, smId, instanceId, state: this.state(groupIdx), mayBeAhead });
+  }
+
   #record(value: Uint8Array, context: ExecuteContext, result: unknown, withState: boolean): void {
     const { smId } = this;
-    const state = withState ? this.state(context.groupIdx) : '';
+    const state = withState && result !== EXECUTED_BEFORE ? this.state(context.groupIdx) : '';
     this.#listener.executed({ smId, value, context, result, state });
   }
 }

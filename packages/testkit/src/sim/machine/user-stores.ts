@@ -1,26 +1,27 @@
 /**
- * Lets a user's machine with a store of its own run on virtual time. That time stands still while the machine waits for real
- * work, real files of its checkpoints are copied to and from the node's volume, and the store of a process that has crashed is
+ * Lets a user's machine that does real work run on virtual time. That time stands still while the machine waits for the work,
+ * real files of its checkpoints are copied to and from the node's volume, and the store of a process that has crashed is
  * closed, so that the next process can open it.
  */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import {
+  CHECK_VALUE,
   CLOSE_GROUP,
   OPEN_GROUP,
   type CheckpointFiles,
   type Slices,
+  type Snapshot,
   type StateMachine,
 } from '@gaios/sm-base';
-import { KEEP_STORE_IN, WHILE_READABLE } from '@gaios/sm-base/internal';
-import { overriding } from './overriding.ts';
-import { readCopy, type FilesHost, type RealFiles } from './real-files.ts';
+import { EXAMINER, WHILE_READABLE } from '@gaios/sm-base/internal';
+import { hasStore, MachineCalls, OVERLAPPING, type CallsHost } from './machine-calls.ts';
+import { originalOf, overriding } from './overriding.ts';
+import { readCopy, type RealFiles } from './real-files.ts';
 
-export interface StoreHost extends FilesHost {
+export interface StoreHost extends CallsHost {
   readonly hasCrashed: () => boolean;
-  /** Whether every asynchronous call takes virtual time, so that calls end in the same order in every run. */
-  readonly takesTime: boolean;
 }
 
 interface OpenStore {
@@ -28,33 +29,15 @@ interface OpenStore {
   readonly close: () => Promise<unknown>;
 }
 
-/** The methods that may wait for real work, besides those that get or return files. */
-const WAITING = [
-  'execute',
-  'executeBatch',
-  'executeForCheckpoint',
-  'executeBatchForCheckpoint',
-  'lockCheckpointState',
-  'setAsideGroup',
-  'removeGroup',
-] as const;
-
-/**
- * A machine may also wait for virtual time, or for the test. Nothing shows that, so after this much real time without a
- * request to the file system, its class is taken to do so.
- */
-const PATIENCE_MS = 500;
-
-type Method = (...given: unknown[]) => unknown;
-
-const { setInterval, clearInterval } = globalThis;
+type Methods = Record<PropertyKey, unknown>;
 
 export class UserStores {
   readonly #files: RealFiles;
   readonly #open = new Map<object, OpenStore>();
   /** The ids of the machines that have given real files. Others write their checkpoints to the volume themselves. */
   readonly #withRealFiles = new Set<number>();
-  readonly #notWaitedFor = new WeakSet<object>();
+  readonly #traits = new WeakMap<object, { waitsUnseen: boolean }>();
+  readonly #databases = new Map<string, { readonly machine: StateMachine; readonly host: StoreHost }>();
   #closing: Promise<unknown> = Promise.resolve();
 
   constructor(files: RealFiles) {
@@ -62,55 +45,30 @@ export class UserStores {
   }
 
   adapt(machine: StateMachine, host: StoreHost): StateMachine {
-    if (machine?.getCheckpointState === undefined && machine?.[OPEN_GROUP] === undefined) return machine;
-    const { files } = host;
-    const { smId } = machine;
-    const isInFolder = KEEP_STORE_IN in machine;
-    const underWay = new Set<Promise<unknown>>();
-    const call = (name: PropertyKey, ...given: unknown[]): unknown =>
-      (Reflect.get(machine, name) as Method | undefined)?.apply(machine, given.map(withoutWaits));
-    const run = <T>(work: () => T): T | Promise<Awaited<T>> => {
-      // Whether such a machine answers at once depends on real time.
-      const result = isInFolder ? new Promise<T>((resolve) => resolve(work())) : work();
-      if (!(result instanceof Promise)) return result;
-      const done = result as Promise<Awaited<T>>;
-      const held = isInFolder ? done.catch(() => {}) : this.#patiently(done, machine.constructor);
-      underWay.add(held);
-      void this.#files.hold(held).then(() => underWay.delete(held));
-      return isInFolder || host.takesTime ? this.#files.wait(host.clock, () => held).then(() => done) : done;
-    };
-    const methods: Record<PropertyKey, unknown> = {
-      [OPEN_GROUP]: (groupIdx: number) =>
-        run(async () => {
-          const close = (): Promise<unknown> => Promise.all(underWay).then(() => call(CLOSE_GROUP, groupIdx));
-          const closed = this.closeCrashed();
-          this.#open.set(machine, { host, close });
-          await closed;
-          await Promise.resolve(call(OPEN_GROUP, groupIdx));
-        }),
-      [CLOSE_GROUP]: (groupIdx: number) => {
-        this.#open.delete(machine);
-        return run(() => call(CLOSE_GROUP, groupIdx));
-      },
-      getCheckpointState: async (groupIdx: number, slices?: Slices) => {
-        const state = (await run(() => call('getCheckpointState', groupIdx, slices))) as CheckpointFiles;
-        if (files === undefined || !isReal(state)) return state;
-        this.#withRealFiles.add(smId);
-        return { ...state, directory: await this.#files.toVolume(files, groupIdx, smId, readCopy(state)) };
-      },
-      loadCheckpointState: async (groupIdx: number, from: string, paths: string[], ...rest: unknown[]) => {
-        const needsReal = files !== undefined && (isInFolder || this.#withRealFiles.has(smId));
-        const directory = needsReal ? await this.#files.fromVolume(files, from, paths) : from;
-        return run(() => call('loadCheckpointState', groupIdx, directory, paths, ...rest));
-      },
-    };
-    const reads = ['query', 'stateHash'];
-    for (const name of reads) methods[name] = (...given: unknown[]) => call(name, ...given);
-    // A read must not wait for virtual time while it has the store's lock. A copy or a closing would wait for that lock, and
-    // virtual time for them.
-    for (const name of [...WAITING, ...(isInFolder ? [WHILE_READABLE] : reads)])
-      methods[name] = (...given: unknown[]) => run(() => call(name, ...given));
-    return overriding(machine, methods);
+    if (!hasStore(machine) && !host.isSimulated) return machine;
+    const { constructor } = originalOf(machine);
+    const traits = this.#traits.get(constructor) ?? { waitsUnseen: false };
+    this.#traits.set(constructor, traits);
+    const calls = new MachineCalls(machine, host, { files: this.#files, traits });
+    return overriding(machine, {
+      ...forOperations(calls),
+      ...this.#forOpening(machine, calls, host),
+      ...forLocks(calls, host),
+      // `RealFiles` takes care of the files of a machine on SQLite.
+      ...(!(EXAMINER in machine) && this.#forFiles(machine, calls, host)),
+      ...(host.isSimulated && forSnapshots(calls)),
+    });
+  }
+
+  /**
+   * A machine on SQLite has no method that a node closes it with, and keeps its database locked. So it is closed when the next
+   * process brings another object for its `place`.
+   */
+  replaceDatabase(place: string, machine: StateMachine, host: StoreHost): void {
+    const before = this.#databases.get(place);
+    if (before?.machine !== machine && before?.host.hasCrashed() === true)
+      (before.machine as { close?(): void }).close?.();
+    this.#databases.set(place, { machine, host });
   }
 
   /** Closes the stores of processes that have crashed. Never rejects. */
@@ -123,20 +81,107 @@ export class UserStores {
     return this.#closing;
   }
 
-  /** Resolves when the work has ended, or is not waited for any longer. */
-  #patiently(work: Promise<unknown>, machineClass: object): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = setInterval(() => {
-        if (process.getActiveResourcesInfo().some((each) => /^(FSReq|CloseReq)/.test(each))) return;
-        this.#notWaitedFor.add(machineClass);
-        end();
-      }, PATIENCE_MS);
-      const end = (): void => resolve(clearInterval(timer));
-      work.then(end, end);
-      if (this.#notWaitedFor.has(machineClass)) end();
-    });
+  #forOpening(machine: StateMachine, calls: MachineCalls, host: StoreHost): Methods {
+    const close = async (groupIdx: number): Promise<void> => {
+      if (calls.isInCheckpoint && !calls.isInFolder) calls.invoke('unlockCheckpointState', [groupIdx]);
+      calls.endCheckpoint();
+      await calls.idle();
+      calls.follow(calls.begin(CLOSE_GROUP), calls.invoke(CLOSE_GROUP, [groupIdx]));
+      await calls.idle();
+    };
+    return {
+      [OPEN_GROUP]: (groupIdx: number) =>
+        calls.run(OPEN_GROUP, async (opening) => {
+          const closed = this.closeCrashed();
+          this.#open.set(machine, { host, close: () => close(groupIdx) });
+          // If the closing hangs, the opening is not to blame.
+          await opening.waitForNode(closed);
+          await Promise.resolve(calls.invoke(OPEN_GROUP, [groupIdx]));
+        }),
+      [CLOSE_GROUP]: (groupIdx: number) => {
+        this.#open.delete(machine);
+        return calls.call(CLOSE_GROUP, groupIdx);
+      },
+    };
+  }
+
+  #forFiles({ smId }: StateMachine, calls: MachineCalls, { files }: StoreHost): Methods {
+    return {
+      setAsideGroup: (groupIdx: number) => calls.call('setAsideGroup', groupIdx),
+      removeGroup: (groupIdx: number) => calls.call('removeGroup', groupIdx),
+      getCheckpointState: async (groupIdx: number, slices?: Slices) => {
+        const state = (await calls.call('getCheckpointState', groupIdx, slices)) as CheckpointFiles;
+        if (files === undefined || !isReal(state)) return state;
+        this.#withRealFiles.add(smId);
+        return { ...state, directory: await this.#files.toVolume(files, groupIdx, smId, readCopy(state)) };
+      },
+      loadCheckpointState: async (groupIdx: number, from: string, paths: string[], ...rest: unknown[]) => {
+        const needsReal = files !== undefined && (calls.isInFolder || this.#withRealFiles.has(smId));
+        const directory = needsReal ? await this.#files.fromVolume(files, from, paths) : from;
+        return calls.call('loadCheckpointState', groupIdx, directory, paths, ...rest);
+      },
+    };
   }
 }
+
+/**
+ * A read must not wait for virtual time while it has the lock of a folder's store. A copy or a closing would wait for that
+ * lock, and virtual time for them. So there the wait surrounds the lock.
+ */
+const forOperations = (calls: MachineCalls): Methods => {
+  const methods: Methods = {};
+  for (const name of OVERLAPPING) methods[name] = (...given: unknown[]) => calls.invoke(name, given);
+  const overlapping = calls.isInFolder ? ['execute', 'executeBatch', WHILE_READABLE] : OVERLAPPING;
+  for (const name of [...overlapping, CHECK_VALUE, 'executeForCheckpoint', 'executeBatchForCheckpoint'])
+    methods[name] = (...given: unknown[]) => calls.call(name, ...given);
+  return methods;
+};
+
+const forLocks = (calls: MachineCalls, { isSimulated }: StoreHost): Methods => ({
+  pinCheckpointState: (...given: unknown[]) => {
+    calls.isInCheckpoint = true;
+    const result = calls.invoke('pinCheckpointState', given);
+    // The copy has begun, and has the store until a read gets through.
+    if (calls.isInFolder && isSimulated)
+      calls.follow(calls.begin('pinCheckpointState'), calls.invoke(WHILE_READABLE, [() => {}]));
+    return result;
+  },
+  lockCheckpointState: (...given: unknown[]) => {
+    calls.isInCheckpoint = true;
+    return calls.call('lockCheckpointState', ...given);
+  },
+  unlockCheckpointState: (...given: unknown[]) => {
+    calls.endCheckpoint();
+    return calls.invoke('unlockCheckpointState', given);
+  },
+});
+
+const forSnapshots = (calls: MachineCalls): Methods => ({
+  beginSnapshot: (...given: unknown[]): unknown => {
+    const real = calls.begin('beginSnapshot');
+    const snapshot = calls.invoke('beginSnapshot', given, real) as Snapshot | undefined;
+    // The node checks the shape.
+    if (snapshot?.bytes?.[Symbol.asyncIterator] === undefined) return snapshot;
+    calls.isInCheckpoint = true;
+    const end = (): void => calls.endCheckpoint();
+    // A piece takes no virtual time, since a stream may or may not have it ready.
+    const bytes = aroundSteps(snapshot.bytes, (step) => {
+      calls.follow(real, step);
+      void step.then(({ done }) => done === true && end(), end);
+      return step;
+    });
+    const abort = (): void => {
+      end();
+      return snapshot.abort();
+    };
+    return { bytes, abort, comparable: () => snapshot.comparable?.() };
+  },
+  loadCheckpoint: (groupIdx: number, bytes: AsyncIterable<Uint8Array>, ...rest: unknown[]) =>
+    calls.run('loadCheckpoint', (real) => {
+      const pieces = aroundSteps(bytes, (step) => real.waitForNode(step));
+      return calls.invoke('loadCheckpoint', [groupIdx, pieces, ...rest], real);
+    }),
+});
 
 /** The node checks the shape. */
 const isReal = (state: Partial<CheckpointFiles> | undefined): boolean => {
@@ -144,9 +189,17 @@ const isReal = (state: Partial<CheckpointFiles> | undefined): boolean => {
   return typeof directory === 'string' && typeof first === 'string' && existsSync(join(directory, first));
 };
 
-/** A pause of the node's slices would wait for virtual time, which stands still. */
-const withoutWaits = (given: unknown): unknown => {
-  const slices = given as Partial<Slices> | null | undefined;
-  if (typeof slices?.pause !== 'function' || typeof slices.hold !== 'function') return given;
-  return { ...slices, pause: () => void slices.pause?.() };
+type Step = Promise<IteratorResult<Uint8Array>>;
+
+const aroundSteps = (
+  pieces: AsyncIterable<Uint8Array>,
+  around: (step: Step) => Step,
+): AsyncIterableIterator<Uint8Array> => {
+  const iterator = pieces[Symbol.asyncIterator]();
+  const wrapped: AsyncIterableIterator<Uint8Array> = {
+    next: () => around(Promise.resolve(iterator.next())),
+    return: () => around(Promise.resolve(iterator.return?.() ?? { done: true, value: undefined })),
+    [Symbol.asyncIterator]: () => wrapped,
+  };
+  return wrapped;
 };
