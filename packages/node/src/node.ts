@@ -597,8 +597,9 @@ export class Node extends GuardedEmitter implements NodeApi {
   /**
    * The master of a group as far as this node knows, or 0 if it knows none. This is a hint for finding the master. Work
    * that must not be done by two nodes at once needs `isMaster`, or a version that is checked where the work takes
-   * effect (`getMasterWithVersion`).
-   * @throws GaiosError UNKNOWN_GROUP, MASTER_NOT_USED
+   * effect (`getMasterWithVersion`). Only a node that runs the group knows its master. Any other node throws
+   * NOT_A_MEMBER, and `facts.members` names the nodes to ask.
+   * @throws GaiosError UNKNOWN_GROUP, NOT_A_MEMBER, MASTER_NOT_USED
    */
   getMaster(groupIdx: number): number {
     return this.getMasterWithVersion(groupIdx).node;
@@ -607,9 +608,12 @@ export class Node extends GuardedEmitter implements NodeApi {
   /**
    * The master of a group, as `getMaster` returns it, and its version. The version is a fencing token: it grows with
    * each new reign and each new process.
+   * @throws GaiosError UNKNOWN_GROUP, NOT_A_MEMBER, MASTER_NOT_USED
    */
   getMasterWithVersion(groupIdx: number): KnownMaster {
-    return this.#changes.masterOf(groupIdx)?.known ?? { node: 0, version: 0 };
+    const { master } = this.#calls.group(groupIdx);
+    master.check();
+    return master.known;
   }
 
   /**

@@ -83,9 +83,23 @@ test('a node is not the master of a group that runs elsewhere', async () => {
   await create(1, [2]);
   const node = cluster.node(1);
   node.dropMaster(1);
-  expect([node.isMaster(1), node.holdsLease(1), node.getMaster(1)]).toEqual([false, false, 0]);
+  expect([node.isMaster(1), node.holdsLease(1)]).toEqual([false, false]);
   for (const groupIdx of [2, 0.5]) expect(() => node.isMaster(groupIdx)).toThrow('there is no group');
 });
+
+test.each(['getMaster', 'getMasterWithVersion'])(
+  '%s names the nodes that know the master',
+  async (method) => {
+    await start({});
+    await create(1, [2]);
+    await cluster.advance(5_000);
+    const facts = expect.objectContaining({ members: [expect.objectContaining({ nodeId: 2 })] });
+    expect(() => cluster.node(1)[method](1)).toThrow(
+      expect.objectContaining({ code: 'NOT_A_MEMBER', facts }),
+    );
+    expect(cluster.node(2).getMaster(1)).toBe(2);
+  },
+);
 
 test('a node whose replica lags is told that it has left the group', async () => {
   const told = [];
