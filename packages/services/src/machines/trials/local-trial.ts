@@ -69,8 +69,12 @@ export class LocalTrial {
     if (kept !== undefined && kept.verdict.error === undefined) return kept.verdict;
     if (kept?.isSlow === true && !retries && shared.clock.monotonicMs() < kept.retryAtMs) return kept.verdict;
     const runner = await shared.trialRecords.unfinishedBy(facts, hash);
-    if (!retries && runner !== undefined)
-      return interrupted(`node ${runner} began the trial, and has not finished it`);
+    if (!retries && runner !== undefined) {
+      const finding = `node ${runner.nodeId} began the trial, and has not finished it`;
+      if (shared.trialRecords.isGone(runner)) return interrupted(finding);
+      // The autopilot may have given the vote of that node to this one, because the trial keeps it silent.
+      throw new GaiosError('UNAVAILABLE', finding, { facts: { ...facts, runner: runner.nodeId } });
+    }
     const isQuiet = kept?.isSlow === false;
     if (!isQuiet) {
       await this.#handOver();

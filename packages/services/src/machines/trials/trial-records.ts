@@ -20,8 +20,15 @@ interface TrialRecord {
   readonly key: string;
   /** Rises with each beginning and each end. The higher version replaces the lower one. */
   readonly version: number;
-  /** The node that has begun the trial. Absent once the trial has ended. */
-  readonly runner?: { readonly nodeId: number; readonly storageId: string };
+  /** The process that has begun the trial. Absent once the trial has ended. */
+  readonly runner?: Runner;
+}
+
+interface Runner {
+  readonly nodeId: number;
+  readonly storageId: string;
+  /** Gaios 0.10.0 leaves it out. */
+  readonly boot?: number;
 }
 
 interface Records {
@@ -41,20 +48,28 @@ export class TrialRecords implements PeerHandler {
     this.#router = router;
   }
 
-  /** Asks the peers for a node that has begun this trial and not ended it. For this node's disk, only the marker counts. */
-  async unfinishedBy(target: MachineTarget, hash: string): Promise<number | undefined> {
+  /** Asks the peers for a process that has begun this trial and not ended it. For this node's disk, only the marker counts. */
+  async unfinishedBy(target: MachineTarget, hash: string): Promise<Runner | undefined> {
     const key = keyOf(target, hash);
     await this.#exchangeWithAll(this.#records.get(key) ?? { key, version: 0 });
     const { runner } = this.#records.get(key) ?? {};
-    return runner?.storageId === this.#context.self.storageId ? undefined : runner?.nodeId;
+    return runner?.storageId === this.#context.self.storageId ? undefined : runner;
+  }
+
+  /** Whether another process has taken its place, or its node has left the cluster. Silence is no proof: a trial blocks its node. */
+  isGone({ nodeId, storageId, boot = Infinity }: Runner): boolean {
+    const { self, peers } = this.#context;
+    const present = nodeId === self.nodeId ? self : peers.liveness.speaker(nodeId);
+    if (present === undefined) return !peers.liveness.isPeer(nodeId);
+    return present.storageId !== storageId || present.boot > boot;
   }
 
   /** Call `unfinishedBy` first, which fetches the last version. */
   async around<T>(target: MachineTarget, hash: string, trial: () => Promise<T>): Promise<T> {
     const key = keyOf(target, hash);
-    const { nodeId, storageId } = this.#context.self;
+    const { nodeId, storageId, boot } = this.#context.self;
     const next = (): TrialRecord => ({ key, version: (this.#records.get(key)?.version ?? 0) + 1 });
-    await this.#exchangeWithAll({ ...next(), runner: { nodeId, storageId } });
+    await this.#exchangeWithAll({ ...next(), runner: { nodeId, storageId, boot } });
     try {
       return await trial();
     } finally {

@@ -44,7 +44,7 @@ export class TrialRequests {
     if (waitedMs < SHOWN_FROM_MS) return undefined;
     const message =
       `node ${nodeId} was asked ${Math.round(waitedMs / 1000)} s ago to try the migration of machine ${smId} in group ${groupIdx}. ` +
-      'That node does not answer during the trial';
+      'That node does not answer during the trial. If its process has ended for good, repeat the trial with `gaios machine upgrade`';
     return { reason: 'trial', message, nodeIds: [nodeId], groupIdx, smId };
   }
 
@@ -54,16 +54,22 @@ export class TrialRequests {
     const asked = { request, sinceMs: this.#clock.monotonicMs(), nodeId: 0 };
     this.#underWay.add(asked);
     try {
-      // An operator's word is good for one trial.
-      for (let retries = decision !== undefined; !this.#isStopped && isWanted(); retries = false) {
+      let retries = decision !== undefined;
+      /** The node whose trial the voter waits for. */
+      let runner: number | undefined;
+      while (!this.#isStopped && isWanted()) {
         const voters = this.#groups.votersOf(request.groupIdx).filter((each) => !passedOver.includes(each));
         if (voters.length === 0) break;
-        asked.nodeId = Math.max(...voters);
+        const voter = Math.max(...voters);
+        asked.nodeId = runner ?? voter;
         try {
-          return await this.#groups.askNode(asked.nodeId, { ...request, retries });
+          return await this.#groups.askNode(voter, { ...request, retries });
         } catch (error) {
           if (!(error instanceof GaiosError)) throw error;
-          if (error.code === 'GROUP_STALLED' && voters.length > 1) passedOver.push(asked.nodeId);
+          runner = error.facts['runner'] as number | undefined;
+          // An operator's word is good for one trial. A voter that waits has begun none.
+          retries &&= runner !== undefined;
+          if (error.code === 'GROUP_STALLED' && voters.length > 1) passedOver.push(voter);
           else if (SILENCE.has(error.code)) await sleep(this.#clock, POLL_MS);
           else throw error;
         }
