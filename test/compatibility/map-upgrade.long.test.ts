@@ -80,6 +80,8 @@ needs('git')(
     await roll(thisCheckout, 3);
     await sleep(2_000);
     expect(await services[3].call('map', 'getExpiry', 'a')).toEqual({});
+    const overflow = services[3].call('map', 'increment', 'a', { by: Number.MAX_SAFE_INTEGER });
+    await expect(overflow).rejects.toMatchObject({ code: 'COUNTER_OVERFLOW' });
     expect((await groupOf(services[3])).minGaiosVersion).toBeUndefined();
     await deleteLog(services[3]);
     await roll(release, 3);

@@ -22,8 +22,11 @@ export const authenticate: Authenticate = async ({ token = '' }) => {
   return { subject: payload.sub, expiresMs: payload.exp * 1000 };
 };
 
-/** Only the bank itself may see its total. */
-export const authorize = ({ caller, name }: ClientCall): boolean => caller !== undefined && name !== 'total';
+/** What customers may call. `total` is not among them, since only the bank itself may see it. */
+const FOR_CUSTOMERS = new Set(['open', 'balance', 'topUp', 'transfer', 'newest']);
+
+export const authorize = ({ caller, name }: ClientCall): boolean =>
+  caller !== undefined && FOR_CUSTOMERS.has(name);
 
 export const performers = [
   performer(Wallet, 'charge', async (charge, { id, signal }) => {

@@ -14,7 +14,7 @@ export { fittedClassOf } from './strict/adapt.ts';
 export { changeInPlace } from './memory/strict-state.ts';
 export { presentMs, timerLeftMs } from './memory/time.ts';
 export { isOwnFunction, ownFunction } from './determinism/hangs.ts';
-export { addedIn } from './replica/members.ts';
+export { addedIn, isOwnMember, markOwnMembers } from './replica/members.ts';
 export { featuresInForce } from './strict/features-in-force.ts';
 export type { SwitchEntry } from './protocol/entry-kinds.ts';
 export type {

@@ -548,11 +548,11 @@ export const errorCodes = {
    */
   UNAUTHENTICATED: 'the token is missing or wrong',
   /**
-   * The caller may not make this call. `clients.authorize` refused it, the page's origin is not allowed, or the machine
-   * offers only feeds.
+   * The caller may not make this call. `clients.authorize` refused it, the page's origin is not allowed, the machine
+   * offers only feeds, or the call would bypass a member that a subclass of the map overrides.
    *
-   * What to do: Use a token that has the right, add the origin to `clients.origins`, or watch a feed. The message says
-   * which applies.
+   * What to do: Use a token that has the right, add the origin to `clients.origins`, watch a feed, or override the call,
+   * too. The message says which applies.
    */
   FORBIDDEN: 'this client may not make the call',
   /**

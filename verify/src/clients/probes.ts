@@ -172,6 +172,27 @@ export const clientProbes = {
     { authorize: ({ kind }) => kind === 'view' },
   ),
 
+  addedCall: staged(
+    async ({ cluster }) => {
+      const map = new ReplicatedMap(await cluster.connect());
+      const end = await cluster.complete(endOf(() => map.increment('key')));
+      expectEqual('a counter for a client that may not set', end, 'FORBIDDEN');
+    },
+    { authorize: ({ name }) => name !== 'set' },
+  ),
+
+  failedFirstUse: staged(async ({ cluster, leader }) => {
+    const map = new ReplicatedMap(await cluster.connect());
+    await cluster.complete(map.set('key', 'text'));
+    const end = await cluster.complete(endOf(() => map.increment('key')));
+    const needed = cluster.node(leader).status().groups[0]?.minGaiosVersion;
+    expectEqual(
+      'a failed first use, and the Gaios that it needs',
+      [end, needed],
+      ['NOT_AN_INTEGER', undefined],
+    );
+  }),
+
   lostReply: staged(async ({ cluster, leader }) => {
     const { clientNetwork, clock } = cluster;
     const map = new ReplicatedMap(await cluster.connect({ via: [leader] }));

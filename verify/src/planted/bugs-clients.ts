@@ -97,6 +97,21 @@ export const clientBugs = {
     find: "  command: 'command',\n",
     replace: '',
   }),
+  'added-call-unguarded': bug('clients', 'the hook is asked only about the new name', probe('addedCall'), {
+    file: services('clients/hooks'),
+    find: 'if (!isAdded) return decide();',
+    replace: 'if (isAdded !== undefined) return decide();',
+  }),
+  'failure-closes-way-back': bug(
+    'clients',
+    'a first use that fails enters the log',
+    probe('failedFirstUse'),
+    {
+      file: services('serving/calls'),
+      find: 'failure === undefined',
+      replace: 'failure !== null',
+    },
+  ),
   'watchers-unbounded': bug('clients', 'a connection may have any number of watchers', probe('watchersMax'), {
     file: services('clients/connection'),
     find: 'if (isPoll(request)) this.#watchers += by;',

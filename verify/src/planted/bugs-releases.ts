@@ -394,7 +394,7 @@ export const releaseBugs = {
       find: "error.code === 'GROUP_STALLED' && voters.length > 1",
       replace: 'voters.length > 1',
     },
-    { file: LOCAL_TRIAL, find: '!retries && runner !== undefined', replace: 'runner === 0' },
+    { file: LOCAL_TRIAL, find: '!retries && runner !== undefined', replace: 'runner?.nodeId === 0' },
   ),
   'fatal-trial-lost-in-rollout': bug(
     'releases',

@@ -12,7 +12,7 @@ import type {
   Schema,
   ViewContext,
 } from '../protocol/members.ts';
-import { callsNothing } from '../determinism/hangs.ts';
+import { callsNothing, isOwnFunction, ownFunction } from '../determinism/hangs.ts';
 
 type Handler = (...parameters: unknown[]) => unknown;
 
@@ -82,6 +82,18 @@ export const asMember = <M extends Member>(member: M): M => Object.assign(member
  */
 export const addedIn = <Command extends object>(since: '0.10.0', command: Command): Command =>
   Object.assign(command, { since });
+
+/** Marks commands and views of a recipe, so that `isOwnMember` can tell whether a subclass has replaced them. */
+export const markOwnMembers = (...members: readonly object[]): void => {
+  for (const member of members) ownFunction((member as CallableMember).handler);
+};
+
+/** Whether both the handler and the schema are those of a recipe. */
+export const isOwnMember = (member: Member | undefined): boolean => {
+  const { handler, schema } = (member ?? {}) as Partial<CallableMember>;
+  if (handler === undefined || schema === undefined) return false;
+  return isOwnFunction(handler) && isOwnFunction(Reflect.get(schema['~standard'], 'validate'));
+};
 
 const isMember = (value: unknown): value is Member =>
   typeof value === 'object' && value !== null && BRAND in value;

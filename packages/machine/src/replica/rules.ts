@@ -118,6 +118,14 @@ export interface Rules {
   readonly previous: object | undefined;
   /** Executes an entry of any kind, except those that open and close sessions and register groups. */
   execute(operation: Operation, entry: Entry): Reply;
+  /** Runs a command and undoes it. Returns its reply, unless it would succeed. Call it between two operations. */
+  failureOf?(
+    store: Store,
+    name: string,
+    argument: Uint8Array,
+    caller: Uint8Array | undefined,
+    observer: Observer,
+  ): Reply | undefined;
   /**
    * `onCaller` is called whenever the handler reads `at.caller`.
    * @throws GaiosError MACHINE_QUERY_FAILED, NOT_ENCODABLE, VALUE_TOO_LARGE

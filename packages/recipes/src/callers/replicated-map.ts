@@ -68,12 +68,15 @@ export interface MapUsage {
 
 const EPHEMERAL_TTL_MS = 10_000;
 
-/** @throws CallError NOT_AN_INTEGER, COUNTER_OVERFLOW, INVALID_ARGUMENT, MACHINE_FULL */
+/** @throws CallError NOT_AN_INTEGER, COUNTER_OVERFLOW, INVALID_ARGUMENT, MACHINE_FULL, NOT_EXECUTED */
 const unlessRefused = <T>(key: string, result: T): Exclude<T, Rejection> => {
   const code = isRejection(result) ? result.code : undefined;
   if (code === 'NOT_AN_INTEGER' || code === 'COUNTER_OVERFLOW')
     throw failure(code, undefined, { facts: { key } });
   if (code === 'EPHEMERAL') throw invalid('the key is ephemeral, so it can only be replaced or deleted');
+  // A repeat has found the placeholder of a first use that failed (docs/internals/recipes.md, "Added commands").
+  if (code === 'LEASE_GONE')
+    throw failure('NOT_EXECUTED', 'the map refused an earlier attempt of this call; make a new call');
   return unlessFull(result);
 };
 

@@ -1,7 +1,7 @@
 /** A map from strings to values, with versions, expiries, counters, and its keys in order. */
 
 import { reject } from '@gaios/machine/caller';
-import { addedIn, presentMs, timerLeftMs } from '@gaios/machine/internal';
+import { addedIn, markOwnMembers, presentMs, timerLeftMs } from '@gaios/machine/internal';
 import { MAP_SM_ID } from '../shared/ids.ts';
 import {
   leaseOf,
@@ -225,6 +225,13 @@ export class MapMachine extends LeasingMachine<{ event: MapEvent }> {
   changes = this.feed(object({ prefix: text }), { by: ({ key }) => key, prefix: ({ prefix }) => prefix });
 
   expire = this.timer<string>((key) => void this.#remove(key, 'expired'));
+
+  constructor() {
+    super();
+    // A node refuses the added calls if a subclass has replaced the older ones, since it may have put a guard there.
+    markOwnMembers(this.get, this.set, this.delete);
+    markOwnMembers(this.getKeyExpiry, this.setWithExpiry, this.incrementCount, this.setKeyExpiry);
+  }
 
   protected ended(ticket: string, ending: Ending): void {
     const key = this.state.ephemeralKeys.get(ticket);

@@ -157,10 +157,10 @@ export class Backend {
     client: Admitted,
   ): Promise<MachineAnswer> {
     if (request.kind === 'route') return this.#route(request, attempt, client);
-    let checked: Parameters<Guard>[0] | undefined;
-    const guard: Guard = (argument) => {
-      checked = argument;
-      return this.#hooks.authorize(client, request, argument);
+    let checked: Parameters<Guard> | undefined;
+    const guard: Guard = (...given) => {
+      checked = given;
+      return this.#hooks.authorize(client, request, ...given);
     };
     let answer: MachineAnswer;
     try {
@@ -175,7 +175,7 @@ export class Backend {
     }
     // Access may have ended while the request waited, and before its data were written.
     if (isPoll(request) && hasData(answer as EventPage | LiveAnswer))
-      await this.#hooks.authorize(client, request, checked);
+      await this.#hooks.authorize(client, request, checked?.[0], checked?.[1]);
     return answer;
   }
 

@@ -4,7 +4,7 @@ import { decodeValue } from '@gaios/codec';
 import { encodeCaller, type MachineRequest } from '@gaios/machine/caller';
 import { TOKEN_EXPIRED } from '@gaios/proto/client';
 import { GaiosError, printable, type Clock, type LogLevel } from '@gaios/sm-base';
-import { isThenable, limited, reasonOf } from '@gaios/engine/internal';
+import { andThen, isThenable, limited, reasonOf } from '@gaios/engine/internal';
 import type {
   Authenticate,
   ClientCall,
@@ -12,6 +12,7 @@ import type {
   ClientIdentity,
   ClientsOptions,
 } from '../api/client-types.ts';
+import { MAP_SM_ID, olderCallsOf, type OlderCall } from '../machines/added-calls.ts';
 import type { Input } from '../machines/hangs/async-runs.ts';
 import type { OtherRun } from '../api/watchdog.ts';
 import type { UserCode } from '../machines/hangs/user-code.ts';
@@ -28,6 +29,11 @@ export interface Admitted {
   /** By the wall clock. */
   readonly expiresMs?: number | undefined;
 }
+
+type Facts = Omit<ClientCall, 'identity'>;
+
+/** Whether `authorize` has allowed a call, or what it has thrown. */
+type Answer = boolean | { readonly error: unknown };
 
 const TEXT_MAX = 4_096;
 /** In ms, this is in 1973. In seconds, it is in the year 5138. */
@@ -106,47 +112,82 @@ export class Hooks {
 
   /**
    * `checked` is the output of the schema, or why there is none. A hook that does not look at it decides all the same.
+   * An added call of the map is first asked about as the older calls that do the same.
    * Throws or rejects with FORBIDDEN, with UNAVAILABLE if the hook cannot decide now, or with `checked`.
    */
   authorize(
     client: Admitted,
     request: MachineRequest,
     checked?: Uint8Array | GaiosError,
+    isAdded = request.smId === MAP_SM_ID,
   ): void | Promise<void> {
-    const authorize = this.#authorize;
-    const kind = authorize && CALL_KINDS[request.kind === 'route' ? request.of : request.kind];
-    if (authorize === undefined || kind === undefined) return undefined;
+    const kind = this.#authorize && CALL_KINDS[request.kind === 'route' ? request.of : request.kind];
+    if (kind === undefined) return undefined;
     const { groupIdx, smId } = request;
     const facts = { kind, groupIdx, smId, name: 'name' in request ? request.name : '' };
-    const conclude = (answer: unknown): void => {
-      if (answer === true) return;
+    const refuse = (answer: Answer, why = ''): never => {
+      if (typeof answer === 'object')
+        this.#failed(
+          'error',
+          'clients.authorize failed, and the call is refused',
+          answer.error,
+          client.identity,
+        );
       const what = `${kind} ${printable(facts.name.slice(0, 80))}`.trim();
-      const detail = `clients.authorize refuses "${what}" of machine ${smId} in group ${groupIdx}`;
+      const detail = `clients.authorize refuses "${what}" of machine ${smId} in group ${groupIdx}${why}`;
       throw new GaiosError('FORBIDDEN', detail, { facts, outcome: 'not-executed' });
     };
-    const failed = (error: unknown): void => {
+    const decide = (): void | Promise<void> =>
+      andThen(this.#ask(client, facts, checked), (answer) => (answer === true ? undefined : refuse(answer)));
+    if (!isAdded) return decide();
+
+    const actualName = facts.name;
+    const askAbout = ([older, ...others]: readonly OlderCall[]): void | Promise<void> => {
+      if (older === undefined) return decide();
+      const asOlder = { ...facts, kind: older.kind, name: older.name, actualName };
+      return andThen(this.#ask(client, asOlder, checked, older.argument), (answer) => {
+        if (answer === true) return askAbout(others);
+        // A hook that refuses a name which no machine has allows only what it lists, and so may allow the call by name.
+        // The actual name comes last, or a hook whose quota has just run out would look like a list.
+        const unknown = { ...facts, name: `${actualName}Unknown`, actualName };
+        const why = `, because it refuses "${older.name}". To allow this call alone, let it list the names that it allows`;
+        return andThen(this.#ask(client, unknown, checked), (allowsAny) =>
+          allowsAny === true ? refuse(answer, why) : decide(),
+        );
+      });
+    };
+    return askAbout(olderCallsOf(actualName, bytesOf(checked), this.#clock.wallMs()));
+  }
+
+  /** Asks `authorize` once. `argument` takes the place of a valid `checked`. Fails with UNAVAILABLE, or with `checked`. */
+  #ask(
+    client: Admitted,
+    facts: Facts,
+    checked: Uint8Array | GaiosError | undefined,
+    argument?: object,
+  ): Answer | Promise<Answer> {
+    const authorize = this.#authorize as NonNullable<ClientsOptions['authorize']>;
+    const failed = (error: unknown): Answer => {
       if (checked instanceof GaiosError && error === checked) throw checked;
       if (isOutage(error)) throw this.#undecided('authorize', error, client.identity);
-      this.#failed('error', 'clients.authorize failed, and the call is refused', error, client.identity);
-      conclude(false);
+      return { error };
     };
-    const argument = checked instanceof GaiosError ? undefined : checked;
     const input: Input = () => [
       client.caller?.bytes ?? JSON.stringify(client.identity),
       JSON.stringify(facts),
-      argument,
+      bytesOf(checked),
     ];
     let answer: unknown;
     try {
       answer = this.#userCode.batched(runOf('authorize'), () =>
-        this.#run('authorize', input, () => authorize(callOf(client, facts, checked))),
+        this.#run('authorize', input, () => authorize(callOf(client, facts, checked, argument))),
       );
     } catch (error) {
       return failed(error);
     }
-    if (!isThenable(answer)) return conclude(answer);
+    if (!isThenable(answer)) return answer === true;
     const limits = { timeoutMs: AUTHORIZE_MS, facts: {} };
-    return limited(this.#clock, Promise.resolve(answer), limits).then(conclude, failed);
+    return limited(this.#clock, Promise.resolve(answer), limits).then((each) => each === true, failed);
   }
 
   #run<T>(name: 'authenticate' | 'authorize', input: Input, body: () => T): T {
@@ -215,14 +256,17 @@ const callerOf = (answer: object): Omit<Admitted, 'identity'> => {
   );
 };
 
+const bytesOf = (checked: Uint8Array | GaiosError | undefined): Uint8Array | undefined =>
+  checked instanceof GaiosError ? undefined : checked;
+
 /** Most hooks do not look at the argument, which may be large. */
 const callOf = (
   { identity, caller }: Admitted,
-  facts: Omit<ClientCall, 'identity'>,
+  facts: Facts,
   checked: Uint8Array | GaiosError | undefined,
+  argument: unknown,
 ): ClientCall => {
   const call = { identity, caller: caller && (decodeValue(caller.bytes) as ClientCall['caller']), ...facts };
-  let argument: unknown;
   const get = (): unknown => {
     if (checked instanceof GaiosError) throw checked;
     return (argument ??= checked && decodeValue(checked));

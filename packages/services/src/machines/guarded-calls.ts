@@ -68,6 +68,6 @@ const allowed = async (
     await guard(error);
     return request;
   }
-  await guard(checked.argument);
-  return { ...request, ...checked, fingerprint };
+  await guard(checked.argument, checked.isAdded);
+  return { ...request, argument: checked.argument, checkedBy: checked.checkedBy, fingerprint };
 };

@@ -61,9 +61,9 @@ export const withFirstAnswer = (
     if (reply === undefined) throw refusal;
     return reply;
   };
-  const notingGuard: Guard = (argument) => {
+  const notingGuard: Guard = (...checked) => {
     isAuthorized = false;
-    return andThen(guard?.(argument), () => void (isAuthorized = true));
+    return andThen(guard?.(...checked), () => void (isAuthorized = true));
   };
   try {
     return propose(guard && notingGuard).catch(refused);

@@ -38,9 +38,9 @@ export interface VersionCode {
 
 /**
  * Decides about a call on the node where it has entered, and throws or rejects to refuse it. It gets the output of the
- * schema, or else why there is none.
+ * schema, or else why there is none. `isAdded` is the answer of `isAddedCall`, if the node that has the class has given one.
  */
-export type Guard = (argument: Uint8Array | GaiosError) => void | Promise<void>;
+export type Guard = (argument: Uint8Array | GaiosError, isAdded?: boolean) => void | Promise<void>;
 
 export interface RequestOptions extends AttemptOptions {
   readonly guard?: Guard | undefined;
@@ -107,7 +107,7 @@ const nodeRows = {
   /** Runs the schema of a call for the guard of another node. */
   check: row<
     { readonly of: Exclude<CallKind, 'live'>; readonly name: string; readonly argument: Uint8Array },
-    { readonly argument: Uint8Array; readonly checkedBy: number }
+    { readonly argument: Uint8Array; readonly checkedBy: number; readonly isAdded?: boolean }
   >('reads', isCallOfKind),
   /** Whether the group has an answer to this very call. Without one, it fails until `version` is in force. */
   hasAnswer: row<

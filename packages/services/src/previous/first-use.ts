@@ -3,11 +3,52 @@
  * voters had it. But nodes may go back to the older Gaios until it is used, and they would stall at its entry.
  */
 
+import { decodeValue, encodeValue } from '@gaios/codec';
 import { votersOf } from '@gaios/core';
-import type { Definition } from '@gaios/machine';
+import { answerTo, type CommandEntry, type Definition } from '@gaios/machine';
+import type { Reply } from '@gaios/machine/caller';
+import { recordedReply } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
+import type { CallRequest } from '../machines/requests.ts';
 import type { LocalMachine } from '../machines/local-machine.ts';
 import { codeFor, nodesInWords, type Survey } from '../machines/peer-code.ts';
+
+export const closesWayBack = (machine: LocalMachine, definition: Definition, command: string): boolean => {
+  const since = definition.find('command', command)?.since;
+  return since !== undefined && since !== machine.minGaiosVersion;
+};
+
+/** The reply to a first use that would change nothing: it would fail, or it is a repeat of one that has failed. */
+export const failureOfFirstUse = (
+  machine: LocalMachine,
+  definition: Definition,
+  { name, caller, sequence, owner = '' }: CallRequest<'command'>,
+  { argument, idempotency }: Pick<CommandEntry, 'argument' | 'idempotency'>,
+): Promise<Reply | undefined> =>
+  machine.group.executor.between(() => {
+    if (machine.inForce() !== definition || !closesWayBack(machine, definition, name)) return undefined;
+    const { replica, facts } = machine;
+    return replica.read(
+      facts.groupIdx,
+      (store) =>
+        definition.rules.failureOf?.(store, name, argument, caller, replica.observer) ??
+        (sequence && recordedReply(store, sequence, owner)) ??
+        (idempotency && answerTo(store, { name, idempotency, caller })),
+    );
+  });
+
+/**
+ * Goes into the log in place of a first use that fails. Every version of a strict recipe rejects it, since no lease has such a
+ * revision. It uses up the call's number in its session and its idempotency key, so no other copy of the call can run.
+ */
+export const PLACEHOLDER = {
+  name: 'renewLease',
+  argument: encodeValue({ lease: '-', seen: Number.MAX_SAFE_INTEGER }),
+} as const;
+
+/** Any other reply is that of the session, of the key, or of a copy that came first. */
+export const isOfPlaceholder = ({ status, value }: Reply): boolean =>
+  status === 'rejected' && (decodeValue(value) as unknown[])[0] === 'LEASE_GONE';
 
 export class FirstUse {
   readonly #machine: LocalMachine;
@@ -16,11 +57,6 @@ export class FirstUse {
 
   constructor(machine: LocalMachine) {
     this.#machine = machine;
-  }
-
-  closesWayBack(definition: Definition, command: string): boolean {
-    const since = definition.find('command', command)?.since;
-    return since !== undefined && since !== this.#machine.minGaiosVersion;
   }
 
   /**

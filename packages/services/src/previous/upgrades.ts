@@ -24,7 +24,7 @@ import type { Code, Decision, NodeAnswer, NodeRequest } from '../machines/reques
 import { ASK_AGAIN_MS, hasManualUpgrade, OWN_WORK, Rollout, type Called } from '../machines/rollout.ts';
 import { KEPT_FACTOR, SLOW_MS } from '../machines/trials/local-trial.ts';
 import { identityOf } from '../machines/trials/upgrade-trials.ts';
-import { FirstUse } from './first-use.ts';
+import { closesWayBack, FirstUse } from './first-use.ts';
 
 /** Views and feeds run on one node, so the other nodes need not have them. */
 const isRead = (kind: Called): boolean => kind === 'view' || kind === 'feed';
@@ -54,7 +54,7 @@ export class Upgrades extends Rollout {
     const definition = this.machine.isBegun ? this.machine.inForce() : undefined;
     if (definition?.find(kind, name) === undefined) return undefined;
     if (isRead(kind)) return definition;
-    if (this.#firstUse.closesWayBack(definition, name)) return undefined;
+    if (closesWayBack(this.machine, definition, name)) return undefined;
     return this.#isRecorded(definition, name) ? definition : undefined;
   }
 
@@ -73,7 +73,7 @@ export class Upgrades extends Rollout {
         `the ${kind} ${name} is new in version ${later?.version}, but version ${definition.version} is still in force`,
       );
     }
-    if (this.#firstUse.closesWayBack(definition, name)) {
+    if (closesWayBack(this.machine, definition, name)) {
       const older = await this.within(options, this.#firstUse.nodesWithout(definition, name));
       if (older.length > 0) throw this.#lackedBy(older, name);
     }

@@ -39,10 +39,10 @@ export const guardingFields = (
   if (!['command', 'view', 'live', 'feed'].includes(request.kind)) return guard;
   const { kind, name, argument, lane, ownLane } = request as CallRequest;
   const call = { kind: kind === 'live' ? 'view' : kind, name, argument, lane, ownLane };
-  return (output) =>
+  return (output, isAdded) =>
     output instanceof GaiosError
       ? guard?.(output)
-      : andThen(refuseLostFields(machine, call, output), () => guard?.(output));
+      : andThen(refuseLostFields(machine, call, output), () => guard?.(output, isAdded));
 };
 
 /** `output` is what the schema in force has made of the argument. @throws GaiosError NOT_DEPLOYED */

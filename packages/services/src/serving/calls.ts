@@ -12,6 +12,7 @@ import { recordedReply } from '@gaios/machine/internal';
 import { GaiosError, NO_BYTES, printable } from '@gaios/sm-base';
 import { andThen, isThenable, limited, notExecuted, timeLeft, type TimeLeft } from '@gaios/engine/internal';
 import type { ServiceMetricName } from '../api/service-metrics.ts';
+import { isAddedCall, refuseBypass } from '../machines/added-calls.ts';
 import { recordedOr } from '../machines/commands/full-disk.ts';
 import { laneOf, viewLaneOf } from '../machines/commands/lanes.ts';
 import type { CommandOrder } from '../machines/commands/order.ts';
@@ -21,6 +22,7 @@ import { keyRefusal, proposeLegacy } from '../machines/legacy/commands.ts';
 import type { SchemaCall } from '../machines/local-machine.ts';
 import { readNearby } from '../machines/nearby.ts';
 import { GroupQuery } from '../machines/views/group-query.ts';
+import { closesWayBack, failureOfFirstUse, isOfPlaceholder, PLACEHOLDER } from '../previous/first-use.ts';
 import { checkBesideOwn } from '../releases/new-arguments.ts';
 import { refuseJobsOnCopy } from '../machines/commands/effects-off.ts';
 import type { CallRequest, Guard, NodeAnswer, NodeRequest, RequestOptions } from '../machines/requests.ts';
@@ -78,7 +80,7 @@ const start = (
     sequence === undefined ||
     (sequence.session.gid === machine.group.gid && !order.mustWait(request, sequence));
   const reply =
-    !isThenable(admitted) && isNext
+    !isThenable(admitted) && isNext && !closesWayBack(machine, admitted.definition, request.name)
       ? propose(machine, request, admitted, options)
       : proposeInTurn(machine, request, admitted, left, order);
   if (sequence !== undefined || request.checkedBy !== undefined) return reply;
@@ -129,7 +131,12 @@ export const checkForPeer = async (
   const left = timeLeft(machine.shared.clock, options);
   const pending = validateArgument(machine, { kind, name, argument }, left);
   const checked = await (isThenable(pending) ? awaitChecks(machine, pending, left) : pending);
-  return { argument: checked.argument, checkedBy: checked.definition.version };
+  const { definition } = checked;
+  return {
+    argument: checked.argument,
+    checkedBy: definition.version,
+    isAdded: isAddedCall(definition, name),
+  };
 };
 
 /** `checkCall`, limited to the time that is left. */
@@ -143,7 +150,7 @@ export const checkCallInTime = (
   return isThenable(pending) ? awaitChecks(machine, pending, left) : pending;
 };
 
-/** Runs the checks that every call must pass: its schema, then `authorize`, then its key function. */
+/** Runs the checks that every call must pass: its schema, then `authorize`, then those of its class. */
 const checkCall = (
   machine: MachineEndpoint,
   request: Unchecked,
@@ -151,28 +158,32 @@ const checkCall = (
   guard: Guard | undefined,
 ): Checked | Promise<Checked> => {
   const valid = validateArgument(machine, request, left);
-  if (guard === undefined && !isThenable(valid)) return checkKey(machine, request, valid);
-  return andThen(authorize(valid, guard), (checked) => checkKey(machine, request, checked));
+  if (guard === undefined && !isThenable(valid)) return checkByClass(machine, request, valid);
+  return andThen(authorize(valid, request, guard), (checked) => checkByClass(machine, request, checked));
 };
 
-/** Rejects a call whose derived key belongs to another group. */
-const checkKey = (
+/** Rejects a call that would bypass a subclass of the map, or whose derived key belongs to another group. */
+const checkByClass = (
   machine: MachineEndpoint,
   request: Unchecked,
   checked: Checked,
 ): Checked | Promise<Checked> => {
   const { definition, argument } = checked;
+  refuseBypass(machine, definition, { name: request.name, argument });
   if (definition.keyFunctions.size === 0) return checked;
   return andThen(checkGroup(machine, definition, request, argument), () => checked);
 };
 
 const authorize = (
   pending: Checked | Promise<Checked>,
+  { name }: Unchecked,
   guard: Guard | undefined,
 ): Checked | Promise<Checked> =>
   guard === undefined
     ? pending
-    : andThen(pending, (checked) => andThen(guard(checked.argument), () => checked));
+    : andThen(pending, (checked) =>
+        andThen(guard(checked.argument, isAddedCall(checked.definition, name)), () => checked),
+      );
 
 /** Runs the schema of the version in force, unless a peer has already done so. */
 const validateArgument = (
@@ -339,13 +350,43 @@ const proposeInTurn = async (
     const [admitted] = await awaitChecks(machine, Promise.all([pending, turn?.ready]), left);
     if (sequence !== undefined && sequence.session.gid !== machine.group.gid)
       await confirmSession(machine, sequence.session, left());
-    reply = propose(machine, request, admitted, left());
+    const failure = closesWayBack(machine, admitted.definition, request.name)
+      ? await tryFirstUse(machine, request, admitted, left())
+      : undefined;
+    reply =
+      failure === undefined
+        ? propose(machine, request, admitted, left())
+        : propose(machine, { ...request, ...PLACEHOLDER }, { ...admitted, ...PLACEHOLDER }, left()).then(
+            (logged) => (isOfPlaceholder(logged) ? failure : logged),
+          );
   } catch (error) {
     throw notExecuted(error);
   } finally {
     turn?.leave();
   }
   return reply;
+};
+
+/** Tries the first use of an added command, after the caller's earlier commands have run. Returns its failure, if any. */
+const tryFirstUse = async (
+  machine: MachineEndpoint,
+  request: CallRequest<'command'>,
+  { definition, ...checked }: Admitted,
+  options: AttemptOptions,
+): Promise<Reply | undefined> => {
+  const lane = laneOf(request, 'chained');
+  machine.batches.flushOthers(lane);
+  machine.batches.flush();
+  try {
+    // A read would not wait for the commands in the caller's lane.
+    await machine.proposeCommands({ kind: 'tick', version: definition.version }, options, lane);
+  } catch (error) {
+    if (!(error instanceof GaiosError)) throw error;
+    // Whatever has become of the tick, the command is not in the log.
+    const { code, message, facts, cause } = error;
+    throw new GaiosError(code, message, { facts, cause, outcome: 'not-executed' });
+  }
+  return failureOfFirstUse(machine, definition, request, checked);
 };
 
 /** The gids may differ only because this node lags. So it passes a read barrier before it rejects the session. */

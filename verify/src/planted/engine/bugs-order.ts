@@ -135,7 +135,11 @@ export const orderBugs = {
     'order',
     "a command overtakes its caller's commands in the open batch of another machine",
     order({ ...twoLedgers, rivals: 0 }),
-    { file: services('serving/calls'), find: 'machine.batches.flushOthers(lane);', replace: '' },
+    {
+      file: services('serving/calls'),
+      find: 'machine.batches.flushOthers(lane);\n  const { session,',
+      replace: 'const { session,',
+    },
   ),
   'unsent-overtaken': bug(
     'order',
