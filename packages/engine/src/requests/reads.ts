@@ -152,6 +152,8 @@ export class Reads implements Due {
   #roundMs = 0;
   /** The queries that the executor has. They run in the order of their arrival, so further ones wait in the line, and take turns. */
   #running = 0;
+  /** Since when the executor has had queries without ending any. */
+  #silentSinceMs = 0;
   readonly #throttle = new Throttle();
   /** Undefined until it is needed. */
   #line: Line<PendingRead> | undefined;
@@ -248,21 +250,27 @@ export class Reads implements Due {
     const nowMs = clock.monotonicMs();
     if (!this.#line?.size) {
       this.#throttle.relax(this.#running, nowMs);
-      if (this.#throttle.admits(read, this.#running + 1, nowMs)) return this.#pass(read, nowMs);
+      if (this.#admits(read, nowMs)) return this.#pass(read, nowMs);
     }
     (this.#line ??= new Line()).add(read);
     this.passWaiting();
   }
 
+  #admits(read: PendingRead, nowMs: number): boolean {
+    return this.#throttle.admits(read, this.#running + 1, nowMs, this.#silentSinceMs);
+  }
+
   #pass(read: PendingRead, nowMs: number): void {
+    if (this.#running === 0) this.#silentSinceMs = nowMs;
     read.enteredMs = nowMs;
     read.count = ++this.#running;
     this.#parts.group.query(read);
   }
 
   /** @internal The executor is done with the query. */
-  release(read: PendingRead): void {
+  release(read: PendingRead, nowMs = this.#parts.clock.monotonicMs()): void {
     if (read.count === 0) return;
+    this.#silentSinceMs = nowMs;
     read.count = 0;
     this.#running--;
     if (this.#line?.size) this.#parts.group.wake();
@@ -274,11 +282,17 @@ export class Reads implements Due {
     if (!line?.size) return;
     const nowMs = this.#parts.clock.monotonicMs();
     for (let read = line.next(nowMs); read !== undefined; read = line.next(nowMs)) {
-      if (!throttle.admits(read, this.#running + 1, nowMs)) return;
+      if (!this.#admits(read, nowMs))
+        return this.#wakeAt(throttle.lastChanceMs(read, this.#silentSinceMs), nowMs);
       line.serve(read);
       if (throttle.isLate(read, nowMs)) this.#refuseLate(read, nowMs);
       else this.#pass(read, nowMs);
     }
+  }
+
+  /** The line and the next round share one deadline. The turn that it causes sets the later one again. */
+  #wakeAt(dueMs: number, nowMs: number): void {
+    if (dueMs > nowMs && (this.heapIndex < 0 || dueMs < this.dueMs)) this.#parts.deadlines.set(this, dueMs);
   }
 
   #refuseLate(read: PendingRead, nowMs: number): void {
@@ -296,7 +310,7 @@ export class Reads implements Due {
    * arrived. A leader with a lease has it at once, and its replica needs no turn.
    */
   flush(): void {
-    const { group, replica, clock, leaseClock, leaseReads, limits, deadlines } = this.#parts;
+    const { group, replica, clock, leaseClock, leaseReads, limits } = this.#parts;
     this.passWaiting();
     // Without standing, a campaign only asks the peers for newer instances.
     if (this.#wantsToLearn) replica.campaign(false);
@@ -304,7 +318,8 @@ export class Reads implements Due {
     if (group.isRemoved) this.#refuse();
     if (this.#arrived.length === 0 || this.#rounds.length >= limits.readRoundsMax) return;
     const dueMs = Math.max(this.#notBeforeMs, this.#nextRoundMs);
-    if (clock.monotonicMs() < dueMs) return deadlines.set(this, dueMs);
+    const nowMs = clock.monotonicMs();
+    if (nowMs < dueMs) return this.#wakeAt(dueMs, nowMs);
     const reads = this.#arrived.filter((read) => !read.done);
     this.#arrived = NONE;
     if (reads.length === 0) return;
@@ -374,9 +389,10 @@ export class Reads implements Due {
 
   endAll(code: ErrorCode, cause?: unknown): void {
     for (const read of this.#all.filter(isLive)) this.fail(read, this.#error(code, {}, cause));
+    this.#parts.deadlines.remove(this);
   }
 
-  /** The next round may begin. */
+  /** The next round may begin, or the first query in the line may enter. */
   onDue(): void {
     this.#parts.group.wake();
   }
@@ -409,7 +425,7 @@ export class Reads implements Due {
     const { clock, telemetry } = this.#parts;
     const nowMs = clock.monotonicMs();
     if (read.count > 0) this.#throttle.answered(read, read, nowMs);
-    this.release(read);
+    this.release(read, nowMs);
     if (read.done) return;
     this.#throttle.served();
     if (telemetry.measures) telemetry.observe('gaios_read_seconds', (nowMs - read.startMs) / 1000);

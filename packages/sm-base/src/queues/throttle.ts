@@ -19,6 +19,9 @@ export const FEW_CALLS = 4;
 /** A window that no answer has confirmed for this many delays is forgotten. */
 export const KEPT_DELAYS = 4;
 
+/** A call waits for room only while it has time for this many rounds of answers. */
+const ROUNDS_LEFT = 3;
+
 /** How long a caller is assumed to wait if it has only a signal. A node of Gaios 0.8.0 does not hear when it leaves. */
 const ASSUMED_PATIENCE_MS = 1_000;
 
@@ -36,9 +39,29 @@ export class Throttle extends LoadShedder {
     return nowMs < this.#keptUntilMs ? this.#limit : INITIAL_WINDOW;
   }
 
-  /** Whether the stage may have `count` calls with this one. A mere precaution must not cost a call its last chance. */
-  admits({ startMs, timeoutMs }: Waiter, count: number, nowMs: number): boolean {
-    return count <= this.limit(nowMs) || (!this.stands && startMs + timeoutMs - nowMs < 3 * this.#fixedMs);
+  /**
+   * Whether the stage may have `count` calls with this one. Until the line stands, the limit is a mere precaution, which must not
+   * cost a call its last chance. So a call also enters if it has no time for three more rounds.
+   *
+   * A round takes the fixed delay. It also takes at least as long as the stage has been silent, since the last answer may have
+   * been that of a quicker kind of call. A silence that exceeds the call's remaining time admits nothing, or a stage that hangs
+   * would get all calls.
+   *
+   * @param silentSinceMs since when the stage has had calls without finishing any
+   */
+  admits(call: Waiter, count: number, nowMs: number, silentSinceMs = nowMs): boolean {
+    if (count <= this.limit(nowMs)) return true;
+    if (this.stands) return false;
+    const leftMs = call.startMs + call.timeoutMs - nowMs;
+    return (
+      leftMs < ROUNDS_LEFT * this.#fixedMs ||
+      (nowMs >= this.lastChanceMs(call, silentSinceMs) && nowMs - silentSinceMs < leftMs)
+    );
+  }
+
+  /** When a call has only three times as long left as the stage has been silent. */
+  lastChanceMs({ startMs, timeoutMs }: Waiter, silentSinceMs: number): number {
+    return silentSinceMs + (startMs + timeoutMs - silentSinceMs) / (1 + ROUNDS_LEFT);
   }
 
   /** The stage has finished a call, whether or not its caller still waits. */
