@@ -75,27 +75,20 @@ test.each([
   300_000,
 );
 
-test('a throttled leader gives up although its own program causes half of the load', async () => {
-  const { results } = await playWorld({ version: current, releases: [later], flags: '' }, 40_135);
-  const failuresOf = (version) => results.get(version).periods.map((all) => all.map((it) => it.failures));
-  expect(failuresOf(current)).toEqual(failuresOf(later));
-}, 300_000);
-
-test('a throttled leader with the highest priority gives up, too, once its own calls fail', async () => {
-  const world = drawWorld(40_135);
-  const preferred = world.trouble.nodeId;
-  // So few calls never wait in the line, which would be another reason to give up.
-  const few = { action: 'node.propose', pace: 'loops', count: 6, everyMs: 2_000, timeoutMs: 2_000 };
-  const workloads = [{ ...world.callers[0].workloads[0], ...few }];
-  const callers = [preferred, 2].map((nodeId) => ({ nodeId, workloads }));
-  const failuresIn = async (durationMs) => {
-    const { periods } = await current.play({ ...world, durationMs, preferred, callers });
-    return periods[1].map(({ failures }) => failures);
-  };
-  const inFirstMinute = await failuresIn(60_000);
-  expect(inFirstMinute[0]).not.toEqual({});
-  expect(await failuresIn(90_000)).toEqual(inFirstMinute);
-}, 300_000);
+test.each([
+  ['an ordinary priority', {}],
+  ['the highest priority', { preferred: 1 }],
+])(
+  'a throttled leader with %s gives up although its own program causes half of the load',
+  async (_, priorities) => {
+    const failuresOf = async (version) => {
+      const { periods } = await version.play({ ...drawWorld(40_135), ...priorities });
+      return periods.map((all) => all.map((it) => it.failures));
+    };
+    expect(await failuresOf(current)).toEqual(await failuresOf(later));
+  },
+  300_000,
+);
 
 test.each([
   ['a cancellation, stalling disks and a lost connection', 20_527, 'SESSION_EXPIRED'],

@@ -41,29 +41,42 @@ const expectLeaderUnderLoad = (what: string, stays: boolean, impair: Impair): Pr
     expectEqual(what, cluster.leaderOf(0)?.nodeId === first, stays);
   });
 
-/** Whether node 1, which has the highest priority, still leads after its values have been late for five seconds. */
-const preferredLeader = (): Promise<void> =>
+/** Node 1 has the highest priority. While node 2 writes, the links of node 1 get each of these delays in turn. */
+const expectPreferredLeader = (
+  stays: boolean,
+  phases: readonly { readonly delayMs: number; readonly forMs: number }[],
+  bytes: number,
+): Promise<void> =>
   onCluster({ stateMachines: () => [new Sink()] }, async (cluster) => {
     for (const nodeId of [2, 3]) {
       await cluster.complete(cluster.stop(nodeId));
       await cluster.complete(cluster.boot(nodeId, { masterPriority: 0 }));
       await cluster.advance(3_000);
     }
-    for (const delayMs of [400, 1]) {
+    let hasStayed = true;
+    for (const { delayMs, forMs } of phases) {
       for (const other of [2, 3]) cluster.network.setLink(1, other, { delayMs: [delayMs, delayMs] });
-      for (let count = 0; count < 50; count++) {
+      for (let ms = 0; ms < forMs; ms += 100) {
         cluster
           .node(2)
-          .propose(0, new Uint8Array(10_000), 1)
+          .propose(0, new Uint8Array(bytes), 1)
           .catch(() => {});
         await cluster.advance(100);
-        expectEqual('the leader', cluster.leaderOf(0)?.nodeId, 1);
+        hasStayed &&= cluster.leaderOf(0)?.nodeId === 1;
       }
     }
+    expectEqual('whether the preferred leader has stayed', hasStayed, stays);
   });
 
 export const linkProbes = {
-  preferredLeader,
+  preferredLeader: () =>
+    expectPreferredLeader(
+      true,
+      [400, 1].map((delayMs) => ({ delayMs, forMs: 5_000 })),
+      10_000,
+    ),
+
+  preferredLeaderOnLongRoute: () => expectPreferredLeader(false, [{ delayMs: 400, forMs: 20_000 }], 100),
 
   /** The leader gets no large value, so it has none to send. */
   leaderWithoutBulk: () =>

@@ -19,6 +19,7 @@ const backlogShare = (kind: LaneKind): number => (kind === 'Accept' ? 1 : 1 / 2)
 /** A link that is full or slow. A link that is stuck is both. */
 export interface PoorLink {
   readonly nodeId: number;
+  readonly isFull: boolean;
   readonly isStuck: boolean;
   /** Since when values have been waiting. */
   readonly sinceMs: number;
@@ -96,11 +97,12 @@ export class Links {
   }
 
   get poor(): PoorLink[] {
-    return [...this.#links].flatMap(([nodeId, { standing, isStuck }]) =>
+    return [...this.#links].flatMap(([nodeId, { standing, queue, isStuck }]) =>
       standing?.rates === undefined
         ? []
         : {
             nodeId,
+            isFull: standing === queue,
             isStuck,
             sinceMs: standing.sinceMs,
             bytesPerMs: standing.rates.link,

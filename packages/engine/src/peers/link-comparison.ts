@@ -12,6 +12,7 @@ import type { NodeContext } from '../context/node-context.ts';
 import type { Links, PoorLink } from '../links/links.ts';
 import type { ValueSources } from './value-sources.ts';
 import type { PeerLiveness } from './liveness.ts';
+import { LASTING_TIMEOUTS } from './round-trips.ts';
 import type { Due } from '../util/deadlines.ts';
 
 type ProbeMessage = Extract<PeerPayload, { kind: 'probe' }>['message'];
@@ -20,7 +21,7 @@ type ProbeMessage = Extract<PeerPayload, { kind: 'probe' }>['message'];
 export interface PoorPeers {
   readonly poor: readonly number[];
   readonly stuck: readonly number[];
-  /** The links only delay values: not for long yet, or beside a load of the own program that is still served. */
+  /** The links carry all values, and have been slow only for a short time. A detour may be the cause. */
   readonly mayPass: boolean;
 }
 
@@ -41,8 +42,6 @@ export interface ComparedPeers {
 const FASTER = 1.5;
 /** For this many election timeouts, a voter answers a leader from its last probes, and starts no new ones. */
 const PROBE_TIMEOUTS = 15;
-/** After this many election timeouts, a delay is not expected to pass. A longer route has stopped counting as one by then. */
-const LASTING_TIMEOUTS = 12;
 
 export class LinkComparison implements Due {
   dueMs = Infinity;
@@ -87,10 +86,7 @@ export class LinkComparison implements Due {
     const poor = [...new Set([...links.map(({ nodeId }) => nodeId), ...this.#peers.liveness.loss.lossy])];
     const { clock, options } = this.#node;
     const recentMs = clock.monotonicMs() - LASTING_TIMEOUTS * options.tuning.electionTimeoutMs;
-    const hasFailedCalls = this.#peers.valueSources.failedMs > recentMs;
-    const mayPass = links.every(
-      (link) => !link.isStuck && (link.sinceMs > recentMs || !(hasFailedCalls || this.#favoursAnother(link))),
-    );
+    const mayPass = links.every(({ isFull, isStuck, sinceMs }) => !isFull && !isStuck && sinceMs > recentMs);
     return { poor, stuck: links.flatMap(({ nodeId, isStuck }) => (isStuck ? nodeId : [])), mayPass };
   }
 
@@ -111,19 +107,13 @@ export class LinkComparison implements Due {
 
   /** The poor links that another leader would avoid. */
   get #poor(): PoorLink[] {
+    const { clock, options } = this.#node;
     const { valueSources } = this.#peers;
-    const nowMs = this.#node.clock.monotonicMs();
     return this.#links.poor.filter(
-      (link) =>
-        link.isStuck ||
-        this.#favoursAnother(link) ||
-        valueSources.hasLargeRemoteShare(link.bytesPerMs, nowMs),
-    );
-  }
-
-  #favoursAnother({ sinceMs }: PoorLink): boolean {
-    return this.#peers.valueSources.favoursAnotherLeader(
-      sinceMs - this.#node.options.tuning.electionTimeoutMs,
+      ({ isStuck, sinceMs, bytesPerMs }) =>
+        isStuck ||
+        valueSources.favoursAnotherLeader(sinceMs - options.tuning.electionTimeoutMs) ||
+        valueSources.hasLargeRemoteShare(bytesPerMs, clock.monotonicMs()),
     );
   }
 

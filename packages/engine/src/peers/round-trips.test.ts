@@ -44,11 +44,11 @@ test('a short pause of the peer does not make its answers often late, and a long
   expect(verdicts()).toEqual({ is: false, often: false });
 });
 
-test('a route has become longer only if no answer comes in time for ten election timeouts', () => {
+test('a route has become longer only if no answer comes in time for 22 election timeouts', () => {
   const { answer, verdicts } = rig();
   for (let round = 0; round < 3; round++) {
     answer(2);
-    answer(400, 9_000);
+    answer(400, 21_000);
     expect(verdicts().is).toBe(true);
   }
   answer(400, 3_000);

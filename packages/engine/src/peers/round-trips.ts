@@ -24,8 +24,13 @@ const UNANSWERED_MAX = 64;
 const QUEUE_SHARE = 1 / 8;
 /** Answers are often late if this share of about so many is. */
 const OFTEN = { share: 1 / 3, answers: 10 };
-/** If all answers are late for this many election timeouts, the route has become longer. */
-const REROUTED_TIMEOUTS = 10;
+/** After this many election timeouts, a delay is not expected to pass, and even a preferred leader gives up. */
+export const LASTING_TIMEOUTS = 12;
+/**
+ * If all answers are late for this many election timeouts, the route has become longer. The delay then counts as normal, so a
+ * preferred leader must have had the time to give up.
+ */
+const REROUTED_TIMEOUTS = LASTING_TIMEOUTS + 10;
 
 export class RoundTrips {
   readonly #telemetry: Pick<Telemetry, 'observe'>;

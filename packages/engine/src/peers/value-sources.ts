@@ -36,8 +36,6 @@ class FadingSum {
 }
 
 export class ValueSources {
-  /** When a call on this node has last timed out, or was refused for its wait. */
-  failedMs = -Infinity;
   /** The bytes of remote callers, less those of the own program's calls that have ended. */
   readonly #balance: FadingSum;
   readonly #remoteBytes: FadingSum;

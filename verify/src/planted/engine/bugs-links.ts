@@ -36,6 +36,7 @@ const KiB = 1024;
 const ONE_LINE_MS = 60_000;
 const link = engine('links/link');
 const comparison = engine('peers/link-comparison');
+const roundTrips = engine('peers/round-trips');
 const sendWindow = engine('links/send-window');
 
 export const linkBugs = {
@@ -162,7 +163,13 @@ export const linkBugs = {
     'trouble',
     'a few seconds of latency move the lead to a node with a lower priority',
     probe('preferredLeader'),
-    { file: comparison, find: 'const LASTING_TIMEOUTS = 12;', replace: 'const LASTING_TIMEOUTS = 0;' },
+    { file: roundTrips, find: 'const LASTING_TIMEOUTS = 12;', replace: 'const LASTING_TIMEOUTS = 0;' },
+  ),
+  'preferred-leader-gets-used-to-a-delay': bug(
+    'trouble',
+    'a lasting delay counts as normal before the leader with the highest priority may give up',
+    probe('preferredLeaderOnLongRoute'),
+    { file: roundTrips, find: 'LASTING_TIMEOUTS + 10;', replace: '10;' },
   ),
   'idle-leader-misses-its-stuck-links': bug(
     'trouble',
