@@ -4,6 +4,9 @@
  *
  * As in TCP Vegas, the window grows while answers take little longer than that of a query which had the thread to itself,
  * and shrinks otherwise. So queries that overlap, because they wait for a promise, may be many.
+ *
+ * Needed by the test "a thread gets no query whose caller has left" (queries.test.ts). The throttle of the reads cannot do this job,
+ * since it lets a whole burst pass whose time is running out.
  */
 
 const SIZE_MIN = 4;

@@ -4,6 +4,8 @@
  *
  * Invariant: a call waits only while the link to each voter has more to deliver than a send window, plus the batch that may wait for this
  * node's disk. So no link runs dry.
+ *
+ * Needed by the test "an import of the leader in … loops" (verify/test/worlds-found.long.test.ts). Without the pacer, calls at a follower time out.
  */
 
 import type { ReplicaView } from '@gaios/core';

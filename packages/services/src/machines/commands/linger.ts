@@ -2,6 +2,8 @@
  * Holds the commands of a node back while more keep arriving. Callers with a connection each send their next commands while
  * the node is still reading the first, and a round of consensus for each such trickle costs messages and syncs on all nodes.
  * There is no timer: the wait ends with the first turn of the event loop that brings nothing new.
+ *
+ * Needed by `pnpm bench meter --only nodes/transfer/c50`. Without the wait, a call allocates an eighth more, and takes more CPU time.
  */
 
 import type { Clock } from '@gaios/sm-base';
