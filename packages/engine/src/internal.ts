@@ -21,7 +21,14 @@ export { bounded, session } from './api/consistency.ts';
 export { type EngineOptions, engineRows } from './api/engine-options.ts';
 export type { ForkStatus } from './api/fork-types.ts';
 export { callHook, guardLogger, guardMetrics } from './api/hooks.ts';
-export { GROUP_COUNT_MAX, GROUP_MAX, INSTANCE_MAX, NODE_ID_MAX, TIMEOUT_MAX_MS } from './api/limits.ts';
+export {
+  GRACE_MS,
+  GROUP_COUNT_MAX,
+  GROUP_MAX,
+  INSTANCE_MAX,
+  NODE_ID_MAX,
+  TIMEOUT_MAX_MS,
+} from './api/limits.ts';
 export { checkpointInstanceOf, WATCH_LOSS } from './api/machine-results.ts';
 export {
   certificateMetricRows,

@@ -425,7 +425,13 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     for (const each of options.performers ?? [])
       this.runtime.services.perform(each[0], each[1], each[2], each[3]);
     if (autopilot !== undefined) {
-      const stopWatching = watchWait(() => autopilot.whyJoining, checked, ports.clock, this.telemetry);
+      const stopWatching = watchWait(
+        () => autopilot.whyJoining,
+        checked,
+        ports.clock,
+        this.telemetry,
+        () => !autopilot.isUnfit,
+      );
       const signal =
         signalOf(options) ?? (autopilot.whyJoining === undefined ? undefined : this.#stopRequest?.signal);
       const aborted = signal === undefined ? [] : [signal.aborted || once(signal, 'abort')];
@@ -469,7 +475,9 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     if (voters?.length === 2 && this.runtime.autopilot === undefined) this.telemetry.warn(TWO_VOTERS);
     if (this.telemetry.logs) return;
     this.#stopWarnings = warnOfNotices(systemClock, () => [
-      ...this.#own.notices.filter((notice) => notice !== EFFECTS_OFF),
+      ...this.#own.notices.filter(
+        (notice) => notice !== EFFECTS_OFF && !this.runtime.peers.routineLines.includes(notice),
+      ),
       ...this.runtime.groups.all.flatMap(({ groupIdx, state: { state, reason } }) =>
         state === 'stalled' || state === 'stopped' ? `group ${groupIdx} is ${state}: ${reason}` : [],
       ),

@@ -199,7 +199,10 @@ export interface TransportHandlers {
   onMessage(from: Identity, payload: Uint8Array, channel: Channel): void;
   /** The consensus link to a peer is up. Called again if the peer's boot or storageId has changed. */
   onPeerUp(peer: Identity): void;
-  onPeerDown(nodeId: number, reason: string): void;
+  /** `isDeliberate`: one of the two nodes has taken the other from its peers. */
+  onPeerDown(nodeId: number, reason: string, isDeliberate?: boolean): void;
+  /** Whether it is no trouble that a peer is gone, or refuses this node in that way. It is then logged as `info`. */
+  isRoutine?(nodeId: number, refusal?: RefusalKind): boolean;
   /** A peer has refused the connection of this node. Called for each attempt. */
   onPeerRefused?(nodeId: number, reason: string, kind: RefusalKind): void;
   /** Returns the current `LogStorage.commits`, which is sent with the identity when a connection is opened. */

@@ -25,7 +25,7 @@ export interface DialAttempt {
 
 export interface LinkObserver {
   onLinkUp(link: Link, connection: Connection): void;
-  onLinkDown(link: Link, reason: string): void;
+  onLinkDown(link: Link, reason: string, name?: Closed['name']): void;
   /** Payloads that will not be sent. */
   onDropped(link: Link, count: number, why: string): void;
   /** A dial failed. `closed` is set if it got as far as a handshake. */
@@ -272,7 +272,7 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
     if (this.#stopped) {
       this.#state = 'down';
       this.#reason = closed.reason;
-      this.#parts.observer.onLinkDown(this, closed.reason);
+      this.#parts.observer.onLinkDown(this, closed.reason, closed.name);
       return;
     }
     if (this.#parts.clock.monotonicMs() - this.#upSinceMs >= this.#parts.tuning.backoffMaxMs)
@@ -309,7 +309,7 @@ export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
     this.#urgent = [];
     if (this.dropped > before) this.#parts.observer.onDropped(this, this.dropped - before, 'down');
     this.#dialAgain(closed.refused);
-    this.#parts.observer.onLinkDown(this, closed.reason);
+    this.#parts.observer.onLinkDown(this, closed.reason, closed.name);
   }
 
   #isPreferred(dialledBySelf: boolean): boolean {

@@ -85,6 +85,8 @@ export class WebSocketTransport implements Transport {
   readonly #open = new Set<WebSocket>();
   /** Accepted connections that are not authenticated yet, oldest first. */
   readonly #handshaking = new Set<Connection>();
+  /** The sockets of authenticated nodes that were refused only because they are no peers yet. */
+  readonly #newcomers = new WeakSet<Socket>();
   readonly #complainedMs = new Map<string, number>();
   readonly #observer: LinkObserver;
   #questions: Questions | undefined;
@@ -339,7 +341,11 @@ export class WebSocketTransport implements Transport {
       onClosed: (gone, closed) => {
         this.#handshaking.delete(gone);
         if (link) link.onClosed(gone, closed);
-        else this.#handshakeFailed(gone, closed);
+        else {
+          // With discovery, a new node may have the address of one that has left. The dialler knows if that is trouble.
+          const isReused = closed.name === 'wrongNode' && this.#questions !== undefined;
+          this.#handshakeFailed(gone, closed, isReused || this.#newcomers.has(socket));
+        }
       },
     });
     this.#renewals.add(connection, credential.tls);
@@ -425,6 +431,8 @@ export class WebSocketTransport implements Transport {
     }
     // The peers may have changed since the hello.
     const refusal = this.#whyNotAdmitted(peer, socket);
+    if (refusal && peer.greeting !== undefined && this.#isNamed(peer.nodeId, socket))
+      this.#newcomers.add(socket);
     if (refusal) return refusal;
     this.#tell((handlers) => handlers.onAuthenticated?.(peer, peer.introduction));
     const known = this.#peers.get(peer.nodeId);
@@ -550,11 +558,18 @@ export class WebSocketTransport implements Transport {
         });
         if (link.channel === 'consensus') this.#tell((handlers) => handlers.onPeerUp(connection.peer));
       },
-      onLinkDown: (link, reason) => {
+      onLinkDown: (link, reason, name) => {
         if (this.#closed()) return;
         this.#count('closed', { channel: link.channel });
-        this.#log('warn', 'link down', { nodeId: link.peerId, channel: link.channel, reason });
-        if (link.channel === 'consensus') this.#tell((handlers) => handlers.onPeerDown(link.peerId, reason));
+        const isDeliberate = name === 'forgotten';
+        const isRoutine = isDeliberate || this.#handlers?.isRoutine?.(link.peerId) === true;
+        this.#log(isRoutine ? 'info' : 'warn', 'link down', {
+          nodeId: link.peerId,
+          channel: link.channel,
+          reason,
+        });
+        if (link.channel === 'consensus')
+          this.#tell((handlers) => handlers.onPeerDown(link.peerId, reason, isDeliberate));
       },
       onDropped: (link, count, why) => this.#count('dropped', { channel: link.channel, why }, count),
       onDialFailed: (link, reason, refused, closed) => {
@@ -572,21 +587,27 @@ export class WebSocketTransport implements Transport {
         const byOther = link.active !== undefined || closed?.name === 'wrongNode';
         if (link.channel === 'consensus' && !bySelf && !byOther)
           this.#tell((handlers) => handlers.onPeerRefused?.(link.peerId, reason, kindOf(closed?.name)));
-        this.#complain(`cannot connect to node ${link.peerId}: ${reason}`, { nodeId: link.peerId });
+        const mayBeRoutine = !bySelf && (closed.name === 'wrongNode' || closed.name === 'unknownNode');
+        const isRoutine = mayBeRoutine && this.#handlers?.isRoutine?.(link.peerId, kindOf(closed.name));
+        this.#complain(
+          `cannot connect to node ${link.peerId}: ${reason}`,
+          { nodeId: link.peerId },
+          isRoutine ? 'info' : 'warn',
+        );
       },
       dial: (link) => this.#dial(link),
     };
   }
 
   /** An incoming connection ended before it was authenticated. Its claimed identity is not trusted. */
-  #handshakeFailed(connection: Connection, closed: Closed): void {
+  #handshakeFailed(connection: Connection, closed: Closed, isRoutine = false): void {
     if (closed.name === 'duplicate' || closed.name === 'goingAway') return;
     // Hanging up is normal: one of two nodes that dial each other at once does, and so do port checks.
     const hungUp = closed.byPeer && !closed.refused && closed.name === 'other';
     this.#count(closed.refused ? 'refused' : 'failed_handshakes', { by: closed.byPeer ? 'peer' : 'self' });
     const facts = { from: connection.remoteAddress, reason: closed.reason };
     const message = closed.refused ? 'connection refused' : 'handshake failed';
-    this.#complain(message, facts, hungUp ? 'info' : 'warn');
+    this.#complain(message, facts, hungUp || isRoutine ? 'info' : 'warn');
   }
 
   /** An error thrown by a handler must affect neither the connection nor the process. */

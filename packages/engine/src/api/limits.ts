@@ -20,3 +20,9 @@ export const SLEEP_SLACK_MS = 50;
 
 /** The highest `masterPriority`, and the default. */
 export const PRIORITY_MAX = 10;
+
+/**
+ * For how long a routine step is no trouble, although nothing shows that it goes on, ms: a member that has stopped in order
+ * is away, or a node that joins makes no progress. It decides only about warnings and the console's verdict.
+ */
+export const GRACE_MS = 60_000;

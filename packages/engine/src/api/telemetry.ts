@@ -113,15 +113,15 @@ const REJECTED_EVERY_MS = 10_000;
 
 export class Telemetry {
   /** Hears each event that is logged. It is no listener, since users may count and remove those. */
-  onLogged: ((name: string, event: object) => void) | undefined;
+  onLogged: ((name: string, event: object, isRoutine: boolean) => void) | undefined;
   /** Takes the place of the logger in `warn`, if the node has none. */
   onWarning: ((message: string) => void) | undefined;
   readonly #emitter: Listeners;
   readonly #logger: Logger | undefined;
   readonly #metrics: Metrics | undefined;
   readonly #clock: Pick<Clock, 'monotonicMs'>;
-  /** For each peer: when a rejected message was last logged, and how many have not been logged since. */
-  readonly #rejected = new Map<number, { readonly atMs: number; unlogged: number }>();
+  /** For each peer and level: when a rejected message was last logged, and how many have not been logged since. */
+  readonly #rejected = new Map<string, { readonly atMs: number; unlogged: number }>();
 
   constructor(emitter: Listeners, clock: Pick<Clock, 'monotonicMs'>, logger?: Logger, metrics?: Metrics) {
     this.#emitter = emitter;
@@ -135,8 +135,9 @@ export class Telemetry {
     return this.#emitter.listenerCount(name) > 0;
   }
 
-  emit<K extends EventName>(name: K, ...[event]: EngineEvents[K]): void {
-    this.#emit(name, eventRows[name], event);
+  /** `isRoutine`: the event is part of joining or leaving, so it is logged as `info` instead of a warning. */
+  emit<K extends EventName>(name: K, event: EngineEvents[K][0], isRoutine = false): void {
+    this.#emit(name, eventRows[name], event, isRoutine);
   }
 
   emitterOf<Events extends Record<keyof Events, [object]>>(rows: EventRows<Events>): Emitter<Events> {
@@ -148,25 +149,26 @@ export class Telemetry {
     if (this.#emitter.listenerCount(name) > 0) this.#emitter.emit(name, copyOf(event, THROWN));
   }
 
-  #emit(name: string, { level, message, counter }: EventRow, event: object): void {
-    const more = name === 'messageRejected' ? this.#rejectedOf(event as RejectedMessage) : {};
+  #emit(name: string, { level, message, counter }: EventRow, event: object, isRoutine = false): void {
+    const more = name === 'messageRejected' ? this.#rejectedOf(event as RejectedMessage, isRoutine) : {};
     if (level !== undefined && more !== undefined) {
-      this.#logger?.log(level, message, { ...event, ...more });
-      this.onLogged?.(name, event);
+      this.#logger?.log(isRoutine ? 'info' : level, message, { ...event, ...more });
+      this.onLogged?.(name, event, isRoutine);
     }
     if (counter !== undefined) this.#metrics?.count(counter);
     this.emitUnlogged(name, event);
   }
 
   /** Additional facts for the log line. Undefined: do not log, since there was a line about that peer a moment ago. */
-  #rejectedOf({ peer }: RejectedMessage): { readonly unlogged?: number } | undefined {
-    const last = this.#rejected.get(peer);
+  #rejectedOf({ peer }: RejectedMessage, isRoutine: boolean): { readonly unlogged?: number } | undefined {
+    const key = `${peer} ${isRoutine}`;
+    const last = this.#rejected.get(key);
     const atMs = this.#clock.monotonicMs();
     if (last !== undefined && atMs - last.atMs < REJECTED_EVERY_MS) {
       last.unlogged++;
       return undefined;
     }
-    this.#rejected.set(peer, { atMs, unlogged: 0 });
+    this.#rejected.set(key, { atMs, unlogged: 0 });
     return last === undefined || last.unlogged === 0 ? {} : { unlogged: last.unlogged };
   }
 

@@ -131,6 +131,11 @@ export class Autopilot implements Due {
     return this.#joining.isNew ? [this.#joining.why, ...this.status.waitsFor].join('; ') : undefined;
   }
 
+  /** Whether this node cannot run some group. */
+  get isUnfit(): boolean {
+    return this.#fitness.unfit.length > 0;
+  }
+
   /** Resolves when this node is not new any more, or needs its program in order to go on. */
   joined(): Promise<void> {
     return this.#until(() => !this.#joining.isNew || this.#joining.awaitsMachines);
@@ -161,6 +166,7 @@ export class Autopilot implements Due {
     if (this.#isClosed) return;
     if (message.kind === 'Presence') {
       this.#roster.heard(from, message, nowMs);
+      if (message.phase === 'stopping') this.#context.peers.absences.announcedStop(from);
       this.#neighbours.heard(from, message.address);
       // The start of that peer waits for the outcome.
       if (this.newGroups.prepare(message.groupCount)) this.hurry();

@@ -496,8 +496,8 @@ export class CheckpointManager {
   }
 
   /** A group lacks log, from this instance on, that nobody has any more. */
-  needed(groupIdx: number, from: number): void {
-    this.#node.telemetry.emit('needsCheckpoint', { groupIdx, from });
+  needed(groupIdx: number, from: number, isJoining: boolean): void {
+    this.#node.telemetry.emit('needsCheckpoint', { groupIdx, from }, isJoining);
     if (this.#groups.get(groupIdx)?.transfer.awaitsSender() === true) return;
     if (this.isOn) return this.#need(groupIdx);
     const detail =

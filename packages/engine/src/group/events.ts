@@ -1,7 +1,13 @@
 /** What a group does when its replica reports an event, besides emitting it to the user. */
 
 import { InvariantViolation } from '@gaios/sm-base';
-import type { Member, ReplicaEventKind, ReplicaEventMap, ReplicaView } from '@gaios/core';
+import {
+  boundStorage,
+  type Member,
+  type ReplicaEventKind,
+  type ReplicaEventMap,
+  type ReplicaView,
+} from '@gaios/core';
 import type { GroupShared } from './types.ts';
 import type { Reads } from '../requests/reads.ts';
 import type { Waiters } from '../requests/waiters.ts';
@@ -27,7 +33,7 @@ export interface EventHooks {
 
 export const eventHandlers = (
   group: EventfulGroup,
-  { telemetry, listener }: Pick<GroupShared, 'telemetry' | 'listener'>,
+  { telemetry, listener, self }: Pick<GroupShared, 'telemetry' | 'listener' | 'self'>,
   hooks: EventHooks,
 ): EventHandlers => {
   const { groupIdx } = group;
@@ -57,7 +63,9 @@ export const eventHandlers = (
     },
     notVoting: ({ reason }) => {
       hooks.notVotes(reason);
-      telemetry.emit('notVoting', { groupIdx, reason });
+      // A disk that replaces no other is only new to the group.
+      const isNew = boundStorage(group.view.configuration, self.nodeId) === '';
+      telemetry.emit('notVoting', { groupIdx, reason }, isNew);
     },
     divergence: ({ instanceId, mine, theirs, peer }) => {
       const facts = { instanceId, mine, theirs, peer };

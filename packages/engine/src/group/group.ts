@@ -131,10 +131,14 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
     this.leadership = new GroupLeadership(this, shared);
     this.master = new GroupMaster(shared, this.leadership, replayTo);
     this.membership = new GroupMembership(this, shared, stored);
-    this.disk = new DiskBinding(self, (step, line) => telemetry.emit('diskStep', { groupIdx, step, line }), {
-      groupIdx,
-      isPlaced: stored.joinsAt !== undefined,
-    });
+    this.disk = new DiskBinding(
+      self,
+      (step, line, isRoutine) => telemetry.emit('diskStep', { groupIdx, step, line }, isRoutine),
+      {
+        groupIdx,
+        isPlaced: stored.joinsAt !== undefined,
+      },
+    );
     this.logRepair = new LogRepair(this, shared, () => this.#repairDelayed());
     this.audit = new GroupAudit({
       group: this,

@@ -10,13 +10,13 @@ type Progress = 'executedUpTo' | 'executedOfNext' | 'availableUpTo' | 'checksum'
 export interface OperatedGroup extends Readonly<Pick<Group, Facts>> {
   readonly bootstrap: Pick<Group['bootstrap'], 'life' | 'kind'>;
   readonly machines: Pick<Group['machines'], 'get'>;
-  readonly executor: Readonly<Pick<Group['executor'], Progress | 'isStalled'>>;
+  readonly executor: Readonly<Pick<Group['executor'], Progress | 'isStalled' | 'lacksLog'>>;
   readonly leadership: Pick<Group['leadership'], 'isKnown'>;
   readonly membership: Pick<
     Group['membership'],
-    'steps' | 'own' | 'askHowFar' | 'answerOf' | 'told' | 'awaitsAddition'
+    'steps' | 'own' | 'askHowFar' | 'answerOf' | 'told' | 'awaitsAddition' | 'without'
   >;
-  readonly disk: Pick<Group['disk'], 'lines'>;
+  readonly disk: Pick<Group['disk'], 'lines' | 'isRoutine'>;
   readonly audit: { readonly forks: Pick<Group['audit']['forks'], 'status'> };
   readonly logRepair: Pick<Group['logRepair'], 'read'>;
 }

@@ -30,7 +30,7 @@ const ADVICE: { readonly [K in RefusalKind]?: (nodeId: number) => string } = {
 export class Refusals {
   readonly #nodeId: number;
   readonly #tell: Tell;
-  readonly #reasons = new Map<number, string>();
+  readonly #reasons = new Map<number, { readonly line: string; readonly kind: RefusalKind }>();
 
   constructor(nodeId: number, tell: Tell) {
     this.#nodeId = nodeId;
@@ -44,8 +44,8 @@ export class Refusals {
   refused(nodeId: number, reason: string, kind: RefusalKind, isAdvised = false): void {
     const advice = isAdvised ? undefined : ADVICE[kind]?.(this.#nodeId);
     const line = advice === undefined ? reason : `${reason} (${advice})`;
-    if (this.#reasons.get(nodeId) === line) return;
-    this.#reasons.set(nodeId, line);
+    if (this.reasonOf(nodeId) === line) return;
+    this.#reasons.set(nodeId, { line, kind });
     this.#tell(nodeId, line, kind);
   }
 
@@ -60,12 +60,14 @@ export class Refusals {
 
   /** Why that peer refuses this node, if it does. */
   reasonOf(nodeId: number): string | undefined {
-    return this.#reasons.get(nodeId);
+    return this.#reasons.get(nodeId)?.line;
   }
 
-  /** A line for people about each peer that refuses this node. */
-  get lines(): readonly string[] {
-    return [...this.#reasons].map(([nodeId, reason]) => `node ${nodeId} refuses this node: ${reason}`);
+  /** A line for people about each peer that refuses this node, or about each refusal of one kind. */
+  linesOf(wanted?: RefusalKind): readonly string[] {
+    return [...this.#reasons].flatMap(([nodeId, { line, kind }]) =>
+      kind === (wanted ?? kind) ? `node ${nodeId} refuses this node: ${line}` : [],
+    );
   }
 }
 

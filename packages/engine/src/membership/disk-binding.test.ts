@@ -76,16 +76,16 @@ test('a refusal is reported once for each reason, and forgotten when it is over'
   const refusals = new Refusals(3, (nodeId, reason) => void told.push(`${nodeId}: ${reason}`));
   for (const reason of ['runs twice', 'runs twice', 'older']) refusals.refused(1, reason, 'other');
   expect(told).toEqual(['1: runs twice', '1: older']);
-  expect(refusals.lines).toEqual(['node 1 refuses this node: older']);
+  expect(refusals.linesOf()).toEqual(['node 1 refuses this node: older']);
   refusals.setPeers([1, 3]);
-  expect(refusals.lines).toHaveLength(1);
+  expect(refusals.linesOf()).toHaveLength(1);
   refusals.setPeers([3]);
-  expect(refusals.lines).toEqual([]);
+  expect(refusals.linesOf()).toEqual([]);
   refusals.refused(1, 'older', 'other');
   refusals.connected(1);
-  expect(refusals.lines).toEqual([]);
+  expect(refusals.linesOf()).toEqual([]);
   refusals.refused(2, 'a restored copy?', 'restored-copy');
-  expect(refusals.lines[0]).toMatch(
+  expect(refusals.linesOf()[0]).toMatch(
     /^node 2 refuses this node: a restored copy\? .*only if `gaios disk check 3` passes/,
   );
 });

@@ -19,14 +19,15 @@ export class DiskBinding {
   readonly isPlaced: boolean;
   readonly #groupIdx: number;
   readonly #self: Identity;
-  readonly #tell: (step: DiskStep, line: string) => void;
+  readonly #tell: (step: DiskStep, line: string, isRoutine: boolean) => void;
   #step: DiskStep | undefined;
   #line: string | undefined;
+  #isRoutine = true;
 
   /** `isPlaced`: the directory has made this node start the group, so a former disk is on its way back. */
   constructor(
     self: Identity,
-    tell: (step: DiskStep, line: string) => void,
+    tell: (step: DiskStep, line: string, isRoutine: boolean) => void,
     { groupIdx = 0, isPlaced = false } = {},
   ) {
     this.#groupIdx = groupIdx;
@@ -40,6 +41,15 @@ export class DiskBinding {
     return this.#line === undefined ? [] : [this.#line];
   }
 
+  /** False if this disk replaces a lost one, or has lost its binding for good. Joining and leaving a group are routine. */
+  get isRoutine(): boolean {
+    return this.#isRoutine || this.#step === 'bound';
+  }
+
+  get isAwaitingBinding(): boolean {
+    return this.#step === 'rebuilding' || this.#step === 'caughtUp';
+  }
+
   check(sight: DiskSight): void {
     const step = this.#stepOf(sight);
     if (step === undefined) return this.#leave(sight);
@@ -51,7 +61,10 @@ export class DiskBinding {
       step === 'former'
         ? formerLine(this.#groupIdx, this.#self, sight.configuration)
         : lineOf(step, this.#self, sight.configuration);
-    this.#tell(step, this.#line);
+    const member = memberOf(sight.configuration, this.#self.nodeId);
+    if (step === 'former') this.#isRoutine = this.#groupIdx !== 0 || member === undefined;
+    else if (step !== 'bound') this.#isRoutine &&= member?.storageId === '';
+    this.#tell(step, this.#line, this.#isRoutine);
   }
 
   /** If the node is no member any more, no disk will be bound. Drops what was reported before. */
@@ -59,6 +72,7 @@ export class DiskBinding {
     if (isInitial(configuration) || memberOf(configuration, this.#self.nodeId) !== undefined) return;
     this.#step = undefined;
     this.#line = undefined;
+    this.#isRoutine = true;
   }
 
   #stepOf({ configuration, isBehind, chosenUpTo, executedUpTo }: DiskSight): DiskStep | undefined {

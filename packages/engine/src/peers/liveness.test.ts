@@ -67,6 +67,8 @@ const setUp = (record: NodeRecord = { longestMs: 1000, cleanBoot: 2 }, pauseMs =
     transport,
     telemetry: new Telemetry(events, clock),
     limits,
+    absences: { announcedStop: () => {}, down: () => false },
+    tick: () => {},
     record,
     store: (bytes, done) => {
       records.push(bytes);

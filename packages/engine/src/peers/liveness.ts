@@ -23,6 +23,7 @@ import {
 import { encodePayload } from '@gaios/proto';
 import { SLEEP_SLACK_MS } from '../api/limits.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
+import type { Absences } from './absences.ts';
 import { ClusterClock, type ClusterClockLimits } from './cluster-clock.ts';
 import { LinkLoss } from './link-loss.ts';
 import { PeerClocks, type ClockReading, type Side } from './peer-clocks.ts';
@@ -42,6 +43,9 @@ export interface PeerLivenessParts extends Pick<SlowDisksParts, 'writes' | 'conf
   readonly transport: Transport;
   readonly telemetry: Telemetry;
   readonly limits: LivenessLimits;
+  readonly absences: Pick<Absences, 'announcedStop' | 'down'>;
+  /** Called once per heartbeat interval. */
+  readonly tick: (nowMs: number) => void;
   /** The stored record of the support that was granted in the past. */
   readonly record: NodeRecord;
   /** Stores the record, then calls `stored`. */
@@ -154,7 +158,7 @@ export class PeerLiveness implements Due {
       this.roundTrips.forget(peer.nodeId);
       this.loss.forget(peer.nodeId);
       this.disks.forget(peer.nodeId);
-      this.#down(peer, 'it is no longer a member');
+      this.#down(peer, 'it is no longer a member', Infinity, true);
     }
   }
 
@@ -283,13 +287,13 @@ export class PeerLiveness implements Due {
     this.#beat([identity.nodeId]);
   }
 
-  disconnected(nodeId: number, reason: string): void {
+  disconnected(nodeId: number, reason: string, isDeliberate = false): void {
     const peer = this.#peers.get(nodeId);
     if (peer === undefined) return;
     peer.identity = undefined;
     this.loss.forget(nodeId);
     this.disks.forget(nodeId);
-    this.#down(peer, reason, this.#parts.clock.monotonicMs() - (peer.heardMs ?? -Infinity));
+    this.#down(peer, reason, this.#parts.clock.monotonicMs() - (peer.heardMs ?? -Infinity), isDeliberate);
   }
 
   received(from: Identity, message: PairMessage): void {
@@ -301,6 +305,7 @@ export class PeerLiveness implements Due {
     const readingMs = this.#parts.clock.monotonicMs();
     peer.heardMs = readingMs;
     this.support.receive(from, message, readingMs);
+    if (message.kind === 'DropSupport') this.#parts.absences.announcedStop(from);
     if (message.kind === 'HeartbeatAnswer' && message.boot === this.#parts.self.boot) {
       this.roundTrips.answered(from.nodeId, message.seq, readingMs);
       this.loss.answered(from.nodeId);
@@ -368,6 +373,7 @@ export class PeerLiveness implements Due {
       this.clusterClock.update(this.#parts.voters(), this.#read());
       this.#beat([...this.#peers.keys()]);
       this.#reportDisk();
+      this.#parts.tick(nowMs);
     }
     const isInGrace = nowMs < this.#graceUntilMs;
     if (!isInGrace) this.support.tick(clock.monotonicMs());
@@ -496,10 +502,11 @@ export class PeerLiveness implements Due {
     this.#parts.up(identity, lastHeartbeat);
   }
 
-  #down(peer: Peer, reason: string, blockedMs = Infinity): void {
+  #down(peer: Peer, reason: string, blockedMs = Infinity, isDeliberate = false): void {
     if (!peer.up) return;
     peer.up = false;
-    this.#parts.telemetry.emit('peerDown', { nodeId: peer.nodeId, reason });
+    const isRoutine = this.#parts.absences.down(peer.nodeId, reason, isDeliberate);
+    this.#parts.telemetry.emit('peerDown', { nodeId: peer.nodeId, reason }, isRoutine);
     this.#parts.down(peer.nodeId, blockedMs);
   }
 }

@@ -2,8 +2,10 @@
 
 import { votersOf, type Configuration } from '@gaios/core';
 import type { Channel, Identity, PeerAddress } from '@gaios/sm-base';
+import { GRACE_MS } from '../api/limits.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { Links } from '../links/links.ts';
+import { Absences, type AbsencesHost } from './absences.ts';
 import { AddressBook } from './address-book.ts';
 import { Admission, type AdmissionHost } from './admission.ts';
 import { ClientUrls } from './client-urls.ts';
@@ -25,7 +27,7 @@ import { RollbackDetector } from '../identity/rollback-detector.ts';
 const REPORTED_MS = 15_000;
 
 /** The rest of the node. */
-export interface PeersHost extends AdmissionHost, HandshakesHost, OwnDiskHost {
+export interface PeersHost extends AbsencesHost, AdmissionHost, HandshakesHost, OwnDiskHost {
   readonly links: Links;
   receive(from: Identity, payload: Uint8Array, channel: Channel): void;
   peerUp(peer: Identity): void;
@@ -34,6 +36,8 @@ export interface PeersHost extends AdmissionHost, HandshakesHost, OwnDiskHost {
   supportChanged(nodeId: number): void;
   /** This node or a peer now supports other nodes than before. */
   supportersChanged(): void;
+  /** Called once per heartbeat interval. */
+  tick(nowMs: number): void;
 }
 
 export interface NodeDisk {
@@ -44,6 +48,7 @@ export interface NodeDisk {
 export class Peers {
   readonly sender: PeerSender;
   readonly liveness: PeerLiveness;
+  readonly absences: Absences;
   readonly leaseClock: LeaseClock;
   readonly clientUrls: ClientUrls;
   readonly valueSources: ValueSources;
@@ -59,6 +64,7 @@ export class Peers {
   readonly #ownDisk: OwnDisk;
   readonly #handshakes: Handshakes;
   readonly #firstDials: FirstDials;
+  readonly #createdMs: number;
   /** The voters of all groups. Undefined: they may have changed. */
   #voters: Side | undefined;
   #started = false;
@@ -67,9 +73,11 @@ export class Peers {
     const { self, clock, deadlines, transport, telemetry } = node;
     this.#node = node;
     this.#host = host;
+    this.#createdMs = clock.monotonicMs();
+    this.absences = new Absences(node, host);
     this.sender = new PeerSender(transport, host.links);
     this.#refusals = new Refusals(node.nodeId, (nodeId, reason, kind) =>
-      telemetry.emit('peerRefused', { nodeId, reason, kind }),
+      telemetry.emit('peerRefused', { nodeId, reason, kind }, kind === 'not-a-peer' && this.#awaitsAddition),
     );
     const reportedMs = Math.max(REPORTED_MS, 1.5 * node.options.tuning.transportRefusedRetryMs);
     this.#turnedAway = new TurnedAway(() => clock.monotonicMs(), reportedMs);
@@ -85,6 +93,8 @@ export class Peers {
       transport,
       telemetry,
       limits: node.options.tuning,
+      absences: this.absences,
+      tick: (nowMs) => host.tick(nowMs),
       record,
       store: (bytes, stored) => this.record.writeSupport(bytes, stored),
       commits: () => node.storage.commits,
@@ -97,6 +107,7 @@ export class Peers {
       writes: disk.commits,
       configurations: () => host.configurations,
       up: (peer, heartbeat) => {
+        this.absences.up(peer);
         host.links.peerUp(peer.nodeId, heartbeat);
         host.peerUp(peer);
       },
@@ -138,9 +149,14 @@ export class Peers {
     return [
       ...this.#ownDisk.lines,
       ...this.cluster.lines(areAllEmpty),
-      ...this.#refusals.lines,
+      ...this.#refusals.linesOf(),
       ...turnedAway,
     ];
+  }
+
+  /** Those of `lines` that are no trouble. */
+  get routineLines(): readonly string[] {
+    return this.#awaitsAddition ? this.#refusals.linesOf('not-a-peer') : [];
   }
 
   /** See `OwnDisk.awaitRebuild`. */
@@ -213,10 +229,12 @@ export class Peers {
       meets: (meeting) => this.#handshakes.meets(meeting),
       admits: (peer, introduction) => this.#admission.admits(peer, introduction),
       onAuthenticated: (peer, introduction) => this.#admission.authenticated(peer, introduction),
-      onPeerDown: (nodeId, reason) => {
+      isRoutine: (nodeId, kind) =>
+        kind === 'not-a-peer' ? this.#awaitsAddition : this.absences.isExpected(nodeId),
+      onPeerDown: (nodeId, reason, isDeliberate) => {
         this.#handshakes.disconnected(nodeId);
         this.#firstDials.disconnected(nodeId);
-        this.liveness.disconnected(nodeId, reason);
+        this.liveness.disconnected(nodeId, reason, isDeliberate);
       },
     });
   }
@@ -238,6 +256,13 @@ export class Peers {
     );
   }
 
+  /** A new node may be started before the members have added it. They refuse it until then. */
+  get #awaitsAddition(): boolean {
+    const { clock, options, nodeId } = this.#node;
+    const isLearner = options.nodes.some((each) => each.nodeId === nodeId && each.role === 'learner');
+    return isLearner && !this.cluster.affiliation.hasLog && clock.monotonicMs() < this.#createdMs + GRACE_MS;
+  }
+
   get #dialled(): PeerAddress[] {
     return [...this.#addressBook.peers, ...this.#admission.sought];
   }
@@ -254,6 +279,7 @@ export class Peers {
     const dialled = this.#dialled;
     const dialledIds = dialled.map(({ nodeId }) => nodeId);
     const nodeIds = this.#addressBook.peers.map(({ nodeId }) => nodeId);
+    this.absences.setPeers(nodeIds);
     this.liveness.setPeers(nodeIds);
     this.#refusals.setPeers(dialledIds);
     this.#handshakes.setPeers(dialledIds);

@@ -249,7 +249,8 @@ export class GroupLifecycle implements GroupHost, GroupListener {
   }
 
   needsCheckpoint(groupIdx: number, from: number): void {
-    this.#components.checkpoints.needed(groupIdx, from);
+    const { checkpoints, groups } = this.#components;
+    checkpoints.needed(groupIdx, from, groups.at(groupIdx)?.view.bound === false);
   }
 
   stallChanged(groupIdx: number, isStalled: boolean): void {

@@ -1,6 +1,6 @@
 /** Whether the cluster can do without a node, as far as this node can see. */
 
-import { quorumSystem } from '@gaios/core';
+import { quorumSystem, votersOf } from '@gaios/core';
 import { lostQuorumLine } from '../identity/notices.ts';
 import type { Components } from './components.ts';
 
@@ -24,6 +24,15 @@ export const groupThatNeeds = (
   });
   return (here ?? elsewhere)?.groupIdx;
 };
+
+/** A replica that is still joining may have an old configuration, so only those that run count. */
+export const lacksQuorumWithout = ({ groups }: Components, nodeId: number): boolean =>
+  groups.all.some(
+    ({ view: { configuration }, quorum, state }) =>
+      state.state === 'running' &&
+      votersOf(configuration).includes(nodeId) &&
+      !quorumSystem(configuration).isQuorum(new Set(quorum.liveVoters)),
+  );
 
 /** Names the first group that no returning node can give a quorum. The way out is the same for all such groups. */
 export const lostQuorumLines = ({ groups }: Components): string[] => {

@@ -15,6 +15,7 @@ import { Driver } from '../driver/driver.ts';
 import { GroupCommit } from '../driver/group-commit.ts';
 import { Outbox } from '../driver/outbox.ts';
 import { StalledReplicas } from '../group/stalled-replicas.ts';
+import { StuckJoins } from '../group/stuck-joins.ts';
 import { GroupTable } from '../group/table.ts';
 import { Balancer } from '../leadership/balancer.ts';
 import { Elections } from '../leadership/elections.ts';
@@ -41,7 +42,7 @@ import { Changes } from './changes.ts';
 import type { Components } from './components.ts';
 import { GroupLifecycle, type GroupCallbacks, type StoredGroups } from './group-lifecycle.ts';
 import { Inbound } from './inbound.ts';
-import { groupThatNeeds, lostQuorumLines } from './quorums.ts';
+import { groupThatNeeds, lacksQuorumWithout, lostQuorumLines } from './quorums.ts';
 import type { Services, ServicesContext } from './services.ts';
 import { SharedMachines } from './shared-machines.ts';
 import { Shutdown } from './shutdown.ts';
@@ -78,7 +79,10 @@ export interface OperatedRuntime<S extends Services> extends Pick<
   | 'checkpoints'
   | 'autopilot'
   | 'absentLearners'
+  | 'isMember'
 > {
+  readonly absences: Pick<Peers['absences'], 'transitionOf' | 'lastedMs'>;
+  readonly stuckJoins: Pick<StuckJoins, 'lines'>;
   readonly groups: {
     readonly all: readonly OperatedGroup[];
     at(groupIdx: number): OperatedGroup | undefined;
@@ -86,7 +90,9 @@ export interface OperatedRuntime<S extends Services> extends Pick<
   readonly calls: Pick<Calls, 'isClosed' | 'checkLong' | 'readBarrier' | 'ownBarrier'> & {
     group(groupIdx: number): OperatedGroup;
   };
-  readonly directory: Pick<DirectoryManager, 'machine' | 'show' | 'awaitsBootstrap' | 'reconciler'>;
+  readonly directory: Pick<DirectoryManager, 'machine' | 'show' | 'awaitsBootstrap' | 'reconciler'> & {
+    isIncoming(group: OperatedGroup): boolean;
+  };
   readonly stalls: { status(group: OperatedGroup): StallStatus | undefined };
 }
 
@@ -117,6 +123,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   readonly calls: Calls;
   readonly changes: Changes;
   readonly sharedMachines: SharedMachines;
+  readonly stuckJoins = new StuckJoins(this);
   readonly #inbound = new Inbound(this);
   readonly #shutdown = new Shutdown(this);
   readonly #lifecycle: GroupLifecycle;
@@ -221,6 +228,23 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     ]);
   }
 
+  isMember(nodeId: number): boolean {
+    const isIn = ({ members }: { readonly members: readonly { readonly nodeId: number }[] }): boolean =>
+      members.some((each) => each.nodeId === nodeId);
+    return (
+      this.groups.all.some(isIn) ||
+      this.directory.machine.entries.some((entry) => entry.state === 'live' && isIn(entry))
+    );
+  }
+
+  lacksQuorumWithout(nodeId: number): boolean {
+    return lacksQuorumWithout(this, nodeId);
+  }
+
+  get absences(): Peers['absences'] {
+    return this.peers.absences;
+  }
+
   get liveness(): Pick<
     PeerLiveness,
     'nodeIds' | 'isPeer' | 'isUp' | 'speaker' | 'support' | 'clockOffsetMs' | 'clusterClock' | 'hasSlept'
@@ -247,6 +271,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       ...this.peers.liveness.disks.lines,
       ...this.links.lines,
       ...lostQuorumLines(this),
+      ...this.stuckJoins.lines,
       ...this.#clockLines,
       ...(this.autopilot?.lines ?? (self === undefined ? [] : movedLines(self, this.configurations))),
     ];
@@ -389,6 +414,11 @@ export class Runtime<S extends Services = Services> implements Components, Peers
 
   supportChanged(nodeId: number): void {
     for (const group of this.groups.all) group.supportChanged(nodeId);
+  }
+
+  tick(nowMs: number): void {
+    this.peers.absences.check();
+    this.stuckJoins.check(nowMs);
   }
 
   supportersChanged(): void {

@@ -47,6 +47,7 @@ export class Shutdown {
     await this.#handOver();
     directory.end('CLOSED');
     for (const group of groups.all) group.close();
+    peers.absences.isStopping = true;
     await this.limited(
       peers.liveness.stopCleanly(),
       node.options.tuning.heartbeatIntervalMs * CLEAN_STOP_BEATS,

@@ -10,6 +10,7 @@ import {
   type StartupParts,
   type Runtime,
   type RuntimePorts,
+  GRACE_MS,
   type Telemetry,
   type TlsSource,
 } from '@gaios/engine/internal';
@@ -144,26 +145,34 @@ const bootstrapBackups = (
   };
 };
 
-/** The most messages about one wait. */
+/** The most warnings about one wait. */
 const REPORTS_MAX = 100;
 
 /**
  * Says why `Node.run` has not resolved, once for each reason that lasts. The program has no node yet whose status it could
- * read. Returns the function that ends this.
+ * read. A routine wait becomes a warning only when its reason has lasted for `GRACE_MS`. Returns the function that ends this.
  */
 export const watchWait = (
   why: () => string | undefined,
   { tuning }: CheckedNodeOptions,
   clock: Clock,
   telemetry: Telemetry,
+  isRoutine = (): boolean => false,
 ): (() => void) => {
-  let [seen, reported, reports]: [string | undefined, string | undefined, number] = [undefined, undefined, 0];
+  let seen: string | undefined;
+  let seenSinceMs = 0;
+  let reported: string | undefined;
+  let reports = 0;
   const check = (): void => {
     const now = why();
-    if (now !== undefined && now === seen && now !== reported && reports++ < REPORTS_MAX) {
-      reported = now;
-      if (telemetry.logs) telemetry.log('warn', 'this node waits for its cluster', { reason: now });
-      else if (clock === systemClock) warnProcess(`this node waits for its cluster: ${now}`);
+    if (now !== seen) seenSinceMs = clock.monotonicMs();
+    const level = isRoutine() && clock.monotonicMs() < seenSinceMs + GRACE_MS ? 'info' : 'warn';
+    if (now !== undefined && now === seen && `${level} ${now}` !== reported && reports < REPORTS_MAX) {
+      reported = `${level} ${now}`;
+      if (level === 'warn') reports++;
+      if (telemetry.logs) telemetry.log(level, 'this node waits for its cluster', { reason: now });
+      else if (level === 'warn' && clock === systemClock)
+        warnProcess(`this node waits for its cluster: ${now}`);
     }
     seen = now;
     timer = clock.setTimer(tuning.silentAfterMs / 2, check);

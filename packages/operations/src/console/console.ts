@@ -2,7 +2,7 @@
 
 import { quorumSystem, type Member } from '@gaios/core';
 import { printable, RESERVED_SM_ID } from '@gaios/sm-base';
-import type { OperatedGroup, OperatedRuntime } from '@gaios/engine/internal';
+import { GRACE_MS, type OperatedGroup, type OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 import { runs } from '../health/group.ts';
@@ -34,6 +34,8 @@ const SLICE_GROUPS = 250;
 /** All pages share an overview for this many times as long as it took to make, within these bounds. */
 const SHARED = { factor: 20, minMs: 400, maxMs: 4_000 };
 const GIVEN_UP_MAX = 20;
+/** How many election timeouts a node that has come up has for connecting to all others. */
+const SETTLE_TIMEOUTS = 3;
 
 export type OwnStatus = Pick<NodeStatus, 'state' | 'version' | 'notices' | 'backups' | 'releases'>;
 
@@ -50,11 +52,11 @@ export class NodeConsole {
     this.#runtime = runtime;
     this.#own = own;
     this.#nodeId = runtime.options.nodeId;
-    this.#survey = new Survey(this.#nodeId);
+    this.#survey = new Survey(this.#nodeId, (groupIdx) => this.#arriving(runtime.groups.at(groupIdx)));
     this.#events = new RecentEvents(runtime.ports.clock, (groupIdx, smId) =>
       smId < RESERVED_SM_ID ? machineNameOf(runtime.groups.at(groupIdx)?.machines.get(smId)) : undefined,
     );
-    runtime.telemetry.onLogged = (name, event) => this.#events.add(name, event);
+    runtime.telemetry.onLogged = (...logged) => this.#events.add(...logged);
   }
 
   overview(): Promise<Overview> {
@@ -114,22 +116,28 @@ export class NodeConsole {
       }
     }
     const nodeId = this.#nodeId;
-    const { autopilot, absentLearners } = this.#runtime;
+    const { autopilot, absentLearners, absences, stuckJoins, groups } = this.#runtime;
     const nodes = this.#nodes(here, reaches).filter((node) => !absentLearners.includes(node.nodeId));
     const down = nodes.filter((node) => node.state !== 'up').map((node) => node.nodeId);
     const links = linksOf(
       nodes.map((node) => node.nodeId),
       reaches,
     );
+    const isAdded = (id: number): boolean =>
+      absences.lastedMs(id) < GRACE_MS &&
+      groups.at(0)?.members.some((each) => each.nodeId === id && isNew(each)) === true;
     return {
       nodeId,
       clusterName: printable(options.clusterName),
       version,
       health: healthOf({
         nodeId,
-        state,
+        state: state === 'running' && groups.at(0)?.isRemoved === true ? 'removed' : state,
         nodes,
-        links,
+        links: links.filter(({ between }) => between.every((id) => this.#isSettled(id))),
+        stopped: down.filter((id) => absences.transitionOf(id) === 'stopped'),
+        added: down.filter(isAdded),
+        stuck: stuckJoins.lines.map(printable),
         groups: [...here, ...this.#elsewhere(reaches)],
         isManaged: autopilot !== undefined,
       }),
@@ -172,13 +180,34 @@ export class NodeConsole {
     };
   }
 
+  /** A node that starts or stops does not gain or lose all its links at once, and heartbeats tell of them later. */
+  #isSettled(nodeId: number): boolean {
+    const { absences, liveness, options } = this.#runtime;
+    const isFresh = absences.lastedMs(nodeId) < SETTLE_TIMEOUTS * options.tuning.electionTimeoutMs;
+    return !liveness.isUp(nodeId) || (!isFresh && absences.transitionOf(nodeId) !== 'stopping');
+  }
+
+  /** The members that have a reason to be behind: they have no vote yet, or are replaying after a restart. */
+  #arriving(group: OperatedGroup | undefined): number[] {
+    const { absences } = this.#runtime;
+    if (group === undefined) return [];
+    const { state, view, disk, executor, members } = group;
+    const others = members.filter(
+      ({ nodeId, role }) => role === 'learner' || absences.transitionOf(nodeId) === 'restarted',
+    );
+    const isRoutine = view.bound ? view.needsFrom === 0 && !executor.lacksLog : disk.isRoutine;
+    const own = state.state === 'joining' && isRoutine ? [this.#nodeId] : [];
+    return [...others.flatMap(({ nodeId }) => (nodeId === this.#nodeId && !isRoutine ? [] : nodeId)), ...own];
+  }
+
   #nodes(groups: readonly GroupHealth[], reaches: Reaches): NodeRow[] {
     const { options, ports } = this.#runtime;
     const members = this.#runtime.groups.at(0)?.members ?? [];
     const self = [...members, ...options.nodes].find(({ nodeId }) => nodeId === this.#nodeId);
     const all = [
       { nodeId: this.#nodeId, address: self?.address ?? '', reason: undefined },
-      ...ports.transport.peers(),
+      // A removed node stays among the peers for a while.
+      ...ports.transport.peers().filter(({ nodeId }) => this.#runtime.isMember(nodeId)),
     ];
     const nodeIds = all.map(({ nodeId }) => nodeId);
     const voters = this.#voters();
@@ -208,6 +237,10 @@ export class NodeConsole {
   }
 
   #healthOf(group: OperatedGroup, reaches: Reaches): GroupHealth {
+    // A replica that is on its way to this node, or away from it, knows less of its group than the directory.
+    const isOutside =
+      this.#runtime.directory.isIncoming(group) || group.membership.without !== undefined || group.isRemoved;
+    if (isOutside && group.state.state === 'joining') return this.#fromDirectory(group.groupIdx, reaches);
     const { state, reason } = group.state;
     const master = masterOf(group);
     const rows = group.members.map((member) => this.#memberRow(group, member));
@@ -228,10 +261,23 @@ export class NodeConsole {
         live.length === rows.length || quorumSystem(group.view.configuration).isQuorum(new Set(live)),
       rebuilding: those('rebuilding'),
       silent: those('silent'),
+      catchingUp: this.#catchingUp(group, rows),
       forks: group.audit.forks.status,
       stall: this.#runtime.stalls.status(group),
       behind: rows.flatMap(({ nodeId, progress }) => (progress?.lag ? { nodeId, lag: progress.lag } : [])),
     };
+  }
+
+  #catchingUp(group: OperatedGroup, rows: readonly MemberRow[]): number[] {
+    const arrivals = this.#survey.of(group)?.arrivals;
+    const arriving = new Set([...this.#arriving(group), ...(arrivals?.keys() ?? [])]);
+    return [...arriving].filter((nodeId) => {
+      const row = rows.find((each) => each.nodeId === nodeId);
+      if (arrivals?.get(nodeId)?.isStuck === true) return false;
+      if (row?.state === 'rebuilding')
+        return group.members.some((each) => each.nodeId === nodeId && isNew(each));
+      return Boolean(row?.progress?.lag) || (nodeId === this.#nodeId && group.state.state === 'joining');
+    });
   }
 
   #memberRow(group: OperatedGroup, { nodeId, role, storageId }: Member): MemberRow {
@@ -251,14 +297,20 @@ export class NodeConsole {
     const { directory, groups } = this.#runtime;
     return directory.machine.entries
       .filter(({ groupIdx, state }) => state === 'live' && groups.at(groupIdx) === undefined)
-      .map(({ groupIdx, members }) => {
-        const voters = members.filter(({ role }) => role !== 'learner');
-        const live = voters.filter(({ nodeId }) => reaches(this.#nodeId, nodeId));
-        const hasQuorum = live.length > voters.length / 2;
-        return { groupIdx, state: 'elsewhere', master: 0, hasQuorum, rebuilding: [], silent: [], behind: [] };
-      });
+      .map(({ groupIdx }) => this.#fromDirectory(groupIdx, reaches));
+  }
+
+  #fromDirectory(groupIdx: number, reaches: Reaches): GroupHealth {
+    const { members = [] } = this.#runtime.directory.machine.get(groupIdx) ?? {};
+    const voters = members.filter(({ role }) => role !== 'learner');
+    const live = voters.filter(({ nodeId }) => reaches(this.#nodeId, nodeId));
+    const hasQuorum = voters.length === 0 || live.length > voters.length / 2;
+    return { groupIdx, state: 'elsewhere', master: 0, hasQuorum, rebuilding: [], silent: [], behind: [] };
   }
 }
+
+/** A member that is being added. One that has lost its disk still has the old disk on record. */
+const isNew = ({ role, storageId }: Member): boolean => role === 'learner' && storageId === '';
 
 const masterOf = (group: OperatedGroup): number =>
   group.leadership.isKnown && !group.isStopped ? group.view.leader : 0;

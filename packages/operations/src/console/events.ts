@@ -97,10 +97,11 @@ export class RecentEvents {
     return this.#rows.toReversed();
   }
 
-  add(name: string, event: object): void {
+  add(name: string, event: object, isRoutine = false): void {
     const wording = wordings[name as keyof NodeEvents] as Wording<object> | undefined;
     if (wording === undefined) return;
-    const [topic, level, say] = wording;
+    const [topic, usual, say] = wording;
+    const level = isRoutine ? 'info' : usual;
     const { groupIdx, smId } = event as { readonly groupIdx?: number; readonly smId?: number };
     const machine = smId === undefined ? '' : (this.#nameOf(groupIdx ?? 0, smId) ?? String(smId));
     const text = printable(say(event, machine).slice(0, TEXT_LENGTH_MAX));

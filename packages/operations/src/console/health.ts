@@ -20,26 +20,39 @@ export interface GroupHealth {
   /** Members that are up, and do not answer for this group. */
   readonly silent: readonly number[];
   readonly behind: readonly { readonly nodeId: number; readonly lag: number }[];
+  /** Members that are joining or replaying, and make progress. That they are behind or have no vote yet is no fault. */
+  readonly catchingUp?: readonly number[];
   readonly forks?: readonly ForkStatus[];
   readonly stall?: StallStatus | undefined;
 }
 
 export interface ClusterFacts {
   readonly nodeId: number;
-  readonly state: NodeStatus['state'];
+  readonly state: NodeStatus['state'] | 'removed';
   /** Including this one. */
   readonly nodes: readonly Pick<NodeRow, 'nodeId' | 'state'>[];
   readonly links: readonly Link[];
   readonly groups: readonly GroupHealth[];
   /** The autopilot replaces nodes. */
   readonly isManaged?: boolean;
+  /** Members that have just shut down in order, or were just added. That they are not up is no fault. */
+  readonly stopped?: readonly number[];
+  readonly added?: readonly number[];
+  /** Says that this node makes no progress in joining a group. */
+  readonly stuck?: readonly string[];
 }
 
+const WHY_UNINFORMED = {
+  closing: (nodeId: number) => `node ${nodeId} is stopping`,
+  'storage-failed': (nodeId: number) => `the disk of node ${nodeId} has failed`,
+  removed: (nodeId: number) => `node ${nodeId} was removed`,
+};
+
 export const healthOf = (facts: ClusterFacts): Health => {
-  const { nodeId, state, nodes, groups } = facts;
-  // A node in one of these states has dropped its links, so what it knows of the others is worthless.
+  const { nodeId, state, groups, stuck = [] } = facts;
+  // A node in one of these states hears nothing new, so what it knows of the others is worthless.
   if (state !== 'running') {
-    const text = state === 'closing' ? `node ${nodeId} is stopping` : `the disk of node ${nodeId} has failed`;
+    const text = WHY_UNINFORMED[state](nodeId);
     const sentence = `${capital(text)}, so ask another node about the cluster.`;
     return { level: 'unavailable', sentence, findings: [{ text }] };
   }
@@ -50,19 +63,29 @@ export const healthOf = (facts: ClusterFacts): Health => {
     ...stallsOf(facts, 'some'),
     ...stallsOf(facts, 'remaining'),
     ...replicaFaults(facts),
+    ...stuck.map((text) => ({ text })),
     ...nodeFaults(facts),
     ...memberFaults(facts),
   ];
   const [first] = findings;
   if (first === undefined) {
     const here = groups.filter((group) => group.state !== 'elsewhere').length;
-    const up = every(nodes.length, 'node', 'is up', 'are up');
     const served = every(groups.length, 'group', 'has', 'have');
-    const sentence = `The cluster is healthy: ${up}, and ${served} a ${here < groups.length ? 'quorum' : 'master'}.`;
+    const sentence = `The cluster is healthy: ${nodesInBrief(facts)}, and ${served} a ${here < groups.length ? 'quorum' : 'master'}.`;
     return { level: 'healthy', sentence, findings };
   }
   if (outages.length > 0) return { level: 'unavailable', sentence: `${capital(first.text)}.`, findings };
   return { level: 'degraded', sentence: `The cluster is degraded: ${first.text}.`, findings };
+};
+
+/** What the nodes of a healthy cluster are doing. */
+const nodesInBrief = ({ nodes, groups, stopped = [], added = [] }: ClusterFacts): string => {
+  const joining = [...new Set([...added, ...groups.flatMap(({ catchingUp = [] }) => catchingUp)])];
+  const clauses = [
+    ...(stopped.length === 0 ? [] : [`${nodesAre(stopped)} shut down`]),
+    ...(joining.length === 0 ? [] : [`${nodesAre(joining.toSorted((a, b) => a - b))} catching up`]),
+  ];
+  return clauses.join(', ') || every(nodes.length, 'node', 'is up', 'are up');
 };
 
 /** A replica that is stopped, or elsewhere, knows nothing of a master. */
@@ -148,10 +171,14 @@ const stallsOf = (facts: ClusterFacts, extent: StallStatus['extent']): Finding[]
   });
 };
 
+const isCatchingUp = ({ catchingUp = [] }: GroupHealth, nodeId: number): boolean =>
+  catchingUp.includes(nodeId);
+
 const replicaFaults = (facts: ClusterFacts): Finding[] =>
   (['stopped', 'stalled', 'joining'] as const).flatMap((state) => {
     const isExplained = (group: GroupHealth): boolean =>
       (isOut(group) && group.hasQuorum) ||
+      (state === 'joining' && isCatchingUp(group, facts.nodeId)) ||
       isStalledOn(group, facts.nodeId) ||
       isStoppedByFork(group, facts.nodeId);
     const some = facts.groups.filter((group) => group.state === state && !isExplained(group));
@@ -160,10 +187,23 @@ const replicaFaults = (facts: ClusterFacts): Finding[] =>
     return about(some, facts, (name) => `${name} ${verb} ${state} on node ${facts.nodeId}${why}`);
   });
 
-const nodeFaults = ({ nodes, links, groups, isManaged }: ClusterFacts): Finding[] => {
-  const down = nodes.filter(({ state }) => state === 'down').map(({ nodeId }) => nodeId);
+const nodeFaults = ({
+  nodes,
+  links,
+  groups,
+  isManaged,
+  stopped = [],
+  added = [],
+}: ClusterFacts): Finding[] => {
+  const excused = [...stopped, ...added];
+  const down = nodes.flatMap(({ nodeId, state }) =>
+    state === 'down' && !excused.includes(nodeId) ? nodeId : [],
+  );
   const cuts = links
-    .filter(({ between, state }) => state === 'down' && !between.some((end) => down.includes(end)))
+    .filter(
+      ({ between, state }) =>
+        state === 'down' && !between.some((end) => down.includes(end) || excused.includes(end)),
+    )
     .map(({ between: [one, other] }) => ({ text: `nodes ${one} and ${other} do not reach each other` }));
   // The finding about a lost quorum names these nodes already, and without one no membership can change.
   if (down.length === 0 || groups.some(({ hasQuorum }) => !hasQuorum)) return cuts;
@@ -181,11 +221,14 @@ const memberFaults = (facts: ClusterFacts): Finding[] =>
     const lagOf = ({ behind }: GroupHealth): number =>
       behind.find((each) => each.nodeId === nodeId)?.lag ?? 0;
     const silent = facts.groups.filter((group) => group.silent.includes(nodeId));
-    const rebuilding = facts.groups.filter((group) => group.rebuilding.includes(nodeId));
+    const rebuilding = facts.groups.filter(
+      (group) => group.rebuilding.includes(nodeId) && !isCatchingUp(group, nodeId),
+    );
     // That a replica does not run is a finding already, and says more than its lag.
     const runs = (group: GroupHealth): boolean =>
       (nodeId !== facts.nodeId || group.state === 'running') &&
       group.stall?.extent !== 'all' &&
+      !isCatchingUp(group, nodeId) &&
       !isStalledOn(group, nodeId);
     const behind = facts.groups.filter((group) => lagOf(group) > 0 && runs(group));
     const most = behind.reduce((max, group) => Math.max(max, lagOf(group)), 0);

@@ -6,6 +6,7 @@ const at = (instanceId: number) => ({ chosenUpTo: instanceId, executedUpTo: inst
 /** A group of this node and node 2. */
 class FakeGroup {
   readonly groupIdx = 0;
+  readonly members = [];
   readonly membership = this;
   own = at(10);
   peer: ReturnType<typeof at> | undefined = at(10);

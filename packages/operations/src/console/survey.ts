@@ -4,9 +4,11 @@
  * sends nothing.
  *
  * Under load every member lacks the newest instances. So a member is behind only if it has not executed what was chosen
- * a round ago, and silent only if it has missed two rounds.
+ * a round ago, and silent only if it has missed two rounds. A member that has a reason to be behind is given time, as long
+ * as it comes closer.
  */
 
+import { GRACE_MS } from '@gaios/engine/internal';
 import type { Progress } from './data.ts';
 
 /** The least time between two rounds. It is a little shorter than the page's interval. */
@@ -16,10 +18,14 @@ export const ROUND_GROUPS_MAX = 256;
 /** After a pause this long, nothing of what was found is trusted any more. */
 const STALE_MS = 10_000;
 
-type Position = Omit<Progress, 'lag'>;
+type Position = Omit<Progress, 'lag'> & {
+  readonly bytesDone?: number | undefined;
+  readonly loadSteps?: number | undefined;
+};
 
 export interface SurveyedGroup {
   readonly groupIdx: number;
+  readonly members: readonly { readonly nodeId: number; readonly storageId: string }[];
   readonly membership: {
     readonly own: Position;
     /** Returns the nodes that were asked. */
@@ -33,6 +39,17 @@ export interface Standing {
   /** The members that have answered, and this node. */
   readonly progress: ReadonlyMap<number, Progress>;
   readonly silent: readonly number[];
+  /** The members that had a reason to be behind. */
+  readonly arrivals: ReadonlyMap<number, Arrival>;
+}
+
+interface Arrival {
+  /** The least so far: a member that only keeps pace with the log will never arrive. */
+  readonly lag: number;
+  /** How far the member is with receiving and loading checkpoints. */
+  readonly transfers: string;
+  readonly movedMs: number;
+  readonly isStuck: boolean;
 }
 
 interface Result extends Standing {
@@ -46,10 +63,14 @@ interface Question {
   readonly group: SurveyedGroup;
   readonly own: Position;
   readonly asked: readonly number[];
+  readonly arriving: readonly number[];
+  /** These members may not have started the group yet, so they need not answer. */
+  readonly unbound: readonly number[];
 }
 
 export class Survey {
   readonly #nodeId: number;
+  readonly #arriving: (groupIdx: number) => readonly number[];
   /** By the group itself, since another group may get its index. */
   #results = new WeakMap<SurveyedGroup, Result>();
   #questions: readonly Question[] = [];
@@ -58,7 +79,9 @@ export class Survey {
   #turn = 0;
   #suspectTurn = 0;
 
-  constructor(nodeId: number) {
+  /** `arriving` names the members of a group that have a reason to be behind. */
+  constructor(nodeId: number, arriving: (groupIdx: number) => readonly number[] = () => []) {
+    this.#arriving = arriving;
     this.#nodeId = nodeId;
   }
 
@@ -83,6 +106,8 @@ export class Survey {
       group,
       own: group.membership.own,
       asked: group.membership.askHowFar(),
+      arriving: this.#arriving(group.groupIdx),
+      unbound: group.members.flatMap(({ nodeId, storageId }) => (storageId === '' ? nodeId : [])),
     }));
   }
 
@@ -98,7 +123,7 @@ export class Survey {
     return [...new Set([...first, ...others])];
   }
 
-  #evaluate({ group, own, asked }: Question): Result {
+  #evaluate({ group, own, asked, arriving, unbound }: Question): Result {
     const before = this.#results.get(group);
     const positions = new Map([[this.#nodeId, own]]);
     for (const nodeId of asked) {
@@ -115,9 +140,22 @@ export class Survey {
         lag: isBehind ? Math.max(0, head - executedUpTo) : 0,
       });
     }
-    const unanswered = asked.filter((nodeId) => !positions.has(nodeId));
+    const unanswered = asked.filter((nodeId) => !positions.has(nodeId) && !unbound.includes(nodeId));
+    const arrivalOf = (nodeId: number): Arrival => {
+      const { executedUpTo = 0, bytesDone, loadSteps } = positions.get(nodeId) ?? {};
+      const now = {
+        lag: head - executedUpTo,
+        transfers: `${bytesDone} ${loadSteps}`,
+        movedMs: this.#askedMs,
+      };
+      const last = before?.arrivals.get(nodeId) ?? now;
+      const hasMoved =
+        now.lag < last.lag || now.transfers !== last.transfers || progress.get(nodeId)?.lag === 0;
+      return { ...(hasMoved ? now : last), isStuck: !hasMoved && now.movedMs >= last.movedMs + GRACE_MS };
+    };
     return {
       progress,
+      arrivals: new Map(arriving.map((nodeId) => [nodeId, arrivalOf(nodeId)])),
       silent: unanswered.filter((nodeId) => before?.unanswered.includes(nodeId)),
       chosenUpTo: head,
       unanswered,

@@ -1,0 +1,108 @@
+/**
+ * Tells the absences of peers that are routine from those that are trouble (docs/monitoring.md, "Warnings in the log").
+ * Only the levels of log lines and the console's verdict depend on this.
+ */
+
+import type { Identity } from '@gaios/sm-base';
+import { GRACE_MS } from '../api/limits.ts';
+import type { NodeContext } from '../context/node-context.ts';
+
+export interface AbsencesHost {
+  /** The learners that are gone from a cluster that manages itself. */
+  readonly absentLearners: readonly number[];
+  /** Whether the node is a member of any group. */
+  isMember(nodeId: number): boolean;
+  /** Whether a group that runs here has that node as a voter, and has no quorum at present. */
+  lacksQuorumWithout(nodeId: number): boolean;
+}
+
+/** `stopping` and `stopped`: the peer has announced its stop. It is `stopped` or `restarted` only for `GRACE_MS`. */
+export type Transition = 'stopping' | 'stopped' | 'restarted';
+
+interface Entry {
+  isUp: boolean;
+  /** Since when `isUp` has had its value. */
+  sinceMs: number;
+  /** The process that has announced its stop, until another process is up. */
+  stopping?: Identity | undefined;
+  isRestarted?: boolean;
+  /** Why the peer is down, while no warning has said so. */
+  unwarned?: string | undefined;
+}
+
+export class Absences {
+  /** This node stops, so all its peers go. */
+  isStopping = false;
+  readonly #node: Pick<NodeContext, 'clock' | 'telemetry'>;
+  readonly #host: AbsencesHost;
+  #entries = new Map<number, Entry>();
+
+  constructor(node: Pick<NodeContext, 'clock' | 'telemetry'>, host: AbsencesHost) {
+    this.#node = node;
+    this.#host = host;
+  }
+
+  setPeers(nodeIds: readonly number[]): void {
+    const sinceMs = this.#node.clock.monotonicMs();
+    this.#entries = new Map(nodeIds.map((id) => [id, this.#entries.get(id) ?? { isUp: false, sinceMs }]));
+  }
+
+  announcedStop(peer: Identity): void {
+    const entry = this.#entries.get(peer.nodeId);
+    if (entry !== undefined) entry.stopping = peer;
+  }
+
+  up({ nodeId, storageId, boot }: Identity): void {
+    const { stopping } = this.#entries.get(nodeId) ?? {};
+    const isSameProcess = stopping?.storageId === storageId && stopping.boot === boot;
+    this.#entries.set(nodeId, {
+      isUp: true,
+      sinceMs: this.#node.clock.monotonicMs(),
+      ...(isSameProcess ? { stopping } : { isRestarted: stopping !== undefined }),
+    });
+  }
+
+  /** Returns whether that is routine. `isDeliberate`: one of the two nodes has closed the link on purpose. */
+  down(nodeId: number, reason: string, isDeliberate: boolean): boolean {
+    const entry = this.#entries.get(nodeId);
+    if (entry === undefined || this.isStopping) return true;
+    const isRoutine =
+      entry.stopping === undefined
+        ? isDeliberate || !this.#host.isMember(nodeId)
+        : !this.#host.lacksQuorumWithout(nodeId);
+    const sinceMs = this.#node.clock.monotonicMs();
+    Object.assign(entry, { isUp: false, sinceMs, unwarned: isRoutine ? reason : undefined });
+    return isRoutine;
+  }
+
+  /** Warns of the peers that have left in order, are still needed, and have not come back. */
+  check(): void {
+    for (const [nodeId, entry] of this.#entries) {
+      const reason = entry.unwarned;
+      if (reason === undefined || this.lastedMs(nodeId) < GRACE_MS) continue;
+      entry.unwarned = undefined;
+      if (!this.isExpected(nodeId))
+        this.#node.telemetry.log('warn', 'peer is down', { nodeId, reason, downMs: GRACE_MS });
+    }
+  }
+
+  /** Whether it is no trouble if the peer cannot be reached. */
+  isExpected(nodeId: number): boolean {
+    const transition = this.transitionOf(nodeId);
+    if (this.isStopping || transition === 'stopping' || transition === 'stopped') return true;
+    return !this.#host.isMember(nodeId) || this.#host.absentLearners.includes(nodeId);
+  }
+
+  transitionOf(nodeId: number): Transition | undefined {
+    const { isUp, stopping, isRestarted } = this.#entries.get(nodeId) ?? {};
+    if (isUp && stopping) return 'stopping';
+    if (this.lastedMs(nodeId) >= GRACE_MS) return undefined;
+    if (isUp) return isRestarted ? 'restarted' : undefined;
+    return stopping && 'stopped';
+  }
+
+  /** For how long the peer has been up, or has been down or unmet. */
+  lastedMs(nodeId: number): number {
+    return this.#node.clock.monotonicMs() - (this.#entries.get(nodeId)?.sinceMs ?? -Infinity);
+  }
+}
