@@ -228,7 +228,10 @@ test('a disk that was set aside goes only when the new one is bound, and nothing
   await until('the purge has run again', () => live.node(1).status().notices.length === 0);
   expect(filesWith(ADDRESS)).toEqual([]);
   expect(readdirSync(join(root, '3'), { recursive: true }).join()).not.toContain('set-aside');
-  expect(live.node(3).status().notices).toEqual([]);
+  await until(
+    'node 3 has heard that the purge is complete',
+    () => live.node(3).status().notices.length === 0,
+  );
   await live.stop(3);
   expect((await live.run(['disk', 'show', join(root, '3')])).out).toContain('which has been deleted');
 });

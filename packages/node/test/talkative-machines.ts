@@ -1,4 +1,4 @@
-/** Machines of threads.test.ts whose methods return what cannot be copied, as arrow functions do by accident. */
+/** Machines of thread-faults.long.test.ts whose methods return what cannot be copied, as arrow functions do by accident. */
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -118,3 +118,31 @@ test('a node warns once when threads are turned off or on', async () => {
     0, 1, 0, 1,
   ]);
 }, 120_000);
+
+test('results that the node does not use stay on the thread, but a load still fails by false or -1', async () => {
+  const start = (options?: object) =>
+    run('talkative', {
+      groupCount: 1,
+      threads: { module: new URL('talkative-machines.ts', import.meta.url), count: 1, options },
+    });
+  const node = await start();
+  try {
+    for (const smId of [1, 2]) await node.propose(0, Uint8Array.of(), smId);
+    await node.checkpoint(0);
+  } finally {
+    await node.close();
+  }
+  for (const [options, text] of [
+    [{ failure: false }, 'state machine 1 returned false, and has not loaded'],
+    [{ fileFailure: -1 }, 'state machine 2 returned -1, and has not loaded'],
+  ] as const) {
+    const stalled = await start(options);
+    const failure: unknown = await stalled.read(0, 1).catch((error: unknown) => error);
+    await stalled.close();
+    expect(failure).toMatchObject({ message: expect.stringContaining(text) });
+  }
+  const again = await start();
+  const reads = await Promise.allSettled([1, 2].map((smId) => again.read(0, smId)));
+  await again.close();
+  expect(reads).toMatchObject([{ value: { result: 1 } }, { value: { result: 1 } }]);
+}, 120_000);
