@@ -140,6 +140,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       return await Assembly.#open(given, makeNode, stopRequest);
     } catch (error) {
       stopRequest?.close();
+      // A rejection would end a program that awaits its node, while its own listener still finishes its work.
+      if (stopRequest?.hasCaused(error) === true) return new Promise(() => {});
       throw error;
     }
   }

@@ -112,8 +112,8 @@ export class Node extends GuardedEmitter implements NodeApi {
    * If `groupCount` was raised, it also waits briefly for the new groups, unless they cannot be created now.
    *
    * With `discover`, a node on an empty folder first waits until it has joined or bootstrapped a cluster, has shown that
-   * it can run the groups, and has taken the votes that were waiting for it. That has no time limit, and SIGTERM ends it with
-   * ABORTED. The log, or a warning of the process, says what it waits for.
+   * it can run the groups, and has taken the votes that were waiting for it. That has no time limit. The log, or a
+   * warning of the process, says what it waits for. After SIGTERM, such a node closes, and the promise never settles.
    *
    * Rejects with INVALID_OPTIONS (`facts.violations` lists everything that is wrong), or with an error of the storage
    * or the transport (STORAGE_*, TRANSPORT_*), for example if the log is damaged.

@@ -108,6 +108,25 @@ test('a second process on an empty folder fails before it joins, and a failed st
   expect([first.status, second.reason.code]).toEqual(['fulfilled', 'STORAGE_LOCKED']);
 }, 60_000);
 
+test('after SIGTERM, a start that waits for its cluster frees its folder, and does not reject', async () => {
+  const { discover, run } = await prepare(2);
+  let outcome = 'pending';
+  const stays = () => {};
+  process.on('SIGTERM', stays);
+  closesLater(() => void process.off('SIGTERM', stays));
+  const warnings = [];
+  const logger = { log: (_level, message) => warnings.push(message) };
+  run('a', { replicas: 3, logger }).then(
+    () => (outcome = 'resolved'),
+    () => (outcome = 'rejected'),
+  );
+  await until('the wait', () => warnings.includes('this node waits for its cluster'));
+  process.emit('SIGTERM');
+  await until('the clean-up', () => process.listenerCount('SIGTERM') === 1);
+  expect(await append(await run('a', { discover: discover.slice(0, 1) }))).toBe(1);
+  expect(outcome).toBe('pending');
+}, 60_000);
+
 test('an empty node says why the cluster refuses it', async () => {
   const { discover, run } = await prepare(2, { secret: 'the secret of this cluster' });
   await run('a', { discover: discover.slice(0, 1) });

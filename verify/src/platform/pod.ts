@@ -131,8 +131,7 @@ export class Pod implements Container {
     site.tell(`${this.name} ends${error === undefined ? '' : `: ${(error as Error).message}`}`);
     const code = error instanceof GaiosError ? error.code : '';
     if (REFUSALS.includes(code)) this.refusal = this.volume.marked === undefined ? code : undefined;
-    else if (error !== undefined && !(code === 'ABORTED' && this.isTerminating))
-      site.fail('start', `${this.name} fails: ${(error as Error).stack}`);
+    else if (error !== undefined) site.fail('start', `${this.name} fails: ${(error as Error).stack}`);
     this.hasLeftEarly = site.nowMs < (this.terminatedMs ?? -Infinity) + 4 * HAND_OVER_MS;
     this.#restart();
   }

@@ -205,6 +205,8 @@ export class Program implements Station {
         return this.#isDead ? new Promise<void>(() => {}) : start(...given);
       },
       close: () => {
+        // A node that gets SIGTERM during its start closes by itself, and its process may live on.
+        this.isEnding = true;
         this.#around.network.close(this);
         return close();
       },

@@ -28,6 +28,12 @@ export class StopRequest {
     return this.#controller.signal;
   }
 
+  /** Whether the start has ended because of the request, and not because something has failed. */
+  hasCaused(error: unknown): boolean {
+    const { aborted, reason } = this.signal as { readonly aborted: boolean; readonly reason: unknown };
+    return aborted && (error === reason || (error instanceof Error && error.cause === reason));
+  }
+
   attach(autopilot: Runtime['autopilot']): void {
     this.#autopilot = autopilot;
     this.#handedOver?.(autopilot?.handOver('signal'));
