@@ -3,7 +3,7 @@
 import { violated } from '@gaios/testkit/internal';
 import { autopilotOf } from 'gaios/internal';
 import { isolate, spoilDns, switchOn } from './faults.ts';
-import { first, groupIdxsOf, lackOfVoters, spread } from './goals.ts';
+import { first, groupIdxsOf, healingEndMs, lackOfVoters, spread } from './goals.ts';
 import { votersIn } from './history.ts';
 import { hostEpisodes } from './host-episodes.ts';
 import { CANARY, type Image } from './images.ts';
@@ -64,6 +64,15 @@ const badImage = (flaw: NonNullable<Image['flaw']>): Episode => ({
   },
 });
 
+/** Proposes a value that the present image cannot execute. Resolves with what an image must know to cure that. */
+const stall = async ({ site, controller, nodes }: Platform): Promise<number> => {
+  const knows = controller.image.knows + 1;
+  const canary = nodes[0]?.stateMachine(CANARY, { groupIdx: canaryGroupOf(site.plan) });
+  canary?.propose(Uint8Array.of(knows)).catch(() => {});
+  await site.pass(1_000, 8_000);
+  return knows;
+};
+
 export const episodes = {
   rollout: { kind: 'orderly', play: (platform) => rollOut(platform) },
 
@@ -71,14 +80,20 @@ export const episodes = {
 
   'crashing image': badImage('crashing'),
 
-  cure: {
+  cure: { kind: 'mistake', play: async (platform) => rollOut(platform, { knows: await stall(platform) }) },
+
+  /** The platform goes on with its work for a while before anybody has corrected the code. */
+  'lasting stall': {
     kind: 'mistake',
     play: async (platform) => {
-      const { site, controller, nodes } = platform;
-      const knows = controller.image.knows + 1;
-      const canary = nodes[0]?.stateMachine(CANARY, { groupIdx: canaryGroupOf(site.plan) });
-      canary?.propose(Uint8Array.of(knows)).catch(() => {});
-      await site.pass(1_000, 8_000);
+      const { site, controller, history } = platform;
+      const knows = await stall(platform);
+      const work = site.random.pick([badImage('incompatible'), { play: rollOut }, { play: scaleUp }]);
+      await work.play(platform);
+      const isBroken = (): boolean => history.lost.size > 0 || history.clusters.size > 1;
+      // A stall of group 0 does hold up new nodes.
+      if (canaryGroupOf(site.plan) === 0) await site.pass(5_000, 20_000);
+      else await site.until('stall', () => (isBroken() ? undefined : controller.lack), healingEndMs(site));
       rollOut(platform, { knows });
     },
   },

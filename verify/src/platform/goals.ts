@@ -5,6 +5,7 @@ import { violated } from '@gaios/testkit/internal';
 import { describe, votersIn } from './history.ts';
 import type { Platform } from './platform.ts';
 import type { Pod } from './pod.ts';
+import type { Site } from './site.ts';
 
 /** How long the cluster may take for a step, after the platform's last action. */
 const STEP_MS = 45_000;
@@ -40,10 +41,16 @@ export const first = <T>(items: readonly T[], lack: (item: T) => string | undefi
   return undefined;
 };
 
+/** The deadline of a step of the cluster, which moves with each fault and each action of the platform. */
+export const healingEndMs = (site: Site) => (): number => {
+  const { largeGroups, tuning, graceMs } = site.plan;
+  const limitMs = STEP_MS + graceMs + (largeGroups.length > 0 ? tuning.replaceAfterMs : 0);
+  return site.disturbedMs === Infinity ? Infinity : site.touchedMs + limitMs;
+};
+
 /** Waits until the faults are over, the platform is done, and every group that can be whole is. @throws SimViolation */
 export const settle = async (platform: Platform): Promise<Outcome> => {
   const { site, history, controller } = platform;
-  const { largeGroups, tuning, graceMs } = site.plan;
   let wholeMs = site.nowMs;
   const lack = (): string | undefined => {
     const { lost } = history;
@@ -60,10 +67,7 @@ export const settle = async (platform: Platform): Promise<Outcome> => {
       first(hasNodes ? others : [], (groupIdx) => lackOfVoters(platform, groupIdx)) ?? lackOfAlarm(platform)
     );
   };
-  const limitMs = STEP_MS + graceMs + (largeGroups.length > 0 ? tuning.replaceAfterMs : 0);
-  await site.until('healing', lack, () =>
-    site.disturbedMs === Infinity ? Infinity : site.touchedMs + limitMs,
-  );
+  await site.until('healing', lack, healingEndMs(site));
   if (isSplit(platform)) return 'split';
   for (const [groupIdx, excuse] of history.lost) {
     const group = `group ${groupIdx} has ${describe(history.groups.get(groupIdx)!)}`;

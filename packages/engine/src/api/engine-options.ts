@@ -189,8 +189,9 @@ class EngineRows {
   /**
    * Makes the state machines of a group. Must return a fresh array of fresh machines at each call.
    *
-   * - `kind`: the kind that was passed to `createGroup`; '' for the groups of `groupCount`. Throw for an unknown kind:
-   *   this node then does not run the group.
+   * - `kind`: the kind that was passed to `createGroup`; '' for the groups of `groupCount`. List the kinds that this
+   *   node runs in `groupKinds`. If the function throws, the node does not run the group, and with `discover`, a new
+   *   node does not finish its start.
    * - `life`: counts the groups that were created under this index, from 1. It is 0 for group 0 and, without `discover`,
    *   for the other groups of the first start. A machine with files of its own should include it in their names, so that
    *   a new group does not find the files of an old one.

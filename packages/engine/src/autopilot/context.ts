@@ -18,7 +18,7 @@ export interface AutopilotContext {
     readonly machine: GroupDirectory;
   };
   readonly checkpoints: Pick<CheckpointManager, 'at'>;
-  readonly stalls: Pick<StalledReplicas, 'facts'>;
+  readonly stalls: Pick<StalledReplicas, 'facts' | 'shares' | 'sharedBy'>;
   readonly space: { isFull(nodeId: number): boolean };
   /** Makes the machines of a group that is about to be created. @throws what the user's `stateMachines` throws */
   prepareGroup(groupIdx: number): void;

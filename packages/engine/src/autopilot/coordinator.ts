@@ -102,7 +102,7 @@ export class Coordinator {
   }
 
   #facts(members: readonly Member[], joining: readonly string[], reports: Reports): Facts {
-    const { node, directory, space, peers } = this.#context;
+    const { node, directory, space, peers, stalls } = this.#context;
     const entries = directory.machine.entries.filter(
       ({ groupIdx, state }) => state === 'live' && !directory.awaitsBootstrap(groupIdx),
     );
@@ -111,6 +111,7 @@ export class Coordinator {
       kinds: directory.machine.announced(member.nodeId)?.kinds,
       hasAnnouncedKinds: directory.machine.announced(member.nodeId) !== undefined,
       isFull: space.isFull(member.nodeId),
+      sharedStalls: stalls.sharedBy(member.nodeId),
       isListed: listed.has(member.nodeId),
       ...this.#roster.factsOf(member),
     }));

@@ -33,6 +33,8 @@ export interface NodeFacts {
   readonly isEverywhere: boolean | undefined;
   /** The groups that it cannot run. */
   readonly unfit: readonly number[];
+  /** Those of them in which it has got as far as the voters, which are stalled. */
+  readonly sharedStalls: readonly number[];
   /** The directory names it as a member of another group. */
   readonly isListed: boolean;
 }
@@ -66,6 +68,9 @@ export interface Need {
 }
 
 const URGENCY: readonly NodeState[] = ['lost', 'silent', 'stopping'];
+
+/** A few kinds stand for different code. Many are the names of tenants, and no node may have room for all of them. */
+const KINDS_SAMPLED = 4;
 
 /** Answers questions about the facts. */
 export class Cluster {
@@ -114,7 +119,8 @@ export class Cluster {
   canRun(node: NodeFacts, group: GroupFacts): boolean {
     const { state, isBound, isFull } = node;
     if (awaitsKinds(node, group)) return false;
-    return state === 'up' && isBound && !isFull && !isUnfit(node, group) && runsKind(node, group);
+    const isFit = !isUnfit(node, group) || sharesStall(node, group);
+    return state === 'up' && isBound && !isFull && isFit && runsKind(node, group);
   }
 
   /** Whether the node could become a voter of the group now. */
@@ -134,8 +140,8 @@ export class Cluster {
   }
 
   /**
-   * The groups on which a new node proves its code, unless it runs all. Of the groups with the same kind and with data of
-   * the same machines, it takes the one that is cheapest to get.
+   * The groups on which a new node proves its code, unless it runs all. Of the groups with data of the same machines, it
+   * takes the cheapest one of a few kinds. It also takes every stalled group, since it may bring the cure.
    */
   samplesOf(node: NodeFacts): readonly number[] {
     if (node.phase !== 'new' || node.isEverywhere) return [];
@@ -143,13 +149,16 @@ export class Cluster {
     if (known !== undefined) return known;
     const costOf = (group: GroupFacts): number =>
       membersOf(group).includes(node.nodeId) ? 0 : group.isSmall ? 1 : 2;
-    const cheapest = new Map<string, GroupFacts>();
-    for (const group of this.facts.groups.filter((each) => each.machines !== '' && runsKind(node, each))) {
-      const key = `${group.machines} ${group.kind}`;
-      const other = cheapest.get(key);
-      if (other === undefined || costOf(group) < costOf(other)) cheapest.set(key, group);
+    const kindsByMachines = new Map<string, string[]>();
+    const samples: number[] = [];
+    for (const group of this.facts.groups.toSorted((a, b) => costOf(a) - costOf(b))) {
+      const { groupIdx, machines, kind, isStalled } = group;
+      if (!runsKind(node, group)) continue;
+      const kinds = kindsByMachines.get(machines) ?? [];
+      const isNovel = !isStalled && machines !== '' && kinds.length < KINDS_SAMPLED && !kinds.includes(kind);
+      if (isNovel) kindsByMachines.set(machines, [...kinds, kind]);
+      if (isNovel || isStalled) samples.push(groupIdx);
     }
-    const samples = Array.from(cheapest.values(), ({ groupIdx }) => groupIdx);
     this.#samples.set(node.nodeId, samples);
     return samples;
   }
@@ -158,14 +167,21 @@ export class Cluster {
     const { voters, leader, isStalled } = group;
     const absent = URGENCY.flatMap((state) => voters.filter((nodeId) => this.stateOf(nodeId) === state));
     const missing = Math.max(0, this.facts.replicas - voters.length);
+    if (absent.length + missing > 0)
+      return { absent, missing, candidates: this.#candidates(group, absent, missing) };
+    if (!isStalled) return { absent, missing, candidates: [] };
     // One voter that executes is enough to lead a stalled group again.
-    if (isStalled && absent.length + missing === 0)
-      absent.push(voters.find((id) => this.stateOf(id) === 'down') ?? leader);
-    return {
-      absent,
-      missing,
-      candidates: absent.length + missing === 0 ? [] : this.#candidates(group, absent, missing),
-    };
+    const replaced = voters.find((id) => this.stateOf(id) === 'down') ?? leader;
+    return { absent: [replaced], missing, candidates: this.#cures(group) };
+  }
+
+  /** Only a new node may have other code. The others would copy a stalled group in vain. */
+  #cures(group: GroupFacts): NodeFacts[] {
+    const mayDiffer = ({ nodeId, phase }: NodeFacts): boolean =>
+      phase === 'new' || group.learners.includes(nodeId);
+    return this.facts.nodes.filter(
+      (node) => this.canTake(node, group) && !isUnfit(node, group) && mayDiffer(node),
+    );
   }
 
   #candidates(group: GroupFacts, absent: readonly number[], missing: number): NodeFacts[] {
@@ -174,8 +190,6 @@ export class Cluster {
     // A node that serves with every group needs no copy at all.
     const current = able.filter((node) => node.isEverywhere && node.phase === 'serving' && learns(node));
     if (current.length >= absent.length + missing) return current;
-    // Only a new node may have other code. The others would copy a stalled group in vain.
-    if (group.isStalled) return able.filter((node) => node.phase === 'new' || learns(node));
     const isUrgent =
       missing > 0 ||
       absent.some((nodeId) => this.stateOf(nodeId) === 'lost') ||
@@ -190,6 +204,15 @@ export const isReached = ({ state }: NodeFacts): boolean => state === 'up' || st
 
 export const isUnfit = ({ unfit }: NodeFacts, { groupIdx }: GroupFacts): boolean =>
   unfit.includes(0) || unfit.includes(groupIdx);
+
+/**
+ * Whether the node's copy of a stalled group is as good as a voter's. During an election, nobody reports the stall. A node
+ * whose group 0 is stalled can start no other group, so it is no substitute for a voter.
+ */
+export const sharesStall = (
+  { unfit, sharedStalls }: NodeFacts,
+  { groupIdx, isStalled, leader }: GroupFacts,
+): boolean => (isStalled || leader === 0) && sharedStalls.includes(groupIdx) && !unfit.includes(0);
 
 /** Whether the node has yet to say if it runs the kind of this group. */
 export const awaitsKinds = ({ hasAnnouncedKinds }: NodeFacts, { kind }: GroupFacts): boolean =>

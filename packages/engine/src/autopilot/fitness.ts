@@ -3,10 +3,12 @@
  * remembered after the replica has left, or the autopilot would copy the group to this node again and again.
  */
 
-import type { Group } from '../group/group.ts';
 import { reasonOf } from '../util/errors.ts';
 import type { AutopilotContext } from './context.ts';
 import { runsKind } from './facts.ts';
+
+const BEFORE_THE_START =
+  'A new node executes the log before `Node.run` resolves, so `execute` must not need the node, or anything that the program sets up later';
 
 export class Fitness {
   readonly #context: AutopilotContext;
@@ -38,22 +40,40 @@ export class Fitness {
     }
   }
 
-  /** For a group in `unfit`, as a part of a sentence. */
-  why(groupIdx: number): string {
-    const { groups, directory } = this.#context;
+  /**
+   * Whether the replica is stalled just as all voters are, which is the group's trouble and not this node's. Group 0 is
+   * the exception, since this node can start no other group without it.
+   */
+  sharesStall(groupIdx: number): boolean {
+    const { groups, stalls, node } = this.#context;
     const group = groups.at(groupIdx);
-    if (group !== undefined) return group.state.reason ?? 'its state differs from that of the voters';
+    if (groupIdx === 0 || group?.awaitsCure !== true || group.executor.isRestoring) return false;
+    return stalls.shares(node.nodeId, groupIdx);
+  }
+
+  /** Whether the replica has got as far as the voters: it has executed the binding of its disk, or shares their stall. */
+  hasCaughtUp(groupIdx: number): boolean {
+    const group = this.#context.groups.at(groupIdx);
+    if (group?.view.bound !== true) return false;
+    const hasExecuted = group.hasReplayed && !group.lacksState && group.state.state !== 'joining';
+    return hasExecuted || this.sharesStall(groupIdx);
+  }
+
+  /** For a group in `unfit`: the end of a sentence, and what to do. */
+  why(groupIdx: number): string {
+    const { groups, directory, stalls, node } = this.#context;
+    const group = groups.at(groupIdx);
+    if (group !== undefined) {
+      const { reason = 'its state differs from that of the voters' } = group.state;
+      const mayNeedNode = group.awaitsCure && group.executor.stall?.waitsFor === undefined;
+      return mayNeedNode && !stalls.shares(node.nodeId, groupIdx) ? `${reason}. ${BEFORE_THE_START}` : reason;
+    }
     if (this.#lives.has(groupIdx))
       return 'its replica has failed, and is tried again when this node restarts';
     const error = directory.reconciler.absence(groupIdx);
-    return reasonOf(error.cause ?? error);
+    const reason = reasonOf(error.cause ?? error);
+    const { kind = '' } = directory.machine.get(groupIdx) ?? {};
+    if (kind === '') return reason;
+    return `${reason}. If this node should not run the kind ${JSON.stringify(kind)}, list the other kinds in the option \`groupKinds\``;
   }
 }
-
-/** Whether the replica has executed the binding of its disk, and so all that the voters had when it joined. */
-export const hasCaughtUp = (group: Group | undefined): boolean =>
-  group !== undefined &&
-  group.view.bound &&
-  group.hasReplayed &&
-  !group.lacksState &&
-  group.state.state !== 'joining';

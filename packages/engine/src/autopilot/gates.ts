@@ -3,7 +3,16 @@
  * that knows nothing but readiness. Pure.
  */
 
-import { awaitsKinds, membersOf, runsKind, type Cluster, type GroupFacts, type NodeFacts } from './facts.ts';
+import {
+  awaitsKinds,
+  isUnfit,
+  membersOf,
+  runsKind,
+  sharesStall,
+  type Cluster,
+  type GroupFacts,
+  type NodeFacts,
+} from './facts.ts';
 
 /** Why the node should stay in its phase; undefined if it need not. */
 export const whyHeld = (cluster: Cluster, node: NodeFacts): string | undefined => {
@@ -23,10 +32,12 @@ const whyNotReady = (cluster: Cluster, node: NodeFacts): string | undefined => {
   if (!node.isBound) return 'it is learning group 0';
   const lacking = groups.find(lacksVoter);
   if (lacking !== undefined) return `group ${lacking.groupIdx} lacks a voter`;
-  // Nothing proves that this node could take over a group that does not execute.
-  const halted = groups.find((group) => runsKind(node, group) && (group.leader === 0 || group.isStalled));
+  // Without a leader, the group cannot be copied to this node.
+  const halted = groups.find((group) => runsKind(node, group) && group.leader === 0);
   if (halted !== undefined)
-    return `group ${halted.groupIdx} ${halted.isStalled ? 'is stalled' : 'has no leader'}`;
+    return `group ${halted.groupIdx} has no leader. If its voters are stalled, restart them on their disks with corrected code`;
+  const failed = groups.find((group) => group.isStalled && isUnfit(node, group) && !sharesStall(node, group));
+  if (failed !== undefined) return `it could not take a vote in group ${failed.groupIdx}, which is stalled`;
   const has = (group: GroupFacts): boolean =>
     membersOf(group).includes(node.nodeId) && !group.returning.includes(node.nodeId);
   const awaited = groups.find((group) => cluster.wants(node, group) && !has(group));

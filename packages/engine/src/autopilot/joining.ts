@@ -3,7 +3,7 @@
 import { boundStorage, type Member } from '@gaios/core';
 import type { AutopilotContext } from './context.ts';
 import { runsKind } from './facts.ts';
-import { hasCaughtUp, type Fitness } from './fitness.ts';
+import type { Fitness } from './fitness.ts';
 import type { LastOrders } from './last-orders.ts';
 import type { GroupPreparation } from './new-groups.ts';
 import type { Presence, Roster } from './roster.ts';
@@ -52,7 +52,10 @@ export class Joining {
       const stall = group?.executor.stall;
       return stall?.waitsFor === 'machine' && group?.machines.get(stall.smId) === undefined;
     };
-    const { unfit } = this.#parts.fitness;
+    const { fitness } = this.#parts;
+    const unfit = fitness.unfit.filter(
+      (groupIdx) => lacksMachine(groupIdx) || !fitness.sharesStall(groupIdx),
+    );
     if (unfit.length === 0 || !unfit.every(lacksMachine)) return false;
     const hasAllGroups =
       lacksMachine(0) || this.#needed.every((groupIdx) => groups.at(groupIdx) !== undefined);
@@ -78,7 +81,9 @@ export class Joining {
     const { node, directory, groups } = this.#context;
     const { fitness, orders } = this.#parts;
     const unfit = fitness.unfit.find(
-      (groupIdx) => groupIdx === 0 || directory.machine.get(groupIdx)?.state === 'live',
+      (groupIdx) =>
+        (groupIdx === 0 || directory.machine.get(groupIdx)?.state === 'live') &&
+        !fitness.sharesStall(groupIdx),
     );
     if (unfit !== undefined) return `it cannot run group ${unfit}: ${fitness.why(unfit)}`;
     const executed = groups.at(0)?.membership.machine.configuration;
@@ -89,7 +94,7 @@ export class Joining {
     if (orders.fresh?.heldFor) return orders.fresh.heldFor;
     const missing = this.#missing;
     if (missing !== undefined) return `group ${missing} is not bootstrapped yet`;
-    const behind = this.#needed.find((groupIdx) => !hasCaughtUp(groups.at(groupIdx)));
+    const behind = this.#needed.find((groupIdx) => !fitness.hasCaughtUp(groupIdx));
     if (behind === undefined) return undefined;
     return groups.at(behind) === undefined && orders.isLeaderOld
       ? `it gets group ${behind} only when the other nodes have \`discover\` and Gaios 0.10.0 or later. Set \`placement\` after that`

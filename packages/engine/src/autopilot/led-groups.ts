@@ -38,9 +38,11 @@ export class LedGroups {
     // With that option, a leader proposes nothing before it has executed its whole log.
     const canPropose = !node.options.changeValueBeforePropose;
     for (const group of groups.all) {
-      group.leadership.mayLeadStalled =
-        canPropose && group.awaitsCure && stalls.facts(group)?.isEverywhere === true;
       group.membership.followLog();
+      const isStalled = group.awaitsCure && stalls.facts(group)?.isEverywhere === true;
+      // A stalled leader cannot hand over. So one that is losing its vote resigns, and a voter that stays ends the change.
+      group.leadership.mayLeadStalled =
+        canPropose && isStalled && idsOf(group.membership.current.members, 'voter').includes(node.nodeId);
     }
   }
 

@@ -94,7 +94,9 @@ export class Roster {
     );
   }
 
-  factsOf(member: Member): Omit<NodeFacts, 'kinds' | 'hasAnnouncedKinds' | 'isFull' | 'isListed'> {
+  factsOf(
+    member: Member,
+  ): Omit<NodeFacts, 'kinds' | 'hasAnnouncedKinds' | 'isFull' | 'isListed' | 'sharedStalls'> {
     const entry = this.#entries.get(member.nodeId) ?? UNMET;
     const { presence, isUp, lastedMs, wasAbsent } = entry;
     const { silentAfterMs, replaceAfterMs } = this.#limits;

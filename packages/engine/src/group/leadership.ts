@@ -161,13 +161,9 @@ export class GroupLeadership implements Candidate, Balanced, Executing, Judged, 
   /** Whether nothing new can be executed until something else happens. */
   get #isBlocked(): boolean {
     const { isStalled, isRestoring, lacksLog } = this.#group.executor;
-    return (
-      (isStalled && !this.#mayLeadStalled) ||
-      isRestoring ||
-      lacksLog ||
-      this.#group.lacksRow ||
-      this.#group.lacksState
-    );
+    // A voter that has joined during a stall has not executed the binding of its disk, either.
+    const isHalted = (isStalled || this.#group.lacksState) && !this.#mayLeadStalled;
+    return isHalted || isRestoring || lacksLog || this.#group.lacksRow;
   }
 
   /** The group may have lost or found its leader. */

@@ -69,6 +69,19 @@ export class StalledReplicas implements Due {
     return { nodeIds, alone, isEverywhere, isSharedHere: isShared(reports.get(self)) };
   }
 
+  /** Whether the group is stalled on all its voters, and this member's replica has got as far as they have. */
+  shares(nodeId: number, groupIdx: number): boolean {
+    const group = this.#groups.at(groupIdx);
+    const facts = group && this.facts(group);
+    return facts?.isEverywhere === true && facts.nodeIds.includes(nodeId) && !facts.alone.includes(nodeId);
+  }
+
+  /** The groups in which a node has reported a stall that it shares with the voters. They need not run here. */
+  sharedBy(nodeId: number): number[] {
+    const reports = nodeId === this.#node.nodeId ? this.#own : this.#reportsOf(nodeId);
+    return [...(reports?.values() ?? [])].flatMap(({ groupIdx, isShared }) => (isShared ? groupIdx : []));
+  }
+
   status(group: Group): StallStatus | undefined {
     const facts = this.facts(group);
     if (facts === undefined) return undefined;
@@ -83,7 +96,7 @@ export class StalledReplicas implements Due {
 
   /** For a change of members that waits for this peer. Undefined if its replica is not known to be stalled. */
   whyStalled(nodeId: number, groupIdx: number): string | undefined {
-    const report = this.#peerReport(nodeId, groupIdx);
+    const report = this.#reportsOf(nodeId)?.get(groupIdx);
     if (report === undefined) return undefined;
     const { smId, instanceId, cause } = report;
     return instanceId === 0 && cause !== DIFFERS && smId !== AUDIT_SM_ID
@@ -135,19 +148,19 @@ export class StalledReplicas implements Due {
   #reports(group: Group): Map<number, StallReport> {
     const reports = new Map<number, StallReport>();
     for (const { nodeId } of group.members) {
-      const report = this.#peerReport(nodeId, group.groupIdx);
+      const report = this.#reportsOf(nodeId)?.get(group.groupIdx);
       if (report !== undefined) reports.set(nodeId, report);
     }
     const own = this.#ownReport(group);
     return own === undefined ? reports : reports.set(this.#node.nodeId, own);
   }
 
-  #peerReport(nodeId: number, groupIdx: number): StallReport | undefined {
+  #reportsOf(nodeId: number): Heard['byGroup'] | undefined {
     const heard = this.#heard.get(nodeId);
     if (heard === undefined || heard.untilMs <= this.#node.clock.monotonicMs()) return undefined;
     const present = this.#peers.liveness.speaker(nodeId);
     const isSameProcess = present?.boot === heard.from.boot && present.storageId === heard.from.storageId;
-    return isSameProcess ? heard.byGroup.get(groupIdx) : undefined;
+    return isSameProcess ? heard.byGroup : undefined;
   }
 
   /** A stall that was shared stays so. Else the first node with corrected code would take the others out of service. */

@@ -105,6 +105,8 @@ export interface GroupShared extends NodeContext {
   readonly mayNotBootstrap: () => boolean;
   readonly whyUnreached: (nodeId: number) => string | undefined;
   readonly whyStalled: (nodeId: number, groupIdx: number) => string | undefined;
+  /** See `StalledReplicas.shares`. */
+  readonly sharesStall: (nodeId: number, groupIdx: number) => boolean;
   /** The clock for lease checks that wait until the end of the turn. */
   readonly leaseClock: LeaseClock;
   readonly clockWarnings: ClockWarnings;

@@ -20,6 +20,7 @@ test('a node that answered at once does not look behind while others are waited 
   let own = factsAt(1_000);
   const host = {
     nowMs: () => nowMs,
+    progressOf: (_nodeId, { executedUpTo }) => executedUpTo,
     speaker: identity,
     self: identity(1),
     get own() {

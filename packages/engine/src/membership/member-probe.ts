@@ -12,6 +12,8 @@ import type { Configuration } from '@gaios/core';
 const FRESH_INTERVALS = 3;
 
 export interface MemberProbeHost {
+  /** The last instance that counts as executed by a node. */
+  progressOf(nodeId: number, facts: FactMessageOf<'Facts'>): number;
   nowMs(): number;
   /** The node and disk at the other end of a connection; undefined if the node is not up. */
   speaker(nodeId: number): Identity | undefined;
@@ -111,11 +113,12 @@ export class MemberProbe {
 
   facts(): GroupFacts {
     const { own, self } = this.#host;
-    const nodes = new Map<number, NodeFacts>([[self.nodeId, factsOf(self.storageId, true, own)]]);
+    const nodes = new Map<number, NodeFacts>([[self.nodeId, this.#factsOf(self, true, own)]]);
     let { leader } = own;
     let chosenUpTo = this.#chosenWhenAsked;
     for (const [nodeId, answer] of this.#answers) {
-      nodes.set(nodeId, factsOf(answer.storageId, this.#isFresh(nodeId, answer), answer.facts));
+      const { storageId, facts } = answer;
+      nodes.set(nodeId, this.#factsOf({ nodeId, storageId }, this.#isFresh(nodeId, answer), facts));
       chosenUpTo = Math.max(chosenUpTo, answer.facts.chosenUpTo);
       // A node that was removed follows no leader, so it takes the leader that the others name.
       if (leader === 0) ({ leader } = answer.facts);
@@ -124,15 +127,18 @@ export class MemberProbe {
     return { leader, chosenUpTo, nodes, ...(configuration === undefined ? {} : { configuration }) };
   }
 
+  #factsOf(
+    { nodeId, storageId }: Pick<Identity, 'nodeId' | 'storageId'>,
+    answers: boolean,
+    facts: FactMessageOf<'Facts'>,
+  ): NodeFacts {
+    const executedUpTo = this.#host.progressOf(nodeId, facts);
+    return { storageId, answers, chosenUpTo: facts.chosenUpTo, executedUpTo };
+  }
+
   #isFresh(nodeId: number, { storageId, atMs }: Answer): boolean {
     const speaker = this.#host.speaker(nodeId);
     const sinceMs = this.#host.nowMs() - atMs;
     return speaker?.storageId === storageId && sinceMs <= FRESH_INTERVALS * this.#intervalMs;
   }
 }
-
-const factsOf = (
-  storageId: string,
-  answers: boolean,
-  { chosenUpTo, executedUpTo }: FactMessageOf<'Facts'>,
-): NodeFacts => ({ storageId, answers, chosenUpTo, executedUpTo });

@@ -78,6 +78,7 @@ interface MembershipShared extends NodeContext {
   readonly checkMembers: (groupIdx: number, members: readonly TargetMember[]) => void;
   readonly whyUnreached: (nodeId: number) => string | undefined;
   readonly whyStalled: (nodeId: number, groupIdx: number) => string | undefined;
+  readonly sharesStall: (nodeId: number, groupIdx: number) => boolean;
 }
 
 /** What the engine adds to the options of a change. */
@@ -438,6 +439,12 @@ export class GroupMembership implements Due, MemberProbeHost {
     if (facts?.storageId !== boundStorage(configuration, nodeId)) return false;
     const answer = nodeId === this.self.nodeId ? this.own : this.answerOf(nodeId, -Infinity);
     return (answer?.storedUpTo ?? facts.executedUpTo) >= configuration.version;
+  }
+
+  /** No voter of a stalled group executes a change. So a member that shares the stall need only have stored it (M4, M5). */
+  progressOf(nodeId: number, { executedUpTo, storedUpTo = executedUpTo }: FactMessageOf<'Facts'>): number {
+    const { awaitsCure, groupIdx } = this.#group;
+    return awaitsCure && this.#shared.sharesStall(nodeId, groupIdx) ? storedUpTo : executedUpTo;
   }
 
   nowMs(): number {

@@ -99,6 +99,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
       mayNotBootstrap: () => peers.cluster.mayNotBootstrap,
       whyUnreached: (nodeId) => peers.whyUnreached(nodeId),
       whyStalled: (nodeId, groupIdx) => components.stalls.whyStalled(nodeId, groupIdx),
+      sharesStall: (nodeId, groupIdx) => components.stalls.shares(nodeId, groupIdx),
       builtIn: (groupIdx) => [
         ...components.directory.builtIn(groupIdx),
         ...components.services.builtIn(groupIdx),

@@ -1,4 +1,4 @@
-/** A node that stops, while another has just lost its connection. */
+/** What holds up a node that stops, and a new one. */
 
 import { expect, test } from '@jest/globals';
 import { Cluster, type NodeState } from '../../src/autopilot/facts.ts';
@@ -40,4 +40,29 @@ test('it waits for a new node that has yet to announce its kinds', () => {
     return whyHeld(new Cluster(factsOf(nodes, groups)), nodes[0]) !== undefined;
   };
   expect([isHeldWith({ hasAnnouncedKinds: false }), isHeldWith({ kinds: [''] })]).toEqual([true, false]);
+});
+
+test('a new node samples a few kinds of the same machines, other machines, and every stalled group', () => {
+  const tenants = Array.from({ length: 20 }, (_, at) =>
+    groupOf(at + 1, [1], {
+      kind: `tenant-${at}`,
+      machines: '1@1',
+      isStalled: at === 9,
+      learners: at === 7 ? [2] : [],
+    }),
+  );
+  const groups = [groupOf(0, [1]), ...tenants, groupOf(21, [1], { machines: '2@1' })];
+  const fresh = nodeOf(2, { phase: 'new' });
+  expect(new Cluster(factsOf([nodeOf(1), fresh], groups)).samplesOf(fresh)).toEqual([8, 1, 2, 3, 10, 21]);
+});
+
+test('a new node is held by a stalled group until the leader knows that it could take a vote there', () => {
+  const whyHeldWith = (given) => {
+    const fresh = nodeOf(4, { phase: 'new', unfit: [1], ...given });
+    const groups = [groupOf(0, [1, 2, 3]), groupOf(1, [1, 2, 3], { isStalled: true, learners: [4] })];
+    return whyHeld(new Cluster(factsOf([nodeOf(1), nodeOf(2), nodeOf(3), fresh], groups)), fresh);
+  };
+  expect(whyHeldWith({})).toContain('could not take a vote in group 1');
+  expect(whyHeldWith({ sharedStalls: [1], unfit: [0] })).toContain('could not take a vote in group 1');
+  expect(whyHeldWith({ sharedStalls: [1] })).toBeUndefined();
 });

@@ -47,6 +47,70 @@ describe.each(['spread', 'everywhere'])('with the placement %s', (placement) => 
     },
   );
 
+  /** Group 2 is stalled on all voters, after one good value. */
+  const stall = async () => {
+    await start({ node, stateMachines: () => [new Faulty()] });
+    for (const groupIdx of [0, 1, 2]) await add(groupIdx);
+    await add(2, {}, POISON).catch(() => {});
+  };
+
+  /** From the directory, since the group itself executes no change of its members. */
+  const stalledVoters = () =>
+    cluster
+      .leaderOf(0)
+      .showGroups()[2]
+      .members.flatMap(({ nodeId, role }) => (role === 'voter' ? nodeId : []));
+
+  test.each([
+    ['one by one', () => cluster.rollOut()],
+    ['all at once', () => cluster.scale(6).then(() => cluster.scale(3))],
+  ])('a stalled group moves to new nodes that come %s, and is cured later', async (_, replace) => {
+    await stall();
+    await replace();
+    expect([await add(1), stalledVoters()]).toEqual([2, [4, 5, 6]]);
+    expect(warnings).not.toContainEqual(expect.stringContaining('this node stops'));
+    await cluster.rollOut({ stateMachines: () => [new Counter()] });
+    expect(await add(2)).toBe(3);
+  });
+
+  test('a node that has joined beside a stalled group takes a vote there only when it is needed', async () => {
+    await stall();
+    await cluster.scale(4);
+    expect(await add(1)).toBe(2);
+    const voters = stalledVoters();
+    await cluster.advance(30_000);
+    expect(stalledVoters()).toEqual(voters);
+    await cluster.retire(voters[0]);
+    expect(stalledVoters()).toEqual([1, 2, 3, 4].filter((nodeId) => nodeId !== voters[0]));
+  });
+
+  test('an image that does not get as far as the stalled voters never starts', async () => {
+    await stall();
+    const stateMachines = (groupIdx) => [
+      Object.assign(new Faulty(), groupIdx === 2 && { execute: () => JSON.parse('{') }),
+    ];
+    await expect(cluster.rollOut({ stateMachines })).rejects.toThrow('it cannot run group 2');
+    expect([cluster.isRunning(4), stalledVoters()]).toEqual([false, [1, 2, 3]]);
+  });
+
+  test('a stall of group 0 holds up a node that shares it', async () => {
+    await stall();
+    await add(0, {}, POISON).catch(() => {});
+    await expect(cluster.scale(4)).rejects.toThrow('it cannot run group 0');
+    expect(votersOf(0)).toEqual([1, 2, 3]);
+  });
+
+  test('a program that adds a machine after the start gets its node beside a stalled group', async () => {
+    await start({ node, stateMachines: (groupIdx) => (groupIdx === 2 ? [new Faulty()] : []) });
+    for (const each of cluster.nodes) each.addStateMachine(1, new Counter());
+    await add(1);
+    await add(2, {}, POISON).catch(() => {});
+    cluster.loseDisk(3);
+    (await cluster.restart(3)).addStateMachine(1, new Counter());
+    await cluster.scale(3);
+    expect(await add(1)).toBe(2);
+  });
+
   test.each([true, false])(
     'a group is added together with its code, with keepDisks: %s',
     async (keepDisks) => {
@@ -71,6 +135,16 @@ test('a node that restarts with more groups does not wait for the end of the rol
   );
   expect(cluster.clock.monotonicMs() - fromMs).toBeLessThan(500);
   await expect(node.readBarrier(1)).rejects.toMatchObject({ code: 'UNKNOWN_GROUP' });
+});
+
+test.each([
+  ['throws', () => JSON.parse('{')],
+  ['waits', () => new Promise(() => {})],
+])('a new node explains the wait if `execute` %s until the program has its node', async (_, execute) => {
+  await start({ groupCount: 1 });
+  await add(0);
+  const stateMachines = () => [Object.assign(new Counter(), { execute })];
+  await expect(cluster.rollOut({ stateMachines })).rejects.toThrow('`execute` must not need the node');
 });
 
 test('a node whose replay of group 0 stalls runs its other groups', async () => {

@@ -47,3 +47,16 @@ test('so does one that gets the id of a node that ran every kind', async () => {
   await cluster.scale(4);
   expect(await add(4)).toBe(2);
 });
+
+test.each(['spread', 'everywhere'])(
+  'with %s, a node that throws for a kind is told of `groupKinds`',
+  async (placement) => {
+    await start(placement);
+    await cluster.complete(cluster.node(1).stateMachine(1, { groupIdx: 0 }).propose(Uint8Array.of(1)));
+    const stateMachines = (_groupIdx, _nodeId, kind) =>
+      kind === 'search' ? JSON.parse('{') : [new Counter()];
+    await expect(cluster.rollOut({ stateMachines })).rejects.toThrow(
+      'the kind "search", list the other kinds in the option `groupKinds`',
+    );
+  },
+);

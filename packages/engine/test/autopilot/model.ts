@@ -16,6 +16,7 @@ export const nodeOf = (nodeId: number, given: Partial<NodeFacts> = {}): NodeFact
   isEverywhere: false,
   isFull: false,
   unfit: [],
+  sharedStalls: [],
   isListed: false,
   hasAnnouncedKinds: true,
   ...given,

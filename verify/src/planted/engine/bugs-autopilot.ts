@@ -3,7 +3,7 @@
 import type { Mutation } from '../../mutation/loader.ts';
 import type { EpisodeName } from '../../platform/episodes.ts';
 import type { Plan } from '../../platform/plan.ts';
-import { bug, engine, type PlantedBug } from '../bug.ts';
+import { bug, engine, node, type PlantedBug } from '../bug.ts';
 
 const TUNING = {
   heartbeatIntervalMs: 330,
@@ -26,6 +26,9 @@ const PLAIN: Partial<Plan> = {
   isEverywhere: false,
   tuning: TUNING,
 };
+
+/** The stall is not in group 0. */
+const STALLED: Partial<Plan> = { groupCount: 2, canaryAt: 1 };
 
 const by = (episode: EpisodeName, given: Partial<Plan>, does: string, ...change: Mutation[]): PlantedBug =>
   bug('autopilot', does, { by: 'platform', episode, given: { ...PLAIN, ...given } }, ...change);
@@ -172,6 +175,46 @@ export const autopilotBugs = {
     find: '!node.options.changeValueBeforePropose',
     replace: 'node.nodeId < 0',
   }),
+  'stalled-group-holds-new-nodes': by(
+    'lasting stall',
+    STALLED,
+    'a new node counts a stall that it shares with all voters as its own fault',
+    {
+      file: engine('autopilot/fitness'),
+      find: 'return stalls.shares(node.nodeId, groupIdx);',
+      replace: 'return false;',
+    },
+  ),
+  'stalled-votes-cannot-move': by(
+    'lasting stall',
+    STALLED,
+    'a new node that shares a stall is ready, but cannot get a vote in that group',
+    {
+      file: engine('membership/membership'),
+      find: '? storedUpTo : executedUpTo;',
+      replace: '? executedUpTo : executedUpTo;',
+    },
+  ),
+  'any-stall-counts-as-shared': by(
+    'lasting stall',
+    STALLED,
+    'a bad image passes in a stalled group, although it does not get as far as the voters',
+    {
+      file: engine('group/stalled-replicas'),
+      find: '(isEverywhere && first !== undefined && areAlike(first, report))',
+      replace: 'isEverywhere',
+    },
+  ),
+  'sigterm-fails-the-start': by(
+    'incompatible image',
+    { closesAtSignal: false },
+    'SIGTERM makes Node.run reject',
+    {
+      file: node('assembly'),
+      find: 'stopRequest?.hasCaused(error) === true',
+      replace: 'false',
+    },
+  ),
   'rollout-undoes-a-choice': bug(
     'autopilot',
     'the nodes of a rollout replay across a resolved fork',
