@@ -68,14 +68,16 @@ describe('a machine that reads its neighbour', () => {
     'is found beside %s, even without faults',
     async (_, Class) => {
       const message = await failureOf(pairWith(Class));
-      expect(message).toMatch(/^state: .* Reader \(smId 2\) on node \d has a different result/);
-      expect(message).toContain(`If Reader (smId 2) reads ${Class.name} (smId 1), that is the cause`);
+      expect(message).toMatch(/^state: .* Reader \(state machine 2\) on node \d has a different result/);
+      expect(message).toContain(
+        `If Reader (state machine 2) reads ${Class.name} (state machine 1), that is the cause`,
+      );
     },
   );
 
   test('is found with checkpoints', async () => {
     const message = await failureOf(pairWith(InFolder), { ...withCheckpoints, faults: { kinds: ['crash'] } });
-    expect(message).toMatch(/Reader \(smId 2\)[^]*must not read another machine/);
+    expect(message).toMatch(/Reader \(state machine 2\)[^]*must not read another machine/);
   });
 });
 
@@ -107,7 +109,7 @@ describe('a machine with a position', () => {
       }
     }
     expect(await failureOf((folder) => new Repeating(folder))).toMatch(
-      /^checkpoint: Repeating \(smId 1\) on node \d has loaded .* must return EXECUTED_BEFORE/,
+      /^checkpoint: Repeating \(state machine 1\) on node \d has loaded .* must return EXECUTED_BEFORE/,
     );
   });
 
@@ -116,7 +118,7 @@ describe('a machine with a position', () => {
       override state = { ...this.state, total: 0 };
     }
     expect(await failureOf((folder) => new Forgetful(folder))).toMatch(
-      /^checkpoint: Forgetful \(smId 1\) on node \d .* saved state is incomplete/,
+      /^checkpoint: Forgetful \(state machine 1\) on node \d .* saved state is incomplete/,
     );
   });
 
@@ -129,7 +131,7 @@ describe('a machine with a position', () => {
     }
     const crashes = { simulatedMs: 4_000, faults: { kinds: ['crash'] } } as const;
     expect(await failureOf((folder) => new Skipping(folder), crashes)).toMatch(
-      /^checkpoint: Skipping \(smId 1\)/,
+      /^checkpoint: Skipping \(state machine 1\)/,
     );
   });
 
@@ -141,7 +143,7 @@ describe('a machine with a position', () => {
       }
     }
     expect(await failureOf((folder) => new Silent(folder))).toMatch(
-      /^state: .* Silent \(smId 1\) .* check that getCheckpointInstanceId reports it/,
+      /^state: .* Silent \(state machine 1\) .* check that getCheckpointInstanceId reports it/,
     );
   });
 });
@@ -153,7 +155,7 @@ test('a store whose state depends on its node is found by its hash', async () =>
     }
   }
   expect(await failureOf((folder) => new Local(folder))).toMatch(
-    /Local \(smId 1\) on node \d has a different stateHash than on node \d/,
+    /Local \(state machine 1\) on node \d has a different stateHash than on node \d/,
   );
 });
 
@@ -164,7 +166,7 @@ test('an asynchronous hash that differs is found at the end', async () => {
     }
   }
   expect(await failureOf((folder) => new Local(folder))).toContain(
-    'Local (smId 1) in group 0 has a different stateHash',
+    'Local (state machine 1) in group 0 has a different stateHash',
   );
 });
 
@@ -187,7 +189,7 @@ test('a snapshot that changes while it is read', async () => {
     simulatedMs: 3_000,
     faults: { kinds: ['crash'], everyMs: 400 },
   } as const;
-  expect(await failureOf(() => new Late(), busy)).toMatch(/^checkpoint: .*Late \(smId 1\)/);
+  expect(await failureOf(() => new Late(), busy)).toMatch(/^checkpoint: .*Late \(state machine 1\)/);
 });
 
 test('a machine that throws', async () => {
@@ -197,12 +199,14 @@ test('a machine that throws', async () => {
     }
   }
   expect(await failureOf(() => new Broken())).toMatch(
-    /^stalled: Broken \(smId 1\) stalls group 0 on node \d: [^]*cannot[^]*return that as its result/,
+    /^stalled: Broken \(state machine 1\) stalls group 0 on node \d: [^]*cannot[^]*return that as its result/,
   );
 });
 
 test('a machine without checkpoints, in a run that asks for one', async () => {
-  expect(await failureOf(() => new InMemory(), withCheckpoints)).toContain('InMemory (smId 1) offers none');
+  expect(await failureOf(() => new InMemory(), withCheckpoints)).toContain(
+    'InMemory (state machine 1) offers none',
+  );
 });
 
 test('a call that never ends is named', async () => {

@@ -97,6 +97,20 @@ describe('in TestCluster', () => {
     expect(await add(2)).toBe(2);
   });
 
+  test("a master's periodic work runs on the timers of the cluster", async () => {
+    const { machines } = await start(Counter);
+    const sleep = (ms: number) => new Promise<void>((resolve) => cluster.clock.setTimer(ms, resolve));
+    for (const node of cluster.nodes)
+      node.whileMaster(0, async ({ signal }) => {
+        while (!signal.aborted) {
+          await node.propose(0, Uint8Array.of(1), 1);
+          await sleep(1_000);
+        }
+      });
+    await cluster.advance(10_000);
+    expect(machines.get(1)!.stored.count).toBeGreaterThan(8);
+  });
+
   test('files that differ are no finding if the hashes of the states agree', async () => {
     const { divergences, compare } = await start(Hashed);
     expect(await compare()).toMatchObject({ different: [], notCompared: [] });

@@ -11,7 +11,7 @@ import { EXAMINER } from '@gaios/sm-base/internal';
 import { optionRows } from 'gaios';
 import { nodeLoader } from 'gaios/internal';
 import { withTraps } from '../conformance/determinism-traps.ts';
-import { classNameOf } from './checkers/findings.ts';
+import { userClassOf } from './checkers/findings.ts';
 import { Lag } from './checkers/lag.ts';
 import { Leadership, leaderlessLimitMs } from './checkers/leadership.ts';
 import { Leases } from './checkers/leases.ts';
@@ -384,7 +384,7 @@ class Simulation {
     if (REPLICA in machine) return this.#files.adapt(machine, ports);
     watcher.classes.add(machine);
     const nameOf = (method: string): string =>
-      `${method} of ${classNameOf(machine)} in group ${groupIdx} on node ${nodeId}`;
+      `${method} of ${userClassOf(machine)} in group ${groupIdx} on node ${nodeId}`;
     const host = { ...ports, nameOf, hasCrashed: () => process.isDead, isSimulated: true };
     if (!(EXAMINER in machine)) return this.#stores.adapt(machine, host);
     this.#stores.replaceDatabase(`${nodeId}/${groupIdx}/${machine.smId}`, machine, host);

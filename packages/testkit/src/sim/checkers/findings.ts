@@ -1,5 +1,6 @@
 /** Words a finding so that the author of a state machine can act on it. */
 
+import { classNameOf } from '@gaios/engine/internal';
 import { printable, type StateMachine } from '@gaios/sm-base';
 import { originalOf } from '../machine/overriding.ts';
 
@@ -61,8 +62,8 @@ const ADVICE: Readonly<Record<string, string>> = {
   workload: 'Put the `index` of `workload.operation` into each value, so that all values are different.',
 };
 
-export const classNameOf = (machine: StateMachine): string =>
-  printable(originalOf(machine).constructor?.name || 'StateMachine');
+export const userClassOf = (machine: StateMachine): string =>
+  classNameOf(originalOf(machine)) || 'StateMachine';
 
 /** The classes of the machines on bytes that a user has given to a run. */
 export class UserClasses {
@@ -76,16 +77,16 @@ export class UserClasses {
   add(machine: StateMachine): void {
     this.#names.set(
       machine.smId,
-      (this.#names.get(machine.smId) ?? new Set<string>()).add(classNameOf(machine)),
+      (this.#names.get(machine.smId) ?? new Set<string>()).add(userClassOf(machine)),
     );
   }
 
   /** Checkers and nodes know a machine only by its id. This puts in the names of the classes, and adds the advice. */
   explain(check: string, message: string): string {
     if (this.isEmpty) return message;
-    const named = message.replaceAll(/(?<!\()\b(?:state )?machine (\d+)/g, (text, smId: string) => {
+    const named = message.replaceAll(/\b(?:state )?machine (\d+)/g, (text, smId: string) => {
       const names = this.#names.get(Number(smId));
-      return names === undefined ? text : `${[...names].join(' or ')} (smId ${smId})`;
+      return names === undefined ? text : `${[...names].join(' or ')} (state machine ${smId})`;
     });
     return ADVICE[check] === undefined ? named : `${named}\n${ADVICE[check]}`;
   }
