@@ -4,6 +4,7 @@
  * only a bare majority, which has to serve.
  */
 
+import { classNameOf } from '@gaios/engine/internal';
 import { REPLICA } from '@gaios/machine';
 import { buildOwnRelease } from '@gaios/releases/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
@@ -11,7 +12,6 @@ import { EXAMINER } from '@gaios/sm-base/internal';
 import { optionRows } from 'gaios';
 import { nodeLoader } from 'gaios/internal';
 import { withTraps } from '../conformance/determinism-traps.ts';
-import { userClassOf } from './checkers/findings.ts';
 import { Lag } from './checkers/lag.ts';
 import { Leadership, leaderlessLimitMs } from './checkers/leadership.ts';
 import { Leases } from './checkers/leases.ts';
@@ -382,9 +382,10 @@ class Simulation {
     const { clock, watcher } = this.#world;
     const ports = { files: checkpoints.files, clock: trueClock(clock, process) };
     if (REPLICA in machine) return this.#files.adapt(machine, ports);
-    watcher.classes.add(machine);
+    const className = classNameOf(machine) || 'StateMachine';
+    watcher.classes.add(machine.smId, className);
     const nameOf = (method: string): string =>
-      `${method} of ${userClassOf(machine)} in group ${groupIdx} on node ${nodeId}`;
+      `${method} of ${className} in group ${groupIdx} on node ${nodeId}`;
     const host = { ...ports, nameOf, hasCrashed: () => process.isDead, isSimulated: true };
     if (!(EXAMINER in machine)) return this.#stores.adapt(machine, host);
     this.#stores.replaceDatabase(`${nodeId}/${groupIdx}/${machine.smId}`, machine, host);

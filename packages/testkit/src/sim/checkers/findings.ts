@@ -1,8 +1,6 @@
 /** Words a finding so that the author of a state machine can act on it. */
 
-import { classNameOf } from '@gaios/engine/internal';
-import { printable, type StateMachine } from '@gaios/sm-base';
-import { originalOf } from '../machine/overriding.ts';
+import { printable } from '@gaios/sm-base';
 
 const VALUE_LENGTH_MAX = 80;
 
@@ -62,9 +60,6 @@ const ADVICE: Readonly<Record<string, string>> = {
   workload: 'Put the `index` of `workload.operation` into each value, so that all values are different.',
 };
 
-export const userClassOf = (machine: StateMachine): string =>
-  classNameOf(originalOf(machine)) || 'StateMachine';
-
 /** The classes of the machines on bytes that a user has given to a run. */
 export class UserClasses {
   /** By `smId`. Groups may have different classes under one id. */
@@ -74,11 +69,8 @@ export class UserClasses {
     return this.#names.size === 0;
   }
 
-  add(machine: StateMachine): void {
-    this.#names.set(
-      machine.smId,
-      (this.#names.get(machine.smId) ?? new Set<string>()).add(userClassOf(machine)),
-    );
+  add(smId: number, name: string): void {
+    this.#names.set(smId, (this.#names.get(smId) ?? new Set<string>()).add(name));
   }
 
   /** Checkers and nodes know a machine only by its id. This puts in the names of the classes, and adds the advice. */
