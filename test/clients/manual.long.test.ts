@@ -105,8 +105,9 @@ test(
       'x',
     ];
     for (const token of invalid) expect(await call(token, '1/read')).toBe(401);
-    await call(ann, '2/send');
-    await server.prints(/a letter to ann/);
+    expect(await call(ann, '2/send')).toBe(403);
+    await call(admin, '2/send');
+    await server.prints(/a letter to bob/);
     provider.close();
   },
   LONG_MS,
