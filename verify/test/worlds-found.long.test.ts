@@ -90,6 +90,27 @@ test.each([
   300_000,
 );
 
+test('a throttled leader with the highest priority gives up, too, once its own calls fail', async () => {
+  const world = drawWorld(40_135);
+  const preferred = world.trouble.nodeId;
+  // So few calls never wait in the line, which would be another reason to give up.
+  const few = { action: 'node.propose', pace: 'loops', count: 6, everyMs: 2_000, timeoutMs: 2_000 };
+  const workloads = [{ ...world.callers[0].workloads[0], ...few }];
+  const callers = [preferred, 2].map((nodeId) => ({ nodeId, workloads }));
+  const failuresIn = async (durationMs) => {
+    const { periods } = await current.play({ ...world, durationMs, preferred, callers });
+    return periods[1].map(({ failures }) => failures);
+  };
+  const inFirstMinute = await failuresIn(60_000);
+  expect(inFirstMinute[0]).not.toEqual({});
+  expect(await failuresIn(90_000)).toEqual(inFirstMinute);
+}, 300_000);
+
+test('a leader with the highest priority stays during its import, while other callers take a fifth of the link', async () => {
+  const { periods } = await current.play(drawWorld(81_057));
+  expect(periods[0].map(({ failures }) => failures)).toEqual([{}, {}, {}]);
+}, 300_000);
+
 test.each([
   ['a cancellation, stalling disks and a lost connection', 20_527, 'SESSION_EXPIRED'],
   ['views of another machine beside a cancellation', 20_010, 'TIMEOUT'],

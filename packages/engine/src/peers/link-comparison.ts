@@ -21,7 +21,7 @@ type ProbeMessage = Extract<PeerPayload, { kind: 'probe' }>['message'];
 export interface PoorPeers {
   readonly poor: readonly number[];
   readonly stuck: readonly number[];
-  /** The links carry all values, and have been slow only for a short time. A detour may be the cause. */
+  /** A detour or an import may be the cause, which is no reason to leave the lead to a node with a lower priority. */
   readonly mayPass: boolean;
 }
 
@@ -40,6 +40,8 @@ export interface ComparedPeers {
 
 /** A voter must deliver this many times as much as the leader. */
 const FASTER = 1.5;
+/** Remote callers that take this share of a link are more than a few calls beside an import. */
+const LARGE_SHARE = 1 / 5;
 /** For this many election timeouts, a voter answers a leader from its last probes, and starts no new ones. */
 const PROBE_TIMEOUTS = 15;
 
@@ -84,9 +86,9 @@ export class LinkComparison implements Due {
   /** The peers behind these links, and those behind lossy links. One fault can make some links stuck, and others lossy. */
   #peersOf(links: readonly PoorLink[]): PoorPeers {
     const poor = [...new Set([...links.map(({ nodeId }) => nodeId), ...this.#peers.liveness.loss.lossy])];
-    const { clock, options } = this.#node;
-    const recentMs = clock.monotonicMs() - LASTING_TIMEOUTS * options.tuning.electionTimeoutMs;
-    const mayPass = links.every(({ isFull, isStuck, sinceMs }) => !isFull && !isStuck && sinceMs > recentMs);
+    const mayPass = links.every(
+      (link) => !link.isStuck && (this.#isDetour(link) || this.#servesImport(link)),
+    );
     return { poor, stuck: links.flatMap(({ nodeId, isStuck }) => (isStuck ? nodeId : [])), mayPass };
   }
 
@@ -107,13 +109,33 @@ export class LinkComparison implements Due {
 
   /** The poor links that another leader would avoid. */
   get #poor(): PoorLink[] {
-    const { clock, options } = this.#node;
-    const { valueSources } = this.#peers;
     return this.#links.poor.filter(
-      ({ isStuck, sinceMs, bytesPerMs }) =>
-        isStuck ||
-        valueSources.favoursAnotherLeader(sinceMs - options.tuning.electionTimeoutMs) ||
-        valueSources.hasLargeRemoteShare(bytesPerMs, clock.monotonicMs()),
+      (link) => link.isStuck || this.#favoursAnother(link) || this.#remoteShare(link) > LARGE_SHARE,
+    );
+  }
+
+  /** Whether the link carries all values, and has been slow only for a short time. */
+  #isDetour({ isFull, sinceMs }: PoorLink): boolean {
+    const { clock, options } = this.#node;
+    return !isFull && clock.monotonicMs() - sinceMs < LASTING_TIMEOUTS * options.tuning.electionTimeoutMs;
+  }
+
+  /**
+   * Whether the own program causes most of the load, and its calls succeed. This node does not hear of calls that fail on other
+   * nodes. But those pass an import, so they suffer only if they need much of the link themselves.
+   */
+  #servesImport(link: PoorLink): boolean {
+    const hasFailedCalls = this.#peers.valueSources.failedMs > link.sinceMs;
+    return !hasFailedCalls && !this.#favoursAnother(link) && this.#remoteShare(link) < 1 / 2;
+  }
+
+  #remoteShare({ bytesPerMs }: PoorLink): number {
+    return this.#peers.valueSources.remoteBytesPerMs(this.#node.clock.monotonicMs()) / bytesPerMs;
+  }
+
+  #favoursAnother({ sinceMs }: PoorLink): boolean {
+    return this.#peers.valueSources.favoursAnotherLeader(
+      sinceMs - this.#node.options.tuning.electionTimeoutMs,
     );
   }
 

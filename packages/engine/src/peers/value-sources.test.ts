@@ -21,11 +21,11 @@ test('a small call of the own program does not outweigh the load of remote calle
   expect(sources.favoursAnotherLeader(0)).toBe(true);
 });
 
-test('a steady remote load is a large share of a link, and one large value is not', () => {
+test('the remote rate follows a steady load, and one large value raises it little', () => {
   const [steady, single] = [new ValueSources(1_000), new ValueSources(1_000)];
   for (let nowMs = 0; nowMs < 20_000; nowMs += 100) steady.remoteArrived(10_000, nowMs);
   single.remoteArrived(100_000, 20_000);
-  expect([250, 1_000].map((rate) => steady.hasLargeRemoteShare(rate, 20_000))).toEqual([true, false]);
-  expect(single.hasLargeRemoteShare(250, 20_000)).toBe(false);
-  expect(steady.hasLargeRemoteShare(250, 40_000)).toBe(false);
+  expect(steady.remoteBytesPerMs(20_000)).toBeGreaterThan(80);
+  expect(single.remoteBytesPerMs(20_000)).toBeLessThan(50);
+  expect(steady.remoteBytesPerMs(40_000)).toBeLessThan(10);
 });

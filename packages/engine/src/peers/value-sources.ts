@@ -5,9 +5,7 @@
 
 /** The own program's calls get slower under another leader, so its bytes count this many times. */
 const OWN_WEIGHT = 9;
-/** Remote callers that take this share of a link are more than a few calls beside an import. */
-const LARGE_SHARE = 1 / 5;
-/** The half-life of that share, in election timeouts. It is long, so that one large value does not count as a load. */
+/** The half-life of the remote callers' rate, in election timeouts. It is long, so that one large value does not count as a load. */
 const SHARE_TIMEOUTS = 4;
 
 /** A sum in which older amounts count less. It fades only when an amount is added. */
@@ -36,6 +34,8 @@ class FadingSum {
 }
 
 export class ValueSources {
+  /** When a call on this node has last timed out, or was refused for its wait. */
+  failedMs = -Infinity;
   /** The bytes of remote callers, less those of the own program's calls that have ended. */
   readonly #balance: FadingSum;
   readonly #remoteBytes: FadingSum;
@@ -75,8 +75,7 @@ export class ValueSources {
     return this.#remoteMs > sinceMs && (isMostlyRemote || this.#overloadedMs > sinceMs);
   }
 
-  /** Whether remote callers write a large share of what a link with this rate carries. */
-  hasLargeRemoteShare(bytesPerMs: number, nowMs: number): boolean {
-    return this.#remoteBytes.rate(nowMs) > LARGE_SHARE * bytesPerMs;
+  remoteBytesPerMs(nowMs: number): number {
+    return this.#remoteBytes.rate(nowMs);
   }
 }

@@ -688,6 +688,8 @@ export class Proposals implements Due, WaitingProposals {
   #settle(pending: PendingProposal, error: GaiosError): void {
     this.#end(pending);
     this.#measure(pending, error.code);
+    const { valueSources, driver } = this.#parts;
+    if (error.code === 'TIMEOUT' || error.code === 'OVERLOADED') valueSources.failedMs = driver.nowMs;
     pending.reject(error);
   }
 

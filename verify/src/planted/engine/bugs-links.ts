@@ -149,8 +149,8 @@ export const linkBugs = {
     { fault: 'own values' },
     'a leader gives up, although its values would have to cross the same links to the next leader',
     comparison,
-    'valueSources.hasLargeRemoteShare(',
-    '!valueSources.hasLargeRemoteShare(',
+    'this.#remoteShare(link) > LARGE_SHARE',
+    '!(this.#remoteShare(link) > LARGE_SHARE)',
   ),
   'few-remote-calls-move-the-lead': byPoorLinks(
     { fault: 'mostly own values' },
