@@ -15,14 +15,24 @@ export const compareFinalHashes = async ({ living, roster }: World, files: RealF
       if (!roster.isBound(node, groupIdx)) continue;
       for (const { smId, inner } of recorders) {
         const machine = originalOf(inner);
+        const what = `stateHash of machine ${smId} in group ${groupIdx} on node ${nodeId}`;
         let hash: string | undefined;
+        let thrown: string | undefined;
+        const read = (): Uint8Array | Promise<Uint8Array> | undefined => {
+          try {
+            return machine.stateHash?.(groupIdx, undefined, { version: 1 });
+          } catch (error) {
+            thrown = String(error);
+            return undefined;
+          }
+        };
         const take = async (): Promise<void> => {
-          const bytes = await whileReadable(machine, () =>
-            machine.stateHash?.(groupIdx, undefined, { version: 1 }),
-          );
+          const bytes = await whileReadable(machine, read);
           hash = bytes && Buffer.from(bytes).toString('hex');
         };
-        await files.waited(take(), `stateHash of machine ${smId} in group ${groupIdx} on node ${nodeId}`);
+        await files.waited(take(), what);
+        if (thrown !== undefined)
+          violated('state', `at the end, ${what} throws, so its replicas cannot be compared: ${thrown}`);
         if (hash === undefined) continue;
         const first = firsts.get(`${groupIdx}/${smId}`) ?? { nodeId, hash };
         firsts.set(`${groupIdx}/${smId}`, first);
