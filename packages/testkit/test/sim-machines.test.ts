@@ -6,6 +6,11 @@ import { KvMachine, simulate, type Workload } from '@gaios/testkit/sim';
 
 const options = { seed: 2, nodes: 3, simulatedMs: 4_000, operationsPerSecond: 10, faults: false } as const;
 
+const proposals: Workload = {
+  operation: (index) => ({ kind: 'propose', smId: 1, values: [Buffer.from(`${index}`)] }),
+};
+const run = (stateMachine) => simulate({ ...options, simulatedMs: 500, workload: proposals, stateMachine });
+
 test('a machine that depends on its replica', async () => {
   class Local extends KvMachine {
     readonly #nodeId: number;
@@ -33,24 +38,43 @@ test('a machine whose state differs although its results do not', async () => {
   expect(failure).toMatchObject({ check: 'state' });
 });
 
-test('a result may be a bigint, and a stateHash may throw', async () => {
+test('a result may be a bigint', async () => {
   class Large extends StateMachine {
     readonly smId = 1;
     total = 0n;
     execute() {
       return { total: ++this.total };
     }
-    override stateHash(): Uint8Array {
-      throw new Error('not now');
-    }
   }
-  const workload: Workload = {
-    operation: (index) => ({ kind: 'propose', smId: 1, values: [Buffer.from(`${index}`)] }),
-  };
-  const run = (stateMachine) => simulate({ ...options, simulatedMs: 500, workload, stateMachine });
   expect((await run(() => new Large())).failure).toBeUndefined();
   const local = await run((_, nodeId) => Object.assign(new Large(), { total: BigInt(nodeId) }));
   expect(local.failure?.message).toMatch(/\{ total: \dn \} instead of \{ total: \dn \}/);
+});
+
+test('a stateHash may throw at times, but not at the end', async () => {
+  class Counter extends StateMachine {
+    readonly smId = 1;
+    total = 0;
+    throwsUpTo = 3;
+    execute() {
+      return ++this.total;
+    }
+    override stateHash(): Uint8Array {
+      if (this.total <= this.throwsUpTo) throw new Error('no hash');
+      return Buffer.from(`${this.total}`);
+    }
+  }
+  expect((await run(() => new Counter())).failure).toBeUndefined();
+  const { failure } = await run(() => Object.assign(new Counter(), { throwsUpTo: Infinity }));
+  expect(failure?.message).toMatch(/stateHash of Counter .* throws, .*no hash/);
+});
+
+test('a machine may be a frozen object', async () => {
+  const { failure } = await run(() => {
+    let total = 0;
+    return Object.freeze({ smId: 1, execute: () => ++total, getCheckpointInstanceId: () => 0 });
+  });
+  expect(failure).toBeUndefined();
 });
 
 test('a machine that throws', async () => {

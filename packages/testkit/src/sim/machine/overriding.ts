@@ -11,7 +11,8 @@ export const originalOf = (machine: StateMachine): StateMachine => {
 };
 
 export const overriding = (machine: StateMachine, methods: Partial<StateMachine>): StateMachine =>
-  new Proxy(machine, {
+  // A proxy may not replace the members of a frozen target.
+  new Proxy(Object.isFrozen(machine) ? (Object.create(machine) as StateMachine) : machine, {
     get: (_, name): unknown => {
       if (name === ORIGINAL) return machine;
       const found: unknown = Reflect.get(machine, name);
