@@ -5,6 +5,9 @@
  *
  * The gate only delays calls, and never for long. It does not wait for state machines, for a slow network, or for a group
  * that takes much longer than the first. After a wait in vain, it stays open until a whole round has been quick again.
+ *
+ * Needed by the test "callers that began at different times end up in the same rounds" (test/groups/many-groups.test.ts). Without the
+ * gate, 100 simulated callers of 20 groups complete a third fewer calls, with more than twice as many messages.
  */
 
 import { appended, NONE } from '@gaios/core';
