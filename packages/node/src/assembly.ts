@@ -141,7 +141,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     } catch (error) {
       stopRequest?.close();
       // A rejection would end a program that awaits its node, while its own listener still finishes its work.
-      if (stopRequest?.hasCaused(error) === true) return new Promise(() => {});
+      if (stopRequest?.hasCaused(error) === true) await stopRequest.processIdle();
       throw error;
     }
   }

@@ -1,5 +1,6 @@
 /** The option `discover` over real sockets and folders. */
 
+import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -125,6 +126,23 @@ test('after SIGTERM, a start that waits for its cluster frees its folder, and do
   await until('the clean-up', () => process.listenerCount('SIGTERM') === 1);
   expect(await append(await run('a', { discover: discover.slice(0, 1) }))).toBe(1);
   expect(outcome).toBe('pending');
+}, 60_000);
+
+test('such a start rejects once the listener has finished its work, if the process is still there', async () => {
+  const { discover } = await prepare(2);
+  const dataDir = mkdtempSync(join(tmpdir(), 'gaios-discover-'));
+  closesLater(() => rmSync(dataDir, { recursive: true, force: true }));
+  const program = `
+    import { Node } from '${new URL('../dist/index.js', import.meta.url).href}';
+    process.on('SIGTERM', () => setTimeout(() => console.log('finished'), 1_000));
+    const starting = Node.run(${JSON.stringify({ discover, dataDir })});
+    process.kill(process.pid, 'SIGTERM');
+    await starting.catch((error) => console.log(error.code));`;
+  const { stdout, status } = spawnSync(process.execPath, ['--input-type=module', '-e', program], {
+    encoding: 'utf8',
+    timeout: 50_000,
+  });
+  expect([stdout, status]).toEqual(['finished\nABORTED\n', 0]);
 }, 60_000);
 
 test('an empty node says why the cluster refuses it', async () => {

@@ -8,6 +8,7 @@ import type { DiscoveryPorts } from '@gaios/sm-base/internal';
 export class StopRequest {
   readonly #controller = new AbortController();
   readonly #stopListening: () => void;
+  readonly #isSimulated: boolean;
   #autopilot: Runtime['autopilot'];
   /** Set if the request has come before the autopilot. */
   #handedOver: ((when: Promise<void> | undefined) => void) | undefined;
@@ -15,6 +16,7 @@ export class StopRequest {
   /** The options are not checked yet. */
   constructor({ ports }: NodeOptions) {
     const { onStop = onStopSignal } = (ports?.discovery ?? {}) as Partial<DiscoveryPorts>;
+    this.#isSimulated = onStop !== onStopSignal;
     this.#stopListening = onStop(() => {
       this.#controller.abort(
         new GaiosError('ABORTED', 'the process has got SIGTERM before its node has joined the cluster'),
@@ -32,6 +34,13 @@ export class StopRequest {
   hasCaused(error: unknown): boolean {
     const { aborted, reason } = this.signal as { readonly aborted: boolean; readonly reason: unknown };
     return aborted && (error === reason || (error instanceof Error && error.cause === reason));
+  }
+
+  /** Resolves when the process has no work left. A simulated process is never idle. */
+  processIdle(): Promise<void> {
+    return new Promise((resolve) => {
+      if (!this.#isSimulated) process.once('beforeExit', () => resolve());
+    });
   }
 
   attach(autopilot: Runtime['autopilot']): void {
