@@ -203,6 +203,17 @@ test('a machine that throws', async () => {
   );
 });
 
+test('a machine that cannot load its snapshot', async () => {
+  class Broken extends WithSnapshots {
+    override loadSnapshot(): never {
+      throw new Error('cannot');
+    }
+  }
+  expect(await failureOf(() => new Broken(), withCheckpoints)).toMatch(
+    /^stalled: Broken .* because it cannot load a checkpoint: [^]*\nCheck that loadSnapshot[^\n]*$/,
+  );
+});
+
 test('a machine without checkpoints, in a run that asks for one', async () => {
   expect(await failureOf(() => new InMemory(), withCheckpoints)).toContain(
     'InMemory (state machine 1) offers none',

@@ -673,7 +673,7 @@ export class Executor {
   }
 
   /** Returns true, because queries that waited for this operation may run now. */
-  #fail(operation: Pick<Operation, 'instanceId' | 'smId'>, error: unknown, waitsFor?: WaitsFor): true {
+  #fail(operation: StallPoint, error: unknown, waitsFor?: WaitsFor): true {
     this.#open = this.#open.map(withFreshValues);
     this.#stalls.fail(operation, error, waitsFor);
     return true;

@@ -121,7 +121,7 @@ export interface RestoreQueueParts {
     inSlices(run: (slices: Slices) => void | Promise<void>): Promise<void>;
   };
   /** A machine cannot load the checkpoint, or is missing. */
-  readonly fail: (at: { instanceId: number; smId: number }, error: unknown, waitsFor?: WaitsFor) => void;
+  readonly fail: (at: StallPoint, error: unknown, waitsFor?: WaitsFor) => void;
   /** The machines and the framework have the state of the checkpoint. Execution continues behind it. */
   readonly finishRestore: (restore: Restore) => void;
   /** A machine has stopped loading. */
@@ -214,7 +214,7 @@ export class RestoreQueue {
           onDamaged(error);
           return false;
         }
-        fail(at, error, lack && 'machine');
+        fail(lack === undefined ? { ...at, isLoad: true } : at, error, lack && 'machine');
         await stalls.passed();
       }
     }

@@ -27,6 +27,8 @@ export interface Stall {
   readonly waitsFor?: WaitsFor | undefined;
   /** The operation was started, and its promise has not settled. */
   readonly silent?: true;
+  /** The machine has failed to load the checkpoint of that instance. */
+  readonly isLoad?: true;
 }
 
 /** The instance that cannot be executed, and the machine that it waits for. */
@@ -127,7 +129,7 @@ export class Stalls implements Due {
     if (this.heapIndex < 0) this.#checkLater();
   }
 
-  fail({ instanceId, smId }: StallPoint, thrown: unknown, waitsFor?: WaitsFor): void {
+  fail({ instanceId, smId, isLoad }: StallPoint, thrown: unknown, waitsFor?: WaitsFor): void {
     const { host, limits, deadlines } = this.#parts;
     const error = withoutEcho(thrown, host.groupIdx);
     const attempt = this.#attempt;
@@ -140,7 +142,7 @@ export class Stalls implements Due {
       );
       deadlines.set(this, host.clock.monotonicMs() + delayMs);
     }
-    this.#report({ instanceId, smId, error, attempt, waitsFor });
+    this.#report({ instanceId, smId, error, attempt, waitsFor, ...(isLoad && { isLoad }) });
   }
 
   /** Execution goes on. */
@@ -236,15 +238,17 @@ export class Stalls implements Due {
   error(): GaiosError {
     const { instanceId, smId, error } = this.#stall ?? {};
     const facts = { groupIdx: this.#parts.host.groupIdx, instanceId, smId };
-    const place = this.isForked
-      ? ''
-      : `${machineInWords(smId ?? 0, 'machine')} cannot execute instance ${instanceId}: `;
+    const place = this.isForked ? '' : `${machineInWords(smId ?? 0, 'machine')} ${failedStep(this.#stall)}: `;
     return new GaiosError('GROUP_STALLED', `the group is stalled: ${place}${reasonOf(error)}`, {
       facts,
       cause: error,
     });
   }
 }
+
+/** For messages: "cannot execute instance 7". */
+export const failedStep = (stall: Stall | undefined): string =>
+  `cannot ${stall?.isLoad === true ? 'load the checkpoint of' : 'execute'} instance ${stall?.instanceId}`;
 
 /**
  * A machine that calls a stalled group throws the error that it received, which contains the reason of the stall. If

@@ -4,7 +4,7 @@ import type { Identity } from '@gaios/sm-base';
 import type { ReplicaView } from '@gaios/core';
 import type { GroupState } from '../api/types.ts';
 import type { Condition } from '../execution/condition.ts';
-import type { LongLoad, Stall } from '../execution/stalls.ts';
+import { failedStep, type LongLoad, type Stall } from '../execution/stalls.ts';
 import { LEARNS_ONLY, outsideLine, silentLine } from '../requests/no-leader.ts';
 import { unboundReason } from '../membership/disk-binding.ts';
 import { machineInWords } from '../api/own-machines.ts';
@@ -49,7 +49,7 @@ export const describeState = (facts: StateFacts): StateAndReason => {
   if (stopReason !== undefined) return { state: 'stopped', reason: stopReason };
   const { stall, longLoad, executedUpTo } = executor;
   if (stall !== undefined) {
-    const { smId, instanceId, attempt, error, waitsFor } = stall;
+    const { smId, attempt, error, waitsFor } = stall;
     if (waitsFor === 'checkpoint' && facts.condition.kind !== 'damaged')
       return {
         state: 'stalled',
@@ -57,7 +57,7 @@ export const describeState = (facts: StateFacts): StateAndReason => {
       };
     if (waitsFor === 'checkpoint' || waitsFor === 'operator')
       return { state: 'stalled', reason: reasonOf(error) };
-    const reason = `${machineInWords(smId)} cannot execute instance ${instanceId} (attempt ${attempt}): ${reasonOf(error)}`;
+    const reason = `${machineInWords(smId)} ${failedStep(stall)} (attempt ${attempt}): ${reasonOf(error)}`;
     return { state: 'stalled', reason };
   }
   if (longLoad !== undefined) {

@@ -180,3 +180,17 @@ test.each([
     expect(machine.log).toEqual(['early', 'late']);
   },
 );
+
+test('a machine whose load fails is not said to fail at an operation', async () => {
+  cluster = await TestCluster.start({ nodes: 1, stateMachines: () => [new LogMachine()] });
+  await cluster.complete(cluster.node(1).propose(0, text('early'), LOG));
+  await cluster.complete(cluster.node(1).checkpoint(0));
+  cluster.crash(1);
+  const node = await cluster.complete(cluster.boot(1, { stateMachines: () => [] }));
+  const loadSnapshot = () => Promise.reject(new Error('no such field'));
+  node.addStateMachine(0, Object.assign(new LogMachine(), { loadSnapshot }));
+  await cluster.advance(1_000);
+  const reason = /cannot load the checkpoint of instance \d+.*no such field/;
+  expect(node.status().groups[0].reason).toMatch(reason);
+  await expect(cluster.complete(node.propose(0, text('late'), LOG))).rejects.toThrow(reason);
+});

@@ -28,6 +28,9 @@ export const LOADED_CAUSES =
   'Probably the saved state is incomplete, has changed while it was saved, or was loaded on top of the old state. ' +
   'If a store contains later operations than getCheckpointInstanceId says, execute must return EXECUTED_BEFORE for them.';
 
+export const CANNOT_LOAD = 'because it cannot load a checkpoint';
+const LOAD_ADVICE = 'Check that loadSnapshot or loadCheckpointState can read all that the machine has saved.';
+
 const ONE_MACHINE =
   'execute must not read another machine, so keep state that is checked together in one machine.';
 
@@ -80,6 +83,7 @@ export class UserClasses {
       const names = this.#names.get(Number(smId));
       return names === undefined ? text : `${[...names].join(' or ')} (state machine ${smId})`;
     });
-    return ADVICE[check] === undefined ? named : `${named}\n${ADVICE[check]}`;
+    const advice = message.includes(CANNOT_LOAD) ? LOAD_ADVICE : ADVICE[check];
+    return advice === undefined ? named : `${named}\n${advice}`;
   }
 }

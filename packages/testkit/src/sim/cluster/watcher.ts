@@ -14,7 +14,7 @@ import type { Member } from '@gaios/core';
 import type { GroupStatus, Node, NodeEvents, NodeStatus } from 'gaios';
 import type { UnderWay } from '../../ports/memory-disk.ts';
 import { Calls } from '../checkers/calls.ts';
-import { UserClasses } from '../checkers/findings.ts';
+import { CANNOT_LOAD, UserClasses } from '../checkers/findings.ts';
 import { Joins } from '../checkers/joins.ts';
 import { LogChecker } from '../checkers/log.ts';
 import { Masters } from '../checkers/masters.ts';
@@ -236,17 +236,19 @@ export class Watcher {
     else this.fail(new SimViolation('damage', `node ${nodeId} takes an intact machine for damaged`));
   }
 
-  #stalled(node: WatchedNode, { groupIdx, smId, error }: NodeEvents['stalled'][0]): void {
+  #stalled(node: WatchedNode, stall: NodeEvents['stalled'][0]): void {
+    const { groupIdx, smId, error } = stall;
     if (this.expectedStalls.some((isExpected) => isExpected(node.nodeId, error)))
       return this.tell(node.nodeId, `group ${groupIdx}: stalls: ${brief(error)}`);
     // An injected failure: the node loads a checkpoint and tries again.
     if (error instanceof GaiosError && error.facts['injected'] === true) return;
     if (error instanceof GaiosError && error.code === 'REPLICA_DIFFERS')
       return this.#differs(node, groupIdx, error.message);
+    const when = 'isLoad' in stall ? `, ${CANNOT_LOAD}` : '';
     this.fail(
       new SimViolation(
         'stalled',
-        `machine ${smId} stalls group ${groupIdx} on node ${node.nodeId}: ${describe(error)}`,
+        `machine ${smId} stalls group ${groupIdx} on node ${node.nodeId}${when}: ${describe(error)}`,
       ),
     );
   }
