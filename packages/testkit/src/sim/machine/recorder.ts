@@ -70,6 +70,9 @@ const forwarded = [
   'stateHash',
 ] as const satisfies readonly (keyof StateMachine)[];
 
+/** A batch is hashed only if it ends in one instance of so many. Machines with batches tend to have large states. */
+const BATCH_HASH_INTERVAL = 16;
+
 type LoadState = NonNullable<StateMachine['loadCheckpointState']>;
 
 export class Recorder extends StateMachine {
@@ -216,7 +219,8 @@ export class Recorder extends StateMachine {
     }
     const record = (done: unknown[]): unknown[] => {
       // Only the state after the whole batch is known. Typed machines are compared by a replay instead.
-      const last = replicaOf(this.inner) === undefined ? values.length - 1 : -1;
+      const isSampled = contexts.at(-1)!.instanceId % BATCH_HASH_INTERVAL === 0;
+      const last = isSampled && replicaOf(this.inner) === undefined ? values.length - 1 : -1;
       for (const [index, value] of values.entries()) {
         this.#record(value, contexts[index] as ExecuteContext, done[index], index === last);
       }
