@@ -34,7 +34,7 @@ const SLICE_GROUPS = 250;
 /** All pages share an overview for this many times as long as it took to make, within these bounds. */
 const SHARED = { factor: 20, minMs: 400, maxMs: 4_000 };
 const GIVEN_UP_MAX = 20;
-/** How many election timeouts a node that has come up has for connecting to all others. */
+/** How many election timeouts a node that has come up has for connecting to all others, and a group for a change of master. */
 const SETTLE_TIMEOUTS = 3;
 
 export type OwnStatus = Pick<NodeStatus, 'state' | 'version' | 'notices' | 'backups' | 'releases'>;
@@ -45,6 +45,8 @@ export class NodeConsole {
   readonly #nodeId: number;
   readonly #survey: Survey;
   readonly #events: RecentEvents;
+  /** The last change that `#isSettling` has seen in each group, and when it first saw it. */
+  readonly #changes = new WeakMap<OperatedGroup, { readonly change: string; readonly atMs: number }>();
   #shared: Promise<Overview> | undefined;
   #sharedUntilMs = Infinity;
 
@@ -187,6 +189,22 @@ export class NodeConsole {
     return !liveness.isUp(nodeId) || (!isFresh && absences.transitionOf(nodeId) !== 'stopping');
   }
 
+  /** A master that leaves hands over, and the members may learn of its last entries only from the next master. */
+  #isSettling(group: OperatedGroup): boolean {
+    const { absences, options, ports } = this.#runtime;
+    const nowMs = ports.clock.monotonicMs();
+    const leaving = group.members.filter(({ nodeId }) =>
+      ['stopping', 'stopped'].includes(absences.transitionOf(nodeId) ?? ''),
+    );
+    const change = `${group.view.configuration.version} ${leaving.map(({ nodeId }) => nodeId).join()}`;
+    const last = this.#changes.get(group) ?? { change, atMs: -Infinity };
+    const atMs = last.change === change ? last.atMs : nowMs;
+    this.#changes.set(group, { change, atMs });
+    return (
+      group.state.state === 'running' && nowMs < atMs + SETTLE_TIMEOUTS * options.tuning.electionTimeoutMs
+    );
+  }
+
   /** The members that have a reason to be behind: they have no vote yet, or are replaying after a restart. */
   #arriving(group: OperatedGroup | undefined): number[] {
     const { absences } = this.#runtime;
@@ -262,6 +280,7 @@ export class NodeConsole {
       rebuilding: those('rebuilding'),
       silent: those('silent'),
       catchingUp: this.#catchingUp(group, rows),
+      isSettling: this.#isSettling(group),
       forks: group.audit.forks.status,
       stall: this.#runtime.stalls.status(group),
       behind: rows.flatMap(({ nodeId, progress }) => (progress?.lag ? { nodeId, lag: progress.lag } : [])),

@@ -41,6 +41,10 @@ const lagging = (lag: number) => ({ behind: [{ nodeId: 2, lag }] });
 test.each<[Scene, string]>([
   [{}, 'all 3 nodes are up, and all 3 groups have a master'],
   [{ nodeIds: [1], groups: [{}] }, 'its only node is up, and its only group has a master'],
+  [
+    { groups: [{ isSettling: true, master: 0, ...lagging(1) }] },
+    'all 3 nodes are up, and its only group has a master',
+  ],
   [{ groups: [{}, { state: 'draining' }] }, 'all 3 nodes are up, and all 2 groups have a master'],
   [{ groups: [{}, { state: 'elsewhere', master: 0 }] }, 'all 3 nodes are up, and all 2 groups have a quorum'],
 ])('healthy: %j', (scene, why) => {

@@ -22,6 +22,8 @@ export interface GroupHealth {
   readonly behind: readonly { readonly nodeId: number; readonly lag: number }[];
   /** Members that are joining or replaying, and make progress. That they are behind or have no vote yet is no fault. */
   readonly catchingUp?: readonly number[];
+  /** The members have just changed, or one has begun to stop. A change of master and a short lag are no fault then. */
+  readonly isSettling?: boolean;
   readonly forks?: readonly ForkStatus[];
   readonly stall?: StallStatus | undefined;
 }
@@ -91,7 +93,8 @@ const nodesInBrief = ({ nodes, groups, stopped = [], added = [] }: ClusterFacts)
 /** A replica that is stopped, or elsewhere, knows nothing of a master. */
 const outageIn = (group: GroupHealth): Outage | undefined => {
   const outage = outageOf(group, group.hasQuorum, group.master);
-  return outage === 'leader' && ['elsewhere', 'stopped'].includes(group.state) ? undefined : outage;
+  const isExcused = group.isSettling === true || ['elsewhere', 'stopped'].includes(group.state);
+  return outage === 'leader' && isExcused ? undefined : outage;
 };
 
 /** Whether calls to the group fail on every node that this one reaches. */
@@ -228,6 +231,7 @@ const memberFaults = (facts: ClusterFacts): Finding[] =>
     const runs = (group: GroupHealth): boolean =>
       (nodeId !== facts.nodeId || group.state === 'running') &&
       group.stall?.extent !== 'all' &&
+      group.isSettling !== true &&
       !isCatchingUp(group, nodeId) &&
       !isStalledOn(group, nodeId);
     const behind = facts.groups.filter((group) => lagOf(group) > 0 && runs(group));
