@@ -88,6 +88,9 @@ test('with discover: the first start, scaling, and rollouts with and without dis
   await stop(1);
   await stop(2);
   await start(2, 'c');
+  // This time, the node that has left is still a voter.
+  await stop(0);
+  await start(0, 'f');
   await expectKillWarns(nodes[3]);
 }, 300_000);
 

@@ -68,7 +68,11 @@ const start = async ({ node = {}, ...options } = {}) => {
   watch(cluster);
 };
 
-const degraded = () => [...verdicts].flatMap(([sentence, level]) => (level === 'degraded' ? sentence : []));
+/** Only a node that is no member yet, or no longer, may call the cluster unavailable, since it reaches nobody. */
+const degraded = () =>
+  [...verdicts].flatMap(([sentence, level]) =>
+    level === 'healthy' || /so ask another node|or node 4 is cut off/.test(sentence) ? [] : sentence,
+  );
 const healthAt = async (nodeId) =>
   (await cluster.complete(consoleOf(cluster.node(nodeId)).overview())).health;
 const change = (operation) => cluster.complete(cluster.node(2).changeAllGroups(operation));
@@ -193,6 +197,19 @@ describe('a warning', () => {
     expect([warnings, degraded()]).toEqual([[], []]);
     await cluster.advance(10_000);
     expect(warnings).toEqual([PEER_DOWN, PEER_DOWN]);
+    expect((await healthAt(1)).sentence).toBe('The cluster is degraded: node 3 is down.');
+  });
+
+  test('if a voter stops in order again and again, and is away for most of the time', async () => {
+    await start();
+    await cluster.stop(3);
+    await cluster.advance(40_000);
+    await cluster.complete(cluster.boot(3));
+    await cluster.advance(2_000);
+    await cluster.stop(3);
+    expect(warnings).not.toContain(PEER_DOWN);
+    await cluster.advance(25_000);
+    expect(warnings).toContain(PEER_DOWN);
     expect((await healthAt(1)).sentence).toBe('The cluster is degraded: node 3 is down.');
   });
 

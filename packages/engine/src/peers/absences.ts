@@ -26,6 +26,8 @@ interface Entry {
   /** The process that has announced its stop, until another process is up. */
   stopping?: Identity | undefined;
   isRestarted?: boolean;
+  /** How long the absence before this restart has lasted. */
+  awayMs?: number;
   /** Why the peer is down, while no warning has said so. */
   unwarned?: string | undefined;
 }
@@ -53,11 +55,12 @@ export class Absences {
   }
 
   up({ nodeId, storageId, boot }: Identity): void {
-    const { stopping } = this.#entries.get(nodeId) ?? {};
+    const { stopping, isUp } = this.#entries.get(nodeId) ?? {};
     const isSameProcess = stopping?.storageId === storageId && stopping.boot === boot;
     this.#entries.set(nodeId, {
       isUp: true,
       sinceMs: this.#node.clock.monotonicMs(),
+      awayMs: stopping === undefined || isUp ? 0 : this.lastedMs(nodeId),
       ...(isSameProcess ? { stopping } : { isRestarted: stopping !== undefined }),
     });
   }
@@ -70,7 +73,9 @@ export class Absences {
       entry.stopping === undefined
         ? isDeliberate || !this.#host.isMember(nodeId)
         : !this.#host.lacksQuorumWithout(nodeId);
-    const sinceMs = this.#node.clock.monotonicMs();
+    // The absences of a peer that stops again and again count as one.
+    const earlierMs = this.lastedMs(nodeId) < GRACE_MS ? (entry.awayMs ?? 0) : 0;
+    const sinceMs = this.#node.clock.monotonicMs() - earlierMs;
     Object.assign(entry, { isUp: false, sinceMs, unwarned: isRoutine ? reason : undefined });
     return isRoutine;
   }

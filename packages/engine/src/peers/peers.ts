@@ -1,7 +1,7 @@
 /** The other nodes: who they are, which of them are let in and are up, and how to send to them. */
 
 import { votersOf, type Configuration } from '@gaios/core';
-import type { Channel, Identity, PeerAddress } from '@gaios/sm-base';
+import { isSameAddress, type Channel, type Identity, type PeerAddress } from '@gaios/sm-base';
 import { GRACE_MS } from '../api/limits.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { Links } from '../links/links.ts';
@@ -230,7 +230,9 @@ export class Peers {
       admits: (peer, introduction) => this.#admission.admits(peer, introduction),
       onAuthenticated: (peer, introduction) => this.#admission.authenticated(peer, introduction),
       isRoutine: (nodeId, kind) =>
-        kind === 'not-a-peer' ? this.#awaitsAddition : this.absences.isExpected(nodeId),
+        kind === 'not-a-peer'
+          ? this.#awaitsAddition
+          : this.absences.isExpected(nodeId) || this.#hasAddressOf(nodeId),
       onPeerDown: (nodeId, reason, isDeliberate) => {
         this.#handshakes.disconnected(nodeId);
         this.#firstDials.disconnected(nodeId);
@@ -261,6 +263,14 @@ export class Peers {
     const { clock, options, nodeId } = this.#node;
     const isLearner = options.nodes.some((each) => each.nodeId === nodeId && each.role === 'learner');
     return isLearner && !this.cluster.affiliation.hasLog && clock.monotonicMs() < this.#createdMs + GRACE_MS;
+  }
+
+  /** With `discover`, a new node may get the address of the member that it replaces. The other members report that absence. */
+  #hasAddressOf(nodeId: number): boolean {
+    const { options, nodeId: self } = this.#node;
+    const own = options.nodes.find((each) => each.nodeId === self);
+    const peer = this.#addressBook.peers.find((each) => each.nodeId === nodeId);
+    return options.discover !== undefined && isSameAddress(own?.address, peer?.address);
   }
 
   get #dialled(): PeerAddress[] {
