@@ -6859,6 +6859,9 @@ export namespace gaios {
             /** GroupReport returning. */
             returning: number[];
 
+            /** GroupReport promotesStalled. */
+            promotesStalled: boolean;
+
             /**
              * Encodes the specified GroupReport message. Does not implicitly {@link gaios.v1.GroupReport.verify|verify} messages.
              * @param message GroupReport message or plain object to encode
@@ -6921,6 +6924,9 @@ export namespace gaios {
 
                 /** GroupReport returning */
                 returning?: number[];
+
+                /** GroupReport promotesStalled */
+                promotesStalled?: boolean;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

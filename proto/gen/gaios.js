@@ -17651,6 +17651,7 @@ export const gaios = $root.gaios = (() => {
              * @property {boolean} [isStalled] GroupReport isStalled
              * @property {string} [machines] GroupReport machines
              * @property {Array.<number>} [returning] GroupReport returning
+             * @property {boolean} [promotesStalled] GroupReport promotesStalled
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -17791,6 +17792,14 @@ export const gaios = $root.gaios = (() => {
             GroupReport.prototype.returning = $util.emptyArray;
 
             /**
+             * GroupReport promotesStalled.
+             * @member {boolean} promotesStalled
+             * @memberof gaios.v1.GroupReport
+             * @instance
+             */
+            GroupReport.prototype.promotesStalled = false;
+
+            /**
              * Encodes the specified GroupReport message. Does not implicitly {@link gaios.v1.GroupReport.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.GroupReport
@@ -17832,6 +17841,8 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 12, wireType 2 =*/98).string(message.machines);
                 if (message.returning != null && message.returning.length)
                     writer.uint32(/* id 13, wireType 2 =*/106).uint32s(message.returning);
+                if (message.promotesStalled != null && $Object.hasOwnProperty.call(message, "promotesStalled") && message.promotesStalled !== false)
+                    writer.uint32(/* id 14, wireType 0 =*/112).bool(message.promotesStalled);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18011,6 +18022,15 @@ export const gaios = $root.gaios = (() => {
                             if (!(message.returning && message.returning.length))
                                 message.returning = [];
                             message.returning.push(reader.uint32());
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.promotesStalled = value;
+                            else
+                                delete message.promotesStalled;
                             continue;
                         }
                     }

@@ -310,6 +310,7 @@ const autopilotSpecs: Specs<AutopilotMessageMap> = {
         problem: sentence,
         gid,
         isStalled: flag,
+        promotesStalled: flag,
         machines: sentence,
         returning: nodes,
       }),

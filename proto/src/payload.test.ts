@@ -244,6 +244,7 @@ describe('round trip', () => {
           problem: 'no quorum',
           gid: 2 ** 50,
           isStalled: true,
+          promotesStalled: true,
           machines: '1@2',
           returning: [3],
         },

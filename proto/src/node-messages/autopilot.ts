@@ -31,6 +31,8 @@ export interface GroupReport {
   readonly machines: string;
   /** The learners whose disk has left the group before, and must be readmitted. */
   readonly returning: readonly number[];
+  /** The leader can give a vote to a learner that shares the voters' stall. Gaios 0.10.0 cannot. */
+  readonly promotesStalled: boolean;
 }
 
 /** Asks the leader of a group for a change of its members. */

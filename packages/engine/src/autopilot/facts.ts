@@ -211,8 +211,9 @@ export const isUnfit = ({ unfit }: NodeFacts, { groupIdx }: GroupFacts): boolean
  */
 export const sharesStall = (
   { unfit, sharedStalls }: NodeFacts,
-  { groupIdx, isStalled, leader }: GroupFacts,
-): boolean => (isStalled || leader === 0) && sharedStalls.includes(groupIdx) && !unfit.includes(0);
+  { groupIdx, isStalled, promotesStalled, leader }: GroupFacts,
+): boolean =>
+  ((isStalled && promotesStalled) || leader === 0) && sharedStalls.includes(groupIdx) && !unfit.includes(0);
 
 /** Whether the node has yet to say if it runs the kind of this group. */
 export const awaitsKinds = ({ hasAnnouncedKinds }: NodeFacts, { kind }: GroupFacts): boolean =>

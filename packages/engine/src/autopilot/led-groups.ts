@@ -68,6 +68,7 @@ export class LedGroups {
         problem: this.#attempts.get(group.groupIdx)?.problem ?? '',
         gid: group.gid,
         isStalled: group.awaitsCure,
+        promotesStalled: true,
         machines: machinesWithData(group),
         returning: members.flatMap((each) =>
           each.storageId === '' && this.#returningDisks(group, [each]).length > 0 ? each.nodeId : [],

@@ -57,12 +57,17 @@ test('a new node samples a few kinds of the same machines, other machines, and e
 });
 
 test('a new node is held by a stalled group until the leader knows that it could take a vote there', () => {
-  const whyHeldWith = (given) => {
+  const whyHeldWith = (given, report = {}) => {
     const fresh = nodeOf(4, { phase: 'new', unfit: [1], ...given });
-    const groups = [groupOf(0, [1, 2, 3]), groupOf(1, [1, 2, 3], { isStalled: true, learners: [4] })];
+    const groups = [
+      groupOf(0, [1, 2, 3]),
+      groupOf(1, [1, 2, 3], { isStalled: true, learners: [4], ...report }),
+    ];
     return whyHeld(new Cluster(factsOf([nodeOf(1), nodeOf(2), nodeOf(3), fresh], groups)), fresh);
   };
   expect(whyHeldWith({})).toContain('could not take a vote in group 1');
   expect(whyHeldWith({ sharedStalls: [1], unfit: [0] })).toContain('could not take a vote in group 1');
   expect(whyHeldWith({ sharedStalls: [1] })).toBeUndefined();
+  // The group's leader runs Gaios 0.10.0.
+  expect(whyHeldWith({ sharedStalls: [1] }, { promotesStalled: false })).toContain('could not take a vote');
 });
