@@ -28,10 +28,11 @@ const node = await Node.run({
   stateMachines: () => [new Counter()],
 });
 if (!discover) process.once('SIGTERM', () => void node.close().then(() => process.exit(0)));
-process.on('message', async (operation) => {
+const change = async (operation) => {
   const results = await node.changeAllGroups(operation, { timeoutMs: 60_000 });
   tell({ errors: results.flatMap(({ error }) => error?.message ?? []) });
-});
+};
+process.on('message', (operation) => void change(operation));
 tell({ isRunning: true });
 if (!discover) while (!node.readiness().ready) await new Promise((resolve) => setTimeout(resolve, 100));
 tell({ isReady: true });

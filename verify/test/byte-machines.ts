@@ -53,7 +53,7 @@ export class WithSnapshots extends SnapshotStateMachine {
     return { bytes: Readable.from([Buffer.from(`${this.total}`)]), abort() {} };
   }
   async loadSnapshot(_groupIdx, bytes) {
-    this.total = Number(`${await buffer(bytes)}`);
+    this.total = Number((await buffer(bytes)).toString());
   }
 }
 
@@ -232,7 +232,7 @@ const ofSnapshots: Record<string, Option> = {
       const input = Readable.from(bytes);
       const output = input.pipe(createGunzip());
       input.on('error', (error) => output.destroy(error));
-      machine.total = Number(`${await buffer(output)}`);
+      machine.total = Number((await buffer(output)).toString());
     },
   }),
 };
