@@ -211,8 +211,8 @@ export const autopilotBugs = {
     'SIGTERM makes Node.run reject',
     {
       file: node('assembly'),
-      find: 'stopRequest?.hasCaused(error) === true',
-      replace: 'false',
+      find: 'await stopRequest.processIdle();',
+      replace: 'throw error;',
     },
   ),
   'rollout-undoes-a-choice': bug(
