@@ -59,10 +59,19 @@ export const burst = (task: Task): Promise<unknown> => {
   return Promise.all(ids.map((id) => send(task, id, random.chance(0.8) ? to : random.pick(SUBJECTS))));
 };
 
+/** Once a subject's keys are full, only the keys that it has can be repeated, and a random key is rarely one of them. */
+const keptKey = ({ subject, seen }: Task, index: number): string | undefined => {
+  const own = seen.sent.filter((each) => each.subject === subject && each.key !== undefined);
+  if (!own.some(({ ending }) => ending === 'IDEMPOTENCY_KEYS_FULL')) return undefined;
+  const kept = own.filter(({ ending }) => typeof ending === 'object');
+  return kept[index % kept.length]?.key;
+};
+
 /** Tasks that start at about the same time share a key, whichever subjects and hosts they have. Some go far back. */
 const repeat = async (task: Task): Promise<void> => {
   const { random, subject, number, seen, count } = task;
-  const key = `key ${Math.floor((random.chance(0.3) ? random.below(number) : number) / 12)}`;
+  const back = random.chance(0.3) ? random.below(number) : undefined;
+  const key = (back !== undefined && keptKey(task, back)) || `key ${Math.floor((back ?? number) / 12)}`;
   const id = `${key} of ${subject}${random.chance(0.15) ? ', changed' : ''}`;
   const isRepeat = seen.sent.some((each) => each.id === id && typeof each.ending === 'object');
   if ((await send(task, id, 'bob', key)) !== undefined && isRepeat) count('repeated');
