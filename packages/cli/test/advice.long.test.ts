@@ -397,8 +397,9 @@ test('a node that is gone for good is removed, as the console advises', async ()
       .status()
       .peers.some(({ state }) => state === 'down'),
   );
+  // The console gives a node that has stopped in order a minute to return.
   let remedy: RegExpExecArray | null = null;
-  for (let tries = 0; remedy === null && tries < 100; tries++, await sleep(200)) {
+  for (let tries = 0; remedy === null && tries < 500; tries++, await sleep(200)) {
     const overview = await (await fetch(`http://${node(1).adminAddress}/console/overview`)).text();
     remedy = /"when":"([^"]*)","command":"([^"]*)"/.exec(overview);
   }

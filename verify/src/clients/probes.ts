@@ -115,7 +115,9 @@ export const clientProbes = {
   groupNotCreated: (): Promise<void> =>
     onCluster({ clients: {}, voters: 1, stateMachines: () => [new MapMachine()] }, async (cluster) => {
       await cluster.stop(1);
-      cluster.disk(1).delayMs = () => 100;
+      // `Node.run` waits three election timeouts for the group, so the first write takes longer.
+      const slowUntilMs = cluster.clock.monotonicMs() + 3_500;
+      cluster.disk(1).delayMs = () => Math.max(100, slowUntilMs - cluster.clock.monotonicMs());
       const node = await cluster.complete(cluster.boot(1, { groupCount: 2 }));
       await cluster.until('the node leads', () => node.status().groups[0]?.leader === 1);
       const map = new ReplicatedMap(await cluster.connect(), { groupIdx: 1 });
