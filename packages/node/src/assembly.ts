@@ -101,6 +101,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
   runtime!: Runtime<MachineServices>;
   backups!: NodeBackups;
   purges!: NodePurges;
+  repair!: OnlineRepair;
   admin: AdminServer | undefined;
   clients: ClientPort | undefined;
   readonly #node: N;
@@ -369,7 +370,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     // These also serve a node without an admin port: the simulator moves groups, and peers ask for the load or a repair.
     const placement = new Placement(this.#node, this.runtime, this.runtime.calls);
     const load = clusterLoadOf(this.runtime);
-    const repair = new OnlineRepair(this.runtime, pendingRepair);
+    this.repair = new OnlineRepair(this.runtime, pendingRepair);
     this.admin?.serve(this.#node, {
       nodesOnRecord: () => [
         ...checked.nodes,
@@ -386,7 +387,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       }),
       metrics: (which) => this.#metrics.text(which),
       load,
-      repair,
+      repair: this.repair,
       service: this.runtime.services.service,
       changes: this.runtime.changes,
       space: this.runtime.space,

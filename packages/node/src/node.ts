@@ -85,6 +85,9 @@ export const replicaPosition = (node: Node, groupIdx: number): ReplicaPosition |
 export const autopilotOf = (node: Node): Assembly['runtime']['autopilot'] =>
   assemblyOf(node).runtime.autopilot;
 
+/** For the simulator: what `gaios repair online` calls. */
+export const repairOf = (node: Node): Assembly['repair'] => assemblyOf(node).repair;
+
 /**
  * Runs this process's part of all groups.
  *
