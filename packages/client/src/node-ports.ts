@@ -1,5 +1,7 @@
 /** The ports of a client in Node.js. Its timers keep the process alive and its sockets do not, so an idle client lets it end. */
 
+import { performance } from 'node:perf_hooks';
+import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import type { FrameHandlers, FrameSocket } from '@gaios/proto/client';
 import { cleanPem, GaiosError } from '@gaios/sm-base';

@@ -2,6 +2,7 @@
 
 // Not by name, since the banner of a user's bundle may declare `createRequire`.
 import * as NodeModule from 'node:module';
+import { clearTimeout, setTimeout } from 'node:timers';
 import { compileFunction, runInThisContext } from 'node:vm';
 import { featuresOf, NO_ENTRY, withContext } from '@gaios/machine/internal';
 import type { LoadRelease, Release, ReleasedClass } from '@gaios/machine/internal';

@@ -2,10 +2,13 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { releaseModules } from '../../node/src/release-modules.ts';
-import { API_LEVEL } from '../src/api.ts';
-import { describeRelease, packRelease, releaseLoader } from '../src/internal.ts';
-import { load, machine, probe, project } from './project.ts';
+import { followFakeTimers } from '../../../test/support/fake-timers.ts';
+
+followFakeTimers();
+const { releaseModules } = await import('../../node/src/release-modules.ts');
+const { API_LEVEL } = await import('../src/api.ts');
+const { describeRelease, packRelease, releaseLoader } = await import('../src/internal.ts');
+const { load, machine, probe, project } = await import('./project.ts');
 
 const codeOf = (value: string): string =>
   `const value = ${value}; exports.A = class extends require('gaios').StrictMachine { static smId = 1; static probe = () => value; };`;
@@ -94,8 +97,11 @@ test('in a plain process, a stack names the source, and releases that are no lon
   const script = `
     import { buildRelease, describeRelease, packRelease } from ${from('../dist/internal.js')};
     import { nodeLoader } from ${from('../../node/dist/release-loader.js')};
+    import { syncBuiltinESMExports } from 'node:module';
+    import timers from 'node:timers';
     let afterAWhile;
-    globalThis.setTimeout = (callback) => ((afterAWhile = callback), { unref() {} });
+    timers.setTimeout = (callback) => ((afterAWhile = callback), { unref() {} });
+    syncBuiltinESMExports();
     const loader = nodeLoader();
     const load = (bytes) => loader(bytes, describeRelease(bytes).hash).classes.get(1);
     const stack = load(await buildRelease(process.argv[1])).probe();

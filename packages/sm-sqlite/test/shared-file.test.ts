@@ -8,13 +8,16 @@ import { decodeValue, encodeValue } from '@gaios/codec';
 import { encodeEntry, replicaOf } from '@gaios/machine';
 import { sharedFileOf } from '@gaios/machine/internal';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { unchecked } from '../../node/src/index.ts';
-import { READER_GRACE_MS } from '../src/base/settings.ts';
-import { openSnapshot } from '../src/database/connection.ts';
-import { walBytesOf } from '../src/database/reader-gate.ts';
-import { StrictSqliteMachine } from '../src/index.ts';
-import { snapshotViews } from '../src/snapshot-views.ts';
-import { at, Bench, failureOf } from './support/numbers.ts';
+import { followFakeTimers } from '../../../test/support/fake-timers.ts';
+
+followFakeTimers();
+const { unchecked } = await import('../../node/src/index.ts');
+const { READER_GRACE_MS } = await import('../src/base/settings.ts');
+const { openSnapshot } = await import('../src/database/connection.ts');
+const { walBytesOf } = await import('../src/database/reader-gate.ts');
+const { StrictSqliteMachine } = await import('../src/index.ts');
+const { snapshotViews } = await import('../src/snapshot-views.ts');
+const { at, Bench, failureOf } = await import('./support/numbers.ts');
 
 const bench = new Bench();
 afterEach(() => {

@@ -71,7 +71,7 @@ export class Questions implements DiscoveryNetwork {
   }
 
   isOwn(ip: string): boolean {
-    if (this.#ownIps === undefined) queueMicrotask(() => (this.#ownIps = undefined));
+    if (this.#ownIps === undefined) void Promise.resolve().then(() => (this.#ownIps = undefined));
     return (this.#ownIps ??= interfaceIps()).includes(canonicalIp(ip));
   }
 

@@ -6,6 +6,7 @@
 
 import type { LookupAddress } from 'node:dns';
 import { connect, type LookupFunction, type Socket } from 'node:net';
+import { setImmediate } from 'node:timers';
 import type { Clock, HostPort } from '@gaios/sm-base';
 
 export interface TcpParts {
@@ -25,7 +26,7 @@ export function connectTcp(parts: TcpParts): () => void {
   const lookup: LookupFunction = (_host, { all }, callback) => {
     const { address, family } = addresses[0]!;
     // An error that `connect` meets at once must not be emitted before its caller has added a listener.
-    process.nextTick(() => (all ? callback(null, [...addresses]) : callback(null, address, family)));
+    setImmediate(() => (all ? callback(null, [...addresses]) : callback(null, address, family)));
   };
   const giveUp = (): void => {
     timer.cancel();

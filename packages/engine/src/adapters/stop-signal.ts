@@ -4,6 +4,8 @@
  * container ignores it then, as it would have before. A worker thread gets no signals.
  */
 
+import { nextTick } from './system-ports.ts';
+
 type HandOver = () => Promise<void>;
 
 /** All nodes share one listener, also those of another copy of this package. It carries their hand-overs under this key. */
@@ -52,7 +54,7 @@ const listen = (): Listener => {
     await Promise.allSettled([...nodes].map(async (handOver) => handOver()));
     process.off('SIGTERM', repeated).off('exit', warnOfExit);
     // The warnings of the hand-over are printed in the next tick.
-    if (!isHandled) process.nextTick(() => process.kill(process.pid, 'SIGTERM'));
+    if (!isHandled) nextTick(() => process.kill(process.pid, 'SIGTERM'));
   };
   const listener = Object.assign(() => void stop(), { [NODES]: nodes });
   process.prependOnceListener('SIGTERM', listener);

@@ -7,13 +7,18 @@ import { randomFillSync } from 'node:crypto';
 import { openSync, readSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { performance } from 'node:perf_hooks';
-// Not the globals: if a handler calls the node, Gaios must not take all that follows for the late work of that handler.
-import { setImmediate, setTimeout } from 'node:timers';
+// Not the globals, which a test may fake, and which a handler replaces to find its late work.
+import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
+import { runInThisContext } from 'node:vm';
 import type { Clock, Random } from '@gaios/sm-base';
 import { uptimeOf } from './uptime.ts';
 
 const monotonicMs = (): number => performance.now();
+/** Follows a faked `Date`, since the application passes dates that it has computed from the same clock. */
 const wallMs = (): number => Date.now();
+
+/** Jest gives each test file a copy of `process`, and may fake its `nextTick` before any import. This is the original. */
+export const nextTick = runInThisContext('process.nextTick') as (callback: () => void) => void;
 
 /** Undefined until the first reading, and null if the file cannot be read. It stays open, as it does in `top`. */
 let procUptime: number | null | undefined;

@@ -1,5 +1,6 @@
 /** Measures a migration for the operator. No outcome depends on it. */
 
+import { performance } from 'node:perf_hooks';
 import type { MigrationCost } from '../replica/releases.ts';
 
 /** Returns a function that gives the cost since this call. The memory is an estimate, since garbage comes and goes. */

@@ -3,7 +3,8 @@
 import { existsSync } from 'node:fs';
 import { readdir, stat, statfs } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { constants, PerformanceObserver, type NodeGCPerformanceDetail } from 'node:perf_hooks';
+import { constants, performance, PerformanceObserver, type NodeGCPerformanceDetail } from 'node:perf_hooks';
+import { clearTimeout, setTimeout } from 'node:timers';
 import type { CheckpointStore } from '@gaios/checkpoint';
 import type { Reading } from '@gaios/engine/internal';
 import { processHeap } from '@gaios/machine/internal';

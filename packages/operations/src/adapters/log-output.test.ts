@@ -1,5 +1,8 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { LogOutput } from './log-output.ts';
+import { followFakeTimers } from '../../../../test/support/fake-timers.ts';
+
+followFakeTimers();
+const { LogOutput } = await import('./log-output.ts');
 
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
@@ -7,7 +10,7 @@ afterEach(() => void jest.useRealTimers());
 /** An output that takes `room` bytes. */
 const outputOf = (how: string) => {
   const sink = { room: Infinity, text: '' };
-  const output: LogOutput = new LogOutput(
+  const output = new LogOutput(
     (lines, done) => {
       const bytes = Buffer.concat(lines.slice(0, 100)).subarray(0, sink.room);
       sink.room -= bytes.length;

@@ -7,6 +7,7 @@
  */
 
 import { closeSync, constants, fstatSync, openSync, readFileSync, write, writeSync } from 'node:fs';
+import { setTimeout } from 'node:timers';
 
 /** The most bytes that wait. */
 const QUEUE_BYTES = 1024 * 1024;

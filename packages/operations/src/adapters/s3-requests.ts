@@ -1,5 +1,6 @@
 /** Sends requests to one bucket of S3: signs them with aws4fetch, limits their time, and repeats them. */
 
+import { clearTimeout, setTimeout } from 'node:timers';
 import { GaiosError, printable, type Clock } from '@gaios/sm-base';
 import { AwsV4Signer } from 'aws4fetch';
 import type { S3Settings } from '../api/backup-types.ts';

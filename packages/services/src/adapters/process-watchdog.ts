@@ -5,6 +5,7 @@
 
 import { closeSync, constants, fstatSync, fsyncSync, ftruncateSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { clearInterval, setInterval } from 'node:timers';
 import { isMainThread, Worker } from 'node:worker_threads';
 import { crc32 } from 'node:zlib';
 import { labelLateWork, lateWorkLabel } from '@gaios/machine/internal';

@@ -5,6 +5,7 @@
  */
 
 import { statSync } from 'node:fs';
+import { clearTimeout, setTimeout } from 'node:timers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { SharedFile } from '@gaios/machine/internal';
 

@@ -4,6 +4,7 @@
  * batches.
  */
 
+import { setImmediate, setTimeout } from 'node:timers';
 import type { GaiosError, GroupWrite } from '@gaios/sm-base';
 import type { Backend } from './backend.ts';
 import { toStorageError } from '../base/errors.ts';

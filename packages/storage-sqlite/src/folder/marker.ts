@@ -15,6 +15,7 @@
 
 import { closeSync, fsyncSync, openSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { clearTimeout, setTimeout } from 'node:timers';
 import { crc32 } from 'node:zlib';
 import type { GaiosError } from '@gaios/sm-base';
 import { checkFormat, damaged } from '../base/errors.ts';

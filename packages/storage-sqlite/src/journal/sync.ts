@@ -4,6 +4,7 @@
  */
 
 import { fdatasync, fdatasyncSync } from 'node:fs';
+import { performance } from 'node:perf_hooks';
 
 /**
  * If syncs take longer than this on average, they go to the pool, ms. A hop to the pool and back costs 0.05 to 0.1 ms

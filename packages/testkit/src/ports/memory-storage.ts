@@ -170,7 +170,7 @@ export class MemoryLogStorage implements LogStorage {
     const delayMs = this.#disk.delayMs();
     if (this.#clock && delayMs > 0) this.#clock.setTimer(delayMs, finish);
     else if (this.#clock) this.#clock.defer(finish);
-    else queueMicrotask(finish);
+    else void Promise.resolve().then(finish);
   }
 
   #finish(transaction: Transaction): void {

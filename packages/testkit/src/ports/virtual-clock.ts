@@ -4,6 +4,8 @@
  * timers that are due, then all callbacks that have been deferred by then.
  */
 
+import { setImmediate } from 'node:timers';
+import { nextTick } from '@gaios/engine/internal';
 import { Heap, type Clock, type HeapItem, type Timer } from '@gaios/sm-base';
 
 export interface VirtualClockOptions {
@@ -139,7 +141,7 @@ export class VirtualClock implements Clock {
    * those of streams. So each clock counts its own turns, or a run would depend on the runs before it.
    */
   #microtasks(): Promise<void> {
-    if (++this.#turns % BREATHE_EVERY === 0) return new Promise((resolve) => void immediate(resolve));
+    if (++this.#turns % BREATHE_EVERY === 0) return new Promise((resolve) => void setImmediate(resolve));
     return new Promise((resolve) => nextTick(resolve));
   }
 
@@ -209,8 +211,5 @@ export class ClockView implements Clock {
  * does a tick that it requests. Without this, a run would depend on its caller.
  */
 const promiseTurn = Promise.resolve();
-/** Saved at load time, because a test may trap functions that production code must not use. */
-const nextTick = process.nextTick.bind(process);
-const immediate = setImmediate;
 /** After this many turns, yield to the real event loop, so that the timers of the test runner go on. */
 const BREATHE_EVERY = 4096;

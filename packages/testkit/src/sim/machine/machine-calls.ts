@@ -1,6 +1,6 @@
 /** Calls the methods of one machine of a user, and decides when the node learns their outcomes. */
 
-import { isThenable } from '@gaios/engine/internal';
+import { isThenable, nextTick } from '@gaios/engine/internal';
 import { CHECK_VALUE, CLOSE_GROUP, OPEN_GROUP, type Slices, type StateMachine } from '@gaios/sm-base';
 import { KEEP_STORE_IN, WHILE_READABLE } from '@gaios/sm-base/internal';
 import { RealCall, type RealCallParts } from './real-call.ts';
@@ -32,8 +32,6 @@ const WRITTEN_IN_FOLDER: typeof WRITTEN = {
   lockCheckpointState: 'copyStore',
   loadCheckpointState: 'closeStore or openStore',
 };
-
-const nextTick = process.nextTick.bind(process);
 
 export const hasStore = (machine: StateMachine | undefined): boolean =>
   machine?.getCheckpointState !== undefined || machine?.[OPEN_GROUP] !== undefined;

@@ -3,6 +3,7 @@
  * the call waits for its node. Otherwise the two would wait for each other.
  */
 
+import { clearInterval, setInterval } from 'node:timers';
 import type { RealFiles } from './real-files.ts';
 
 export interface RealCallParts {
@@ -17,8 +18,6 @@ export interface RealCallParts {
 
 /** After this much real time without a request to the file system, a call that may wait unseen is taken to do so. */
 const PATIENCE_MS = 500;
-
-const { setInterval, clearInterval } = globalThis;
 
 export class RealCall {
   /** Resolves when virtual time no longer waits for the call. */

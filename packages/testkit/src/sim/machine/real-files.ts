@@ -7,6 +7,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, posix } from 'node:path';
+import { clearInterval, setInterval } from 'node:timers';
 import {
   CONTENTS,
   contentsOf,
@@ -51,8 +52,6 @@ export interface CallLimit {
 
 /** The limit is counted in ticks, so that time in which the event loop was blocked does not count. */
 const TICK_MS = 250;
-
-const { setInterval, clearInterval } = globalThis;
 
 export class RealFiles {
   readonly #limit: CallLimit | undefined;
