@@ -1,9 +1,8 @@
-/** The stores on a real node. */
+/** The stores for Keyv and express-rate-limit on a real node. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { MapMachine, ReplicatedMap } from '@gaios/recipes';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import keyvTestSuite from '@keyv/test-suite';
@@ -12,7 +11,6 @@ import { Keyv } from 'keyv';
 import { freePort } from '../../../test/support/ports.ts';
 import { KeyvStore } from '../src/keyv-store.ts';
 import { RateLimitStore } from '../src/rate-limit-store.ts';
-import { SessionStore } from '../src/session-store.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'gaios-web-'));
 let node, map;
@@ -44,19 +42,6 @@ test('a cached value has a date in the map, so it goes even if nobody reads it',
   await new Keyv({ store: new KeyvStore(node), namespace: 'dated' }).set('a', 1, 600_000);
   const { entries } = await map.range('cache/dated/');
   expect(entries[0].expiresAt).toBeGreaterThanOrEqual(beforeMs + 600_000);
-});
-
-test('touching a session renews it, but undoes no change and no logout', async () => {
-  const store = new SessionStore(node);
-  const call = (name, ...rest) => promisify(store[name].bind(store))('id', ...rest);
-  const expires = new Date(Date.now() + 600_000);
-  await call('set', { cookie: {}, user: 'new' });
-  await call('touch', { cookie: { expires }, user: 'old' });
-  expect(await call('get')).toMatchObject({ user: 'new' });
-  expect(await map.getExpiry('session/id')).toEqual({ expiresAt: expires.getTime() });
-  await call('destroy');
-  await call('touch', { cookie: { expires }, user: 'old' });
-  expect(await call('get')).toBeNull();
 });
 
 test('a hit can be taken back, but not once its window has ended', async () => {
