@@ -142,7 +142,8 @@ their own, and so do [its calls for state machines on bytes](engine.md). ${NOTE}
     title: 'Recipes',
     about: 'locks, elections, queues and maps',
     introduction: `[Locks, elections, queues and maps](../recipes.md) is the guide to these classes. A node also needs their machines, which
-\`gaios/recipes\` exports. ${NOTE}`,
+\`gaios/recipes\` exports. The guide also says [how late writes and wrong clocks affect \`expiresAt\`](../recipes.md#dates-and-clocks).
+${NOTE}`,
     sections: [
       {
         heading: 'Locks and elections',
