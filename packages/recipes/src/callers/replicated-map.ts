@@ -18,7 +18,13 @@ import { watch } from './link/watch.ts';
 export interface SetOptions extends MachineCallOptions {
   /** The key is deleted after this time, unless it is set again, ms. The time pauses during an outage. Default: never. */
   readonly ttlMs?: number | undefined;
-  /** In place of `ttlMs`: a `Date`, or ms since 1970. No read returns the key after this time, even after an outage. */
+  /**
+   * In place of `ttlMs`: a `Date`, or ms since 1970. No read returns the key after this time, even after an outage.
+   * But a write that was sent before this time can still renew a key that a read has shown as gone.
+   *
+   * After the clock of a single voter was ahead, keys with dates end early or vanish at once, for up to ten times as long
+   * as the clock's lead. To recover sooner, stop the voter for as long as that lead, or use `ttlMs` meanwhile.
+   */
   readonly expiresAt?: Date | number | undefined;
   /** A key that exists keeps its expiry. `ttlMs` or `expiresAt` then applies only to a new key. */
   readonly keepExpiry?: boolean | undefined;
