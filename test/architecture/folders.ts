@@ -190,7 +190,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     archive: ['util', 'api', 'adapters'],
     backups: ['util', 'api', 'adapters', 'archive'],
     purge: ['util', 'api'],
-    repair: [],
+    repair: ['util', 'archive'],
     config: ['api', 'adapters'],
     'console/gen': [],
     health: ['util', 'api'],

@@ -7,6 +7,7 @@ export { mayDelete, type Proof } from './retention/gate.ts';
 export { binding, heldFrom, HOLDERS, type Cause, type Hold, type Holds } from './retention/holds.ts';
 export { backdate } from './retention/policy.ts';
 export { CheckpointRemovals } from './store/removals.ts';
+export { FOREIGN } from './base/names.ts';
 export { SetAsideCheckpoints } from './store/set-aside.ts';
 export { internalsOf, isOfDisk, isTemporary, pinFor, withPin, type TemporaryFolder } from './store/store.ts';
 export type { InternalWriterOptions } from './store/writer.ts';

@@ -101,16 +101,18 @@ describe('a repaired cluster', () => {
       // A removed node comes back with its old folder.
       const leader = groupAt(1).leader;
       const dead = await boot(5, five);
-      await until('node 5 to be refused', () => dead.status().notices.length === 2);
-      for (const notice of dead.status().notices) {
+      await until('node 5 to be refused', () => dead.status().notices.length === 3);
+      const [fenced, ...refusals] = dead.status().notices;
+      expect(fenced).toContain('has repaired its cluster');
+      for (const notice of refusals)
         expect(notice).toContain('node 5 is removed. To add it again, start it with an empty folder');
-      }
       await expect(dead.propose(0, bytes('ghost'), MACHINE, { timeoutMs: 2_000 })).rejects.toThrow(
         GaiosError,
       );
       await nodeOf(1).propose(0, bytes('still'), MACHINE);
       expect(groupAt(1).leader).toBe(leader);
       await stop(5);
+      await expect(boot(5, five)).rejects.toMatchObject({ code: 'NOT_A_MEMBER' });
 
       // A new node learns the log from its beginning, through both generations.
       const joins = boot(6, [...voters(2), { nodeId: 6, address: addressOf(6), role: 'learner' }]);

@@ -278,6 +278,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
         telemetry: this.telemetry,
         signal: signalOf(options) ?? this.#stopRequest?.signal,
         onWait,
+        applyRepair: (storage, askAll) => this.#pendingRepair(options, storage).apply(askAll),
       });
     } catch (error) {
       await this.admin?.close();
@@ -297,13 +298,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       const facts = { nodeId: checked.nodeId, storedNodeId: identity.nodeId };
       throw new GaiosError('STORAGE_WRONG_NODE', undefined, { facts });
     }
-    const pendingRepair = new PendingRepair({
-      folder: dataFolderOf(options),
-      storage: ports.storage,
-      version: gaiosVersion,
-      telemetry: this.telemetry,
-    });
-    await pendingRepair.apply(found?.startup.answers);
+    const pendingRepair = this.#pendingRepair(options, ports.storage);
+    await pendingRepair.apply();
     const stored = await readStored(ports.storage);
     const nodeRecord = decodeRecord(await ports.storage.nodeRecord());
     const checkpoints = await openCheckpoints(options, checked.tuning.checkpointKeep, this.telemetry);
@@ -347,6 +343,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       },
       stored,
       nodeRecord,
+      pendingRepair,
       startup: found?.startup,
       checkpoints,
       version: gaiosVersion,
@@ -370,7 +367,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     // These also serve a node without an admin port: the simulator moves groups, and peers ask for the load or a repair.
     const placement = new Placement(this.#node, this.runtime, this.runtime.calls);
     const load = clusterLoadOf(this.runtime);
-    this.repair = new OnlineRepair(this.runtime, pendingRepair);
+    this.repair = new OnlineRepair(this.runtime, pendingRepair, this.backups.archiver);
     this.admin?.serve(this.#node, {
       nodesOnRecord: () => [
         ...checked.nodes,
@@ -461,6 +458,11 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     if (isRealTime) this.#startWarnings();
     this.#callbacks = callbacks;
     callbacks.nodeRuns(ports.clock);
+  }
+
+  #pendingRepair(options: NodeOptions, storage: RuntimePorts['storage']): PendingRepair {
+    const { telemetry } = this;
+    return new PendingRepair({ folder: dataFolderOf(options), storage, version: gaiosVersion, telemetry });
   }
 
   #warnOfPlacement(): void {

@@ -114,6 +114,11 @@ export interface LogStorage {
    * one as `replaced`. A node whose disk was rolled back rebuilds only if the store has this method.
    */
   setAside?(why: string): void;
+  /**
+   * Copies the log of a group to a place that `setAsideFolders` names, and resolves with its path when the copy is durable.
+   * Without this method, a replica that a repair has shut out stays on the disk, and its group cannot return to the node.
+   */
+  setAsideGroup?(groupIdx: number): Promise<string>;
   /** The paths of all disks that were set aside and are still there, for the status. */
   setAsideFolders?(): readonly string[];
   /**

@@ -4,8 +4,8 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { existsSync, renameSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { GaiosError, InvariantViolation } from '@gaios/sm-base';
 import type {
@@ -26,8 +26,8 @@ import type { EngineOptions, PurgeProgress } from './engine/engine.ts';
 import type { Synchronous } from './base/database-options.ts';
 import { checkDataDir, toStorageError } from './base/errors.ts';
 import { dropBallastIfFull, keepBallast } from './folder/ballast.ts';
-import { folderPaths } from './folder/files.ts';
-import { readFolderIdentity } from './folder/identity.ts';
+import { folderPaths, syncPath } from './folder/files.ts';
+import { asideName, readFolderIdentity } from './folder/identity.ts';
 import type { ReplacedDisk } from './folder/identity.ts';
 import { quarantine } from './folder/quarantine.ts';
 import { asidePaths, setAsideFolders } from './folder/set-aside.ts';
@@ -75,6 +75,8 @@ export interface SqliteStorageOptions {
  */
 const threadDefault = 'main';
 
+/** How much of a log is copied in one commit. */
+const copyBytes = 2 ** 20;
 const pageBytesDefault = 4096;
 const journalBytesMaxDefault = 8 * 2 ** 20;
 
@@ -214,6 +216,36 @@ export class SqliteLogStorage implements LogStorage {
 
   setAside(why: string): void {
     quarantine(folderPaths(this.#folder), { synchronous: 'full' }, this.identity.storageId, why);
+  }
+
+  /** The copy is a data folder with a disk of its own, which has no vote. It gets its name only when it is whole. */
+  async setAsideGroup(groupIdx: number): Promise<string> {
+    const draft = join(this.#folder, `gaios.copy-${groupIdx}`);
+    rmSync(draft, { recursive: true, force: true });
+    try {
+      await this.#copyGroup(groupIdx, draft);
+      const keptIn = join(this.#folder, asideName(this.#folder, this.identity.storageId));
+      renameSync(draft, keptIn);
+      syncPath(this.#folder);
+      return keptIn;
+    } finally {
+      rmSync(draft, { recursive: true, force: true });
+    }
+  }
+
+  async #copyGroup(groupIdx: number, dataDir: string): Promise<void> {
+    const stored = (await this.groups()).filter((group) => group.groupIdx === groupIdx);
+    const copy = await SqliteLogStorage.open({ dataDir, nodeId: this.identity.nodeId });
+    try {
+      for (let from = stored[0]?.meta.minChosen ?? 1; ;) {
+        const records = await this.read({ groupIdx, from, to: instanceMax, bytesMax: copyBytes });
+        if (records.length === 0) return await copy.commit(stored);
+        await copy.commit([{ groupIdx, records }]);
+        from = records.at(-1)!.instanceId + 1;
+      }
+    } finally {
+      await copy.close();
+    }
   }
 
   setAsideFolders(): readonly string[] {

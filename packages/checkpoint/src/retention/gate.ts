@@ -10,8 +10,8 @@ export type Data =
   | { readonly kind: 'checkpoint' | 'damaged checkpoint'; readonly id: string; readonly instanceId: number }
   /** The files of a machine that is about to load a checkpoint. */
   | { readonly kind: 'state'; readonly isOutvoted: boolean }
-  /** All that a node has of a group. */
-  | { readonly kind: 'replica' }
+  /** All that a node has of a group. Shut out: a repair has gone on without it, and may have lost its last writes. */
+  | { readonly kind: 'replica'; readonly isShutOut?: boolean }
   | { readonly kind: 'set aside'; readonly ageMs: number };
 
 export type Proof =
@@ -23,6 +23,7 @@ export type Proof =
   | { readonly kind: 'order'; readonly olderThanMs: number; readonly isClusterWhole: boolean };
 
 const proves = (proof: Proof, data: Data): boolean => {
+  if (data.kind === 'replica' && data.isShutOut === true) return false;
   if (proof.kind === 'removal') return proof.isSettled && data.kind !== 'set aside';
   if (proof.kind === 'order')
     return data.kind === 'set aside' && proof.isClusterWhole && data.ageMs >= proof.olderThanMs;

@@ -1,6 +1,6 @@
 /**
  * Sets aside the checkpoints that this node cannot use, but that may be the last copy of some data: those of a lost log,
- * of another incarnation of their group, and of an outvoted replica. Only the operator or a purge deletes them.
+ * of another incarnation of their group, and of a replica that is outvoted or shut out. Only the operator or a purge deletes them.
  */
 
 import type { Manifest } from './manifest.ts';
@@ -86,6 +86,11 @@ export class SetAsideCheckpoints {
       this.#parts.onSetAside(each, 'this replica differed from the others');
       void this.#move(each, suffix);
     }
+  }
+
+  /** Sets aside all checkpoints of a group. */
+  async keepAll(groupIdx: number, gid: number): Promise<void> {
+    await Promise.all(this.#parts.store.list(groupIdx).map((each) => this.#move(each, gid)));
   }
 
   #isUnclaimed({ groupIdx, id }: StoredCheckpoint): boolean {

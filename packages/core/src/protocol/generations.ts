@@ -12,6 +12,9 @@
 import type { Configuration } from './configuration.ts';
 import type { Message } from './messages.ts';
 
+/** Begins the plan of a repair of snapshots or copies. Their originals may still run. */
+export const RESTORED_PLAN = 'r';
+
 /** The gid under which instance `instanceId` was proposed. */
 export const gidAt = ({ gid, formerEras = [] }: Configuration, instanceId: number): number =>
   formerEras.find((generation) => instanceId <= generation.upTo)?.gid ?? gid;

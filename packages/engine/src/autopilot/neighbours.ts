@@ -1,6 +1,7 @@
 /**
  * Discovery on a running node. It answers the nodes that start, and keeps asking the discovered addresses at which it has
- * no peer. So it finds members that have moved, other clusters, clones, and the news that it was forgotten.
+ * no peer. So it finds members that have moved, other clusters, clones, and the news that it was forgotten
+ * or that its cluster was repaired.
  */
 
 import { boundStorage, memberOf, type Configuration } from '@gaios/core';
@@ -9,6 +10,7 @@ import type { Startup } from '../discovery/startup.ts';
 import { FORGOTTEN, type Answer, type ProcessInfo, type MemberInfo } from '../discovery/process-info.ts';
 import type { OwnAddress } from '../discovery/own-address.ts';
 import type { Discovery } from '../discovery/discovery.ts';
+import { successorOf } from '../discovery/successor.ts';
 import { shareCluster, areStrangers } from '../identity/cluster-identity.ts';
 import { AddressProofs } from './address-proofs.ts';
 import { roundMs, validMs, type AutopilotContext } from './context.ts';
@@ -170,18 +172,25 @@ export class Neighbours {
     if (this.#info.member.isBound) await this.#ownAddress.update();
     const { addresses } = this.#discovery.lookup;
     const answered = new Map<string, MemberInfo>();
+    const answers: Answer[] = [];
     const ask = async (address: string): Promise<void> => {
       const known = this.#answered.get(address);
       const isPeer = known !== undefined && liveness.speaker(known.nodeId)?.storageId === known.storageId;
       if (isPeer && !asksAll) return void answered.set(address, known);
       const { answer } = await this.#discovery.ask(address, this.#info);
       if (answer === undefined) return;
+      answers.push(answer);
       if (answer.member !== undefined) answered.set(address, answer.member);
       this.#learn(answer);
       if (answer.standing === 'forgotten') this.#forgotten();
     };
     await Promise.all(addresses.filter((address) => !isSameAddress(address, this.address)).map(ask));
     this.#answered = answered;
+    const { peers } = this.#context;
+    const group0 = this.#group0;
+    const successor =
+      group0 && successorOf({ own: this.#info.member, group0, answers, peers: peers.speakers });
+    if (successor !== undefined) peers.fencing.fence(successor);
   }
 
   /** Takes addresses from a node of this cluster, but never in place of a connection that works. */

@@ -1,7 +1,7 @@
 /** The checkpoints of a node: its store, what all groups share, and one `GroupCheckpoints` for each running group. */
 
 import { existsSync } from 'node:fs';
-import { readdir, rmdir } from 'node:fs/promises';
+import { readdir, rmdir, symlink } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { GaiosError, type FileSystem, type Identity, type StateMachine } from '@gaios/sm-base';
 import type { FactMessageOf } from '@gaios/config-sm';
@@ -26,6 +26,7 @@ import {
   internalsOf,
   isOfDisk,
   isTemporary,
+  FOREIGN,
   SetAsideCheckpoints,
   TIMEOUTS,
   withPin,
@@ -285,6 +286,21 @@ export class CheckpointManager {
     this.#waiting.delete(groupIdx);
     void this.#groups.get(groupIdx)?.stop();
     this.#closeMachines(groupIdx);
+  }
+
+  /** Keeps the log and the checkpoints of a group that has ended, as a folder that the offline commands read. */
+  async setAsideReplica(groupIdx: number, gid: number): Promise<void> {
+    const { storage, telemetry } = this.#node;
+    if (storage.setAsideGroup === undefined) throw new Error('the storage has no method setAsideGroup');
+    const keptIn = await storage.setAsideGroup(groupIdx);
+    await this.#shared?.aside.keepAll(groupIdx, gid);
+    // The checkpoints may be on a volume of their own. The link is a convenience, which some file systems do not offer.
+    const checkpoints = `checkpoints/${FOREIGN}${gid}`;
+    if (this.dataFolder !== undefined && existsSync(resolve(this.dataFolder, checkpoints)))
+      await symlink(`../${checkpoints}`, resolve(keptIn, 'checkpoints')).catch(() => {});
+    const text =
+      'a repair has shut out this replica. It is set aside, since it may hold writes that are lost';
+    telemetry.log('warn', text, { groupIdx, keptIn });
   }
 
   /** Deletes everything that is kept of a destroyed group, before its log is deleted. Returns whether a machine may keep files. */

@@ -1,7 +1,7 @@
 /** What the classes of this folder share, and what they need from the rest of the node. */
 
 import type { GroupDirectory, GroupEntry } from '@gaios/config-sm';
-import type { StoredReplica } from '@gaios/core';
+import type { Configuration, StoredReplica } from '@gaios/core';
 import type { GroupInfo } from '../api/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { Group } from '../group/group.ts';
@@ -32,12 +32,14 @@ export interface NewGroups {
 export interface DroppedLog {
   readonly gid: number;
   readonly chosenUpTo: number;
+  readonly configuration: Configuration | undefined;
 }
 
 /** Carries out what the directory means for this node. */
 export interface GroupHost {
   /** Set with the option `discover`. */
   readonly newGroups: NewGroups | undefined;
+  readonly pendingRepair: { covers(groupIdx: number): boolean };
   /** @throws what the user's `stateMachines` throws */
   make(groupIdx: number, bootstrap: GroupBootstrap, stored: StoredReplica): Group;
   /** The group runs from now on. */
@@ -50,6 +52,8 @@ export interface GroupHost {
   idle(group: Group): Promise<boolean>;
   /** Waits for the group's machines as long as it takes, and deletes what they left. */
   outlast(group: Group): Promise<void>;
+  /** Keeps the log and the checkpoints of a group that has ended, where `drop` does not reach them. */
+  setAside(groupIdx: number, gid: number): Promise<void>;
   /** Deletes everything that the disk has of the group. Calls `dropped` when that is durable. */
   drop(groupIdx: number, log: DroppedLog | undefined, dropped: () => void): Promise<void>;
   /** Deletes a checkpoint of the group that an earlier process has received in part. */

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { encodeConcluded, type FormerEra, type Member, type StoredReplica } from '@gaios/core';
 import { GROUP_IDX_MAX, type GroupEntry } from '@gaios/config-sm';
 import type { Group } from '../group/group.ts';
+import { storedIncarnation } from '../recovery/bootstrap.ts';
 import { GroupReconciler, type GroupReconcilerParts } from './reconciler.ts';
 import { GroupTable } from '../group/table.ts';
 
@@ -32,7 +33,7 @@ const stored = (
 };
 
 /** What happens to the group at a start if the directory lists other members as of instance 50. */
-const fateOf = (disk: StoredReplica): string => {
+const fateOf = (disk: StoredReplica, change: Partial<GroupEntry> = {}, isPending = false): string => {
   const entry: GroupEntry = {
     groupIdx: GROUP,
     gid: 500,
@@ -41,6 +42,7 @@ const fateOf = (disk: StoredReplica): string => {
     version: 50,
     members: members(1, 2),
     kind: '',
+    ...change,
   };
   let fate = 'left alone';
   const reconciler = new GroupReconciler({
@@ -54,8 +56,14 @@ const fateOf = (disk: StoredReplica): string => {
     host: {
       make: () => {
         fate = 'started';
-        return { groupIdx: GROUP };
+        const view = { bound: true, configuration: storedIncarnation(disk).configuration };
+        return { groupIdx: GROUP, bootstrap: { life: 1 }, view, retire: () => (fate = 'ended') };
       },
+      pendingRepair: { covers: () => isPending },
+      setAside: () => new Promise(() => (fate = 'set aside')),
+      idle: () => new Promise(() => {}),
+      ended: () => {},
+      left: () => {},
       started: () => {},
       drop: () => {
         fate = 'deleted';
@@ -79,6 +87,19 @@ test.each([
   ],
 ])('a node that is not a member according to the directory: %s', (_name, disk, fate) => {
   expect(fateOf(disk)).toBe(fate);
+});
+
+const REPAIRED = { gid: 501, formerGids: [500] };
+const NAMED_AGAIN = { ...REPAIRED, members: members(1, SELF) };
+
+test.each([
+  ['its log is older than the repair', stored(40, [1, 2, SELF]), REPAIRED, false, 'set aside'],
+  ['its generation has gone on beyond the repair', stored(60, [1, 2, SELF]), REPAIRED, false, 'set aside'],
+  ['it only passes through that generation', stored(40, [1, 2]), REPAIRED, false, 'deleted'],
+  ['the directory names it again', stored(60, [1, 2, SELF]), NAMED_AGAIN, false, 'ended'],
+  ['its next start applies the repair', stored(40, [1, 2, SELF]), NAMED_AGAIN, true, 'started'],
+])('a replica of a generation that a repair has ended: %s', (_name, disk, entry, isPending, fate) => {
+  expect(fateOf(disk, entry, isPending)).toBe(fate);
 });
 
 test('a removed replica whose log is newer than the directory stays until a quorum has stored its removal', () => {

@@ -10,7 +10,7 @@
 
 import { mayDelete, type Proof } from '@gaios/checkpoint/internal';
 import { GaiosError, InvariantViolation } from '@gaios/sm-base';
-import type { Configuration, Numbers, StoredReplica } from '@gaios/core';
+import { memberOf, type Configuration, type Numbers, type StoredReplica } from '@gaios/core';
 import { GROUP_IDX_MAX, type GroupDirectory, type GroupEntry } from '@gaios/config-sm';
 import { classInWords, keyGroupsOf } from '../api/machine-results.ts';
 import type { Group } from '../group/group.ts';
@@ -62,6 +62,9 @@ const NOTHING: StoredReplica = { stored: undefined, tail: [] };
 
 /** The directory has recorded the end of the group or of this node's membership, or a quorum of the group has. */
 const SETTLED: Proof = { kind: 'removal', isSettled: true };
+
+const NOT_SET_ASIDE =
+  'a replica that a repair has shut out could not be set aside. It stays on the disk, and its group cannot run on this node. Remove the cause, and restart the node';
 
 export class GroupReconciler {
   readonly #parts: GroupReconcilerParts;
@@ -169,12 +172,32 @@ export class GroupReconciler {
     const running = this.#parts.table.at(groupIdx);
     if (running === undefined) this.#reconcileDisk(entry);
     else if (running.bootstrap.life < entry.life || entry.state === 'destroyed') this.#end(running, entry);
+    else if (this.#missedRepair(running, entry)) this.#end(running, entry);
     else if (
       !this.#mayBootstrap(entry, running) &&
       hasLeft(entry, this.#parts.nodeId, running.view.configuration)
     )
       this.#leave(running, entry);
     else running.draining = entry.state === 'draining';
+  }
+
+  /**
+   * Whether a replica that has taken part in a former generation must end, even if the directory names this node again.
+   * Together with others of its kind, it could go on with a second history.
+   */
+  #missedRepair({ groupIdx, view }: Group, entry: GroupEntry): boolean {
+    return (
+      view.bound &&
+      isSuperseded(entry, view.configuration) &&
+      !this.#parts.host.pendingRepair.covers(groupIdx)
+    );
+  }
+
+  /** Whether a replica may hold writes that a repair has lost. A new replica only passes through the former generations. */
+  #isShutOut(groupIdx: number, own: Configuration | undefined): boolean {
+    const { directory, nodeId, storageId } = this.#parts;
+    const disk = own && memberOf(own, nodeId)?.storageId;
+    return (disk === storageId || disk === '') && isSuperseded(directory.get(groupIdx), own);
   }
 
   #leave(group: Group, entry: GroupEntry): void {
@@ -195,7 +218,9 @@ export class GroupReconciler {
    */
   #isRemovalUnreported(entry: GroupEntry, own: Configuration | undefined): boolean {
     const { version = 0, formerDisks = [] } = own ?? {};
-    return version > entry.version && formerDisks.includes(this.#parts.storageId);
+    return (
+      version > entry.version && !isSuperseded(entry, own) && formerDisks.includes(this.#parts.storageId)
+    );
   }
 
   /**
@@ -297,7 +322,7 @@ export class GroupReconciler {
     if (entry.state === 'destroyed') return void this.#failed.delete(groupIdx);
     if (disk !== undefined && hasLeft(entry, this.#parts.nodeId, disk.configuration)) {
       const isSettled = !this.#isRemovalUnreported(entry, disk.configuration);
-      const log = { gid: disk.gid, chosenUpTo: stored === undefined ? 0 : endOf(stored) };
+      const log = { ...disk, chosenUpTo: stored === undefined ? 0 : endOf(stored) };
       if (this.#drop(groupIdx, { kind: 'removal', isSettled }, log)) return;
       // Only a group that runs can ask the members.
       this.#parts.reconcileLater(groupIdx);
@@ -313,6 +338,8 @@ export class GroupReconciler {
     if (disk === undefined && !directoryIsCurrent) return this.#parts.awaitBarrier(groupIdx);
     const bootstrap = bootstrapOf(entry, this.#parts.nodeId, this.#parts.directory.founders(groupIdx));
     this.#start(groupIdx, bootstrap, entry.state === 'draining');
+    const started = this.#parts.table.at(groupIdx);
+    if (started !== undefined && this.#missedRepair(started, entry)) this.#end(started, entry);
   }
 
   #startInitial(groupIdx: number): void {
@@ -401,19 +428,31 @@ export class GroupReconciler {
     if (this.#parts.table.at(groupIdx) !== undefined)
       throw new InvariantViolation('a group is deleted only after it has ended', { groupIdx });
     this.#leaving.add(groupIdx);
-    void this.#parts.host.drop(groupIdx, log, () => {
-      this.#onDisk.delete(groupIdx);
-      this.#leaving.delete(groupIdx);
-      this.reconcile(groupIdx);
-      this.#parts.changed(groupIdx);
-      dropped?.();
-    });
+    const { host, telemetry } = this.#parts;
+    const drop = (): Promise<void> =>
+      host.drop(groupIdx, log, () => {
+        this.#onDisk.delete(groupIdx);
+        this.#leaving.delete(groupIdx);
+        this.reconcile(groupIdx);
+        this.#parts.changed(groupIdx);
+        dropped?.();
+      });
+    const isShutOut = this.#isShutOut(groupIdx, log?.configuration);
+    if (log === undefined || mayDelete({ kind: 'replica', isShutOut }, proof)) void drop();
+    else
+      void host
+        .setAside(groupIdx, log.gid)
+        .then(drop, (error: unknown) => telemetry.log('error', NOT_SET_ASIDE, { groupIdx, error }));
     return true;
   }
 }
 
 const isMember = ({ members }: GroupEntry, nodeId: number): boolean =>
   members.some((member) => member.nodeId === nodeId);
+
+/** Whether a repair has ended the generation of this configuration. */
+const isSuperseded = (entry: GroupEntry | undefined, own: Configuration | undefined): boolean =>
+  own !== undefined && entry?.formerGids?.includes(own.gid) === true;
 
 /**
  * Whether the node is no longer a member. Its own log may know a younger membership than the directory, which is not
@@ -422,6 +461,7 @@ const isMember = ({ members }: GroupEntry, nodeId: number): boolean =>
  */
 const hasLeft = (entry: GroupEntry, nodeId: number, own: Configuration | undefined): boolean => {
   if (isMember(entry, nodeId)) return false;
+  if (isSuperseded(entry, own)) return true;
   const { version = 0, members = [], outgoing = [], formerEras = [] } = own ?? {};
   const isYounger = version > entry.version || formerEras.some(({ gid }) => gid === entry.gid);
   return !isYounger || ![...members, ...outgoing].some((member) => member.nodeId === nodeId);

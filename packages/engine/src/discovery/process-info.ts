@@ -95,6 +95,7 @@ const isAnswer = objectOf(
       formerIds: listOf(isCount),
       hasLog: isFlag,
       boundAt: isCount,
+      repairedIds: (value) => listOf(isCount)(value ?? []),
     }),
     joins: isCount,
     dialled: isText,

@@ -19,7 +19,8 @@ import type { DiscoveryPorts } from '@gaios/sm-base/internal';
 import type { CheckedOptions } from '../api/options.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { ClusterIdentity } from '../identity/cluster-identity.ts';
-import { decodeRecord, NodeRecordKeeper } from '../identity/node-record.ts';
+import { fencedBy, fencedLine, supersedes } from '../identity/fencing.ts';
+import { decodeRecord, encodeRecord, NodeRecordKeeper } from '../identity/node-record.ts';
 import { storedIncarnation } from '../recovery/bootstrap.ts';
 import { emptyFolderAdvice } from '../util/advice.ts';
 import { sleep } from '../util/sleep.ts';
@@ -27,6 +28,7 @@ import { FORGOTTEN, type Answer, type MemberInfo } from './process-info.ts';
 import { Discovery } from './discovery.ts';
 import { allOrUntil, EmptyNode, ROUNDS } from './empty-node.ts';
 import { OwnAddress, type AddressOptions } from './own-address.ts';
+import { successorOf } from './successor.ts';
 
 /** The backups of the cluster, as a node sees them that may bootstrap it. */
 export interface BootstrapBackups {
@@ -42,7 +44,9 @@ export interface StartupParts extends DiscoveryPorts, AddressOptions {
   readonly random: Random;
   readonly telemetry: Pick<Telemetry, 'log'>;
   readonly backups: BootstrapBackups | undefined;
-  /** Ends the wait of an empty node, which then rejects with its reason. */
+  /** Applies or discards a pending repair. Resolves with whether there was one. */
+  readonly applyRepair: (storage: LogStorage, askAll: () => Promise<readonly Answer[]>) => Promise<boolean>;
+  /** Ends the wait of an empty or fenced node, which then rejects with its reason. */
   readonly signal?: AbortSignal | undefined;
   /** Tells why the node waits, or that it has no reason worth telling. */
   readonly onWait: (why: string | undefined) => void;
@@ -137,12 +141,58 @@ class StartingNode {
       const detail = `node ${nodeId} was removed from its cluster by an operator. To let it join as a new node, ${emptyFolderAdvice(nodeId)}`;
       throw new GaiosError('NOT_A_MEMBER', detail, { facts: { nodeId } });
     }
-    if (standing !== 'forgotten') return this.#startup(disk, disk.group0?.members ?? [], { answers });
+    if (standing !== 'forgotten') {
+      const hadRepair = await this.#parts.applyRepair(disk.storage, () => this.#askAll(disk));
+      const current = hadRepair ? await describe(disk.storage) : disk;
+      this.#introduceAs(current.info);
+      await this.#waitWhileFenced(current, answers);
+      return this.#startup(current, current.group0?.members ?? [], { answers });
+    }
     telemetry.log('warn', 'the cluster has replaced this node, so it sets its data aside, and joins anew', {
       nodeId,
     });
     await this.#setAside(FORGOTTEN);
     return undefined;
+  }
+
+  /** Asks the discovered nodes and the members, and waits for each of them. */
+  async #askAll({ info, group0 }: Disk): Promise<Answer[]> {
+    const { lookup, token } = this.#discovery;
+    await lookup.refresh('urgent');
+    const question = this.#introduceAs(info);
+    const addresses = new Set([
+      ...lookup.addresses,
+      ...(group0?.members ?? []).map(({ address }) => address),
+    ]);
+    const replies = await Promise.all(
+      [...addresses].map((address) => this.#discovery.ask(address, question)),
+    );
+    return replies.flatMap(({ answer }) => (answer === undefined || answer.token === token ? [] : answer));
+  }
+
+  /** A node whose cluster was repaired without it waits for ever, unless the repair turns out to be one of copies. */
+  async #waitWhileFenced(disk: Disk, first: readonly Answer[]): Promise<void> {
+    const { clock, options, signal, onWait } = this.#parts;
+    const { storage, group0, info: own } = disk;
+    const { past = {}, ...record } = decodeRecord(await storage.nodeRecord());
+    let known = fencedBy(past, own);
+    const isSuspect = known !== undefined || first.some(({ member }) => member && supersedes(member, own));
+    if (group0 === undefined || !isSuspect) return;
+    for (let earlier = first; ; earlier = []) {
+      const address = successorOf({
+        own,
+        group0,
+        answers: [...earlier, ...(await this.#askAll(disk))],
+        known,
+      });
+      const fenced = address === undefined ? undefined : { clusterId: own.clusterId, address };
+      if (address !== known) await storage.commit([], encodeRecord({ ...record, past: { ...past, fenced } }));
+      known = address;
+      onWait(address && fencedLine(address));
+      if (address === undefined) return;
+      await sleep(clock, options.tuning.silentAfterMs / 2);
+      signal?.throwIfAborted();
+    }
   }
 
   async #beginEmpty(): Promise<Startup> {

@@ -4,7 +4,7 @@
  * is not bound yet takes it from the first peer that it connects to, and keeps it while it learns the log.
  */
 
-import { boundStorage, type Configuration } from '@gaios/core';
+import { boundStorage, RESTORED_PLAN, type Configuration } from '@gaios/core';
 import type { Identity } from '@gaios/sm-base';
 import type { Affiliation } from './greeting.ts';
 import type { NodeRecordKeeper, Past } from './node-record.ts';
@@ -41,10 +41,13 @@ export class ClusterIdentity {
     const { gid = 0, version = 0, formerEras = [] } = configuration ?? {};
     const { nodeId, storageId } = this.#self;
     const isBound = configuration !== undefined && boundStorage(configuration, nodeId) === storageId;
-    const formerIds = formerEras.slice(-FORMER_IDS_MAX).map((era) => era.gid);
+    const eras = formerEras.slice(-FORMER_IDS_MAX);
+    const formerIds = eras.map((era) => era.gid);
+    const repairedIds = formerIds.slice(eras.findLastIndex(({ plan }) => plan.startsWith(RESTORED_PLAN)) + 1);
     const { clusterId: joined = gid } = this.#keeper.past;
     const clusterId = isBound || formerIds.includes(joined) ? gid : joined;
-    return { clusterId, formerIds, hasLog: gid !== 0, boundAt: isBound ? version : 0 };
+    const affiliation = { clusterId, formerIds, hasLog: gid !== 0, boundAt: isBound ? version : 0 };
+    return repairedIds.length === 0 ? affiliation : { ...affiliation, repairedIds };
   }
 
   /** Whether this node must not bootstrap the initial groups, because a cluster exists of which its disk is no part yet. */

@@ -13,6 +13,8 @@ export interface Affiliation {
   readonly clusterId: number;
   /** The ids that the cluster had before its last repairs. */
   readonly formerIds: readonly number[];
+  /** The last of `formerIds`, back to the latest repair of copies. Those clusters must stop. Absent: none, or 0.10.0. */
+  readonly repairedIds?: readonly number[] | undefined;
   /** Whether the node has some of the log of group 0. Otherwise it has the id from a peer. */
   readonly hasLog: boolean;
   /** The version of the node's configuration of group 0, if that binds its disk. Otherwise 0. */
@@ -73,6 +75,7 @@ const isGreeting = (fields: Fields): boolean => {
     typeof address === 'string' &&
     address.length <= ADDRESS_LENGTH_MAX &&
     isListOf(formerIds, isCount) &&
+    isListOf(fields['repairedIds'] ?? [], isCount) &&
     isListOf(runs, isRun) &&
     isListOf(sightings, isSighting)
   );

@@ -10,6 +10,7 @@ import { isSameAddress, type Identity, type Meeting, type RefusalKind, type Verd
 import type { NodeContext } from '../context/node-context.ts';
 import { shareCluster, areStrangers, isBeforeRepair, type ClusterIdentity } from './cluster-identity.ts';
 import { rankOf, UNKNOWN, type KnownConfigurations } from './disk-rank.ts';
+import type { Fencing } from './fencing.ts';
 import { decodeGreeting, encodeGreeting, type Greeting } from './greeting.ts';
 import {
   copyLine,
@@ -34,6 +35,7 @@ export interface HandshakesParts {
   readonly host: HandshakesHost;
   readonly cluster: ClusterIdentity;
   readonly ownDisk: OwnDisk;
+  readonly fencing: Fencing;
   readonly detector: RollbackDetector;
   /** Whether the node id may connect at all. */
   readonly admits: (meeting: Meeting) => boolean;
@@ -99,6 +101,7 @@ export class Handshakes {
     if (hasDialled) this.#reached.set(peer.nodeId, { ...greeted, address: addressOf(peer.nodeId) });
     // The peer's log has an address for this node that leads here, wherever the peer itself is.
     if (!hasDialled) this.#noteClaim(meeting, greeting);
+    this.#parts.fencing.met(peer, greeting, hasDialled && !this.#parts.isUp(peer.nodeId));
     const known = greeting.isRolledBack ? `the disk of node ${peer.nodeId} is a restored copy` : undefined;
     const whyCopy = detector.refuses(peer, meeting.commits, greeting.runs) ?? known;
     const evidence = ownDisk.evidenceIn(greeting.sightings);

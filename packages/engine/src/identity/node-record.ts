@@ -24,6 +24,8 @@ export interface Past {
   /** The member that has shown this disk to be rolled back. That holds until a repair ends `clusterId`. */
   readonly rolledBack?:
     { readonly nodeId: number; readonly seen: Sighting; readonly clusterId: number } | undefined;
+  /** Where this node has met a node that has repaired the cluster `clusterId`. */
+  readonly fenced?: { readonly clusterId: number; readonly address: string } | undefined;
 }
 
 export type PeerDisk = SeenDisk & Sighting;
@@ -41,7 +43,7 @@ const PAST_FROM_BYTES = 32;
 
 type Tail = Past & { readonly startedMs: readonly (number | null)[] };
 
-const encodeRecord = ({ past, ...record }: StoredRecord): Uint8Array => {
+export const encodeRecord = ({ past, ...record }: StoredRecord): Uint8Array => {
   const head = encodeNodeRecord(record);
   const startedMs = (record.disks ?? []).map((disk) => disk.startedMs ?? null);
   const tail = Buffer.from(JSON.stringify({ ...past, startedMs } satisfies Tail));

@@ -11,6 +11,7 @@ import { Admission, type AdmissionHost } from './admission.ts';
 import { ClientUrls } from './client-urls.ts';
 import { ValueSources } from './value-sources.ts';
 import { ClusterIdentity } from '../identity/cluster-identity.ts';
+import { Fencing } from '../identity/fencing.ts';
 import { FirstDials } from '../identity/first-dials.ts';
 import { Handshakes, type HandshakesHost } from '../identity/handshakes.ts';
 import { LeaseClock, type Moment } from './lease-clock.ts';
@@ -53,6 +54,7 @@ export class Peers {
   readonly clientUrls: ClientUrls;
   readonly valueSources: ValueSources;
   readonly cluster: ClusterIdentity;
+  readonly fencing: Fencing;
   readonly record: NodeRecordKeeper;
   readonly rollbackDetector: RollbackDetector;
   readonly #node: NodeContext;
@@ -84,6 +86,7 @@ export class Peers {
     this.record = new NodeRecordKeeper(record, (...write) => disk.storeRecord(...write));
     this.rollbackDetector = new RollbackDetector(this.record);
     this.cluster = new ClusterIdentity(self, this.record, () => host.group0);
+    this.fencing = new Fencing(node, this.record, this.cluster, host);
     this.#ownDisk = new OwnDisk(node, this.record, host);
     this.liveness = new PeerLiveness({
       self,
@@ -132,6 +135,7 @@ export class Peers {
       host,
       cluster: this.cluster,
       ownDisk: this.#ownDisk,
+      fencing: this.fencing,
       detector: this.rollbackDetector,
       admits: ({ peer, introduction }) => this.#admission.admits(peer, introduction),
       turnedAway: this.#turnedAway,
@@ -148,6 +152,7 @@ export class Peers {
     const areAllEmpty = this.#dialled.every(({ nodeId }) => this.#handshakes.isEmpty(nodeId));
     return [
       ...this.#ownDisk.lines,
+      ...this.fencing.lines,
       ...this.cluster.lines(areAllEmpty),
       ...this.#refusals.linesOf(),
       ...turnedAway,
@@ -203,6 +208,7 @@ export class Peers {
   /** Starts the transport, which knows no peers until `start`. */
   listen(): Promise<void> {
     const { transport, storage, self } = this.#node;
+    if (this.fencing.error !== undefined) throw this.fencing.error;
     this.#ownDisk.start(this.cluster.affiliation);
     return transport.start(self, {
       onMessage: (from, payload, channel) => {

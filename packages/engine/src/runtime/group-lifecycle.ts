@@ -3,7 +3,7 @@
 import type { CheckpointStore } from '@gaios/checkpoint';
 import { toTarget, type GroupEntry } from '@gaios/config-sm';
 import { memberOf, type Member, type StoredReplica } from '@gaios/core';
-import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import { GaiosError, type Identity, type StateMachine } from '@gaios/sm-base';
 import { abandon } from '../api/hooks.ts';
 import { whatIs } from '../api/option-rows.ts';
 import { invalidOptions } from '../api/options.ts';
@@ -35,11 +35,20 @@ export interface StoredGroups {
   readonly stored: ReadonlyMap<number, StoredReplica>;
   /** The store of checkpoints, or undefined if this node keeps none. */
   readonly checkpoints: CheckpointStore | undefined;
+  readonly pendingRepair: RepairWatcher;
+}
+
+/** A repair that an operator has confirmed, and that the next start applies. */
+export interface RepairWatcher {
+  readonly notices: readonly string[];
+  covers(groupIdx: number): boolean;
+  peerUp(peer: Identity): void;
 }
 
 export class GroupLifecycle implements GroupHost, GroupListener {
   readonly masterChanged: GroupListener['masterChanged'];
   readonly membershipChanged: GroupListener['membershipChanged'];
+  readonly pendingRepair: RepairWatcher;
   readonly #components: Components;
   readonly #shutdown: Shutdown;
   readonly #user: GroupCallbacks;
@@ -61,6 +70,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
     const zero = disk.stored.get(0);
     this.masterChanged = user.masterChanged;
     this.membershipChanged = user.membershipChanged;
+    this.pendingRepair = disk.pendingRepair;
     this.#components = components;
     this.#shutdown = shutdown;
     this.#user = user;
@@ -193,6 +203,10 @@ export class GroupLifecycle implements GroupHost, GroupListener {
     const { checkpoints } = this.#components;
     await checkpoints.closed(group);
     await checkpoints.removeStates(group.groupIdx, () => group.machines.users());
+  }
+
+  setAside(groupIdx: number, gid: number): Promise<void> {
+    return this.#components.checkpoints.setAsideReplica(groupIdx, gid);
   }
 
   async drop(groupIdx: number, log: DroppedLog | undefined, dropped: () => void): Promise<void> {

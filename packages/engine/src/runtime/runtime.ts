@@ -83,6 +83,10 @@ export interface OperatedRuntime<S extends Services> extends Pick<
 > {
   readonly absences: Pick<Peers['absences'], 'transitionOf' | 'lastedMs'>;
   readonly stuckJoins: Pick<StuckJoins, 'lines'>;
+  readonly peers: {
+    readonly speakers: readonly Identity[];
+    readonly fencing: Pick<Peers['fencing'], 'lines'>;
+  };
   readonly groups: {
     readonly all: readonly OperatedGroup[];
     at(groupIdx: number): OperatedGroup | undefined;
@@ -262,6 +266,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     const damage = this.groups.all.flatMap(({ logRepair }) => logRepair.line ?? []);
     const self = this.options.nodes.find(({ nodeId }) => nodeId === this.options.nodeId);
     return [
+      ...this.#lifecycle.pendingRepair.notices,
       ...(replaced === undefined ? [] : [replacedLine(this.options.nodeId, replaced)]),
       ...damage,
       ...this.healing.notices,
@@ -390,6 +395,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   }
 
   peerUp(peer: Identity): void {
+    this.#lifecycle.pendingRepair.peerUp(peer);
     this.balancer.peerUp(peer.nodeId);
     this.priorities.peerUp(peer.nodeId);
     this.checkpoints.peerUp(peer.nodeId);

@@ -45,7 +45,7 @@ export const discover = async (
   options: NodeOptions,
   checked: CheckedNodeOptions,
   parts: Pick<Runtime, 'whyUnknown' | 'telemetry'> &
-    Pick<StartupParts, 'signal' | 'onWait'> & {
+    Pick<StartupParts, 'signal' | 'onWait' | 'applyRepair'> & {
       readonly tls: TlsSource | undefined;
       readonly release: OpenedRelease | undefined;
     },
@@ -74,6 +74,7 @@ export const discover = async (
         find: async () => (isRestored = await backups.find()),
         restore: (self) => backups.restore(self),
       },
+      applyRepair: parts.applyRepair,
       signal: parts.signal,
       onWait: (why) => parts.onWait((waitsFor = why)),
     });

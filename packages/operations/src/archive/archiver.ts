@@ -191,6 +191,17 @@ export class LogArchiver {
       telemetry.log('warn', 'a piece of the log archive is missing; a new backup follows', { sequence });
   }
 
+  /** How far the archive has each log, according to the destination itself. Rejects if that cannot be read in time. */
+  readPositions(): Promise<readonly Position[]> {
+    const read = async (): Promise<readonly Position[]> => {
+      const archive = this.#openOrLast();
+      if (archive === undefined) throw new GaiosError('UNAVAILABLE', 'the log archive is not open');
+      const newest = await archive.newest();
+      return newest === undefined ? [] : (await archive.readHeader(newest)).positions;
+    };
+    return limited(this.#runtime.node.clock, read(), { timeoutMs: FINISH_MS, facts: {} });
+  }
+
   /** Where the archive was at the beginning of a backup that `backupsAre` has named. */
   startOf(backup: string): Start | undefined {
     return this.#coverage.startOf(backup);

@@ -8,6 +8,8 @@ import { encodeState } from '@gaios/codec';
 import { reasonOf, type OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import { GaiosError, type PeerAddress } from '@gaios/sm-base';
+import type { Position } from '../archive/piece.ts';
+import { nodesText } from '../util/lists.ts';
 import { outcomeOf, type Outcome } from './compose.ts';
 import type { RepairedGroup, RepairPlan, Survivor } from './model.ts';
 import type { PendingGroup, PendingRepair } from './pending.ts';
@@ -19,6 +21,9 @@ const TOPIC = 'repair';
 const ANSWER_MS = 10_000;
 const CHUNK_BYTES = 128 * 1024;
 
+const TOO_OLD =
+  'it runs Gaios 0.9.0 or earlier. Keep it running, since its folder may vanish with its process. Save its data with `gaios backup --partial`, and restore that backup (docs/backups.md, "Without a quorum")';
+
 /** A plan without the values of the log, which are users' data. */
 export interface OnlinePlan {
   /** '' if there is nothing to repair. */
@@ -29,9 +34,19 @@ export interface OnlinePlan {
     readonly keptUpTo: number;
     readonly members: readonly number[];
     readonly removed: readonly PeerAddress[];
+    /** When the last entry of each survivor was proposed, in ms since 1970. It is 0 if the survivor does not tell. */
+    readonly lastEntries: readonly { readonly nodeId: number; readonly atMs: number }[];
+    /** The last instance that the log archive has. */
+    readonly archivedUpTo?: number | undefined;
   })[];
   /** The groups of which no survivor has any data. */
   readonly withoutCopy: readonly number[];
+  /** Why the log archive could not be read. */
+  readonly archiveProblem?: string;
+}
+
+interface Archive {
+  readPositions(): Promise<readonly Position[]>;
 }
 
 type Call = keyof SurvivorCalls;
@@ -39,8 +54,14 @@ type Call = keyof SurvivorCalls;
 export class OnlineRepair {
   readonly #runtime: OperatedRuntime<MachineServices>;
   readonly #own: SurvivorCalls;
+  readonly #archive: Archive | undefined;
 
-  constructor(runtime: OperatedRuntime<MachineServices>, pending: PendingRepair) {
+  constructor(
+    runtime: OperatedRuntime<MachineServices>,
+    pending: PendingRepair,
+    archive: Archive | undefined,
+  ) {
+    this.#archive = archive;
     this.#runtime = runtime;
     this.#own = survivorCalls(runtime, pending);
     runtime.services.answerPeers(TOPIC, {
@@ -51,22 +72,31 @@ export class OnlineRepair {
 
   /** Changes nothing. Rejects with UNAVAILABLE, REPAIR_FOLDERS or REPAIR_UNDECIDED. */
   async plan(): Promise<OnlinePlan> {
-    return (await this.#plan()).shown;
+    const { plan, shown } = await this.#plan();
+    if (this.#archive === undefined || plan.hash === '') return shown;
+    try {
+      const positions = await this.#archive.readPositions();
+      return { ...shown, groups: repairedIn(plan).map((group) => summaryOf(group, plan, positions)) };
+    } catch (error) {
+      return { ...shown, archiveProblem: reasonOf(error) };
+    }
   }
 
   /** `restarts`: the processes that have a part in the repair then exit. Also rejects with REPAIR_NOT_NEEDED or REPAIR_PLAN_CHANGED. */
   async apply(hash: string, restarts: boolean): Promise<OnlinePlan> {
-    const { plan, shown } = await this.#plan();
+    const { plan, shown } = await this.#plan(hash);
     if (plan.hash === '') throw new GaiosError('REPAIR_NOT_NEEDED');
     if (plan.hash !== hash)
       throw new GaiosError('REPAIR_PLAN_CHANGED', undefined, { facts: { asked: hash } });
     const outcomes = repairedIn(plan).map((group) => outcomeOf(hash, group, plan.survivors));
+    const shutOut = shutOutBy(plan);
     try {
       for (const survivor of plan.survivors) {
         const { nodeId } = survivor.identity;
         const groups: PendingGroup[] = [];
         for (const each of outcomes)
-          if (each.nodeIds.includes(nodeId)) groups.push(await this.#filled(each, survivor));
+          if (each.nodeIds.includes(nodeId))
+            groups.push({ ...(await this.#filled(each, survivor)), shutOut });
         await this.#store(nodeId, groups);
       }
     } catch (error) {
@@ -79,10 +109,19 @@ export class OnlineRepair {
     return shown;
   }
 
-  async #plan(): Promise<{ readonly plan: RepairPlan; readonly shown: OnlinePlan }> {
-    const { node, liveness, directory } = this.#runtime;
+  /** `confirmed` may be pending already, since an operator may confirm it again with `--restart`. */
+  async #plan(confirmed?: string): Promise<{ readonly plan: RepairPlan; readonly shown: OnlinePlan }> {
+    const { node, liveness, directory, peers } = this.#runtime;
+    // The two generations refuse each other, so a plan would shut out the survivors in the other one.
+    if (peers.fencing.lines.length > 0) throw new GaiosError('UNAVAILABLE', peers.fencing.lines.join('; '));
     const nodeIds = new Set([node.nodeId, ...liveness.nodeIds.filter((each) => liveness.isUp(each))]);
     const reports = await Promise.all([...nodeIds].map((nodeId) => this.#ask(nodeId, 'report', {})));
+    const waiting = reports.filter(({ pending }) => pending !== undefined && pending !== confirmed);
+    if (waiting.length > 0) {
+      const pendingOn = waiting.map(({ identity }) => identity.nodeId);
+      const detail = `a repair is already pending on ${nodesText(pendingOn)}. To apply it, restart each process on its folder, or confirm it again with --plan-hash ${waiting[0]?.pending} --restart`;
+      throw new GaiosError('UNAVAILABLE', detail, { facts: { nodeIds: pendingOn } });
+    }
     // The logs of a group with a leader move on while they are read, and would seem to contradict each other.
     const led = new Set(reports.flatMap((report) => report.led));
     const survivors = reports.map(({ identity, groups }): Survivor => {
@@ -115,7 +154,7 @@ export class OnlineRepair {
       .flatMap(({ groupIdx, state }) =>
         state !== 'live' || directory.awaitsBootstrap(groupIdx) || hasCopy(groupIdx) ? [] : groupIdx,
       );
-    const groups = repairedIn(plan).map(summaryOf);
+    const groups = repairedIn(plan).map((group) => summaryOf(group, plan));
     return {
       plan,
       shown: { hash: plan.hash, survivors: [...nodeIds].toSorted((a, b) => a - b), groups, withoutCopy },
@@ -161,7 +200,8 @@ export class OnlineRepair {
         call === 'exit'
           ? 'has stored the repair, but you must restart its process yourself'
           : 'cannot take part in the repair';
-      throw new GaiosError('UNAVAILABLE', `node ${nodeId} ${problem}: ${reasonOf(cause)}`, {
+      const reason = cause instanceof GaiosError && cause.code === 'NOT_DEPLOYED' ? TOO_OLD : reasonOf(cause);
+      throw new GaiosError('UNAVAILABLE', `node ${nodeId} ${problem}: ${reason}`, {
         facts: { nodeId },
         cause,
       });
@@ -172,11 +212,33 @@ export class OnlineRepair {
 const repairedIn = ({ groups }: RepairPlan): RepairedGroup[] =>
   groups.filter((group) => group.kind === 'repair');
 
-const summaryOf = (group: RepairedGroup): OnlinePlan['groups'][number] => ({
+/** A plan may leave out the log of a node that is up. That node's answer is no news. */
+const shutOutBy = (plan: RepairPlan): string[] => {
+  const members = repairedIn(plan).flatMap(({ current }) => [
+    ...current.members,
+    ...(current.outgoing ?? []),
+  ]);
+  const disks = new Set(members.map(({ storageId }) => storageId));
+  for (const { identity } of plan.survivors) disks.delete(identity.storageId);
+  return [...disks];
+};
+
+const summaryOf = (
+  group: RepairedGroup,
+  plan: RepairPlan,
+  archived: readonly Position[] = [],
+): OnlinePlan['groups'][number] => ({
   groupIdx: group.groupIdx,
   voters: group.voters,
   votersLeft: group.votersLeft,
   keptUpTo: lastKept(group),
   members: group.members.map(({ nodeId }) => nodeId),
   removed: group.removed.map(({ nodeId, address }) => ({ nodeId, address })),
+  lastEntries: plan.survivors.flatMap(({ identity: { nodeId }, groups }) => {
+    const sight = groups.get(group.groupIdx);
+    return sight === undefined ? [] : { nodeId, atMs: sight.lastMs ?? 0 };
+  }),
+  archivedUpTo: archived.find(
+    ({ groupIdx, life }) => groupIdx === group.groupIdx && life === (group.current.life ?? 0),
+  )?.instanceId,
 });

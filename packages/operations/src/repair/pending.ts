@@ -7,7 +7,7 @@ import { readFile, writeFile } from '@gaios/checkpoint';
 import { decodeState, encodeState } from '@gaios/codec';
 import { decodeConcluded, type StoredReplica } from '@gaios/core';
 import { chainChecksum, endOf, readStored, type Startup, type Telemetry } from '@gaios/engine/internal';
-import { GaiosError, type FileSystem, type LogStorage } from '@gaios/sm-base';
+import { GaiosError, type FileSystem, type Identity, type LogStorage } from '@gaios/sm-base';
 import { lastWriteOf, type Outcome } from './compose.ts';
 
 const FILE = 'repair.pending';
@@ -16,6 +16,8 @@ const CHECKSUM_BYTES = 4;
 export interface PendingGroup extends Outcome {
   /** Set for a replica that is far behind. Its log then begins here, and it gets a checkpoint. */
   readonly beginsAt?: number;
+  /** The disks that the plan shuts out, in any group. Absent if Gaios 0.10.0 has made the plan. */
+  readonly shutOut?: readonly string[];
 }
 
 interface Stored {
@@ -35,14 +37,46 @@ export interface PendingParts {
 export class PendingRepair {
   readonly #parts: PendingParts;
   readonly #path: string;
+  /** What this process has stored. A start leaves no repair pending. */
+  #groups: readonly PendingGroup[] = [];
+  #written: Promise<unknown> = Promise.resolve();
 
   constructor(parts: PendingParts) {
     this.#parts = parts;
     this.#path = `${parts.folder?.path}/${FILE}`;
   }
 
+  /** The hash of the plan that is pending. */
+  get hash(): string | undefined {
+    return this.#groups[0]?.concluded.configuration.formerEras?.at(-1)?.plan;
+  }
+
+  get notices(): string[] {
+    return this.hash === undefined ? [] : [PENDING];
+  }
+
+  covers(groupIdx: number): boolean {
+    return this.#groups.some((group) => group.groupIdx === groupIdx);
+  }
+
+  peerUp({ nodeId, storageId }: Identity): void {
+    const { telemetry } = this.#parts;
+    if (!shutsOut(this.#groups, storageId)) return;
+    this.store([]).then(
+      () => telemetry.log('warn', returnedLine(nodeId), {}),
+      (error: unknown) => telemetry.log('error', 'a pending repair could not be discarded', { error }),
+    );
+  }
+
   /** Replaces the pending repair durably. Without groups, none is left. Rejects with the errors of storage. */
-  async store(groups: readonly PendingGroup[]): Promise<void> {
+  store(groups: readonly PendingGroup[]): Promise<void> {
+    this.#groups = groups;
+    const written = this.#written.then(() => this.#write(groups));
+    this.#written = written.catch(() => {});
+    return written;
+  }
+
+  async #write(groups: readonly PendingGroup[]): Promise<void> {
     const { folder, storage, version } = this.#parts;
     if (folder === undefined) throw new GaiosError('INVALID_ARGUMENT', 'the node has no data folder');
     const { files, path } = folder;
@@ -56,21 +90,19 @@ export class PendingRepair {
 
   /**
    * Applies all of the repair in one commit, or none of it. After a crash, the next start finds it applied, or repeats this.
-   * `answers` are those of the discovered nodes, since the disk cannot show what happened while this node was down.
+   * `askAll` asks the discovered nodes, since the disk cannot show what happened while this node was down. Resolves with
+   * whether a repair was pending.
    */
-  async apply(answers: Startup['answers'] = []): Promise<void> {
+  async apply(askAll?: () => Promise<Startup['answers']>): Promise<boolean> {
     const { folder, storage, telemetry } = this.#parts;
     const stat = await folder?.files.stat(this.#path);
-    if (folder === undefined || stat === undefined) return;
+    if (folder === undefined || stat === undefined) return false;
     const replicas = await readStored(storage);
     const groups = this.#decode(await readFile(folder.files, this.#path, stat.size))?.filter(
       ({ groupIdx, concluded }) => gidOf(replicas.get(groupIdx)) !== concluded.configuration.gid,
     );
-    const hasLeader = answers.some(
-      ({ member, leader }) => leader !== undefined && member?.clusterId === gidOf(replicas.get(0)),
-    );
-    if (hasLeader && groups?.some(({ groupIdx }) => groupIdx === 0) === true)
-      telemetry.log('warn', NEEDLESS, {});
+    const returned = groups && returnedIn((await askAll?.()) ?? [], groups, gidOf(replicas.get(0)));
+    if (returned !== undefined) telemetry.log('warn', returnedLine(returned), {});
     else if (groups?.every((group) => fits(group, replicas.get(group.groupIdx))) === true) {
       const writes = groups.map((group) =>
         lastWriteOf(group, replicas.get(group.groupIdx)?.stored?.meta, {
@@ -83,6 +115,7 @@ export class PendingRepair {
       telemetry.log('warn', 'this node has applied a repair, and goes on without the lost voters', facts);
     } else telemetry.log('warn', DISCARDED, {});
     await this.store([]);
+    return true;
   }
 
   #decode(bytes: Uint8Array): readonly PendingGroup[] | undefined {
@@ -95,7 +128,10 @@ export class PendingRepair {
   }
 }
 
-const NEEDLESS = 'a pending repair was discarded, because the lost voters have returned, and have a leader';
+const PENDING = 'a repair is pending on this node. To apply it, restart the process on its folder';
+
+const returnedLine = (nodeId: number): string =>
+  `a pending repair was discarded, because node ${nodeId}, which it would shut out, has returned. If a quorum is still missing, plan the repair again`;
 
 const DISCARDED =
   'a pending repair was discarded, because the data or the version of Gaios has changed since its plan. If a quorum is still missing, plan the repair again';
@@ -108,6 +144,25 @@ const checksumOf = (body: Uint8Array): Buffer => {
 
 const gidOf = (replica: StoredReplica | undefined): number | undefined =>
   replica?.stored && decodeConcluded(replica.stored.meta.configuration)?.configuration.gid;
+
+/** Only in group 0 does a former disk never return. */
+export const shutsOut = (groups: readonly PendingGroup[], storageId: string): boolean =>
+  groups.some(({ groupIdx, shutOut, concluded }) =>
+    (shutOut ?? (groupIdx === 0 ? concluded.configuration.formerDisks : []))?.includes(storageId),
+  );
+
+/** A node that answers with a disk that the repair shuts out. It comes too late if another survivor has applied the repair. */
+const returnedIn = (
+  answers: Startup['answers'],
+  groups: readonly PendingGroup[],
+  clusterId: number | undefined,
+): number | undefined => {
+  const members = answers.flatMap(({ member }) => member ?? []);
+  const nextId = groups.find(({ groupIdx }) => groupIdx === 0)?.concluded.configuration.gid;
+  if (members.some((member) => member.clusterId === nextId)) return undefined;
+  return members.find((member) => member.clusterId === clusterId && shutsOut(groups, member.storageId))
+    ?.nodeId;
+};
 
 /** Whether the outcome continues this log. It does not if the lost voters have returned, and the group has gone on. */
 const fits = (group: PendingGroup, replica: StoredReplica = { stored: undefined, tail: [] }): boolean => {

@@ -23,6 +23,7 @@ import {
   initialConfiguration,
   isInitial,
   quorumSystem,
+  RESTORED_PLAN,
   votersOf,
   type Configuration,
   type Member,
@@ -32,10 +33,8 @@ import type { FinishedGroup, GroupPlan, GroupSight, RepairedGroup, RepairPlan, S
 import { checkOneHistory, lacksVotes } from './restored.ts';
 import { tailOf } from './tail.ts';
 
-/** Begins the hash of a plan for restored folders. The logs keep the hash, so an interrupted repair goes on as it began. */
-const RESTORED = 'r';
-
-export const isForRestored = (hash: string): boolean => hash.startsWith(RESTORED);
+/** The logs keep the hash, so an interrupted repair goes on as it began. */
+export const isForRestored = (hash: string): boolean => hash.startsWith(RESTORED_PLAN);
 
 /**
  * The name under which the logs keep a repair, and from which its gids follow. The same snapshots may be restored twice,
@@ -272,7 +271,7 @@ const hashOf = (
   }));
   const disks = survivors.map(({ identity }) => [identity.nodeId, identity.storageId]);
   const digits = sha256(JSON.stringify({ format: 1, disks, outcome })).slice(0, HASH_DIGITS);
-  return isRestored ? RESTORED + digits : digits;
+  return isRestored ? RESTORED_PLAN + digits : digits;
 };
 
 /** The gid of the next generation. It follows from the name of the repair, so that one that is continued gives the same gid. */

@@ -4,9 +4,16 @@ import { decodeState } from '@gaios/codec';
 import { decodeConcluded } from '@gaios/core';
 import { readTail, type OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
-import { GaiosError, type Identity, type LogRecord } from '@gaios/sm-base';
+import {
+  decodeBatch,
+  GaiosError,
+  type Identity,
+  type LogRecord,
+  type LogStorage,
+  type StoredGroup,
+} from '@gaios/sm-base';
 import type { GroupSight } from './model.ts';
-import type { PendingGroup, PendingRepair } from './pending.ts';
+import { shutsOut, type PendingGroup, type PendingRepair } from './pending.ts';
 
 /** A replica that lacks more log than this gets a checkpoint. */
 const ROWS_BYTES = 256 * 1024;
@@ -21,6 +28,8 @@ export interface Report {
   readonly led: readonly number[];
   /** The other groups on its disk. */
   readonly groups: readonly (readonly [number, Omit<GroupSight, 'chainAt'>])[];
+  /** The hash of the plan that is pending there. */
+  readonly pending?: string | undefined;
 }
 
 interface Range {
@@ -45,18 +54,29 @@ export interface SurvivorCalls {
   exit(_: object): Promise<void>;
 }
 
-const chunksInto = (pending: PendingRepair): SurvivorCalls['store'] => {
+const chunksInto = (store: (groups: PendingGroup[]) => Promise<void>): SurvivorCalls['store'] => {
   const chunks: Uint8Array[] = [];
   return async ({ index, bytes, isLast }) => {
     if (index === 0) chunks.length = 0;
     if (index !== chunks.length) throw new GaiosError('UNAVAILABLE', 'a part of the repair is missing');
     chunks.push(bytes);
-    if (isLast) await pending.store(decodeState(Buffer.concat(chunks.splice(0))) as PendingGroup[]);
+    if (isLast) await store(decodeState(Buffer.concat(chunks.splice(0))) as PendingGroup[]);
   };
 };
 
+/** When the last entry was proposed, or 0. The entries that a leader or a repair adds may have no time. */
+const lastMsOf = async (
+  storage: LogStorage,
+  { groupIdx, meta }: StoredGroup,
+  tail: LogRecord[],
+): Promise<number> => {
+  const range = { groupIdx, from: meta.chosenUpTo, to: meta.chosenUpTo, bytesMax: ROWS_BYTES };
+  const last = await storage.read(range).catch(() => []);
+  return Math.max(0, ...[...last, ...tail].map(({ value }) => decodeBatch(value).timeMs));
+};
+
 export const survivorCalls = (
-  { node, groups, checkpoints }: OperatedRuntime<MachineServices>,
+  { node, groups, checkpoints, peers }: OperatedRuntime<MachineServices>,
   pending: PendingRepair,
 ): SurvivorCalls => ({
   report: async () => {
@@ -67,10 +87,11 @@ export const survivorCalls = (
       if (led.includes(groupIdx)) continue;
       const [tail, concluded] = [await readTail(node.storage, stored), decodeConcluded(meta.configuration)];
       const ballotMax = Math.max(meta.promised, concluded?.ballot ?? 0, ...tail.map(({ ballot }) => ballot));
+      const lastMs = await lastMsOf(node.storage, stored, tail);
       // A running node checks its log as it reads it, and has installed any checkpoint beyond it.
-      sights.push([groupIdx, { meta, concluded, tail, ballotMax, isWhole: true, checkpointAt: 0 }]);
+      sights.push([groupIdx, { meta, concluded, tail, ballotMax, lastMs, isWhole: true, checkpointAt: 0 }]);
     }
-    return { identity: { ...node.self }, led, groups: sights };
+    return { identity: { ...node.self }, led, groups: sights, pending: pending.hash };
   },
 
   read: async ({ groupIdx, from, to }) => ({
@@ -78,7 +99,14 @@ export const survivorCalls = (
     hasCheckpoints: checkpoints.status(groupIdx).checkpoints?.notOfferedBy.length === 0,
   }),
 
-  store: chunksInto(pending),
+  store: chunksInto((repaired) => {
+    const returned = peers.speakers.find(({ storageId }) => shutsOut(repaired, storageId));
+    if (returned === undefined) return pending.store(repaired);
+    throw new GaiosError(
+      'UNAVAILABLE',
+      `it reaches node ${returned.nodeId}, which the repair would shut out`,
+    );
+  }),
 
   // A clean stop would wait for a hand-over that cannot happen, and would leave the rest of the program running.
   exit: () => {

@@ -19,6 +19,8 @@ export class MemoryFolder {
   marked: string | undefined;
   /** The disk that was last set aside. */
   replaced: LogStorage['replaced'];
+  /** The replicas that were set aside, each with a copy of the disk at that time. */
+  readonly shutOut: { readonly groupIdx: number; readonly disk: MemoryDisk }[] = [];
   /** An empty node has waited here for a cluster that exists. */
   hasMet = false;
   readonly #newDisk: () => MemoryDisk;
@@ -40,6 +42,8 @@ export class MemoryFolder {
       if (isReplaced) files = this.files.open();
       return Object.assign(await openDisk(nodeId, isReplaced), {
         setAside: (why: string) => void (this.marked = why),
+        setAsideGroup: (groupIdx: number) =>
+          Promise.resolve(`aside-${this.shutOut.push({ groupIdx, disk: this.disk.clone() })}`),
         ...(isReplaced && this.replaced && { replaced: this.replaced }),
       });
     };
