@@ -98,7 +98,7 @@ export const processIo = (): ServerIo & { readonly isServer: () => boolean } => 
   const stop = new AbortController();
   // Each request under way listens to it, and Node.js would take the eleventh listener for a leak.
   setMaxListeners(0, stop.signal);
-  // A second signal ends the process at once: the handler is gone by then.
+  // A second signal ends the process, since the handler is gone by then. SIGTERM still waits for a node's hand-over.
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => stop.abort(name));
   // A terminal that closes may send this twice, and takes no more output.
   process.on('SIGHUP', () => stop.abort('SIGHUP'));

@@ -56,7 +56,42 @@ test.each([
     `node('a', 50, done); process.once('SIGTERM', () => {}); ${HOOK}`,
     'a hook 7',
   ],
-  ['a second signal ends the process at once', `process.once('SIGTERM', stop); node('a', 20_000)`, 'SIGTERM'],
+  [
+    'a signal that is raised again waits for the hand-over',
+    `process.once('SIGTERM', stop); node('a', 200)`,
+    'a SIGTERM',
+  ],
+  [
+    'also if the node has begun to close',
+    `const close = node('a', 200); process.once('SIGTERM', () => (close(), stop()))`,
+    'a SIGTERM',
+  ],
+  ['also beside an exit hook', `process.once('SIGTERM', stop); node('a', 200); ${HOOK}`, 'a hook SIGTERM'],
+  [
+    'a signal that is raised just as the hand-over ends is not lost',
+    `process.once('SIGTERM', () => {}); node('a', 10, stop)`,
+    'a SIGTERM',
+  ],
+  [
+    'a later one ends the process',
+    `process.once('SIGTERM', () => setTimeout(stop, 200)); node('a', 10)`,
+    'a SIGTERM',
+  ],
+  [
+    'a further signal is up to a program that still listens',
+    `process.once('SIGTERM', stop).on('SIGTERM', () => {}); node('a', 200, done)`,
+    'a 7',
+  ],
+  [
+    'Ctrl-C does not wait',
+    `process.once('SIGTERM', () => process.kill(process.pid, 'SIGINT')); node('a', 20_000)`,
+    'SIGINT',
+  ],
+  [
+    'no listener is left once the node has handed over and closed',
+    `const close = node('a', 10, () => (close(), setTimeout(() => say(process.listenerCount('SIGTERM'))), done())); process.once('SIGTERM', () => {})`,
+    'a 0 7',
+  ],
 ])('%s', (_, body, expected) => {
   expect(run(body)).toBe(expected);
 });

@@ -13,12 +13,14 @@ const NODES = Symbol.for('gaios.handOvers');
 
 type Listener = (() => void) & { readonly [NODES]: Set<HandOver> };
 
-/** Returns the function that ends this. */
+/** Calls `handOver` at the first signal. Returns the function that ends this. */
 export const onStopSignal = (handOver: HandOver): (() => void) => {
   const listener = process.listeners('SIGTERM').find((each): each is Listener => NODES in each) ?? listen();
-  const nodes = listener[NODES].add(handOver);
+  let begun: Promise<void> | undefined;
+  const once: HandOver = () => (begun ??= handOver());
+  const nodes = listener[NODES].add(once);
   return () => {
-    if (nodes.delete(handOver) && nodes.size === 0) process.off('SIGTERM', listener);
+    if (nodes.delete(once) && nodes.size === 0) process.off('SIGTERM', listener);
   };
 };
 
@@ -40,23 +42,26 @@ const exitHookCount = (): number => {
   return emitters.reduce((sum, emitter) => sum + (emitter?.count ?? 0), 0);
 };
 
-/** The listener comes first, so it sees all others. Another one stays until the hand-over is over, so no exit hook finds itself alone. */
+/**
+ * The listener comes first, so it sees all others. It treats each signal alike, also the one that a framework raises when it
+ * has removed its own listener. It stays while a node is open, because Node.js drops a signal that is under way when the
+ * last listener goes.
+ */
 const listen = (): Listener => {
   const nodes = new Set<HandOver>();
   const stop = async (): Promise<void> => {
-    const isHandled = process.listenerCount('SIGTERM') > exitHookCount();
-    // A second signal that nobody handles ends the process at once.
-    const repeated = (): void => {
-      if (process.listenerCount('SIGTERM') <= exitHookCount() + 1)
-        process.off('SIGTERM', repeated).kill(process.pid, 'SIGTERM');
-    };
-    process.prependListener('SIGTERM', repeated).once('exit', warnOfExit);
-    await Promise.allSettled([...nodes].map(async (handOver) => handOver()));
-    process.off('SIGTERM', repeated).off('exit', warnOfExit);
+    const isHandled = process.listenerCount('SIGTERM') > exitHookCount() + 1;
+    const handedOver = Promise.allSettled([...nodes].map(async (handOver) => handOver()));
+    // A further signal must wait as well, even if the nodes have begun to close.
+    const release = onStopSignal(async () => void (await handedOver));
+    process.off('exit', warnOfExit).once('exit', warnOfExit);
+    await handedOver;
+    process.off('exit', warnOfExit);
+    release();
     // The warnings of the hand-over are printed in the next tick.
-    if (!isHandled) nextTick(() => process.kill(process.pid, 'SIGTERM'));
+    if (!isHandled) nextTick(() => process.off('SIGTERM', listener).kill(process.pid, 'SIGTERM'));
   };
   const listener = Object.assign(() => void stop(), { [NODES]: nodes });
-  process.prependOnceListener('SIGTERM', listener);
+  process.prependListener('SIGTERM', listener);
   return listener;
 };
