@@ -15,6 +15,9 @@ const BRIEF_MS = 250;
 /** What Node.js and OpenSSL call the failures of a handshake. */
 const TLS_FAILURE = /CERT|SSL|TLS|EPROTO|SIGNATURE/;
 
+/** Bound now, because fake timers may replace the method. */
+const monotonicMs: () => number = performance.now.bind(performance);
+
 /** @throws GaiosError INVALID_OPTIONS */
 export const nodePorts = (tls: ClientTls | undefined): ClientPorts => {
   const options = { perMessageDeflate: false, lookup: rotatingLookup(), ...(tls && tlsOptionsOf(tls)) };
@@ -24,7 +27,7 @@ export const nodePorts = (tls: ClientTls | undefined): ClientPorts => {
     random: systemRandom,
     openSocket: (url, handlers) => openSocket(url, handlers, options),
     clock: {
-      monotonicMs: () => performance.now(),
+      monotonicMs,
       defer: (callback) => void setImmediate(callback),
       setTimer: (delayMs, callback) => {
         const timer = setTimeout(() => {

@@ -13,7 +13,8 @@ import { runInThisContext } from 'node:vm';
 import type { Clock, Random } from '@gaios/sm-base';
 import { uptimeOf } from './uptime.ts';
 
-const monotonicMs = (): number => performance.now();
+/** Bound now, because fake timers may replace the method. */
+const monotonicMs: () => number = performance.now.bind(performance);
 /** Follows a faked `Date`, since the application passes dates that it has computed from the same clock. */
 const wallMs = (): number => Date.now();
 

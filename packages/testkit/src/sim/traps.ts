@@ -4,6 +4,8 @@
  * obtained its functions when it was loaded.
  */
 
+import { systemClock } from '@gaios/engine/internal';
+
 export class TrapSprung extends Error {
   constructor(name: string) {
     super(`${name} was called: production code reaches around the ports`);
@@ -17,6 +19,7 @@ const trapped: readonly (readonly [Owner, string, string])[] = [
   [Date as unknown as Owner, 'now', 'Date.now'],
   [Math as unknown as Owner, 'random', 'Math.random'],
   [performance as unknown as Owner, 'now', 'performance.now'],
+  [systemClock as unknown as Owner, 'monotonicMs', 'systemClock.monotonicMs'],
   [process as unknown as Owner, 'nextTick', 'process.nextTick'],
   [process as unknown as Owner, 'hrtime', 'process.hrtime'],
   [globalThis, 'setTimeout', 'setTimeout'],
