@@ -4,8 +4,11 @@
  * A cluster is bootstrapped only on proof that there is none. So every address must answer, and say that it is empty. Each node
  * then backs the lowest token that it has seen, and a node bootstraps only with the backing of all that it has seen. Two nodes
  * with different lists therefore cannot both bootstrap, as long as their lists share a node.
+ *
+ * Only a node's own address may be silent to it, as without hairpin NAT. The other nodes ask there, and need an answer.
  */
 
+import { isSameAddress } from '@gaios/sm-base';
 import { areStrangers } from '../identity/cluster-identity.ts';
 import type { Answer, ProcessInfo } from './process-info.ts';
 import type { Reply } from './discovery.ts';
@@ -17,6 +20,10 @@ export interface Round {
   readonly problem: string | undefined;
   /** `discover` has named this node. If it leaves out nodes that are starting, it may leave out a whole cluster. */
   readonly isDiscovered: boolean;
+  /** The address that this node advertises, and the discovered names for it. */
+  readonly ownAddresses: readonly string[];
+  /** Another node has reached this one at that address. */
+  readonly isReached: boolean;
   /** From the addresses that were discovered lately, and from the nodes that have asked this one. */
   readonly replies: readonly Reply[];
 }
@@ -32,6 +39,12 @@ export type Choice =
     }
   /** `isBesideData`: a node with data has answered. */
   | { readonly kind: 'wait'; readonly why: string; readonly isBesideData?: true };
+
+const GONE_ADVICE =
+  'If its host is gone for good, take that address out of `discover`. On Kubernetes, run `kubectl delete pod NAME --force` if its pod stays Terminating';
+
+const FORWARDED_ADVICE =
+  'This node has not found itself in `discover`. If a port is forwarded to it, set the option `address` to the outer IP address and port';
 
 export const choose = (round: Round): Choice => {
   const answers = round.replies.flatMap(({ answer }) =>
@@ -74,7 +87,7 @@ const amongMembers = (members: readonly Answer[]): Choice => {
 };
 
 const whyNoBootstrap = (
-  { replicas, problem, isDiscovered, replies }: Round,
+  { own, replicas, problem, isDiscovered, ownAddresses, isReached, replies }: Round,
   nodes: readonly ProcessInfo[],
 ): string | undefined => {
   if (problem !== undefined) return problem;
@@ -83,9 +96,16 @@ const whyNoBootstrap = (
     return `the node at ${manual.address} runs without \`discover\`. Restart it with that option`;
   const busy = nodes.find(({ empty }) => empty === undefined);
   if (busy !== undefined) return `the node at ${busy.address} is opening or restoring its data`;
-  const silent = replies.find(({ answer }) => answer === undefined);
+  const isOwn = ({ address }: Reply | ProcessInfo): boolean =>
+    ownAddresses.some((each) => isSameAddress(each, address));
+  const unanswered = replies.filter(({ answer }) => answer === undefined);
+  const silent = unanswered.find((reply) => !isOwn(reply));
+  const ownSilent = unanswered.find(isOwn);
   if (silent !== undefined)
-    return `${silent.address} does not answer (${silent.problem}). It may have the data of a cluster, so no new one is bootstrapped. If its host is gone for good, take that address out of \`discover\`. On Kubernetes, run \`kubectl delete pod NAME --force\` if its pod stays Terminating`;
+    return `${silent.address} does not answer (${silent.problem}). It may have the data of a cluster, so no new one is bootstrapped. ${isDiscovered || ownSilent ? GONE_ADVICE : FORWARDED_ADVICE}`;
+  const others = nodes.filter(({ token }) => token !== own.token);
+  if (ownSilent !== undefined && (!isReached || others.length === 0 || others.some(isOwn)))
+    return `this node does not reach itself at its own address ${ownSilent.address} (${ownSilent.problem}), as happens without hairpin NAT. It waits until other nodes, each with an address of its own, reach it there`;
   const vetoed = nodes.find(({ empty }) => empty?.veto !== undefined);
   if (vetoed !== undefined)
     return `no cluster is bootstrapped, because the node at ${vetoed.address} ${vetoed.empty?.veto}`;

@@ -6,7 +6,7 @@ import type { CheckedOptions } from '../api/options.ts';
 import { sleep } from '../util/sleep.ts';
 import type { Answer, ProcessInfo, EmptyInfo } from './process-info.ts';
 import { choose, type Choice } from './choice.ts';
-import type { Discovery } from './discovery.ts';
+import type { Discovery, Reply } from './discovery.ts';
 import { ADDRESSES_MAX, type LookupResult } from './lookup.ts';
 import type { OwnAddress } from './own-address.ts';
 
@@ -14,7 +14,7 @@ export interface EmptyNodeParts {
   readonly options: Pick<CheckedOptions, 'replicas' | 'tuning'>;
   readonly clock: Clock;
   readonly discovery: Discovery;
-  readonly ownAddress: Pick<OwnAddress, 'advertised' | 'problem' | 'update'>;
+  readonly ownAddress: Pick<OwnAddress, 'advertised' | 'problem' | 'spellings' | 'update'>;
   readonly veto: string | undefined;
   readonly folder: Pick<NodeFolder, 'hasMet' | 'noteMet'>;
   readonly signal?: AbortSignal | undefined;
@@ -117,27 +117,43 @@ export class EmptyNode {
     const sinceMs = clock.monotonicMs() - REMEMBERED * options.tuning.silentAfterMs;
     for (const [address, seenMs] of this.#seenMs) if (seenMs < sinceMs) this.#seenMs.delete(address);
     for (const address of addresses) this.#saw(address);
+    const ownAddresses = ownAddress.spellings;
+    const isReached = discovery.reachedAt === ownAddress.advertised;
+    const asked = [...this.#seenMs.keys()].map((address) =>
+      this.#ask(address, isReached && ownAddresses.includes(address)),
+    );
     // An address that is silent must not hold up a node that can join.
-    const asked = [...this.#seenMs.keys()].map((address) => discovery.ask(address, this.#info));
     const replies = await allOrUntil(asked, ({ answer }) => answer?.leader !== undefined, {
       clock,
       graceMs: options.tuning.silentAfterMs / ROUNDS,
     });
     for (const { address, answer } of replies) {
-      if (answer?.token === discovery.token) this.#isDiscovered ||= addresses.includes(address);
-      else if (answer !== undefined) this.#heard(answer);
+      const isHere = answer ? answer.token === discovery.token : isReached && ownAddresses.includes(address);
+      this.#isDiscovered ||= isHere && addresses.includes(address);
     }
     const choice = choose({
       own: this.#info,
       replicas: options.replicas,
       problem: addresses.length === 0 ? problem : undefined,
       isDiscovered: this.#isDiscovered,
+      ownAddresses,
+      isReached,
       replies,
     });
     const others = replies.flatMap(({ answer }) =>
       answer && answer.token !== discovery.token ? answer : [],
     );
     return this.#act(choice, { beganMs, lookup, others });
+  }
+
+  /** Without hairpin NAT, a question to this node's own address hangs, and would make every round too slow to count. */
+  #ask(address: string, isOwn: boolean): Promise<Reply> {
+    const { discovery, clock, options } = this.#parts;
+    const reply = discovery.ask(address, this.#info);
+    void reply.then(({ answer }) => answer && this.#heard(answer));
+    if (!isOwn || discovery.ownAddresses.has(address)) return reply;
+    const overdue = sleep(clock, options.tuning.silentAfterMs / ROUNDS);
+    return Promise.race([reply, overdue.then(() => ({ address, problem: 'no answer in time' }))]);
   }
 
   async #act(choice: Choice, evidence: Evidence): Promise<Outcome | undefined> {

@@ -57,6 +57,13 @@ export class OwnAddress {
     return `this node listens only on loopback (${ip}), where other computers cannot reach it. Set \`listenAddress\` to ${withHost(address, '0.0.0.0')}`;
   }
 
+  /** The advertised address, and the discovered ones that are the same, or whose name stands for it. */
+  get spellings(): string[] {
+    const isAdvertised = ({ address, ip }: Endpoint): boolean =>
+      [address, ip && withHost(address, ip)].some((each) => isSameAddress(each, this.advertised));
+    return [this.advertised, ...this.#endpoints.filter(isAdvertised).map(({ address }) => address)];
+  }
+
   /** Why `listen` must wait. A member never waits, since its cluster may need it while DNS is down. */
   async whyUnknown(): Promise<string | undefined> {
     const { address, listenAddress } = this.#options;

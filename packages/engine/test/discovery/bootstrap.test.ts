@@ -27,6 +27,8 @@ const member = {
   boundAt: 1,
 };
 
+const REACHED = { ownAddresses: [], isReached: true };
+
 const REPLIES: Record<string, (at: number) => Reply> = {
   empty: (at) => replyOf(infoOf(at, { empty: { backs: 't0' } })),
   undecided: (at) => replyOf(infoOf(at, { empty: {} })),
@@ -44,7 +46,7 @@ test('a node agrees to bootstrap only if it is discovered, and enough nodes all 
       tuples([true, false], 2).flatMap(([isDiscovered, hasAddresses]) => {
         const replies = [replyOf(own), ...kinds.map((kind, at) => REPLIES[kind](at + 1))];
         const problem = hasAddresses ? undefined : 'no such name';
-        const choice = choose({ own, replicas: 3, problem, isDiscovered, replies });
+        const choice = choose({ own, replicas: 3, problem, isDiscovered, replies, ...REACHED });
         return choice.kind === 'back' && choice.isUnanimous ? [[...kinds, isDiscovered, hasAddresses]] : [];
       }),
     ),
@@ -66,7 +68,14 @@ test('two nodes both bootstrap only if their lists share no node', () => {
     const round = (nodes: ProcessInfo[]) =>
       all.map((at) => {
         const replies = lists[at].map((other) => replyOf(nodes[other]));
-        return choose({ own: nodes[at], replicas: 2, problem: undefined, isDiscovered: true, replies });
+        return choose({
+          own: nodes[at],
+          replicas: 2,
+          problem: undefined,
+          isDiscovered: true,
+          replies,
+          ...REACHED,
+        });
       });
     const firsts = round(all.map((at) => infoOf(at, { empty: {} })));
     const seconds = round(
@@ -105,7 +114,7 @@ test('a node that has waited for a cluster bootstraps none after a restart on it
       options: { replicas: 1, tuning: { silentAfterMs: 1_000 } },
       clock,
       discovery,
-      ownAddress: { advertised: own.address, update: () => {} },
+      ownAddress: { advertised: own.address, spellings: [own.address], update: () => {} },
       folder,
       hasBackups: () => Promise.resolve(true),
       onWait: (reason) => (why = reason),

@@ -31,7 +31,7 @@ const run = async (limitMs, discover, advertised = addressOf) => {
       options: { replicas: 3, tuning: { silentAfterMs: 5_000 } },
       clock,
       discovery,
-      ownAddress: { advertised: advertised(host), update: () => {} },
+      ownAddress: { advertised: advertised(host), spellings: [advertised(host)], update: () => {} },
       folder: { hasMet: () => false },
       hasBackups: () => Promise.resolve(false),
       onWait: (why) => (result.reasons[host - 1] = why),
