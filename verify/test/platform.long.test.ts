@@ -29,6 +29,19 @@ test.each(episodeNames)(
   600_000,
 );
 
+test.each([0, 0.02, 1])(
+  'nodes without hairpin NAT bootstrap one cluster, if the chance that a virtual IP moves is %d',
+  async (virtualIpMoves) => {
+    const given = { ...SMALL, groupCount: 1, forwarding: { withoutHairpin: 1, virtualIpMoves } };
+    for (let seed = 1; seed <= share(1, 10); seed++) {
+      const { failure, executed } = await runPlatform({ seed }, { only: ['new nodes alone'], given });
+      expect({ seed, failure }).toEqual({ seed, failure: undefined });
+      expect(executed).toBeGreaterThan(0);
+    }
+  },
+  600_000,
+);
+
 test('a seed repeats its run, with its faults', async () => {
   const options = { only: ['rollout'], hasFaults: true, given: SMALL } as const;
   const [first, second] = [await runPlatform({ seed: 5 }, options), await runPlatform({ seed: 5 }, options)];

@@ -2,8 +2,10 @@
 
 import type { Clock } from '@gaios/sm-base';
 import type { DiscoveryNetwork } from '@gaios/sm-base/internal';
+import { SeededRandom } from '@gaios/testkit';
 import { MemoryClientNetwork, MemoryDiscovery } from '@gaios/testkit/internal';
 import { AddressedNetwork, type Endpoint } from '../identity/network.ts';
+import { Forwarding } from '../nat/forwarding.ts';
 import { AddressChecker } from './addresses.ts';
 import { Hosts } from './hosts.ts';
 import { FAST_BYTES_PER_MS } from './plan.ts';
@@ -36,6 +38,7 @@ export class Network {
   readonly clients: MemoryClientNetwork;
   readonly hosts: Hosts;
   readonly addresses: AddressChecker;
+  readonly forwarding: Forwarding;
   dnsFault: DnsFault | undefined;
   /** The hosts that DNS has on record. */
   published: readonly number[] = [];
@@ -51,7 +54,9 @@ export class Network {
     this.hosts = new Hosts(site);
     this.addresses = new AddressChecker(site);
     this.#discovery = new MemoryDiscovery(site.clock, site.random);
-    this.peers = new AddressedNetwork(site.clock, site.random.fork(), () => {});
+    const seed = site.random.nextInteger();
+    this.forwarding = new Forwarding(site, this.hosts, new SeededRandom(seed + 1));
+    this.peers = new AddressedNetwork(site.clock, new SeededRandom(seed), () => {});
     this.peers.bytesPerMs = FAST_BYTES_PER_MS;
     this.clients = new MemoryClientNetwork(site.clock, site.random.fork());
   }
@@ -74,21 +79,22 @@ export class Network {
 
   close(station: Station): void {
     this.#discovery.close(station);
+    this.forwarding.close(station);
   }
 
   discoveryOf(station: Station): DiscoveryNetwork {
     const lookUp = (): readonly number[] => {
       const hosts = this.dnsFault?.(this.published, station.host) ?? this.published;
       station.looks.push({ atMs: this.#site.nowMs, obstacle: this.#obstacle(station, hosts) });
-      return hosts;
+      return this.forwarding.listed(hosts);
     };
     const plain = this.#discovery.networkOf(station, lookUp);
     const ask: DiscoveryNetwork['ask'] = (address, ...rest) => {
       const other = this.#discovery.listenerAt(station, address)?.process;
       if (other !== undefined && other !== station) this.addresses.reached(address, other.volume);
-      return plain.ask(address, ...rest);
+      return plain.ask(this.forwarding.route(station, address), ...rest);
     };
-    return this.hosts.networkOf(station, { ...plain, ask }, lookUp);
+    return this.forwarding.networkOf(station, this.hosts.networkOf(station, { ...plain, ask }, lookUp));
   }
 
   #obstacle(asker: Station, hosts: readonly number[]): string | undefined {

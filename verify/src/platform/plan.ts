@@ -1,6 +1,7 @@
 /** What a run of the workload `platform` is made of. All of it follows from the seed. */
 
 import type { SeededRandom } from '@gaios/testkit';
+import type { ForwardingPlan } from '../nat/forwarding.ts';
 
 /** Only this many groups have machines and callers, so that a run with many groups stays cheap. */
 export const USED_GROUPS = 5;
@@ -25,6 +26,8 @@ export interface Plan {
   readonly hasDisks: boolean;
   /** The chance that a new pod gets the address of a former one. */
   readonly reusesAddresses: number;
+  /** Overrides what the seed draws for forwarded ports and the virtual IP. */
+  readonly forwarding?: ForwardingPlan;
   /** Whether the program closes its node at SIGTERM. If not, it is killed after the grace period. */
   readonly closesAtSignal: boolean;
   readonly graceMs: number;

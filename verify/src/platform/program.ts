@@ -145,6 +145,7 @@ export class Program implements Station {
     const node = await Node.run({
       ...(more as object),
       ...(site.plan.isEverywhere && { placement: 'everywhere' }),
+      ...(network.forwarding.optionsOf(this) as object),
       discover: DNS_NAME,
       replicas,
       groupCount,

@@ -29,6 +29,8 @@ export const platformSituations = [
   ...faultNames,
   'reused address',
   'IPv6',
+  'no hairpin NAT',
+  'virtual IP',
   'killed after the grace period',
   'forgotten node',
   'disk set aside',

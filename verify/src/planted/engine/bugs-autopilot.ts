@@ -24,6 +24,7 @@ const PLAIN: Partial<Plan> = {
   hasBackups: false,
   isSlow: false,
   isEverywhere: false,
+  forwarding: { withoutHairpin: 0, virtualIpMoves: 0 },
   tuning: TUNING,
 };
 
@@ -100,6 +101,21 @@ export const autopilotBugs = {
       replace: 'isConfirmed = beganMs >=',
     },
     { file: engine('discovery/empty-node'), find: 'if (!isRecent || ', replace: 'if (' },
+  ),
+  'dialled-address-taken-as-own': by(
+    'new nodes alone',
+    { forwarding: { withoutHairpin: 1, virtualIpMoves: 1 } },
+    'a node takes every address at which it was dialled as its own, also a virtual IP',
+    {
+      file: engine('discovery/discovery'),
+      find: 'if (isSameAddress(asker?.dialled,',
+      replace: 'this.ownAddresses.add(`dialled ${asker?.dialled}`);\nif (isSameAddress(asker?.dialled,',
+    },
+    {
+      file: engine('discovery/empty-node'),
+      find: 'ownAddresses = ownAddress.spellings;',
+      replace: 'ownAddresses = addresses.filter((each) => discovery.ownAddresses.has(`dialled ${each}`));',
+    },
   ),
   'unproven-address-recorded': by(
     'restart before DNS',
