@@ -1,8 +1,9 @@
 /** What the system knows about hosts: the addresses of a name, and those of this computer. */
 
 import { createSocket } from 'node:dgram';
-import dns from 'node:dns/promises';
+import dns, { type Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { isIPv6, SocketAddress } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { formatAddress, GaiosError } from '@gaios/sm-base';
@@ -18,10 +19,36 @@ export async function resolveAll(host: string): Promise<string[]> {
   return [...new Set((ipv4.length > 0 ? ipv4 : all).map(({ address }) => address))];
 }
 
-/** Every target counts, whatever its priority. The root as a target means that there is no service (RFC 2782). */
-export async function resolveSrv(service: string): Promise<string[]> {
-  const records = await query(service, () => dns.resolveSrv(service));
-  return records.flatMap(({ name, port }) => (/^\.?$/.test(name) ? [] : formatAddress({ host: name, port })));
+/** `dns.resolveSrv`, unless the program has already chosen its name servers. `dns.setServers` replaces that function. */
+const systemLookup =
+  dns.getServers().join() === new dns.Resolver().getServers().join() ? dns.resolveSrv : undefined;
+
+/** A resolver of Node.js reads /etc/resolv.conf only once. So each version of that file gets a new resolver. */
+export class SrvResolver {
+  #system: { readonly resolvConf: string; readonly resolver: Resolver } | undefined;
+
+  /** Every target counts, whatever its priority. The root as a target means that there is no service (RFC 2782). */
+  async resolve(service: string): Promise<string[]> {
+    const records = await query(service, () => this.#resolver().resolveSrv(service));
+    return records.flatMap(({ name, port }) =>
+      /^\.?$/.test(name) ? [] : formatAddress({ host: name, port }),
+    );
+  }
+
+  #resolver(): Pick<Resolver, 'resolveSrv'> {
+    const resolvConf = dns.resolveSrv === systemLookup ? readResolvConf() : undefined;
+    if (resolvConf === undefined) return dns;
+    if (this.#system?.resolvConf !== resolvConf) this.#system = { resolvConf, resolver: new dns.Resolver() };
+    return this.#system.resolver;
+  }
+}
+
+function readResolvConf(): string | undefined {
+  try {
+    return readFileSync('/etc/resolv.conf', 'utf8');
+  } catch {
+    return undefined;
+  }
 }
 
 async function query<T>(name: string, ask: () => Promise<T>): Promise<T> {

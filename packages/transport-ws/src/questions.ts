@@ -13,7 +13,7 @@ import { authOf, type Credential, type Credentials } from './credentials.ts';
 import { Dial } from './dial.ts';
 import { Handshake } from './handshake.ts';
 import { protocolVersions } from './hello.ts';
-import { canonicalIp, interfaceIps, resolveAll, resolveSrv, sourceFor } from './hosts.ts';
+import { canonicalIp, interfaceIps, resolveAll, sourceFor, SrvResolver } from './hosts.ts';
 import { isSecured, type TransportOptions, type TransportTuning } from './options.ts';
 import type { Resolver } from './resolver.ts';
 import { questionPath } from './socket-options.ts';
@@ -43,8 +43,9 @@ const noId = '0'.repeat(32);
 const nobody = { kind: 'discovery', nodeId: 1, storageId: noId, boot: 1, commits: 0, session: noId } as const;
 
 export class Questions implements DiscoveryNetwork {
-  readonly resolveSrv = resolveSrv;
+  readonly resolveSrv = (name: string): Promise<string[]> => this.#srv.resolve(name);
   readonly sourceFor = sourceFor;
+  readonly #srv = new SrvResolver();
   readonly #options: DiscoveryOptions;
   readonly #parts: QuestionParts;
   /** For each exchange under way, the function that ends it. Oldest first. */
