@@ -1,7 +1,7 @@
 /** One attempt to reach a peer: DNS, TCP, perhaps TLS, then the upgrade. After that, a `Connection` takes over. */
 
 import { isIP, type Socket } from 'node:net';
-import { connect as connectTls } from 'node:tls';
+import { connect as connectTls, type TLSSocket } from 'node:tls';
 import type { IncomingMessage } from 'node:http';
 import { WebSocket, type ClientOptions } from 'ws';
 import { formatAddress, type Clock, type HostPort, type Timer } from '@gaios/sm-base';
@@ -101,7 +101,10 @@ export class Dial {
         this.#fail(`${formatAddress(target)} speaks TLS, and this node does not`, true);
       else this.#fail(`Unexpected server response: ${response.statusCode}`);
     });
-    ws.on('error', (error) => this.#failWith(error));
+    ws.on('error', (error) => {
+      if ((socket as TLSSocket).authorizationError) this.#fail(whyRefused(error, target), true);
+      else this.#failWith(error);
+    });
     ws.on('close', () => this.#fail('connection lost'));
     ws.on('open', () => {
       if (loopbackOnly && !isLoopbackIp(remoteAddress))
@@ -142,6 +145,12 @@ export class Dial {
 /** By the words of OpenSSL. */
 function isNoTlsRecord({ message }: Error): boolean {
   return /wrong version number|packet length too long/.test(message);
+}
+
+/** After a semicolon, Node.js advises flags that have no effect on `tls.ca`. */
+function whyRefused({ code, message }: NodeJS.ErrnoException, target: HostPort): string {
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return message;
+  return `${message.replace(/;.*/, '')}, so TLS refuses the certificate at ${formatAddress(target)}`;
 }
 
 function describe(error: NodeJS.ErrnoException, { target, tls }: DialParts): string {

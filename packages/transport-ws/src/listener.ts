@@ -21,6 +21,8 @@ export interface ListenerParts {
   readonly loopbackOnly: boolean;
   readonly tuning: TransportTuning;
   readonly metrics?: Metrics | undefined;
+  /** TLS has refused the certificate of a client, who may be anybody. `reason` is a code of OpenSSL. */
+  readonly onBadCertificate: (facts: { from: string | undefined; reason: string }) => void;
 }
 
 /** `tls`: what the connection was accepted with, or something earlier; undefined if it is plain. */
@@ -63,7 +65,13 @@ export class Listener {
       this.#turnAway('http');
       socket.destroy();
     });
-    this.#server.on('tlsClientError', () => this.#turnAway('tls'));
+    this.#server.on('tlsClientError', (_error, socket: TLSSocket & { _parent?: Socket }) => {
+      this.#turnAway('tls');
+      // The socket is closed by now. Only the TCP socket below it remembers the address.
+      const from = socket['_parent']?.remoteAddress;
+      if (socket.authorizationError)
+        parts.onBadCertificate({ from, reason: String(socket.authorizationError) });
+    });
   }
 
   serve(path: string, onSocket: OnSocket): void {

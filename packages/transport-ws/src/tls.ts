@@ -99,9 +99,9 @@ export function nodesNamed(subjectAltName: string | undefined): number[] {
   });
 }
 
-/** Failures that retrying cannot fix, like those of certificates; by the codes of OpenSSL and Node. */
+/** Failures of the protocol, which retrying cannot fix; by the codes of OpenSSL and Node. */
 export function isTlsFailure(code: string): boolean {
-  return /^(ERR_SSL_|ERR_TLS_|CERT_|UNABLE_TO_|SELF_SIGNED|DEPTH_ZERO|EPROTO$)/.test(code);
+  return /^(ERR_SSL_|ERR_TLS_|EPROTO$)/.test(code);
 }
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;

@@ -116,6 +116,7 @@ export class WebSocketTransport implements Transport {
       loopbackOnly: !isSecured(options),
       tuning: this.#tuning,
       metrics: ports.metrics,
+      onBadCertificate: (facts) => this.#complain('TLS refuses the certificate of a caller', facts),
     });
   }
 

@@ -21,6 +21,13 @@ const always: Validity = { fromMs: Date.UTC(2020, 0, 1), toMs: Date.UTC(2099, 11
 
 const usageIds = { serverAuth: '2b06010505070301', clientAuth: '2b06010505070302' };
 
+/** Extensions for which OpenSSL refuses a certificate that has the right usages. */
+const flaws = {
+  'nsCertType=client': () => extension('6086480186f8420101', der(0x03, Buffer.of(7, 0x80))),
+  'nsCertType=server': () => extension('6086480186f8420101', der(0x03, Buffer.of(6, 0x40))),
+  'an unknown critical extension': () => extension('2a0304', boolean(true), true),
+};
+
 export class Authority {
   readonly #keys = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
   readonly #name: string;
@@ -43,6 +50,7 @@ export class Authority {
     uris: readonly string[] = [`gaios://node/${nodeId}`],
     validity = always,
     usages: readonly (keyof typeof usageIds)[] = [],
+    flaw?: keyof typeof flaws,
   ): Certificate {
     const keys = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
     const names = sequence(...uris.map(generalName));
@@ -51,7 +59,7 @@ export class Authority {
     const cert = this.#issue(
       `node ${nodeId}`,
       keys.publicKey,
-      [extension('551d11', names), ...limits],
+      [extension('551d11', names), ...limits, ...(flaw === undefined ? [] : [flaws[flaw]()])],
       validity,
     );
     const key = keys.privateKey.export({ type: 'pkcs8', format: 'pem' }) as string;

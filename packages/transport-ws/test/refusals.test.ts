@@ -336,6 +336,22 @@ test('TLS: refuses a certificate of another authority, one of another node, and 
   expect(one.log.ups).toEqual([]);
 });
 
+test.each([
+  ['nsCertType=client', /purpose/],
+  ['an unknown critical extension', /critical extension/],
+] as const)('TLS: a dialler says that it refuses a certificate with %s', async (flaw, cause) => {
+  const authority = new Authority();
+  const two = await startNode({
+    identity: identity(2),
+    tls: authority.node(2, undefined, undefined, [], flaw),
+  });
+  const one = await startNode({ identity: identity(1), tls: authority.node(1), peers: [addressOf(two)] });
+  await eventually(() => one.transport.peers()[0]?.state === 'refused');
+  const { reason } = one.transport.peers().at(0)!;
+  expect(reason).toMatch(cause);
+  expect(reason).toContain(`TLS refuses the certificate at ${addressOf(two).address}`);
+});
+
 test('a node with TLS and one without both say so', async () => {
   const one = await startNode({ identity: identity(1), tls: new Authority().node(1) });
   const two = await startNode({ identity: identity(2), secret });

@@ -150,12 +150,18 @@ export class Peers {
     // A node that was rolled back refuses everybody.
     const turnedAway = this.#ownDisk.isRolledBack ? [] : this.#turnedAway.lines;
     const areAllEmpty = this.#dialled.every(({ nodeId }) => this.#handshakes.isEmpty(nodeId));
+    // Links report only this node's own dials, so no stranger can add a line.
+    const uncertified = this.#node.transport
+      .peers()
+      .filter(({ nodeId, state }) => state === 'refused' && this.#refusals.reasonOf(nodeId) === undefined)
+      .filter(({ reason }) => reason?.includes('certificate'));
     return [
       ...this.#ownDisk.lines,
       ...this.fencing.lines,
       ...this.cluster.lines(areAllEmpty),
       ...this.#refusals.linesOf(),
       ...turnedAway,
+      ...uncertified.map(({ nodeId, reason }) => `node ${nodeId} is refused here: ${reason}`),
     ];
   }
 

@@ -14,6 +14,7 @@ import type { NodeAddress, TlsOptions } from '../api/types.ts';
 import { invalidOptions } from '../api/options.ts';
 import { certificatesOf } from './pem.ts';
 import { TlsReloader, type Log } from './tls-files.ts';
+import { whyTlsRefuses } from './trial.ts';
 
 const DAY_MS = 86_400_000;
 /** The warning begins this long before the end, or with the last quarter of a shorter life; tools renew before that. */
@@ -27,6 +28,8 @@ interface Chain {
   /** The certificate of this node, and those of its issuers as far as they are known. */
   readonly certificates: readonly [X509Certificate, ...X509Certificate[]];
   readonly isTrusted: boolean;
+  /** Why a trial handshake has failed. */
+  readonly refusal?: string | undefined;
 }
 
 export class OwnCertificate {
@@ -36,6 +39,8 @@ export class OwnCertificate {
   readonly #hasSecret: boolean;
   readonly #clock: Clock;
   #chain: Chain;
+  /** When each current warning was last logged. */
+  #warnedMs = new Map<string, number>();
   #timer: Timer | undefined;
 
   /** @throws GaiosError INVALID_OPTIONS if it cannot be read or used, has expired, or does not name the node */
@@ -50,9 +55,8 @@ export class OwnCertificate {
     this.#node = this.#isShownToPeers ? nodes?.find((node) => node.nodeId === nodeId) : undefined;
     this.#hasSecret = secret !== undefined;
     this.#clock = clock;
-    this.#reloader = new TlsReloader(tls, clock, (next) => this.#checkRenewal(next));
+    this.#reloader = new TlsReloader(tls, clock, (next) => this.#renew(next));
     this.#chain = this.#checked(this.#reloader.current);
-    this.#reloader.onChange((next) => (this.#chain = chainOf(next)));
   }
 
   get tls(): TlsSource {
@@ -77,12 +81,17 @@ export class OwnCertificate {
   /** Follows the files. Logs each warning when it appears, and again every day. */
   watch(log: Log): void {
     this.#reloader.watch(log);
-    this.#warn(log, new Map());
+    this.#warn(log);
+    void this.#tried(this.#reloader.current).then((chain) => {
+      this.#chain = chain;
+      return this.#timer && this.#warn(log);
+    });
   }
 
   stop(): void {
     this.#reloader.stop();
     this.#timer?.cancel();
+    this.#timer = undefined;
   }
 
   get #warnings(): string[] {
@@ -98,16 +107,18 @@ export class OwnCertificate {
     return [...lines, ...this.#doubts(this.#chain)];
   }
 
-  #warn(log: Log, warnedMs: ReadonlyMap<string, number>): void {
+  #warn(log: Log): void {
     const nowMs = this.#clock.monotonicMs();
     const next = new Map<string, number>();
     for (const warning of this.#warnings) {
-      const lastMs = warnedMs.get(warning) ?? -Infinity;
+      const lastMs = this.#warnedMs.get(warning) ?? -Infinity;
       const isDue = nowMs - lastMs >= DAY_MS;
       if (isDue) log('warn', warning);
       next.set(warning, isDue ? nowMs : lastMs);
     }
-    this.#timer = this.#clock.setTimer(CHECK_EVERY_MS, () => this.#warn(log, next));
+    this.#warnedMs = next;
+    this.#timer?.cancel();
+    this.#timer = this.#clock.setTimer(CHECK_EVERY_MS, () => this.#warn(log));
   }
 
   #checked(tls: TlsOptions): Chain {
@@ -128,14 +139,22 @@ export class OwnCertificate {
   }
 
   /** Stricter than the start, since there is something to fall back on: a renewal must not bring a new doubt. */
-  #checkRenewal(next: TlsOptions): void {
+  async #renew(next: TlsOptions): Promise<void> {
+    const chain = await this.#tried(next, this.#checked(next));
     const known = this.#doubts(this.#chain);
-    const doubts = this.#doubts(this.#checked(next)).filter((doubt) => !known.includes(doubt));
+    const doubts = this.#doubts(chain).filter((doubt) => !known.includes(doubt));
     if (doubts.length > 0) throw new Error(doubts.join('; '));
+    this.#chain = chain;
+  }
+
+  /** A known doubt says more than OpenSSL does, and may pass with time. */
+  async #tried(tls: TlsOptions, chain = this.#chain): Promise<Chain> {
+    if (!this.#isShownToPeers || this.#doubts(chain).length > 0) return chain;
+    return { ...chain, refusal: await whyTlsRefuses(tls) };
   }
 
   /** Why peers will probably refuse the certificate. */
-  #doubts({ certificates, isTrusted }: Chain): string[] {
+  #doubts({ certificates, isTrusted, refusal }: Chain): string[] {
     const lines = certificates.flatMap((each, at) => {
       const startMs = parseDate(each.validFrom);
       return this.#clock.wallMs() < startMs
@@ -152,6 +171,8 @@ export class OwnCertificate {
       lines.push(
         'the certificate of this node needs the usages serverAuth and clientAuth, since nodes dial each other',
       );
+    if (refusal !== undefined)
+      lines.push(`TLS refuses the certificate of this node ${refusal}: issue a new one (docs/security.md)`);
     return lines;
   }
 

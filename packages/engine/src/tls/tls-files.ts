@@ -23,7 +23,7 @@ export type Log = (level: 'info' | 'warn', message: string) => void;
 export class TlsReloader implements TlsSource {
   readonly #paths: Paths | undefined;
   readonly #clock: Pick<Clock, 'setTimer'>;
-  readonly #check: (next: TlsOptions) => void;
+  readonly #check: (next: TlsOptions) => Promise<void> | void;
   readonly #listeners: ((tls: TlsOptions) => void)[] = [];
   #current: TlsOptions;
   /** What the last poll found. */
@@ -39,7 +39,7 @@ export class TlsReloader implements TlsSource {
   constructor(
     tls: TlsOptions | TlsFiles,
     clock: Pick<Clock, 'setTimer'>,
-    check: (next: TlsOptions) => void = () => {},
+    check: (next: TlsOptions) => Promise<void> | void = () => {},
   ) {
     this.#clock = clock;
     this.#check = check;
@@ -91,15 +91,15 @@ export class TlsReloader implements TlsSource {
     const found = await readAll(paths).catch((error: Error) => error);
     if (this.#isStopped) return;
     // Only what two polls agree on counts. A bundle that is half written can look whole, and lack an authority.
-    if (isSame(found, this.#seen)) this.#consider(found, log);
+    if (isSame(found, this.#seen)) await this.#consider(found, log);
     this.#seen = found;
     this.watch(log);
   }
 
-  #consider(found: TlsOptions | Error, log: Log): void {
+  async #consider(found: TlsOptions | Error, log: Log): Promise<void> {
     try {
       if ('message' in found) throw found;
-      if (!isSame(found, this.#current)) this.#take(found, log);
+      if (!isSame(found, this.#current)) await this.#take(found, log);
       this.#notice = undefined;
     } catch (error) {
       const notice = `the TLS files were not reloaded, and the previous files stay in use: ${causeOf(error)}`;
@@ -108,9 +108,9 @@ export class TlsReloader implements TlsSource {
     }
   }
 
-  #take(next: TlsOptions, log: Log): void {
+  async #take(next: TlsOptions, log: Log): Promise<void> {
     checkUsable(next);
-    this.#check(next);
+    await this.#check(next);
     this.#current = next;
     for (const listener of this.#listeners) listener(next);
     log('info', 'the TLS files were reloaded');

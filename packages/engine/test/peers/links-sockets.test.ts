@@ -5,6 +5,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { connect } from 'node:tls';
+import { parseAddress } from '@gaios/sm-base';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Authority } from '../../../transport-ws/test/certificates.ts';
 import { eventually } from '../../../transport-ws/test/support.ts';
@@ -66,6 +68,68 @@ test.each([
   });
   expect(node.status().notices).toEqual([expect.stringContaining(text)]);
   expect(warnings).toContainEqual(expect.stringContaining(text));
+});
+
+test.each([
+  ['nsCertType=client', /^TLS refuses the certificate of this node as a server \(.*purpose/],
+  ['nsCertType=server', /^TLS refuses the certificate of this node as a client \(INVALID_PURPOSE/],
+  ['an unknown critical extension', /^TLS refuses the certificate of this node .*critical extension/],
+] as const)('a node starts and warns once of a certificate with %s', async (flaw, text) => {
+  const warnings: string[] = [];
+  const node = await run({
+    tls: authority.node(1, undefined, undefined, [], flaw),
+    logger: { log: (level, message) => void (level === 'warn' && warnings.push(message)) },
+  });
+  await eventually(() => node.status().notices.length > 0);
+  expect([node.status().notices, warnings]).toEqual([[expect.stringMatching(text)], node.status().notices]);
+});
+
+test('nodes of different authorities name the certificate of the other, until that is right', async () => {
+  const free = [await listening(), await listening()];
+  for (const { server } of free) await once(server.close(), 'close');
+  const nodes = free.map(({ address }, at) => ({ nodeId: at + 1, address }));
+  const start = (nodeId: number, by: Authority) =>
+    run({ nodeId, nodes, listenAddress: nodes[nodeId - 1].address, tls: by.node(nodeId) });
+  const [one, two] = [await start(1, authority), await start(2, new Authority('other'))];
+  await eventually(() => one.status().notices.length > 0);
+  expect(one.status().notices).toEqual([
+    expect.stringMatching(
+      `^node 2 is refused here: .*, so TLS refuses the certificate at ${nodes[1].address}$`,
+    ),
+  ]);
+  await two.close();
+  await start(2, authority);
+  await eventually(() => one.status().peers[0]?.state === 'up');
+  expect(one.status().notices).toEqual([]);
+});
+
+test('strangers with bad certificates cause one line in the log, and no notice', async () => {
+  const { server, address } = await listening();
+  await once(server.close(), 'close');
+  const warnings: unknown[] = [];
+  const node = await run({
+    listenAddress: address,
+    tls: authority.node(1),
+    logger: { log: (level, ...line) => void (level === 'warn' && warnings.push(line)) },
+  });
+  for (let count = 0; count < 20; count++) {
+    const tls = new Authority(`stranger ${count}`).node(2);
+    const socket = connect({ ...tls, ...parseAddress(address), rejectUnauthorized: false });
+    await new Promise(
+      (resolve) =>
+        void socket
+          .on('error', () => {})
+          .on('close', resolve)
+          .resume(),
+    );
+  }
+  expect(warnings).toEqual([
+    [
+      'TLS refuses the certificate of a caller',
+      expect.objectContaining({ from: '127.0.0.1', reason: expect.stringMatching(/^[A-Z_]+$/) }),
+    ],
+  ]);
+  expect(node.status().notices).toEqual([]);
 });
 
 test('a short-lived certificate is warned of in its last quarter, then daily, and when it has expired', () => {

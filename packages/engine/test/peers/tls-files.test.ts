@@ -87,6 +87,11 @@ test.each([
   ['expired at', authority.node(1, undefined, years(2020, 2021))],
   ['is not valid before', authority.node(1, undefined, years(2085, 2090))],
   ['serverAuth and clientAuth', authority.node(1, undefined, undefined, ['serverAuth'])],
+  ['of this node as a server (', authority.node(1, undefined, undefined, [], 'nsCertType=client')],
+  [
+    'of this node as a client (INVALID_PURPOSE)',
+    authority.node(1, undefined, undefined, [], 'nsCertType=server'),
+  ],
 ])('the old files stay in use until they are mended: %s', async (text, texts) => {
   const { own, logged, taken, poll } = watched();
   write(texts);

@@ -1,0 +1,22 @@
+/** Lets a node's TLS material shake hands with itself, in memory. OpenSSL has many more rules than this package could check. */
+
+import { duplexPair } from 'node:stream';
+import { connect, createServer } from 'node:tls';
+import { trustAnchors } from '@gaios/transport-ws';
+import type { TlsOptions } from '../api/types.ts';
+
+/** Why a peer with the same `ca` would refuse the certificate, if it would. Names are not checked. */
+export const whyTlsRefuses = ({ ca, cert, key }: TlsOptions): Promise<string | undefined> => {
+  const options = { ca: trustAnchors(ca), cert, key, minVersion: 'TLSv1.3' } as const;
+  const [serverEnd, clientEnd] = duplexPair();
+  const server = createServer({ ...options, requestCert: true });
+  server.emit('connection', serverEnd);
+  const client = connect({ ...options, socket: clientEnd, checkServerIdentity: () => undefined });
+  return new Promise<string | undefined>((resolve) => {
+    server.on('secureConnection', () => resolve(undefined));
+    server.on('tlsClientError', (error: NodeJS.ErrnoException, { authorizationError }) =>
+      resolve(authorizationError ? `as a client (${String(authorizationError)})` : `(${error.code})`),
+    );
+    client.on('error', ({ message }: Error) => resolve(`as a server (${message})`));
+  }).finally(() => [client, serverEnd].forEach((each) => each.destroy()));
+};
