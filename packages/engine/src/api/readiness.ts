@@ -84,8 +84,10 @@ export interface GroupFacts {
   /** The voters whose disk is full. */
   readonly full?: readonly number[];
   readonly forks?: readonly Pick<ForkStatus, 'nodeId' | 'reaction'>[];
-  /** Whether a strict machine has yet to agree with the other replicas, after a start or a reload. */
+  /** Whether a machine has yet to agree with the other replicas, after a start or a reload. */
   readonly isOnTrial?: boolean;
+  /** Whether the `stateHash` of a machine has differed from the majority's ever since the start. */
+  readonly hasFailedTrial?: boolean;
   readonly stall?: StallFacts | undefined;
   readonly lag?: LagFacts | undefined;
   /** This node is a learner that lacks the version in force. It passes calls on, and needs the restart. */
@@ -193,12 +195,15 @@ const servesNowhere = ({ hasQuorum, configuration, down }: GroupFacts): boolean 
 const sharesStall = ({ stall, state }: GroupFacts): boolean =>
   stall !== undefined && (stall.isSharedHere || (stall.isEverywhere && state === 'running'));
 
-const addNotServing = (reasons: Reasons, { groupIdx, hasLeader, isOnTrial }: GroupFacts): void => {
+const addNotServing = (reasons: Reasons, { groupIdx, hasLeader, isOnTrial, hasFailedTrial }: GroupFacts): void => {
   const at = { groupIdx, groups: 1 };
   if (!hasLeader) reasons.add({ code: 'NO_LEADER', ...at, text: `group ${groupIdx} has no known leader` });
   else if (isOnTrial === true) {
     const text = `the machines of group ${groupIdx} are being compared with those of the other nodes`;
     reasons.add({ code: 'NOT_COMPARED', ...at, text });
+  } else if (hasFailedTrial === true) {
+    const text = `this node has started with a state of group ${groupIdx} that differs from the majority's. If its code has changed, go back to the previous code (docs/forks.md, "The trial after a start")`;
+    reasons.add({ code: 'GROUP_NOT_RUNNING', ...at, text });
   }
 };
 

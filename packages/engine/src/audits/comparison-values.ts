@@ -18,6 +18,8 @@ export interface Compare {
   readonly states?: readonly number[];
   /** Only this node hashes these machines on bytes, to learn how long that takes. */
   readonly trial?: { readonly nodeId: number; readonly smIds: readonly number[] };
+  /** A replica that has started waits for these hashes, so no replica rests from its last ones. Absent before 0.11.0. */
+  readonly isUrgent?: boolean;
 }
 
 /** What a replica has found in a round. A later value may add to it. */

@@ -16,6 +16,7 @@ import { Round, ROUNDS_KEPT, STATE } from './round.ts';
 import { RoundBudget } from './round-budget.ts';
 import { RoundSchedule } from './round-schedule.ts';
 import { StateRounds } from './state-rounds.ts';
+import { StateTrial } from './state-trial.ts';
 import { report, proposeAuditValue } from './propose.ts';
 import type { AuditedCheckpoints, AuditParts } from './types.ts';
 import { isMajority } from './verdict.ts';
@@ -37,6 +38,7 @@ export class Comparison {
   readonly schedule: RoundSchedule;
   readonly checkpointRounds: CheckpointRounds;
   readonly stateRounds: StateRounds;
+  readonly stateTrial: StateTrial;
   readonly #parts: AuditParts;
   readonly #forks: Forks;
   readonly #detector: DivergenceDetector;
@@ -58,6 +60,13 @@ export class Comparison {
     this.#detector = new DivergenceDetector(parts, this.machines, forks);
     this.checkpointRounds = new CheckpointRounds(parts, this.machines, this.#detector);
     this.stateRounds = new StateRounds(parts, this.machines);
+    this.stateTrial = new StateTrial(parts, {
+      machines: this.machines,
+      rounds: this.stateRounds,
+      detector: this.#detector,
+      forks,
+      roundAt: (instanceId) => this.#rounds.find((each) => each.instanceId === instanceId),
+    });
   }
 
   attach(checkpoints: AuditedCheckpoints): void {
@@ -68,6 +77,7 @@ export class Comparison {
   peerUp(): void {
     this.#forks.remind();
     this.schedule.peerUp();
+    this.stateTrial.review();
     this.stateRounds.compareAgain();
   }
 

@@ -154,6 +154,7 @@ export class GroupAudit implements AuditHooks {
     const { tuning, leads } = this.#parts.group;
     this.comparison.schedule.progressed();
     this.comparison.stateRounds.progressed();
+    this.comparison.stateTrial.review();
     const results = this.confirmations.take();
     if (results !== undefined) void this.#propose(results);
     if (this.#unsaid.length > 0) {

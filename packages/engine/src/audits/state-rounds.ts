@@ -1,14 +1,14 @@
 /**
  * The rounds in which machines on bytes are compared by their `stateHash`, by default. The group waits for such a hash, and
  * nobody has asked for it, so it must be short. Gaios cannot tell what a hash costs before it has taken one. So the first
- * hash is a trial on one follower, which the group can do without, and the time that a hash has taken decides when the next is due.
+ * hash is taken by one follower alone, which the group can do without, and the time that a hash has taken decides when the next is due.
  */
 
 import { votersOf } from '@gaios/core';
 import type { Due } from '../util/deadlines.ts';
 import type { ComparedMachine, ComparedMachines } from './compared-machine.ts';
 import type { Compare, HashRow } from './comparison-values.ts';
-import type { Asker } from '../util/hash-turns.ts';
+import { TRIAL_LIMITS, type Asker } from '../util/hash-turns.ts';
 import { proposeAuditValue } from './propose.ts';
 import type { AuditParts } from './types.ts';
 import { isMajority } from './verdict.ts';
@@ -95,21 +95,35 @@ export class StateRounds implements Due, Asker {
     else this.progressed();
   }
 
-  /** A value that may ask for hashes is being executed. Returns undefined if it asks for none here. Never rejects. */
-  hash({ states, trial }: Compare, instanceId: number): Promise<HashRow[]> | undefined {
-    if (states !== undefined) return this.#hashForRound(states, instanceId);
-    if (trial?.nodeId !== this.#parts.self.nodeId) return undefined;
-    return this.#timed(this.#hashable(trial.smIds, instanceId)).then(() => []);
+  /** Asks for the round of a trial. Resolves with its instance, if there is such a round. Never rejects. */
+  async askAtOnce(): Promise<number | undefined> {
+    const { group, self } = this.#parts;
+    const ask = async (value: Omit<Compare, 'kind'>): Promise<number | undefined> => {
+      const end = await proposeAuditValue(this.#parts, { kind: 'compare', isUrgent: true, ...value });
+      return typeof end === 'number' ? end : undefined;
+    };
+    this.#leaveOutUnbounded();
+    const untried = this.smIds.filter((smId) => !this.#quick.has(smId));
+    if (untried.length > 0 && !group.leads) await ask({ trial: { nodeId: self.nodeId, smIds: untried } });
+    const states = this.smIds.filter((smId) => this.#quick.has(smId));
+    return states.length > 0 ? ask({ states }) : undefined;
   }
 
-  async #hashForRound(smIds: readonly number[], instanceId: number): Promise<HashRow[]> {
+  /** A value that may ask for hashes is being executed. Returns undefined if it asks for none here. Never rejects. */
+  hash({ states, trial, isUrgent = false }: Compare, instanceId: number): Promise<HashRow[]> | undefined {
+    if (states !== undefined) return this.#hashForRound(states, instanceId, isUrgent);
+    if (trial?.nodeId !== this.#parts.self.nodeId) return undefined;
+    return this.#timed(this.#hashable(trial.smIds, instanceId, isUrgent)).then(() => []);
+  }
+
+  async #hashForRound(smIds: readonly number[], instanceId: number, isUrgent: boolean): Promise<HashRow[]> {
     // Hashes must be of the same place in the log, and there may be operations between two values of one instance.
     if (instanceId === this.#roundAt) return [];
     this.#roundAt = instanceId;
     const { clock, deadlines, hashTurns } = this.#parts;
     // A replica that catches up passes many rounds at once.
     const hasRested = clock.monotonicMs() >= this.#hashedMs + this.#restMs / 2;
-    const machines = hasRested ? this.#hashable(smIds, instanceId) : [];
+    const machines = hasRested || isUrgent ? this.#hashable(smIds, instanceId, isUrgent) : [];
     for (const { smId } of machines) this.#hashedAt.set(smId, instanceId);
     const rows = await this.#timed(machines);
     if (machines.length > 0) this.#hashedMs = clock.monotonicMs();
@@ -120,9 +134,9 @@ export class StateRounds implements Due, Asker {
     return rows.map(([smId, aspect, scheme, hash]) => [smId, aspect, `${scheme}/periodic`, hash]);
   }
 
-  #hashable(smIds: readonly number[], instanceId: number): ComparedMachine[] {
+  #hashable(smIds: readonly number[], instanceId: number, isUrgent: boolean): ComparedMachine[] {
     const { group, hashTurns } = this.#parts;
-    if (hashTurns.hasJustSpent(this.#limitMs)) return [];
+    if (hashTurns.hasJustSpent(this.limitMs * (isUrgent ? TRIAL_LIMITS : 1))) return [];
     this.#leaveOutUnbounded();
     // A machine with a state of its own may be ahead of the log.
     return this.#compared.filter(
@@ -136,7 +150,7 @@ export class StateRounds implements Due, Asker {
     if (machines.length === 0) return rows;
     const startMs = clock.monotonicMs();
     for (const machine of machines)
-      rows.push(...(await this.#limited(machine, this.#limitMs / machines.length)));
+      rows.push(...(await this.#limited(machine, this.limitMs / machines.length)));
     const tookMs = clock.monotonicMs() - startMs;
     this.#restMs = REST_FACTOR * groupCount() * tookMs;
     hashTurns.hashed(tookMs, this.#rank);
@@ -157,7 +171,7 @@ export class StateRounds implements Due, Asker {
     return rows;
   }
 
-  /** Even the trial of such a hash could fail the calls of its node. */
+  /** Even the first such hash could fail the calls of its node. */
   #leaveOutUnbounded(): void {
     for (const { smId, hasUnboundedHash } of this.#compared) {
       if (!hasUnboundedHash) continue;
@@ -171,10 +185,11 @@ export class StateRounds implements Due, Asker {
     const message =
       `stateHash of a machine ${why}. This node does not compare it automatically: ` +
       'make the hash faster, and let it work in slices, or compare the replicas with `gaios checkpoint create`';
-    telemetry.log('warn', message, { groupIdx: group.groupIdx, smId, limitMs: this.#limitMs });
+    telemetry.log('warn', message, { groupIdx: group.groupIdx, smId, limitMs: this.limitMs });
   }
 
-  get #limitMs(): number {
+  /** How long a hash may hold up the group. */
+  get limitMs(): number {
     const { timeoutMs, electionTimeoutMs } = this.#parts.group.tuning;
     return PAUSE_SHARE * Math.min(timeoutMs, electionTimeoutMs);
   }
@@ -186,12 +201,16 @@ export class StateRounds implements Due, Asker {
     );
   }
 
+  /** The machines that have had an operation, and are not left out. */
+  get smIds(): number[] {
+    const { executor } = this.#parts.group;
+    return this.#compared.map(({ smId }) => smId).filter((smId) => executor.lastOperationOf(smId) !== undefined);
+  }
+
   /** The machines with a state that this process has not hashed. That includes the state with which it has started. */
   get #changed(): number[] {
     const { executor } = this.#parts.group;
-    return this.#compared
-      .map(({ smId }) => smId)
-      .filter((smId) => (executor.lastOperationOf(smId) ?? -1) >= (this.#hashedAt.get(smId) ?? 0));
+    return this.smIds.filter((smId) => (executor.lastOperationOf(smId) ?? -1) >= (this.#hashedAt.get(smId) ?? 0));
   }
 
   get #members(): readonly { readonly nodeId: number }[] {
@@ -208,7 +227,7 @@ export class StateRounds implements Due, Asker {
     );
   }
 
-  /** A trial may block this process. So it waits while the group needs this voter because another one is down, perhaps in its own trial. */
+  /** The first hash may block this process. So it waits while the group needs this voter because another one is down, perhaps in its own first hash. */
   get #mayTry(): boolean {
     const { group, self, speaker } = this.#parts;
     const voters = votersOf(group.membership.machine.configuration);

@@ -1,5 +1,6 @@
 /** What the default comparison needs of its group and its node. */
 
+import type { ReplicaView } from '@gaios/core';
 import type { Clock, GaiosError, Identity, SMFac, StateMachine } from '@gaios/sm-base';
 import type { Telemetry } from '../api/telemetry.ts';
 import type { Executor } from '../execution/executor.ts';
@@ -34,6 +35,9 @@ export interface AuditedGroup extends ConfirmingGroup {
   readonly condition: ReplicaCondition;
   readonly reads: Pick<Reads, 'start'>;
   readonly leads: boolean;
+  readonly view: Pick<ReplicaView, 'chosenUpTo' | 'bound' | 'configuration'>;
+  readonly hasReplayed: boolean;
+  readonly lacksState: boolean;
   readonly leadership: { readonly isKnown: boolean };
   refusal(forProposal: boolean): GaiosError | undefined;
 }
@@ -79,6 +83,8 @@ export interface AuditParts {
   readonly replayTo: number;
   /** The process that answers as that node, while it is up. */
   readonly speaker: (nodeId: number) => Identity | undefined;
+  /** Whether that node is up, as far as this node or a peer can tell, and its replica neither is stalled nor lags. */
+  readonly executes: (nodeId: number) => boolean;
   /** How many groups run on this node. */
   readonly groupCount: () => number;
   readonly hashTurns: HashTurns;

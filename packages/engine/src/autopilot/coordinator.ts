@@ -3,12 +3,12 @@
  * orders. Nothing of its progress is stored, so the next leader simply plans anew.
  */
 
-import { toTarget, type DirectoryCommand } from '@gaios/config-sm';
+import { toTarget, type DirectoryCommand, type GroupEntry } from '@gaios/config-sm';
 import type { Member } from '@gaios/core';
 import { InvariantViolation, isSameAddress } from '@gaios/sm-base';
 import { vacatedAddress } from '@gaios/sm-base/internal';
 import { haveSameIds, roundMs, sentence, validMs, type AutopilotContext } from './context.ts';
-import { Cluster, type Facts, type GroupFacts } from './facts.ts';
+import { Cluster, type Facts, type GroupFacts, type NodeFacts } from './facts.ts';
 import { whyHeld } from './gates.ts';
 import { idsOf } from './led-groups.ts';
 import { plan, type Plan, type Step } from './policy.ts';
@@ -34,6 +34,8 @@ export class Coordinator {
   #planned = { nodes: '', groups: '', atMs: -Infinity };
   /** The steps that were under way at the last round, as JSON. */
   #logged: ReadonlySet<string> = new Set();
+  /** For each new node, by its id: the incarnation of each group that there was when this leader first saw the node. */
+  readonly #earlier = new Map<number, ReadonlyMap<number, number>>();
   #isWriting = false;
 
   constructor(context: AutopilotContext, roster: Roster) {
@@ -114,7 +116,7 @@ export class Coordinator {
       sharedStalls: stalls.sharedBy(member.nodeId),
       isListed: listed.has(member.nodeId),
       ...this.#roster.factsOf(member),
-    }));
+    })).map((each) => ({ ...each, laterGroups: this.#laterGroups(each, entries) }));
     const hasMoved = members.some(({ address }, at) => !isSameAddress(address, nodes[at]?.address));
     const groups = entries.map(({ groupIdx, kind, members: onRecord }): GroupFacts => {
       const report = reports.get(groupIdx);
@@ -144,6 +146,13 @@ export class Coordinator {
       joining,
       recentIds: peers.liveness.nodeIds,
     };
+  }
+
+  #laterGroups({ nodeId, phase }: NodeFacts, entries: readonly GroupEntry[]): number[] | undefined {
+    if (phase !== 'new') return void this.#earlier.delete(nodeId);
+    const lives = this.#earlier.get(nodeId) ?? new Map(entries.map(({ groupIdx, life }) => [groupIdx, life]));
+    this.#earlier.set(nodeId, lives);
+    return entries.flatMap(({ groupIdx, life }) => (life > (lives.get(groupIdx) ?? 0) ? groupIdx : []));
   }
 
   /** Planning many groups takes a while, so while only the groups change, it is done once a round at most. */

@@ -37,6 +37,8 @@ export interface NodeFacts {
   readonly sharedStalls: readonly number[];
   /** The directory names it as a member of another group. */
   readonly isListed: boolean;
+  /** For a new node: the groups that were created after it came. There may be further ones for ever, so it is not tried on them. */
+  readonly laterGroups?: readonly number[] | undefined;
 }
 
 export interface GroupFacts extends Omit<GroupReport, 'version' | 'problem' | 'gid'> {
@@ -153,7 +155,7 @@ export class Cluster {
     const samples: number[] = [];
     for (const group of this.facts.groups.toSorted((a, b) => costOf(a) - costOf(b))) {
       const { groupIdx, machines, kind, isStalled } = group;
-      if (!runsKind(node, group)) continue;
+      if (!runsKind(node, group) || (isLater(node, group) && !isStalled)) continue;
       const kinds = kindsByMachines.get(machines) ?? [];
       const isNovel = !isStalled && machines !== '' && kinds.length < KINDS_SAMPLED && !kinds.includes(kind);
       if (isNovel) kindsByMachines.set(machines, [...kinds, kind]);
@@ -214,6 +216,9 @@ export const sharesStall = (
   { groupIdx, isStalled, promotesStalled, leader }: GroupFacts,
 ): boolean =>
   ((isStalled && promotesStalled) || leader === 0) && sharedStalls.includes(groupIdx) && !unfit.includes(0);
+
+export const isLater = ({ laterGroups }: NodeFacts, { groupIdx }: GroupFacts): boolean =>
+  laterGroups?.includes(groupIdx) === true;
 
 /** Whether the node has yet to say if it runs the kind of this group. */
 export const awaitsKinds = ({ hasAnnouncedKinds }: NodeFacts, { kind }: GroupFacts): boolean =>

@@ -51,12 +51,12 @@ export class Fitness {
     return stalls.shares(node.nodeId, groupIdx);
   }
 
-  /** Whether the replica has got as far as the voters: it has executed the binding of its disk, or shares their stall. */
+  /** Whether the replica has got as far as the voters: it has executed the binding of its disk and ended its trial, or shares their stall. */
   hasCaughtUp(groupIdx: number): boolean {
     const group = this.#context.groups.at(groupIdx);
     if (group?.view.bound !== true) return false;
     const hasExecuted = group.hasReplayed && !group.lacksState && group.state.state !== 'joining';
-    return hasExecuted || this.sharesStall(groupIdx);
+    return (hasExecuted && !group.isOnTrial) || this.sharesStall(groupIdx);
   }
 
   /** For a group in `unfit`: the end of a sentence, and what to do. */

@@ -5,6 +5,7 @@
 
 import {
   awaitsKinds,
+  isLater,
   isUnfit,
   membersOf,
   runsKind,
@@ -32,8 +33,8 @@ const whyNotReady = (cluster: Cluster, node: NodeFacts): string | undefined => {
   if (!node.isBound) return 'it is learning group 0';
   const lacking = groups.find(lacksVoter);
   if (lacking !== undefined) return `group ${lacking.groupIdx} lacks a voter`;
-  // Without a leader, the group cannot be copied to this node.
-  const halted = groups.find((group) => runsKind(node, group) && group.leader === 0);
+  // Without a leader, the group cannot be copied to this node. The leader of a later group may not have reported yet.
+  const halted = groups.find((group) => runsKind(node, group) && group.leader === 0 && !isLater(node, group));
   if (halted !== undefined)
     return `group ${halted.groupIdx} has no leader. If its voters are stalled, restart them on their disks with corrected code`;
   const failed = groups.find((group) => group.isStalled && isUnfit(node, group) && !sharesStall(node, group));

@@ -18,8 +18,8 @@ interface JoiningParts {
 export class Joining {
   readonly #context: AutopilotContext;
   readonly #parts: JoiningParts;
-  /** Since when nothing has kept this new node from being ready. */
-  #isFreeSinceMs = Infinity;
+  /** When nothing kept this new node from being ready for the first time. */
+  #firstFreeMs = Infinity;
 
   /** A member that begins to ask for every group is new again, since it may lack some. */
   constructor(context: AutopilotContext, parts: JoiningParts, isEmpty: boolean) {
@@ -71,8 +71,9 @@ export class Joining {
   /** A node that the platform has just killed still seems to be up for an election timeout. */
   check(nowMs: number): void {
     const { node, peers } = this.#context;
-    this.#isFreeSinceMs = this.#whyNotFree === undefined ? Math.min(this.#isFreeSinceMs, nowMs) : Infinity;
-    if (nowMs < this.#isFreeSinceMs + node.options.tuning.electionTimeoutMs) return;
+    if (this.#whyNotFree !== undefined) return;
+    this.#firstFreeMs = Math.min(this.#firstFreeMs, nowMs);
+    if (nowMs < this.#firstFreeMs + node.options.tuning.electionTimeoutMs) return;
     peers.record.change({ isNew: undefined });
     peers.record.write();
   }

@@ -148,6 +148,9 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
       deadlines,
       replayTo,
       speaker: (nodeId) => liveness.speaker(nodeId),
+      executes: (nodeId) =>
+        (liveness.isUp(nodeId) || liveness.isReachedByPeer(nodeId)) &&
+        shared.whyStalled(nodeId, groupIdx) === undefined && !shared.lag.peerLags(nodeId, groupIdx),
       groupCount: shared.groupCount,
       hashTurns: shared.hashTurns,
       typedMachines: shared.typedMachines,
@@ -225,7 +228,10 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
         // Reads that wait are refused then.
         if (this.#isRemoved) this.wake();
       },
-      leadershipChanged: () => this.leadership.changed(),
+      leadershipChanged: () => {
+        this.leadership.changed();
+        this.audit.comparison.stateTrial.review();
+      },
       notVotes: (reason) => void (this.#notVoting = reason),
     });
     this.#checkBinding();
@@ -299,6 +305,16 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
   /** Whether this replica cannot execute, or a majority has another state. */
   get isUnfit(): boolean {
     return this.isStopped || this.executor.isStalled || this.condition.now.isOutvoted;
+  }
+
+  /** Whether this replica waits for the first comparison of its state. */
+  get isOnTrial(): boolean {
+    return this.audit.comparison.stateTrial.isPending;
+  }
+
+  /** Whether this node has got the replica while it ran, because the group was created or moved. */
+  get isAdded(): boolean {
+    return this.#replayTo === 0 && (this.disk.isPlaced || this.bootstrap.life > 0);
   }
 
   /** Whether its code stalls this replica, in a cluster that gets other code only on new nodes. Its state and log are sound. */

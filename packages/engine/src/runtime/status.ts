@@ -93,7 +93,13 @@ const groupFacts = (group: Group): GroupFacts => {
   const { down } = quorum;
   const behind = group.replica.laggards().filter((nodeId) => !down.includes(nodeId));
   const { forks, comparison } = group.audit;
-  const compared = { forks: forks.status, isOnTrial: comparison.schedule.isOnTrial };
+  // A node that is given a further replica goes on serving its other groups.
+  const isOfStart = !group.isAdded;
+  const compared = {
+    forks: forks.status,
+    isOnTrial: comparison.schedule.isOnTrial || (isOfStart && group.isOnTrial),
+    hasFailedTrial: isOfStart && comparison.stateTrial.hasFailed,
+  };
   const hasLeader = group.leadership.isKnown;
   const hasQuorum = quorum.waitsFor === undefined;
   const isOutdated = isOutdatedLearner(group);

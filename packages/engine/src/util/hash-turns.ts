@@ -8,6 +8,8 @@ import type { Deadlines, Due } from './deadlines.ts';
 
 /** After a hash, a node asks for no other hash for this many times as long as the hash took. */
 const GAP_FACTOR = 10;
+/** How long the trials of a node may take without a gap, in limits of one hash. */
+export const TRIAL_LIMITS = 2;
 
 export interface Asker {
   /** Asks for a round, and resolves when this node has executed it. Never rejects. */
@@ -25,6 +27,9 @@ export class HashTurns implements Due {
   readonly #waiting = new Set<Asker>();
   #gapEndsMs = -Infinity;
   #isAsking = false;
+  /** Ends with the last trial. A group waits here at most once. */
+  #trials = Promise.resolve();
+  #trialGapEndsMs = -Infinity;
 
   constructor({ clock, deadlines }: { readonly clock: Clock; readonly deadlines: Deadlines }) {
     this.#clock = clock;
@@ -38,6 +43,19 @@ export class HashTurns implements Due {
 
   remove(asker: Asker): void {
     this.#waiting.delete(asker);
+  }
+
+  /**
+   * Runs the trials of the groups one after the other (audits/state-trial.ts). A rollout waits for them, so they keep no gaps
+   * between them. Instead, `hasTime` is false while they have used up their time.
+   */
+  addTrial(run: (hasTime: boolean) => Promise<void>, limitMs: number): void {
+    this.#trials = this.#trials.then(async () => {
+      const startMs = this.#clock.monotonicMs();
+      await run(this.#trialGapEndsMs - startMs < GAP_FACTOR * TRIAL_LIMITS * limitMs);
+      const tookMs = this.#clock.monotonicMs() - startMs;
+      this.#trialGapEndsMs = Math.max(this.#trialGapEndsMs, startMs) + GAP_FACTOR * tookMs;
+    });
   }
 
   /** Whether the node has just hashed for longer than this. That happens if it catches up, or if several peers ask at once. */

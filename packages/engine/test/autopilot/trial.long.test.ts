@@ -1,0 +1,226 @@
+/** The trial of a `StateMachine` with a `stateHash` in a rollout, and who waits for it. */
+
+import { describe, expect, test } from '@jest/globals';
+import { SnapshotStateMachine } from '@gaios/sm-base';
+import { add, cluster, start, votersOf, warnings } from './cluster.ts';
+
+const pause = (ms) => new Promise((resolve) => cluster.clock.setTimer(ms, resolve));
+
+class Unhashed extends SnapshotStateMachine {
+  smId = 1;
+  count = 0;
+  execute() {
+    return ++this.count;
+  }
+  beginSnapshot() {
+    const bytes = Uint8Array.of(this.count);
+    return {
+      bytes: (async function* () {
+        yield bytes;
+      })(),
+      abort() {},
+    };
+  }
+  async loadSnapshot(_, pieces) {
+    for await (const piece of pieces) this.count = piece[0];
+  }
+}
+
+class Hashed extends Unhashed {
+  stateHash() {
+    return Uint8Array.of(this.count);
+  }
+}
+
+class Misreads extends Hashed {
+  async loadSnapshot(groupIdx, pieces) {
+    await super.loadSnapshot(groupIdx, pieces);
+    this.count--;
+  }
+}
+
+class Miscounts extends Hashed {
+  execute() {
+    return (this.count += 2);
+  }
+}
+
+/** The hash takes so long, in slices of 10 ms. */
+const taking = (ms, Base = Hashed) =>
+  class extends Base {
+    async stateHash(_, slices) {
+      for (let spentMs = 0; spentMs < ms; spentMs += 10) {
+        await pause(10);
+        await slices.pause();
+      }
+      return super.stateHash();
+    }
+  };
+
+class Throws extends Unhashed {
+  stateHash() {
+    throw new Error('a bug');
+  }
+}
+
+const image = (Machine) => ({ stateMachines: () => [new Machine()] });
+const isReady = (nodeId) => cluster.node(nodeId).readiness({ forTraffic: true }).ready;
+
+const timeOf = async (work) => {
+  const fromMs = cluster.clock.monotonicMs();
+  await work();
+  return cluster.clock.monotonicMs() - fromMs;
+};
+
+const fill = async (Machine, { groupCount = 1, ...options } = {}) => {
+  await start({ groupCount, ...image(Machine), ...options, node: { ...(options.discover !== false && { placement: 'spread' }), ...options.node } });
+  const [node] = cluster.nodes;
+  const groups = Array.from({ length: groupCount }, (_, groupIdx) => groupIdx);
+  await cluster.complete(Promise.all(groups.map((groupIdx) => node.propose(groupIdx, Uint8Array.of(1), 1))));
+  await cluster.advance(500);
+};
+
+/** After this, the log does not lead to the state of that group, and has no reports about it. */
+const replaceLog = async (groupIdx) => {
+  for (let count = 0; count < 20; count++) await add(groupIdx);
+  for (const node of cluster.nodes) await cluster.complete(node.checkpoint(groupIdx));
+  await cluster.advance(60_000);
+};
+const shortLog = { holdLogCount: 5 };
+
+describe('a bad image', () => {
+  test.each([
+    ['spread', 0],
+    ['everywhere', 200],
+  ])('that misreads checkpoints never starts, with the placement %s and a hash of %d ms', async (placement, ms) => {
+    await fill(taking(ms), { node: { placement, tuning: shortLog } });
+    await replaceLog(0);
+    // The voters have just been compared, and would rest now.
+    await cluster.rollOut();
+    await expect(cluster.rollOut(image(taking(ms, Misreads)))).rejects.toThrow('its state differs');
+    expect([cluster.isRunning(7), votersOf(0)]).toEqual([false, [4, 5, 6]]);
+    await cluster.rollOut(image(taking(ms)));
+    expect(await add(0)).toBe(22);
+  });
+
+  test('gets no vote of a stopping node in a group that was not in its sample', async () => {
+    await fill(Hashed, { groupCount: 2, node: { tuning: shortLog } });
+    await replaceLog(1);
+    const stateMachines = (groupIdx) => [groupIdx === 0 ? new Hashed() : new (taking(200, Misreads))()];
+    await expect(cluster.rollOut({ stateMachines })).rejects.toThrow('group 1 lacks a voter');
+    expect(votersOf(1)).toEqual([1, 2, 3]);
+    await cluster.rollOut(image(Hashed));
+    expect(await add(1)).toBe(22);
+  });
+
+  test('that executes differently is not ready on a kept disk, and the good one is', async () => {
+    await fill(Hashed, { groupCount: 3 });
+    await expect(cluster.rollOut({ keepDisks: true, ...image(Miscounts) })).rejects.toThrow(
+      "that differs from the majority's",
+    );
+    expect(cluster.nodeIds.filter(isReady)).toHaveLength(2);
+    expect(await timeOf(() => cluster.rollOut({ keepDisks: true, ...image(Hashed) }))).toBeLessThan(6_000);
+    expect(cluster.nodes.flatMap((node) => node.status().groups.flatMap(({ forks = [] }) => forks))).toEqual([]);
+    expect(await add(2)).toBe(2);
+  });
+});
+
+describe('on a kept disk', () => {
+  const restart = async (Machine, more = {}) => {
+    await cluster.stop(3);
+    await cluster.complete(cluster.boot(3, { ...image(Machine), ...more }));
+    await cluster.until('it has a leader', () => cluster.node(3).status().groups[0].leader > 0);
+  };
+
+  test('only readiness waits, and a later fork does not end it', async () => {
+    const made = [];
+    await fill(Hashed, { discover: false });
+    await restart(
+      class extends taking(200) {
+        at = made.push(this);
+      },
+    );
+    expect(cluster.node(3).readiness().reasons).toMatchObject([{ code: 'NOT_COMPARED' }]);
+    expect(await timeOf(() => cluster.until('it is ready', () => isReady(3)))).toBeLessThan(500);
+    made.at(-1).count++;
+    await add(0);
+    await cluster.until('it differs', () => cluster.node(3).status().groups[0].forks?.length > 0, 60_000);
+    expect(isReady(3)).toBe(true);
+  });
+
+  test.each([
+    ['there is no hash', Unhashed, {}, 0],
+    ['comparisons are off', taking(200), { tuning: { compareIntervalMs: 0 } }, 0],
+    ['the hash throws', Throws, {}, 50],
+    ['the hash is slow', taking(60_000), {}, 600],
+  ])('readiness does not wait if %s', async (_, Machine, more, limitMs) => {
+    await fill(Machine, { discover: false });
+    await restart(Machine, more);
+    expect(await timeOf(() => cluster.until('it is ready', () => isReady(3)))).toBeLessThanOrEqual(limitMs);
+  });
+
+  test('readiness does not wait for a voter that is down', async () => {
+    await fill(taking(200), { discover: false });
+    await cluster.stop(2);
+    await cluster.advance(2_000);
+    await restart(taking(200));
+    expect(isReady(3)).toBe(true);
+  });
+
+  test('a single node does not wait', async () => {
+    await fill(taking(200), { discover: false, voters: 1 });
+    await cluster.restart(1);
+    await cluster.until('it leads', () => cluster.node(1).status().groups[0].leader > 0);
+    expect(isReady(1)).toBe(true);
+  });
+
+  test('a whole cluster that restarts is ready once it has a leader and has been compared', async () => {
+    await fill(Hashed, { discover: false });
+    for (const nodeId of cluster.nodeIds) cluster.crash(nodeId);
+    await cluster.startAll();
+    await cluster.until('it has a leader', () => cluster.node(1).status().groups[0].leader > 0);
+    expect(await timeOf(() => cluster.until('all are ready', () => [1, 2, 3].every(isReady)))).toBeLessThan(400);
+  });
+});
+
+describe.each([false, true])('a good rollout with keepDisks: %s', (keepDisks) => {
+  const rolloutMs = async (groupCount, Before, After, tuning = {}) => {
+    await fill(Before, { groupCount, node: { tuning } });
+    const tookMs = await timeOf(() => cluster.rollOut({ keepDisks, ...image(After) }));
+    const said = warnings.filter((each) => !each.includes('stateHash'));
+    await cluster.close();
+    expect(said).toEqual([]);
+    return tookMs;
+  };
+
+  test.each([
+    ['a hash near the limit', 1, taking(240), taking(240)],
+    ['a slow hash', 1, taking(60_000), taking(60_000)],
+    ['peers that take no hash', 1, Unhashed, Hashed],
+    ['100 groups', 100, taking(20), taking(20)],
+  ])('takes less than two seconds longer for each node with %s', async (_, groupCount, Before, After) => {
+    const withoutTrial = await rolloutMs(groupCount, Before, After, { compareIntervalMs: 0 });
+const withTrial = await rolloutMs(groupCount, Before, After);
+    expect((withTrial - withoutTrial) / 3).toBeLessThan(2_000);
+  });
+});
+
+test.each(['spread', 'everywhere'])('groups that come and go hold up no new node, with the placement %s', async (placement) => {
+  await start({ groupCount: 1, node: { placement }, stateMachines: (groupIdx) => (groupIdx > 0 ? [new Hashed()] : []) });
+  const [node] = cluster.nodes;
+  const rooms = [];
+  const room = async (groupIdx) => {
+    await node.createGroup({ groupIdx, kind: 'room' });
+    await node.stateMachine(1, { groupIdx }).propose(Uint8Array.of(1));
+    await pause(500);
+    await node.destroyGroup(groupIdx);
+  };
+  const open = async () => {
+    for (; !cluster.isRunning(4) && rooms.length < 150; await pause(30)) rooms.push(room(rooms.length + 1));
+    await Promise.all(rooms);
+  };
+  const opened = open();
+  await cluster.advance(500);
+  expect(await timeOf(() => cluster.scale(4))).toBeLessThan(4_000);
+  await cluster.complete(opened);
+});
