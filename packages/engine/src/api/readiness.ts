@@ -195,7 +195,10 @@ const servesNowhere = ({ hasQuorum, configuration, down }: GroupFacts): boolean 
 const sharesStall = ({ stall, state }: GroupFacts): boolean =>
   stall !== undefined && (stall.isSharedHere || (stall.isEverywhere && state === 'running'));
 
-const addNotServing = (reasons: Reasons, { groupIdx, hasLeader, isOnTrial, hasFailedTrial }: GroupFacts): void => {
+const addNotServing = (
+  reasons: Reasons,
+  { groupIdx, hasLeader, isOnTrial, hasFailedTrial }: GroupFacts,
+): void => {
   const at = { groupIdx, groups: 1 };
   if (!hasLeader) reasons.add({ code: 'NO_LEADER', ...at, text: `group ${groupIdx} has no known leader` });
   else if (isOnTrial === true) {

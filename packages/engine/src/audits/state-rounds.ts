@@ -204,13 +204,17 @@ export class StateRounds implements Due, Asker {
   /** The machines that have had an operation, and are not left out. */
   get smIds(): number[] {
     const { executor } = this.#parts.group;
-    return this.#compared.map(({ smId }) => smId).filter((smId) => executor.lastOperationOf(smId) !== undefined);
+    return this.#compared
+      .map(({ smId }) => smId)
+      .filter((smId) => executor.lastOperationOf(smId) !== undefined);
   }
 
   /** The machines with a state that this process has not hashed. That includes the state with which it has started. */
   get #changed(): number[] {
     const { executor } = this.#parts.group;
-    return this.smIds.filter((smId) => (executor.lastOperationOf(smId) ?? -1) >= (this.#hashedAt.get(smId) ?? 0));
+    return this.smIds.filter(
+      (smId) => (executor.lastOperationOf(smId) ?? -1) >= (this.#hashedAt.get(smId) ?? 0),
+    );
   }
 
   get #members(): readonly { readonly nodeId: number }[] {

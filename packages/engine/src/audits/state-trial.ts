@@ -52,7 +52,8 @@ export class StateTrial {
     const { group, hashTurns } = this.#parts;
     if (!group.hasReplayed || group.lacksState || !group.leadership.isKnown || !this.#mayPropose) return;
     this.#step = 'compares';
-    if (this.#isPossible) hashTurns.addTrial((hasTime) => this.#run(hasTime), this.#comparison.rounds.limitMs);
+    if (this.#isPossible)
+      hashTurns.addTrial((hasTime) => this.#run(hasTime), this.#comparison.rounds.limitMs);
     else this.#end();
   }
 
@@ -80,7 +81,8 @@ export class StateTrial {
     const { rounds, detector, roundAt } = this.#comparison;
     const round = roundAt(instanceId);
     if (round === undefined) return false;
-    const isOpen = (smId: number): boolean => round.has(smId, STATE) && !detector.hasDecided(smId, instanceId);
+    const isOpen = (smId: number): boolean =>
+      round.has(smId, STATE) && !detector.hasDecided(smId, instanceId);
     return !rounds.smIds.some(isOpen) || this.#judges.every((nodeId) => round.hasHeard(nodeId));
   }
 

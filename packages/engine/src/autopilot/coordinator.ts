@@ -109,14 +109,16 @@ export class Coordinator {
       ({ groupIdx, state }) => state === 'live' && !directory.awaitsBootstrap(groupIdx),
     );
     const listed = new Set(entries.slice(1).flatMap((entry) => entry.members.map(({ nodeId }) => nodeId)));
-    const nodes = members.map((member) => ({
-      kinds: directory.machine.announced(member.nodeId)?.kinds,
-      hasAnnouncedKinds: directory.machine.announced(member.nodeId) !== undefined,
-      isFull: space.isFull(member.nodeId),
-      sharedStalls: stalls.sharedBy(member.nodeId),
-      isListed: listed.has(member.nodeId),
-      ...this.#roster.factsOf(member),
-    })).map((each) => ({ ...each, laterGroups: this.#laterGroups(each, entries) }));
+    const nodes = members
+      .map((member) => ({
+        kinds: directory.machine.announced(member.nodeId)?.kinds,
+        hasAnnouncedKinds: directory.machine.announced(member.nodeId) !== undefined,
+        isFull: space.isFull(member.nodeId),
+        sharedStalls: stalls.sharedBy(member.nodeId),
+        isListed: listed.has(member.nodeId),
+        ...this.#roster.factsOf(member),
+      }))
+      .map((each) => ({ ...each, laterGroups: this.#laterGroups(each, entries) }));
     const hasMoved = members.some(({ address }, at) => !isSameAddress(address, nodes[at]?.address));
     const groups = entries.map(({ groupIdx, kind, members: onRecord }): GroupFacts => {
       const report = reports.get(groupIdx);

@@ -150,7 +150,8 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
       speaker: (nodeId) => liveness.speaker(nodeId),
       executes: (nodeId) =>
         (liveness.isUp(nodeId) || liveness.isReachedByPeer(nodeId)) &&
-        shared.whyStalled(nodeId, groupIdx) === undefined && !shared.lag.peerLags(nodeId, groupIdx),
+        shared.whyStalled(nodeId, groupIdx) === undefined &&
+        !shared.lag.peerLags(nodeId, groupIdx),
       groupCount: shared.groupCount,
       hashTurns: shared.hashTurns,
       typedMachines: shared.typedMachines,

@@ -464,7 +464,8 @@ export class GroupMembership implements Due, MemberProbeHost {
     const { groupIdx, view, executor, leads, awaitsCure, isUnfit } = this.#group;
     const { availableUpTo } = executor;
     // A vote is given for what a learner has executed (M4). The autopilot would hear too late that this is worth nothing.
-    const isRefusingVote = !view.votes && this.#shared.options.discover !== undefined && (isUnfit || this.#group.isOnTrial);
+    const isRefusingVote =
+      !view.votes && this.#shared.options.discover !== undefined && (isUnfit || this.#group.isOnTrial);
     const executedUpTo = isRefusingVote ? 0 : executor.executedUpTo;
     const { gid, leader } = view;
     // A disk is bound for what it has, which a crash must not undo (M9).

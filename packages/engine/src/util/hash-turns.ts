@@ -50,12 +50,13 @@ export class HashTurns implements Due {
    * between them. Instead, `hasTime` is false while they have used up their time.
    */
   addTrial(run: (hasTime: boolean) => Promise<void>, limitMs: number): void {
-    this.#trials = this.#trials.then(async () => {
+    const turn = async (): Promise<void> => {
       const startMs = this.#clock.monotonicMs();
       await run(this.#trialGapEndsMs - startMs < GAP_FACTOR * TRIAL_LIMITS * limitMs);
       const tookMs = this.#clock.monotonicMs() - startMs;
       this.#trialGapEndsMs = Math.max(this.#trialGapEndsMs, startMs) + GAP_FACTOR * tookMs;
-    });
+    };
+    this.#trials = this.#trials.then(turn);
   }
 
   /** Whether the node has just hashed for longer than this. That happens if it catches up, or if several peers ask at once. */

@@ -1,5 +1,6 @@
 /** The trial of a `StateMachine` with a `stateHash` in a rollout, and who waits for it. */
 
+import { Readable } from 'node:stream';
 import { describe, expect, test } from '@jest/globals';
 import { SnapshotStateMachine } from '@gaios/sm-base';
 import { add, cluster, start, votersOf, warnings } from './cluster.ts';
@@ -13,13 +14,7 @@ class Unhashed extends SnapshotStateMachine {
     return ++this.count;
   }
   beginSnapshot() {
-    const bytes = Uint8Array.of(this.count);
-    return {
-      bytes: (async function* () {
-        yield bytes;
-      })(),
-      abort() {},
-    };
+    return { bytes: Readable.from([Uint8Array.of(this.count)]), abort() {} };
   }
   async loadSnapshot(_, pieces) {
     for await (const piece of pieces) this.count = piece[0];
@@ -73,7 +68,12 @@ const timeOf = async (work) => {
 };
 
 const fill = async (Machine, { groupCount = 1, ...options } = {}) => {
-  await start({ groupCount, ...image(Machine), ...options, node: { ...(options.discover !== false && { placement: 'spread' }), ...options.node } });
+  await start({
+    groupCount,
+    ...image(Machine),
+    ...options,
+    node: { ...(options.discover !== false && { placement: 'spread' }), ...options.node },
+  });
   const [node] = cluster.nodes;
   const groups = Array.from({ length: groupCount }, (_, groupIdx) => groupIdx);
   await cluster.complete(Promise.all(groups.map((groupIdx) => node.propose(groupIdx, Uint8Array.of(1), 1))));
@@ -92,16 +92,19 @@ describe('a bad image', () => {
   test.each([
     ['spread', 0],
     ['everywhere', 200],
-  ])('that misreads checkpoints never starts, with the placement %s and a hash of %d ms', async (placement, ms) => {
-    await fill(taking(ms), { node: { placement, tuning: shortLog } });
-    await replaceLog(0);
-    // The voters have just been compared, and would rest now.
-    await cluster.rollOut();
-    await expect(cluster.rollOut(image(taking(ms, Misreads)))).rejects.toThrow('its state differs');
-    expect([cluster.isRunning(7), votersOf(0)]).toEqual([false, [4, 5, 6]]);
-    await cluster.rollOut(image(taking(ms)));
-    expect(await add(0)).toBe(22);
-  });
+  ])(
+    'that misreads checkpoints never starts, with the placement %s and a hash of %d ms',
+    async (placement, ms) => {
+      await fill(taking(ms), { node: { placement, tuning: shortLog } });
+      await replaceLog(0);
+      // The voters have just been compared, and would rest now.
+      await cluster.rollOut();
+      await expect(cluster.rollOut(image(taking(ms, Misreads)))).rejects.toThrow('its state differs');
+      expect([cluster.isRunning(7), votersOf(0)]).toEqual([false, [4, 5, 6]]);
+      await cluster.rollOut(image(taking(ms)));
+      expect(await add(0)).toBe(22);
+    },
+  );
 
   test('gets no vote of a stopping node in a group that was not in its sample', async () => {
     await fill(Hashed, { groupCount: 2, node: { tuning: shortLog } });
@@ -120,7 +123,9 @@ describe('a bad image', () => {
     );
     expect(cluster.nodeIds.filter(isReady)).toHaveLength(2);
     expect(await timeOf(() => cluster.rollOut({ keepDisks: true, ...image(Hashed) }))).toBeLessThan(6_000);
-    expect(cluster.nodes.flatMap((node) => node.status().groups.flatMap(({ forks = [] }) => forks))).toEqual([]);
+    expect(cluster.nodes.flatMap((node) => node.status().groups.flatMap(({ forks = [] }) => forks))).toEqual(
+      [],
+    );
     expect(await add(2)).toBe(2);
   });
 });
@@ -179,7 +184,9 @@ describe('on a kept disk', () => {
     for (const nodeId of cluster.nodeIds) cluster.crash(nodeId);
     await cluster.startAll();
     await cluster.until('it has a leader', () => cluster.node(1).status().groups[0].leader > 0);
-    expect(await timeOf(() => cluster.until('all are ready', () => [1, 2, 3].every(isReady)))).toBeLessThan(400);
+    expect(await timeOf(() => cluster.until('all are ready', () => [1, 2, 3].every(isReady)))).toBeLessThan(
+      400,
+    );
   });
 });
 
@@ -200,27 +207,34 @@ describe.each([false, true])('a good rollout with keepDisks: %s', (keepDisks) =>
     ['100 groups', 100, taking(20), taking(20)],
   ])('takes less than two seconds longer for each node with %s', async (_, groupCount, Before, After) => {
     const withoutTrial = await rolloutMs(groupCount, Before, After, { compareIntervalMs: 0 });
-const withTrial = await rolloutMs(groupCount, Before, After);
+    const withTrial = await rolloutMs(groupCount, Before, After);
     expect((withTrial - withoutTrial) / 3).toBeLessThan(2_000);
   });
 });
 
-test.each(['spread', 'everywhere'])('groups that come and go hold up no new node, with the placement %s', async (placement) => {
-  await start({ groupCount: 1, node: { placement }, stateMachines: (groupIdx) => (groupIdx > 0 ? [new Hashed()] : []) });
-  const [node] = cluster.nodes;
-  const rooms = [];
-  const room = async (groupIdx) => {
-    await node.createGroup({ groupIdx, kind: 'room' });
-    await node.stateMachine(1, { groupIdx }).propose(Uint8Array.of(1));
-    await pause(500);
-    await node.destroyGroup(groupIdx);
-  };
-  const open = async () => {
-    for (; !cluster.isRunning(4) && rooms.length < 150; await pause(30)) rooms.push(room(rooms.length + 1));
-    await Promise.all(rooms);
-  };
-  const opened = open();
-  await cluster.advance(500);
-  expect(await timeOf(() => cluster.scale(4))).toBeLessThan(4_000);
-  await cluster.complete(opened);
-});
+test.each(['spread', 'everywhere'])(
+  'groups that come and go hold up no new node, with the placement %s',
+  async (placement) => {
+    await start({
+      groupCount: 1,
+      node: { placement },
+      stateMachines: (groupIdx) => (groupIdx > 0 ? [new Hashed()] : []),
+    });
+    const [node] = cluster.nodes;
+    const rooms = [];
+    const room = async (groupIdx) => {
+      await node.createGroup({ groupIdx, kind: 'room' });
+      await node.stateMachine(1, { groupIdx }).propose(Uint8Array.of(1));
+      await pause(500);
+      await node.destroyGroup(groupIdx);
+    };
+    const open = async () => {
+      for (; !cluster.isRunning(4) && rooms.length < 150; await pause(30)) rooms.push(room(rooms.length + 1));
+      await Promise.all(rooms);
+    };
+    const opened = open();
+    await cluster.advance(500);
+    expect(await timeOf(() => cluster.scale(4))).toBeLessThan(4_000);
+    await cluster.complete(opened);
+  },
+);
