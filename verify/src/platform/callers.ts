@@ -27,36 +27,28 @@ export class Callers {
   readonly #network: Network;
   readonly #controller: Controller;
   readonly #application: Application | undefined;
-  readonly #ledgers: readonly Ledger[];
+  #ledgers: readonly Ledger[] = [];
+  /** What was acknowledged before the last pause. */
+  #earlier = 0;
   #client!: Client;
   #lock: Lock | undefined;
   #isStopped = false;
+  #isPaused = false;
 
   constructor(site: Site, network: Network, controller: Controller, application: Application | undefined) {
     this.#application = application;
     this.#site = site;
     this.#network = network;
     this.#controller = controller;
-    this.#ledgers = Array.from({ length: Math.min(site.plan.groupCount, USED_GROUPS) }, () => new Ledger());
   }
 
   get acknowledged(): number {
-    return this.#ledgers.reduce((sum, { size }) => sum + size, 0);
+    return this.#ledgers.reduce((sum, { size }) => sum + size, this.#earlier);
   }
 
   async start(): Promise<void> {
-    const { clock, random, plan } = this.#site;
-    const { clients } = this.#network;
-    const open = clients.opener('app');
-    const openSocket: typeof open = (url, handlers) => {
-      const ready = this.#controller.pods.filter(({ isReady }) => isReady);
-      const isServed = url.startsWith(clients.urlOf(SERVICE)) && ready.length > 0;
-      return open(isServed ? clients.urlOf(random.pick(ready).host) : url, handlers);
-    };
-    const hosts = plan.isOrderly ? this.#controller.pods.map(({ host }) => host) : [SERVICE];
-    const urls = hosts.map((host) => clients.urlOf(host));
-    const ports = { clock, random: random.fork(), openSocket };
-    this.#client = await this.#site.complete('the client connects', connect(urls, { ports }));
+    const { plan } = this.#site;
+    await this.#connect();
     for (const groupIdx of plan.largeGroups) {
       const ballast = this.#client.machine(Ballast, { groupIdx });
       for (let piece = 0; piece < BALLAST.pieces; piece++)
@@ -82,6 +74,20 @@ export class Callers {
     void this.#client?.close();
   }
 
+  /** A repair may lose acknowledged writes, and give the cluster another identity. The journals show what it does. */
+  pause(): void {
+    this.#isPaused = true;
+    void this.#client.close();
+  }
+
+  /** Ends a pause, with a new client. Only what is acknowledged from now on must stay. */
+  async resume(): Promise<void> {
+    if (!this.#isPaused) return;
+    await this.#connect();
+    this.#isPaused = false;
+    this.#keepLock();
+  }
+
   /** Begins with a new lock, since the old one may be about to run out from earlier faults. */
   async beginOrderly(): Promise<void> {
     if (this.orderlySinceMs < Infinity) return;
@@ -105,6 +111,23 @@ export class Callers {
     await this.#site.complete('all groups serve', Promise.all(groupIdxs.map(checkGroup)));
   }
 
+  async #connect(): Promise<void> {
+    const { clock, random, plan } = this.#site;
+    const { clients } = this.#network;
+    const open = clients.opener('app');
+    const openSocket: typeof open = (url, handlers) => {
+      const ready = this.#controller.pods.filter(({ isReady }) => isReady);
+      const isServed = url.startsWith(clients.urlOf(SERVICE)) && ready.length > 0;
+      return open(isServed ? clients.urlOf(random.pick(ready).host) : url, handlers);
+    };
+    const hosts = plan.isOrderly ? this.#controller.pods.map(({ host }) => host) : [SERVICE];
+    const urls = hosts.map((host) => clients.urlOf(host));
+    const ports = { clock, random: random.fork(), openSocket };
+    this.#client = await this.#site.complete('the client connects', connect(urls, { ports }));
+    this.#earlier = this.acknowledged;
+    this.#ledgers = Array.from({ length: Math.min(plan.groupCount, USED_GROUPS) }, () => new Ledger());
+  }
+
   #nextItem(): string {
     return `production ${++this.calls}`;
   }
@@ -113,6 +136,7 @@ export class Callers {
     const site = this.#site;
     if (this.#isStopped) return;
     site.after(PAUSE_MS, () => this.#keepCalling());
+    if (this.#isPaused) return;
     const programs = this.#controller.pods.flatMap(({ program }) =>
       program?.node !== undefined && !program.isEnding ? program : [],
     );
@@ -133,7 +157,7 @@ export class Callers {
       });
     list.add(item).then((position) => {
       try {
-        if (!this.#isStopped) acknowledged(position);
+        if (!this.#isStopped && !this.#isPaused) acknowledged(position);
       } catch (error) {
         site.fail('acknowledged', `${who}: ${(error as Error).message}`);
       }
@@ -143,7 +167,7 @@ export class Callers {
 
   #keepLock(): void {
     const site = this.#site;
-    if (this.#isStopped) return;
+    if (this.#isStopped || this.#isPaused) return;
     const again = (): void => site.after([100, 500], () => this.#keepLock());
     const hold = (lock: Lock): void => {
       this.#lock = lock;

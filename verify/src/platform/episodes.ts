@@ -7,10 +7,13 @@ import { first, groupIdxsOf, healingEndMs, lackOfVoters, spread } from './goals.
 import { votersIn } from './history.ts';
 import { hostEpisodes } from './host-episodes.ts';
 import { CANARY, type Image } from './images.ts';
+import { misreadingEpisodes } from './misreading-episodes.ts';
 import { operate } from './operator.ts';
 import { canaryGroupOf } from './plan.ts';
 import type { Platform } from './platform.ts';
 import type { Pod } from './pod.ts';
+import { repairEpisodes } from './repair-episodes.ts';
+import { rollOut } from './rollouts.ts';
 
 export interface Episode {
   /**
@@ -38,22 +41,6 @@ const votersFirst = ({ site, history, pods }: Platform): Pod[] => {
 const scaleUp = ({ site, controller }: Platform): void =>
   controller.scale(Math.min(PODS_MAX, controller.wanted + site.random.pick([1, 1, 1, 2, 2, 3, 6])));
 
-/** Without an image, it brings the next good one. */
-const rollOut = ({ site, controller }: Platform, change?: Partial<Image>): void => {
-  const strategies = [
-    [1, 0],
-    [1, 0],
-    [0, 1],
-    [0, 1],
-    [1, 1],
-    [2, 1],
-    [controller.wanted, 0],
-  ] as const;
-  const [maxSurge, maxUnavailable] = site.plan.hasDisks ? [0, 1] : site.random.pick(strategies);
-  const { build, knows } = controller.image;
-  controller.rollOut({ maxSurge, maxUnavailable }, { build: change ? build : build + 1, knows, ...change });
-};
-
 /** The operator notices that the rollout does not go on, and takes it back. */
 const badImage = (flaw: NonNullable<Image['flaw']>): Episode => ({
   kind: 'mistake',
@@ -73,7 +60,7 @@ const stall = async ({ site, controller, nodes }: Platform): Promise<number> => 
   return knows;
 };
 
-export const episodes = {
+const plainEpisodes = {
   rollout: { kind: 'orderly', play: (platform) => rollOut(platform) },
 
   'incompatible image': badImage('incompatible'),
@@ -353,6 +340,13 @@ export const episodes = {
   },
 } satisfies Record<string, Episode>;
 
+/** They need a plan with `hasJournals`. */
+const journalEpisodes = { ...repairEpisodes, ...misreadingEpisodes } satisfies Record<string, Episode>;
+
+export const episodes = { ...plainEpisodes, ...journalEpisodes };
+
 export type EpisodeName = keyof typeof episodes;
 
-export const episodeNames = Object.keys(episodes) as EpisodeName[];
+export const episodeNames = Object.keys(plainEpisodes) as EpisodeName[];
+
+export const journalEpisodeNames = Object.keys(journalEpisodes) as EpisodeName[];

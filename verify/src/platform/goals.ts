@@ -79,8 +79,8 @@ export const settle = async (platform: Platform): Promise<Outcome> => {
 };
 
 /** Whether nodes of two clusters run. */
-const isSplit = ({ programs, history }: Platform): boolean =>
-  new Set(programs.flatMap(({ volume }) => history.groupsOf(volume) ?? [])).size > 1;
+const isSplit = ({ programs, history, generations }: Platform): boolean =>
+  generations.isSplit || new Set(programs.flatMap(({ volume }) => history.groupsOf(volume) ?? [])).size > 1;
 
 const lackOfWarning = ({ nodes }: Platform): string | undefined =>
   first(nodes, (node) =>

@@ -14,6 +14,9 @@ import type { Volume } from './volume.ts';
 /** The groups of one bootstrap. */
 export type Groups = Map<number, Configuration>;
 
+/** Is told of each configuration that a node writes, also of those in a former generation. */
+type OnConcluded = (program: Program, groupIdx: number, configuration: Configuration) => void;
+
 export interface Change {
   readonly groupIdx: number;
   readonly movesVote: boolean;
@@ -28,7 +31,7 @@ const SILENT_MAX = 32;
 const NOTICE_MS = 2_500;
 
 export class History {
-  /** By the identity of the cluster, oldest first. */
+  /** By the identity with which the cluster was bootstrapped, oldest first. Each group is in its newest generation. */
   readonly clusters = new Map<number, Groups>();
   readonly changes: Change[] = [];
   /** The disk that an operator is removing. */
@@ -42,8 +45,10 @@ export class History {
   readonly #programs = new Map<string, Program>();
   readonly #clusterOf = new WeakMap<Volume, Groups>();
   readonly #written = new WeakMap<Program, Map<number, Uint8Array>>();
+  readonly #onConcluded: OnConcluded;
 
-  constructor(site: Site, bucket: Bucket) {
+  constructor(site: Site, bucket: Bucket, onConcluded: OnConcluded) {
+    this.#onConcluded = onConcluded;
     this.#bucket = bucket;
     this.#site = site;
   }
@@ -51,6 +56,11 @@ export class History {
   /** The groups of the newest cluster. */
   get groups(): Groups {
     return [...this.clusters.values()].at(-1) ?? new Map<number, Configuration>();
+  }
+
+  /** All volumes that have had a disk. */
+  get volumes(): Volume[] {
+    return [...new Set(this.#volumes.values())];
   }
 
   groupsOf(volume: Volume): Groups | undefined {
@@ -107,14 +117,20 @@ export class History {
   }
 
   #concluded(program: Program, groupIdx: number, now: Configuration): void {
-    if (groupIdx === 0)
-      this.#clusterOf.set(program.volume, this.clusters.get(now.gid) ?? this.#bootstrapped(program, now));
+    this.#onConcluded(program, groupIdx, now);
+    const { formerEras = [] } = now;
+    if (groupIdx === 0) {
+      const cluster = this.clusters.get(formerEras[0]?.gid ?? now.gid);
+      this.#clusterOf.set(program.volume, cluster ?? this.#bootstrapped(program, now));
+    }
     const groups = this.#clusterOf.get(program.volume);
     const before = groups?.get(groupIdx);
-    if (groups === undefined || now.version <= (before?.version ?? 0)) return;
+    const isRepaired = formerEras.some(({ gid }) => gid === before?.gid);
+    const isNext = before === undefined || (now.gid === before.gid && now.version > before.version);
+    if (groups === undefined || !(isNext || isRepaired)) return;
     groups.set(groupIdx, now);
     this.#site.tell(`group ${groupIdx} has ${describe(now)}`);
-    if (before === undefined) return;
+    if (before === undefined || isRepaired) return;
     const [old, voters] = [votersIn(before.members), votersIn(now.members)];
     const leaving = old.filter(({ nodeId }) => voters.every((voter) => voter.nodeId !== nodeId));
     this.changes.push({ groupIdx, movesVote: leaving.length > 0 });

@@ -10,6 +10,8 @@ export interface Image {
   readonly knows: number;
   /** What it does when it meets the canary's data. */
   readonly flaw?: 'incompatible' | 'crashing';
+  /** Where its journal overlooks some entries. */
+  readonly drops?: 'checkpoints' | 'commands';
 }
 
 export const FIRST_IMAGE: Image = { build: 0, knows: 0 };

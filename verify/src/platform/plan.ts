@@ -2,6 +2,7 @@
 
 import type { SeededRandom } from '@gaios/testkit';
 import type { ForwardingPlan } from '../nat/forwarding.ts';
+import type { RepairStory } from './repair-story.ts';
 
 /** Only this many groups have machines and callers, so that a run with many groups stays cheap. */
 export const USED_GROUPS = 5;
@@ -38,6 +39,10 @@ export interface Plan {
   readonly asksNode: boolean;
   /** The run has no fault at all. Its client then knows only the addresses of the first pods. */
   readonly isOrderly: boolean;
+  /** Each group also has a journal, and the run has an online repair or an image that gets the journal wrong. */
+  readonly hasJournals?: boolean;
+  /** Overrides what the seed draws for each repair. */
+  readonly story?: Partial<RepairStory>;
   readonly tuning: {
     readonly heartbeatIntervalMs: number;
     readonly silentAfterMs: number;
@@ -45,6 +50,7 @@ export interface Plan {
     readonly smallGroupBytes?: number;
     readonly checkpointEveryInstances?: number;
     readonly holdLogCount?: number;
+    readonly cleanSettleMs?: number;
   };
 }
 
@@ -83,5 +89,20 @@ export const drawPlan = (random: SeededRandom): Plan => {
     canaryAt: random.below(USED_GROUPS),
   };
 };
+
+/** Changes a plan so that groups have different voters, and new replicas come from checkpoints, more often. */
+export const withJournals = (plan: Plan, random: SeededRandom): Plan => ({
+  ...plan,
+  hasJournals: true,
+  isOrderly: false,
+  groupCount: Math.max(plan.groupCount, random.pick([1, 2, 3])),
+  pods: Math.max(plan.pods, plan.replicas + random.pick([0, 1])),
+  ...(random.chance(0.5) && {
+    largeGroups: [],
+    bytesPerMs: FAST_BYTES_PER_MS,
+    isSlow: false,
+    tuning: { ...plan.tuning, checkpointEveryInstances: 40, holdLogCount: 10, cleanSettleMs: 5_000 },
+  }),
+});
 
 export const canaryGroupOf = ({ canaryAt, groupCount }: Plan): number => canaryAt % groupCount;

@@ -6,7 +6,9 @@ import type { Node } from 'gaios';
 import { Bucket } from './bucket.ts';
 import { Callers } from './callers.ts';
 import { Controller } from './controller.ts';
+import { Generations } from './generations.ts';
 import { describe, History, votersIn } from './history.ts';
+import { JournalWriters } from './journal-writers.ts';
 import { Network } from './network.ts';
 import type { Pod } from './pod.ts';
 import type { Application, Program, Surroundings } from './program.ts';
@@ -23,7 +25,9 @@ export class Platform implements Surroundings {
   readonly bucket: Bucket;
   readonly controller: Controller;
   readonly history: History;
+  readonly generations: Generations;
   readonly callers: Callers;
+  readonly writers: JournalWriters;
   readonly application: Application | undefined;
   /** Each says whether it keeps two hosts apart. */
   readonly cuts = new Set<(a: number, b: number) => boolean>();
@@ -33,7 +37,9 @@ export class Platform implements Surroundings {
     this.network = new Network(site);
     this.bucket = new Bucket(site.clock);
     this.controller = new Controller(this);
-    this.history = new History(site, this.bucket);
+    this.history = new History(site, this.bucket, (...seen) => this.generations.concluded(...seen));
+    this.generations = new Generations(this);
+    this.writers = new JournalWriters(this);
     this.application = makeApplication?.(this);
     this.callers = new Callers(site, this.network, this.controller, this.application);
     site.every(LOOK_MS, () => {
@@ -88,6 +94,7 @@ export class Platform implements Surroundings {
   }
 
   wrote(program: Program, writes: readonly GroupWrite[]): void {
+    for (const { groupIdx, drop } of writes) if (drop === true) this.generations.drops(program, groupIdx);
     this.history.wrote(program, writes);
     this.network.addresses.check(this.history.groupsOf(program.volume) ?? [], (member) =>
       this.history.volumeOf(member),

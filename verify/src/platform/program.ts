@@ -3,12 +3,14 @@
 import { StrictLockMachine } from '@gaios/recipes';
 import type { GroupWrite, LogStorage, StateMachine, Transport } from '@gaios/sm-base';
 import type { DiscoveryPorts } from '@gaios/sm-base/internal';
-import { MemoryLogStorage, type ClockView } from '@gaios/testkit';
+import { MemoryLogStorage } from '@gaios/testkit';
 import { DNS_NAME, type MountedFolder } from '@gaios/testkit/internal';
 import { Node, type NodeOptions } from 'gaios';
 import type { AddressedTransport } from '../identity/network.ts';
 import type { Bucket } from './bucket.ts';
+import { FreezableClock } from './freezable-clock.ts';
 import { Canary, type Image } from './images.ts';
+import { Journal } from './journal.ts';
 import { Ballast, Slow, Writes } from './machines.ts';
 import type { Look, Network, Station } from './network.ts';
 import { canaryGroupOf, USED_GROUPS } from './plan.ts';
@@ -60,7 +62,9 @@ export class Program implements Station {
   readonly nodes = [];
   readonly volume: Volume;
   readonly image: Image;
-  readonly clock: ClockView;
+  readonly clock: FreezableClock;
+  /** The last journal that it has made for each group. */
+  readonly journals = new Map<number, Journal>();
   readonly looks: Look[] = [];
   readonly startedMs: number;
   /** When the node had found its cluster. */
@@ -85,7 +89,7 @@ export class Program implements Station {
     ({ name: this.name, host: this.host, volume: this.volume, image: this.image } = container);
     this.address = network.hosts.addressOf(this.host);
     this.startedMs = site.nowMs;
-    this.clock = site.clock.view();
+    this.clock = new FreezableClock(site.clock, 0);
     this.#transport = network.peers.transport(this);
     this.#mounted = this.volume.mount((nodeId, isReplaced) => this.#open(nodeId, isReplaced));
     this.#run().catch((error: unknown) => this.#end(error));
@@ -188,12 +192,15 @@ export class Program implements Station {
   #machinesOf(groupIdx: number, life: number): StateMachine[] {
     const { site, application } = this.#around;
     if (groupIdx >= USED_GROUPS) return [];
+    if (site.plan.hasJournals === true) this.journals.set(groupIdx, new Journal(this.image));
+    const journal = this.journals.get(groupIdx);
     return [
       new Writes(),
       new Ballast(),
       new StrictLockMachine(),
       ...(site.plan.isSlow ? [new Slow(this.clock)] : []),
       ...(groupIdx === canaryGroupOf(site.plan) ? [new Canary(this.image, () => this.crash())] : []),
+      ...(journal === undefined ? [] : [journal]),
       ...(application?.machinesOf?.(this, groupIdx, life) ?? []),
     ];
   }
@@ -218,6 +225,7 @@ export class Program implements Station {
     const { volume, clock } = this;
     const { site } = this.#around;
     if (isReplaced) site.count('disk set aside');
+    volume.contents.set(volume.disk, volume.files);
     const storage = await MemoryLogStorage.open(volume.disk, { nodeId, clock, random: site.random.fork() });
     const commit = storage.commit.bind(storage);
     return Object.assign(storage, {

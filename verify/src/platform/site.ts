@@ -5,7 +5,7 @@ import { SeededRandom, VirtualClock } from '@gaios/testkit';
 import { violated } from '@gaios/testkit/internal';
 import type { SimulationReport } from '@gaios/testkit/sim';
 import { Tally } from '../harness/run.ts';
-import { drawPlan, type Plan } from './plan.ts';
+import { drawPlan, withJournals, type Plan } from './plan.ts';
 
 const POLL_MS = 250;
 
@@ -25,7 +25,8 @@ export class Site extends Tally {
   constructor(seed: number, given: Partial<Plan> = {}, print?: (line: string) => void) {
     super();
     this.random = new SeededRandom(seed);
-    this.plan = { ...drawPlan(this.random), ...given };
+    const plan = drawPlan(this.random);
+    this.plan = { ...(given.hasJournals === true ? withJournals(plan, this.random) : plan), ...given };
     this.print = print;
   }
 

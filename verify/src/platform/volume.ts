@@ -1,6 +1,9 @@
 /** The data folder of a pod. */
 
+import { decodeConcluded } from '@gaios/core';
+import type { MemoryDisk, MemoryVolume } from '@gaios/testkit';
 import { MemoryFolder } from '@gaios/testkit/internal';
+import { entriesIn } from './journal.ts';
 
 /** How a volume has gone out of service. */
 export interface Loss {
@@ -9,6 +12,17 @@ export interface Loss {
   readonly excuse: string | undefined;
 }
 
+const entriesOnDisk = (disk: MemoryDisk): string[] =>
+  disk
+    .groups()
+    .flatMap(({ groupIdx }) => disk.peek(groupIdx).records.flatMap(({ value }) => entriesIn(value)));
+
+const entriesInFiles = (files: MemoryVolume): string[] =>
+  files.paths().flatMap((path) => {
+    const file = files.find(path);
+    return file?.kind === 'file' ? entriesIn(file.bytes.subarray(0, file.size)) : [];
+  });
+
 export class Volume extends MemoryFolder {
   readonly zone: string | undefined;
   /** `Node.run` has resolved on it. */
@@ -16,6 +30,8 @@ export class Volume extends MemoryFolder {
   loss: Loss | undefined;
   /** When its node was last known to run, with nothing in the way of its peers. */
   reachedMs = -Infinity;
+  /** Each disk that it has had, with the files beside it. A disk that is set aside stays in the folder. */
+  readonly contents = new Map<MemoryDisk, MemoryVolume>();
 
   constructor(zone: string | undefined) {
     super();
@@ -24,5 +40,21 @@ export class Volume extends MemoryFolder {
 
   get hasData(): boolean {
     return this.replaced !== undefined || (this.disk.peek(0).meta?.chosenUpTo ?? 0) > 0;
+  }
+
+  get hasPendingRepair(): boolean {
+    return this.files.find('/repair.pending') !== undefined;
+  }
+
+  /** The entries of journals that somebody could still get out of the folder. */
+  get entries(): string[] {
+    const disks = [...this.contents.keys(), ...this.shutOut.map(({ disk }) => disk)];
+    return [...disks.flatMap(entriesOnDisk), ...[...this.contents.values()].flatMap(entriesInFiles)];
+  }
+
+  /** The generation of the group that its disk has. */
+  gidOf(groupIdx: number): number | undefined {
+    const bytes = this.disk.groups().find((each) => each.groupIdx === groupIdx)?.meta.configuration;
+    return (bytes && decodeConcluded(bytes)?.configuration.gid) || undefined;
   }
 }

@@ -4,14 +4,16 @@
  * operations of a scenario do not apply.
  */
 
+import { SeededRandom } from '@gaios/testkit';
 import type { RunOptions, Scenario } from '@gaios/testkit/sim';
 import { NOTHING_ELSE, type WorkloadReport } from '../harness/run.ts';
 import type { Application } from './program.ts';
-import { episodeNames, episodes, type Episode, type EpisodeName } from './episodes.ts';
+import { episodeNames, episodes, journalEpisodeNames, type Episode, type EpisodeName } from './episodes.ts';
 import { drawFaults, faultNames } from './faults.ts';
 import { groupIdxsOf, settle, stayCalm, type Outcome } from './goals.ts';
 import type { Plan } from './plan.ts';
 import { Platform } from './platform.ts';
+import { absences, returns } from './repair-story.ts';
 import { Site } from './site.ts';
 
 export interface PlatformOptions extends Pick<RunOptions, 'print'> {
@@ -24,8 +26,27 @@ export interface PlatformOptions extends Pick<RunOptions, 'print'> {
   readonly application?: (platform: Platform) => Application;
 }
 
+/** The share of the runs that have journals, unless that is given. */
+const JOURNALS_SHARE = 0.2;
+
+export const journalSituations = [
+  ...journalEpisodeNames,
+  ...absences.map((absence) => `lost hosts are ${absence}`),
+  ...returns.flatMap((moment) => (moment === 'never' ? [] : `lost hosts return ${moment}`)),
+  'survivor left out',
+  'repair typed again',
+  'repair left pending',
+  'group 0 repaired',
+  'another group repaired',
+  'old generation serves',
+  'writes lost by a repair',
+  'shut-out node stops',
+  'wrong state',
+];
+
 export const platformSituations = [
   ...episodeNames,
+  ...journalSituations,
   ...faultNames,
   'reused address',
   'IPv6',
@@ -50,7 +71,15 @@ const drawEpisodes = ({ random, plan }: Site): EpisodeName[] => {
     ...orderly,
     ...(plan.isOrderly ? [] : [...mistakes, ...episodeNames]),
   ] as EpisodeName[];
-  return Array.from({ length: random.pick([1, 2, 2, 3]) }, () => random.pick(names));
+  if (plan.hasJournals !== true)
+    return Array.from({ length: random.pick([1, 2, 2, 3]) }, () => random.pick(names));
+  const own: EpisodeName[] = ['repair of group 0', 'repair of group 0', 'image that drops commands'];
+  if (plan.groupCount > 1)
+    own.push('repair of group 0', 'repair of another group', 'repair of another group');
+  if (plan.tuning.cleanSettleMs !== undefined) own.push('image that misreads checkpoints');
+  // A later episode meets what the first has left behind.
+  const later = random.pick([[], [], [random.pick(own)], [random.pick(names)]]);
+  return [random.pick(own), ...later];
 };
 
 const play = async (platform: Platform, name: EpisodeName, hasFaults: boolean): Promise<void> => {
@@ -82,12 +111,15 @@ const playAll = async (platform: Platform, { only, hasFaults }: PlatformOptions)
   await platform.callers.start();
   for (const name of only ?? drawEpisodes(site)) {
     await site.pass(0, 5_000);
-    await play(platform, name, drawsFaults(0.7));
+    await play(platform, name, drawsFaults(journalEpisodeNames.includes(name) ? 0.3 : 0.7));
     outcome = await settle(platform);
     if (outcome === 'split' || outcome === 'anew') return outcome;
     const { lost } = platform.history;
-    if (!lost.has(0))
-      await platform.callers.check(groupIdxsOf(platform).filter((groupIdx) => !lost.has(groupIdx)));
+    if (lost.has(0)) return outcome;
+    const serving = groupIdxsOf(platform).filter((groupIdx) => !lost.has(groupIdx));
+    await platform.callers.resume();
+    await platform.callers.check(serving);
+    await platform.writers.checkReplicas(serving);
     if (outcome === 'lost') return outcome;
   }
   await stayCalm(platform);
@@ -97,11 +129,20 @@ const playAll = async (platform: Platform, { only, hasFaults }: PlatformOptions)
   return 'whole';
 };
 
+/** It has a random stream of its own, so the other runs do not depend on it. */
+const drawsJournals = (seed: number, { only, application }: PlatformOptions): boolean =>
+  only?.some((name) => journalEpisodeNames.includes(name)) ??
+  (application === undefined && new SeededRandom(seed + 1).fork().chance(JOURNALS_SHARE));
+
 export const runPlatform = async (
   { seed }: Pick<Scenario, 'seed'>,
   options: PlatformOptions = {},
 ): Promise<WorkloadReport> => {
-  const site = new Site(seed, options.given, options.print);
+  const site = new Site(
+    seed,
+    { ...(drawsJournals(seed, options) && { hasJournals: true }), ...options.given },
+    options.print,
+  );
   const platform = new Platform(site, options.application);
   const startMs = site.nowMs;
   site.tell(JSON.stringify(site.plan));

@@ -5,7 +5,7 @@ import { callbackSituations } from '../callbacks/workload.ts';
 import { mistakeNames } from '../identity/workload.ts';
 import { callerKinds, orderFaults } from '../order/workload.ts';
 import { namesOnPlatform, onPlatform } from '../platform-workloads/workloads.ts';
-import { platformSituations } from '../platform/workload.ts';
+import { journalSituations, platformSituations } from '../platform/workload.ts';
 import { hardships } from '../trouble/burst.ts';
 import { linkFaults } from '../trouble/poor-links.ts';
 import { slowDiskKinds } from '../trouble/slow-disks.ts';
@@ -59,6 +59,7 @@ const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = 
   hours: ['expired session', 'expired key', 'erased answer', 'backups on schedule', 'purges on schedule'],
   identity: mistakeNames,
   platform: platformSituations,
+  'platform-recovery': journalSituations,
   ...Object.fromEntries(namesOnPlatform.map((name) => [name, [onPlatform[name].situation]])),
   callbacks: callbackSituations,
   order: [...callerKinds, ...orderFaults, 'seen after unknown', 'repeated after unknown'],

@@ -99,6 +99,10 @@ export const workloads = {
   } as Workload,
   identity: { draw: drawIdentityScenario, run: runIdentity } as Workload,
   platform: { draw: drawIdentityScenario, run: runPlatform } as Workload,
+  'platform-recovery': {
+    draw: drawIdentityScenario,
+    run: (scenario, options) => runPlatform(scenario, { ...options, given: { hasJournals: true } }),
+  } as Workload,
   ...(Object.fromEntries(
     namesOnPlatform.map((name): [OnPlatform, Workload] => [
       name,

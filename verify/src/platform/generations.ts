@@ -1,0 +1,148 @@
+/**
+ * The generations of all groups, as the nodes write them to their disks. Checks that a repair leaves one history, and
+ * destroys none (docs/internals/invariants.md, "A cluster that manages itself").
+ */
+
+import type { Configuration } from '@gaios/core';
+import { violated } from '@gaios/testkit/internal';
+import { Contacts } from './contacts.ts';
+import { votersIn } from './history.ts';
+import { entriesIn } from './journal.ts';
+import type { Platform } from './platform.ts';
+import type { Program } from './program.ts';
+import type { Volume } from './volume.ts';
+
+const LOOK_MS = 250;
+
+interface Generation {
+  readonly groupIdx: number;
+  /** Its first configuration, and its newest. */
+  readonly first: Configuration;
+  now: Configuration;
+  /** The disks that its repair has shut out. */
+  readonly shutOut: readonly string[];
+  /** When its last acknowledged write began. */
+  servedMs: number;
+  /** When it first acknowledged a write after the last fault. */
+  servesSinceMs: number;
+  /** All its voters were up when the last fault had just ended, so it may take a repaired node for a copy in staging. */
+  wasWhole: boolean;
+}
+
+const disksOf = ({ members, outgoing = [] }: Configuration): string[] =>
+  [...members, ...outgoing].flatMap(({ storageId }) => (storageId === '' ? [] : storageId));
+
+const follows = (later: Generation, { first }: Generation): boolean =>
+  later.first.formerEras?.some(({ gid }) => gid === first.gid) === true;
+
+export class Generations {
+  /** How long a node may serve after it could have learned of a repair: two lookups, with their timeouts. */
+  readonly meetMs: number;
+  readonly #platform: Platform;
+  readonly #contacts: Contacts;
+  readonly #byGid = new Map<number, Generation>();
+  /** The replicas that were shut out, and then left their log, each with its last entry. */
+  readonly #dropped: { readonly name: string; readonly volume: Volume; readonly entry: string }[] = [];
+
+  constructor(platform: Platform) {
+    this.#platform = platform;
+    this.#contacts = new Contacts(platform);
+    this.meetMs = 2 * platform.site.plan.tuning.silentAfterMs;
+    if (platform.site.plan.hasJournals === true) platform.site.every(LOOK_MS, () => this.#noteWhole());
+  }
+
+  /** Whether two generations of group 0 run, of which neither can know that it should stop. */
+  get isSplit(): boolean {
+    const gids = this.#platform.programs.flatMap(({ node, volume }) => (node && volume.gidOf(0)) ?? []);
+    const running = gids.flatMap((gid) => this.#byGid.get(gid) ?? []);
+    return running.some((a) => running.some((b) => a !== b && this.#mayBothServe(a, b)));
+  }
+
+  servedMs(gid: number): number {
+    return this.#byGid.get(gid)?.servedMs ?? -Infinity;
+  }
+
+  concluded(program: Program, groupIdx: number, now: Configuration): void {
+    const known = this.#byGid.get(now.gid);
+    if (known !== undefined) return void (now.version > known.now.version && (known.now = now));
+    const former = this.#byGid.get(now.formerEras?.at(-1)?.gid ?? 0);
+    const shutOut = former ? disksOf(former.now).filter((each) => !disksOf(now).includes(each)) : [];
+    const times = { servedMs: -Infinity, servesSinceMs: -Infinity };
+    this.#byGid.set(now.gid, { groupIdx, first: now, now, shutOut, wasWhole: false, ...times });
+    if (former === undefined) return;
+    const { site } = this.#platform;
+    site.touch(`${program.name} applies a repair of group ${groupIdx}`);
+    site.count(groupIdx === 0 ? 'group 0 repaired' : 'another group repaired');
+    // Only the first node has a choice. The others must follow it, or its generation would have no quorum.
+    const answering = this.#contacts
+      .of(program.host, program.startedMs)
+      .find(({ volume }) => shutOut.includes(volume.disk.storageId));
+    if (answering !== undefined)
+      site.fail(
+        'late repair',
+        `${program.name} applies a repair of group ${groupIdx} that shuts out ${answering.name}, which is up`,
+      );
+  }
+
+  /** A node is about to delete the log of a group. */
+  drops({ name, volume }: Program, groupIdx: number): void {
+    const own = this.#byGid.get(volume.gidOf(groupIdx) ?? 0);
+    const { storageId } = volume.disk;
+    if (own === undefined || !disksOf(own.now).includes(storageId)) return;
+    if (![...this.#byGid.values()].some((each) => follows(each, own) && each.shutOut.includes(storageId)))
+      return;
+    const entry = volume.disk
+      .peek(groupIdx)
+      .records.flatMap(({ value }) => entriesIn(value))
+      .at(-1);
+    if (entry !== undefined) this.#dropped.push({ name: `group ${groupIdx} on ${name}`, volume, entry });
+  }
+
+  /** @throws SimViolation */
+  checkSetAside(): void {
+    for (const { name, volume, entry } of this.#dropped.splice(0))
+      if (!volume.entries.includes(entry))
+        violated('set aside', `a repair has shut out the replica of ${name}, and it was deleted`);
+  }
+
+  /** A generation has acknowledged a write on this pod. */
+  served(gid: number, name: string, beganMs: number): void {
+    const { site } = this.#platform;
+    const own = this.#byGid.get(gid);
+    if (own === undefined) return;
+    if (own.servesSinceMs < site.disturbedMs) own.servesSinceMs = site.nowMs;
+    own.servedMs = Math.max(own.servedMs, beganMs);
+    for (const other of this.#byGid.values()) {
+      if (other === own || other.groupIdx !== own.groupIdx || this.#platform.history.clusters.size > 1)
+        continue;
+      const sinceMs = Math.max(own.servesSinceMs, other.servesSinceMs);
+      const untilMs = Math.min(own.servedMs, other.servedMs);
+      if (follows(other, own) && other.servedMs > -Infinity) site.count('old generation serves');
+      if (untilMs <= Math.max(sinceMs, site.disturbedMs) + this.meetMs) continue;
+      if (this.isSplit) continue;
+      site.fail(
+        'two generations',
+        `group ${own.groupIdx} serves on ${name}, and in another generation, long after the two could have met`,
+      );
+    }
+  }
+
+  /** For two generations of group 0. Within one cluster, group 0 says which generation of another group counts. */
+  #mayBothServe(a: Generation, b: Generation): boolean {
+    if (follows(a, b)) return false;
+    if (follows(b, a)) return a.wasWhole;
+    // Survivors that knew nothing of each other were repaired one by one.
+    return disksOf(a.first).every((each) => !disksOf(b.first).includes(each));
+  }
+
+  #noteWhole(): void {
+    const { site, programs } = this.#platform;
+    if (site.nowMs > site.disturbedMs + this.meetMs / 2) return;
+    for (const [gid, generation] of this.#byGid) {
+      if (generation.groupIdx !== 0) continue;
+      const isUp = (storageId: string): boolean =>
+        programs.some(({ volume }) => volume.disk.storageId === storageId && volume.gidOf(0) === gid);
+      generation.wasWhole = votersIn(generation.now.members).every(({ storageId }) => isUp(storageId));
+    }
+  }
+}
