@@ -66,6 +66,8 @@ const flushPollMs = 5;
 const closeWaitMs = 250;
 /** Silence is measured in steps of this fraction of `redialAfterMs`. */
 const sweepsPerRedial = 8;
+/** After this share of such a step, a heartbeat takes the next sweep with it. */
+const earlySweepShare = 3 / 4;
 /** Each complaint is logged at most once in this time, ms. The counters include all of them. */
 const complaintEveryMs = 10_000;
 
@@ -204,6 +206,7 @@ export class WebSocketTransport implements Transport {
 
   sendUrgent(to: number, payload: Uint8Array): void {
     this.#peerToSend(to, 'consensus')?.consensus.sendUrgent(payload);
+    this.#sweepEarly();
   }
 
   peers(): readonly PeerStatus[] {
@@ -512,15 +515,28 @@ export class WebSocketTransport implements Transport {
 
   /** Schedules a sweep, which pings connections, and replaces or closes silent ones. One timer serves all. */
   #sweepLater(): void {
-    const { pingIntervalMs, redialAfterMs } = this.#tuning;
     this.#sweptMs = this.#ports.clock.monotonicMs();
-    this.#sweepTimer = this.#ports.clock.setTimer(
-      Math.min(pingIntervalMs, redialAfterMs / sweepsPerRedial),
-      () => this.#sweep(),
-    );
+    this.#sweepTimer = this.#ports.clock.setTimer(this.#sweepEveryMs, () => this.#sweep());
+  }
+
+  get #sweepEveryMs(): number {
+    return Math.min(this.#tuning.pingIntervalMs, this.#tuning.redialAfterMs / sweepsPerRedial);
+  }
+
+  /** Moves a sweep that is nearly due into this turn of the event loop, so that an idle process need not wake for it. */
+  #sweepEarly(): void {
+    const { clock } = this.#ports;
+    const isNearlyDue = clock.monotonicMs() - this.#sweptMs >= earlySweepShare * this.#sweepEveryMs;
+    if (this.#sweepTimer === undefined || !isNearlyDue) return;
+    this.#sweepTimer.cancel();
+    this.#sweepTimer = undefined;
+    // A sweep calls the node's handlers, which must not run within a send.
+    clock.defer(() => this.#sweep());
   }
 
   #sweep(): void {
+    this.#sweepTimer = undefined;
+    if (this.#closing !== undefined) return;
     const nowMs = this.#ports.clock.monotonicMs();
     // If this process was suspended, what the peers sent is waiting in sockets that were not read yet.
     const late = nowMs - this.#sweptMs > this.#tuning.pingIntervalMs * 2;

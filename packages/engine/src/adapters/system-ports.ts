@@ -47,7 +47,8 @@ export const systemClock: Clock = {
   setTimer(delayMs, callback) {
     const timer = setTimeout(callback, delayMs);
     timer.unref();
-    return { cancel: () => clearTimeout(timer) };
+    // Node.js still wakes up at the time of a cleared timer, unless that timer was referenced.
+    return { cancel: () => clearTimeout(timer.ref()) };
   },
   defer(callback) {
     setImmediate(callback);
