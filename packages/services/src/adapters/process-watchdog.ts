@@ -22,7 +22,7 @@ import {
   PROGRAM,
   RUNNING,
 } from './watchdog-thread.ts';
-import { SHARED_BYTES, sharedIn, STATE, type ThreadData } from './watchdog-thread.ts';
+import { SHARED_BYTES, sharedIn, SLEEP, STATE, type ThreadData } from './watchdog-thread.ts';
 
 const FILE = 'watchdog.json';
 const NONCE_AT = 5;
@@ -197,6 +197,12 @@ export class ProcessWatchdog implements Watchdog {
     if (!('handler' in run) || run.handler === 0) this.#isDebugged = isDebugged();
     // A handler at a breakpoint must not be blamed if the developer ends the process there.
     Atomics.store(words, STATE, this.#run | (this.#isDebugged ? IDLE : RUNNING));
+    this.#wakeThread();
+  }
+
+  #wakeThread(): void {
+    const { words } = this.#shared;
+    if (Atomics.compareExchange(words, SLEEP, 1, 0) === 1) Atomics.notify(words, SLEEP);
   }
 
   /**
@@ -208,6 +214,7 @@ export class ProcessWatchdog implements Watchdog {
     this.#isDebugged = isDebugged();
     if (!this.#isDebugged) Atomics.add(words, BEAT, 1);
     else Atomics.store(words, BEAT, 0);
+    this.#wakeThread();
   }
 
   /** A node that cannot start the thread serves all the same. */

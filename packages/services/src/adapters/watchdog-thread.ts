@@ -13,9 +13,10 @@ export const RUNNING = 1;
 export const NOTING = 2;
 export const NOTED = 3;
 
-/** The 32-bit words at the start of the shared memory. The thread sleeps on the second, which never changes. */
+/** The 32-bit words at the start of the shared memory. */
 export const STATE = 0;
-const SLEEP = 1;
+/** The thread sleeps on this word. 1: it has stopped polling, and must be woken when `STATE` or `BEAT` changes. */
+export const SLEEP = 1;
 /** The event loop counts its turns here. 0: it is not watched. */
 export const BEAT = 2;
 
@@ -68,6 +69,8 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
   const POLL_MS = 50;
   const LONG_POLLS = 20;
   const PROGRESS_POLLS = 200;
+  /** The polling stops after so many polls without a run. A busy node thus never has to wake the thread. */
+  const QUIET_POLLS = 20;
   const DEBUGGER_WAIT_MS = 1000;
   const STACK_WAIT_MS = 3000;
   const LOG_WAIT_MS = 1000;
@@ -78,6 +81,7 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
   const { crc32 } = process.getBuiltinModule('node:zlib');
   const { workerData } = process.getBuiltinModule('node:worker_threads');
   const { words, numbers, nonce, name, fd, origin, limits, whoseKey } = workerData as ThreadData;
+  const limitPolls = Math.max(4, Math.ceil(limits.handlerMs / POLL_MS));
   let blocked = { at: '', by: '', polls: 0, stacks: 0 };
   let logged = Promise.resolve();
 
@@ -208,9 +212,20 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
       return `${Atomics.load(words, STATE)}/${Atomics.load(words, BEAT)}`;
     },
 
+    /** Sleeps until the next run or beat. Without either, the time counts as polls, up to half of the limit in one sleep. */
+    awaitProgress(seen: string): void {
+      const isWatched = Atomics.load(words, BEAT) !== 0;
+      const polls = isWatched ? Math.max(1, Math.floor(limitPolls / 2) - blocked.polls) : Infinity;
+      // The order matters: progress after this store wakes the thread, and earlier progress shows in the comparison.
+      Atomics.store(words, SLEEP, 1);
+      if (thread.progress() === seen && Atomics.wait(words, SLEEP, 1, polls * POLL_MS) === 'timed-out')
+        blocked.polls += polls - 1;
+      Atomics.store(words, SLEEP, 0);
+    },
+
     async watchLoop(): Promise<void> {
       if (blocked.at !== thread.progress()) blocked = { at: thread.progress(), by: '', polls: 0, stacks: 0 };
-      if (++blocked.polls % Math.max(4, Math.ceil(limits.handlerMs / POLL_MS)) !== 0) return;
+      if (++blocked.polls % limitPolls !== 0) return;
       if (await thread.isDebugged().catch(() => false)) return;
       const found = await thread.inspectNode().catch(() => {});
       if (found === undefined || blocked.at !== thread.progress()) return;
@@ -228,12 +243,16 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
   };
 
   // Count polls and not the time, so that a pause of the whole process is not taken for a hang.
-  for (let run = -1, polls = 0; Atomics.wait(words, SLEEP, 0, POLL_MS) === 'timed-out';) {
+  for (let run = -1, polls = 0, quietPolls = 0; ;) {
+    const seen = thread.progress();
     const state = Atomics.load(words, STATE);
+    quietPolls = state === (run | IDLE) ? quietPolls + 1 : 0;
     polls = (state & ~3) === run && (state & 3) !== IDLE ? polls + 1 : 0;
     run = state & ~3;
     if (polls > 0) await thread.watchRun(state, polls);
     else if (Atomics.load(words, BEAT) !== 0) await thread.watchLoop();
+    if (quietPolls < QUIET_POLLS) Atomics.wait(words, SLEEP, 0, POLL_MS);
+    else thread.awaitProgress(seen);
   }
 };
 

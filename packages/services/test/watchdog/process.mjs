@@ -40,6 +40,13 @@ if (what === 'unannounced' || what === 'system') {
   await new Promise((resolve) => setTimeout(resolve, 500));
   process.exit(0);
 }
+if (what.startsWith('idle')) {
+  watchdog.beganOther({ ...run, kind: 'view' });
+  watchdog.ended();
+  // The thread stops polling after a second.
+  await new Promise((resolve) => setTimeout(resolve, 2500));
+  if (what === 'idle, then blocked') loop();
+}
 if (what === 'trial') watchdog.beganOther({ ...run, kind: 'migration', name: what });
 else if (what === 'killed view') watchdog.beganOther({ ...run, kind: 'view' });
 else if (what === 'view' || what === 'migration') watchdog.beganOther({ ...run, kind: what });
@@ -55,7 +62,7 @@ if (what === 'late') {
   watchdog.ended();
   await late;
 }
-if (what === 'exit') process.exit(3);
+if (what.endsWith('exit')) process.exit(3);
 noted();
 if (what.startsWith('killed')) kill();
 if (what === 'migration') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 4 * Number(limit));

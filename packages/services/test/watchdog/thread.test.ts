@@ -1,4 +1,4 @@
-/** The watchdog's thread on a disk that takes only a few bytes with each write. */
+/** The watchdog's thread, without a node. */
 
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,6 +12,7 @@ import {
   RUNNING,
   SHARED_BYTES,
   sharedIn,
+  SLEEP,
   STATE,
 } from '../../src/adapters/watchdog-thread.ts';
 
@@ -24,7 +25,7 @@ const SHORT_WRITES = `{
       : writeSync(fd, data, rest[0], Math.min(rest[1], 7), rest[2]);
 }`;
 
-test('its note is whole', async () => {
+test('its note is whole on a disk that takes only a few bytes with each write', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'gaios-watchdog-'));
   const fd = openSync(join(folder, 'note'), 'w');
   const shared = sharedIn(new SharedArrayBuffer(SHARED_BYTES));
@@ -41,5 +42,17 @@ test('its note is whole', async () => {
     await worker.terminate();
     closeSync(fd);
     rmSync(folder, { recursive: true });
+  }
+}, 60_000);
+
+test('it stops polling while nothing runs', async () => {
+  const shared = sharedIn(new SharedArrayBuffer(SHARED_BYTES));
+  const workerData = { ...shared, limits: { handlerMs: Infinity } };
+  const worker = new Worker(PROGRAM, { eval: true, workerData, execArgv: [] });
+  try {
+    await until('the sleep', () => Atomics.load(shared.words, SLEEP) === 1, 30_000);
+    expect(Atomics.load(shared.words, SLEEP)).toBe(1);
+  } finally {
+    await worker.terminate();
   }
 }, 60_000);

@@ -1,6 +1,7 @@
 /** The watchdog in real processes: what the next process learns, and when it may rely on that. */
 
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { closeSync, constants, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -90,6 +91,21 @@ test('without a limit it only notes the handler, and after a power failure the n
 test('a handler that ends the process at once is noted', () => {
   expect(run('exit').status).toBe(3);
   expect(next()).toMatchObject({ name: 'läuten', isCertain: process.platform === 'linux' });
+});
+
+test('a handler wakes the thread of an idle process', () => {
+  expect(run('idle, then exit').status).toBe(3);
+  expect(next()).toMatchObject({ name: 'läuten', kind: 'timer' });
+});
+
+test('the thread of an idle process finds a blocked event loop', async () => {
+  const node = spawn(process.execPath, [PROCESS, dataDir, 'idle, then blocked', '600']);
+  try {
+    const [line] = await once(node.stderr, 'data');
+    expect(JSON.parse(line)).toMatchObject({ msg: 'the event loop is blocked', durationMs: 600 });
+  } finally {
+    node.kill('SIGKILL');
+  }
 });
 
 test('a note with a flipped bit blames no handler', () => {
