@@ -1,4 +1,4 @@
-/** A program that embeds a node with `discover`, one strict machine and the default options. */
+/** A program that embeds a node with `discover` and one typed machine. */
 
 import { Node, StrictMachine } from 'gaios';
 import { serveChild } from '../harness/serve-child.ts';
@@ -12,6 +12,8 @@ class Counter extends StrictMachine {
 export interface Use {
   /** Of all threads, since the start. */
   readonly cpuMs: number;
+  /** How often a thread has gone to sleep, since the start. */
+  readonly wakings: number;
   readonly residentBytes: number;
 }
 
@@ -26,6 +28,7 @@ serveChild({
   },
   use: (): Use => {
     const { user, system } = process.cpuUsage();
-    return { cpuMs: (user + system) / 1_000, residentBytes: process.memoryUsage.rss() };
+    const wakings = process.resourceUsage().voluntaryContextSwitches;
+    return { cpuMs: (user + system) / 1_000, wakings, residentBytes: process.memoryUsage.rss() };
   },
 });
