@@ -1,8 +1,13 @@
-/** What the command loads. The processes need a build. */
+/** What the command and a node load. The processes need a build. */
 
 import { execFileSync } from 'node:child_process';
-import { expect, test } from '@jest/globals';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, expect, test } from '@jest/globals';
 import { Command } from 'commander';
+import { buildSync } from 'esbuild';
 import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { commandNames, loadCommands } from '../src/commands.ts';
 import type { CliIo } from '../src/io.ts';
@@ -19,13 +24,21 @@ const TRACE = `import { Session } from 'node:inspector';
     session.post('Debugger.enable');
   });`;
 
-const packagesLoadedBy = (...args: string[]): string[] => {
-  const [node, main] = GAIOS;
+const CLI = fileURLToPath(new URL('..', import.meta.url));
+const folder = mkdtempSync(join(tmpdir(), 'gaios-loading-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const traceOf = (args: string[]): string => {
   const flags = ['--import', `data:text/javascript,${encodeURIComponent(TRACE)}`];
-  const out = execFileSync(node, [...flags, main, ...args], { encoding: 'utf8' });
-  const names = out.matchAll(/^file:.*\/(?:node_modules\/(?!\.)([^/]+)\/|([^/]+)\/dist\/)/gm);
+  return execFileSync(process.execPath, [...flags, ...args], { encoding: 'utf8', cwd: CLI });
+};
+
+const packagesIn = (trace: string): string[] => {
+  const names = trace.matchAll(/^file:.*\/(?:node_modules\/(?!\.)([^/]+)\/|([^/]+)\/dist\/)/gm);
   return [...new Set(Array.from(names, ([, library, own]) => library ?? own))].toSorted();
 };
+
+const packagesLoadedBy = (...args: string[]): string[] => packagesIn(traceOf([GAIOS[1], ...args]));
 
 test.each(['status', 'ready', 'top', 'member', 'master', 'drain', 'purge', 'call'])(
   'gaios %s loads neither the engine nor any machine',
@@ -35,6 +48,45 @@ test.each(['status', 'ready', 'top', 'member', 'master', 'drain', 'purge', 'call
 test.each(['serve', 'checkpoint'])('gaios %s does not load age until it is needed', (name) => {
   const loaded = packagesLoadedBy(name, '--help');
   expect([loaded.includes('operations'), loaded.includes('age-encryption')]).toEqual([true, false]);
+});
+
+test('a plain node loads no YAML, age, undici or web streams', () => {
+  const program = `import { Node, StateMachine } from 'gaios/engine';
+    class Idle extends StateMachine { smId = 1; execute() {} }
+    const node = await Node.run({
+      nodeId: 1,
+      nodes: [{ nodeId: 1, address: '127.0.0.1:0' }],
+      dataDir: ${JSON.stringify(join(folder, 'data'))},
+      stateMachines: () => [new Idle()],
+    });
+    await node.close();`;
+  const trace = traceOf(['--input-type=module', '--eval', program]);
+  expect(packagesIn(trace)).toContain('ws');
+  expect(trace).toContain('\nnode:http\n');
+  expect(trace.match(/node_modules\/(yaml|age-encryption)\/|deps\/undici|webstreams\/readable/)).toBeNull();
+});
+
+test('gaios serve loads no YAML or undici', () => {
+  expect(traceOf([GAIOS[1], 'serve', '--help']).match(/node_modules\/yaml\/|deps\/undici/)).toBeNull();
+});
+
+test('a bundle contains YAML, although that is loaded late', () => {
+  const outfile = join(folder, 'bundle.cjs');
+  const contents = `import { fileEntries } from '../operations/src/config/file.ts';
+    console.log(fileEntries('gaios.yaml', console.log)[0].written);`;
+  const stdin = { contents, resolveDir: CLI };
+  buildSync({
+    stdin,
+    outfile,
+    bundle: true,
+    platform: 'node',
+    conditions: ['@gaios/source'],
+    logLevel: 'error',
+  });
+  writeFileSync(join(folder, 'gaios.yaml'), 'clusterName: shop');
+  expect(execFileSync(process.execPath, [outfile], { encoding: 'utf8', cwd: folder, env: {} })).toBe(
+    'shop\n',
+  );
 });
 
 test('each row of the table declares the command of its name', async () => {

@@ -1,6 +1,6 @@
 /** The listening side: binds the port, upgrades connections, and limits what unauthenticated clients may hold open. */
 
-import { createServer as createHttpServer, type IncomingMessage, type Server } from 'node:http';
+import type { IncomingMessage, Server } from 'node:http';
 import { createServer as createHttpsServer, type Server as HttpsServer } from 'node:https';
 import dns from 'node:dns/promises';
 import { isIP, type AddressInfo, type Socket } from 'node:net';
@@ -13,6 +13,9 @@ import type { TransportTls, TransportTuning } from './options.ts';
 import { answerPlainHttp } from './plain-http.ts';
 import { socketOptions, upgradePath } from './socket-options.ts';
 import { serverTls } from './tls.ts';
+
+// An `import` reads all exports of the module, and `WebSocket` loads undici.
+const { createServer: createHttpServer } = process.getBuiltinModule('node:http');
 
 export interface ListenerParts {
   readonly tls?: TransportTls | undefined;

@@ -4,12 +4,7 @@
  * the page for browsers.
  */
 
-import {
-  createServer as createHttp,
-  type IncomingMessage,
-  type Server,
-  type ServerResponse,
-} from 'node:http';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { setMaxListeners } from 'node:events';
 import { createServer as createHttps } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
@@ -37,6 +32,9 @@ import { notFound, routes } from './routes.ts';
 import type { Action, AdminInternals, AdminSource } from './source.ts';
 import { PROGRESS_HEADER } from '../api/progress-header.ts';
 import { refusesValues, valuesNeedOf, type ReadingRules } from './values.ts';
+
+// An `import` reads all exports of the module, and `WebSocket` loads undici.
+const { createServer: createHttp } = process.getBuiltinModule('node:http');
 
 /** How often an action reports the node's long operations, ms, and how many of them. */
 const REPORT_MS = 2_000;

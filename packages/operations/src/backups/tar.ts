@@ -1,7 +1,6 @@
 /** A backup as one stream: a tar archive of the files that it would have in a folder. */
 
 import { pipeline, Readable } from 'node:stream';
-import { ReadableStream } from 'node:stream/web';
 import { createGunzip } from 'node:zlib';
 import { checkPath, join, privateFiles } from '@gaios/checkpoint';
 import { GaiosError } from '@gaios/sm-base';

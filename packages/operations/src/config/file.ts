@@ -1,16 +1,8 @@
 /** The settings in a YAML or JSON file. JSON is a subset of YAML, so one parser reads both. */
 
 import { dirname, resolve } from 'node:path';
-import {
-  isAlias,
-  isMap,
-  isScalar,
-  isSeq,
-  LineCounter,
-  parseDocument,
-  type Document,
-  type YAMLMap,
-} from 'yaml';
+import type { Document, LineCounter, YAMLMap } from 'yaml';
+import { yaml } from '#yaml';
 import { attempt, CONFIG, settingRows, type Complain, type Entry, type Written } from './settings.ts';
 import { Unreadable } from './unreadable.ts';
 import { readText } from './small-files.ts';
@@ -57,7 +49,7 @@ class SettingsFile {
   readonly #path: string;
   readonly #text: string;
   readonly #complain: Complain;
-  readonly #lines = new LineCounter();
+  readonly #lines: LineCounter = new (yaml().LineCounter)();
   readonly #document: Document;
   readonly #seen = new Set<string>();
   #aliases = 0;
@@ -69,7 +61,7 @@ class SettingsFile {
     this.#text = text;
     const isJson = /^\s*(\{\s*["/]|\/[/*])/.test(text);
     // With the failsafe schema every scalar stays text, so `clusterName: 007` and `synchronous: off` keep their meaning.
-    this.#document = parseDocument(isJson ? withoutComments(text).replaceAll('\t', ' ') : text, {
+    this.#document = yaml().parseDocument(isJson ? withoutComments(text).replaceAll('\t', ' ') : text, {
       schema: 'failsafe',
       lineCounter: this.#lines,
       prettyErrors: false,
@@ -92,7 +84,7 @@ class SettingsFile {
       return [];
     }
     if (isNothing(contents)) return [];
-    if (!isMap(contents))
+    if (!yaml().isMap(contents))
       throw new Unreadable('must consist of lines such as `dataDir: ./data`, or be a JSON object');
     return this.#section(contents, '');
   }
@@ -103,7 +95,7 @@ class SettingsFile {
 
   #section({ items }: YAMLMap, prefix: string): Entry[] {
     return items.flatMap(({ key: name, value }) => {
-      if (!isScalar(name)) throw new Unreadable('has a key that is not a name');
+      if (!yaml().isScalar(name)) throw new Unreadable('has a key that is not a name');
       const key = prefix + String(name.value);
       // Without a space after its colon, a key runs on into its value.
       const [shown = ''] = key.split(/[:=]/);
@@ -126,24 +118,25 @@ class SettingsFile {
     if (isNothing(value)) return [];
     if (row !== undefined)
       return [{ row, written: this.#written(value, 0), where, base: dirname(resolve(this.#path)) }];
-    if (isMap(value)) return this.#section(value, `${key}.`);
+    if (yaml().isMap(value)) return this.#section(value, `${key}.`);
     throw new Unreadable(`must be a section, with keys such as ${first?.key.slice(key.length + 1)}`);
   }
 
   #written(value: unknown, depth: number): Written {
-    if (!isSeq(value) && !isMap(value)) return isScalar(value) ? String(value.value) : '';
+    if (!yaml().isSeq(value) && !yaml().isMap(value))
+      return yaml().isScalar(value) ? String(value.value) : '';
     if (depth === VALUE_DEPTH_MAX) throw new Unreadable('is nested too deeply');
     const inner = (each: unknown): Written => this.#written(this.#resolved(each), depth + 1);
-    if (isSeq(value)) return value.items.map(inner);
+    if (yaml().isSeq(value)) return value.items.map(inner);
     const fields = value.items.map(
-      (pair) => [isScalar(pair.key) ? String(pair.key.value) : '', inner(pair.value)] as const,
+      (pair) => [yaml().isScalar(pair.key) ? String(pair.key.value) : '', inner(pair.value)] as const,
     );
     if (new Map(fields).size < fields.length) throw new Unreadable('has an item with the same key twice');
     return Object.fromEntries(fields);
   }
 
   #resolved(value: unknown): unknown {
-    if (!isAlias(value)) return value;
+    if (!yaml().isAlias(value)) return value;
     if (++this.#aliases > ALIASES_MAX) throw new Unreadable(`the file has more than ${ALIASES_MAX} aliases`);
     const target = value.resolve(this.#document);
     if (target === undefined)
@@ -154,4 +147,5 @@ class SettingsFile {
 
 /** A key without a value, or with `null`, is not set. */
 const isNothing = (value: unknown): boolean =>
-  value === null || (isScalar(value) && value.type === 'PLAIN' && /^(|~|null)$/i.test(value.source ?? ''));
+  value === null ||
+  (yaml().isScalar(value) && value.type === 'PLAIN' && /^(|~|null)$/i.test(value.source ?? ''));

@@ -1,11 +1,6 @@
 /** The HTTP server of the client port: one of its own, or a share of the user's. */
 
-import {
-  createServer as createHttp,
-  type IncomingMessage,
-  type Server,
-  type ServerResponse,
-} from 'node:http';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { createServer as createHttps } from 'node:https';
 import type { Socket } from 'node:net';
 import { GaiosError, parseAddress, type Clock } from '@gaios/sm-base';
@@ -17,6 +12,9 @@ import { HELLO_MS, KEEP_ALIVE_MS } from './limits.ts';
 import { refuseAsFull, type Sockets } from './sockets.ts';
 import { isWebSocket, screenUpgrades } from './upgrade-offers.ts';
 import { refuseUpgrade } from './websockets.ts';
+
+// An `import` reads all exports of the module, and `WebSocket` loads undici.
+const { createServer: createHttp } = process.getBuiltinModule('node:http');
 
 export interface Handlers {
   /** `rest` is the URL behind the path of the port. */
