@@ -1,14 +1,24 @@
-/** Node.js always dials the first address of a name, even if the node there is frozen. This gives each address its turn. */
+/**
+ * Node.js always dials the first address of a name, even if the node there is frozen. This gives each address its turn.
+ * A lookup may queue behind the application's work in libuv's pool, while a lock waits for its renewal. So the last known
+ * addresses are used if a lookup is late.
+ */
 
-import dns from 'node:dns';
+import dns, { type LookupAddress } from 'node:dns';
 import type { LookupFunction } from 'node:net';
+import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
+
+/** A lookup is late after this time, ms. */
+const WAIT_MS = 100;
 
 export const rotatingLookup = (): LookupFunction => {
   /** For each name, those of its addresses that have been put first, the latest last. */
   const used = new Map<string, string[]>();
-  return (name, options, callback) =>
-    dns.lookup(name, { ...options, all: true }, (error, found) => {
-      if (error !== null) return callback(error, []);
+  const known = new Map<string, readonly LookupAddress[]>();
+  /** The names with a late lookup. It cannot be cancelled, so further ones would pile up. */
+  const late = new Set<string>();
+  return (name, options, callback) => {
+    const answer = (found: readonly LookupAddress[]): void => {
       // Not by a counter, since the name server may rotate as well.
       const before = (used.get(name) ?? []).filter((each) => found.some(({ address }) => address === each));
       const sorted = found.toSorted((a, b) => before.indexOf(a.address) - before.indexOf(b.address));
@@ -18,5 +28,26 @@ export const rotatingLookup = (): LookupFunction => {
       return options.all === true || first === undefined
         ? callback(null, sorted)
         : callback(null, first.address, first.family);
+    };
+    const last = known.get(name);
+    if (last !== undefined && late.has(name)) {
+      setImmediate(answer, last);
+      return;
+    }
+    let isLate = false;
+    const timer =
+      last &&
+      setTimeout(() => {
+        isLate = true;
+        late.add(name);
+        answer(last);
+      }, WAIT_MS);
+    dns.lookup(name, { ...options, all: true }, (error, found) => {
+      clearTimeout(timer);
+      if (error === null) known.set(name, found);
+      if (isLate) late.delete(name);
+      else if (error === null) answer(found);
+      else callback(error, []);
     });
+  };
 };
