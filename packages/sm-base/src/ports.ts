@@ -85,6 +85,11 @@ export interface LogStorage {
    * gather more writes for its next commit. Default 1.
    */
   readonly commitsAtOnce?: number;
+  /**
+   * How long the disk itself has taken for the last commit, or for one in flight if that is longer. The rest of a
+   * commit's time, such as a wait for the event loop, is not held against the disk. Default Infinity.
+   */
+  readonly diskMs?: number;
   /** Reads the last `nodeRecord` that was committed; empty if there is none. Rejects with STORAGE_DAMAGED. */
   nodeRecord(): Promise<Uint8Array>;
   /** Reads all groups that have a meta row. Rejects with STORAGE_DAMAGED. */

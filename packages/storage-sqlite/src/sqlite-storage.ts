@@ -68,7 +68,7 @@ export interface SqliteStorageOptions {
 }
 
 /**
- * On the main thread, a commit needs no hop to another thread, and libuv's pool waits for a slow disk
+ * On the main thread, a commit needs no hop to another thread, and another thread waits for a slow disk
  * (journal/sync.ts). What remains on the event loop is computing and copying, a few ms for a MiB. With three nodes on
  * two cores, the worker has 0.8 to 0.9 times the throughput for small values, and a lone client waits 0.1 to 0.2 ms
  * longer. The worker pays off for large values, which would block the event loop for too long.
@@ -140,6 +140,10 @@ export class SqliteLogStorage implements LogStorage {
 
   get commitsAtOnce(): number {
     return this.#backend.commitsAtOnce;
+  }
+
+  get diskMs(): number {
+    return this.#backend.diskMs ?? Infinity;
   }
 
   commit(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): Promise<void> {

@@ -17,6 +17,7 @@ const idsOf = (records: readonly LogRecord[] = []): number[] => records.map(({ i
 let written: (readonly GroupWrite[])[];
 let waiting: (() => void)[];
 let persisted: number[];
+let nowMs = 0;
 const group = { groupIdx: 3, persisted: (upTo: number) => persisted.push(upTo) };
 
 const commitsTo = (storage: Partial<LogStorage>): GroupCommit => {
@@ -29,7 +30,7 @@ const commitsTo = (storage: Partial<LogStorage>): GroupCommit => {
   };
   const commits = new GroupCommit({
     storage: { ...storage, commit } as unknown as LogStorage,
-    clock: { monotonicMs: () => 0 } as never,
+    clock: { monotonicMs: () => nowMs } as never,
     telemetry: new Telemetry(new EventEmitter<EngineEvents>(), { monotonicMs: () => 0 }),
     done: () => commits.start(),
     failed: (error) => {
@@ -92,4 +93,17 @@ test('a callback waits for the writes that were gathered before it, not for the 
     ['first', 'second'],
     [1, 2],
   ]);
+});
+
+test.each([
+  [{ diskMs: 3 }, 3],
+  [{}, 6_000],
+])('a write counts as slow only for the time at the disk, if the store tells it: %j', async (storage, ms) => {
+  const commits = commitsTo(storage);
+  commits.gather(group, { seq: 1, records: [record(1)] });
+  commits.start();
+  nowMs += 6_000;
+  expect(commits.writeMs).toBe(ms);
+  await answer();
+  expect([commits.writeMs, commits.lastMs]).toEqual([ms, ms]);
 });

@@ -78,13 +78,13 @@ export class GroupCommit {
 
   /**
    * How long a write takes at present: the oldest that is under way, or the last one. A write that has ended counts for as
-   * long again, since an idle node learns nothing newer.
+   * long again, since an idle node learns nothing newer. Only the time at the disk counts.
    */
   get writeMs(): number {
     const nowMs = this.#parts.clock.monotonicMs();
     const { tookMs, endedMs } = this.#last;
     const lastMs = nowMs - endedMs < Math.min(tookMs, SLOW_MAX_MS) ? tookMs : 0;
-    return Math.max(nowMs - (this.underWaySinceMs ?? nowMs), lastMs);
+    return Math.max(this.#atDiskMs(nowMs - (this.underWaySinceMs ?? nowMs)), lastMs);
   }
 
   get lastMs(): number {
@@ -229,10 +229,15 @@ export class GroupCommit {
     this.#parts.failed(error);
   }
 
+  #atDiskMs(durationMs: number): number {
+    return Math.min(durationMs, this.#parts.storage.diskMs ?? Infinity);
+  }
+
   #measure({ gathered, sinceMs }: UnderWay): void {
     const { telemetry, clock, timed } = this.#parts;
     const endedMs = (this.#last.endedMs = clock.monotonicMs());
-    const durationMs = (this.#last.tookMs = endedMs - sinceMs);
+    const durationMs = endedMs - sinceMs;
+    this.#last.tookMs = this.#atDiskMs(durationMs);
     timed?.(sinceMs, endedMs);
     if (!telemetry.measures && !telemetry.wants('commit')) return;
     let count = 0;

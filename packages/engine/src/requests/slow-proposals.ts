@@ -46,9 +46,11 @@ export class SlowProposals {
     return waitedMs >= this.#node.options.tuning.slowProposalMs;
   }
 
-  /** A write has ended. */
+  /** A write has ended. After the disk's answer, it has waited for the event loop. */
   wrote(fromMs: number, toMs: number): void {
-    this.#note('disk', fromMs, toMs);
+    const answeredMs = this.#answeredMs(fromMs, toMs);
+    this.#note('disk', fromMs, answeredMs);
+    this.#note('execution', answeredMs, toMs);
   }
 
   /** A turn has ended. A write that it began may have blocked the thread, which is the disk's doing. */
@@ -91,15 +93,21 @@ export class SlowProposals {
     else if (this.#spans.push({ stage, fromMs, toMs }) > SPANS_MAX) this.#spans.shift();
   }
 
+  #answeredMs(fromMs: number, toMs: number): number {
+    return Math.min(toMs, fromMs + (this.#node.storage.diskMs ?? Infinity));
+  }
+
   #isLong(durationMs: number): boolean {
     return this.isSlow(durationMs / LONG_SHARE);
   }
 
   /** A write seems long while the event loop is blocked, so a long turn counts before a long write. */
   #waits({ startMs, sentMs, chosenMs, endMs }: Timeline): Record<Stage, number> {
-    const spans = this.#spans.filter(({ toMs }) => toMs > startMs);
+    const spans = this.#spans.filter((span) => span.toMs > startMs);
     const writingMs = this.#writingSinceMs() ?? endMs;
-    if (this.#isLong(endMs - writingMs)) spans.push({ stage: 'disk', fromMs: writingMs, toMs: endMs });
+    const toMs = this.#answeredMs(writingMs, endMs);
+    if (this.#isLong(toMs - writingMs)) spans.push({ stage: 'disk', fromMs: writingMs, toMs });
+    if (this.#isLong(endMs - toMs)) spans.push({ stage: 'execution', fromMs: toMs, toMs: endMs });
     spans.sort((a, b) => a.fromMs - b.fromMs);
     const turns = spans.filter(({ stage }) => stage === 'execution');
     const blockedMs = covered(turns, startMs, chosenMs);

@@ -30,7 +30,7 @@ export class Volumes {
   async measure(folders: readonly Folder[]): Promise<Volume[]> {
     const devices = new Map<string, number>();
     const byDevice = new Map<number, Folder[]>();
-    // One after the other, since commits use the same pool of threads.
+    // One after the other, since the application uses the same pool of threads.
     for (const folder of folders) {
       const { path } = folder;
       const known = this.#devices.get(path) ?? (await stat(path).catch(() => undefined))?.dev;

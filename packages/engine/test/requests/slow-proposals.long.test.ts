@@ -1,6 +1,7 @@
 /** A slow proposal logs where it has waited. Time is virtual. */
 
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { MemoryLogStorage } from '@gaios/testkit';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { StateMachine, type Node, type NodeOptions, type ProposeOptions } from '../../../node/src/index.ts';
 import { text, untext } from '../../../node/test/machines.ts';
@@ -28,7 +29,10 @@ class Slow extends StateMachine {
   }
 }
 
-afterEach(() => cluster.close());
+afterEach(() => {
+  Reflect.deleteProperty(MemoryLogStorage.prototype, 'diskMs');
+  return cluster.close();
+});
 
 describe.each(['leader', 'follower'])('at the %s', (role) => {
   let node: Node;
@@ -94,6 +98,17 @@ describe.each(['leader', 'follower'])('at the %s', (role) => {
       code: 'TIMEOUT',
     });
     expectLine('disk', 'TIMEOUT');
+  });
+
+  test.each([
+    [9_000, 'ok'],
+    [2_000, 'TIMEOUT'],
+  ])('execution: the disk was quick, but its answer has waited (timeout %d)', async (timeoutMs, end) => {
+    await start();
+    Object.assign(MemoryLogStorage.prototype, { diskMs: 3 });
+    cluster.disk(node.nodeId).delayMs = () => 3_000;
+    await cluster.complete(propose('x', { timeoutMs }).catch(() => {}));
+    expectLine('execution', end);
   });
 
   test('quorum: the network is slow, while the disk is busy with quick writes', async () => {

@@ -1,5 +1,6 @@
 /** Where the engine runs: in the calling thread or in a worker. Both backends execute calls one at a time, in order. */
 
+import { performance } from 'node:perf_hooks';
 import { GaiosError } from '@gaios/sm-base';
 import type { ChosenValue, GroupWrite, Identity, LogRecord, ReadRange, StoredGroup } from '@gaios/sm-base';
 import { Engine } from '../engine/engine.ts';
@@ -13,6 +14,8 @@ export interface Backend {
   commit(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): Promise<void>;
   /** How many commits may be in flight now. */
   readonly commitsAtOnce: number;
+  /** See `LogStorage.diskMs`. */
+  readonly diskMs?: number;
   /** Call it after each commit, once the callers waiting for the commit have been answered. */
   maintain(): void;
   nodeRecord(): Promise<Uint8Array>;
@@ -30,6 +33,8 @@ export class MainThreadBackend implements Backend {
   readonly identity: Identity;
   readonly created: boolean;
   readonly #engine: Engine;
+  /** How long the last commit has blocked this thread: for its write, and on a fast disk for its sync. */
+  #blockedMs = 0;
 
   constructor(options: EngineOptions) {
     this.#engine = Engine.open(options);
@@ -45,12 +50,18 @@ export class MainThreadBackend implements Backend {
     return this.#engine.commitsAtOnce;
   }
 
+  get diskMs(): number {
+    return this.#blockedMs + this.#engine.diskMs;
+  }
+
   commit(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): Promise<void> {
     return new Promise((resolve, reject) => {
+      const sinceMs = performance.now();
       this.#engine.commitThen(writes, nodeRecord, (failure) => {
         if (failure !== undefined) reject(failure);
         else resolve();
       });
+      this.#blockedMs = performance.now() - sinceMs;
     });
   }
 
@@ -78,8 +89,12 @@ export class MainThreadBackend implements Backend {
     return attempt(() => this.#engine.purge());
   }
 
-  close(): Promise<void> {
-    return attempt(() => this.#engine.close());
+  async close(): Promise<void> {
+    try {
+      this.#engine.close();
+    } finally {
+      await this.#engine.endThreads();
+    }
   }
 }
 

@@ -25,13 +25,13 @@ export interface EngineSizes {
   readonly moveBytesMax: number;
   /** Number of groups whose rows are written in one transaction, which takes one or two milliseconds. */
   readonly sliceGroupsMax: number;
-  /** Commits that may be on their way to a slow disk at once, 1 to 255. Each occupies a thread of libuv's pool. */
+  /** Commits that may be on their way to a slow disk at once, 1 to 255. Each occupies a thread (journal/sync-threads.ts). */
   readonly commitsAtOnceMax: number;
 }
 
 /**
- * The size of libuv's pool; 4 is its default. Half of the threads are left for file access, name lookups and the
- * store's own background work.
+ * The size of libuv's pool; 4 is its default. Operators raise it to get more commits in flight (docs/operating.md),
+ * although those use the pool only if no thread can be started.
  */
 const poolThreads = Number(process.env['UV_THREADPOOL_SIZE']) || 4;
 

@@ -7,7 +7,7 @@ let answers: ((error: Error | null) => void)[];
 let failures: unknown[];
 let background: Background;
 
-const fileOf = (number: number): Step => ({ inPool: -number, onTheSpot: number });
+const fileOf = (number: number): Step => ({ onThread: -number, onTheSpot: number });
 
 function* work(): Work {
   made.push('one');
@@ -52,14 +52,16 @@ test('continues by itself after a sync, and after a pause when told to', () => {
   ]);
 });
 
-test('can be finished on the spot; later answers of the pool are ignored', () => {
+test('can be finished on the spot; the next work waits for the sync that was left, and ignores its answer', () => {
   background.step();
   background.finish();
   const all = ['one', 'sync 7', 'two', 'three', 'sync 8', 'four'];
   expect([made, state()]).toEqual([all, [false, false]]);
   background.begin(work());
+  background.hurry(() => {});
+  expect([made, state()]).toEqual([all, [true, false]]);
   answers[0]?.(new Error('of a sync that nobody waits for'));
-  expect([made, failures, state()]).toEqual([all, [], [true, true]]);
+  expect([made, failures, answers.length]).toEqual([[...all, 'one'], [], 2]);
 });
 
 test('without syncs, each step runs when told to', () => {

@@ -1,6 +1,6 @@
 /**
  * Runs the store's work between commits in steps, so that no commit waits for it. The work is a generator. Each step
- * may name a file that has to be synced before the next one. Normally libuv's pool does that sync; a caller that cannot
+ * may name a file that has to be synced before the next one. Normally another thread does that sync; a caller that cannot
  * go on until the work is done syncs on the spot.
  */
 
@@ -8,21 +8,26 @@ import type { SyncedFile } from '../folder/files.ts';
 import type { SyncCalls } from '../journal/sync.ts';
 
 /** A file that must be durable before the next step. Undefined: a pause in which others may run. */
-export type Step = Pick<SyncedFile, 'inPool' | 'onTheSpot'> | undefined;
+export type Step = Pick<SyncedFile, 'onThread' | 'onTheSpot'> | undefined;
 export type Work = Generator<Step, void>;
 
 export class Background {
-  readonly #calls: SyncCalls;
+  readonly #calls: Pick<SyncCalls, 'now' | 'later'>;
   readonly #durable: boolean;
   readonly #failed: (error: unknown) => void;
   #work: Work | undefined;
-  /** The sync that the pool is doing for the work. */
-  #waitsFor: { readonly file: NonNullable<Step> } | undefined;
+  /** The file that another thread is syncing for the work. */
+  #waitsFor: Step;
+  /**
+   * Stays set if the work is finished on the spot meanwhile. The next work must wait for the end of that sync, which
+   * could otherwise take the error of a later write from the descriptor.
+   */
+  #isSyncing = false;
   /** Set while the work goes on without waiting for commits. */
   #hurried: (() => void) | undefined;
 
   /** `failed` receives errors of the work or of a sync while nobody waits for it. No work is running then. */
-  constructor(calls: SyncCalls, durable: boolean, failed: (error: unknown) => void) {
+  constructor(calls: Pick<SyncCalls, 'now' | 'later'>, durable: boolean, failed: (error: unknown) => void) {
     this.#calls = calls;
     this.#durable = durable;
     this.#failed = failed;
@@ -34,7 +39,7 @@ export class Background {
 
   /** Whether the next step can run now. */
   get isReady(): boolean {
-    return this.isBusy && this.#waitsFor === undefined;
+    return this.isBusy && !this.#isSyncing;
   }
 
   /** Begins a piece of work. Only one can run at a time. */
@@ -47,12 +52,15 @@ export class Background {
     let file = this.#next();
     while (file === undefined && this.#hurried !== undefined) file = this.#next();
     if (file === undefined) return;
-    const waitsFor = (this.#waitsFor = { file });
-    this.#calls.later(file.inPool, (error) => {
-      if (this.#waitsFor !== waitsFor) return; // finished on the spot or given up in the meantime
+    this.#waitsFor = file;
+    this.#isSyncing = true;
+    this.#calls.later(file.onThread, (error) => {
+      const isAwaited = this.#waitsFor !== undefined;
       this.#waitsFor = undefined;
+      this.#isSyncing = false;
+      if (!isAwaited && this.#hurried === undefined) return;
       try {
-        if (error) throw error;
+        if (error && isAwaited) throw error;
         const ended = this.#hurried;
         this.step();
         if (!this.isBusy) ended?.();
@@ -77,7 +85,7 @@ export class Background {
   finish(): void {
     try {
       while (this.#work !== undefined) {
-        const file = this.#waitsFor?.file ?? this.#next();
+        const file = this.#waitsFor ?? this.#next();
         this.#waitsFor = undefined;
         if (file !== undefined) this.#calls.now(file.onTheSpot);
       }

@@ -130,7 +130,7 @@ export class Engine {
     this.#memtable = new Memtable(this.#tables);
     this.#encoder = new FrameEncoder({ salt, tailOf: (groupIdx) => this.#memtable.tailOf(groupIdx) });
     this.#sync = new LogSync(calls);
-    this.#background = new Background(calls, this.#isDurable(), (error) => this.#fail(error));
+    this.#background = new Background(this.#sync, this.#isDurable(), (error) => this.#fail(error));
     this.#compaction = new Compaction(this.#tables, this.#memtable, sizes);
     this.#reclaimable = new Reclaimable(this.#tables);
     const { journalBytesMax: bytesMax, fileBytesMax, synchronous } = options;
@@ -225,7 +225,7 @@ export class Engine {
   }
 
   /**
-   * Like `commit`, but a thread of libuv's pool waits for the disk if that is slow. Commits complete in order. While
+   * Like `commit`, but another thread waits for the disk if that is slow. Commits complete in order. While
    * some are in flight, another may begin only if there are fewer than `commitsAtOnce`. Throws only the error of an
    * earlier commit, or a shortage; its own goes to `done`.
    */
@@ -260,6 +260,11 @@ export class Engine {
    */
   get commits(): number {
     return Math.max(0, this.#lastCommit - this.identity.boot);
+  }
+
+  /** See `SyncThreads.diskMs`. A commit that waits for the end of a shortage is not measured. */
+  get diskMs(): number {
+    return this.#shortage === undefined ? this.#sync.diskMs : Infinity;
   }
 
   groups(): StoredGroup[] {
@@ -344,6 +349,11 @@ export class Engine {
     } finally {
       this.#lock.release();
     }
+  }
+
+  /** Call it after `close`, if `commitThen` was used. */
+  endThreads(): Promise<void> {
+    return this.#sync.close();
   }
 
   /** While the journal cannot turn, it grows up to its limit. It is in memory too, so commits have to wait then. */

@@ -12,6 +12,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { releaseDescriptor } from './descriptors.ts';
 
 export interface FolderPaths {
   readonly folder: string;
@@ -151,21 +152,21 @@ export function openAll<T extends readonly unknown[]>(
 }
 
 /**
- * A file that is synced by libuv's pool, or on the spot by a caller that cannot wait for the pool. Each way has its own
+ * A file that is synced on another thread, or on the spot by a caller that cannot wait for that. Each way has its own
  * descriptor. The kernel reports a failed write-back once per descriptor, so with a shared one the second sync would
  * falsely succeed.
  */
 export class SyncedFile {
-  readonly inPool: number;
+  readonly onThread: number;
   readonly onTheSpot: number;
 
   constructor(path: string) {
     const open = (): number => openSync(path, 'r+');
-    [this.inPool, this.onTheSpot] = openAll<[number, number]>([open, open], closeSync);
+    [this.onThread, this.onTheSpot] = openAll<[number, number]>([open, open], closeSync);
   }
 
   close(): void {
-    closeSync(this.inPool);
+    releaseDescriptor(this.onThread);
     closeSync(this.onTheSpot);
   }
 }

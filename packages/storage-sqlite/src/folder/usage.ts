@@ -11,7 +11,7 @@ const LOG_FILE = /^gaios\.(db(-wal)?|journal-\d|segment-.*)$/;
 
 export async function measureUsage(folder: string): Promise<StorageUsage> {
   let bytes = 0;
-  // One after the other, since commits use the same pool of threads.
+  // One after the other, since the application uses the same pool of threads.
   for (const name of await readdir(folder))
     if (LOG_FILE.test(name)) bytes += await sizeOf(join(folder, name));
   return { bytes, freeBytes: roomOf(await statfs(folder)).freeBytes };

@@ -5,6 +5,7 @@
  */
 
 import { closeSync, ftruncateSync, openSync, writeFileSync } from 'node:fs';
+import { releaseDescriptor } from '../folder/descriptors.ts';
 import { openAll, pageBytes, writeFully } from '../folder/files.ts';
 import type { Frame } from './frame.ts';
 import type { DirectWriter } from './direct-io.ts';
@@ -46,7 +47,7 @@ export class FrameFile {
   }
 
   close(): void {
-    for (const descriptor of this.descriptors) closeSync(descriptor);
+    for (const descriptor of this.descriptors) releaseDescriptor(descriptor);
   }
 }
 
