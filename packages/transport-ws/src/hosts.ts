@@ -19,9 +19,12 @@ export async function resolveAll(host: string): Promise<string[]> {
   return [...new Set((ipv4.length > 0 ? ipv4 : all).map(({ address }) => address))];
 }
 
-/** `dns.resolveSrv`, unless the program has already chosen its name servers. `dns.setServers` replaces that function. */
+/**
+ * `dns.resolveSrv`, unless the program has already chosen its name servers. `dns.setServers` replaces that function.
+ * Bun lacks `getServers`, and must get as far as the error that says that it cannot run a node.
+ */
 const systemLookup =
-  dns.getServers().join() === new dns.Resolver().getServers().join() ? dns.resolveSrv : undefined;
+  dns.getServers?.().join() === new dns.Resolver().getServers().join() ? dns.resolveSrv : undefined;
 
 /** A resolver of Node.js reads /etc/resolv.conf only once. So each version of that file gets a new resolver. */
 export class SrvResolver {

@@ -67,3 +67,16 @@ for (const setServers of ['dns.setServers', 'dns.promises.setServers'])
     },
     60_000,
   );
+
+for (const [runtime, flag] of [
+  ['bun', '-e'],
+  ['deno', 'eval'],
+] as const)
+  needs(runtime)(
+    `${runtime} can load the package, although its resolver differs`,
+    async () => {
+      const code = `console.log(typeof (await import(${built('../dist/index.js')})).WebSocketTransport)`;
+      expect((await promisify(execFile)(runtime, [flag, code])).stdout.trim()).toBe('function');
+    },
+    60_000,
+  );
