@@ -112,6 +112,7 @@ export class Generations {
     if (own === undefined) return;
     if (own.servesSinceMs < site.disturbedMs) own.servesSinceMs = site.nowMs;
     own.servedMs = Math.max(own.servedMs, beganMs);
+    this.#notePrevailing(own);
     for (const other of this.#byGid.values()) {
       if (other === own || other.groupIdx !== own.groupIdx || this.#platform.history.clusters.size > 1)
         continue;
@@ -133,6 +134,15 @@ export class Generations {
     if (follows(b, a)) return a.wasWhole;
     // Survivors that knew nothing of each other were repaired one by one.
     return disksOf(a.first).every((each) => !disksOf(b.first).includes(each));
+  }
+
+  /** Outside group 0, either generation may win, as long as the other one ends. */
+  #notePrevailing({ groupIdx, now, servesSinceMs }: Generation): void {
+    const { site, history } = this.#platform;
+    const { gid = now.gid } = history.groups.get(groupIdx) ?? {};
+    const aloneMs = site.nowMs - Math.max(servesSinceMs, site.disturbedMs, this.servedMs(gid));
+    if (groupIdx !== 0 && gid !== now.gid && aloneMs > this.meetMs && !this.isSplit)
+      history.prevails(groupIdx, now);
   }
 
   #noteWhole(): void {

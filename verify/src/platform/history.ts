@@ -38,6 +38,10 @@ export class History {
   removing: string | undefined;
   /** The volumes whose nodes an operator has removed. */
   readonly removed = new Set<Volume>();
+  /** The disks that a repair has put out of the cluster, so that the other groups need not wait for them. */
+  readonly #shutOut = new Set<string>();
+  /** The gids of the generations that have given way to another. */
+  readonly #overruled = new Set<number>();
   readonly #site: Site;
   readonly #bucket: Bucket;
   readonly #volumes = new Map<string, Volume>();
@@ -103,6 +107,13 @@ export class History {
     }
   }
 
+  /** A repair that came too late has given way to this generation. */
+  prevails(groupIdx: number, configuration: Configuration): void {
+    this.#overruled.add(this.groups.get(groupIdx)?.gid ?? 0);
+    this.groups.set(groupIdx, configuration);
+    this.#site.tell(`group ${groupIdx} goes on in another generation, with ${describe(configuration)}`);
+  }
+
   /** A new node must be current, and hold the votes that were waiting for it. */
   checkReady({ name, volume, node }: Program): void {
     if (node?.showMembership(0).members.every(({ storageId }) => storageId !== volume.disk.storageId))
@@ -125,11 +136,12 @@ export class History {
     }
     const groups = this.#clusterOf.get(program.volume);
     const before = groups?.get(groupIdx);
-    const isRepaired = formerEras.some(({ gid }) => gid === before?.gid);
+    const isRepaired = !this.#overruled.has(now.gid) && formerEras.some(({ gid }) => gid === before?.gid);
     const isNext = before === undefined || (now.gid === before.gid && now.version > before.version);
     if (groups === undefined || !(isNext || isRepaired)) return;
     groups.set(groupIdx, now);
     this.#site.tell(`group ${groupIdx} has ${describe(now)}`);
+    if (isRepaired && groupIdx === 0) for (const disk of now.formerDisks ?? []) this.#shutOut.add(disk);
     if (before === undefined || isRepaired) return;
     const [old, voters] = [votersIn(before.members), votersIn(now.members)];
     const leaving = old.filter(({ nodeId }) => voters.every((voter) => voter.nodeId !== nodeId));
@@ -184,6 +196,7 @@ export class History {
     for (const member of all(before)) {
       if (member.storageId === this.removing || all(now).some(({ nodeId }) => nodeId === member.nodeId))
         continue;
+      if (this.#shutOut.has(member.storageId)) continue;
       this.#site.count('forgotten node');
       const silentMs = nowMs - (this.volumeOf(member)?.reachedMs ?? -Infinity);
       if (silentMs < plan.tuning.replaceAfterMs && before.members.length <= SILENT_MAX)

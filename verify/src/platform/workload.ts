@@ -42,6 +42,7 @@ export const journalSituations = [
   'writes lost by a repair',
   'shut-out node stops',
   'wrong state',
+  'wrong state stored',
 ];
 
 export const platformSituations = [
