@@ -1,11 +1,13 @@
 /** `gaios repair online`, with real sockets and folders. test/kubernetes has the same with `--restart`. */
 
-import { existsSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, writeFileSync } from 'node:fs';
 import { truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { nodeFiles } from '@gaios/checkpoint';
+import { MachineServices } from '@gaios/services/internal';
 import { Node } from 'gaios';
+import { advised } from '../../../test/advice/list.ts';
 import { LearnServer } from '../../core/src/learner/learn-server.ts';
 import { MapMachine, ReplicatedMap } from '../../recipes/src/index.ts';
 import { freePorts } from '../../../test/support/ports.ts';
@@ -16,22 +18,27 @@ import { directory } from './temporary-folder.ts';
 
 jest.setTimeout(120_000);
 
+const STAGING = 5;
 const nodes = new Map();
-let port, roles, discovers, warnings;
+let port, roles, discovers, warnings, ofAll;
 const stop = (...nodeIds) => Promise.all(nodeIds.map((id) => nodes.get(id).close()));
-afterEach(() => stop(...nodes.keys()));
+afterEach(async () => {
+  await stop(...nodes.keys());
+  nodes.clear();
+});
 
 const address = (nodeId) => `127.0.0.1:${port + nodeId}`;
 const folder = (nodeId) => join(directory, `node-${nodeId}`);
 const pending = (nodeId) => join(folder(nodeId), 'repair.pending');
 const start = (...nodeIds) => Promise.all(nodeIds.map((id) => run(id)));
-const run = async (nodeId) =>
+const run = async (nodeId, own = {}) =>
   nodes.set(
     nodeId,
     await Node.run({
       ...(discovers
         ? {
-            discover: roles.map((_, at) => address(at + 1)),
+            discover: () => [1, 2, 3, ...(nodes.has(STAGING) ? [STAGING] : [])].map(address),
+            listenAddress: address(nodeId),
             address: address(nodeId),
             tuning: { handOverMs: 0 },
           }
@@ -41,6 +48,8 @@ const run = async (nodeId) =>
       secret: SECRET,
       logger: { log: (_, message) => warnings.push(message) },
       stateMachines: () => [new MapMachine()],
+      ...ofAll,
+      ...own,
     }),
   );
 const map = (nodeId, groupIdx = 0) => new ReplicatedMap(nodes.get(nodeId), { groupIdx });
@@ -52,23 +61,16 @@ const membersAt = (nodeId, groupIdx) =>
     .showMembership(groupIdx)
     .members.map((each) => each.nodeId);
 
-const cluster = async (learners, { discover = false } = {}) => {
-  [port, warnings, discovers] = [await freePorts(6), [], discover];
+const cluster = async (learners, { discover = false, ...options } = {}) => {
+  [port, warnings, discovers, ofAll] = [await freePorts(6), [], discover, options];
   roles = ['voter', 'voter', 'voter', ...Array(learners).fill('learner')];
   writeFileSync(join(directory, 'secret'), SECRET);
   await start(...roles.map((_, at) => at + 1));
   await map(1).set('key', 'first', SLOW);
 };
-const repair = (...flags) =>
-  gaios([
-    'repair',
-    'online',
-    '--admin',
-    `127.0.0.1:${port}`,
-    '--secret-file',
-    join(directory, 'secret'),
-    ...flags,
-  ]);
+const admin = (...words) =>
+  gaios([...words, '--admin', `127.0.0.1:${port}`, '--secret-file', join(directory, 'secret')]);
+const repair = (...flags) => admin('repair', 'online', ...flags);
 const plan = async () => JSON.parse((await repair('--json')).out);
 /** The plan, once the survivors have noticed the loss. */
 const settledPlan = async (survivors, groups) => {
@@ -175,4 +177,92 @@ test('with `discover`, a start discards a repair if the voters have returned whi
   await map(2).set('key', 'second', SLOW);
   await start(1);
   expect([await valueAt(1, 0), existsSync(pending(1))]).toEqual(['second', false]);
+});
+
+test('the plan tells the time of the last entry, and that the log archive has later ones', async () => {
+  const beganMs = Date.now();
+  await cluster(0, { backups: { to: join(directory, 'backups'), logEveryMs: 1_000 } });
+  await stop(1);
+  const stoppedMs = Date.now();
+  await map(2).set('key', 'second', SLOW);
+  const writtenMs = Date.now();
+  const isArchived = (nodeId) => nodes.get(nodeId).status().backups.log.restorable?.archivedMs > writtenMs;
+  await until('the archive to have the write', () => [2, 3].some(isArchived), 60_000);
+  await stop(2, 3);
+  await start(1);
+  const [{ keptUpTo, archivedUpTo, lastEntries }] = (await settledPlan(1, 1)).groups;
+  expect(archivedUpTo).toBeGreaterThan(keptUpTo);
+  expect(lastEntries.map(({ atMs }) => atMs >= beganMs && atMs <= stoppedMs)).toEqual([true]);
+  expect((await repair()).out).toMatch(/node 1: 20\d\d-[^]*ARCHIVE HAS LATER ENTRIES[^]*until they meet/);
+});
+
+test('a survivor that is too old for the repair is saved by a partial backup', async () => {
+  await cluster(1);
+  await stop(2, 3, 4);
+  const answerPeers = Reflect.get(MachineServices.prototype, 'answerPeers');
+  const old = jest
+    .spyOn(MachineServices.prototype, 'answerPeers')
+    .mockImplementation(function (topic, handler) {
+      if (topic !== 'repair') answerPeers.call(this, topic, handler);
+    });
+  await start(4).finally(() => old.mockRestore());
+  let refusal = '';
+  while (refusal === '') refusal = (await repair()).err;
+  expect(refusal).not.toMatch(/upgrade/i);
+  const backup = await admin(...advised('survivor too old', refusal), '--to', join(directory, 'rescue'));
+  expect(backup).toMatchObject({ code: 0 });
+});
+
+test('a replica that was shut out is set aside, can be read, and goes with a purge', async () => {
+  await cluster(2);
+  const members = [1, 4, 5].map((nodeId) => ({ nodeId, address: address(nodeId) }));
+  await nodes.get(1).createGroup({ groupIdx: 1, kind: '', members }, SLOW);
+  await map(4, 1).set('key', 'kept', SLOW);
+  await nodes.get(4).checkpoint(1, SLOW);
+  await stop(1);
+  await map(4, 1).set('key', 'only on the lost voters', SLOW);
+  await stop(4, 5);
+  await start(1);
+  await valueAt(1, 0);
+  await repair('--plan-hash', (await settledPlan(3, 1)).hash);
+  await stop(1).then(() => start(1, 4, 5));
+  const keptIn = () =>
+    /(\S+set-aside-\w+-1) was set aside/.exec(nodes.get(4).status().notices.join('\n'))?.[1];
+  await until('the replica to be set aside', () => keptIn() !== undefined, 30_000);
+  expect(await valueAt(1, 1)).toBe('kept');
+  const path = keptIn();
+  expect((await gaios(['log', 'dump', path, '--group', '1'])).out).toContain('only on the lost voters');
+  const { groups } = JSON.parse((await gaios(['log', 'verify', path, '--json'])).out);
+  expect(groups).toMatchObject([{ groupIdx: 1, problems: [], checkpoints: [expect.anything()] }]);
+  await nodes.get(1).purge({ olderThanMs: 0, ...SLOW });
+  expect([existsSync(path), nodes.get(4).status().notices.join()]).toEqual([
+    false,
+    expect.not.stringContaining('set aside'),
+  ]);
+});
+
+test.each([
+  ['restored', ['--restored'], 3],
+  ['repaired', [], 2],
+])('a %s copy at a discovered address does not stop production', async (_, flags, stopped) => {
+  await cluster(0, { discover: true, tuning: { handOverMs: 0, silentAfterMs: 2_000 } });
+  const copy = folder(STAGING);
+  const { nodeId } = nodes.get(3);
+  await stop(3);
+  cpSync(folder(3), copy, { recursive: true });
+  await start(3);
+  await gaios(['disk', 'adopt', '--yes', copy]);
+  const { hash } = JSON.parse((await gaios(['repair', 'plan', '--json', ...flags, copy])).out);
+  await gaios(['repair', 'apply', '--plan-hash', hash, copy]);
+  await run(STAGING, { replicas: 1 });
+  expect(nodes.get(STAGING).nodeId).toBe(nodeId);
+  await map(STAGING).set('key', 'staging', SLOW);
+  await until('production to meet the copy', () =>
+    nodes.get(1).status().notices.join().includes('different cluster'),
+  );
+  // Not even while a voter is down, and another one restarts.
+  await stop(stopped, 1);
+  await start(1);
+  await new Promise((resolve) => setTimeout(resolve, 2_000));
+  expect([await valueAt(1, 0), nodes.get(5 - stopped).status().state]).toEqual(['first', 'running']);
 });

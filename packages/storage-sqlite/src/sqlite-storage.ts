@@ -4,7 +4,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { existsSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { GaiosError, InvariantViolation } from '@gaios/sm-base';
@@ -222,34 +222,28 @@ export class SqliteLogStorage implements LogStorage {
     quarantine(folderPaths(this.#folder), { synchronous: 'full' }, this.identity.storageId, why);
   }
 
-  /** The copy is a data folder with a disk of its own, which has no vote. It gets its name only when it is whole. */
+  /** The copy is a data folder with a disk of its own, which has no vote. It has the group only when it is whole. */
   async setAsideGroup(groupIdx: number): Promise<string> {
-    const draft = join(this.#folder, `gaios.copy-${groupIdx}`);
-    rmSync(draft, { recursive: true, force: true });
-    try {
-      await this.#copyGroup(groupIdx, draft);
-      const keptIn = join(this.#folder, asideName(this.#folder, this.identity.storageId));
-      renameSync(draft, keptIn);
-      syncPath(this.#folder);
-      return keptIn;
-    } finally {
-      rmSync(draft, { recursive: true, force: true });
-    }
-  }
-
-  async #copyGroup(groupIdx: number, dataDir: string): Promise<void> {
     const stored = (await this.groups()).filter((group) => group.groupIdx === groupIdx);
+    const dataDir = join(this.#folder, asideName(this.#folder, this.identity.storageId));
     const copy = await SqliteLogStorage.open({ dataDir, nodeId: this.identity.nodeId });
     try {
       for (let from = stored[0]?.meta.minChosen ?? 1; ;) {
         const records = await this.read({ groupIdx, from, to: instanceMax, bytesMax: copyBytes });
-        if (records.length === 0) return await copy.commit(stored);
+        if (records.length === 0) break;
         await copy.commit([{ groupIdx, records }]);
         from = records.at(-1)!.instanceId + 1;
       }
-    } finally {
-      await copy.close();
+      await copy.commit(stored);
+    } catch (error) {
+      // The copy may be what has filled the disk.
+      await copy.close().catch(() => {});
+      rmSync(dataDir, { recursive: true, force: true });
+      throw error;
     }
+    await copy.close();
+    syncPath(this.#folder);
+    return dataDir;
   }
 
   setAsideFolders(): readonly string[] {

@@ -236,3 +236,29 @@ test.each([0, 1])(
     expect(await contentsOf(folder)).toEqual({ records: 0, checkpoints: [] });
   },
 );
+
+test('the log of one group is set aside as a data folder, and a copy that fails leaves nothing', async () => {
+  const storage = await SqliteLogStorage.open({ dataDir: directory, nodeId: 1, synchronous: 'off' });
+  const records = [5, 6, 7, 9].map((instanceId) => ({
+    instanceId,
+    ballot: 1,
+    chosen: false,
+    value: new Uint8Array(600_000).fill(instanceId),
+  }));
+  const stored = { groupIdx: 2, meta: { ...meta, minChosen: 5, chosenUpTo: 6 } };
+  await storage.commit([
+    { groupIdx: 1, meta },
+    { ...stored, records },
+  ]);
+  jest.spyOn(storage, 'read').mockRejectedValueOnce(new GaiosError('STORAGE_IO'));
+  await expect(storage.setAsideGroup(2)).rejects.toMatchObject({ code: 'STORAGE_IO' });
+  const keptIn = await storage.setAsideGroup(2);
+  expect(storage.setAsideFolders()).toEqual([keptIn]);
+  await storage.close();
+  const copy = await SqliteLogStorage.open({ dataDir: keptIn, nodeId: 1 });
+  const rows = await copy.read({ groupIdx: 2, from: 1, to: 99, bytesMax: 1e9 });
+  expect(rows.map(({ value }) => [value.length, value[0]])).toEqual([5, 6, 7, 9].map((id) => [600_000, id]));
+  expect(await copy.groups()).toMatchObject([{ groupIdx: 2, meta: { minChosen: 5, chosenUpTo: 6 } }]);
+  expect(copy.identity.storageId).not.toBe(storage.identity.storageId);
+  await copy.close();
+});

@@ -9,6 +9,7 @@ const data = {
   state: { kind: 'state', isOutvoted: false },
   outvoted: { kind: 'state', isOutvoted: true },
   replica: { kind: 'replica' },
+  'shut out': { kind: 'replica', isShutOut: true },
   aside: { kind: 'set aside', ageMs: 100 },
 };
 const checked = { kind: 'successor', instanceId: 10, isChecked: true };

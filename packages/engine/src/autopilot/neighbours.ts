@@ -12,6 +12,8 @@ import type { OwnAddress } from '../discovery/own-address.ts';
 import type { Discovery } from '../discovery/discovery.ts';
 import { successorOf } from '../discovery/successor.ts';
 import { shareCluster, areStrangers } from '../identity/cluster-identity.ts';
+import { supersedes } from '../identity/fencing.ts';
+import { leftOutLine } from '../identity/notices.ts';
 import { AddressProofs } from './address-proofs.ts';
 import { roundMs, validMs, type AutopilotContext } from './context.ts';
 import { JOINING_MAX } from './policy.ts';
@@ -198,11 +200,14 @@ export class Neighbours {
     const { node, peers } = this.#context;
     if (member === undefined || token === this.#discovery.token) return;
     if (member.storageId === node.self.storageId) return this.#conflict('clone', cloneLine(address));
-    if (areStrangers(peers.cluster.affiliation, member))
-      return this.#conflict('stranger', strangerLine(address));
     const zero = this.#group0;
     const ownVersion = zero?.version ?? 0;
     const isKnown = zero !== undefined && boundStorage(zero, member.nodeId) === member.storageId;
+    // A survivor that has not applied the repair yet has a line of its own (identity/fencing.ts).
+    if (supersedes(peers.cluster.affiliation, member))
+      return isKnown ? undefined : this.#conflict('stranger', leftOutLine(member.nodeId, address));
+    if (areStrangers(peers.cluster.affiliation, member))
+      return this.#conflict('stranger', strangerLine(address));
     const seen = [
       ...(version > ownVersion ? members.map((each) => ({ ...each, version })) : []),
       ...(isKnown || member.boundAt > ownVersion

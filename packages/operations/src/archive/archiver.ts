@@ -194,8 +194,8 @@ export class LogArchiver {
   /** How far the archive has each log, according to the destination itself. Rejects if that cannot be read in time. */
   readPositions(): Promise<readonly Position[]> {
     const read = async (): Promise<readonly Position[]> => {
-      const archive = this.#openOrLast();
-      if (archive === undefined) throw new GaiosError('UNAVAILABLE', 'the log archive is not open');
+      // A node that has started without a quorum has not opened the archive.
+      const archive = new LogArchive(this.#parts.store, this.#runtime.calls.group(0).gid);
       const newest = await archive.newest();
       return newest === undefined ? [] : (await archive.readHeader(newest)).positions;
     };

@@ -34,8 +34,8 @@ export interface OnlinePlan {
     readonly keptUpTo: number;
     readonly members: readonly number[];
     readonly removed: readonly PeerAddress[];
-    /** When the last entry of each survivor was proposed, in ms since 1970. It is 0 if the survivor does not tell. */
-    readonly lastEntries: readonly { readonly nodeId: number; readonly atMs: number }[];
+    /** When the last entry of each survivor was proposed, in ms since 1970. Gaios 0.10.0 tells 0, or no list. */
+    readonly lastEntries?: readonly { readonly nodeId: number; readonly atMs: number }[];
     /** The last instance that the log archive has. */
     readonly archivedUpTo?: number | undefined;
   })[];

@@ -1,0 +1,114 @@
+/** An online repair leaves one history, whenever the lost nodes return. */
+
+import { afterEach, expect, test } from '@jest/globals';
+import { StateMachine } from '@gaios/sm-base';
+import { repairOf } from '../../../node/src/node.ts';
+import { TestCluster } from '../../../testkit/src/cluster.ts';
+
+class Counter extends StateMachine {
+  smId = 1;
+  count = 0;
+  execute() {
+    return ++this.count;
+  }
+}
+
+let cluster;
+
+afterEach(() => cluster.close());
+
+const start = async (options) => {
+  const node = { tuning: { heartbeatIntervalMs: 300 } };
+  cluster = await TestCluster.start({ stateMachines: () => [new Counter()], node, ...options });
+  await add(1);
+};
+const add = (nodeId) => cluster.complete(cluster.node(nodeId).propose(0, Uint8Array.of(1), 1));
+const plan = (nodeId) => cluster.complete(repairOf(cluster.node(nodeId)).plan());
+const confirm = (nodeId, hash) => cluster.complete(repairOf(cluster.node(nodeId)).apply(hash, false));
+const noticesOf = (nodeId) => cluster.node(nodeId).status().notices.join('\n');
+const hasStopped = (nodeId) => cluster.node(nodeId).status().state === 'storage-failed';
+
+/** Resolves with the hash of the repair, which is pending then. */
+const repairAfter = async (lose) => {
+  lose();
+  await cluster.advance(6_000);
+  const { hash } = await plan(1);
+  await confirm(1, hash);
+  return hash;
+};
+const crashing = () => [2, 3].forEach((nodeId) => cluster.crash(nodeId));
+const cuttingOff = () => cluster.partition([[1], [2, 3]]);
+
+test.each([true, false])(
+  'voters that were cut off stop when they meet the survivor (discover: %s)',
+  async (discover) => {
+    await start({ discover });
+    await repairAfter(cuttingOff);
+    await cluster.restart(1);
+    await add(1);
+    await add(2);
+    cluster.heal();
+    await cluster.until('the old voters have stopped', () => hasStopped(2) && hasStopped(3), 15_000);
+    expect(noticesOf(2)).toContain('has repaired its cluster');
+    await add(1);
+
+    // They know it after a restart, although they no longer reach the survivor.
+    cuttingOff();
+    crashing();
+    const errors = [];
+    for (const nodeId of [2, 3]) cluster.boot(nodeId).catch(({ code }) => errors.push(code));
+    await cluster.advance(20_000);
+    expect(cluster.nodes.map(({ nodeId }) => nodeId)).toEqual([1]);
+    expect(errors).toEqual(discover ? [] : ['NOT_A_MEMBER', 'NOT_A_MEMBER']);
+  },
+);
+
+test('voters that return after the repair do not start, and do not keep a second survivor from applying it', async () => {
+  await start({ discover: true, learners: 1 });
+  await repairAfter(crashing);
+  await cluster.restart(1);
+  for (const nodeId of [2, 3]) cluster.boot(nodeId).catch(() => {});
+  await cluster.advance(10_000);
+  expect(noticesOf(1)).toMatch(/node [23] at \S+ is no member any more/);
+  await cluster.restart(4);
+  expect((await add(4)).result).toBe(2);
+  expect(cluster.nodes.map(({ nodeId }) => nodeId)).toEqual([1, 4]);
+});
+
+test.each([true, false])(
+  'no second plan is offered until all survivors have restarted (discover: %s)',
+  async (discover) => {
+    await start({ discover, learners: 1 });
+    const hash = await repairAfter(crashing);
+    expect(noticesOf(4)).toContain('a repair is pending');
+    await expect(plan(4)).rejects.toThrow('already pending on nodes 1,4');
+    await confirm(4, hash);
+    await cluster.restart(1);
+    await cluster.advance(20_000);
+    await expect(plan(4)).rejects.toThrow('has repaired its cluster');
+    await expect(plan(1)).rejects.toThrow('node 4 has not applied the repair');
+    await cluster.restart(4);
+    expect((await add(4)).result).toBe(2);
+    expect([(await plan(1)).hash, noticesOf(4)]).toEqual(['', '']);
+  },
+);
+
+test('a running survivor discards the repair when a node that it shuts out returns', async () => {
+  await start({ learners: 1 });
+  await repairAfter(() => [2, 3, 4].forEach((nodeId) => cluster.crash(nodeId)));
+  await cluster.restart(4);
+  await cluster.until('the repair is discarded', () => !noticesOf(1).includes('pending'));
+  await cluster.restart(1);
+  await cluster.advance(6_000);
+  expect((await plan(1)).groups).toMatchObject([{ members: [1, 4] }]);
+});
+
+test('a start discards the repair if a node that it shuts out answers, even without a leader', async () => {
+  await start({ discover: true });
+  await repairAfter(crashing);
+  cluster.crash(1);
+  await cluster.restart(2);
+  await cluster.restart(1);
+  expect((await add(1)).result).toBe(2);
+  expect(cluster.node(1).showMembership(0).members).toHaveLength(3);
+});
