@@ -239,7 +239,7 @@ test.each([0, 1])(
 
 test('the log of one group is set aside as a data folder, and a copy that fails leaves nothing', async () => {
   const storage = await SqliteLogStorage.open({ dataDir: directory, nodeId: 1, synchronous: 'off' });
-  const records = [5, 6, 7, 9].map((instanceId) => ({
+  const rows = [5, 6, 7, 9].map((instanceId) => ({
     instanceId,
     ballot: 1,
     chosen: false,
@@ -248,7 +248,7 @@ test('the log of one group is set aside as a data folder, and a copy that fails 
   const stored = { groupIdx: 2, meta: { ...meta, minChosen: 5, chosenUpTo: 6 } };
   await storage.commit([
     { groupIdx: 1, meta },
-    { ...stored, records },
+    { ...stored, records: rows },
   ]);
   jest.spyOn(storage, 'read').mockRejectedValueOnce(new GaiosError('STORAGE_IO'));
   await expect(storage.setAsideGroup(2)).rejects.toMatchObject({ code: 'STORAGE_IO' });
@@ -256,8 +256,8 @@ test('the log of one group is set aside as a data folder, and a copy that fails 
   expect(storage.setAsideFolders()).toEqual([keptIn]);
   await storage.close();
   const copy = await SqliteLogStorage.open({ dataDir: keptIn, nodeId: 1 });
-  const rows = await copy.read({ groupIdx: 2, from: 1, to: 99, bytesMax: 1e9 });
-  expect(rows.map(({ value }) => [value.length, value[0]])).toEqual([5, 6, 7, 9].map((id) => [600_000, id]));
+  const read = await copy.read({ groupIdx: 2, from: 1, to: 99, bytesMax: 1e9 });
+  expect(read.map(({ value }) => [value.length, value[0]])).toEqual([5, 6, 7, 9].map((id) => [600_000, id]));
   expect(await copy.groups()).toMatchObject([{ groupIdx: 2, meta: { minChosen: 5, chosenUpTo: 6 } }]);
   expect(copy.identity.storageId).not.toBe(storage.identity.storageId);
   await copy.close();
