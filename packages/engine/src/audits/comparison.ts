@@ -60,13 +60,13 @@ export class Comparison {
     this.#detector = new DivergenceDetector(parts, this.machines, forks);
     this.checkpointRounds = new CheckpointRounds(parts, this.machines, this.#detector);
     this.stateRounds = new StateRounds(parts, this.machines);
-    this.stateTrial = new StateTrial(parts, {
-      machines: this.machines,
-      rounds: this.stateRounds,
-      detector: this.#detector,
-      forks,
-      roundAt: (instanceId) => this.#rounds.find((each) => each.instanceId === instanceId),
-    });
+    this.stateTrial = new StateTrial(parts, this.stateRounds, forks, () => this.#rounds);
+  }
+
+  /** Whether a majority has had another `stateHash` ever since the trial. */
+  get hasFailedTrial(): boolean {
+    const { endedAt } = this.stateTrial;
+    return this.machines.withStateHash.some(({ smId }) => this.#forks.isOutvotedSince(smId, endedAt));
   }
 
   attach(checkpoints: AuditedCheckpoints): void {

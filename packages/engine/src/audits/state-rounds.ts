@@ -98,15 +98,14 @@ export class StateRounds implements Due, Asker {
   /** Asks for the round of a trial. Resolves with its instance, if there is such a round. Never rejects. */
   async askAtOnce(): Promise<number | undefined> {
     const { group, self } = this.#parts;
-    const ask = async (value: Omit<Compare, 'kind'>): Promise<number | undefined> => {
-      const end = await proposeAuditValue(this.#parts, { kind: 'compare', isUrgent: true, ...value });
-      return typeof end === 'number' ? end : undefined;
-    };
+    const ask = (value: Omit<Compare, 'kind'>): Promise<unknown> =>
+      proposeAuditValue(this.#parts, { kind: 'compare', isUrgent: true, ...value });
     this.#leaveOutUnbounded();
     const untried = this.smIds.filter((smId) => !this.#quick.has(smId));
     if (untried.length > 0 && !group.leads) await ask({ trial: { nodeId: self.nodeId, smIds: untried } });
     const states = this.smIds.filter((smId) => this.#quick.has(smId));
-    return states.length > 0 ? ask({ states }) : undefined;
+    const end = states.length > 0 && (await ask({ states }));
+    return typeof end === 'number' ? end : undefined;
   }
 
   /** A value that may ask for hashes is being executed. Returns undefined if it asks for none here. Never rejects. */

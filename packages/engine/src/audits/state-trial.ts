@@ -5,10 +5,8 @@
 
 import { votersOf } from '@gaios/core';
 import { waitUntil } from '../util/sleep.ts';
-import type { ComparedMachines } from './compared-machine.ts';
-import type { DivergenceDetector } from './divergence-detector.ts';
 import type { Forks } from './forks.ts';
-import { STATE, type Round } from './round.ts';
+import type { Round } from './round.ts';
 import type { StateRounds } from './state-rounds.ts';
 import type { AuditParts } from './types.ts';
 import { isMajority } from './verdict.ts';
@@ -16,84 +14,60 @@ import { isMajority } from './verdict.ts';
 /** How long the voters have for their reports, in limits of one hash. A voter that takes no hash sends no report. */
 const ANSWER_LIMITS = 4;
 
-interface TrialParts {
-  readonly machines: ComparedMachines;
-  readonly rounds: StateRounds;
-  readonly detector: DivergenceDetector;
-  readonly forks: Forks;
-  readonly roundAt: (instanceId: number) => Round | undefined;
-}
-
 export class StateTrial {
-  readonly #parts: AuditParts;
-  readonly #comparison: TrialParts;
-  #step: 'catches up' | 'compares' | 'over' = 'catches up';
   /** The instance at which the trial has ended. A fork that begins later is not the fault of the start. */
-  #endedAt = Infinity;
+  endedAt = Infinity;
+  readonly #parts: AuditParts;
+  readonly #rounds: StateRounds;
+  readonly #forks: Forks;
+  readonly #kept: () => readonly Round[];
+  #hasBegun = false;
 
-  constructor(parts: AuditParts, comparison: TrialParts) {
+  constructor(parts: AuditParts, rounds: StateRounds, forks: Forks, kept: () => readonly Round[]) {
     this.#parts = parts;
-    this.#comparison = comparison;
+    this.#rounds = rounds;
+    this.#forks = forks;
+    this.#kept = kept;
   }
 
+  /** Whether the trial has not ended, and a majority could judge this replica. */
   get isPending(): boolean {
-    return this.#step !== 'over' && this.#isPossible;
-  }
-
-  /** Whether a majority has had another state ever since the trial. */
-  get hasFailed(): boolean {
-    const { machines, forks } = this.#comparison;
-    return machines.withStateHash.some(({ smId }) => forks.isOutvotedSince(smId, this.#endedAt));
+    if (this.endedAt < Infinity || this.#rounds.smIds.length === 0 || !this.#mayPropose) return false;
+    return isMajority(this.#judges.length, votersOf(this.#parts.group.view.configuration));
   }
 
   /** Call when the replica has executed something, or may have found its leader. */
   review(): void {
-    if (this.#step !== 'catches up') return;
     const { group, hashTurns } = this.#parts;
-    if (!group.hasReplayed || group.lacksState || !group.leadership.isKnown || !this.#mayPropose) return;
-    this.#step = 'compares';
-    if (this.#isPossible)
-      hashTurns.addTrial((hasTime) => this.#run(hasTime), this.#comparison.rounds.limitMs);
-    else this.#end();
+    if (this.#hasBegun || !group.hasReplayed || group.lacksState) return;
+    if (!group.leadership.isKnown || !this.#mayPropose) return;
+    this.#hasBegun = true;
+    if (this.isPending) hashTurns.addTrial((hasTime) => this.#run(hasTime), this.#rounds.limitMs);
+    else this.endedAt = group.executor.executedUpTo;
   }
 
   /** Never rejects. */
   async #run(hasTime: boolean): Promise<void> {
-    const { rounds, forks } = this.#comparison;
+    const { group, clock } = this.#parts;
     // Only a comparison can show that a restart has mended a fork.
-    const mayAsk = (): boolean => this.#isPossible && (hasTime || forks.isForked);
-    const ask = async (): Promise<number | undefined> => (mayAsk() ? rounds.askAtOnce() : undefined);
+    const ask = async (): Promise<number | undefined> =>
+      this.isPending && (hasTime || this.#forks.isForked) ? this.#rounds.askAtOnce() : undefined;
     // A change of the leader may lose a value.
     const instanceId = (await ask()) ?? (await ask());
-    if (instanceId !== undefined) {
-      const isDone = (): boolean => !this.#isPossible || this.#isAnswered(instanceId);
-      await waitUntil(this.#parts.clock, isDone, ANSWER_LIMITS * rounds.limitMs);
-    }
-    this.#end();
-  }
-
-  #end(): void {
-    this.#step = 'over';
-    this.#endedAt = this.#parts.group.executor.executedUpTo;
+    const isOver = (): boolean => instanceId === undefined || !this.isPending || this.#isAnswered(instanceId);
+    await waitUntil(clock, isOver, ANSWER_LIMITS * this.#rounds.limitMs);
+    this.endedAt = group.executor.executedUpTo;
   }
 
   #isAnswered(instanceId: number): boolean {
-    const { rounds, detector, roundAt } = this.#comparison;
-    const round = roundAt(instanceId);
+    const round = this.#kept().find((each) => each.instanceId === instanceId);
     if (round === undefined) return false;
-    const isOpen = (smId: number): boolean =>
-      round.has(smId, STATE) && !detector.hasDecided(smId, instanceId);
-    return !rounds.smIds.some(isOpen) || this.#judges.every((nodeId) => round.hasHeard(nodeId));
+    const isAgreed = round.verdicts().every(({ kind }) => kind === 'agreed');
+    return isAgreed || this.#judges.every((nodeId) => round.hasHeard(nodeId));
   }
 
   get #mayPropose(): boolean {
-    const { group } = this.#parts;
-    return group.view.bound && group.refusal(true) === undefined;
-  }
-
-  get #isPossible(): boolean {
-    if (this.#comparison.rounds.smIds.length === 0 || !this.#mayPropose) return false;
-    return isMajority(this.#judges.length, votersOf(this.#parts.group.view.configuration));
+    return this.#parts.group.view.bound && this.#parts.group.refusal(true) === undefined;
   }
 
   /** The other voters that can report a hash. */

@@ -8,7 +8,7 @@ import type { Member } from '@gaios/core';
 import { InvariantViolation, isSameAddress } from '@gaios/sm-base';
 import { vacatedAddress } from '@gaios/sm-base/internal';
 import { haveSameIds, roundMs, sentence, validMs, type AutopilotContext } from './context.ts';
-import { Cluster, type Facts, type GroupFacts, type NodeFacts } from './facts.ts';
+import { Cluster, type Facts, type GroupFacts } from './facts.ts';
 import { whyHeld } from './gates.ts';
 import { idsOf } from './led-groups.ts';
 import { plan, type Plan, type Step } from './policy.ts';
@@ -109,16 +109,15 @@ export class Coordinator {
       ({ groupIdx, state }) => state === 'live' && !directory.awaitsBootstrap(groupIdx),
     );
     const listed = new Set(entries.slice(1).flatMap((entry) => entry.members.map(({ nodeId }) => nodeId)));
-    const nodes = members
-      .map((member) => ({
-        kinds: directory.machine.announced(member.nodeId)?.kinds,
-        hasAnnouncedKinds: directory.machine.announced(member.nodeId) !== undefined,
-        isFull: space.isFull(member.nodeId),
-        sharedStalls: stalls.sharedBy(member.nodeId),
-        isListed: listed.has(member.nodeId),
-        ...this.#roster.factsOf(member),
-      }))
-      .map((each) => ({ ...each, laterGroups: this.#laterGroups(each, entries) }));
+    const nodes = members.map((member) => ({
+      kinds: directory.machine.announced(member.nodeId)?.kinds,
+      hasAnnouncedKinds: directory.machine.announced(member.nodeId) !== undefined,
+      isFull: space.isFull(member.nodeId),
+      sharedStalls: stalls.sharedBy(member.nodeId),
+      isListed: listed.has(member.nodeId),
+      laterGroups: this.#laterGroups(member, entries),
+      ...this.#roster.factsOf(member),
+    }));
     const hasMoved = members.some(({ address }, at) => !isSameAddress(address, nodes[at]?.address));
     const groups = entries.map(({ groupIdx, kind, members: onRecord }): GroupFacts => {
       const report = reports.get(groupIdx);
@@ -150,8 +149,8 @@ export class Coordinator {
     };
   }
 
-  #laterGroups({ nodeId, phase }: NodeFacts, entries: readonly GroupEntry[]): number[] | undefined {
-    if (phase !== 'new') return void this.#earlier.delete(nodeId);
+  #laterGroups({ nodeId }: Member, entries: readonly GroupEntry[]): number[] | undefined {
+    if (this.#roster.lastPresenceOf(nodeId)?.phase !== 'new') return void this.#earlier.delete(nodeId);
     const lives = this.#earlier.get(nodeId) ?? new Map(entries.map(({ groupIdx, life }) => [groupIdx, life]));
     this.#earlier.set(nodeId, lives);
     return entries.flatMap(({ groupIdx, life }) => (life > (lives.get(groupIdx) ?? 0) ? groupIdx : []));

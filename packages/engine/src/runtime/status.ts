@@ -94,11 +94,10 @@ const groupFacts = (group: Group): GroupFacts => {
   const behind = group.replica.laggards().filter((nodeId) => !down.includes(nodeId));
   const { forks, comparison } = group.audit;
   // A node that is given a further replica goes on serving its other groups.
-  const isOfStart = !group.isAdded;
   const compared = {
     forks: forks.status,
-    isOnTrial: comparison.schedule.isOnTrial || (isOfStart && group.isOnTrial),
-    hasFailedTrial: isOfStart && comparison.stateTrial.hasFailed,
+    isOnTrial: comparison.schedule.isOnTrial || (!group.isAdded && group.isOnTrial),
+    hasFailedTrial: !group.isAdded && comparison.hasFailedTrial,
   };
   const hasLeader = group.leadership.isKnown;
   const hasQuorum = quorum.waitsFor === undefined;

@@ -190,6 +190,24 @@ describe('on a kept disk', () => {
   });
 });
 
+test.each([false, true])(
+  'a stalled group holds up no rollout, and no cure, with keepDisks: %s',
+  async (keepDisks) => {
+    class Faulty extends Hashed {
+      execute(value) {
+        if (value[0] === 0) throw new Error('it is poisoned');
+        return super.execute();
+      }
+    }
+    await fill(Faulty, { groupCount: 2 });
+    await add(1, { timeoutMs: 1_000 }, Uint8Array.of(0)).catch(() => {});
+    await cluster.advance(3_000);
+    expect(await timeOf(() => cluster.rollOut({ keepDisks }))).toBeLessThan(15_000);
+    expect(await timeOf(() => cluster.rollOut({ keepDisks, ...image(Hashed) }))).toBeLessThan(15_000);
+    expect(await add(1)).toBe(3);
+  },
+);
+
 describe.each([false, true])('a good rollout with keepDisks: %s', (keepDisks) => {
   const rolloutMs = async (groupCount, Before, After, tuning = {}) => {
     await fill(Before, { groupCount, node: { tuning } });
