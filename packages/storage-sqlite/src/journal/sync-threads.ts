@@ -28,6 +28,9 @@ parentPort.on('message', (descriptor) => {
   parentPort.postMessage(failure);
 });`;
 
+/** By default, each thread reserves 512 MB of addresses for compiled code, which counts under `ulimit -v`. */
+const resourceLimits = { codeRangeSizeMb: 16 };
+
 /** After a thread has failed to start, no other is tried for this long, ms. */
 const retryMs = 10_000;
 
@@ -89,7 +92,7 @@ export class SyncThreads {
     let worker: Worker;
     try {
       // The thread must not load what `--import` or NODE_OPTIONS give to the process.
-      worker = new Worker(program, { eval: true, workerData: state, execArgv: [], env: {} });
+      worker = new Worker(program, { eval: true, workerData: state, execArgv: [], env: {}, resourceLimits });
     } catch {
       this.#retryAtMs = performance.now() + retryMs;
       return undefined;
