@@ -1,11 +1,11 @@
-/** All planted bugs still fit the sources. `pnpm planted` searches for them. */
+/** All planted bugs type-check. test/guards/planted-bugs.test.ts checks their quotes, and `pnpm planted` searches for them. */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { parseArguments, sampleNames } from '../src/hunt/arguments.ts';
-import { bugNames, bugOf, withoutAssertions } from '../src/planted/bugs.ts';
+import { bugNames, bugOf } from '../src/planted/bugs.ts';
 import { mutatedTexts } from '../src/hunt/bundle.ts';
 import { plant, ROOT, type Mutation } from '../src/mutation/loader.ts';
 
@@ -56,15 +56,6 @@ const typeErrors = (mutations: readonly Mutation[]): string[] => {
 };
 
 describe('the list', () => {
-  test.each(bugNames)('%s still applies', (name) => {
-    const { change, detectors } = bugOf(name);
-    for (const { find, replace } of change) expect(replace).not.toBe(find);
-    expect(() => mutatedTexts([...change, ...withoutAssertions])).not.toThrow();
-    for (const detector of detectors.filter((each) => each.by === 'transcript')) {
-      expect(existsSync(join(ROOT, `packages/testkit/scenarios/${detector.name}.txt`))).toBe(true);
-    }
-  });
-
   // A replacement can still fit while the names and types that it uses have changed. To need few runs of the compiler,
   // all bugs that touch different text are planted together.
   test('the planted code type-checks', () => {

@@ -6,6 +6,7 @@ import { GaiosError, proveRequest, type Node } from '../../../node/src/index.ts'
 import { errorAnswer, toJson } from '../../src/admin/answer.ts';
 import { routes } from '../../src/admin/routes.ts';
 import { closeAll, runAlone } from '../../../node/test/alone.ts';
+import { FIELDS } from './fuzzed-fields.ts';
 
 const actions = [...routes].flatMap(([path, row]) => ('post' in row ? path : []));
 const queries = [...routes].flatMap(([path, row]) => ('get' in row && !row.hasValues ? path : []));
@@ -80,36 +81,6 @@ const KINDS = {
   takeBack: [],
   leave: [],
 };
-const FIELDS: Record<string, string[]> = {
-  '/membership/plan': ['group', 'operation'],
-  '/membership/change': ['group', 'operation', 'force', 'version'],
-  '/group/destroy': ['group', 'deleteData', 'timeoutMs'],
-  '/autopilot': ['isPaused', 'timeoutMs'],
-  '/master/transfer': ['group', 'nodeId'],
-  '/master/drop': ['group'],
-  '/master/balance': ['timeoutMs'],
-  '/placement/directory': ['timeoutMs'],
-  '/placement/members': ['group', 'voters', 'learners', 'timeoutMs'],
-  '/placement/master': ['group', 'nodeId'],
-  '/checkpoint/create': ['group', 'hold', 'local'],
-  '/checkpoint/holds': ['end'],
-  '/checkpoint/directory': [],
-  '/checkpoint/pause': ['group', 'id', 'forMs'],
-  '/checkpoint/fetch': ['group', 'id', 'examine'],
-  '/log/fetch': ['group', 'from'],
-  '/machine/upgrade': ['machine', 'group'],
-  '/machine/retry': ['machine', 'group', 'ids'],
-  '/machine/drop': ['machine', 'group', 'ids'],
-  '/machine/resume': ['machine', 'group', 'toMachine', 'toGroup', 'resend'],
-  '/machine/skip': ['machine', 'group', 'refuse', 'acceptLoss', 'retry'],
-  '/machine/allow': ['machine', 'group'],
-  '/disk/allow': ['machine', 'commands'],
-  '/fork/keep': ['group'],
-  '/fork/reload': ['group', 'from'],
-  '/repair': ['planHash', 'restart'],
-  // It has no field `group`, so few of these requests are valid. Each valid one takes two seconds.
-  '/purge': ['olderThanMs', 'group'],
-};
 
 /** Mostly of the right form, so that it gets past the first checks. */
 const drawObject = (random: SeededRandom, names: readonly string[], ...more: string[]): string => {
@@ -145,7 +116,6 @@ const drawField = (random: SeededRandom, name: string): string => {
 };
 
 test(`no request is a failure of the node (SEED=${SEED})`, async () => {
-  expect(Object.keys(FIELDS).toSorted()).toEqual(actions.toSorted());
   const node = await runAlone({ secret: SECRET, timeoutMs: 3000 });
   const random = new SeededRandom(SEED);
   const statuses = new Set<number>();

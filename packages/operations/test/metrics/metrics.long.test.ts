@@ -8,105 +8,20 @@ import { advised } from '../../../../test/advice/list.ts';
 import { clusterHealth } from '../../src/health/cluster.ts';
 import { decodePayload } from '@gaios/proto';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { metricRows, StrictMachine, type Node } from '../../../node/src/index.ts';
+import { StrictMachine, type Node } from '../../../node/src/index.ts';
 import { Registry } from '../../src/metrics/registry.ts';
-import type { MetricName } from '../../src/api/metric-rows.ts';
 import { connect } from '../../../client/src/index.ts';
 import { Authority } from '../../../transport-ws/test/certificates.ts';
 import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
 import { LOG, LogMachine, tuning as checkpointTuning } from '../../../node/test/checkpoint-cluster.ts';
 import { COUNTER, Counter, text } from '../../../node/test/machines.ts';
 import { Queue } from '../../../node/test/queue.ts';
+import { metricsOf } from './metrics-of-tests.ts';
 import { sampleOf } from './scrape.ts';
 import { until } from '../../../node/test/sockets.ts';
 
 /** The interval at which the option `metrics` gets the gauges. */
 const GAUGES_MS = 5_000;
-
-/** The metrics that each test moves. */
-const metricsOf = {
-  calls: [
-    'gaios_proposals_total',
-    'gaios_propose_seconds',
-    'gaios_propose_ms',
-    'gaios_reads_total',
-    'gaios_read_seconds',
-    'gaios_commits_total',
-    'gaios_commit_seconds',
-    'gaios_commit_ms',
-    'gaios_committed_bytes_total',
-    'gaios_executed_total',
-    'gaios_log_instances',
-  ],
-  quorum: [
-    'gaios_groups',
-    'gaios_groups_led',
-    'gaios_groups_without_leader',
-    'gaios_peers_up',
-    'gaios_peer_up',
-    'gaios_proposals_waiting',
-    'gaios_reads_waiting',
-    'gaios_slow_proposals_total',
-    'gaios_campaigns_total',
-    'gaios_leader_changes_total',
-    'gaios_master_changes_total',
-  ],
-  peers: ['gaios_peer_round_trip_seconds', 'gaios_peer_clock_offset_seconds'],
-  follower: ['gaios_follower_lag_instances'],
-  stall: [
-    'gaios_stalls_total',
-    'gaios_groups_stalled',
-    'gaios_groups_stalled_everywhere',
-    'gaios_execution_lag_instances',
-  ],
-  // In packages/cli/test/headroom.long.test.ts, since they need a process and a disk of their own.
-  headroom: ['gaios_heap_live_bytes', 'gaios_heap_limit_bytes', 'gaios_state_bytes', 'gaios_disk_low'],
-  joining: ['gaios_groups_joining', 'gaios_groups_under_replicated'],
-  // In packages/cli/test/managed.long.test.ts, since it needs `discover`.
-  autopilot: ['gaios_autopilot_state'],
-  pause: ['gaios_pauses_total', 'gaios_event_loop_delay_seconds'],
-  checkpoints: [
-    'gaios_checkpoints_made_total',
-    'gaios_checkpoints_failed_total',
-    'gaios_checkpoints_sent_total',
-    'gaios_checkpoints_installed_total',
-    'gaios_checkpoint_sent_bytes_total',
-    'gaios_cleaned_instances_total',
-    'gaios_checkpoint_age_seconds',
-    'gaios_checkpoint_lag_instances',
-  ],
-  repair: ['gaios_log_repairs_total'],
-  fork: ['gaios_groups_forked', 'gaios_fork_reloads_total'],
-  comparison: ['gaios_groups_not_compared'],
-  lives: ['gaios_group_changes_total', 'gaios_foreign_lives_total', 'gaios_rejected_messages_total'],
-  stop: ['gaios_groups_stopped'],
-  machines: ['gaios_machine_commands_total', 'gaios_machine_timers_overdue', 'gaios_machine_effects_waiting'],
-  strict: [
-    'gaios_machine_failures_total',
-    'gaios_machine_dead_letters',
-    'gaios_machine_messages_waiting',
-    'gaios_machine_messages_blocked_seconds',
-  ],
-  real: [
-    'gaios_log_bytes',
-    'gaios_disk_free_bytes',
-    'gaios_certificate_expiry_timestamp_seconds',
-    'gaios_certificate_reload_failing',
-    'gaios_client_connections',
-    'gaios_client_connections_max',
-    'gaios_client_connections_refused_total',
-    'gaios_backup_age_seconds',
-    'gaios_backup_interval_seconds',
-    'gaios_backup_log_age_seconds',
-    'gaios_backup_log_interval_seconds',
-  ],
-  // A handler takes no virtual time, so packages/services/test/machines/slow-handlers.test.ts reads this one.
-  handlers: ['gaios_machine_handler_seconds'],
-  // It takes a long overload, so packages/node/test/overload.long.test.ts reads this one.
-  overload: ['gaios_overload_refusals_total'],
-  // Only a restore stops a channel, so packages/cli/test/messages.long.test.ts reads this one.
-  restore: ['gaios_machine_channels_stopped'],
-} satisfies Record<string, MetricName[]>;
 
 let cluster: TestCluster;
 let registries: Map<number, Registry>;
@@ -468,8 +383,4 @@ test('a real folder, certificates, clients and backups', async () => {
   expect(at(1, 'gaios_client_connections_max')).toBe(1);
   expect(at(1, 'gaios_backup_interval_seconds')).toBe(3_600);
   expect(at(1, 'gaios_backup_log_interval_seconds')).toBe(0.5);
-});
-
-test('no metric is left out', () => {
-  expect(Object.values(metricsOf).flat().toSorted()).toEqual(Object.keys(metricRows).toSorted());
 });

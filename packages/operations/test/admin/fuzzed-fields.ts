@@ -1,0 +1,32 @@
+/** The fields that fuzz.long.test.ts sends to each path. test/guards/admin-requests.test.ts demands that no path is left out. */
+
+export const FIELDS: Record<string, string[]> = {
+  '/membership/plan': ['group', 'operation'],
+  '/membership/change': ['group', 'operation', 'force', 'version'],
+  '/group/destroy': ['group', 'deleteData', 'timeoutMs'],
+  '/autopilot': ['isPaused', 'timeoutMs'],
+  '/master/transfer': ['group', 'nodeId'],
+  '/master/drop': ['group'],
+  '/master/balance': ['timeoutMs'],
+  '/placement/directory': ['timeoutMs'],
+  '/placement/members': ['group', 'voters', 'learners', 'timeoutMs'],
+  '/placement/master': ['group', 'nodeId'],
+  '/checkpoint/create': ['group', 'hold', 'local'],
+  '/checkpoint/holds': ['end'],
+  '/checkpoint/directory': [],
+  '/checkpoint/pause': ['group', 'id', 'forMs'],
+  '/checkpoint/fetch': ['group', 'id', 'examine'],
+  '/log/fetch': ['group', 'from'],
+  '/machine/upgrade': ['machine', 'group'],
+  '/machine/retry': ['machine', 'group', 'ids'],
+  '/machine/drop': ['machine', 'group', 'ids'],
+  '/machine/resume': ['machine', 'group', 'toMachine', 'toGroup', 'resend'],
+  '/machine/skip': ['machine', 'group', 'refuse', 'acceptLoss', 'retry'],
+  '/machine/allow': ['machine', 'group'],
+  '/disk/allow': ['machine', 'commands'],
+  '/fork/keep': ['group'],
+  '/fork/reload': ['group', 'from'],
+  '/repair': ['planHash', 'restart'],
+  // It has no field `group`, so few of these requests are valid. Each valid one takes two seconds.
+  '/purge': ['olderThanMs', 'group'],
+};
