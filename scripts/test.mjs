@@ -3,25 +3,61 @@
  * in their place, and with `--full` the long ones with all their cases (test/support/share.ts). Ends with the plain line
  * `N passed, N failed`. A failed check counts as a failed test, and does not stop the others. Jest gets all other
  * arguments.
+ *
+ * With `--changed [COMMIT]`, it runs the quick checks and then the stages that changed-tests.mjs selects. It stops after a
+ * stage that fails, so that the failure is not buried under minutes of other tests.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ComparisonError, selectionLines, selectTests } from './changed-tests.mjs';
 import { closingLines } from './test-summary.mjs';
+import { readTable } from './turns.mjs';
 import {
   build,
   compileSqlite,
   install,
   needsCompiler,
+  root,
   runNode,
   SIGNALS,
   tool,
   wasInterrupted,
 } from './workspace.mjs';
 
-const tier = { '--long': 'long', '--full': 'full' }[process.argv[2]] ?? 'quick';
-const long = tier !== 'quick';
-const jestArguments = process.argv.slice(long ? 3 : 2);
+const refuse = (message) => {
+  console.error(message);
+  process.exit(2);
+};
+
+/** Prints the selection, and returns its stages. */
+const changedStages = ([commit, ...rest]) => {
+  if (rest.length > 0) refuse('usage: npm run test:changed [-- COMMIT]');
+  try {
+    const selection = selectTests(root, commit);
+    console.log(selectionLines(selection, readTable()).join('\n'));
+    return [
+      { title: 'guards', tier: 'quick', files: selection.guards },
+      { title: 'quick tests', tier: 'quick', files: selection.quick },
+      { title: 'long tests', tier: 'long', files: selection.long },
+    ]
+      .filter(({ files }) => files.length > 0)
+      .map(({ title, tier, files }) => ({ title, tier, jestArguments: ['--runTestsByPath', ...files] }));
+  } catch (error) {
+    if (error instanceof ComparisonError) refuse(error.message);
+    throw error;
+  }
+};
+
+/** A stage is one run of Jest. */
+const stagesOf = (args) => {
+  const [mode, ...rest] = args;
+  if (mode === '--changed') return changedStages(rest);
+  const tier = { '--long': 'long', '--full': 'full' }[mode] ?? 'quick';
+  return [{ title: 'tests', tier, jestArguments: tier === 'quick' ? args : rest }];
+};
+
+const stages = stagesOf(process.argv.slice(2));
 
 const quickChecks = [
   ['API report', ['scripts/api.mjs', '--check']],
@@ -34,7 +70,7 @@ const longChecks = [
   ['types that users get', ['scripts/published-types.mjs']],
   ['format', [tool.prettier, '--check', '.']],
 ];
-const checks = long ? longChecks : quickChecks;
+const checks = stages[0].tier === 'quick' ? quickChecks : longChecks;
 
 /** The counts of a run that has not got as far as the tests' results. */
 const NOT_RUN = { passed: 0, failed: 1, skipped: [] };
@@ -61,7 +97,7 @@ const runChecks = async () => {
 };
 
 /** Runs Jest. Returns its counts, as written by its reporter (jest-summary.js). */
-const jest = async () => {
+const jest = async ({ tier, jestArguments }) => {
   const directory = mkdtempSync(join(tmpdir(), 'gaios-test-'));
   const summary = join(directory, 'summary.json');
   try {
@@ -75,10 +111,14 @@ const jest = async () => {
     };
     const code = await runNode([...args, ...jestArguments], env);
     if (wasInterrupted(code)) process.exitCode = code;
-    const { failed, failedFiles = [], slowFiles, ...rest } = readSummary(summary);
+    const { failed, failedFiles = [], slowFiles = [], ...rest } = readSummary(summary);
     for (const file of failedFiles) console.log(`FAILED: ${file}`);
     // A run that ended badly has failed, even if no single test has.
-    return { ...rest, failed: code === 0 ? failed : Math.max(1, failed), slowFiles: long ? [] : slowFiles };
+    return {
+      ...rest,
+      failed: code === 0 ? failed : Math.max(1, failed),
+      slowFiles: tier === 'quick' ? slowFiles : [],
+    };
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
@@ -100,14 +140,27 @@ const main = async () => {
   const failures = isBuilt ? await runChecks() : [];
   const hasSqlite = !needsCompiler || (await step('SQLite', () => compiling));
   if (!isBuilt || !hasSqlite) return NOT_RUN;
-  heading('tests');
-  const tests = await jest();
-  if (failures.length > 0) console.log(`\nFAILED besides the tests: ${failures.join(', ')}`);
-  return {
-    ...tests,
-    passed: tests.passed + checks.length - failures.length,
-    failed: tests.failed + failures.length,
+  const total = {
+    passed: checks.length - failures.length,
+    failed: failures.length,
+    skipped: [],
+    slowFiles: [],
   };
+  for (const [at, stage] of stages.entries()) {
+    if (interruptedCode !== undefined && at > 0) process.exit(interruptedCode);
+    if (total.failed > 0 && at > 0) {
+      console.log(`Not run, because of the failures: ${stage.title}`);
+      continue;
+    }
+    heading(stage.title);
+    const { passed, failed, skipped, slowFiles } = await jest(stage);
+    total.passed += passed;
+    total.failed += failed;
+    total.skipped.push(...skipped);
+    total.slowFiles.push(...slowFiles);
+  }
+  if (failures.length > 0) console.log(`\nFAILED besides the tests: ${failures.join(', ')}`);
+  return total;
 };
 
 const { lines, failed } = closingLines(await main(), { skipsFail: process.env.CI === 'true' });

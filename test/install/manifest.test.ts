@@ -72,7 +72,7 @@ test('the table of imports lists every subpath, with its separate package', () =
   expect(Object.fromEntries(listed)).toEqual(Object.fromEntries(subpathEntries()));
 });
 
-test.each(['start', 'test', 'test:long', 'test:full', 'prepack', 'preprepare'])(
+test.each(['start', 'test', 'test:changed', 'test:long', 'test:full', 'prepack', 'preprepare'])(
   'on Windows, its script %s refuses in one line',
   (name) => {
     // cmd.exe runs what stands before `&&`, and nothing more if that fails.

@@ -1,0 +1,87 @@
+/**
+ * Which tests `npm run test:changed` runs. It always runs the guards, which are the quick tests under test/. Then it runs
+ * the quick and the long tests of each folder that differs from a commit.
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** Roughly the CPU time of a quick file. The long files have theirs in the table of turns. */
+const QUICK_SECONDS = 1.5;
+
+/** The comparison with a commit is impossible. The message says what to do. */
+export class ComparisonError extends Error {}
+
+/** What git prints, or nothing if it fails. */
+const git = (cwd, ...args) => {
+  const { status, stdout } = spawnSync('git', args, { cwd, encoding: 'utf8' });
+  return status === 0 ? stdout : undefined;
+};
+
+const pathsFrom = (cwd, command, ...args) => {
+  const printed = git(cwd, command, '-z', ...args);
+  if (printed === undefined)
+    throw new ComparisonError(`git ${command} has failed. Check the clone with git status.`);
+  return printed.split('\0').filter((path) => path !== '');
+};
+
+/** The default is the commit at which this work has left origin/main, or else HEAD. */
+const commitOf = (cwd, name) => {
+  if (git(cwd, 'rev-parse', 'HEAD') === undefined)
+    throw new ComparisonError('This needs git, and a clone of the repository. Without them, run npm test.');
+  const wanted = name ?? git(cwd, 'merge-base', 'HEAD', 'origin/main')?.trim() ?? 'HEAD';
+  const commit = git(cwd, 'rev-parse', '--short', '--verify', '--end-of-options', `${wanted}^{commit}`);
+  if (commit === undefined)
+    throw new ComparisonError(
+      `This clone has no commit "${name}". Name a commit or a branch, such as HEAD~1.`,
+    );
+  return commit.trim();
+};
+
+/** A folder is one inside packages/, examples/ or test/, or else one at the root. */
+const folderOf = (path) => /^((?:packages|examples|test)\/[^/]+|[^/]+)\//.exec(path)?.[1] ?? '.';
+
+const isLong = (file) => file.endsWith('.long.test.ts');
+const isGuard = (file) => file.startsWith('test/') && !isLong(file);
+
+/**
+ * Selects the tests of the clone in `cwd`. Uncommitted and untracked files count as changes.
+ * @throws ComparisonError
+ */
+export const selectTests = (cwd, commitName) => {
+  const commit = commitOf(cwd, commitName);
+  const untracked = pathsFrom(cwd, 'ls-files', '--others', '--exclude-standard');
+  // Without the detection of renames, a file that has moved changes both folders.
+  const changed = [...pathsFrom(cwd, 'diff', '--name-only', '--no-renames', commit, '--'), ...untracked];
+  const folders = [...new Set(changed.map(folderOf))].toSorted();
+  const tests = [...new Set([...pathsFrom(cwd, 'ls-files'), ...untracked])].filter(
+    (file) => file.endsWith('.test.ts') && existsSync(join(cwd, file)),
+  );
+  const ofFolders = tests.filter((file) => !isGuard(file) && folders.includes(folderOf(file)));
+  return {
+    commit,
+    folders,
+    guards: tests.filter(isGuard),
+    quick: ofFolders.filter((file) => !isLong(file)),
+    long: ofFolders.filter(isLong),
+  };
+};
+
+/** Says what is selected, and how long it takes. `rows` is the table of turns. */
+export const selectionLines = ({ commit, folders, guards, quick, long }, rows) => {
+  const line = (title, files) => {
+    const seconds = files.map((file) => rows.find((row) => row.file === file)?.seconds ?? QUICK_SECONDS);
+    const sum = Math.ceil(seconds.reduce((a, b) => a + b, 0));
+    const time = sum < 120 ? `${sum} s` : `${Math.round(sum / 60)} min`;
+    return `  ${title}: ${files.length === 0 ? 'none' : `${files.length}, about ${time} of CPU time`}`;
+  };
+  return [
+    folders.length === 0
+      ? `Nothing differs from ${commit}. To compare with another commit: npm run test:changed -- COMMIT`
+      : `These folders differ from ${commit}: ${folders.join(', ')}`,
+    'After the build and the quick checks, these test files run:',
+    line('guards', guards),
+    line('quick tests', quick),
+    line('long tests', long),
+  ];
+};
