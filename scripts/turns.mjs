@@ -1,4 +1,4 @@
-/** Which test files a landing runs. CONTRIBUTING.md, "CI", explains the turns. */
+/** Which test files a landing runs. docs/internals/testing.md, "CI", explains the turns. */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -48,6 +48,13 @@ export const positionOf = (number, rows = readTable()) => {
   const count = turnsOf(rows).length;
   return { turn: ((number - 1) % count) + 1, cycle: Math.floor((number - 1) / count), count };
 };
+
+/**
+ * The arguments with which `.ci/run` covers a whole cycle, for the workflow of GitHub Actions. The empty one is a landing,
+ * which includes its own turn.
+ */
+export const cycleArguments = (number = committedNumber(), rows = readTable()) =>
+  turnsOf(rows).map((_, at) => (at === 0 ? '' : String(number + at)));
 
 /** All test files, also those that are not committed yet. */
 export const testFiles = () => {

@@ -3,6 +3,7 @@
 import { expect, test } from '@jest/globals';
 import {
   committedNumber,
+  cycleArguments,
   longFilesOf,
   positionOf,
   quickFilesOf,
@@ -64,6 +65,10 @@ test('every landing tests consensus, storage, stored data, the last release, kil
       'test/install/archive.long.test.ts',
     ]),
   );
+});
+
+test('the workflow runs a landing, and then the other turns of a cycle', () => {
+  expect(cycleArguments(8, [{ turn: 'every' }, { turn: 3 }])).toEqual(['', '9', '10']);
 });
 
 test('numbers go round the turns, and then begin the next cycle', () => {
