@@ -1,6 +1,7 @@
 /**
- * For each source tree with folders: the folders that each may import, types included. `.` is the top level. A folder
- * imports only folders above it. ARCHITECTURE.md names their jobs.
+ * For each source tree with folders: the folders that each may import, types included. `.` is the top level. Most folders
+ * import only folders above them. A few import each other, such as `legacy` and `replica` of the package `machine`, but
+ * their files form no cycle. ARCHITECTURE.md names their jobs.
  */
 export const folders: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   'packages/sm-base/src': {
