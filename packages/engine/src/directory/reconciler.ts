@@ -186,11 +186,11 @@ export class GroupReconciler {
    * Together with others of its kind, it could go on with a second history.
    */
   #missedRepair({ groupIdx, view }: Group, entry: GroupEntry): boolean {
-    return (
-      view.bound &&
-      isSuperseded(entry, view.configuration) &&
-      !this.#parts.host.pendingRepair.covers(groupIdx)
-    );
+    if (!view.bound || !isSuperseded(entry, view.configuration)) return false;
+    if (!this.#parts.host.pendingRepair.covers(groupIdx)) return true;
+    // This node may still discard its pending repair.
+    this.#parts.reconcileLater(groupIdx);
+    return false;
   }
 
   /** Whether a replica may hold writes that a repair has lost. A new replica only passes through the former generations. */

@@ -4,6 +4,7 @@
  * - the kinds of groups that this node has machines for,
  * - that a group which is being destroyed has no calls under way here,
  * - as the leader of a group, or in place of a leader that cannot propose in group 0: the group's members,
+ * - as any replica that has just applied a repair: the group's new generation,
  * - as the leader of group 0: that a draining group need not wait for its missing members any longer,
  * - that the directory is to be bootstrapped, if there is a group that it would otherwise not know of.
  *
@@ -124,6 +125,7 @@ export class DirectoryReports implements Due {
     this.#drainingSinceMs.delete(groupIdx);
     if (entry?.state !== 'live') return 'nothing';
     const group = this.#context.table.at(groupIdx);
+    if (group !== undefined && !group.leads && isJustRepaired(group, entry)) return repairOf(group);
     const speaks = group !== undefined && (group.leads || this.#isMute(group.view.leader));
     const told = speaks && group.bootstrap.life === entry.life ? update(group, entry) : 'nothing';
     if (!awaitsBootstrap(entry)) return told;
@@ -203,6 +205,23 @@ export class DirectoryReports implements Due {
     return isOver || isDeserted ? { op: 'drop', groupIdx, gid, life } : 'later';
   }
 }
+
+/** Whether the group's last change is a repair of the generation that the directory has. */
+const isJustRepaired = ({ view: { configuration } }: Group, { gid }: GroupEntry): boolean => {
+  const era = configuration.formerEras?.at(-1);
+  return era?.gid === gid && era.upTo === configuration.version;
+};
+
+/**
+ * The command that ends the former generation on all nodes. It waits for no leader, because the other survivors may have
+ * discarded the repair. They then learn the group from this replica, which must have its state.
+ */
+const repairOf = ({ groupIdx, view, members, executor }: Group): DirectoryCommand | 'later' => {
+  const { gid, version, formerEras = [] } = view.configuration;
+  if (executor.executedUpTo < version) return 'later';
+  const formerGids = formerEras.map((era) => era.gid);
+  return { op: 'update', groupIdx, gid, version, members: toTarget(members), formerGids };
+};
 
 /** The command that tells the directory the present members of a group, if it does not have them yet. */
 const update = (group: Group, entry: GroupEntry): DirectoryCommand | 'nothing' | 'later' => {

@@ -13,7 +13,7 @@ import { nodesText } from '../util/lists.ts';
 import { outcomeOf, type Outcome } from './compose.ts';
 import type { RepairedGroup, RepairPlan, Survivor } from './model.ts';
 import type { PendingGroup, PendingRepair } from './pending.ts';
-import { planRepair } from './plan.ts';
+import { NO_MEMBER, planRepair } from './plan.ts';
 import { survivorCalls, type SurvivorCalls } from './survivor.ts';
 import { lastKept } from './tail.ts';
 
@@ -147,8 +147,14 @@ export class OnlineRepair {
         'REPAIR_FOLDERS',
         'a disk was rolled back (docs/recovery.md, "Snapshots and copies of all nodes")',
       );
+    // The replica of a node that has left its group cannot be repaired.
+    const left = plan.groups.flatMap((group) =>
+      group.kind === 'untouched' && group.why === NO_MEMBER ? group.groupIdx : [],
+    );
     const hasCopy = (groupIdx: number): boolean =>
-      led.has(groupIdx) || survivors.some(({ groups }) => (groups.get(groupIdx)?.meta.chosenUpTo ?? 0) > 0);
+      led.has(groupIdx) ||
+      (!left.includes(groupIdx) &&
+        survivors.some(({ groups }) => (groups.get(groupIdx)?.meta.chosenUpTo ?? 0) > 0));
     const withoutCopy = directory
       .show()
       .flatMap(({ groupIdx, state }) =>

@@ -114,6 +114,8 @@ const witnessesOf = (groupIdx: number, survivors: readonly Survivor[]): Witness[
     sight: groups.get(groupIdx) ?? nothing,
   }));
 
+export const NO_MEMBER = 'none of these nodes is a member';
+
 const planGroup = (groupIdx: number, survivors: readonly Survivor[], isRestored: boolean): GroupPlan => {
   if (isRestored) checkOneHistory(groupIdx, survivors);
   const witnesses = witnessesOf(groupIdx, survivors);
@@ -142,7 +144,7 @@ const planGroup = (groupIdx: number, survivors: readonly Survivor[], isRestored:
     );
   }
   const members = membersOf(current, kept);
-  if (members.length === 0) return untouched('none of these nodes is a member');
+  if (members.length === 0) return untouched(NO_MEMBER);
   const owner = members.find(({ role }) => role === 'voter') ?? members[0]!;
   return {
     kind: 'repair',

@@ -2,7 +2,7 @@
 
 import { afterEach, expect, test } from '@jest/globals';
 import { StateMachine } from '@gaios/sm-base';
-import { repairOf } from '../../../node/src/node.ts';
+import { autopilotOf, repairOf } from '../../../node/src/node.ts';
 import { TestCluster } from '../../../testkit/src/cluster.ts';
 
 class Counter extends StateMachine {
@@ -22,7 +22,8 @@ const start = async (options) => {
   cluster = await TestCluster.start({ stateMachines: () => [new Counter()], node, ...options });
   await add(1);
 };
-const add = (nodeId) => cluster.complete(cluster.node(nodeId).propose(0, Uint8Array.of(1), 1));
+const add = (nodeId, groupIdx = 0) =>
+  cluster.complete(cluster.node(nodeId).propose(groupIdx, Uint8Array.of(1), 1));
 const plan = (nodeId) => cluster.complete(repairOf(cluster.node(nodeId)).plan());
 const confirm = (nodeId, hash) => cluster.complete(repairOf(cluster.node(nodeId)).apply(hash, false));
 const noticesOf = (nodeId) => cluster.node(nodeId).status().notices.join('\n');
@@ -92,6 +93,22 @@ test.each([true, false])(
     expect([(await plan(1)).hash, noticesOf(4)]).toEqual(['', '']);
   },
 );
+
+test('a survivor that has discarded the repair of a group follows the one that has applied it', async () => {
+  await start({ discover: true, learners: 4 });
+  await cluster.complete(autopilotOf(cluster.node(1)).setPaused(true, { timeoutMs: 5_000 }));
+  const members = [1, 4, 5, 6, 7].map((nodeId) => ({ nodeId, address: cluster.addressOf(nodeId) }));
+  await cluster.complete(cluster.node(1).createGroup({ groupIdx: 1, kind: '', members }));
+  await add(4, 1);
+  await repairAfter(() => [5, 6, 7].forEach((nodeId) => cluster.crash(nodeId)));
+  cluster.crash(4);
+  await cluster.restart(1);
+  cluster.partition([[1], [2, 3, 4, 5, 6, 7]]);
+  for (const nodeId of [5, 6, 7, 4]) await cluster.restart(nodeId);
+  cluster.heal();
+  await cluster.advance(20_000);
+  expect([(await add(1, 1)).result, (await add(4, 1)).result]).toEqual([2, 3]);
+});
 
 test('a running survivor discards the repair when a node that it shuts out returns', async () => {
   await start({ learners: 1 });
