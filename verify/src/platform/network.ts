@@ -55,7 +55,7 @@ export class Network {
     this.addresses = new AddressChecker(site);
     this.#discovery = new MemoryDiscovery(site.clock, site.random);
     const seed = site.random.nextInteger();
-    this.forwarding = new Forwarding(site, this.hosts, new SeededRandom(seed + 1));
+    this.forwarding = new Forwarding(site, this.hosts, new SeededRandom(seed + 3));
     this.peers = new AddressedNetwork(site.clock, new SeededRandom(seed), () => {});
     this.peers.bytesPerMs = FAST_BYTES_PER_MS;
     this.clients = new MemoryClientNetwork(site.clock, site.random.fork());
