@@ -86,8 +86,8 @@ export interface GroupFacts {
   readonly forks?: readonly Pick<ForkStatus, 'nodeId' | 'reaction'>[];
   /** Whether a machine has yet to agree with the other replicas, after a start or a reload. */
   readonly isOnTrial?: boolean;
-  /** Whether the `stateHash` of a machine has differed from the majority's ever since the start. */
-  readonly hasFailedTrial?: boolean;
+  /** The fork of a `stateHash` that this replica has had ever since its start. */
+  readonly failedTrial?: Pick<ForkStatus, 'text'> | undefined;
   readonly stall?: StallFacts | undefined;
   readonly lag?: LagFacts | undefined;
   /** This node is a learner that lacks the version in force. It passes calls on, and needs the restart. */
@@ -197,15 +197,15 @@ const sharesStall = ({ stall, state }: GroupFacts): boolean =>
 
 const addNotServing = (
   reasons: Reasons,
-  { groupIdx, hasLeader, isOnTrial, hasFailedTrial }: GroupFacts,
+  { groupIdx, hasLeader, isOnTrial, failedTrial }: GroupFacts,
 ): void => {
   const at = { groupIdx, groups: 1 };
   if (!hasLeader) reasons.add({ code: 'NO_LEADER', ...at, text: `group ${groupIdx} has no known leader` });
   else if (isOnTrial === true) {
     const text = `the machines of group ${groupIdx} are being compared with those of the other nodes`;
     reasons.add({ code: 'NOT_COMPARED', ...at, text });
-  } else if (hasFailedTrial === true) {
-    const text = `this node has started with a state of group ${groupIdx} that differs from the majority's. If its code has changed, go back to the previous code (docs/forks.md, "The trial after a start")`;
+  } else if (failedTrial !== undefined) {
+    const text = `this node has started with a state that differs from the majority's. If its code has changed, go back to the previous code. If that does not help: ${failedTrial.text}`;
     reasons.add({ code: 'GROUP_NOT_RUNNING', ...at, text });
   }
 };

@@ -6,6 +6,7 @@
  */
 
 import { votersOf } from '@gaios/core';
+import { isOutvoted, type ForkStatus } from '../api/fork-types.ts';
 import { waitUntil } from '../util/sleep.ts';
 import { CheckpointRounds } from './checkpoint-rounds.ts';
 import { ComparedMachines, type ComparedMachine } from './compared-machine.ts';
@@ -63,10 +64,12 @@ export class Comparison {
     this.stateTrial = new StateTrial(parts, this.stateRounds, forks, () => this.#rounds);
   }
 
-  /** Whether a majority has had another `stateHash` ever since the trial. */
-  get hasFailedTrial(): boolean {
+  /** The fork in which a majority has had another `stateHash` ever since the trial, if there is one. */
+  get failedTrial(): ForkStatus | undefined {
+    const isOwn = ({ nodeId, smId }: ForkStatus): boolean =>
+      nodeId === this.#parts.self.nodeId && this.machines.withStateHash.some((each) => each.smId === smId);
     const { endedAt } = this.stateTrial;
-    return this.machines.withStateHash.some(({ smId }) => this.#forks.isOutvotedSince(smId, endedAt));
+    return this.#forks.status.find((fork) => isOwn(fork) && isOutvoted(fork) && fork.instanceId <= endedAt);
   }
 
   attach(checkpoints: AuditedCheckpoints): void {

@@ -121,12 +121,6 @@ export class Forks implements Due {
     return [...this.#own.values()].some(isOutvoted);
   }
 
-  /** Whether a majority has had another state of the machine since this instance or an earlier one. */
-  isOutvotedSince(smId: number, instanceId: number): boolean {
-    const fork = this.#own.get(smId);
-    return fork !== undefined && isOutvoted(fork) && fork.instanceId <= instanceId;
-  }
-
   #tellCondition(): void {
     this.#parts.group.condition.handle({ kind: 'compared', isOutvoted: this.#isOutvoted });
   }

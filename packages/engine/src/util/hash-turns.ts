@@ -47,12 +47,19 @@ export class HashTurns implements Due {
 
   /**
    * Runs the trials of the groups one after the other (audits/state-trial.ts). A rollout waits for them, so they keep no gaps
-   * between them. Instead, `hasTime` is false while they have used up their time.
+   * between them. Instead, `hasTime` is false while they have used up their time. A trial that is slow does not hold up the next.
    */
   addTrial(run: (hasTime: boolean) => Promise<void>, limitMs: number): void {
     const turn = async (): Promise<void> => {
       const startMs = this.#clock.monotonicMs();
-      await run(this.#trialGapEndsMs - startMs < GAP_FACTOR * TRIAL_LIMITS * limitMs);
+      const allowedMs = TRIAL_LIMITS * limitMs;
+      await new Promise<void>((resolve) => {
+        const timer = this.#clock.setTimer(allowedMs, resolve);
+        void run(this.#trialGapEndsMs - startMs < GAP_FACTOR * allowedMs).finally(() => {
+          timer.cancel();
+          resolve();
+        });
+      });
       const tookMs = this.#clock.monotonicMs() - startMs;
       this.#trialGapEndsMs = Math.max(this.#trialGapEndsMs, startMs) + GAP_FACTOR * tookMs;
     };

@@ -164,6 +164,35 @@ describe('on a kept disk', () => {
     expect(await timeOf(() => cluster.until('it is ready', () => isReady(3)))).toBeLessThanOrEqual(limitMs);
   });
 
+  test('a node that has stored a wrong state is ready once it has loaded the right one', async () => {
+    await fill(Hashed, { discover: false });
+    await restart(Miscounts);
+    await cluster.advance(1_000);
+    await cluster.complete(cluster.node(3).checkpoint(0));
+    await restart(Hashed);
+    await cluster.advance(1_000);
+    expect(cluster.node(3).readiness().reasons).toMatchObject([
+      { text: expect.stringContaining('fork resolve --group 0') },
+    ]);
+    await cluster.complete(cluster.node(3).reloadState(0, 1));
+    await cluster.until('it is ready', () => isReady(3));
+  });
+
+  test('a group whose trial hangs does not hold up the trials of the others', async () => {
+    const hashed = [];
+    class Hangs extends Hashed {
+      stateHash(groupIdx) {
+        hashed.push(groupIdx);
+        return hashed.length === 1 ? pause(5_000).then(() => super.stateHash()) : super.stateHash();
+      }
+    }
+    await fill(Hashed, { discover: false, groupCount: 2 });
+    await restart(Hangs);
+    await cluster.advance(1_000);
+    expect(new Set(hashed).size).toBe(2);
+    await cluster.advance(5_000);
+  });
+
   test('readiness does not wait for a voter that is down', async () => {
     await fill(taking(200), { discover: false });
     await cluster.stop(2);
