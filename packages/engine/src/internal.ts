@@ -101,7 +101,7 @@ export type {
   TlsOptions,
   WaitTarget,
 } from './api/types.ts';
-export { hasKeptState } from './audits/kept-state.ts';
+export { hasKeptState } from './audits/values.ts';
 export { OfflineComparison } from './audits/offline-comparison.ts';
 export type { TypedMachines } from './audits/types.ts';
 export type { GroupCheckpoints } from './checkpoints/group-checkpoints.ts';

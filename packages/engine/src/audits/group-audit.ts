@@ -17,10 +17,9 @@ import { Comparison } from './comparison.ts';
 import type { ComparisonValue } from './comparison-values.ts';
 import { Confirmations } from './confirmations.ts';
 import { AUDIT, Forks } from './forks.ts';
-import { keptState } from './kept-state.ts';
 import { proposeAuditValue } from './propose.ts';
 import type { AuditedCheckpoints, AuditParts } from './types.ts';
-import { completed, type AuditValue, type Finding, type GotResults } from './values.ts';
+import { completed, keptState, type AuditValue, type Finding, type GotResults } from './values.ts';
 import { differences, isConfirmed, nameOf, type Verdict } from './verdict.ts';
 
 /** Findings of this process that are kept for comparison. */

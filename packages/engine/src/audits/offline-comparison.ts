@@ -9,11 +9,10 @@ import type { Hashes } from './comparison-values.ts';
 import { decodeJson } from './encoding.ts';
 import { subjectOf } from './fork.ts';
 import { HashedMachine } from './hashed-machine.ts';
-import { hasKeptState } from './kept-state.ts';
 import { excusedText, Round, ROUNDS_KEPT } from './round.ts';
 import { NODE_WORK } from './round-budget.ts';
 import type { TypedMachines } from './types.ts';
-import { decodeAudit } from './values.ts';
+import { decodeAudit, hasKeptState } from './values.ts';
 
 export interface OfflineComparisonParts {
   readonly groupIdx: number;

@@ -1,7 +1,9 @@
 /** The values that audits write to the log (audit-machine.ts). */
 
+import type { ProposalRequest } from '@gaios/core';
+import { AUDIT_SM_ID, decodeBatch } from '@gaios/sm-base';
 import { isComparisonValue, type ComparisonValue } from './comparison-values.ts';
-import { areHashes, decodeJson, isCount, isShortText } from './encoding.ts';
+import { areHashes, decodeJson, encodeJson, isCount, isShortText } from './encoding.ts';
 
 /** What one replica has found in a round. Hashes are in hex. */
 export interface Finding {
@@ -62,3 +64,16 @@ const toReport = (value: Partial<Report>): Report | undefined => {
   if (!areHashes(states)) return undefined;
   return { kind: 'found', nodeId, storageId, instanceId, results, states: { ...states } };
 };
+
+/**
+ * The value by which the log records that an operator has resolved a fork. The replicas' state then no longer follows
+ * from the log, so nothing may be replayed across this value. Replicas of Gaios 0.9.0 and earlier ignore it.
+ */
+const KEPT = Buffer.from(encodeJson({ kind: 'kept' }));
+
+export const keptState = (): ProposalRequest => ({ smId: AUDIT_SM_ID, payload: Uint8Array.from(KEPT) });
+
+/** Whether a chosen value has that record. Searching the bytes first spares decoding nearly all values. */
+export const hasKeptState = (value: Uint8Array): boolean =>
+  Buffer.from(value.buffer, value.byteOffset, value.length).includes(KEPT) &&
+  decodeBatch(value).proposals.some(({ smId, payload }) => smId === AUDIT_SM_ID && KEPT.equals(payload));

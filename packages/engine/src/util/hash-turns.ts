@@ -5,6 +5,7 @@
 
 import type { Clock } from '@gaios/sm-base';
 import type { Deadlines, Due } from './deadlines.ts';
+import { limited } from './with-timeout.ts';
 
 /** After a hash, a node asks for no other hash for this many times as long as the hash took. */
 const GAP_FACTOR = 10;
@@ -53,13 +54,8 @@ export class HashTurns implements Due {
     const turn = async (): Promise<void> => {
       const startMs = this.#clock.monotonicMs();
       const allowedMs = TRIAL_LIMITS * limitMs;
-      await new Promise<void>((resolve) => {
-        const timer = this.#clock.setTimer(allowedMs, resolve);
-        void run(this.#trialGapEndsMs - startMs < GAP_FACTOR * allowedMs).finally(() => {
-          timer.cancel();
-          resolve();
-        });
-      });
+      const trial = run(this.#trialGapEndsMs - startMs < GAP_FACTOR * allowedMs);
+      await limited(this.#clock, trial, { timeoutMs: allowedMs, facts: {} }).catch(() => {});
       const tookMs = this.#clock.monotonicMs() - startMs;
       this.#trialGapEndsMs = Math.max(this.#trialGapEndsMs, startMs) + GAP_FACTOR * tookMs;
     };
