@@ -9,6 +9,7 @@ import { durabilityBugs } from './bugs-durability.ts';
 import { executionBugs } from './bugs-execution.ts';
 import { forkBugs } from './bugs-forks.ts';
 import { autopilotBugs } from './engine/bugs-autopilot.ts';
+import { recoveryBugs } from './engine/bugs-recovery.ts';
 import { callbackBugs } from './engine/bugs-callbacks.ts';
 import { identityBugs } from './engine/bugs-identity.ts';
 import { leaseBugs, masterBugs } from './bugs-leases.ts';
@@ -60,6 +61,7 @@ export const plantedBugs = {
   ...archiveBugs,
   ...identityBugs,
   ...autopilotBugs,
+  ...recoveryBugs,
   ...callbackBugs,
   ...leftoverBugs,
   ...linkBugs,

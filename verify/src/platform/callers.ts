@@ -54,7 +54,7 @@ export class Callers {
       for (let piece = 0; piece < BALLAST.pieces; piece++)
         await this.#site.complete('a group grows', ballast.add(new Uint8Array(BALLAST.bytes)));
     }
-    const node = this.#controller.pods[0]!.program!.node!;
+    const node = this.#controller.pods.flatMap(({ program }) => program?.node ?? [])[0]!;
     const canary = node.stateMachine(CANARY, { groupIdx: canaryGroupOf(plan) });
     await this.#site.complete('the canary has data', canary.propose(Uint8Array.of(0)));
     for (let left = plan.isSlow ? SLOW.operations : 0; left > 0; left--)

@@ -56,12 +56,15 @@ const watchTrials = (platform: Platform): (() => void) => {
 
 /** A disk may have stored the wrong state. The manual then says to choose the state of another node. */
 const resolveForks = async (platform: Platform): Promise<void> => {
-  const { site, programs } = platform;
+  const { site, history, programs } = platform;
   for (const { node, image, isEnding } of programs) {
     if (node === undefined || image.drops !== undefined || isEnding) continue;
     for (const { groupIdx, forks = [] } of node.status().groups) {
       const isWrong = (nodeId: number): boolean => forks.some((fork) => fork.nodeId === nodeId);
-      const kept = platform.nodes.find((each) => !isWrong(each.nodeId) && each.holdsLease(groupIdx));
+      const voters = votersIn(history.groups.get(groupIdx)?.members ?? []);
+      const kept = platform.nodes.find(
+        ({ nodeId }) => !isWrong(nodeId) && voters.some((each) => each.nodeId === nodeId),
+      );
       if (kept === undefined || !isWrong(node.nodeId)) continue;
       site.touch(`the operator keeps the state of node ${kept.nodeId} in group ${groupIdx}`);
       site.count('wrong state stored');
@@ -87,7 +90,11 @@ const misreading = (drops: NonNullable<Image['drops']>) =>
         await site.pass(LOOK_MS);
       writers.isWriting = false;
       rollOut(platform, {});
-      for (let left = site.plan.hasDisks ? 3 : 0; left > 0 && platform.controller.lack !== undefined; left--) {
+      for (
+        let left = site.plan.hasDisks ? 3 : 0;
+        left > 0 && platform.controller.lack !== undefined;
+        left--
+      ) {
         await site.pass(WATCH_MS / 2);
         await resolveForks(platform);
       }

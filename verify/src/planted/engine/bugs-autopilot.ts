@@ -5,7 +5,7 @@ import type { EpisodeName } from '../../platform/episodes.ts';
 import type { Plan } from '../../platform/plan.ts';
 import { bug, engine, node, type PlantedBug } from '../bug.ts';
 
-const TUNING = {
+export const TUNING = {
   heartbeatIntervalMs: 330,
   silentAfterMs: 5_000,
   replaceAfterMs: 15_000,
@@ -31,7 +31,12 @@ const PLAIN: Partial<Plan> = {
 /** The stall is not in group 0. */
 const STALLED: Partial<Plan> = { groupCount: 2, canaryAt: 1 };
 
-const by = (episode: EpisodeName, given: Partial<Plan>, does: string, ...change: Mutation[]): PlantedBug =>
+export const by = (
+  episode: EpisodeName,
+  given: Partial<Plan>,
+  does: string,
+  ...change: Mutation[]
+): PlantedBug =>
   bug('autopilot', does, { by: 'platform', episode, given: { ...PLAIN, ...given } }, ...change);
 
 const policy = engine('autopilot/policy');
