@@ -32,7 +32,12 @@ test.each(episodeNames)(
 test.each([0, 0.02, 1])(
   'nodes without hairpin NAT bootstrap one cluster, if the chance that a virtual IP moves is %d',
   async (virtualIpMoves) => {
-    const given = { ...SMALL, groupCount: 1, forwarding: { withoutHairpin: 1, virtualIpMoves } };
+    const given = {
+      ...SMALL,
+      groupCount: 1,
+      hidesAndCuts: true,
+      forwarding: { withoutHairpin: 1, virtualIpMoves },
+    };
     for (let seed = 1; seed <= share(1, 10); seed++) {
       const { failure, executed } = await runPlatform({ seed }, { only: ['new nodes alone'], given });
       expect({ seed, failure }).toEqual({ seed, failure: undefined });

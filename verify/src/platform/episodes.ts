@@ -241,7 +241,11 @@ const plainEpisodes = {
       const { site, controller, pods } = platform;
       const { wanted } = controller;
       const hosts = pods.map(({ host }) => host);
-      const how = site.random.pick(['off', 'off', 'cut', 'cut', 'hidden', 'hidden and cut']);
+      const ways =
+        site.plan.hidesAndCuts === true
+          ? ['hidden and cut']
+          : ['off', 'off', 'cut', 'cut', 'hidden', 'hidden and cut'];
+      const how = site.random.pick(ways);
       site.tell(`the nodes with data are ${how}`);
       if (how === 'off') for (const pod of pods) pod.powerOff();
       const hide = (all: readonly number[]): number[] => all.filter((host) => !hosts.includes(host));

@@ -29,6 +29,8 @@ export interface Plan {
   readonly reusesAddresses: number;
   /** Overrides what the seed draws for forwarded ports and the virtual IP. */
   readonly forwarding?: ForwardingPlan;
+  /** In the episode 'new nodes alone', DNS always hides the nodes with data, and the network cuts them off. */
+  readonly hidesAndCuts?: boolean;
   /** Whether the program closes its node at SIGTERM. If not, it is killed after the grace period. */
   readonly closesAtSignal: boolean;
   readonly graceMs: number;

@@ -109,7 +109,7 @@ export const autopilotBugs = {
   ),
   'dialled-address-taken-as-own': by(
     'new nodes alone',
-    { forwarding: { withoutHairpin: 1, virtualIpMoves: 1 } },
+    { forwarding: { withoutHairpin: 1, virtualIpMoves: 1 }, hidesAndCuts: true },
     'a node takes every address at which it was dialled as its own, also a virtual IP',
     {
       file: engine('discovery/discovery'),
