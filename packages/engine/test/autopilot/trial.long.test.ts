@@ -86,30 +86,30 @@ const replaceLog = async (groupIdx) => {
   for (const node of cluster.nodes) await cluster.complete(node.checkpoint(groupIdx));
   await cluster.advance(60_000);
 };
-const shortLog = { holdLogCount: 5 };
+const shortLog = { holdLogCount: 5, compareIntervalMs: 3_600_000 };
 
 describe('a bad image', () => {
-  test.each([
-    ['spread', 0],
-    ['everywhere', 200],
-  ])(
-    'that misreads checkpoints never starts, with the placement %s and a hash of %d ms',
-    async (placement, ms) => {
-      await fill(taking(ms), { node: { placement, tuning: shortLog } });
-      await replaceLog(0);
-      // The voters have just been compared, and would rest now.
-      await cluster.rollOut();
-      await expect(cluster.rollOut(image(taking(ms, Misreads)))).rejects.toThrow('its state differs');
-      expect([cluster.isRunning(7), votersOf(0)]).toEqual([false, [4, 5, 6]]);
-      await cluster.rollOut(image(taking(ms)));
-      expect(await add(0)).toBe(22);
-    },
-  );
+  test('that misreads checkpoints never starts, and the good one does', async () => {
+    let delayMs = 0;
+    class Late extends Hashed {
+      stateHash() {
+        return pause(delayMs).then(() => super.stateHash());
+      }
+    }
+    await fill(Late, { node: { tuning: shortLog } });
+    await replaceLog(0);
+    // The voters answer so late that only the trial keeps the new node waiting.
+    delayMs = 1_150;
+    await expect(cluster.rollOut(image(taking(240, Misreads)))).rejects.toThrow('its state differs');
+    expect([cluster.isRunning(4), votersOf(0)]).toEqual([false, [1, 2, 3]]);
+    await cluster.rollOut(image(Hashed));
+    expect(await add(0)).toBe(22);
+  });
 
   test('gets no vote of a stopping node in a group that was not in its sample', async () => {
-    await fill(Hashed, { groupCount: 2, node: { tuning: shortLog } });
+    await fill(Hashed, { groupCount: 2, node: { tuning: { ...shortLog, electionTimeoutMs: 4_000 } } });
     await replaceLog(1);
-    const stateMachines = (groupIdx) => [groupIdx === 0 ? new Hashed() : new (taking(200, Misreads))()];
+    const stateMachines = (groupIdx) => [groupIdx === 0 ? new Hashed() : new (taking(900, Misreads))()];
     await expect(cluster.rollOut({ stateMachines })).rejects.toThrow('group 1 lacks a voter');
     expect(votersOf(1)).toEqual([1, 2, 3]);
     await cluster.rollOut(image(Hashed));
@@ -162,6 +162,16 @@ describe('on a kept disk', () => {
     await fill(Machine, { discover: false });
     await restart(Machine, more);
     expect(await timeOf(() => cluster.until('it is ready', () => isReady(3)))).toBeLessThanOrEqual(limitMs);
+  });
+
+  test('voters that have just been compared answer all the same', async () => {
+    await fill(taking(200), { discover: false });
+    await restart(taking(200));
+    await cluster.advance(1_000);
+    await cluster.complete(cluster.node(3).checkpoint(0));
+    await restart(taking(200, Misreads));
+    await cluster.advance(3_000);
+    expect(cluster.node(3).readiness().reasons).toMatchObject([{ code: 'GROUP_NOT_RUNNING' }]);
   });
 
   test('a node that has stored a wrong state is ready once it has loaded the right one', async () => {
