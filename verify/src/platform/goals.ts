@@ -82,9 +82,12 @@ export const settle = async (platform: Platform): Promise<Outcome> => {
 const isSplit = ({ programs, history, generations }: Platform): boolean =>
   generations.isSplit || new Set(programs.flatMap(({ volume }) => history.groupsOf(volume) ?? [])).size > 1;
 
+/** A repaired cluster knows the nodes of the old one as those that it has shut out. */
+const TWO_CLUSTERS = /different cluster|has lost in a repair/;
+
 const lackOfWarning = ({ nodes }: Platform): string | undefined =>
   first(nodes, (node) =>
-    node.status().notices.some((notice) => notice.includes('different cluster'))
+    node.status().notices.some((notice) => TWO_CLUSTERS.test(notice))
       ? undefined
       : `there are two clusters, and node ${node.nodeId} does not say so`,
   );

@@ -29,6 +29,8 @@ export class Platform implements Surroundings {
   readonly callers: Callers;
   readonly writers: JournalWriters;
   readonly application: Application | undefined;
+  /** The groups that the last plan of a repair has called lost. */
+  withoutCopy: readonly number[] = [];
   /** Each says whether it keeps two hosts apart. */
   readonly cuts = new Set<(a: number, b: number) => boolean>();
 

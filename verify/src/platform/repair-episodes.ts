@@ -145,6 +145,17 @@ const shutOutPods = ({ pods, history }: Platform): Pod[] => {
   );
 };
 
+/** The replica of a node that has left the group is of no use, but the plan must say so. */
+const hasCopy = ({ programs, history, withoutCopy }: Platform, groupIdx: number): boolean => {
+  const { members = [] } = history.groups.get(groupIdx) ?? {};
+  return programs.some(
+    ({ volume }) =>
+      volume.hasServed &&
+      volume.gidOf(groupIdx) !== undefined &&
+      (!withoutCopy.includes(groupIdx) || members.some((member) => history.volumeOf(member) === volume)),
+  );
+};
+
 /** Once the faults are over, the operator goes on until each group serves of which a node has a copy. @throws SimViolation */
 const finish = async (platform: Platform): Promise<void> => {
   const { site, history, generations, writers } = platform;
@@ -155,9 +166,7 @@ const finish = async (platform: Platform): Promise<void> => {
     const shutOut = shutOutPods(platform);
     if (shutOut.some(({ refusal }) => refusal !== undefined)) site.count('shut-out node stops');
     for (const pod of shutOut) pod.destroy([0, 3_000]);
-    const hasCopy = (groupIdx: number): boolean =>
-      platform.programs.some(({ volume }) => volume.hasServed && volume.gidOf(groupIdx) !== undefined);
-    const silent = writers.silentSince(site.nowMs - 3_000).filter(hasCopy);
+    const silent = writers.silentSince(site.nowMs - 3_000).filter((groupIdx) => hasCopy(platform, groupIdx));
     if (silent.length + shutOut.length === 0) return;
     if (left === 0) violated('operator', `the repairs do not get group ${silent[0]} to serve`);
     const named = silent.length === 0 ? [] : await repairOnline(platform, platform.pods);

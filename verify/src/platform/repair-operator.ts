@@ -39,6 +39,7 @@ export const repairOnline = async (
   const repair = repairOf(program.node);
   const plan = await command(platform, program, repair.plan());
   if (plan !== undefined) site.tell(`${program.name} shows the plan ${JSON.stringify(plan)}`);
+  if (plan !== undefined) platform.withoutCopy = plan.withoutCopy;
   if (plan === undefined || plan.hash === '') return undefined;
   await read();
   // With `--restart`, the product would end the simulator's own process. The caller ends the pods' processes instead.
