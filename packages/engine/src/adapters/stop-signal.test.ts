@@ -50,6 +50,11 @@ test.each([
   ],
   ['an exit during the hand-over is warned of', `node('a', 20_000); process.on('SIGTERM', done)`, 'warned 7'],
   ['a later one, too', `node('a', 10, done); process.on('SIGTERM', () => say('own'))`, 'own a 7'],
+  [
+    'an exit at a further signal is not warned of if the hand-over is over',
+    `node('a', 10, () => setTimeout(() => (process.on('SIGTERM', () => process.exit(7)), stop()))); process.once('SIGTERM', () => {})`,
+    'a 7',
+  ],
   ['an exit hook waits for the hand-over', `node('a', 50); ${HOOK}`, 'a hook SIGTERM'],
   [
     'also beside a listener that is called once',

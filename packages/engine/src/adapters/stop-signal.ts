@@ -49,13 +49,16 @@ const exitHookCount = (): number => {
  */
 const listen = (): Listener => {
   const nodes = new Set<HandOver>();
+  const finished = new WeakSet<HandOver>();
   const stop = async (): Promise<void> => {
     const isHandled = process.listenerCount('SIGTERM') > exitHookCount() + 1;
-    const handedOver = Promise.allSettled([...nodes].map(async (handOver) => handOver()));
+    const pending = [...nodes].filter((handOver) => !finished.has(handOver));
+    const handedOver = Promise.allSettled(pending.map(async (handOver) => handOver()));
     // A further signal must wait as well, even if the nodes have begun to close.
     const release = onStopSignal(async () => void (await handedOver));
-    process.off('exit', warnOfExit).once('exit', warnOfExit);
+    if (pending.length > 0) process.off('exit', warnOfExit).once('exit', warnOfExit);
     await handedOver;
+    for (const handOver of pending) finished.add(handOver);
     process.off('exit', warnOfExit);
     release();
     // The warnings of the hand-over are printed in the next tick.
