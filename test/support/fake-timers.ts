@@ -10,7 +10,6 @@ export const followFakeTimers = (): void => {
     (name: string) =>
     (...given: unknown[]): unknown =>
       Reflect.get(globalThis, name)(...given);
-  jest.unstable_mockModule('node:timers', () =>
-    Object.fromEntries(NAMES.map((name) => [name, forward(name)])),
-  );
+  const timers = Object.fromEntries(NAMES.map((name) => [name, forward(name)]));
+  jest.unstable_mockModule('node:timers', () => ({ ...timers, default: timers }));
 };

@@ -1,11 +1,10 @@
 /** The ports of a client in Node.js. Its timers keep the process alive and its sockets do not, so an idle client lets it end. */
 
-import { performance } from 'node:perf_hooks';
-import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import type { FrameHandlers, FrameSocket } from '@gaios/proto/client';
 import { cleanPem, GaiosError } from '@gaios/sm-base';
 import { WebSocket, type ClientOptions } from 'ws';
+import { clearTimeout, monotonicMs, setImmediate, setTimeout } from './node-timers.ts';
 import { rotatingLookup } from './rotating-lookup.ts';
 import { systemRandom } from './system-random.ts';
 import type { ClientPorts, ClientTls } from './types.ts';
@@ -14,9 +13,6 @@ import type { ClientPorts, ClientTls } from './types.ts';
 const BRIEF_MS = 250;
 /** What Node.js and OpenSSL call the failures of a handshake. */
 const TLS_FAILURE = /CERT|SSL|TLS|EPROTO|SIGNATURE/;
-
-/** Bound now, because fake timers may replace the method. */
-const monotonicMs: () => number = performance.now.bind(performance);
 
 /** @throws GaiosError INVALID_OPTIONS */
 export const nodePorts = (tls: ClientTls | undefined): ClientPorts => {

@@ -6,7 +6,7 @@
 
 import dns, { type LookupAddress } from 'node:dns';
 import type { LookupFunction } from 'node:net';
-import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
+import { clearTimeout, setImmediate, setTimeout } from './node-timers.ts';
 
 /** A lookup is late after this time, ms. */
 const WAIT_MS = 100;
