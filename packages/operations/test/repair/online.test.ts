@@ -94,21 +94,28 @@ test.each([true, false])(
   },
 );
 
-test('a survivor that has discarded the repair of a group follows the one that has applied it', async () => {
-  await start({ discover: true, learners: 4 });
-  await cluster.complete(autopilotOf(cluster.node(1)).setPaused(true, { timeoutMs: 5_000 }));
-  const members = [1, 4, 5, 6, 7].map((nodeId) => ({ nodeId, address: cluster.addressOf(nodeId) }));
-  await cluster.complete(cluster.node(1).createGroup({ groupIdx: 1, kind: '', members }));
-  await add(4, 1);
-  await repairAfter(() => [5, 6, 7].forEach((nodeId) => cluster.crash(nodeId)));
-  cluster.crash(4);
-  await cluster.restart(1);
-  cluster.partition([[1], [2, 3, 4, 5, 6, 7]]);
-  for (const nodeId of [5, 6, 7, 4]) await cluster.restart(nodeId);
-  cluster.heal();
-  await cluster.advance(20_000);
-  expect([(await add(1, 1)).result, (await add(4, 1)).result]).toEqual([2, 3]);
-});
+test.each(['voter', 'learner'])(
+  'a survivor that has discarded the repair of a group follows a %s that has applied it',
+  async (role) => {
+    await start({ discover: true, learners: 4 });
+    await cluster.complete(autopilotOf(cluster.node(1)).setPaused(true, { timeoutMs: 5_000 }));
+    const members = [1, 4, 5, 6, 7].map((nodeId) => ({
+      nodeId,
+      address: cluster.addressOf(nodeId),
+      role: nodeId === 1 ? role : 'voter',
+    }));
+    await cluster.complete(cluster.node(1).createGroup({ groupIdx: 1, kind: '', members }));
+    await add(4, 1);
+    await repairAfter(() => [5, 6, 7].forEach((nodeId) => cluster.crash(nodeId)));
+    cluster.crash(4);
+    await cluster.restart(1);
+    cluster.partition([[1], [2, 3, 4, 5, 6, 7]]);
+    for (const nodeId of [5, 6, 7, 4]) await cluster.restart(nodeId);
+    cluster.heal();
+    await cluster.advance(20_000);
+    expect([(await add(1, 1)).result, (await add(4, 1)).result]).toEqual([2, 3]);
+  },
+);
 
 test('a running survivor discards the repair when a node that it shuts out returns', async () => {
   await start({ learners: 1 });
