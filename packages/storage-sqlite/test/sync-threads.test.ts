@@ -2,9 +2,11 @@
 
 import fs from 'node:fs';
 import { performance } from 'node:perf_hooks';
+import * as timers from 'node:timers';
 import * as threads from 'node:worker_threads';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import type { GroupWrite } from '@gaios/sm-base';
+import { engineSizes } from '../src/base/sizes.ts';
 import { removeFolder, temporaryFolder } from './folders.ts';
 import { fillPool } from './full-pool.ts';
 
@@ -21,6 +23,22 @@ jest.unstable_mockModule('node:worker_threads', () => ({
   },
 }));
 
+/** The text of /proc/self/limits, in place of the real one. */
+let limits: string;
+const inPool = jest.fn(fs.fdatasync);
+jest.unstable_mockModule('node:fs', () => ({
+  ...fs,
+  default: fs,
+  fdatasync: inPool,
+  existsSync: (path: string) => path === '/proc/self/limits' || fs.existsSync(path),
+  readFileSync: (path: string, options: 'utf8') =>
+    path === '/proc/self/limits' ? limits : fs.readFileSync(path, options),
+}));
+
+const setTimer = jest.fn((callback: () => void, ms: number) => timers.setTimeout(callback, ms));
+jest.unstable_mockModule('node:timers', () => ({ ...timers, setTimeout: setTimer }));
+
+const { syncThreads } = await import('../src/journal/sync-threads.ts');
 const { systemCalls, LogSync } = await import('../src/journal/sync.ts');
 const { SqliteLogStorage } = await import('../src/sqlite-storage.ts');
 const { SyncedFile } = await import('../src/folder/files.ts');
@@ -29,12 +47,20 @@ let dataDir: string;
 let nowMs: number;
 /** How much the played clock advances with each reading. */
 let stepMs: number;
+/** Each test begins an hour after the last, when a thread that has failed to start is forgotten. */
+let skippedMs = 0;
+const realNow = performance.now.bind(performance);
 let freePool: (() => Promise<void>) | undefined;
 
 beforeEach(() => {
   dataDir = temporaryFolder();
   workers = [];
   rewrite = (program) => program;
+  limits = 'Max address space         unlimited            unlimited            bytes';
+  inPool.mockClear();
+  setTimer.mockClear();
+  skippedMs += 3_600_000;
+  jest.spyOn(performance, 'now').mockImplementation(() => realNow() + skippedMs);
   nowMs = 0;
   stepMs = 50;
   jest.spyOn(systemCalls, 'nowMs').mockImplementation(() => (nowMs += stepMs));
@@ -43,6 +69,7 @@ beforeEach(() => {
 afterEach(async () => {
   await freePool?.();
   freePool = undefined;
+  await syncThreads.endIdle();
   jest.restoreAllMocks();
   removeFolder(dataDir);
 });
@@ -52,8 +79,8 @@ const write = (instanceId: number, bytes = 10): GroupWrite[] => [
 ];
 
 /** The first commit shows the store how fast its disk is. */
-const open = async (): ReturnType<typeof SqliteLogStorage.open> => {
-  const storage = await SqliteLogStorage.open({ dataDir, nodeId: 1 });
+const open = async (folder = dataDir): ReturnType<typeof SqliteLogStorage.open> => {
+  const storage = await SqliteLogStorage.open({ dataDir: folder, nodeId: 1 });
   await storage.commit(write(1));
   return storage;
 };
@@ -77,21 +104,40 @@ test.each([
   await storage.close();
 });
 
-test('the threads end when the disk has been fast for a minute, and when the store closes', async () => {
+test('the threads end after a minute without a sync, and when the store closes', async () => {
   const storage = await open();
   await storage.commit(write(2));
-  stepMs = 0;
-  for (let id = 3; id < 30; id++) await storage.commit(write(id));
-  expect([storage.commitsAtOnce, running()]).toEqual([1, 1]);
-  nowMs += 61_000;
   const exited = new Promise((resolve) => workers[0].once('exit', resolve));
-  await storage.commit(write(30));
+  const [afterMinute] = setTimer.mock.calls.find(([, ms]) => ms === 60_000)!;
+  afterMinute();
   await exited;
-  stepMs = 50;
-  for (const id of [31, 32]) await storage.commit(write(id));
+  await storage.commit(write(3));
   expect([workers.length, running()]).toEqual([2, 1]);
   await storage.close();
   expect(running()).toBe(0);
+});
+
+test.each([
+  ['work', (program: string): string => program],
+  ['fail as they start', (): string => 'throw new Error()'],
+])('many stores share a few threads that %s', async (_, program) => {
+  rewrite = program;
+  const threadsMax = 2 * engineSizes.commitsAtOnceMax;
+  const stores = await Promise.all(
+    Array.from({ length: threadsMax + 3 }, (__, at) => open(`${dataDir}/${at}`)),
+  );
+  await Promise.all(stores.map((storage) => storage.commit(write(2))));
+  expect(workers).toHaveLength(threadsMax);
+  await Promise.all(stores.map((storage) => storage.close()));
+  expect(running()).toBe(0);
+});
+
+test('under a limit on addresses, the pool does the syncs', async () => {
+  limits = 'Max address space         2147483648           2147483648           bytes';
+  const storage = await open();
+  await storage.commit(write(2));
+  expect([inPool.mock.calls.length, workers.length]).toEqual([1, 0]);
+  await storage.close();
 });
 
 test.each([
@@ -112,7 +158,6 @@ test.each([
 ])('the pool does the syncs if the thread %s', async (_, program) => {
   const attempts = jest.fn(program);
   rewrite = attempts;
-  const inPool = jest.spyOn(systemCalls, 'later');
   const storage = await open();
   for (const id of [2, 3]) await storage.commit(write(id));
   expect([inPool.mock.calls.length, attempts.mock.calls.length]).toEqual([2, 1]);
@@ -139,12 +184,11 @@ test.each([
   sync.run(file.onTheSpot, () => {});
   const synced = new Promise((resolve) => sync.later(file.onThread, resolve));
   file.close();
-  const closed = sync.close();
+  const closed = syncThreads.endIdle();
   expect(fs.fstatSync(file.onThread).isFile()).toBe(true);
-  const exits = workers.map((worker) => new Promise((resolve) => worker.once('exit', resolve)));
   expect(await synced).toBeNull();
   expect(() => fs.fstatSync(file.onThread)).toThrow('EBADF');
-  await Promise.all([closed, ...exits]);
+  await closed;
 });
 
 test('the time at the disk leaves out the wait for the event loop', async () => {

@@ -26,6 +26,7 @@ import { FrameEncoder, saltBytes } from '../journal/frame.ts';
 import type { Frame } from '../journal/frame.ts';
 import { LogSync, systemCalls } from '../journal/sync.ts';
 import type { SyncCalls } from '../journal/sync.ts';
+import { syncThreads } from '../journal/sync-threads.ts';
 import { createMarker, Witness } from '../folder/marker.ts';
 import { isEmpty, openDatabase } from '../tables/open-database.ts';
 import type { DatabaseOptions } from '../base/database-options.ts';
@@ -264,7 +265,7 @@ export class Engine {
 
   /** See `SyncThreads.diskMs`. A commit that waits for the end of a shortage is not measured. */
   get diskMs(): number {
-    return this.#shortage === undefined ? this.#sync.diskMs : Infinity;
+    return this.#shortage === undefined ? syncThreads.diskMs : Infinity;
   }
 
   groups(): StoredGroup[] {
@@ -353,7 +354,7 @@ export class Engine {
 
   /** Call it after `close`, if `commitThen` was used. */
   endThreads(): Promise<void> {
-    return this.#sync.close();
+    return syncThreads.endIdle();
   }
 
   /** While the journal cannot turn, it grows up to its limit. It is in memory too, so commits have to wait then. */

@@ -1,11 +1,13 @@
 /**
  * The threads that wait for a slow disk. In libuv's pool, a sync would queue behind the application's work, such as
- * password hashes. Each sync in flight has a thread, which is started when it is first needed. The callers bound the
- * number of syncs: `commitsAtOnceMax` for the journal, and one for the flush.
+ * password hashes. A thread starts when a sync needs it. Each takes about 8 MB, so all stores of a process share them.
  */
 
+import { existsSync, fdatasync, readFileSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
+import { clearTimeout, setTimeout } from 'node:timers';
 import { Worker } from 'node:worker_threads';
+import { engineSizes } from '../base/sizes.ts';
 
 /** The states of a sync in shared memory. Once the sync has ended, the word holds its duration, ns. */
 const notBegun = -2n;
@@ -28,14 +30,14 @@ parentPort.on('message', (descriptor) => {
   parentPort.postMessage(failure);
 });`;
 
-/** By default, each thread reserves 512 MB of addresses for compiled code, which counts under `ulimit -v`. */
-const resourceLimits = { codeRangeSizeMb: 16 };
-
+/** As many as libuv's pool has. So a store on a disk that hangs leaves a thread for the others. */
+const threadsMax = 2 * engineSizes.commitsAtOnceMax;
+/** The threads end after this time without a sync, ms. So a disk that often stalls does not restart them. */
+const idleMs = 60_000;
 /** After a thread has failed to start, no other is tried for this long, ms. */
 const retryMs = 10_000;
 
 type Synced = (error: Error | null) => void;
-type Later = (descriptor: number, done: Synced) => void;
 
 interface Thread {
   readonly worker: Worker;
@@ -43,17 +45,13 @@ interface Thread {
   sync?: { readonly descriptor: number; readonly done: Synced; readonly sinceMs: number } | undefined;
 }
 
-export class SyncThreads {
-  readonly #inPool: Later;
+class SyncThreads {
   #threads: Thread[] = [];
+  /** The syncs that have found all threads busy. Each store has only those of its commits, and one for the flush. */
+  readonly #waiting: (() => void)[] = [];
   #lastMs = 0;
   #retryAtMs = 0;
-  #isClosed = false;
-
-  /** `inPool` does the syncs for which no thread can be started. */
-  constructor(inPool: Later) {
-    this.#inPool = inPool;
-  }
+  #idleTimer: NodeJS.Timeout | undefined;
 
   /** How long the disk has taken for the last sync, or for one in flight if that is longer. Infinity: unknown. */
   get diskMs(): number {
@@ -61,10 +59,13 @@ export class SyncThreads {
   }
 
   sync(descriptor: number, done: Synced): void {
-    const thread = this.#threads.find(({ sync }) => sync === undefined) ?? this.#start();
+    const idle = this.#threads.find(({ sync }) => sync === undefined);
+    if (idle === undefined && this.#threads.length >= threadsMax)
+      return void this.#waiting.push(() => this.sync(descriptor, done));
+    const thread = idle ?? this.#start();
     if (thread === undefined) {
       this.#lastMs = Infinity;
-      return this.#inPool(descriptor, done);
+      return fdatasync(descriptor, done);
     }
     thread.sync = { descriptor, done, sinceMs: performance.now() };
     Atomics.store(thread.state, 0, notBegun);
@@ -74,16 +75,13 @@ export class SyncThreads {
     thread.worker.postMessage(descriptor);
   }
 
+  /** Does not wait for a sync in flight, since the disk may hang. */
   async endIdle(): Promise<void> {
+    clearTimeout(this.#idleTimer);
+    this.#idleTimer = undefined;
     const idle = this.#threads.filter(({ sync }) => sync === undefined);
     this.#threads = this.#threads.filter(({ sync }) => sync !== undefined);
     await Promise.all(idle.map(({ worker }) => worker.terminate()));
-  }
-
-  /** Does not wait for a sync in flight, since the disk may hang. That thread ends after its sync. */
-  close(): Promise<void> {
-    this.#isClosed = true;
-    return this.endIdle();
   }
 
   #start(): Thread | undefined {
@@ -91,8 +89,9 @@ export class SyncThreads {
     const state = new BigInt64Array(new SharedArrayBuffer(8));
     let worker: Worker;
     try {
+      if (hasAddressLimit()) throw new Error('a thread could exceed the limit on addresses');
       // The thread must not load what `--import` or NODE_OPTIONS give to the process.
-      worker = new Worker(program, { eval: true, workerData: state, execArgv: [], env: {}, resourceLimits });
+      worker = new Worker(program, { eval: true, workerData: state, execArgv: [], env: {} });
     } catch {
       this.#retryAtMs = performance.now() + retryMs;
       return undefined;
@@ -111,7 +110,8 @@ export class SyncThreads {
     this.#lastMs = diskMsOf(thread);
     thread.sync = undefined;
     thread.worker.unref();
-    if (this.#isClosed) void this.endIdle();
+    this.#idleTimer = this.#idleTimer?.refresh() ?? setTimeout(() => void this.endIdle(), idleMs).unref();
+    this.#waiting.shift()?.();
     sync?.done(failure && Object.assign(new Error(), failure));
   }
 
@@ -119,12 +119,20 @@ export class SyncThreads {
   #exited(thread: Thread): void {
     const { sync, state } = thread;
     this.#threads = this.#threads.filter((each) => each !== thread);
-    if (sync === undefined) return;
-    if (Atomics.load(state, 0) !== notBegun)
-      return sync.done(new Error('the thread that syncs the log has ended during a sync'));
-    this.#retryAtMs = performance.now() + retryMs;
-    this.sync(sync.descriptor, sync.done);
+    if (sync !== undefined && Atomics.load(state, 0) === notBegun) {
+      this.#retryAtMs = performance.now() + retryMs;
+      this.sync(sync.descriptor, sync.done);
+    } else sync?.done(new Error('the thread that syncs the log has ended during a sync'));
+    for (const retry of this.#waiting.splice(0)) retry();
   }
+}
+
+export const syncThreads: SyncThreads = new SyncThreads();
+
+/** A thread reserves hundreds of MB of addresses. If `ulimit -v` denies them, V8 ends the process. */
+function hasAddressLimit(): boolean {
+  const path = '/proc/self/limits';
+  return existsSync(path) && /^Max address space +\d/m.test(readFileSync(path, 'utf8'));
 }
 
 /** Leaves out the time for which the answer waits for the event loop. */

@@ -1,12 +1,12 @@
 /**
  * Makes the journal durable with fdatasync. On a fast disk, the calling thread syncs at once, which costs less than a
- * hop to another thread. On a slow disk, a thread of the store waits (sync-threads.ts), and the event loop goes on.
+ * hop to another thread. On a slow disk, another thread waits (sync-threads.ts), and the event loop goes on.
  */
 
 import { fdatasync, fdatasyncSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 import { holdDescriptor } from '../folder/descriptors.ts';
-import { SyncThreads } from './sync-threads.ts';
+import { syncThreads } from './sync-threads.ts';
 
 /**
  * If syncs take longer than this on average, they go to a thread, ms. A hop to a thread and back costs 0.05 to 0.1 ms
@@ -15,8 +15,6 @@ import { SyncThreads } from './sync-threads.ts';
 const onTheSpotMsMax = 2;
 /** Weight of the last sync in the average. After a sync of 100 ms, about 15 fast ones still go to a thread. */
 const lastShare = 1 / 8;
-/** The threads end when the disk has been fast for this long, ms. So a disk that often stalls does not restart them. */
-const keepThreadsMs = 60_000;
 
 /** The system calls, replaceable for tests of slow and failing disks. */
 export interface SyncCalls {
@@ -34,26 +32,17 @@ export const systemCalls: SyncCalls = {
 
 export class LogSync {
   readonly #calls: SyncCalls;
-  /** A simulated disk has none. */
-  readonly #threads: SyncThreads | undefined;
-  #endThreadsAtMs = Infinity;
   #averageMs = 0;
   /** How long the write before the next sync has waited for the disk. */
   #waitedMs = 0;
 
   constructor(calls: SyncCalls = systemCalls) {
     this.#calls = calls;
-    this.#threads = calls === systemCalls ? new SyncThreads(calls.later) : undefined;
   }
 
   /** Whether the syncs of commits go to a thread. */
   get isSlow(): boolean {
     return this.#averageMs > onTheSpotMsMax;
-  }
-
-  /** See `SyncThreads.diskMs`. */
-  get diskMs(): number {
-    return this.#threads?.diskMs ?? 0;
   }
 
   /** Blocks until everything written to the file is durable. */
@@ -66,15 +55,15 @@ export class LogSync {
    * the flush is finished on the spot, which is quick there.
    */
   later(descriptor: number, done: (error: Error | null) => void): void {
-    if (this.#threads === undefined) return this.#calls.later(descriptor, done);
+    // A simulated disk needs no thread.
+    if (this.#calls !== systemCalls) return this.#calls.later(descriptor, done);
     const release = holdDescriptor(descriptor);
     const synced = (error: Error | null): void => {
       release();
       done(error);
     };
-    if (!this.isSlow) return this.#calls.later(descriptor, synced);
-    this.#endThreadsAtMs = this.#calls.nowMs() + keepThreadsMs;
-    this.#threads.sync(descriptor, synced);
+    if (this.isSlow) syncThreads.sync(descriptor, synced);
+    else this.#calls.later(descriptor, synced);
   }
 
   /** Runs a write that waits for the disk. It does a part of the work of the next sync, so its time counts for that. */
@@ -95,10 +84,6 @@ export class LogSync {
       });
       return;
     }
-    if (sinceMs > this.#endThreadsAtMs) {
-      this.#endThreadsAtMs = Infinity;
-      void this.#threads?.endIdle();
-    }
     try {
       this.now(descriptor);
     } catch (error) {
@@ -107,10 +92,6 @@ export class LogSync {
     }
     this.#took(this.#calls.nowMs() - sinceMs);
     done(undefined);
-  }
-
-  async close(): Promise<void> {
-    await this.#threads?.close();
   }
 
   #took(durationMs: number): void {
