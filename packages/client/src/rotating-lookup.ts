@@ -1,15 +1,17 @@
 /**
  * Node.js always dials the first address of a name, even if the node there is frozen. This gives each address its turn.
  * A lookup may queue behind the application's work in libuv's pool, while a lock waits for its renewal. So the last known
- * addresses are used if a lookup is late.
+ * addresses are used if a lookup is late. A slow name server is awaited: a former address may belong to a stranger now,
+ * whose refusal would fail the waiting calls.
  */
 
+import crypto from 'node:crypto';
 import dns, { type LookupAddress } from 'node:dns';
 import type { LookupFunction } from 'node:net';
 import { clearTimeout, setImmediate, setTimeout } from './node-timers.ts';
 
-/** A lookup is late after this time, ms. */
-const WAIT_MS = 100;
+/** A lookup is late if it has waited this long for the pool, ms. */
+const WAIT_MS = 1_000;
 
 export const rotatingLookup = (): LookupFunction => {
   /** For each name, those of its addresses that have been put first, the latest last. */
@@ -49,5 +51,7 @@ export const rotatingLookup = (): LookupFunction => {
       else if (error === null) answer(found);
       else callback(error, []);
     });
+    // This task queues behind the lookup, so its end shows that the pool has begun the lookup.
+    if (timer !== undefined) crypto.randomBytes(1, () => clearTimeout(timer));
   };
 };
