@@ -3,7 +3,7 @@
 import { expect, test } from '@jest/globals';
 import type { EpisodeName } from '../src/platform/episodes.ts';
 import type { Plan } from '../src/platform/plan.ts';
-import type { RepairStory } from '../src/platform/repair-story.ts';
+import type { RepairStory } from '../src/platform/recovery/repair-story.ts';
 import { runPlatform } from '../src/platform/workload.ts';
 
 const SMALL: Partial<Plan> = {

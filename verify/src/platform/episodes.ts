@@ -7,13 +7,12 @@ import { first, groupIdxsOf, healingEndMs, lackOfVoters, spread } from './goals.
 import { votersIn } from './history.ts';
 import { hostEpisodes } from './host-episodes.ts';
 import { CANARY, type Image } from './images.ts';
-import { misreadingEpisodes } from './misreading-episodes.ts';
-import { operate } from './operator.ts';
+import { misreadingEpisodes } from './recovery/misreading-episodes.ts';
+import { operate, rollOut } from './operator.ts';
 import { canaryGroupOf } from './plan.ts';
 import type { Platform } from './platform.ts';
 import type { Pod } from './pod.ts';
-import { repairEpisodes } from './repair-episodes.ts';
-import { rollOut } from './rollouts.ts';
+import { repairEpisodes } from './recovery/repair-episodes.ts';
 
 export interface Episode {
   /**

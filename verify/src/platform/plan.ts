@@ -2,7 +2,7 @@
 
 import type { SeededRandom } from '@gaios/testkit';
 import type { ForwardingPlan } from '../nat/forwarding.ts';
-import type { RepairStory } from './repair-story.ts';
+import type { RepairStory } from './recovery/repair-story.ts';
 
 /** Only this many groups have machines and callers, so that a run with many groups stays cheap. */
 export const USED_GROUPS = 5;

@@ -6,9 +6,9 @@ import type { Node } from 'gaios';
 import { Bucket } from './bucket.ts';
 import { Callers } from './callers.ts';
 import { Controller } from './controller.ts';
-import { Generations } from './generations.ts';
+import { Generations } from './recovery/generations.ts';
 import { describe, History, votersIn } from './history.ts';
-import { JournalWriters } from './journal-writers.ts';
+import { JournalWriters } from './recovery/journal-writers.ts';
 import { Network } from './network.ts';
 import type { Pod } from './pod.ts';
 import type { Application, Program, Surroundings } from './program.ts';
@@ -41,7 +41,7 @@ export class Platform implements Surroundings {
     this.controller = new Controller(this);
     this.history = new History(site, this.bucket, (...seen) => this.generations.concluded(...seen));
     this.generations = new Generations(this);
-    this.writers = new JournalWriters(this);
+    this.writers = new JournalWriters(this, this.generations);
     this.application = makeApplication?.(this);
     this.callers = new Callers(site, this.network, this.controller, this.application);
     site.every(LOOK_MS, () => {

@@ -3,7 +3,7 @@
 import { decodeConcluded } from '@gaios/core';
 import type { MemoryDisk, MemoryVolume } from '@gaios/testkit';
 import { MemoryFolder } from '@gaios/testkit/internal';
-import { entriesIn } from './journal.ts';
+import { entriesIn } from './recovery/journal.ts';
 
 /** How a volume has gone out of service. */
 export interface Loss {

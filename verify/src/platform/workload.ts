@@ -13,7 +13,7 @@ import { drawFaults, faultNames } from './faults.ts';
 import { groupIdxsOf, settle, stayCalm, type Outcome } from './goals.ts';
 import type { Plan } from './plan.ts';
 import { Platform } from './platform.ts';
-import { absences, returns } from './repair-story.ts';
+import { absences, returns } from './recovery/repair-story.ts';
 import { Site } from './site.ts';
 
 export interface PlatformOptions extends Pick<RunOptions, 'print'> {

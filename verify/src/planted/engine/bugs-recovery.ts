@@ -1,7 +1,7 @@
 /** Bugs that let an online repair leave two histories or destroy one, and that let a wrong state pass a rollout. */
 
 import type { Plan } from '../../platform/plan.ts';
-import type { RepairStory } from '../../platform/repair-story.ts';
+import type { RepairStory } from '../../platform/recovery/repair-story.ts';
 import { checkpoint, engine, operations, type PlantedBug } from '../bug.ts';
 import { by, TUNING } from './bugs-autopilot.ts';
 

@@ -1,12 +1,12 @@
 /** Episodes in which an image has an ordinary bug: it throws nothing, and only the hash of its state shows the damage. */
 
 import { violated } from '@gaios/testkit/internal';
-import { groupIdxsOf } from './goals.ts';
-import { votersIn } from './history.ts';
-import type { Image } from './images.ts';
-import type { Platform } from './platform.ts';
-import type { Program } from './program.ts';
-import { rollOut } from './rollouts.ts';
+import { groupIdxsOf } from '../goals.ts';
+import { votersIn } from '../history.ts';
+import type { Image } from '../images.ts';
+import type { Platform } from '../platform.ts';
+import type { Program } from '../program.ts';
+import { rollOut } from '../operator.ts';
 
 const LOOK_MS = 250;
 /** Longer than it takes to replace three pods. */

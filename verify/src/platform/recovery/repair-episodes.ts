@@ -1,11 +1,11 @@
 /** Episodes in which a group loses its quorum, and the operator repairs it online without knowing whether the hosts return. */
 
 import { violated } from '@gaios/testkit/internal';
-import { isolate, switchOn } from './faults.ts';
-import { groupIdxsOf, settle, spread } from './goals.ts';
-import { votersIn } from './history.ts';
-import type { Platform } from './platform.ts';
-import type { Pod } from './pod.ts';
+import { isolate, switchOn } from '../faults.ts';
+import { groupIdxsOf, settle, spread } from '../goals.ts';
+import { votersIn } from '../history.ts';
+import type { Platform } from '../platform.ts';
+import type { Pod } from '../pod.ts';
 import { repairOnline, restart } from './repair-operator.ts';
 import { drawStory, type RepairStory } from './repair-story.ts';
 

@@ -5,10 +5,10 @@
 
 import { violated } from '@gaios/testkit/internal';
 import type { Node } from 'gaios';
-import { first, groupIdxsOf } from './goals.ts';
+import type { Generations } from './generations.ts';
 import { entryOf, JOURNAL } from './journal.ts';
-import type { Platform } from './platform.ts';
-import type { Program } from './program.ts';
+import type { Observed } from './observed.ts';
+import type { Program } from '../program.ts';
 
 const WRITE_MS = 700;
 const TIMEOUT_MS = 3_000;
@@ -22,11 +22,13 @@ interface Acknowledged {
 
 export class JournalWriters {
   isWriting = false;
-  readonly #platform: Platform;
+  readonly #platform: Observed;
+  readonly #generations: Generations;
   readonly #acknowledged: Acknowledged[] = [];
   #serial = 0;
 
-  constructor(platform: Platform) {
+  constructor(platform: Observed, generations: Generations) {
+    this.#generations = generations;
     this.#platform = platform;
     if (platform.site.plan.hasJournals !== true) return;
     platform.site.every(WRITE_MS, () => {
@@ -55,7 +57,7 @@ export class JournalWriters {
       return missing && `group ${groupIdx} has acknowledged ${missing.entry} but ${name} does not have it`;
     };
     const lack = (): string | undefined =>
-      first(this.#platform.programs, (program) => first(groupIdxs, (at) => lackOf(program, at)));
+      this.#platform.programs.flatMap((program) => groupIdxs.flatMap((at) => lackOf(program, at) ?? []))[0];
     await site.until('acknowledged', lack, site.within(30_000));
   }
 
@@ -73,9 +75,8 @@ export class JournalWriters {
 
   /** The groups that have acknowledged nothing since then, in their present generation. */
   silentSince(sinceMs: number): number[] {
-    const { history, generations } = this.#platform;
-    return groupIdxsOf(this.#platform).filter(
-      (groupIdx) => generations.servedMs(history.groups.get(groupIdx)?.gid ?? 0) < sinceMs,
+    return [...this.#platform.history.groups].flatMap(([groupIdx, { gid }]) =>
+      this.#generations.servedMs(gid) < sinceMs ? groupIdx : [],
     );
   }
 
@@ -86,7 +87,7 @@ export class JournalWriters {
   }
 
   async #write(program: Program, node: Node, groupIdx: number): Promise<void> {
-    const { site, generations } = this.#platform;
+    const { site } = this.#platform;
     const entry = entryOf(++this.#serial);
     const beganMs = site.nowMs;
     const { instanceId } = await node.propose(groupIdx, Buffer.from(entry), JOURNAL, {
@@ -94,6 +95,6 @@ export class JournalWriters {
     });
     const { gid } = node.showMembership(groupIdx);
     this.#acknowledged.push({ entry, groupIdx, gid, instanceId });
-    generations.served(gid, program.name, beganMs);
+    this.#generations.served(gid, program.name, beganMs);
   }
 }

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { text } from 'node:stream/consumers';
 import { SnapshotStateMachine, type Snapshot } from '@gaios/sm-base';
-import type { Image } from './images.ts';
+import type { Image } from '../images.ts';
 
 export const JOURNAL = 105;
 

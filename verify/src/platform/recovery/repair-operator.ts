@@ -2,9 +2,9 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { repairOf } from 'gaios/internal';
-import type { Platform } from './platform.ts';
-import type { Pod } from './pod.ts';
-import type { Program } from './program.ts';
+import type { Platform } from '../platform.ts';
+import type { Pod } from '../pod.ts';
+import type { Program } from '../program.ts';
 
 /** The timeout of the command. */
 const COMMAND_MS = 120_000;

@@ -1,7 +1,7 @@
 /** Notes since when each pod could find each running node by DNS, and get its answer. */
 
-import type { Platform } from './platform.ts';
-import type { Program } from './program.ts';
+import type { Observed } from './observed.ts';
+import type { Program } from '../program.ts';
 
 /** Shorter than any fault. */
 const LOOK_MS = 100;
@@ -10,7 +10,7 @@ export class Contacts {
   /** By the node that answers, and the host that asks. */
   #sinceMs = new Map<Program, Map<number, number>>();
 
-  constructor(platform: Platform) {
+  constructor(platform: Observed) {
     if (platform.site.plan.hasJournals === true) platform.site.every(LOOK_MS, () => this.#look(platform));
   }
 
@@ -21,7 +21,7 @@ export class Contacts {
     );
   }
 
-  #look(platform: Platform): void {
+  #look(platform: Observed): void {
     const { network, site, pods, programs } = platform;
     const { hosts, published } = network;
     const before = this.#sinceMs;

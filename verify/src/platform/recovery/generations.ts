@@ -6,11 +6,11 @@
 import type { Configuration } from '@gaios/core';
 import { violated } from '@gaios/testkit/internal';
 import { Contacts } from './contacts.ts';
-import { votersIn } from './history.ts';
+import { votersIn } from '../history.ts';
 import { entriesIn } from './journal.ts';
-import type { Platform } from './platform.ts';
-import type { Program } from './program.ts';
-import type { Volume } from './volume.ts';
+import type { Observed } from './observed.ts';
+import type { Program } from '../program.ts';
+import type { Volume } from '../volume.ts';
 
 const LOOK_MS = 250;
 
@@ -38,13 +38,13 @@ const follows = (later: Generation, { first }: Generation): boolean =>
 export class Generations {
   /** How long a node may serve after it could have learned of a repair: two lookups, with their timeouts. */
   readonly meetMs: number;
-  readonly #platform: Platform;
+  readonly #platform: Observed;
   readonly #contacts: Contacts;
   readonly #byGid = new Map<number, Generation>();
   /** The replicas that were shut out, and then left their log, each with its last entry. */
   readonly #dropped: { readonly name: string; readonly volume: Volume; readonly entry: string }[] = [];
 
-  constructor(platform: Platform) {
+  constructor(platform: Observed) {
     this.#platform = platform;
     this.#contacts = new Contacts(platform);
     this.meetMs = 2 * platform.site.plan.tuning.silentAfterMs;
