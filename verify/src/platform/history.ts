@@ -184,6 +184,13 @@ export class History {
     return groups;
   }
 
+  /** Whether a repair has shut the node out, or the node has not applied it. The cluster then does not hear from it. */
+  #isLeftBehind(member: Member): boolean {
+    const own = this.volumeOf(member)?.gidOf(0);
+    const { formerEras = [] } = this.groups.get(0) ?? {};
+    return this.#shutOut.has(member.storageId) || formerEras.some(({ gid }) => gid === own);
+  }
+
   #checkMembers(before: Configuration, now: Configuration): void {
     const { plan, nowMs } = this.#site;
     const all = ({ members, outgoing = [] }: Configuration): Member[] => [...members, ...outgoing];
@@ -196,7 +203,7 @@ export class History {
     for (const member of all(before)) {
       if (member.storageId === this.removing || all(now).some(({ nodeId }) => nodeId === member.nodeId))
         continue;
-      if (this.#shutOut.has(member.storageId)) continue;
+      if (this.#isLeftBehind(member)) continue;
       this.#site.count('forgotten node');
       const silentMs = nowMs - (this.volumeOf(member)?.reachedMs ?? -Infinity);
       if (silentMs < plan.tuning.replaceAfterMs && before.members.length <= SILENT_MAX)
