@@ -25,7 +25,9 @@ interface Generation {
   servedMs: number;
   /** When it first acknowledged a write after the last fault. */
   servesSinceMs: number;
-  /** All its voters were up when the last fault had just ended, so it may take a repaired node for a copy in staging. */
+  /** The disks of its voters when the last fault had just ended. Moving a vote after that excuses nothing. */
+  voters: readonly string[];
+  /** All of those have been up since, so it may take a repaired node for a copy in staging. */
   wasWhole: boolean;
 }
 
@@ -68,7 +70,7 @@ export class Generations {
     const former = this.#byGid.get(now.formerEras?.at(-1)?.gid ?? 0);
     const shutOut = former ? disksOf(former.now).filter((each) => !disksOf(now).includes(each)) : [];
     const times = { servedMs: -Infinity, servesSinceMs: -Infinity };
-    this.#byGid.set(now.gid, { groupIdx, first: now, now, shutOut, wasWhole: false, ...times });
+    this.#byGid.set(now.gid, { groupIdx, first: now, now, shutOut, voters: [], wasWhole: false, ...times });
     if (former === undefined) return;
     const { site } = this.#platform;
     site.touch(`${program.name} applies a repair of group ${groupIdx}`);
@@ -147,12 +149,14 @@ export class Generations {
 
   #noteWhole(): void {
     const { site, programs } = this.#platform;
-    if (site.nowMs > site.disturbedMs + this.meetMs / 2) return;
+    const isMeeting = site.nowMs <= site.disturbedMs + this.meetMs / 2;
     for (const [gid, generation] of this.#byGid) {
       if (generation.groupIdx !== 0) continue;
       const isUp = (storageId: string): boolean =>
         programs.some(({ volume }) => volume.disk.storageId === storageId && volume.gidOf(0) === gid);
-      generation.wasWhole = votersIn(generation.now.members).every(({ storageId }) => isUp(storageId));
+      if (isMeeting) generation.voters = votersIn(generation.now.members).map(({ storageId }) => storageId);
+      const isWhole = generation.voters.length > 0 && generation.voters.every(isUp);
+      generation.wasWhole = isWhole || (generation.wasWhole && !isMeeting);
     }
   }
 }
