@@ -34,7 +34,7 @@ import { asidePaths, setAsideFolders } from './folder/set-aside.ts';
 import { groupMax, instanceMax } from './tables/schema.ts';
 import { isShortage, shortageRetryMs } from './base/shortage.ts';
 import { WorkerBackend } from './backend/worker-backend.ts';
-import { measureUsage } from './folder/usage.ts';
+import { freeBytesOf, measureUsage } from './folder/usage.ts';
 
 export interface SqliteStorageOptions {
   /** The data folder, used by this node alone. Created if missing, with mode 0700. */
@@ -77,6 +77,8 @@ const threadDefault = 'main';
 
 /** How much of a log is copied in one commit. */
 const copyBytes = 2 ** 20;
+/** What a copy leaves free, so that the node's other groups can still write. */
+const copyLeavesBytes = 64 * 2 ** 20;
 const pageBytesDefault = 4096;
 const journalBytesMaxDefault = 8 * 2 ** 20;
 
@@ -231,12 +233,13 @@ export class SqliteLogStorage implements LogStorage {
       for (let from = stored[0]?.meta.minChosen ?? 1; ;) {
         const records = await this.read({ groupIdx, from, to: instanceMax, bytesMax: copyBytes });
         if (records.length === 0) break;
+        if (freeBytesOf(this.#folder) < copyLeavesBytes)
+          throw new GaiosError('STORAGE_FULL', `${this.#folder} has no room for a copy of the group's log`);
         await copy.commit([{ groupIdx, records }]);
         from = records.at(-1)!.instanceId + 1;
       }
       await copy.commit(stored);
     } catch (error) {
-      // The copy may be what has filled the disk.
       await copy.close().catch(() => {});
       rmSync(dataDir, { recursive: true, force: true });
       throw error;

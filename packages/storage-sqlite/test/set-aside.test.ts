@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { needs } from '../../../test/support/needs.ts';
 
 let renamesLeft = Infinity;
+let freeBlocks: number | undefined;
 /** A folder that is a volume of its own. */
 let volume = '/nowhere';
 
@@ -14,6 +15,7 @@ const isInVolume = (path: string): boolean => fs.realpathSync(join(path, '..')).
 jest.unstable_mockModule('node:fs', () => ({
   ...fs,
   fsyncSync: () => {},
+  statfsSync: (path: string) => ({ ...fs.statfsSync(path), ...(freeBlocks && { bavail: freeBlocks }) }),
   renameSync: (from: string, to: string) => {
     if (renamesLeft-- <= 0) throw Object.assign(new Error('interrupted'), { code: 'EIO' });
     if (isInVolume(from) !== isInVolume(to))
@@ -252,6 +254,10 @@ test('the log of one group is set aside as a data folder, and a copy that fails 
   ]);
   jest.spyOn(storage, 'read').mockRejectedValueOnce(new GaiosError('STORAGE_IO'));
   await expect(storage.setAsideGroup(2)).rejects.toMatchObject({ code: 'STORAGE_IO' });
+  // The copy must not take the last room from the other groups.
+  freeBlocks = 5_000;
+  const refused = storage.setAsideGroup(2).finally(() => (freeBlocks = undefined));
+  await expect(refused).rejects.toMatchObject({ code: 'STORAGE_FULL' });
   const keptIn = await storage.setAsideGroup(2);
   expect(storage.setAsideFolders()).toEqual([keptIn]);
   await storage.close();

@@ -64,7 +64,7 @@ const NOTHING: StoredReplica = { stored: undefined, tail: [] };
 const SETTLED: Proof = { kind: 'removal', isSettled: true };
 
 const NOT_SET_ASIDE =
-  'a replica that a repair has shut out could not be set aside. It stays on the disk, and its group cannot run on this node. Remove the cause, and restart the node';
+  'a replica that a repair has shut out could not be set aside. It stays on the disk, and its group cannot run on this node. Remove the cause and restart the node, or keep its folder and replace the node (docs/recovery.md, "After the repair")';
 
 export class GroupReconciler {
   readonly #parts: GroupReconcilerParts;
