@@ -241,28 +241,83 @@ test('a replica that was shut out is set aside, can be read, and goes with a pur
   ]);
 });
 
+const repairFolders = async (nodeIds, flags = []) => {
+  const folders = nodeIds.map(folder);
+  const { hash } = JSON.parse((await gaios(['repair', 'plan', '--json', ...flags, ...folders])).out);
+  expect(await gaios(['repair', 'apply', '--plan-hash', hash, ...folders])).toMatchObject({ code: 0 });
+};
+/** Leaves node 3 stopped. */
+const copyForStaging = async (flags = []) => {
+  await stop(3);
+  cpSync(folder(3), folder(STAGING), { recursive: true });
+  await gaios(['disk', 'adopt', '--yes', folder(STAGING)]);
+  await repairFolders([STAGING], flags);
+};
+const pause = () => new Promise((resolve) => setTimeout(resolve, 2_000));
+const stateOf = (nodeId) => nodes.get(nodeId).status().state;
+const meetsCopy = (nodeId) =>
+  until('production to meet the copy', () =>
+    nodes.get(nodeId).status().notices.join().includes('different cluster'),
+  );
+
 test.each([
   ['restored', ['--restored'], 3],
   ['repaired', [], 2],
 ])('a %s copy at a discovered address does not stop production', async (_, flags, stopped) => {
   await cluster(0, { discover: true, tuning: { handOverMs: 0, silentAfterMs: 2_000 } });
-  const copy = folder(STAGING);
   const { nodeId } = nodes.get(3);
-  await stop(3);
-  cpSync(folder(3), copy, { recursive: true });
+  await copyForStaging(flags);
   await start(3);
-  await gaios(['disk', 'adopt', '--yes', copy]);
-  const { hash } = JSON.parse((await gaios(['repair', 'plan', '--json', ...flags, copy])).out);
-  await gaios(['repair', 'apply', '--plan-hash', hash, copy]);
   await run(STAGING, { replicas: 1 });
   expect(nodes.get(STAGING).nodeId).toBe(nodeId);
   await map(STAGING).set('key', 'staging', SLOW);
-  await until('production to meet the copy', () =>
-    nodes.get(1).status().notices.join().includes('different cluster'),
-  );
-  // Not even while a voter is down, and another one restarts.
+  await meetsCopy(1);
+  // Not even while the copied voter is down.
+  await pause();
+  await stop(3).then(pause).then(pause);
+  expect([stateOf(1), stateOf(2)]).toEqual(['running', 'running']);
+  await start(3);
+  // Nor while a voter is down, and another one restarts.
   await stop(stopped, 1);
-  await start(1);
-  await new Promise((resolve) => setTimeout(resolve, 2_000));
-  expect([await valueAt(1, 0), nodes.get(5 - stopped).status().state]).toEqual(['first', 'running']);
+  await start(1).then(pause);
+  expect([await valueAt(1, 0), stateOf(5 - stopped)]).toEqual(['first', 'running']);
+});
+
+test('a repaired copy at the address of a voter does not stop production, if that voter has run on since', async () => {
+  await cluster(0);
+  await copyForStaging();
+  await start(3);
+  for (const value of '0123456789') await map(3).set('key', value, SLOW);
+  await pause().then(() => stop(3));
+  await run(STAGING, { nodeId: 3 });
+  await until('production to dial the copy', () => nodes.get(STAGING).status().notices.length > 1).then(
+    pause,
+  );
+  expect([await valueAt(1, 0), stateOf(2)]).toEqual(['9', 'running']);
+});
+
+test('a copy that only dials production does not stop it, and `--restored` undoes a stop by mistake', async () => {
+  await cluster(0);
+  await copyForStaging();
+  await map(1).set('key', 'second', SLOW);
+  await run(STAGING, {
+    nodeId: 3,
+    nodes: [1, 2, STAGING].map((id, at) => ({ nodeId: at + 1, address: address(id) })),
+  });
+  await map(STAGING).set('key', 'staging', SLOW);
+  // A repaired node dials only its members.
+  nodes
+    .get(STAGING)
+    .addMember(0, 1, address(1), SLOW)
+    .catch(() => {});
+  await meetsCopy(1).then(pause);
+  expect(stateOf(1)).toBe('running');
+
+  await stop(STAGING);
+  await run(STAGING, { nodeId: 3 });
+  await until('production to stop', () => [1, 2].every((id) => stateOf(id) === 'storage-failed'), 30_000);
+  await stop(1, 2);
+  await repairFolders([1, 2], ['--restored']);
+  await start(1, 2);
+  expect(await valueAt(1, 0)).toBe('second');
 });

@@ -45,7 +45,8 @@ ${table(['group', 'voters left', 'kept up to instance', 'goes on with nodes', 'l
 ${table(['node to shut out', 'address'], [...removed])}
 MAY BE LOST: acknowledged writes that only those nodes had. Nobody can tell which, or how many.
 ${archiveText(plan)}
-Make sure that those nodes are dead and stay dead. If they return, both sides may acknowledge writes until they meet.
+Make sure that those nodes are dead and stay dead. If they return, even while the survivors restart,
+both sides may acknowledge writes until they meet.
 The old side then stops, and its writes are lost, too (docs/recovery.md, "Fence the old hosts").
 Then confirm, with the options that you gave for this plan:
 

@@ -10,7 +10,7 @@ import type { Startup } from '../discovery/startup.ts';
 import { FORGOTTEN, type Answer, type ProcessInfo, type MemberInfo } from '../discovery/process-info.ts';
 import type { OwnAddress } from '../discovery/own-address.ts';
 import type { Discovery } from '../discovery/discovery.ts';
-import { successorOf } from '../discovery/successor.ts';
+import { copiesIn, successorOf } from '../discovery/successor.ts';
 import { shareCluster, areStrangers } from '../identity/cluster-identity.ts';
 import { supersedes } from '../identity/fencing.ts';
 import { leftOutLine } from '../identity/notices.ts';
@@ -42,6 +42,8 @@ export class Neighbours {
   #answered = new Map<string, MemberInfo>();
   /** The notices about processes that should not be running. */
   readonly #conflicts = new Map<'stranger' | 'clone', { readonly line: string; untilMs: number }>();
+  /** The repaired copies of this cluster. They are remembered, since the proof ends when the copied node goes down. */
+  readonly #copyIds = new Set<number>();
   /** What the address book was told last, as JSON. */
   #inBook = '';
   #searchedMs = -Infinity;
@@ -190,8 +192,10 @@ export class Neighbours {
     this.#answered = answered;
     const { peers } = this.#context;
     const group0 = this.#group0;
-    const successor =
-      group0 && successorOf({ own: this.#info.member, group0, answers, peers: peers.speakers });
+    if (group0 === undefined) return;
+    const survey = { own: this.#info.member, group0, answers, peers: peers.speakers, copyIds: this.#copyIds };
+    for (const clusterId of copiesIn(survey)) this.#copyIds.add(clusterId);
+    const successor = successorOf(survey);
     if (successor !== undefined) peers.fencing.fence(successor);
   }
 

@@ -49,7 +49,7 @@ const fateOf = (disk: StoredReplica, change: Partial<GroupEntry> = {}, isPending
     nodeId: SELF,
     storageId: DISK,
     groupCount: 1,
-    reconcileLater: () => {},
+    reconcileLater: () => isPending && (fate += ', for now'),
     stored: new Map([[GROUP, disk]]),
     table: new GroupTable(),
     directory: { get: () => entry, entries: [entry], founders: () => undefined },
@@ -97,7 +97,7 @@ test.each([
   ['its generation has gone on beyond the repair', stored(60, [1, 2, SELF]), REPAIRED, false, 'set aside'],
   ['it only passes through that generation', stored(40, [1, 2]), REPAIRED, false, 'deleted'],
   ['the directory names it again', stored(60, [1, 2, SELF]), NAMED_AGAIN, false, 'ended'],
-  ['its next start applies the repair', stored(40, [1, 2, SELF]), NAMED_AGAIN, true, 'started'],
+  ['its next start applies the repair', stored(40, [1, 2, SELF]), NAMED_AGAIN, true, 'started, for now'],
 ])('a replica of a generation that a repair has ended: %s', (_name, disk, entry, isPending, fate) => {
   expect(fateOf(disk, entry, isPending)).toBe(fate);
 });

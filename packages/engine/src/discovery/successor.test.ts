@@ -50,6 +50,7 @@ test.each<[string, Partial<Survey>, string | undefined]>([
     undefined,
   ],
   ['the repaired disk runs here, too', { answers: [old(2), repaired(2)] }, undefined],
+  ['it did so before', { answers: [repaired(2)], copyIds: new Set([8]) }, undefined],
   ['the repair was one of restored folders', { answers: [repaired(1, [])] }, undefined],
   ['this node only learns the log', { answers: [repaired(1)], own: { ...member(3), boundAt: 0 } }, undefined],
 ])('the successor of a cluster if %s', (_, survey, address) => {

@@ -63,15 +63,15 @@ export class Fencing {
     );
   }
 
-  /** `isAbsent`: this node has dialled the peer, and no process of that node is up in this cluster. */
-  met({ nodeId, storageId }: Identity, greeting: Greeting, isAbsent: boolean): void {
+  /** `isOriginal`: this node has dialled the peer, no process of that node is up here, and its disk is no known copy. */
+  met({ nodeId, storageId }: Identity, greeting: Greeting, isOriginal: boolean): void {
     const own = this.#cluster.affiliation;
     const { group0 } = this.#host;
     if (group0 === undefined) return;
     if (supersedes(own, greeting) && boundStorage(group0, nodeId) === storageId)
       this.#unrepairedMs.set(nodeId, this.#node.clock.monotonicMs());
     else this.#unrepairedMs.delete(nodeId);
-    if (isAbsent && supersedes(greeting, own) && votersOf(group0).includes(nodeId))
+    if (isOriginal && supersedes(greeting, own) && votersOf(group0).includes(nodeId))
       this.fence(greeting.address);
   }
 

@@ -101,9 +101,10 @@ export class Handshakes {
     if (hasDialled) this.#reached.set(peer.nodeId, { ...greeted, address: addressOf(peer.nodeId) });
     // The peer's log has an address for this node that leads here, wherever the peer itself is.
     if (!hasDialled) this.#noteClaim(meeting, greeting);
-    this.#parts.fencing.met(peer, greeting, hasDialled && !this.#parts.isUp(peer.nodeId));
     const known = greeting.isRolledBack ? `the disk of node ${peer.nodeId} is a restored copy` : undefined;
     const whyCopy = detector.refuses(peer, meeting.commits, greeting.runs) ?? known;
+    const isOriginal = hasDialled && !this.#parts.isUp(peer.nodeId) && whyCopy === undefined;
+    this.#parts.fencing.met(peer, greeting, isOriginal);
     const evidence = ownDisk.evidenceIn(greeting.sightings);
     const shown = { isCopy: whyCopy !== undefined, hasSeenMore: evidence !== undefined };
     const { objection, ownDisk: fate } = judge(this.#factsOf(meeting, greeted, shown));

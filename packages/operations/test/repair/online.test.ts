@@ -136,3 +136,40 @@ test('a start discards the repair if a node that it shuts out answers, even with
   expect((await add(1)).result).toBe(2);
   expect(cluster.node(1).showMembership(0).members).toHaveLength(3);
 });
+
+test('voters stop when their lookup finds a learner that has repaired the cluster, once a voter is missing', async () => {
+  await start({ discover: true, learners: 1 });
+  cluster.partition([[4], [1, 2, 3]]);
+  await cluster.advance(6_000);
+  await confirm(4, (await plan(4)).hash);
+  await cluster.restart(4);
+  cluster.heal();
+  await cluster.advance(20_000);
+  expect([1, 2, 3].filter(hasStopped)).toEqual([]);
+  cluster.crash(1);
+  await cluster.until('the old voters have stopped', () => hasStopped(2) && hasStopped(3), 30_000);
+});
+
+test('a survivor that reaches a node which the plan shuts out refuses the repair', async () => {
+  await start({ learners: 2 });
+  cluster.network.disconnect(1, 5);
+  await expect(repairAfter(crashing)).rejects.toThrow('it reaches node 5, which the repair would shut out');
+  expect(noticesOf(1)).not.toContain('pending');
+});
+
+test('the plan names a group whose only copy is on a survivor that has just left it', async () => {
+  await start({ learners: 2 });
+  const members = [1, 4, 5].map((nodeId) => ({ nodeId, address: cluster.addressOf(nodeId) }));
+  await cluster.complete(cluster.node(1).createGroup({ groupIdx: 1, kind: '', members }));
+  await add(4, 1);
+  // The directory cannot learn of the removal.
+  [2, 3].forEach((nodeId) => cluster.crash(nodeId));
+  cluster
+    .node(4)
+    .removeMember(1, 1)
+    .catch(() => {});
+  await cluster.advance(6_000);
+  [4, 5].forEach((nodeId) => cluster.crash(nodeId));
+  await cluster.advance(6_000);
+  expect(await plan(1)).toMatchObject({ groups: [{ groupIdx: 0 }], withoutCopy: [1] });
+});
