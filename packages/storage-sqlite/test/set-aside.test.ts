@@ -15,7 +15,7 @@ const isInVolume = (path: string): boolean => fs.realpathSync(join(path, '..')).
 jest.unstable_mockModule('node:fs', () => ({
   ...fs,
   fsyncSync: () => {},
-  statfsSync: (path: string) => ({ ...fs.statfsSync(path), ...(freeBlocks && { bavail: freeBlocks }) }),
+  statfsSync: (path: string) => Object.assign(fs.statfsSync(path), freeBlocks ? { bavail: freeBlocks } : {}),
   renameSync: (from: string, to: string) => {
     if (renamesLeft-- <= 0) throw Object.assign(new Error('interrupted'), { code: 'EIO' });
     if (isInVolume(from) !== isInVolume(to))
