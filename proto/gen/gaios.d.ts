@@ -1625,6 +1625,12 @@ export namespace gaios {
             /** Heartbeat flowVersion. */
             flowVersion: number;
 
+            /** Heartbeat slowHashes. */
+            slowHashes: number[];
+
+            /** Heartbeat firstHashes. */
+            firstHashes: number;
+
             /**
              * Encodes the specified Heartbeat message. Does not implicitly {@link gaios.v1.Heartbeat.verify|verify} messages.
              * @param message Heartbeat message or plain object to encode
@@ -1672,6 +1678,12 @@ export namespace gaios {
 
                 /** Heartbeat flowVersion */
                 flowVersion?: number;
+
+                /** Heartbeat slowHashes */
+                slowHashes?: number[];
+
+                /** Heartbeat firstHashes */
+                firstHashes?: number;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

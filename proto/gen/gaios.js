@@ -4066,6 +4066,8 @@ export const gaios = $root.gaios = (() => {
              * @property {number} [agreedMs] Heartbeat agreedMs
              * @property {number} [echoAgeMs] Heartbeat echoAgeMs
              * @property {number} [flowVersion] Heartbeat flowVersion
+             * @property {Array.<number>} [slowHashes] Heartbeat slowHashes
+             * @property {number} [firstHashes] Heartbeat firstHashes
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -4092,6 +4094,7 @@ export const gaios = $root.gaios = (() => {
              */
             const Heartbeat = function (properties) {
                 this.supports = [];
+                this.slowHashes = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -4163,6 +4166,22 @@ export const gaios = $root.gaios = (() => {
             Heartbeat.prototype.flowVersion = 0;
 
             /**
+             * Heartbeat slowHashes.
+             * @member {Array.<number>} slowHashes
+             * @memberof gaios.v1.Heartbeat
+             * @instance
+             */
+            Heartbeat.prototype.slowHashes = $util.emptyArray;
+
+            /**
+             * Heartbeat firstHashes.
+             * @member {number} firstHashes
+             * @memberof gaios.v1.Heartbeat
+             * @instance
+             */
+            Heartbeat.prototype.firstHashes = 0;
+
+            /**
              * Encodes the specified Heartbeat message. Does not implicitly {@link gaios.v1.Heartbeat.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Heartbeat
@@ -4194,6 +4213,10 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 7, wireType 1 =*/57).double(message.echoAgeMs);
                 if (message.flowVersion != null && $Object.hasOwnProperty.call(message, "flowVersion") && message.flowVersion !== 0)
                     writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.flowVersion);
+                if (message.slowHashes != null && message.slowHashes.length)
+                    writer.uint32(/* id 9, wireType 2 =*/74).uint32s(message.slowHashes);
+                if (message.firstHashes != null && $Object.hasOwnProperty.call(message, "firstHashes") && message.firstHashes !== 0)
+                    writer.uint32(/* id 10, wireType 0 =*/80).uint32(message.firstHashes);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4313,6 +4336,29 @@ export const gaios = $root.gaios = (() => {
                                 message.flowVersion = value;
                             else
                                 delete message.flowVersion;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType === 2) {
+                                if (!(message.slowHashes && message.slowHashes.length))
+                                    message.slowHashes = [];
+                                reader.uint32s(message.slowHashes);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.slowHashes && message.slowHashes.length))
+                                message.slowHashes = [];
+                            message.slowHashes.push(reader.uint32());
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.firstHashes = value;
+                            else
+                                delete message.firstHashes;
                             continue;
                         }
                     }

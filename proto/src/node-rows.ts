@@ -103,6 +103,8 @@ const pairSpecs: Specs<PairMessageMap> = {
     agreedMs: counterIfAny,
     echoAgeMs: counterIfAny,
     flowVersion: counterIfAny,
+    slowHashes: { decode: (smIds) => (smIds.length === 0 ? undefined : smIds) },
+    firstHashes: counterIfAny,
   },
   HeartbeatAnswer: { boot, seq: counter, epoch: counterOrNone, durationMs: duration },
   DropSupport: { epoch: counter },

@@ -158,6 +158,8 @@ const byPairKind: { readonly [K in PairMessageKind]: Arbitrary<PairMessageMap[K]
     agreedMs: seq,
     echoAgeMs: seq,
     flowVersion: boot,
+    slowHashes: fc.array(boot, { minLength: 1, maxLength: 3 }),
+    firstHashes: boot,
   }),
   HeartbeatAnswer: record({
     boot,

@@ -22,6 +22,10 @@ export interface PairMessageMap {
     readonly echoAgeMs?: number | undefined;
     /** 1: the sender knows the messages of flow control. Since 0.8.0. */
     readonly flowVersion?: number | undefined;
+    /** The smIds of the machines whose `stateHash` is slow, as far as the sender knows. Since 0.11.0. */
+    readonly slowHashes?: readonly number[] | undefined;
+    /** In how many groups the sender is about to take a first hash, which may block it. Absent: 0. Since 0.11.0. */
+    readonly firstHashes?: number | undefined;
   };
   /** The sender supports the receiver at this epoch, for `durationMs` from the arrival of the heartbeat. */
   HeartbeatAnswer: {

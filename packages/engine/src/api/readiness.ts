@@ -205,7 +205,7 @@ const addNotServing = (
     const text = `the machines of group ${groupIdx} are being compared with those of the other nodes`;
     reasons.add({ code: 'NOT_COMPARED', ...at, text });
   } else if (failedTrial !== undefined) {
-    const text = `this node has started with a state that differs from the majority's. If its code has changed, go back to the previous code. If that does not help: ${failedTrial.text}`;
+    const text = `this node has started with a state that differs from the majority's. If its code has changed, go back to the previous code; a change of \`execute\` or \`stateHash\` needs a higher \`static version\`. If going back does not help: ${failedTrial.text}`;
     reasons.add({ code: 'GROUP_NOT_RUNNING', ...at, text });
   }
 };

@@ -6,7 +6,6 @@
  */
 
 import { votersOf } from '@gaios/core';
-import { isOutvoted, type ForkStatus } from '../api/fork-types.ts';
 import { waitUntil } from '../util/sleep.ts';
 import { CheckpointRounds } from './checkpoint-rounds.ts';
 import { ComparedMachines, type ComparedMachine } from './compared-machine.ts';
@@ -60,16 +59,8 @@ export class Comparison {
     this.schedule = new RoundSchedule(parts, this.machines, forks, this.#budget);
     this.#detector = new DivergenceDetector(parts, this.machines, forks);
     this.checkpointRounds = new CheckpointRounds(parts, this.machines, this.#detector);
-    this.stateRounds = new StateRounds(parts, this.machines);
+    this.stateRounds = new StateRounds(parts, this.machines, forks);
     this.stateTrial = new StateTrial(parts, this.stateRounds, forks, () => this.#rounds);
-  }
-
-  /** The fork in which a majority has had another `stateHash` ever since the trial, if there is one. */
-  get failedTrial(): ForkStatus | undefined {
-    const isOwn = ({ nodeId, smId }: ForkStatus): boolean =>
-      nodeId === this.#parts.self.nodeId && this.machines.withStateHash.some((each) => each.smId === smId);
-    const { endedAt } = this.stateTrial;
-    return this.#forks.status.find((fork) => isOwn(fork) && isOutvoted(fork) && fork.instanceId <= endedAt);
   }
 
   attach(checkpoints: AuditedCheckpoints): void {

@@ -27,6 +27,8 @@ interface OwnFork extends Fork {
   readonly isUndecided?: boolean;
   /** The hash of the machine's class when the fork was detected. */
   readonly code?: string | undefined;
+  /** Whether the trial of a `stateHash` has detected the fork, in this process or an earlier one. Absent before 0.11.0. */
+  readonly hasFailedTrial?: boolean;
 }
 
 /** Rows of one machine that differ in a round. */
@@ -50,6 +52,8 @@ export class Forks implements Due {
   heapIndex = -1;
   /** Whether the node started with a checkpoint whose strings Gaios 0.7.0 or earlier may have written wrongly. */
   mayHaveShortWrites = false;
+  /** The instance at which the trial has ended (state-trial.ts). A fork that begins later is not the fault of the start. */
+  trialEndedAt = Infinity;
   readonly #parts: AuditParts;
   readonly #own = new Map<number, OwnFork>();
   /** The ids of the machines whose fork was read from disk at the start, and has not been detected again since. */
@@ -109,6 +113,16 @@ export class Forks implements Due {
     const { groupIdx, machines } = this.#parts.group;
     const machine = machines.users().find(({ smId }) => smId === fork.smId);
     return statusOf(fork, nodeId, groupIdx, machine && classNameOf(machine));
+  }
+
+  /** The fork in which a majority has had another `stateHash` ever since a trial, if there is one. */
+  get failedTrial(): ForkStatus | undefined {
+    const { group, self } = this.#parts;
+    const isHashed = ({ smId }: Fork): boolean => group.machines.get(smId)?.stateHash !== undefined;
+    const fork = [...this.#own.values()].find(
+      (own) => own.hasFailedTrial && isOutvoted(own) && isHashed(own),
+    );
+    return fork && this.#statusOf(fork, self.nodeId);
   }
 
   /** Whether this replica is known to differ from any other. */
@@ -247,8 +261,10 @@ export class Forks implements Due {
     const ownSqlite =
       machine?.replica?.hasFiles === true ? this.#parts.typedMachines.sqliteVersion?.() : undefined;
     const sqlite = ownSqlite === undefined ? [] : [...new Set([ownSqlite, ...sqliteVersions])].toSorted();
+    const isOnTrial = machine?.hasStateHash === true && instanceId <= this.trialEndedAt;
     const fork = {
       ...how,
+      ...((known === undefined ? isOnTrial : known.hasFailedTrial === true) && { hasFailedTrial: true }),
       ...(builtIns !== undefined && { builtIns }),
       ...(sqlite.length > 1 && { sqliteVersions: sqlite.join(' and ') }),
       smId,

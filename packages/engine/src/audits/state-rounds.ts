@@ -8,6 +8,7 @@ import { votersOf } from '@gaios/core';
 import type { Due } from '../util/deadlines.ts';
 import type { ComparedMachine, ComparedMachines } from './compared-machine.ts';
 import type { Compare, HashRow } from './comparison-values.ts';
+import type { Forks } from './forks.ts';
 import { TRIAL_LIMITS, type Asker } from '../util/hash-turns.ts';
 import { proposeAuditValue } from './propose.ts';
 import type { AuditParts } from './types.ts';
@@ -33,6 +34,7 @@ export class StateRounds implements Due, Asker {
   heapIndex = -1;
   readonly #parts: AuditParts;
   readonly #machines: ComparedMachines;
+  readonly #forks: Forks;
   /** The instance in which this process has last hashed each machine, by smId. */
   readonly #hashedAt = new Map<number, number>();
   /** The smIds of the machines that this process has hashed within the limit. */
@@ -44,9 +46,10 @@ export class StateRounds implements Due, Asker {
   #restMs = 0;
   #step: 'idle' | 'left to others' | 'waits for its turn' | 'asks' | 'stopped' = 'idle';
 
-  constructor(parts: AuditParts, machines: ComparedMachines) {
+  constructor(parts: AuditParts, machines: ComparedMachines, forks: Forks) {
     this.#parts = parts;
     this.#machines = machines;
+    this.#forks = forks;
   }
 
   /** Further instances were executed. */
@@ -78,16 +81,16 @@ export class StateRounds implements Due, Asker {
   }
 
   async ask(): Promise<void> {
-    const { self, hashTurns } = this.#parts;
+    const { hashTurns } = this.#parts;
     this.#leaveOutUnbounded();
     const changed = this.#mayAsk ? this.#changed : [];
-    const untried = this.#mayTry ? changed.filter((smId) => !this.#quick.has(smId)) : [];
+    const untried = this.mayTry ? changed.filter((smId) => !this.#quick.has(smId)) : [];
     const states = changed.filter((smId) => this.#quick.has(smId));
-    const asked = untried.length > 0 ? { trial: { nodeId: self.nodeId, smIds: untried } } : { states };
     this.#step = 'idle';
     if (untried.length + states.length === 0) return;
     this.#step = 'asks';
-    await proposeAuditValue(this.#parts, { kind: 'compare', ...asked });
+    if (untried.length > 0) await this.#try(untried);
+    else await proposeAuditValue(this.#parts, { kind: 'compare', states });
     if (this.#step !== 'asks') return;
     const hasPassed = untried.some((smId) => this.#quick.has(smId));
     this.#step = hasPassed ? 'waits for its turn' : 'idle';
@@ -97,21 +100,32 @@ export class StateRounds implements Due, Asker {
 
   /** Asks for the round of a trial. Resolves with its instance, if there is such a round. Never rejects. */
   async askAtOnce(): Promise<number | undefined> {
-    const { group, self } = this.#parts;
-    const ask = (value: Omit<Compare, 'kind'>): Promise<unknown> =>
-      proposeAuditValue(this.#parts, { kind: 'compare', isUrgent: true, ...value });
     this.#leaveOutUnbounded();
-    const untried = this.smIds.filter((smId) => !this.#quick.has(smId));
-    if (untried.length > 0 && !group.leads) await ask({ trial: { nodeId: self.nodeId, smIds: untried } });
+    const { liveness } = this.#parts;
+    const { slow } = liveness.hashes;
+    const said = this.#members.flatMap(({ nodeId }) => liveness.heartbeatOf(nodeId)?.slowHashes ?? []);
+    // This node passes that on to the next one of a rollout, until a hash of its own is quick.
+    for (const smId of this.smIds) if (said.includes(smId)) slow.add(smId);
+    const untried = this.smIds.filter((smId) => !this.#quick.has(smId) && !slow.has(smId));
+    if (untried.length > 0 && this.mayTry) await this.#try(untried, { isUrgent: true });
     const states = this.smIds.filter((smId) => this.#quick.has(smId));
-    const end = states.length > 0 && (await ask({ states }));
+    if (states.length === 0) return undefined;
+    const end = await proposeAuditValue(this.#parts, { kind: 'compare', isUrgent: true, states });
     return typeof end === 'number' ? end : undefined;
+  }
+
+  /** Has this node alone take its first hash. The peers hear of that while the value is being chosen, and leave theirs for later. */
+  async #try(smIds: readonly number[], more: Pick<Compare, 'isUrgent'> = {}): Promise<void> {
+    const { self, liveness } = this.#parts;
+    liveness.countFirstHash(1);
+    await proposeAuditValue(this.#parts, { kind: 'compare', trial: { nodeId: self.nodeId, smIds }, ...more });
+    liveness.countFirstHash(-1);
   }
 
   /** A value that may ask for hashes is being executed. Returns undefined if it asks for none here. Never rejects. */
   hash({ states, trial, isUrgent = false }: Compare, instanceId: number): Promise<HashRow[]> | undefined {
     if (states !== undefined) return this.#hashForRound(states, instanceId, isUrgent);
-    if (trial?.nodeId !== this.#parts.self.nodeId) return undefined;
+    if (trial?.nodeId !== this.#parts.self.nodeId || !this.mayTry) return undefined;
     return this.#timed(this.#hashable(trial.smIds, instanceId, isUrgent)).then(() => []);
   }
 
@@ -157,7 +171,7 @@ export class StateRounds implements Due, Asker {
   }
 
   async #limited(machine: ComparedMachine, limitMs: number): Promise<HashRow[]> {
-    const { clock, hashTurns } = this.#parts;
+    const { clock, hashTurns, liveness } = this.#parts;
     const { smId } = machine;
     const startMs = clock.monotonicMs();
     const rows = await machine.wholeState(() => clock.monotonicMs() - startMs > limitMs);
@@ -166,6 +180,8 @@ export class StateRounds implements Due, Asker {
     this.#limitsTaken.set(smId, inARow);
     if (limits <= 1) this.#quick.add(smId);
     if (limits > LIMITS_MAX) hashTurns.leftOut.add(smId);
+    if (hashTurns.leftOut.has(smId)) liveness.hashes.slow.add(smId);
+    else if (limits <= 1) liveness.hashes.slow.delete(smId);
     if (inARow > LIMITS_MAX) this.#warn(smId, TOO_SLOW);
     return rows;
   }
@@ -210,6 +226,8 @@ export class StateRounds implements Due, Asker {
 
   /** The machines with a state that this process has not hashed. That includes the state with which it has started. */
   get #changed(): number[] {
+    // The hash may have needed something that the program has set up since, and only a round makes this node ready.
+    if (this.#forks.failedTrial !== undefined) return this.smIds;
     const { executor } = this.#parts.group;
     return this.smIds.filter(
       (smId) => (executor.lastOperationOf(smId) ?? -1) >= (this.#hashedAt.get(smId) ?? 0),
@@ -230,12 +248,13 @@ export class StateRounds implements Due, Asker {
     );
   }
 
-  /** The first hash may block this process. So it waits while the group needs this voter because another one is down, perhaps in its own first hash. */
-  get #mayTry(): boolean {
-    const { group, self, speaker } = this.#parts;
+  /** The first hash may block this process. So it waits while the group needs this voter because another one is down, or in its own first hash. */
+  get mayTry(): boolean {
+    const { group, self, liveness } = this.#parts;
     const voters = votersOf(group.membership.machine.configuration);
     const others = voters.filter((nodeId) => nodeId !== self.nodeId);
-    const up = others.filter((nodeId) => speaker(nodeId) !== undefined);
+    const heartbeats = others.flatMap((nodeId) => liveness.heartbeatOf(nodeId) ?? []);
+    const up = heartbeats.filter(({ firstHashes }) => firstHashes === undefined);
     return !group.leads && (up.length === others.length || isMajority(up.length, voters));
   }
 

@@ -15,8 +15,6 @@ import { isMajority } from './verdict.ts';
 const ANSWER_LIMITS = 4;
 
 export class StateTrial {
-  /** The instance at which the trial has ended. A fork that begins later is not the fault of the start. */
-  endedAt = Infinity;
   readonly #parts: AuditParts;
   readonly #rounds: StateRounds;
   readonly #forks: Forks;
@@ -32,7 +30,8 @@ export class StateTrial {
 
   /** Whether the trial has not ended, and a majority could judge this replica. */
   get isPending(): boolean {
-    if (this.endedAt < Infinity || this.#rounds.smIds.length === 0 || !this.#mayPropose) return false;
+    if (this.#forks.trialEndedAt < Infinity || this.#rounds.smIds.length === 0 || !this.#mayPropose)
+      return false;
     return isMajority(this.#judges.length, votersOf(this.#parts.group.view.configuration));
   }
 
@@ -43,20 +42,23 @@ export class StateTrial {
     if (!group.leadership.isKnown || !this.#mayPropose) return;
     this.#hasBegun = true;
     if (this.isPending) hashTurns.addTrial((hasTime) => this.#run(hasTime), this.#rounds.limitMs);
-    else this.endedAt = group.executor.executedUpTo;
+    else this.#forks.trialEndedAt = group.executor.executedUpTo;
   }
 
   /** Never rejects. */
   async #run(hasTime: boolean): Promise<void> {
     const { group, clock } = this.#parts;
+    const limitMs = ANSWER_LIMITS * this.#rounds.limitMs;
     // Only a comparison can show that a restart has mended a fork.
-    const ask = async (): Promise<number | undefined> =>
-      this.isPending && (hasTime || this.#forks.isForked) ? this.#rounds.askAtOnce() : undefined;
+    const isWanted = (): boolean => this.isPending && (hasTime || this.#forks.isForked);
+    // This node may have yet to reach a voter, or a voter may be in its first hash.
+    await waitUntil(clock, () => !isWanted() || group.leads || this.#rounds.mayTry, limitMs);
+    const ask = async (): Promise<number | undefined> => (isWanted() ? this.#rounds.askAtOnce() : undefined);
     // A change of the leader may lose a value.
     const instanceId = (await ask()) ?? (await ask());
     const isOver = (): boolean => instanceId === undefined || !this.isPending || this.#isAnswered(instanceId);
-    await waitUntil(clock, isOver, ANSWER_LIMITS * this.#rounds.limitMs);
-    this.endedAt = group.executor.executedUpTo;
+    await waitUntil(clock, isOver, limitMs);
+    this.#forks.trialEndedAt = group.executor.executedUpTo;
   }
 
   #isAnswered(instanceId: number): boolean {

@@ -1,6 +1,7 @@
 /** What the default comparison needs of its group and its node. */
 
 import type { ReplicaView } from '@gaios/core';
+import type { PairMessageOf } from '@gaios/master';
 import type { Clock, GaiosError, Identity, SMFac, StateMachine } from '@gaios/sm-base';
 import type { Telemetry } from '../api/telemetry.ts';
 import type { Executor } from '../execution/executor.ts';
@@ -88,6 +89,11 @@ export interface AuditParts {
   /** How many groups run on this node. */
   readonly groupCount: () => number;
   readonly hashTurns: HashTurns;
+  readonly liveness: {
+    readonly hashes: { readonly slow: Set<number> };
+    heartbeatOf(nodeId: number): PairMessageOf<'Heartbeat'> | undefined;
+    countFirstHash(change: 1 | -1): void;
+  };
 }
 
 /** The checkpoints of the group, if this node keeps any. */

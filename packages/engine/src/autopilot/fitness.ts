@@ -10,6 +10,9 @@ import { runsKind } from './facts.ts';
 const BEFORE_THE_START =
   'A new node executes the log before `Node.run` resolves, so `execute` must not need the node, or anything that the program sets up later';
 
+const DIFFERS =
+  'its state differs from that of the voters. A change of `execute` or `stateHash` needs a higher `static version`';
+
 export class Fitness {
   readonly #context: AutopilotContext;
   /** The incarnation of each group whose replica was unfit when it was last seen. */
@@ -64,7 +67,7 @@ export class Fitness {
     const { groups, directory, stalls, node } = this.#context;
     const group = groups.at(groupIdx);
     if (group !== undefined) {
-      const { reason = 'its state differs from that of the voters' } = group.state;
+      const { reason = DIFFERS } = group.state;
       const mayNeedNode = group.awaitsCure && group.executor.stall?.waitsFor === undefined;
       return mayNeedNode && !stalls.shares(node.nodeId, groupIdx) ? `${reason}. ${BEFORE_THE_START}` : reason;
     }

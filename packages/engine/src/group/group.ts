@@ -154,6 +154,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
         !shared.lag.peerLags(nodeId, groupIdx),
       groupCount: shared.groupCount,
       hashTurns: shared.hashTurns,
+      liveness,
       typedMachines: shared.typedMachines,
     });
     const builtIn = [

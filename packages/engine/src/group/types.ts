@@ -80,6 +80,9 @@ export interface GroupShared extends NodeContext {
   };
   readonly liveness: Pick<
     PeerLiveness,
+    | 'hashes'
+    | 'heartbeatOf'
+    | 'countFirstHash'
     | 'isUp'
     | 'isReachedByPeer'
     | 'speaker'

@@ -106,6 +106,8 @@ export class PeerLiveness implements Due {
   /** The longest round trip to a peer that is up, as of the last heartbeat. */
   roundTripMs = 0;
   readonly disks: SlowDisks;
+  /** What the heartbeats say about this node's hashes (audits/state-rounds.ts). */
+  readonly hashes = { slow: new Set<number>(), first: 0 };
   readonly #parts: PeerLivenessParts;
   readonly #peers = new Map<number, Peer>();
   #lastSeenMs: number;
@@ -183,6 +185,17 @@ export class PeerLiveness implements Due {
   speaker(nodeId: number): Identity | undefined {
     const peer = this.#peers.get(nodeId);
     return peer?.up === true ? peer.identity : undefined;
+  }
+
+  /** The last heartbeat of that node, while it is up. */
+  heartbeatOf(nodeId: number): PairMessageOf<'Heartbeat'> | undefined {
+    return this.isUp(nodeId) ? this.#peers.get(nodeId)?.lastHeartbeat : undefined;
+  }
+
+  /** Counts a first hash that begins or ends, and tells the peers at once. */
+  countFirstHash(change: 1 | -1): void {
+    this.hashes.first += change;
+    this.#beat(this.nodeIds);
   }
 
   isUp(nodeId: number): boolean {
@@ -465,7 +478,8 @@ export class PeerLiveness implements Due {
 
   #send({ to, message }: PairSend): void {
     if (message.kind === 'Heartbeat') this.roundTrips.sent(to, message.seq, this.#parts.clock.monotonicMs());
-    const sent = message.kind === 'Heartbeat' ? { flowVersion: 1, ...message } : message;
+    const own = { flowVersion: 1, slowHashes: [...this.hashes.slow], firstHashes: this.hashes.first };
+    const sent = message.kind === 'Heartbeat' ? { ...own, ...message } : message;
     this.#parts.transport.sendUrgent(to, encodePayload({ kind: 'pair', message: sent }));
   }
 

@@ -97,7 +97,7 @@ const groupFacts = (group: Group): GroupFacts => {
   const compared = {
     forks: forks.status,
     isOnTrial: comparison.schedule.isOnTrial || (!group.isAdded && group.isOnTrial),
-    failedTrial: group.isAdded ? undefined : comparison.failedTrial,
+    failedTrial: group.isAdded ? undefined : forks.failedTrial,
   };
   const hasLeader = group.leadership.isKnown;
   const hasQuorum = quorum.waitsFor === undefined;

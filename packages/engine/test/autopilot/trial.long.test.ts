@@ -1,7 +1,7 @@
 /** The trial of a `StateMachine` with a `stateHash` in a rollout, and who waits for it. */
 
 import { Readable } from 'node:stream';
-import { describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { SnapshotStateMachine } from '@gaios/sm-base';
 import { add, cluster, start, votersOf, warnings } from './cluster.ts';
 
@@ -130,6 +130,22 @@ describe('a bad image', () => {
   });
 });
 
+test.each([false, true])('another hash needs a higher version, with keepDisks: %s', async (keepDisks) => {
+  class Rehashed extends Hashed {
+    stateHash() {
+      return Uint8Array.of(0, this.count);
+    }
+  }
+  class Rehashed2 extends Rehashed {
+    static version = 2;
+  }
+  await fill(Hashed);
+  await expect(cluster.rollOut({ keepDisks, ...image(Rehashed) })).rejects.toThrow('higher `static version`');
+  await cluster.rollOut({ keepDisks, ...image(Hashed) });
+  await cluster.rollOut({ keepDisks, ...image(Rehashed2) });
+  expect(await add(0)).toBe(2);
+});
+
 describe('on a kept disk', () => {
   const restart = async (Machine, more = {}) => {
     await cluster.stop(3);
@@ -188,6 +204,48 @@ describe('on a kept disk', () => {
     await cluster.until('it is ready', () => isReady(3));
   });
 
+  test('a fork from before the start does not keep a node unready', async () => {
+    await fill(Hashed, { discover: false, groupCount: 2 });
+    const made = [];
+    class Listed extends Hashed {
+      at = made.push(this);
+    }
+    await restart(Listed);
+    await cluster.advance(3_000);
+    made.at(-1).count++;
+    await add(1);
+    await cluster.until('it differs', () => cluster.node(3).status().groups[1].forks?.length > 0, 60_000);
+    await cluster.complete(cluster.node(3).checkpoint(1));
+    await restart(Hashed);
+    await cluster.advance(3_000);
+    expect([isReady(3), cluster.node(3).status().groups[1].forks.length]).toEqual([true, 1]);
+  });
+
+  test('a failed trial outlasts a restart, unless the class has lost its hash', async () => {
+    await fill(Hashed, { discover: false });
+    for (const Machine of [Miscounts, Miscounts, Unhashed]) {
+      await restart(Machine);
+      await cluster.advance(1_000);
+      expect(isReady(3)).toBe(Machine === Unhashed);
+    }
+  });
+
+  test('a hash that needs something which the program sets up later is compared again', async () => {
+    let isSetUp = false;
+    await fill(Hashed, { discover: false });
+    await restart(
+      class extends Hashed {
+        stateHash() {
+          return isSetUp ? super.stateHash() : Uint8Array.of(0);
+        }
+      },
+    );
+    await cluster.advance(2_000);
+    expect(isReady(3)).toBe(false);
+    isSetUp = true;
+    await cluster.until('it is ready', () => isReady(3), 60_000);
+  });
+
   test('a group whose trial hangs does not hold up the trials of the others', async () => {
     const hashed = [];
     class Hangs extends Hashed {
@@ -226,6 +284,55 @@ describe('on a kept disk', () => {
     expect(await timeOf(() => cluster.until('all are ready', () => [1, 2, 3].every(isReady)))).toBeLessThan(
       400,
     );
+  });
+});
+
+describe('a slow hash without slices', () => {
+  let calls;
+  let running;
+  let runningMax;
+  /** Stands for a hash that blocks its process for five seconds. */
+  class Blocks extends Unhashed {
+    stateHash() {
+      calls++;
+      running.add(this.nodeId);
+      runningMax = Math.max(runningMax, running.size);
+      return pause(5_000).then(() => (running.delete(this.nodeId), Uint8Array.of(this.count)));
+    }
+  }
+  beforeEach(() => {
+    calls = runningMax = 0;
+    running = new Set();
+  });
+
+  test.each([false, true])('is taken by one node of two rollouts, with keepDisks: %s', async (keepDisks) => {
+    await fill(Blocks, { node: { tuning: { compareIntervalMs: 3_600_000 } } });
+    await cluster.rollOut({ keepDisks });
+    await cluster.rollOut({ keepDisks });
+    expect(calls).toBe(1);
+  });
+
+  test('holds up no start once a peer has taken it, and is tried again when it has become quick', async () => {
+    await fill(Blocks);
+    await cluster.advance(60_000);
+    calls = 0;
+    expect(await timeOf(() => cluster.rollOut({ keepDisks: true }))).toBeLessThan(3_000);
+    expect(calls).toBe(0);
+    await cluster.rollOut({ keepDisks: true, ...image(Hashed) });
+    await cluster.advance(60_000);
+    await expect(cluster.rollOut({ keepDisks: true, ...image(Miscounts) })).rejects.toThrow('differs');
+  });
+
+  test.each([1, 6])('leaves a quorum when the whole cluster restarts, with %i groups', async (groupCount) => {
+    await fill(Hashed, { discover: false, groupCount });
+    for (const nodeId of cluster.nodeIds) cluster.crash(nodeId);
+    const on = (nodeId) =>
+      class extends Blocks {
+        nodeId = nodeId;
+      };
+    await cluster.complete(Promise.all([1, 2, 3].map((nodeId) => cluster.boot(nodeId, image(on(nodeId))))));
+    await cluster.advance(120_000);
+    expect(runningMax).toBe(1);
   });
 });
 
