@@ -402,3 +402,12 @@ test.each(['spread', 'everywhere'])(
     await cluster.complete(opened);
   },
 );
+
+test('a new node waits for the vote of a node that has just fallen silent', async () => {
+  await fill(Unhashed, { node: { tuning: { electionTimeoutMs: 5_000 } } });
+  const silent = [3, 2].find((nodeId) => cluster.leaderOf(0) !== cluster.node(nodeId));
+  cluster.partition([[silent], [1, 2, 3, 4].filter((nodeId) => nodeId !== silent)], { silent: true });
+  void cluster.scale(4).catch(() => {});
+  await cluster.until('it has started', () => cluster.isRunning(4));
+  expect(votersOf(0)).toContain(4);
+});
