@@ -271,6 +271,8 @@ test.each([
   await run(STAGING, { replicas: 1 });
   expect(nodes.get(STAGING).nodeId).toBe(nodeId);
   await map(STAGING).set('key', 'staging', SLOW);
+  // A running node calls `discover` only now and then.
+  await stop(1).then(() => start(1));
   await meetsCopy(1);
   // Not even while the copied voter is down.
   await pause();
