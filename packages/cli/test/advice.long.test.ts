@@ -303,7 +303,7 @@ test('a removed node that has seen more of the disks is to be stopped, and not t
   await add(1, 'after');
   await succeeds(['member', 'remove', 3, '--force']);
   await boot(3);
-  expect(await says(1, 'Stop node 3, and keep its folder')).not.toContain('stop this node');
+  expect(await says(1, 'Stop the process at')).not.toContain('stop this node');
   await stop(3);
   await expectHealthy(['first', 'after']);
 });

@@ -274,6 +274,9 @@ test.each([
   // A running node calls `discover` only now and then.
   await stop(1).then(() => start(1));
   await meetsCopy(1);
+  await until('the original to name its copy', () =>
+    nodes.get(3).status().notices.join().includes('one copy was repaired'),
+  );
   // Not even while the copied voter is down.
   await pause();
   await stop(3).then(pause).then(pause);

@@ -203,7 +203,10 @@ export class Neighbours {
   #learn({ token, address, member, members = [], version = 0 }: Answer): void {
     const { node, peers } = this.#context;
     if (member === undefined || token === this.#discovery.token) return;
-    if (member.storageId === node.self.storageId) return this.#conflict('clone', cloneLine(address));
+    if (member.storageId === node.self.storageId) {
+      const lineOf = areStrangers(peers.cluster.affiliation, member) ? repairedCopyLine : cloneLine;
+      return this.#conflict('clone', lineOf(address));
+    }
     const zero = this.#group0;
     const ownVersion = zero?.version ?? 0;
     const isKnown = zero !== undefined && boundStorage(zero, member.nodeId) === member.storageId;
@@ -319,6 +322,9 @@ const strangerLine = (address: string): string =>
 
 const cloneLine = (address: string): string =>
   `this node and the node at ${address} are clones: they run on copies of one data folder, and each may accept writes that the other never sees. Stop all clones but one, and keep their folders (docs/self-managing.md, "Two clusters")`;
+
+const repairedCopyLine = (address: string): string =>
+  `this node and the node at ${address} run on copies of one data folder, but in different clusters, since one copy was repaired. If one cluster is for staging, take the other's addresses out of its \`discover\` (docs/recovery.md, "Snapshots and copies of all nodes")`;
 
 const FORGOTTEN_LINE =
   'this node was silent for so long that the cluster has replaced it. Restart this node: it then sets its data aside, and joins as a new node';

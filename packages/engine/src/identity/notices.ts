@@ -159,7 +159,7 @@ export const doubtLine = (nodeId: number, address: string): string =>
   `a process at ${address} that calls itself node ${nodeId} has seen a later state of this node's disk, and is refused. If it is a clone, stop it. If it is the real node ${nodeId}, this node's disk was rolled back: stop this node at once`;
 
 export const leftOutLine = (nodeId: number, address: string): string =>
-  `node ${nodeId} at ${address} is no member any more, and is refused. Its folder may hold writes that this cluster has lost in a repair or rollback. Stop node ${nodeId}, and keep its folder`;
+  `node ${nodeId} at ${address} is no member any more, and is refused. Its folder may hold writes that this cluster has lost in a repair or rollback. Stop the process at ${address}, and keep its folder`;
 
 /** `nodeIds`: the voters that run on another disk than the bound one. The other voters are no quorum. */
 export const lostQuorumLine = (groupIdx: number, nodeIds: readonly number[]): string =>
