@@ -87,7 +87,7 @@ export {
   type Invariant,
 } from './state/invariants.ts';
 export { checksumAt } from './state/checksums.ts';
-export { isDecidedAnew, isStateOf, RESTORED_PLAN } from './protocol/generations.ts';
+export { isDecidedAnew, isStateOf } from './protocol/generations.ts';
 export type {
   GroupMessage,
   InstanceValue,

@@ -3,3 +3,4 @@
 export { newInTurn } from './exactly-once/client-table.ts';
 export { isOnlyVoter } from './protocol/configuration.ts';
 export type { GroupLinks, LinkedOptions } from './protocol/links.ts';
+export { RESTORED_PLAN } from './protocol/generations.ts';

@@ -4,7 +4,8 @@
  * is not bound yet takes it from the first peer that it connects to, and keeps it while it learns the log.
  */
 
-import { boundStorage, RESTORED_PLAN, type Configuration } from '@gaios/core';
+import { boundStorage, type Configuration } from '@gaios/core';
+import { RESTORED_PLAN } from '@gaios/core/internal';
 import type { Identity } from '@gaios/sm-base';
 import type { Affiliation } from './greeting.ts';
 import type { NodeRecordKeeper, Past } from './node-record.ts';

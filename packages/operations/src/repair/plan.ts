@@ -23,11 +23,11 @@ import {
   initialConfiguration,
   isInitial,
   quorumSystem,
-  RESTORED_PLAN,
   votersOf,
   type Configuration,
   type Member,
 } from '@gaios/core';
+import { RESTORED_PLAN } from '@gaios/core/internal';
 import { agreementOf, checkOneCluster, type Agreement, type Witness } from './agreement.ts';
 import type { FinishedGroup, GroupPlan, GroupSight, RepairedGroup, RepairPlan, Survivor } from './model.ts';
 import { checkOneHistory, lacksVotes } from './restored.ts';
