@@ -122,7 +122,10 @@ const deployment = async () => {
     'the new pods wait',
     () => !survivor.isReady && kubelet.pods.some((pod) => pod.output.includes('has no leader')),
   );
-  await run(...guide('repair online').map((line) => line.replace('POD', survivor.name)));
+  const lostNames = lost.map((pod) => pod.name).join(' ');
+  await run(
+    ...guide('repair online').map((line) => line.replace('POD', survivor.name).replace('LOST', lostNames)),
+  );
   await underLoad(threeReady);
   assert.deepEqual(survivor.exits, [75]);
   log('passed: the rescue');
