@@ -186,7 +186,7 @@ export class History {
 
   /** Whether a repair has shut the node out, or the node has not applied it. The cluster then does not hear from it. */
   #isLeftBehind(member: Member): boolean {
-    const own = this.volumeOf(member)?.gidOf(0);
+    const own = this.volumeOf(member)?.gidOf(0, member.storageId);
     const { formerEras = [] } = this.groups.get(0) ?? {};
     return this.#shutOut.has(member.storageId) || formerEras.some(({ gid }) => gid === own);
   }

@@ -52,9 +52,10 @@ export class Volume extends MemoryFolder {
     return [...disks.flatMap(entriesOnDisk), ...[...this.contents.values()].flatMap(entriesInFiles)];
   }
 
-  /** The generation of the group that its disk has. */
-  gidOf(groupIdx: number): number | undefined {
-    const bytes = this.disk.groups().find((each) => each.groupIdx === groupIdx)?.meta.configuration;
+  /** The generation of the group that its disk has, or had when that disk was set aside. */
+  gidOf(groupIdx: number, storageId: string = this.disk.storageId): number | undefined {
+    const disk = [this.disk, ...this.contents.keys()].find((each) => each.storageId === storageId);
+    const bytes = disk?.groups().find((each) => each.groupIdx === groupIdx)?.meta.configuration;
     return (bytes && decodeConcluded(bytes)?.configuration.gid) || undefined;
   }
 }
