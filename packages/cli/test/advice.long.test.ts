@@ -164,7 +164,8 @@ test.each([1, 2])(
     await stop(2, 3);
     [2, 3].forEach(rollBack);
     await bootAll([2, 3]);
-    const lines = await says(asked, 'gaios repair plan');
+    // Node 2 may learn of the other copy before it learns of its own.
+    const lines = await says(asked, asked === 1 ? 'gaios repair plan' : 'its disk is a restored copy');
     const plan =
       asked === 1 ? advised('no quorum without a copy', lines) : advised('own disk rolled back', lines);
     await stopAll();
