@@ -102,7 +102,7 @@ needs(...DISKS)('a power failure brings back nothing that was purged', async () 
     for (const each of journals) await each.clear();
     if (hasSetAside) {
       mkdirSync(join(dataDir(1), 'set-aside-00000000-1'));
-      writeFileSync(join(dataDir(1), 'set-aside-00000000-1', 'log'), 'erased-text');
+      writeFileSync(join(dataDir(1), 'set-aside-00000000-1', 'gaios.db'), 'erased-text');
     }
     execFileSync('sync', ['--file-system', dataDir(1)]);
     expect(holders()).not.toBe('');
