@@ -6,6 +6,7 @@ import { groupIdxsOf, settle, spread } from '../goals.ts';
 import { votersIn } from '../history.ts';
 import type { Platform } from '../platform.ts';
 import type { Pod } from '../pod.ts';
+import type { Volume } from '../volume.ts';
 import { repairOnline, restart } from './repair-operator.ts';
 import { drawStory, type RepairStory } from './repair-story.ts';
 
@@ -134,14 +135,13 @@ const repair = async (platform: Platform, lost: LostHosts, story: RepairStory): 
     : restartAtOnce(platform, lost, named));
 };
 
-/** The pods that have a former generation of the cluster, and no place in the present one. */
+/** The pods of a former generation of the cluster that cannot follow into the present one. Their message says to stop them for good. */
 const shutOutPods = ({ pods, history }: Platform): Pod[] => {
   const { gid, members = [] } = history.groups.get(0) ?? {};
+  const mayFollow = ({ hasPendingRepair, disk }: Volume): boolean =>
+    hasPendingRepair && members.some(({ storageId }) => storageId === disk.storageId);
   return pods.filter(
-    ({ volume }) =>
-      (volume.gidOf(0) ?? gid) !== gid &&
-      members.every(({ storageId }) => storageId !== volume.disk.storageId) &&
-      volume.loss === undefined,
+    ({ volume }) => (volume.gidOf(0) ?? gid) !== gid && !mayFollow(volume) && volume.loss === undefined,
   );
 };
 
