@@ -124,7 +124,7 @@ describe('a machine with a position', () => {
 
   test('fails if it takes a new operation for one that it contains', async () => {
     class Skipping extends Hashed {
-      skipsUpTo = this.state.completeUpTo > 0 ? this.state.instanceId + 2 : 0;
+      skipsUpTo = this.state.completeUpTo > 0 ? this.state.instanceId + 10 : 0;
       override execute(value, context) {
         return context.instanceId <= this.skipsUpTo ? EXECUTED_BEFORE : super.execute(value, context);
       }
@@ -165,7 +165,8 @@ test('an asynchronous hash that differs is found at the end', async () => {
       return Buffer.from(await realpath(this.store.folder));
     }
   }
-  expect(await failureOf((folder) => new Local(folder))).toContain(
+  // The nodes' own comparison would find it first.
+  expect(await failureOf((folder) => new Local(folder), { tuning: { compareIntervalMs: 0 } })).toContain(
     'Local (state machine 1) in group 0 has a different stateHash',
   );
 });
