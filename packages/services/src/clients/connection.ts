@@ -148,6 +148,11 @@ export class ClientConnection implements FrameHandlers {
     this.closed();
   }
 
+  /** Tells an idle client of the nodes that have come since its last call. They may be the only ones that stay. */
+  sendNews(): void {
+    if (this.#client !== undefined && this.#parts.backend.urls !== this.#toldUrls) this.#flush();
+  }
+
   #greet(hello: ReturnType<typeof decodeClientFrame>['hello']): void {
     if (!hello) return this.#refuse(new GaiosError('CONNECTION_REFUSED', 'the first frame must be a hello'));
     const [least, most] = [hello.versionMin ?? 0, hello.versionMax ?? 0];

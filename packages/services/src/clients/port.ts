@@ -80,6 +80,7 @@ export class ClientPort {
   /** New calls are sent to other nodes, and those under way go on. */
   drain(): void {
     this.#parts.backend.isClosing = true;
+    for (const connection of this.#connections) connection.sendNews();
   }
 
   async close(): Promise<void> {
