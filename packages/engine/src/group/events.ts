@@ -63,8 +63,8 @@ export const eventHandlers = (
     },
     notVoting: ({ reason }) => {
       hooks.notVotes(reason);
-      // A disk that replaces no other is only new to the group.
-      const isNew = boundStorage(group.view.configuration, self.nodeId) === '';
+      // A disk that replaces no other is only new to the group. It may have learned of its binding later in the same turn.
+      const isNew = ['', self.storageId].includes(boundStorage(group.view.configuration, self.nodeId));
       telemetry.emit('notVoting', { groupIdx, reason }, isNew);
     },
     divergence: ({ instanceId, mine, theirs, peer }) => {
