@@ -5,7 +5,13 @@ export { nextTick, systemClock, systemRandom } from './adapters/system-ports.ts'
 export type { AutopilotStatus } from './api/autopilot-types.ts';
 export { keepAlive } from './adapters/keep-alive.ts';
 export { srvNameOf } from './api/engine-options.ts';
-export { findCluster, type Startup, type StartupParts, type BootstrapBackups } from './discovery/startup.ts';
+export {
+  findCluster,
+  type Inquiry,
+  type Startup,
+  type StartupParts,
+  type BootstrapBackups,
+} from './discovery/startup.ts';
 export { NO_OPTIONS } from './api/call-options.ts';
 export type {
   CheckpointEvents,

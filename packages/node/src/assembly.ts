@@ -278,7 +278,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
         telemetry: this.telemetry,
         signal: signalOf(options) ?? this.#stopRequest?.signal,
         onWait,
-        applyRepair: (storage, askAll) => this.#pendingRepair(options, storage).apply(askAll),
+        applyRepair: (storage, inquiry) => this.#pendingRepair(options, storage).apply(inquiry),
       });
     } catch (error) {
       await this.admin?.close();

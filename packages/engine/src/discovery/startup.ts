@@ -38,6 +38,13 @@ export interface BootstrapBackups {
   restore(self: PeerAddress): Promise<void>;
 }
 
+/** How a node with a pending repair learns what has happened while it was down. */
+export interface Inquiry {
+  askAll(): Promise<readonly Answer[]>;
+  /** Waits until a node that has just asked all has had the time to act on the answers. */
+  pause(): Promise<void>;
+}
+
 export interface StartupParts extends DiscoveryPorts, AddressOptions {
   readonly options: CheckedOptions;
   readonly clock: Clock;
@@ -45,7 +52,7 @@ export interface StartupParts extends DiscoveryPorts, AddressOptions {
   readonly telemetry: Pick<Telemetry, 'log'>;
   readonly backups: BootstrapBackups | undefined;
   /** Applies or discards a pending repair. Resolves with whether there was one. */
-  readonly applyRepair: (storage: LogStorage, askAll: () => Promise<readonly Answer[]>) => Promise<boolean>;
+  readonly applyRepair: (storage: LogStorage, inquiry: Inquiry) => Promise<boolean>;
   /** Ends the wait of an empty or fenced node, which then rejects with its reason. */
   readonly signal?: AbortSignal | undefined;
   /** Tells why the node waits, or that it has no reason worth telling. */
@@ -124,7 +131,7 @@ class StartingNode {
 
   /** A node with data does not wait for its cluster. Undefined: the cluster has forgotten it, and the data is set aside. */
   async #return(disk: Disk): Promise<Startup | undefined> {
-    const { clock, telemetry } = this.#parts;
+    const { clock, options, telemetry } = this.#parts;
     const info = this.#introduceAs(disk.info);
     const { lookup } = this.#discovery;
     // The first call of a cloud's API is often slow or refused. Without addresses, this node could not hear that it was replaced.
@@ -142,7 +149,10 @@ class StartingNode {
       throw new GaiosError('NOT_A_MEMBER', detail, { facts: { nodeId } });
     }
     if (standing !== 'forgotten') {
-      const hadRepair = await this.#parts.applyRepair(disk.storage, () => this.#askAll(disk));
+      const hadRepair = await this.#parts.applyRepair(disk.storage, {
+        askAll: () => this.#askAll(disk),
+        pause: () => sleep(clock, (4 * options.tuning.silentAfterMs) / ROUNDS),
+      });
       const current = hadRepair ? await describe(disk.storage) : disk;
       this.#introduceAs(current.info);
       await this.#waitWhileFenced(current, answers);
@@ -155,8 +165,12 @@ class StartingNode {
     return undefined;
   }
 
-  /** Asks the discovered nodes and the members, and waits for each of them. */
+  /**
+   * Asks the discovered nodes and the members, and waits for each of them. A silent host takes seconds, in which much can
+   * change. So all are then asked again, and have one round to correct their answers.
+   */
   async #askAll({ info, group0 }: Disk): Promise<Answer[]> {
+    const { clock, options } = this.#parts;
     const { lookup, token } = this.#discovery;
     await lookup.refresh('urgent');
     const question = this.#introduceAs(info);
@@ -164,10 +178,15 @@ class StartingNode {
       ...lookup.addresses,
       ...(group0?.members ?? []).map(({ address }) => address),
     ]);
-    const replies = await Promise.all(
-      [...addresses].map((address) => this.#discovery.ask(address, question)),
-    );
-    return replies.flatMap(({ answer }) => (answer === undefined || answer.token === token ? [] : answer));
+    const answers = new Map<string, Answer>();
+    const ask = async (address: string): Promise<void> => {
+      const { answer } = await this.#discovery.ask(address, question);
+      if (answer !== undefined && answer.token !== token) answers.set(address, answer);
+    };
+    const askEach = (): Promise<unknown> => Promise.all([...addresses].map(ask));
+    await askEach();
+    await Promise.race([askEach(), sleep(clock, options.tuning.silentAfterMs / ROUNDS)]);
+    return [...answers.values()];
   }
 
   /** A node whose cluster was repaired without it waits for ever, unless the repair turns out to be one of copies. */

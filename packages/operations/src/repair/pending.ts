@@ -6,7 +6,14 @@
 import { readFile, writeFile } from '@gaios/checkpoint';
 import { decodeState, encodeState } from '@gaios/codec';
 import { decodeConcluded, type StoredReplica } from '@gaios/core';
-import { chainChecksum, endOf, readStored, type Startup, type Telemetry } from '@gaios/engine/internal';
+import {
+  chainChecksum,
+  endOf,
+  readStored,
+  type Inquiry,
+  type Startup,
+  type Telemetry,
+} from '@gaios/engine/internal';
 import { GaiosError, type FileSystem, type Identity, type LogStorage } from '@gaios/sm-base';
 import { lastWriteOf, type Outcome } from './compose.ts';
 
@@ -90,10 +97,9 @@ export class PendingRepair {
 
   /**
    * Applies all of the repair in one commit, or none of it. After a crash, the next start finds it applied, or repeats this.
-   * `askAll` asks the discovered nodes, since the disk cannot show what happened while this node was down. Resolves with
-   * whether a repair was pending.
+   * Only a node with `discover` has an `inquiry`. Resolves with whether a repair was pending.
    */
-  async apply(askAll?: () => Promise<Startup['answers']>): Promise<boolean> {
+  async apply(inquiry?: Inquiry): Promise<boolean> {
     const { folder, storage, telemetry } = this.#parts;
     const stat = await folder?.files.stat(this.#path);
     if (folder === undefined || stat === undefined) return false;
@@ -101,7 +107,7 @@ export class PendingRepair {
     const groups = this.#decode(await readFile(folder.files, this.#path, stat.size))?.filter(
       ({ groupIdx, concluded }) => gidOf(replicas.get(groupIdx)) !== concluded.configuration.gid,
     );
-    const returned = groups && returnedIn((await askAll?.()) ?? [], groups, gidOf(replicas.get(0)));
+    const returned = groups && inquiry && (await findReturned(inquiry, groups, gidOf(replicas.get(0))));
     if (returned !== undefined) telemetry.log('warn', returnedLine(returned), {});
     else if (groups?.every((group) => fits(group, replicas.get(group.groupIdx))) === true) {
       const writes = groups.map((group) =>
@@ -150,6 +156,18 @@ export const shutsOut = (groups: readonly PendingGroup[], storageId: string): bo
   groups.some(({ groupIdx, shutOut, concluded }) =>
     (shutOut ?? (groupIdx === 0 ? concluded.configuration.formerDisks : []))?.includes(storageId),
   );
+
+/** Another survivor may have asked just before a disk returned. So this node waits for its decision before it discards the repair. */
+const findReturned = async (
+  inquiry: Inquiry,
+  groups: readonly PendingGroup[],
+  clusterId: number | undefined,
+): Promise<number | undefined> => {
+  const answers = await inquiry.askAll();
+  if (returnedIn(answers, groups, clusterId) === undefined) return undefined;
+  await inquiry.pause();
+  return returnedIn([...answers, ...(await inquiry.askAll())], groups, clusterId);
+};
 
 /** A node that answers with a disk that the repair shuts out. It comes too late if another survivor has applied the repair. */
 const returnedIn = (

@@ -137,6 +137,29 @@ test('a start discards the repair if a node that it shuts out answers, even with
   expect(cluster.node(1).showMembership(0).members).toHaveLength(3);
 });
 
+// A start waits 2.5 s for silent hosts, twice. Then it asks for the last time, and decides 250 ms later.
+test.each([
+  ['while the first survivor waits for them', 1_200, 3_400, [1, 2, 3, 4]],
+  ['after the last question of the first survivor', 100, 5_050, [1, 4]],
+])('two survivors decide alike if the lost hosts return %s', async (_, laterMs, returnMs, members) => {
+  await start({ discover: true, learners: 1 });
+  await repairAfter(() =>
+    cluster.partition([
+      [1, 4],
+      [2, 3],
+    ]),
+  );
+  [1, 4].forEach((nodeId) => cluster.crash(nodeId));
+  const first = cluster.boot(1);
+  await cluster.advance(laterMs);
+  const second = cluster.boot(4);
+  await cluster.advance(returnMs - laterMs);
+  cluster.heal();
+  const survivors = await cluster.complete(Promise.all([first, second]));
+  const seen = survivors.map((node) => node.showMembership(0).members.map(({ nodeId }) => nodeId));
+  expect(seen).toEqual([members, members]);
+});
+
 test('voters stop when their lookup finds a learner that has repaired the cluster, once a voter is missing', async () => {
   await start({ discover: true, learners: 1 });
   cluster.partition([[4], [1, 2, 3]]);
