@@ -178,8 +178,11 @@ const returnedIn = (
   const members = answers.flatMap(({ member }) => member ?? []);
   const nextId = groups.find(({ groupIdx }) => groupIdx === 0)?.concluded.configuration.gid;
   if (members.some((member) => member.clusterId === nextId)) return undefined;
-  return members.find((member) => member.clusterId === clusterId && shutsOut(groups, member.storageId))
-    ?.nodeId;
+  // A successor of this cluster may serve the group with that disk. A copy for staging is no successor.
+  const related = members.filter((member) =>
+    [member.clusterId, ...(member.repairedIds ?? [])].some((id) => id === clusterId),
+  );
+  return related.find(({ storageId }) => shutsOut(groups, storageId))?.nodeId;
 };
 
 /** Whether the outcome continues this log. It does not if the lost voters have returned, and the group has gone on. */

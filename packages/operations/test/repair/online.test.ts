@@ -173,6 +173,24 @@ test('voters stop when their lookup finds a learner that has repaired the cluste
   await cluster.until('the old voters have stopped', () => hasStopped(2) && hasStopped(3), 30_000);
 });
 
+test('a start discards the repair if a node that it shuts out answers from a repaired cluster', async () => {
+  await start({ discover: true, learners: 2 });
+  await cluster.complete(autopilotOf(cluster.node(1)).setPaused(true, { timeoutMs: 5_000 }));
+  const members = [1, 4, 5].map((nodeId) => ({ nodeId, address: cluster.addressOf(nodeId) }));
+  await cluster.complete(cluster.node(1).createGroup({ groupIdx: 1, kind: '', members }));
+  await add(4, 1);
+  cluster.partition([
+    [4, 5],
+    [1, 2, 3],
+  ]);
+  await cluster.advance(6_000);
+  await confirm(4, (await plan(4)).hash);
+  for (const nodeId of [4, 5]) await cluster.restart(nodeId);
+  await repairAfter(() => cluster.heal());
+  await cluster.restart(1);
+  expect(cluster.node(1).showMembership(1).members).toHaveLength(3);
+});
+
 test('a survivor that reaches a node which the plan shuts out refuses the repair', async () => {
   await start({ learners: 2 });
   cluster.network.disconnect(1, 5);
