@@ -57,7 +57,7 @@ const isHeld = ({ container, process }: Pod): boolean =>
   container.name === 'maintenance' && process.out.includes('waits');
 export const isReady = ({ readySinceMs }: Pod): boolean => readySinceMs !== undefined;
 
-const BLOCKS = ['docs/kubernetes.md', 'docs/reference/chart.md'].flatMap((page) => codeBlocks(page, 'sh'));
+const BLOCKS = codeBlocks('docs/kubernetes.md', 'sh');
 
 /** Runs the first block of the manual that contains this text, with the reader's own words in place of an example. */
 export const follow = async (text: string, example = '', own = ''): Promise<void> => {

@@ -106,7 +106,7 @@ ports:
 listenHost: 0.0.0.0
 clusterDomain: cluster.local
 
-# required: no two pods on one machine. preferred: for a test cluster with fewer machines than pods.
+# required: no two pods on one computer. preferred: for a test cluster with fewer computers than pods.
 antiAffinity: required
 # Further rules. A podAntiAffinity here takes the place of the one above.
 affinity: {}
