@@ -1,4 +1,4 @@
-/** Runs the machine of docs/stores.md as docs/threads.md says, and ends its thread while LMDB is open. */
+/** Runs the classes of docs/state-machines.md: in the testkit, and on a thread that ends while LMDB is open. */
 
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -11,10 +11,50 @@ import { freePorts } from '../../../test/support/ports.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'gaios-store-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
+symlinkSync(fileURLToPath(new URL('../node_modules', import.meta.url)), join(folder, 'node_modules'));
+
+const guide = readFileSync(new URL('../../../docs/state-machines.md', import.meta.url), 'utf8');
+const codeOf = (file: string): string => new RegExp(`\`\`\`js\n(// ${file}\n[^]*?)\`\`\``).exec(guide)![1]!;
+const testkit = (file: string): URL => new URL(`../../../packages/testkit/dist/${file}`, import.meta.url);
+
+test.each([
+  ['Lines', 'lines.mjs'],
+  ['Words', 'words.mjs'],
+  ['Total', 'total.mjs'],
+])(
+  '%s of the guide conforms, and loads checkpoints under faults',
+  async (name, file) => {
+    const check = `
+    import assert from 'node:assert/strict';
+    import { mkdtempSync } from 'node:fs';
+    import { describe, it } from 'node:test';
+    import { stateMachineConformance } from '${testkit('index.js').href}';
+    import { simulate } from '${testkit('sim/index.js').href}';
+    import { ${name} as Class } from './${file}';
+    const make = () => new Class({ directory: mkdtempSync('store-') });
+    const operations = ['tree', 'no word', 'leaf', '', 'tree', 'grüß\\ndich'].map((text) => Buffer.from(text));
+    stateMachineConformance('${name}', { describe, it }, { make, operations, queries: ['tree'] });
+    it('agrees under faults', async () => {
+      const { smId } = make();
+      const { failure } = await simulate({
+        seed: 1, mix: 'checkpoints', nodes: 3, groups: 1, simulatedMs: 3_000, operationsPerSecond: 30,
+        stateMachine: (groupIdx, nodeId, disk) => new Class({ directory: ['${name}', groupIdx, nodeId, disk].join('-') }),
+        workload: { operation: (index) => ({ kind: 'propose', smId, values: ['a', 'b'].map((each) => Buffer.from(each + index)) }) },
+      });
+      assert.equal(failure, undefined, failure?.message);
+    });`;
+    writeFileSync(join(folder, file), codeOf(file));
+    writeFileSync(join(folder, 'check.mjs'), check);
+    const { stdout } = await promisify(execFile)(process.execPath, ['--test-reporter=tap', 'check.mjs'], {
+      cwd: folder,
+      timeout: 100_000,
+    }).catch((error: { stdout: string }) => error);
+    expect(stdout).toMatch(/# pass [1-9]\d\n# fail 0\n# cancelled 0\n/);
+  },
+  120_000,
+);
 
 test('the machine of the guide counts words on a thread, also after that thread has ended', async () => {
-  const guide = readFileSync(new URL('../../../docs/stores.md', import.meta.url), 'utf8');
-  const [, words] = /```js\n([^]*?)```/.exec(guide)!;
   const withExit =
     "const { query } = Words.prototype; Words.prototype.query = function (word) { return word === 'exit' ? process.exit(1) : query.call(this, word); };";
   const main = `
@@ -31,8 +71,7 @@ test('the machine of the guide counts words on a thread, also after that thread 
     while (counted === undefined) counted = await node.read(1, 1, 'tree').catch(() => new Promise((resolve) => setTimeout(resolve, 50)));
     console.log(counted.result, await count('tree'));
     await node.close();`;
-  symlinkSync(fileURLToPath(new URL('../node_modules', import.meta.url)), join(folder, 'node_modules'));
-  writeFileSync(join(folder, 'words.mjs'), words + withExit);
+  writeFileSync(join(folder, 'words.mjs'), codeOf('words.mjs') + withExit);
   writeFileSync(join(folder, 'main.mjs'), main);
   const { stdout } = await promisify(execFile)(process.execPath, ['main.mjs'], {
     cwd: folder,
