@@ -25,8 +25,8 @@ test('the counter of the README keeps its count', async () => {
 }, 120_000);
 
 test('a fourth node joins the warehouse, and both callbacks report', async () => {
-  const reads = codeBlocks('docs/requests.md', 'js').join('');
-  await save('docs/engine.md', (text) => text.replace('await Promise.all([...nodes', `${reads}$&`));
+  const calls = `const node = first;\n${codeBlocks('docs/requests.md', 'js').join('')}`;
+  await save('docs/engine.md', (text) => text.replace('await Promise.all([...nodes', `${calls}$&`));
   expect(await project.run('node main.mjs 2>reports')).toBe(codeBlocks('docs/engine.md', 'text')[0]);
   const reports = await project.run('cat reports');
   for (const groupIdx of [0, 1, 2]) {
