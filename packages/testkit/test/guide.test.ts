@@ -10,7 +10,7 @@ test.each([
   ['testing.md', './unit-example.test.ts'],
   ['testing.md', './machine-example.long.test.ts'],
   ['testing.md', './cluster-example.test.ts'],
-  ['testing-on-bytes.md', './example.test.ts'],
+  ['testing-state-machines.md', './example.test.ts'],
 ])('docs/%s shows %s', (page, name) => {
   const example = read(name).replaceAll("'@gaios/testkit", "'gaios/testkit");
   expect(read(`../../../docs/${page}`)).toContain(`\`\`\`ts\n${example}\`\`\`\n`);
