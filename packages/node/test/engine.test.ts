@@ -1,4 +1,4 @@
-/** `gaios/engine` is a part of `gaios`, and docs/reference/phxpaxos.md names only what it has. */
+/** `gaios/engine` is a part of `gaios`, and docs/phxpaxos.md names only what it has. */
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
@@ -34,7 +34,7 @@ test.each([
   ['Methods of StateMachine', hasMember('StateMachine')],
   ['Return codes', (name) => name in engine.errorCodes],
 ])('the names under "%s" on the page about phxpaxos exist', (heading, exists) => {
-  const table = read('docs/reference/phxpaxos.md').split(`## ${heading}\n\n`)[1].split('\n\n')[0].trim();
+  const table = read('docs/phxpaxos.md').split(`## ${heading}\n\n`)[1].split('\n\n')[0].trim();
   const names = table.split('\n').flatMap((row) => row.split('|')[2].match(/(?<=`)\w+(?=`)/g) ?? []);
   expect(names.length).toBeGreaterThan(5);
   expect(names.filter((name) => !exists(name))).toEqual([]);
