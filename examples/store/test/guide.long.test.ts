@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 symlinkSync(fileURLToPath(new URL('../node_modules', import.meta.url)), join(folder, 'node_modules'));
 
 const guide = readFileSync(new URL('../../../docs/state-machines.md', import.meta.url), 'utf8');
-const codeOf = (file: string): string => new RegExp(`\`\`\`js\n(// ${file}\n[^]*?)\`\`\``).exec(guide)![1]!;
+const codeOf = (file: string): string => new RegExp(`\`\`\`js\n(// ${file}\n[^]*?)\`\`\``).exec(guide)![1];
 const testkit = (file: string): URL => new URL(`../../../packages/testkit/dist/${file}`, import.meta.url);
 
 test.each([
