@@ -16,24 +16,22 @@ import {
 } from './installation.ts';
 import { Project } from './project.ts';
 
-const GUIDE = 'docs/getting-started.md';
-
 /** The project that the one command of the README makes. */
 const fromGit = async (): Promise<Project> => {
   await clone();
   // npx keeps what it installs, so it gets a cache of its own.
   const parent = new Project(scratch, { ...env, npm_config_cache: join(scratch, 'cache') });
-  await parent.run(command('README.md', 'npx --yes git+').replace('wallet', `'My Wallet'`));
-  return new Project(join(scratch, 'My Wallet'), env);
+  await parent.run(command('README.md', 'npx --yes git+').replace('chat', `'My Chat'`));
+  return new Project(join(scratch, 'My Chat'), env);
 };
 
 needs('git')(
   'the git URL gives the whole package',
   async () => {
-    expect(command(GUIDE, 'npx --yes git+')).toBe(
-      command('README.md', 'npx --yes git+').replace(/ +#.*/, ''),
-    );
-    await expectWholePackage(await fromGit());
+    expect(command('docs/engine.md', 'npx --yes git+')).toBe(command('README.md', 'npx --yes git+'));
+    const project = await fromGit();
+    expect(await project.run('npm test')).toMatch(/pass [1-9]\d+\n.*fail 0\n/);
+    await expectWholePackage(project);
   },
   LONG_MS,
 );
@@ -50,13 +48,13 @@ if (isFull)
 
 if (isFull)
   needs('git')(
-    'the project of the guide to the engine passes its tests',
+    'the project of the guide to typed machines passes its tests',
     async () => {
       await clone();
       const parent = new Project(scratch, { ...env, npm_config_cache: join(scratch, 'cache') });
-      await parent.run(command('docs/engine.md', 'npx --yes git+'));
-      expect(await new Project(join(scratch, 'chat'), env).run('npm test')).toMatch(
-        /pass [1-9]\d+\n.*fail 0\n/,
+      await parent.run(command('docs/getting-started.md', 'npx --yes git+'));
+      expect(await new Project(join(scratch, 'wallet'), env).run('npm test')).toMatch(
+        /pass [1-9]\d*\n.*fail 0\n/,
       );
     },
     LONG_MS,

@@ -155,7 +155,7 @@ needs('git')(
   async () => {
     const [, schema, notes] = codeBlocks('docs/drizzle.md', 'ts');
     const hashesIn = async (each: Project): Promise<string[]> => {
-      each.write('seats.mjs', codeBlocks('README.md', 'js')[0]);
+      each.write('seats.mjs', codeBlocks('README.md', 'js')[1]);
       each.write('schema.ts', schema);
       each.write('notes.ts', notes);
       const journal = { entries: [{ idx: 0, when: 0, tag: 'first', breakpoints: true }] };

@@ -11,7 +11,7 @@ import { codeBlocks, freePorts, Project, root } from './project.ts';
 const EMBEDDING = 'docs/embedding.md';
 
 /** The class of the README, and the programs that run it. */
-const embedded = (): string[] => [codeBlocks('README.md', 'js')[0], ...codeBlocks(EMBEDDING, 'js')];
+const embedded = (): string[] => [codeBlocks('README.md', 'js')[1], ...codeBlocks(EMBEDDING, 'js')];
 
 test(
   'a program that embeds its node runs alone, and then three times',
@@ -34,15 +34,20 @@ test(
 );
 
 test(
-  'the client of the README follows its machine',
+  'a client follows the typed machine of the README',
   async () => {
     const folder = (await fromArchive()).within('live');
-    const [seats, server, client] = codeBlocks('README.md', 'js').map(await freePorts());
-    folder.write('seats.mjs', seats);
-    folder.write('server.mjs', server);
+    folder.write('seats.mjs', embedded()[0]);
+    folder.write('server.mjs', "export const machines = new URL('./seats.mjs', import.meta.url);");
     const dev = folder.start(`npx --no -- gaios dev server.mjs --port ${await freeDevPort()}`);
     const [address] = /ws:\/\/\S+/.exec(await dev.prints(/ws:\/\/\S+\n/))!;
-    folder.write('client.mjs', client.replace(/127\.0\.0\.1:\d+/, address));
+    folder.write(
+      'client.mjs',
+      `import { connect } from 'gaios/client';
+      const seats = (await connect('${address}')).machine(1);
+      await seats.book(2);
+      for await (const free of seats.live('free')) console.log(free);`,
+    );
     const first = folder.start('node client.mjs');
     await first.prints(/\n/);
     folder.start('node client.mjs');

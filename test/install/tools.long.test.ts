@@ -36,7 +36,7 @@ test.each([
     });
     const moved = await freePorts();
     project.write('package.json', '{ "type": "module" }');
-    project.write('seats.mjs', codeBlocks('README.md', 'js')[0]);
+    project.write('seats.mjs', codeBlocks('README.md', 'js')[1]);
     project.write('main.mjs', moved(codeBlocks('docs/embedding.md', 'js')[0]));
     project.write('three.mjs', moved(threeNodes('gaios/sqlite')));
     await project.run(`${await installing(row)} zod`);
