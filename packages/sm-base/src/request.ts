@@ -8,7 +8,7 @@
  * - Bit 29, without a header: the replicas report their results, so that the proposer can compare them
  *   (docs/requests.md, "Confirmed results").
  * - Bit 28, in place of bit 31: the id of a request of a session, after the instance at which that was opened
- *   (docs/internals/machines.md, "Machines on bytes"). Gaios 0.6.0 takes such an smId for that of a machine which it
+ *   (docs/internals/machines.md, "Handles of a StateMachine"). Gaios 0.6.0 takes such an smId for that of a machine which it
  *   lacks. So it replicates the value, and stalls where it would have to execute it.
  * - Bits 28 and 31: the same, with the session's floor in place of that instance. Such a value comes only after an entry
  *   at which Gaios 0.7.0 stalls.

@@ -1,6 +1,6 @@
 /**
  * What a group's log has fixed about its machines on bytes: the `static version` in force and, in group 0, the `static groups`
- * (docs/internals/machines.md, "Versions of machines on bytes"). An entry takes effect at the end of its instance.
+ * (docs/internals/machines.md, "Versions of a StateMachine"). An entry takes effect at the end of its instance.
  */
 
 import type { ProposalRequest } from '@gaios/core';

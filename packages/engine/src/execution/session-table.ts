@@ -1,6 +1,6 @@
 /**
  * The sessions of the handles for machines on bytes, with the results that their callers may still ask for
- * (docs/internals/machines.md, "Machines on bytes"). Entries of the log open and close them. So a session that is not in
+ * (docs/internals/machines.md, "Handles of a StateMachine"). Entries of the log open and close them. So a session that is not in
  * the table has ended, and none of its requests is executed any more.
  *
  * Until its first entry, the table is not in force, and a session is a client of the `ClientTable`. That is the rule of

@@ -1,5 +1,5 @@
 /**
- * New code for machines on bytes (docs/internals/machines.md, "Versions of machines on bytes"). Puts a version in force when
+ * New code for machines on bytes (docs/internals/machines.md, "Versions of a StateMachine"). Puts a version in force when
  * every member of a group has it, and keeps a value out of the log until the group has the code that the value needs.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Opens and closes the sessions of machines on bytes, which the engine's `SessionTable` holds (docs/internals/machines.md,
- * "Machines on bytes"). Until the group has declared the table's version, a session leaves no entry, and is only a client
+ * "Handles of a StateMachine"). Until the group has declared the table's version, a session leaves no entry, and is only a client
  * of the engine's request ids.
  */
 

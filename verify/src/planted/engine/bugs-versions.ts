@@ -1,4 +1,4 @@
-/** Planted bugs in the versions of machines on bytes (docs/internals/invariants.md, "Versions of machines on bytes"). */
+/** Planted bugs in the versions of machines on bytes (docs/internals/invariants.md, "Versions of a StateMachine"). */
 
 import { bug, engine, services, type Detector, type PlantedBug } from '../bug.ts';
 
