@@ -6,7 +6,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { errorCodes, metricRows, optionRows } from '../packages/node/dist/index.js';
+import { metricRows, optionRows } from '../packages/node/dist/index.js';
 import { apiPages } from './reference/api.mjs';
 import { Declarations } from './reference/declarations.mjs';
 import { errorsPage } from './reference/errors.mjs';
@@ -30,7 +30,7 @@ const written = (name, about) => [name, about, readFileSync(join(root, `docs/ref
 /** The name of each file, what the index says about it, and its text. */
 const pages = [
   ...apiPages(declarations, complain),
-  ['errors', 'what each code means, and what to do', errorsPage(declarations, errorCodes, complain)],
+  ['errors', 'what each code means, and what to do', errorsPage(declarations, complain)],
   ['options', 'what `Node.run` takes', optionsPage(declarations)],
   [
     'tuning',
@@ -39,29 +39,13 @@ const pages = [
   ],
   ['metrics', 'what Prometheus gets', metricsPage(metricRows)],
   ['events', 'what `node.on` reports', eventsPage(declarations)],
-  written('reading-metrics', 'sums and maxima over nodes'),
-  written('limits', 'clients, sessions, readers and recipes'),
+  written('limits', 'clients, request ids, the levels of a full disk, sessions and readers'),
   written('admin', 'requests, and the proof for changes'),
   written('commands', 'inputs, outputs and exit codes'),
-  written('server', 'the module, the build, logs, signals and `gaios dev`'),
-  written('chart', 'less common setups, and what is tested'),
-  written('self-managing', 'addresses, bootstrap, where votes go, and limits'),
-  written('members', 'changes that fail, forwarding, and where leaders go'),
-  written('readiness', 'the thresholds, and when a node stays ready'),
-  written('backups', 'checks, retention, the log archive, keys and S3'),
-  written('damage', 'each file of a data folder, and what a node cannot notice'),
-  written('checkpoints', 'methods, holds, failures and folders that were set aside'),
-  written('capacity', 'what a checkpoint, a backup or a migration costs, by the size of the state'),
-  written('calls', 'the order of calls, fail-over, idempotency keys, and what reads assume'),
-  written('releases', 'warnings of the build, the memory of a migration, and voters that are down'),
-  written('handlers', 'skips, late work, and faults of Node.js'),
-  written('sql', 'steps from a helper, date functions, and mistakes that Gaios cannot detect'),
-  written('forks', 'what is compared, hashes and audits'),
-  written('security', 'host names, and requests without a token'),
-  written('hangs', 'every place where your code runs'),
+  written('self-managing', 'lookups, certificates, when a cluster bootstraps, and when a new node is ready'),
+  written('hangs', 'what a node does if your code never returns'),
   written('imports', 'the entries of the package'),
-  written('json', 'maps, dates and bigints'),
-  written('phxpaxos', 'their equivalents in Gaios'),
+  written('json', 'maps, dates, bytes and bigints'),
 ];
 
 const index = page(

@@ -5,7 +5,6 @@ import { run, thisCheckout } from './compatibility/processes.ts';
 
 /** One process for all cases, since the compiler takes long to load. Each case hides something from the generator. */
 const script = `
-  import { errorCodes } from './packages/node/dist/index.js';
   import { API_PAGES, LEFT_OUT } from './scripts/reference/api-contents.mjs';
   import { apiPages } from './scripts/reference/api.mjs';
   import { Declarations } from './scripts/reference/declarations.mjs';
@@ -26,7 +25,7 @@ const script = `
 
   const withComment = (comment) => {
     declarations.commentOf = ({ name }) => (name === 'TIMEOUT' ? comment : 'It failed.\\n\\nWhat to do: Try again.');
-    return complaintsOf((complain) => errorsPage(declarations, errorCodes, complain));
+    return complaintsOf((complain) => errorsPage(declarations, complain));
   };
   const comments = ['', 'It is late.', 'What to do: Wait.', 'It is late.\\n\\nWhat to do:'];
   const whole = withComment('It is late.\\n\\nWhat to do: Wait.');

@@ -9,8 +9,64 @@ const NOTE = 'Long types are left out of the signatures. Your editor shows them.
 
 export const API_PAGES = [
   {
+    file: 'engine',
+    title: 'The engine',
+    about: '`StateMachine`, `SMCtx`, `SMFac`, and the calls of `Node` for them',
+    introduction: `[The \`StateMachine\` class](../state-machines.md) is the guide to these classes, and [Requests](../requests.md) to the calls of
+\`Node\` that follow them. \`onMasterChange\` and \`onMembershipChange\` are [options](options.md). ${NOTE}`,
+    sections: [
+      {
+        heading: 'State machines',
+        from: 'gaios/engine',
+        names: [
+          ...words(
+            'StateMachine ExecuteContext QueryContext StateContext CheckpointFiles OPEN_GROUP CLOSE_GROUP CHECK_VALUE',
+          ),
+          { name: 'SnapshotStateMachine', members: words('beginSnapshot loadSnapshot') },
+          {
+            name: 'FolderStateMachine',
+            members: words(
+              'constructor openStore closeStore applyBatch readPosition copyStore isImmutable store',
+            ),
+          },
+          ...words('Slices SMCtx SmId StateMachineHandle'),
+          { name: 'SMFac', members: words('constructor add get users all') },
+        ],
+      },
+      {
+        heading: 'Proposing and reading',
+        nodeMembers: words('stateMachine propose batchPropose outcome read flush addStateMachine'),
+      },
+      {
+        heading: 'The master',
+        nodeMembers: words(
+          'isMaster whileMaster getMaster getMasterWithVersion transferMaster dropMaster setMasterLease holdsLease',
+        ),
+        from: 'gaios',
+        names: ['MasterTaskContext'],
+      },
+      {
+        heading: 'The log',
+        nodeMembers:
+          words(`readLog getInstanceValue getNowInstanceId getMinChosenInstanceId setHoldLogCount pauseLogCleaner
+          continueLogCleaner pauseCheckpointReplayer continueCheckpointReplayer`),
+      },
+      {
+        heading: 'Settings',
+        nodeMembers: words(
+          'getMyNodeId setTimeoutMs setMaxPending setProposeWaitTimeThresholdMs setBatchCount setBatchDelayMs',
+        ),
+      },
+      {
+        heading: 'For a transport of your own',
+        from: 'gaios/engine',
+        names: ['Introduction', 'Meeting', 'Verdict'],
+      },
+    ],
+  },
+  {
     file: 'machines',
-    title: 'Writing a machine',
+    title: 'Writing a typed machine',
     about: '`StrictMachine`, `StrictSqliteMachine`, and what their handlers use',
     introduction: `[Machines](../machines.md) is the guide to these classes. ${NOTE}`,
     sections: [
@@ -53,9 +109,11 @@ export const API_PAGES = [
   },
   {
     file: 'calling',
-    title: 'Calling a machine',
-    about: 'handles, `watch`, `CallError`, and the client',
-    introduction: `You call a machine through a handle, which you get from a [node](node.md) or from a [client](../clients.md). ${NOTE}`,
+    title: 'Handles and clients',
+    about: '`Handle`, `watch`, `CallError` and `connect`',
+    introduction: `You get a handle from a [node](node.md) or from a [client](#client). \`Handle\`, watching, rejections and React are for typed
+machines. A \`StateMachine\` has a [\`StateMachineHandle\`](engine.md#statemachinehandle), with the same options and errors.
+${NOTE}`,
     sections: [
       {
         heading: 'Handles',
@@ -90,8 +148,8 @@ export const API_PAGES = [
     file: 'node',
     title: 'Running a node',
     about: '`Node`: effects, the port for clients, backups, members and groups',
-    introduction: `[Getting started](../getting-started.md) shows a node at work. Its [options](options.md) and [events](events.md) have pages of
-their own, and so do [its calls for state machines on bytes](engine.md). ${NOTE}`,
+    introduction: `This page is for both layers. A node's [options](options.md) and [events](events.md) have pages of their own, and so do
+[proposals, reads and masters](engine.md). ${NOTE}`,
     sections: [
       { heading: 'The class', from: 'gaios', names: [{ name: 'Node', members: [] }] },
       {
@@ -102,16 +160,16 @@ their own, and so do [its calls for state machines on bytes](engine.md). ${NOTE}
         from: 'gaios',
         names: [
           'NodeAddress',
-          { name: 'SelfManagedOptions', members: ['discover'] },
+          { name: 'SelfManagedOptions', members: [] },
           ...words('CallOptions AutopilotStatus DiskStatus HoldStatus Progress readOptions printable'),
         ],
       },
       {
-        heading: 'Machines and their effects',
-        nodeMembers: words('machine allGroups perform whileMaster machineAdmin timing'),
+        heading: 'Typed machines and their effects',
+        nodeMembers: words('machine allGroups perform machineAdmin timing'),
         from: 'gaios',
         names: words(
-          'Performer EffectContext PerformOptions giveUp performer MasterTaskContext MachineAdmin DeadLetter GivenUpHandler SkipChoices SkipResult',
+          'Performer EffectContext PerformOptions giveUp performer MachineAdmin DeadLetter GivenUpHandler SkipChoices SkipResult',
         ),
       },
       {
@@ -161,12 +219,13 @@ ${NOTE}`,
   },
   {
     file: 'testing',
-    title: 'Testing a machine',
+    title: 'The testkit',
     about: '`TestMachines`, `simulate` and `TestCluster`',
-    introduction: `[The testkit](../testing.md) is the guide to these tools. ${NOTE}`,
+    introduction: `There is a guide to these tools [for a \`StateMachine\`](../testing-on-bytes.md), and one [for typed machines](../testing.md).
+\`simulate\` and \`TestCluster\` are for both layers. ${NOTE}`,
     sections: [
       {
-        heading: 'Without a cluster',
+        heading: 'Typed machines without a cluster',
         from: 'gaios/testkit/machines',
         names: words('TestMachines TestMachinesOptions PendingEffect'),
       },
@@ -183,8 +242,8 @@ ${NOTE}`,
           {
             name: 'SimulateOptions',
             members:
-              words(`seed machines clients performers invariant check globalInvariant globalCheck mayFail deploy reset
-              nodes groups simulatedMs operationsPerSecond faults shrink print`),
+              words(`seed stateMachine workload machines from clients performers invariant check globalInvariant globalCheck
+              mayFail reset nodes groups simulatedMs operationsPerSecond faults mix majority atLeast shrink print`),
           },
           ...words('ClientContext GlobalState runScenario'),
         ],
@@ -196,69 +255,17 @@ ${NOTE}`,
           {
             name: 'TestCluster',
             members:
-              words(`start node connect complete advance until crash restart stop loseDisk partition heal leaderOf
-              scale rollOut waitForLeaders waitForConvergence close`),
+              words(`start node connect clock complete advance until crash boot restart stop loseDisk partition heal leaderOf
+              deploy scale rollOut waitForRelease waitForLeaders waitForConvergence close`),
           },
           {
             name: 'TestClusterOptions',
-            members: words('stateMachines seed voters learners discover groupCount clients node'),
-          },
-          'RollOutOptions',
-        ],
-      },
-    ],
-  },
-  {
-    file: 'engine',
-    title: 'The engine',
-    about: '`StateMachine`, `SMCtx`, `SMFac`, and the calls of `Node` for them',
-    introduction: `[A service on the engine](../engine.md) is the guide to these classes, and to the calls of \`Node\` that follow
-them. \`onMasterChange\` and \`onMembershipChange\` are [options](options.md). ${NOTE}`,
-    sections: [
-      {
-        heading: 'State machines',
-        from: 'gaios/engine',
-        names: [
-          ...words(
-            'StateMachine ExecuteContext QueryContext StateContext CheckpointFiles OPEN_GROUP CLOSE_GROUP CHECK_VALUE',
-          ),
-          { name: 'SnapshotStateMachine', members: words('beginSnapshot loadSnapshot') },
-          {
-            name: 'FolderStateMachine',
             members: words(
-              'constructor openStore closeStore applyBatch readPosition copyStore isImmutable store',
+              'stateMachines threads machines seed voters learners discover groupCount diskMs clients node',
             ),
           },
-          ...words('Slices SMCtx SmId StateMachineHandle'),
-          { name: 'SMFac', members: words('constructor add get users all') },
+          { name: 'RollOutOptions', members: ['keepDisks'] },
         ],
-      },
-      {
-        heading: 'Proposing and reading',
-        nodeMembers: words('stateMachine propose batchPropose outcome read flush addStateMachine'),
-      },
-      {
-        heading: 'The master',
-        nodeMembers: words(
-          'isMaster getMaster getMasterWithVersion transferMaster dropMaster setMasterLease holdsLease',
-        ),
-      },
-      {
-        heading: 'The log',
-        nodeMembers:
-          words(`readLog getInstanceValue getNowInstanceId getMinChosenInstanceId setHoldLogCount pauseLogCleaner
-          continueLogCleaner pauseCheckpointReplayer continueCheckpointReplayer`),
-      },
-      {
-        heading: 'Settings',
-        nodeMembers: words(
-          'getMyNodeId setTimeoutMs setMaxPending setProposeWaitTimeThresholdMs setBatchCount setBatchDelayMs',
-        ),
-      },
-      {
-        heading: 'For a transport of your own',
-        from: 'gaios/engine',
-        names: ['Introduction', 'Meeting', 'Verdict'],
       },
     ],
   },

@@ -23,6 +23,9 @@ const descendantsOf = (node) => {
   return all;
 };
 
+/** Whether a type is derived from the user's class. Its text would tell a reader nothing. */
+const isComputed = (type) => descendantsOf(type).some((each) => ts.isIndexedAccessTypeNode(each));
+
 const has = (node, flag) => (ts.getCombinedModifierFlags(node) & flag) !== 0;
 
 /** Names with a tilde, and a `kind` that has only one value, exist for type inference. Symbols are for the runtime. */
@@ -125,14 +128,14 @@ class Api {
     return [
       `### ${name}`,
       isValue ? `Import it from ${code(from)}.` : [],
-      this.#body(name, symbol, members, isValue),
+      this.#body(name, symbol, members, isValue, file),
       this.#links(symbol, file),
     ]
       .flat()
       .filter((block) => block !== '');
   }
 
-  #body(name, symbol, names, isValue) {
+  #body(name, symbol, names, isValue, file) {
     const comment = this.#commentOf(symbol);
     const [declaration] = symbol.declarations;
     if (symbol.flags & (ts.SymbolFlags.Function | ts.SymbolFlags.Variable)) {
@@ -144,7 +147,8 @@ class Api {
     if (ts.isTypeAliasDeclaration(declaration)) {
       const members = this.#literalMembersOf(declaration.type);
       if (members.some((each) => this.#commentOf(each) !== '')) return [comment, this.#list(symbol, members)];
-      return [`\`\`\`ts\n${this.#alias(declaration)}\n\`\`\``, comment];
+      const alias = this.#alias(declaration);
+      return isComputed(declaration.type) ? [comment] : [`\`\`\`ts\n${alias}\n\`\`\``, comment];
     }
     if (names !== undefined) return [comment, this.#list(symbol, this.#membersNamed(symbol, names))];
     const bases = this.#shownBasesOf(symbol);
@@ -154,11 +158,10 @@ class Api {
     const members = ts.isClassDeclaration(declaration)
       ? this.#ownMembersOf(symbol).filter((each) => isValue || !(each.flags & ts.SymbolFlags.Constructor))
       : this.#propertiesOf(symbol).filter((each) => !inherited.has(each.declarations[0]));
-    for (const base of bases) this.#mentioned.add(base);
     const also =
       bases.length === 0
         ? ''
-        : `It has the members of ${bases.map((each) => code(each.name)).join(' and ')}.`;
+        : `It has the members of ${bases.map((each) => this.#link(each, file)).join(' and ')}.`;
     return [comment, also, this.#list(symbol, members)];
   }
 
@@ -312,13 +315,15 @@ class Api {
     return linked([comment, ...thrown].join(comment.includes('\n\n') ? '\n\n' : '\n').trim());
   }
 
+  #link(symbol, file) {
+    const target = this.#files.get(symbol) === file ? '' : `${this.#files.get(symbol)}.md`;
+    return `[${symbol.name}](${target}#${anchorOf(symbol.name)})`;
+  }
+
   #links(self, file) {
     const links = [...this.#mentioned]
       .filter((each) => each !== self && this.#files.has(each))
-      .map((each) => {
-        const target = this.#files.get(each) === file ? '' : `${this.#files.get(each)}.md`;
-        return `[${each.name}](${target}#${anchorOf(each.name)})`;
-      });
+      .map((each) => this.#link(each, file));
     return links.length === 0 ? [] : `See ${links.join(', ')}.`;
   }
 }

@@ -3,8 +3,7 @@ import { subjectsOf } from './declarations.mjs';
 import { code, linked, page, table } from './markdown.mjs';
 
 const INTRODUCTION = `Every expected failure is a \`GaiosError\`, and a call through a handle fails with its subclass \`CallError\`. Decide by
-the \`code\`, since the message may change. Each code below is shown with its default message, but most errors have a more
-exact message, and the details in \`facts\`.
+the \`code\`, since the message may change. The details are in \`facts\`.
 
 \`\`\`ts
 try {
@@ -15,18 +14,17 @@ try {
 }
 \`\`\`
 
-Before you repeat a command, look at its [\`outcome\`](../machines.md#calling). A command with the outcome \`unknown\` may have
-run.`;
+Before you repeat a command or a proposal, look at the error's \`outcome\`. With \`not-executed\`, it is safe to repeat. With
+\`unknown\`, it may have run. With \`executed\`, it has run, but its result is lost.`;
 
 /** `complain` is told of each code whose comment does not say what the error means and what to do. */
-export const errorsPage = (declarations, messages, complain) => {
+export const errorsPage = (declarations, complain) => {
   const comments = new Map(
     declarations.propertiesOf('errorCodes').map((each) => [each.name, declarations.commentOf(each)]),
   );
   const rowOf = (name) => {
     const [, meaning, advice] = /^(\S[^]*)\n\nWhat to do:\s+(\S[^]*)$/.exec(comments.get(name)) ?? [];
-    if (meaning !== undefined)
-      return [`${code(name)}<br>_${messages[name]}_`, linked(meaning), linked(advice)];
+    if (meaning !== undefined) return [code(name), linked(meaning), linked(advice)];
     complain(
       `The error code ${name} needs a doc comment with two paragraphs: what the error means, and one that begins with "What to do:".`,
     );

@@ -4,7 +4,7 @@ import { code, linked, page, table } from './markdown.mjs';
 export const metricsPage = (rows) =>
   page(
     'Metrics',
-    'A node serves these metrics at `/metrics`, and reports them to the option `metrics`. See [Monitoring](../monitoring.md).',
+    'A node serves these metrics at `/metrics`, and reports them to the option `metrics`. Those named `gaios_machine_…` are only for typed machines. See [Monitoring](../monitoring.md).',
     table(
       ['name', 'type', 'labels', 'meaning'],
       Object.entries(rows).map(([name, { type, labels = [], help }]) => [
@@ -26,7 +26,7 @@ export const eventsPage = (declarations) => {
   };
   return page(
     'Events of a node',
-    `\`node.on(event, listener)\` calls the listener with one object. These events are about the node itself; your machines have
+    `\`node.on(event, listener)\` calls the listener with one object. These events are about the node itself. Typed machines also have
 [events of their own](../events.md).`,
     table(
       ['event', 'fields', 'meaning'],

@@ -155,7 +155,7 @@ program
 
 program
   .command('cluster')
-  .description('run three nodes on this machine until SIGTERM or SIGINT')
+  .description('run three nodes on this computer until SIGTERM or SIGINT')
   .option('--fresh', 'delete the data of the three nodes first', false)
   .option('--data-dir <folder>', 'folder for the data of all three nodes', folder, './data')
   .option('--resp-port <port>', 'port of node 1 for Redis clients; the others use the next two', port, 6381)

@@ -32,7 +32,7 @@ export interface Client {
   /** The client's clock, and how far the cluster's clocks may be off. The recipes use it to count a time to live. */
   readonly timing: Timing;
   /**
-   * Returns a handle for a `Machine` or `SqliteMachine`. Pass the class, or its `smId` and its type.
+   * Returns a handle for a typed machine, given its `smId` and its type: `client.machine<Bank>(1)`.
    * @throws GaiosError INVALID_ARGUMENT
    */
   machine<M extends AnyMachine>(
@@ -40,7 +40,7 @@ export interface Client {
     options?: HandleOptions,
   ): Handle<M>;
   /**
-   * Returns a handle for a strict machine. A class with `static groups` needs a `key`. If you do not want to import the
+   * Returns a handle for a typed machine. A class with `static groups` needs a `key`. If you do not want to import the
    * class, pass its `smId` and its type: `client.machine<typeof Wallet>(1, { key })`. Handles are cheap, so make one
    * wherever you need it. Commands to one machine run once and in call order, even through different handles.
    * @throws GaiosError INVALID_ARGUMENT
@@ -68,7 +68,7 @@ export interface Client {
     ...options: AllGroupsOptionsOf<Class, 'client'>
   ): AllGroupsHandle<Class['prototype']>;
   /**
-   * Returns a handle for a state machine on bytes, which the nodes must list in `clients.expose`. An `SmId` gives the handle
+   * Returns a handle for a `StateMachine`, which the nodes must list in `clients.expose`. An `SmId` gives the handle
    * the types of its class. A class with `static groups` needs a `key` or a `groupIdx`.
    * @throws GaiosError INVALID_ARGUMENT
    */

@@ -58,7 +58,7 @@ export abstract class Machine<Event = never> extends SnapshotStateMachine implem
 
   /**
    * Defines a change of the state. The handler runs on every replica, so it must depend only on the state, its argument
-   * and `at`. If it throws, the group stalls; to refuse a call, return `reject(code)`.
+   * and `at`. If it throws, the group stalls; to refuse a call, return `reject(code)`, which undoes nothing.
    */
   protected readonly command: DefineCallable<CommandContext> = defineCommand;
   /** Defines a linearizable read. The handler must change nothing. If it throws, only its caller fails. */

@@ -26,7 +26,7 @@ import type { Rules } from './replica/rules.ts';
 import { StrictRules } from './strict/strict-rules.ts';
 
 /**
- * The base class for a machine whose state fits into memory. Declare its commands and views as fields.
+ * The base class for a typed machine whose state fits into memory. Declare its commands and views as fields.
  *
  * ```ts
  * class Counter extends StrictMachine<{ event: number }> {
@@ -53,7 +53,6 @@ import { StrictRules } from './strict/strict-rules.ts';
  * - `groups`: the number of groups over which its keys are spread. It must never change.
  * - `migrations`: functions that convert the state, by name, such as `{ 'to-cents': (old) => next }`. Each runs once, when
  *   the first release that has it takes effect.
- * - `version`, `previous` and `migrate(oldState)`: only for a class that runs without releases (docs/versions.md).
  * - `holdUpgrade`: with `true`, this code takes effect only when an operator releases it.
  * - `unfilteredWatch`: with `true`, clients may watch all events, even though the class has feeds.
  *

@@ -1,6 +1,6 @@
 /**
  * `gaios/engine`: the layer beneath the machine classes. It has the state machines that execute bytes, the ports, and the
- * names that come from phxpaxos (docs/phxpaxos.md). It also has `Node`, so that a service on bytes needs no other import.
+ * names that come from phxpaxos (docs/phxpaxos.md). It also has `Node`, so that a service on the engine needs no other import.
  * Whatever `gaios` exports under the same name is the same object.
  */
 export {

@@ -1,5 +1,5 @@
 /**
- * `gaios`, the package that users install. The byte-level API and the ports belong to `gaios/engine` (engine.ts). They are
+ * `gaios`, the package that users install. `StateMachine` and the ports belong to `gaios/engine` (engine.ts). They are
  * exported here too, for programs that were written against 0.1.0 and 0.2.0.
  */
 export * from './engine.ts';

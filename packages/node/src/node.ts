@@ -93,7 +93,7 @@ export const repairOf = (node: Node): Assembly['repair'] => assemblyOf(node).rep
  *
  * ```ts
  * const node = await Node.run({ nodeId: 1, nodes, dataDir: './data', stateMachines: () => [new Counter()] });
- * const total = await node.machine(Counter).add(2);
+ * const { result } = await node.propose(0, value, COUNTER_ID);
  * await node.close();
  * ```
  */
@@ -143,7 +143,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   // Machines
 
   /**
-   * Returns a handle for a `Machine` or `SqliteMachine`.
+   * Returns a handle for a typed machine, given its `smId` and its type: `node.machine<Bank>(1)`.
    * @throws GaiosError INVALID_ARGUMENT
    */
   machine<M extends AnyMachine>(
@@ -151,7 +151,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     options?: NodeHandleOptions,
   ): Handle<M>;
   /**
-   * Returns a handle for a strict machine. A class with `static groups` needs a `key`. With `caller`, the node acts for
+   * Returns a handle for a typed machine. A class with `static groups` needs a `key`. With `caller`, the node acts for
    * that caller. Handles are cheap, so make one wherever you need it. Commands to one machine run once and in call
    * order, even through different handles.
    * @throws GaiosError INVALID_ARGUMENT
@@ -189,7 +189,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   }
 
   /**
-   * What an operator can do with a strict machine in one group: upgrade it, and deal with its dead letters.
+   * What an operator can do with a typed machine in one group: upgrade it, and deal with its dead letters.
    * @throws GaiosError INVALID_ARGUMENT
    */
   machineAdmin(
@@ -261,7 +261,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   // Proposals and reads
 
   /**
-   * Returns a handle for a state machine on bytes. Unlike `propose` and `read`, it reaches a group that runs on other nodes,
+   * Returns a handle for a `StateMachine`. Unlike `propose` and `read`, it reaches a group that runs on other nodes,
    * and repeats a call safely. An `SmId` gives the handle the types of its class. A class with `static groups` needs a `key`
    * or a `groupIdx`.
    * @throws GaiosError INVALID_ARGUMENT
@@ -278,7 +278,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   /**
    * Appends a value to the log of a group, and resolves with what `execute` returned on this node. With 0 as
    * `smIdOrSMCtx`, no state machine executes the value. Do not modify `value` or transfer its buffer after the call.
-   * The machines of the option `machines` take calls only through handles.
+   * Typed machines take calls only through handles.
    *
    * Every rejection has an `outcome`: `not-executed` (and it never will be), `unknown`, or `executed` (but the result
    * is lost). For a request that is repeated under its `requestId`, the outcome describes only this attempt.
@@ -353,10 +353,9 @@ export class Node extends GuardedEmitter implements NodeApi {
   }
 
   /**
-   * Starts the proposals and reads made so far as soon as the calling code has returned. Without this, the node first
-   * gathers calls until the next `setImmediate`, or longer if many groups are busy. It is for services that have gathered
-   * their calls themselves, and only affects speed. After a second flush in the same round of the event loop, the calls
-   * start at the next `setImmediate`. Never throws.
+   * Starts the proposals and reads made so far as soon as the calling code has returned. Otherwise the node gathers calls
+   * until the next `setImmediate`, or longer if many groups are busy. Call it for speed if your service gathers its calls
+   * itself. A second flush in one round of the event loop waits for the next `setImmediate`. Never throws.
    */
   flush(): void {
     this.#runtime.flush();
@@ -431,7 +430,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   /**
    * The members of a group, each with the disk that it is bound to, as of the last instance executed on this node. Call
    * `readBarrier` first to see all changes that were completed before.
-   * @throws GaiosError UNKNOWN_GROUP
+   * @throws GaiosError UNKNOWN_GROUP, or NOT_A_MEMBER if the group runs only on other nodes
    */
   showMembership(groupIdx: number): Membership {
     return this.#changes.showMembership(groupIdx);
@@ -469,8 +468,8 @@ export class Node extends GuardedEmitter implements NodeApi {
   }
 
   /**
-   * Removes any node, including this node and the leader. A leader hands over first. Stop the removed node only after
-   * this call has resolved. A node must leave group 0 last (STILL_A_MEMBER), as it does with `changeAllGroups`.
+   * Removes any node, including this node and the leader. A leader hands over first. Stop the removed node only after this
+   * call has resolved. A node must leave group 0 last (STILL_A_MEMBER).
    */
   removeMember(groupIdx: number, nodeId: number, options?: ChangeOptions): Promise<ChangedMembership> {
     return this.#changes.change(groupIdx, { kind: 'removeMember', nodeId }, options);
@@ -519,10 +518,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     return this.#changes.change(groupIdx, { kind: 'changeMembership', target }, options);
   }
 
-  /**
-   * Undoes a change of the members that is stuck halfway, in a joint configuration. The group returns to its old
-   * members.
-   */
+  /** Undoes a change of the members that is stuck halfway, in a joint configuration. */
   takeBack(groupIdx: number, options?: ChangeOptions): Promise<ChangedMembership> {
     return this.#changes.change(groupIdx, { kind: 'takeBack' }, options);
   }
@@ -563,7 +559,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    *   group 0
    * - UNKNOWN_MEMBER (a node is not in group 0), DUPLICATE_MEMBER, NO_VOTERS
    * - GROUP_EXISTS, GROUP_DRAINING, GROUP_LIMIT
-   * - UNKNOWN_KIND: the nodes in `facts.nodeIds` have no machines for this kind
+   * - UNKNOWN_KIND: the nodes in `facts.nodeIds` have no state machines for this kind
    * - NOT_A_MEMBER: this node is not in group 0
    *
    * Rejects with GROUP_DESTROYED (outcome `executed`) if somebody destroys the group meanwhile. Otherwise rejects as
@@ -599,10 +595,10 @@ export class Node extends GuardedEmitter implements NodeApi {
   // The master
 
   /**
-   * The master of a group as far as this node knows, or 0 if it knows none. This is a hint for finding the master. Work
-   * that must not be done by two nodes at once needs `isMaster`, or a version that is checked where the work takes
-   * effect (`getMasterWithVersion`). Only a node that runs the group knows its master. Any other node throws
-   * NOT_A_MEMBER, and `facts.members` names the nodes to ask.
+   * The master of a group as far as this node knows, or 0 if it knows none. The answer is only a hint. Work that must not be
+   * done by two nodes at once needs `isMaster`, or a version that is checked where the work takes effect
+   * (`getMasterWithVersion`). A node that does not run the group throws NOT_A_MEMBER, and `facts.members` names the nodes to
+   * ask.
    * @throws GaiosError UNKNOWN_GROUP, NOT_A_MEMBER, MASTER_NOT_USED
    */
   getMaster(groupIdx: number): number {
@@ -679,8 +675,8 @@ export class Node extends GuardedEmitter implements NodeApi {
    * Resolves with the checkpoint of this node when it is durable. Others may still be writing theirs. If you call this
    * again before the first checkpoint is done, the later one replaces it, and serves both calls.
    *
-   * Rejects with UNKNOWN_GROUP, CHECKPOINT_NOT_OFFERED (`facts.smIds`: the machines that offer none; absent if this
-   * node keeps none), CHECKPOINT_FAILED, errors of the disk, CHECKPOINT_NOT_FOUND (this node has skipped that
+   * Rejects with UNKNOWN_GROUP, CHECKPOINT_NOT_OFFERED (`facts.smIds` names the state machines that offer none, unless this
+   * node keeps no checkpoints), CHECKPOINT_FAILED, errors of the disk, CHECKPOINT_NOT_FOUND (this node has skipped that
    * instance), TIMEOUT, and as `propose` does. After a TIMEOUT, the checkpoint is still made. Unless you set `timeoutMs`,
    * here or on the node, the call waits for as long as the checkpoint makes progress.
    */
@@ -722,7 +718,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   /**
    * Removes deleted data from the disks of all members (docs/erasure.md). Resolves only when every member has done so.
    *
-   * Rejects with PURGE_INCOMPLETE (`facts.nodeIds`), NOT_DEPLOYED (a member runs a version of Gaios that cannot purge), INVALID_ARGUMENT,
+   * Rejects with PURGE_INCOMPLETE (`facts.nodeIds`), NOT_DEPLOYED (a member is too old to purge), INVALID_ARGUMENT,
    * ABORTED and CLOSED.
    */
   purge(options: PurgeOptions = {}): Promise<PurgeResult> {
@@ -783,10 +779,11 @@ export class Node extends GuardedEmitter implements NodeApi {
   }
 
   /**
-   * Whether this node serves all of its groups. With `forRestart`: whether you can stop this node without an
-   * interruption of service, as far as it knows. For that, every other voter must be up and have caught up, and they
-   * must form a quorum without this node. With `forTraffic`: whether this node should get calls. A fault that all
-   * replicas of a group share does not count for that. `reasons` says why not.
+   * Whether this node serves all of its groups. If not, `reasons` says why.
+   *
+   * With `forRestart`, it tells whether you can stop this node without an outage. All other voters must then be up, have
+   * caught up, and form a quorum. With `forTraffic`, it tells whether this node should get calls, and ignores a fault that
+   * all replicas of a group share.
    */
   readiness({ forRestart = false, forTraffic = false }: ReadinessOptions = {}): Readiness {
     return this.#assembly.readiness({ forRestart, forTraffic });
@@ -806,8 +803,8 @@ export class Node extends GuardedEmitter implements NodeApi {
   }
 
   /**
-   * Sets the threshold for overload, ms. A proposal is refused if it waits longer, or until its own time is nearly up.
-   * 0, or -1 as in phxpaxos, turns both off.
+   * Sets how long a proposal may wait before it is refused with OVERLOADED, ms. A proposal is also refused when its own
+   * timeout is nearly over. 0, or -1 as in phxpaxos, turns both rules off.
    */
   setProposeWaitTimeThresholdMs(groupIdx: number, thresholdMs: number): void {
     const value = thresholdMs === -1 ? 0 : thresholdMs;

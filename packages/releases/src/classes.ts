@@ -60,7 +60,7 @@ const whyNotReleased = (Class: ReleasedClass, recipes: object): string | undefin
   if (Object.values(recipes).some(isOwn))
     return `${Class.name} is a recipe, whose code comes with Gaios and not with a release. ${MOVE}`;
   if (STRICT in Class.prototype) return undefined;
-  const base = Class.prototype instanceof Machine ? 'extends Machine' : 'is not a strict machine';
+  const base = Class.prototype instanceof Machine ? 'extends Machine' : 'has another base class';
   return `${Class.name} ${base}, but a release holds only classes that extend StrictMachine or StrictSqliteMachine. ${MOVE}`;
 };
 

@@ -37,7 +37,7 @@ export const errorCodes = {
    */
   INVALID_ARGUMENT: 'an argument is invalid',
   /**
-   * A value is larger than the limit: 1 MiB for the argument of a machine, and `tuning.valueBytesMax` for `propose`.
+   * A value is larger than the limit: 1 MiB for the argument of a typed machine, and `tuning.valueBytesMax` for `propose`.
    *
    * What to do: Split the value, or store it elsewhere and pass a reference to it.
    */
@@ -51,8 +51,8 @@ export const errorCodes = {
   /**
    * Gaios cannot decode the bytes. They are damaged, or something other than Gaios wrote them.
    *
-   * What to do: Check where the bytes come from. If they are a snapshot, check that the `smId` did not belong to
-   * another kind of machine before.
+   * What to do: Check where the bytes come from. If they are a snapshot, check that the `smId` did not belong to another
+   * kind of state machine before.
    */
   NOT_DECODABLE: 'the bytes cannot be decoded',
 
@@ -115,14 +115,14 @@ export const errorCodes = {
    */
   TRANSFER_FAILED: 'the group was not handed over to the other node',
   /**
-   * The cursor or read session belongs to another machine or group, or is from before a repair or restore.
+   * The cursor or read session belongs to another state machine or group, or is from before a repair or restore.
    *
    * What to do: Drop the cursor or session. Read the state again, and go on from the position that this read returns.
    */
   FOREIGN_SESSION: 'the session does not belong to this group',
   /**
-   * Too many calls are waiting on this node or client, or the client has too many watchers. With the fact
-   * `expectedWaitMs`, the call has waited behind others until its time was nearly up, and would have taken at least that long.
+   * Too many calls are waiting on this node or client, or the client has too many watchers. If the call has waited behind
+   * others until its time was nearly up, `facts.expectedWaitMs` says how long it would have taken at least.
    *
    * What to do: Try again after a pause, and keep fewer calls or watchers open at once. With `waitForRoom`, `propose`
    * waits instead of failing.
@@ -136,20 +136,20 @@ export const errorCodes = {
    */
   UNKNOWN_GROUP: 'the group does not exist',
   /**
-   * The group has no machine with this `smId` on this node.
+   * The group has no state machine with this `smId` on this node.
    *
-   * What to do: Check the id, and that `stateMachines`, or the module of `gaios serve`, has the machine on every node.
+   * What to do: Check the id, and that `stateMachines`, or the module of `gaios serve`, has the class on every node.
    */
   UNKNOWN_STATE_MACHINE: 'the group has no state machine with this id',
   /**
-   * Two machines in one group have the same `smId`.
+   * Two state machines in one group have the same `smId`.
    *
-   * What to do: Give the new machine an id of its own. Keep the id of a machine that already has data.
+   * What to do: Give the new class an id of its own. Keep the id of a class that already has data.
    */
   DUPLICATE_STATE_MACHINE: 'the group already has a state machine with this id',
   /**
-   * `node.read` was called for a state machine that has no `query` method. Or `gaios sql` or `gaios machine show`
-   * cannot read this machine.
+   * `node.read` was called for a `StateMachine` that has no `query` method. Or `gaios sql` or `gaios machine show` cannot
+   * read this kind of state machine.
    *
    * What to do: Add `query` to the class. Or call `readBarrier`, and then read the object yourself. For the commands,
    * follow the message.
@@ -162,7 +162,7 @@ export const errorCodes = {
    */
   NOT_A_MEMBER: 'this node is not a member of the group, or its disk is not bound to the group',
   /**
-   * The group has stopped on this node, because the disk failed, its machines could not be created, or Gaios found an
+   * The group has stopped on this node, because the disk failed, its state machines could not be created, or Gaios found an
    * inconsistency.
    *
    * What to do: Call another node. Find the reason in `cause` or in `gaios status`, remove it, and restart this node
@@ -170,7 +170,7 @@ export const errorCodes = {
    */
   GROUP_STOPPED: 'the group has stopped on this node',
   /**
-   * A machine of the group cannot execute the next log entry on this node. Gaios never skips an entry, so the group
+   * A state machine cannot execute the next log entry on this node. Gaios never skips an entry, so the group
    * waits. Nothing is lost.
    *
    * What to do: Call another node. `gaios status` shows the cause and the nodes that are affected (docs/recovery.md, "A
@@ -194,7 +194,7 @@ export const errorCodes = {
    * The operation was executed, but its result could not be stored or is no longer remembered.
    *
    * What to do: Do not send the operation again. Read the state to learn what it did. If the result was not plain data,
-   * change the machine: return `{ error: 'sold out' }`, for example, and not an `Error`.
+   * change your class: return `{ error: 'sold out' }`, for example, and not an `Error`.
    */
   RESULT_LOST: 'the operation was executed, but its result is not available',
   /**
@@ -219,7 +219,7 @@ export const errorCodes = {
    */
   REQUEST_EXPIRED: 'the request id is too old to tell whether the request was executed',
   /**
-   * This `requestId` was already used for a request to another machine of the group.
+   * This `requestId` was already used for a request to another state machine of the group.
    *
    * What to do: Give each new request a higher `number`, and each client a `clientId` of its own.
    */
@@ -241,11 +241,11 @@ export const errorCodes = {
    */
   REPLICA_DIFFERS: 'the state of this replica differs from that of the majority',
   /**
-   * A machine did something that would let its replicas differ, such as reading a clock of its own or keeping data
+   * A state machine did something that would let its replicas differ, such as reading a clock of its own or keeping data
    * outside its state.
    *
-   * What to do: Correct the handler or the SQL that the message names (docs/failures.md, "Mistakes that a transaction
-   * cannot undo").
+   * What to do: Correct the code or the SQL that the message names
+   * (docs/failures.md, "Mistakes that a transaction cannot undo").
    */
   NOT_DETERMINISTIC: 'the state machine is not deterministic',
 
@@ -276,7 +276,8 @@ export const errorCodes = {
    */
   DUPLICATE_MEMBER: 'the node is named twice, or is already a member',
   /**
-   * The node that you named is not a member of the group.
+   * The node that you named is not a member of the group. A repeated `gaios member remove` succeeds, unless the node that
+   * you ask has never known the removed node.
    *
    * What to do: Check the id with `gaios member list`. A node must be a member of group 0 before a new group can
    * include it.
@@ -373,7 +374,7 @@ export const errorCodes = {
    */
   GROUP_DRAINING: 'the group is being destroyed',
 
-  // Machines
+  // Handles, typed machines and recipes
   /**
    * The machine has no command, view, feed or effect with this name, or its state lacks the path of `gaios machine show`.
    *
@@ -423,7 +424,7 @@ export const errorCodes = {
   /**
    * The member derives its key, and that key belongs to another group than the one that the call has reached.
    *
-   * What to do: Call the member without a key or group. If you did, check that its key function and its schema give the
+   * What to do: Call the member without a key or group. If you already do, check that its key function and its schema give the
    * same key each time. The error can also occur for a moment while a release changes the key function (docs/keys.md).
    */
   WRONG_GROUP: 'the key of the call belongs to another group',
@@ -564,9 +565,9 @@ export const errorCodes = {
    */
   CONNECTION_REFUSED: 'the node and the client do not accept each other',
 
-  // Failures inside a machine
+  // Failures inside a state machine
   /**
-   * A machine threw an error that Gaios cannot turn into a failed call. The group stalls on this node, and tries the
+   * A state machine threw an error that Gaios cannot turn into a failed call. The group stalls on this node, and tries the
    * entry again.
    *
    * What to do: Read `cause`. Remove the cause, or deploy corrected code (docs/recovery.md, "A group is stalled").
@@ -575,7 +576,8 @@ export const errorCodes = {
   /**
    * A view, a feed or a query threw. Only this call failed.
    *
-   * What to do: Read `cause` or the log of the node, and correct the code. That needs no new version of the class.
+   * What to do: Read `cause` or the log of the node, and correct the code. A `StateMachine` needs no new `static version`
+   * for that.
    */
   MACHINE_QUERY_FAILED: 'the state machine failed to answer a query',
   /**
@@ -585,31 +587,30 @@ export const errorCodes = {
    */
   MACHINE_SCHEMA_FAILED: 'a step of the schema failed',
   /**
-   * The SQLite file in the machine's `directory` belongs to another machine, group or program.
+   * The SQLite file in `directory` belongs to another state machine, group or program.
    *
-   * What to do: Give each machine on each node a `directory` of its own. Keep the file, since its owner may need it.
+   * What to do: Give each state machine on each node a `directory` of its own. Keep the file, since its owner may need it.
    */
   MACHINE_DATABASE_FOREIGN: 'the database does not belong to this state machine',
   /**
-   * The machine's database has had more migrations than this code knows, or a newer Gaios wrote it.
+   * The database has had more migrations than this code knows, or a newer Gaios wrote it.
    *
    * What to do: Run the newer code on this node. Never remove a step from `migrations`.
    */
   MACHINE_DATABASE_NEWER: 'the database was written by a newer version of the state machine',
   /**
-   * The machine's own files contain operations that the log of this node lacks, usually because the data folder was
+   * A state machine's own files contain operations that the log of this node lacks, usually because the data folder was
    * lost. Gaios changes neither.
    *
-   * What to do: Bring the data folder back. Or move the machine's files elsewhere, keep them, and start the node again.
+   * What to do: Bring the data folder back. Or move those files elsewhere, keep them, and start the node again.
    */
   MACHINE_AHEAD_OF_LOG: 'the state machine is ahead of the log of this node',
   /**
-   * A machine on SQLite, or a `FolderStateMachine`, cannot load a checkpoint, because
-   * its files are wrong, damaged or of another instance. The
-   * machine's state is unchanged.
+   * A state machine on SQLite, or a `FolderStateMachine`, cannot load a checkpoint, because the files are wrong, damaged or
+   * of another instance. Its state is unchanged.
    *
    * What to do: Make a new checkpoint with `gaios checkpoint create`. If `facts.reason` is `files`, check that all
-   * nodes run the same kind of machine under this `smId`.
+   * nodes run the same kind of class under this `smId`.
    */
   MACHINE_CHECKPOINT_REFUSED: 'the checkpoint cannot be loaded',
 
@@ -628,7 +629,7 @@ export const errorCodes = {
    */
   STORAGE_UNSUPPORTED: 'Gaios does not run on Windows, which cannot sync a folder: use WSL 2',
   /**
-   * Another process, or another node or machine in this process, is using the folder.
+   * Another process, or another node or state machine in this process, is using the folder.
    *
    * What to do: Stop that process, or give each node a folder of its own. Do not delete the lock file: the lock ends
    * with its process.
@@ -647,7 +648,7 @@ export const errorCodes = {
    */
   STORAGE_NEWER_FORMAT: 'the data folder was written by a newer version of Gaios',
   /**
-   * An unreleased, early version of Gaios wrote the data folder. No release can convert it.
+   * An unreleased version of Gaios wrote the data folder, which no release can convert.
    *
    * What to do: Read the data with the version that wrote it, and load it into a new cluster.
    */
@@ -680,9 +681,9 @@ export const errorCodes = {
    */
   STORAGE_IO: 'an operation on the disk failed',
   /**
-   * A store, or the database of a machine, was used after it had been closed.
+   * A store, or the database of a state machine, was used after it had been closed.
    *
-   * What to do: Close the node before you close its machines or its store. Make new machines for each `Node.run`.
+   * What to do: Close the node before you close its state machines or its store. Make new state machines for each `Node.run`.
    */
   STORAGE_CLOSED: 'the store is closed',
   /**
@@ -693,8 +694,8 @@ export const errorCodes = {
    */
   STORAGE_MOVED: 'the data folder was moved or copied',
   /**
-   * Another member has seen a later state of this node's disk, which is therefore an old snapshot or a clone. It has
-   * forgotten votes, so the node neither votes nor serves on it, also after a restart.
+   * This node's disk is an old snapshot or a clone, since another member has seen a later state of it. The disk lacks votes,
+   * so the node neither votes nor serves, even after a restart.
    *
    * What to do: Stop a clone for good. Otherwise start the node with its newest folder. If that is gone, the node
    * rebuilds once the others have a quorum (docs/recovery.md, "A disk that was rolled back").
@@ -719,8 +720,7 @@ export const errorCodes = {
 
   // Offline repair
   /**
-   * The folders hold different histories of a group, and none of the histories has a majority, or nodes have served
-   * after a rollback.
+   * The folders hold different histories of a group. Either no history has a majority, or nodes have served after a rollback.
    *
    * What to do: Decide which history to keep. Plan the repair again without the folders that have the other one, and
    * keep those folders.
@@ -798,18 +798,18 @@ export const errorCodes = {
    */
   CHECKPOINT_TOO_LARGE: 'the checkpoint is too large',
   /**
-   * A machine threw or stopped making progress while a checkpoint was made. The last checkpoint is kept, but the log
+   * A state machine threw or stopped making progress while a checkpoint was made. The last checkpoint is kept, but the log
    * grows meanwhile.
    *
-   * What to do: Read the message and `cause`, and correct the machine that `facts.smId` names (docs/checkpoints.md,
+   * What to do: Read the message and `cause`, and correct the class that `facts.smId` names (docs/checkpoints.md,
    * "When something fails").
    */
   CHECKPOINT_FAILED: 'the checkpoint could not be made',
   /**
-   * A machine of the group cannot make or load checkpoints, or the option `checkpoints` is off. Such a group keeps its
+   * A state machine of the group cannot make or load checkpoints, or the option `checkpoints` is off. Such a group keeps its
    * whole log.
    *
-   * What to do: Turn the option on, and let every machine of the group offer checkpoints (docs/checkpoints.md,
+   * What to do: Turn the option on, and let every state machine of the group offer checkpoints (docs/checkpoints.md,
    * "Offering checkpoints").
    */
   CHECKPOINT_NOT_OFFERED: 'a state machine does not support checkpoints',
@@ -855,7 +855,7 @@ export const errorCodes = {
    */
   PURGE_INCOMPLETE: 'the purge is not complete',
   /**
-   * A machine's files are newer than the rest of the checkpoint, so no cluster can be restored from it.
+   * A state machine's files are newer than the rest of the checkpoint, so no cluster can be restored from it.
    *
    * What to do: Make the checkpoint or backup again while the group has less load.
    */

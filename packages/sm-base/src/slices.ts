@@ -1,6 +1,8 @@
 /** Long work of a state machine, such as a snapshot or a hash, in slices between which the event loop goes on. */
 
 /**
+ * Lets long work, such as a snapshot or a hash, run in slices between which the event loop goes on.
+ *
  * ```ts
  * override async stateHash(_groupIdx: number, slices?: Slices): Promise<Uint8Array> {
  *   const hash = createHash('sha256');

@@ -4,6 +4,8 @@ import type { TypedSmId } from './sm-ctx.ts';
 import type { ExecuteContext, ExecutedBefore, StateMachine } from './state-machine.ts';
 
 /**
+ * An `smId` with the types of its class, which `propose`, `read` and `SMCtx` then check.
+ *
  * ```ts
  * const STOCK: SmId<Stock> = 1;
  * const { result } = await node.read(0, STOCK, 'apples'); // has the types of Stock's `query`

@@ -29,6 +29,8 @@ export interface Snapshot {
 }
 
 /**
+ * A `StateMachine` whose state is in memory. A restart loads its last snapshot, and replays the log from there.
+ *
  * ```ts
  * class Counter extends SnapshotStateMachine<number> {
  *   readonly smId = 1;

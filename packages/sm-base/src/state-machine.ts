@@ -19,7 +19,7 @@ export interface ExecuteContext<C = unknown> {
    */
   readonly nowMs: number;
   /**
-   * The `static version` of the machine that is in force at this operation, also in a replay. It is 1 until all members of
+   * The `static version` that is in force at this operation, also in a replay. It is 1 until all members of
    * the group have a higher one. Gaios always sets it; a context that your own test makes may leave it out.
    */
   readonly version?: number;
@@ -31,13 +31,13 @@ export interface QueryContext {
   readonly groupIdx: number;
   /** The last instance that was executed before the query. */
   readonly instanceId: number;
-  /** The `static version` of the machine that is in force, as in `ExecuteContext`. */
+  /** The `static version` that is in force, as in `ExecuteContext`. */
   readonly version?: number;
 }
 
 /** What `stateHash`, `beginSnapshot` and `loadSnapshot` are told about the state. Gaios always passes it; your own test may leave it out. */
 export interface StateContext {
-  /** The `static version` of the machine that is in force. For `loadSnapshot`, it is the one that `beginSnapshot` was told. */
+  /** The `static version` that is in force. `loadSnapshot` gets the version that `beginSnapshot` got. */
   readonly version: number;
 }
 
@@ -84,17 +84,17 @@ export const SESSIONS_SM_ID = 100_000_008;
 export const EXECUTED_BEFORE: unique symbol = Symbol.for('gaios.executedBefore');
 export type ExecutedBefore = typeof EXECUTED_BEFORE;
 
-/** The key of the method that opens a state machine's store. It is a symbol, so that it is no name of your own. */
+/** The key of the method that opens a state machine's store when its group starts on this node. */
 export const OPEN_GROUP: unique symbol = Symbol.for('gaios.openGroup');
-/** The key of the method that closes a state machine's store. */
+/** The key of the method that closes a state machine's store when its group stops on this node. */
 export const CLOSE_GROUP: unique symbol = Symbol.for('gaios.closeGroup');
 /** The key of the method with which a state machine refuses a value before it is written to the log. */
 export const CHECK_VALUE: unique symbol = Symbol.for('gaios.checkValue');
 
 /**
- * A replicated state machine. If an operation is invalid, return that as a *result*. A thrown error means that this
- * replica cannot execute the operation now: it is retried, never skipped. docs/state-machines.md says which methods may
- * overlap.
+ * The base class of the engine's state machines. If an operation is invalid, return that as a *result*. If `execute` throws,
+ * the group stalls on this node, and Gaios retries the operation until it succeeds. docs/state-machines.md says which
+ * methods may overlap.
  *
  * To change what `execute` does, raise the class's `static version`, and keep the old behaviour for operations with a lower
  * `context.version`. A class without one has version 1.
@@ -126,8 +126,9 @@ export abstract class StateMachine<R = unknown> {
    * Applies one operation. The proposer gets the returned value. A group executes one operation at a time, so `execute`
    * must not wait for a call to its own group: that call would wait for `execute`.
    *
-   * Read no other state machine, not even in the same group. After a restart each continues from its own position, so a
-   * replay would see a later state of the other. Keep state that is checked together in one state machine.
+   * Read no other state machine, not even in the same group. After a restart, each state machine continues from its own
+   * position, so a replay could see a later state of the other one. Keep state that is checked together in one state
+   * machine.
    *
    * For speed, neither `value` nor the result is copied. Do not modify `value`, which is a part of the log. Return no part
    * of the state, since the proposer may edit the result.
@@ -177,41 +178,39 @@ export abstract class StateMachine<R = unknown> {
    * The last instance that this state machine's own durable state contains **completely**, or 0 if it has no durable
    * state and is rebuilt from the log. Instances up to it are not executed again after a restart.
    *
-   * An instance has several operations, and the process may end between two of them. So a state machine that records
-   * its position in `execute` returns the instance before that, and `execute` returns `EXECUTED_BEFORE` for the
-   * operations that the state already contains. A checkpoint needs the last instance, too, so such a state machine
-   * also records the `executedUpTo` that `lockCheckpointState` gets.
+   * An instance can have several operations. While your class executes instance 27, it cannot know whether another operation
+   * of 27 follows, so it returns 26. After a restart, instance 27 is then executed again, and `execute` must return
+   * `EXECUTED_BEFORE` for the operations that the state already contains.
    */
   getCheckpointInstanceId(_groupIdx: number): number {
     return 0;
   }
 
   /**
-   * Called between two instances when a checkpoint begins; `lockCheckpointState` may follow much later. A state machine
-   * that can keep its present state while operations go on does so, and returns it from `getCheckpointState`. Without
-   * this method, the checkpoint gets the state of the later moment. `unlockCheckpointState` ends it, also if the
-   * checkpoint fails before `lockCheckpointState`.
+   * Called between two instances when a checkpoint begins. Keep the state of this moment, for example in a snapshot of your
+   * store, and return it from `getCheckpointState`. Without this method, the checkpoint gets the state as of
+   * `lockCheckpointState`, which may be much later. Release the kept state in `unlockCheckpointState`, which is called even
+   * if the checkpoint fails before the lock.
    */
   pinCheckpointState?(groupIdx: number, executedUpTo: number): void;
 
   /**
    * The files of `getCheckpointState` must not change until `unlockCheckpointState`.
    *
-   * The checkpoint is of instance `executedUpTo`. All operations up to it were executed, and possibly later ones, the
-   * last instance only in part. A state machine that records its position may record `executedUpTo`, even if the last
-   * instances had no operation for it, so that `getCheckpointInstanceId` returns at least this instance.
+   * The checkpoint is of instance `executedUpTo`, which is completely executed. Later operations may have run, too. If your
+   * class records its position, record `executedUpTo` as complete, unless the position is later already. The checkpoint
+   * fails if its files lack that instance (docs/state-machines.md, "Files of your own").
    *
-   * A long copy calls `slices.pause()` now and then. That throws once the checkpoint is no longer wanted, for example
-   * because the node closes.
+   * In a long copy, call `slices.pause()` now and then. It throws once the checkpoint is no longer wanted.
    */
   lockCheckpointState?(groupIdx: number, executedUpTo?: number, slices?: Slices): void | Promise<void>;
   unlockCheckpointState?(groupIdx: number): void;
   getCheckpointState?(groupIdx: number, slices?: Slices): CheckpointFiles | Promise<CheckpointFiles>;
   /**
    * Replaces the state by that of the files, which contain everything up to `instanceId`. Afterwards
-   * `getCheckpointInstanceId` returns `instanceId`. All later operations are executed, even if the files already
-   * contain some of them. A state machine whose files may be ahead must therefore record its position in them.
-   * A long load calls `slices.pause()` now and then, which counts as progress.
+   * `getCheckpointInstanceId` returns `instanceId`. All later operations are executed, even if the files already contain
+   * some of them. So if your files may be ahead, record your position in them. In a long load, call `slices.pause()` now and
+   * then.
    */
   loadCheckpointState?(
     groupIdx: number,
@@ -222,10 +221,10 @@ export abstract class StateMachine<R = unknown> {
   ): void | Promise<void>;
 
   /**
-   * Deletes everything that this state machine stores for a group. Called only after the group was destroyed or has
-   * left this node, so that a later group with the same index does not find the old state. The state machine is closed
-   * by then, or was never opened. One that was removed from the group before is not called, so its state must be deleted
-   * by hand. If it throws a `GaiosError` with the code `STORAGE_IO` or `STORAGE_FULL`, it is called again each second.
+   * Deletes everything that this state machine stores for a group. Called only after the group was destroyed or has left
+   * this node. The object is closed by then, or was never opened. If this method throws a `GaiosError` with the code
+   * `STORAGE_IO` or `STORAGE_FULL`, it is called again each second. If you have removed your class from the group earlier,
+   * delete its state by hand.
    */
   removeGroup?(groupIdx: number): void | Promise<void>;
 
@@ -238,12 +237,12 @@ export abstract class StateMachine<R = unknown> {
   setAsideGroup?(groupIdx: number): string | Promise<string>;
 
   /**
-   * Returns a digest that is the same for equal states. `@gaios/testkit` compares it between replicas, and between two
-   * objects that execute the same operations. A running node calls it some time after an operation (docs/forks.md),
-   * at each audit, and if the files of a checkpoint differ between replicas.
-   * The group executes nothing until the digest is returned. If it throws, this state machine is not compared. For
-   * a large state, work in `slices`; a running node passes them. An `async` method that has no parameter for them is called
-   * only for audits and checkpoints.
+   * Returns a digest that is the same for equal states. Replicas compare it some time after an operation, at each audit, and
+   * if the files of a checkpoint differ (docs/forks.md). The testkit compares it, too. The group executes nothing until the
+   * digest is returned. If this method throws, the state machine is not compared.
+   *
+   * For a large state, work in `slices`. If the method is `async`, declare that parameter. Otherwise Gaios leaves the method
+   * out of the automatic comparison, and calls it only for audits and checkpoints.
    */
   stateHash?(groupIdx: number, slices?: Slices, at?: StateContext): Uint8Array | Promise<Uint8Array>;
 }

@@ -55,7 +55,7 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
 
   /**
    * Defines a change of the database, which must be all that the handler changes. If it throws, the transaction is rolled
-   * back and tried again, which stalls the group; to refuse a call, return `reject(code)`.
+   * back and tried again, which stalls the group; to refuse a call, return `reject(code)`, which undoes nothing.
    */
   protected readonly command: DefineCallable<CommandContext> = defineCommand;
   /** Defines a linearizable read. SQL that could write is refused. If the handler throws, only its caller fails. */

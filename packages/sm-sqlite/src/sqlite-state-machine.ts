@@ -68,7 +68,7 @@ const OTHER_CAUSES: Partial<Record<ErrorCode, string>> = {
  * `MACHINE_DATABASE_NEWER` or `MACHINE_SCHEMA_FAILED`. A node sets a damaged database aside, and rebuilds it.
  */
 export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
-  /** The steps that create the schema, in order. See `Migration`. */
+  /** The steps that create the schema, in order. */
   abstract readonly migrations: readonly Migration[];
 
   #settings: Settings;

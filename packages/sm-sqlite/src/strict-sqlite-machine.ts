@@ -30,7 +30,7 @@ import { UpgradableTables } from './tables/upgradable-tables.ts';
  * ```
  *
  * To change the schema, add a step at the end of `migrations`, and deploy (docs/changing-machines.md). The step runs at the
- * same entry of the log on every replica. Without releases, each change needs a new version (docs/versions.md).
+ * same entry of the log on every replica.
  */
 export abstract class StrictSqliteMachine<Types extends MachineTypes = MachineTypes> extends SqliteMachine<
   EventOf<Types>
@@ -57,7 +57,7 @@ export abstract class StrictSqliteMachine<Types extends MachineTypes = MachineTy
 
   readonly #options: SqliteMachineOptions;
 
-  /** Gaios passes the same options to the class that `static previous` names. */
+  /** Under a release, Gaios calls this constructor, and chooses the `directory`. */
   constructor(options: SqliteMachineOptions) {
     super(options);
     this.#options = options;

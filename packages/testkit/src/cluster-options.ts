@@ -17,12 +17,12 @@ export interface TestClusterOptions {
   readonly discover?: boolean;
   /** Default: the highest `static groups` of `machines`, or else 1. */
   readonly groupCount?: number;
-  /** The module that exports your machines, as for `Node.run`. Those on SQLite get temporary folders. */
+  /** The module that exports your typed machines, as for `Node.run`. Those on SQLite get temporary folders. */
   readonly machines?: NodeOptions['machines'];
-  /** The option `threads` of `Node.run`. Here the machines run on the thread of the test, and get temporary folders. */
+  /** The option `threads` of `Node.run`. Here its classes run on the thread of the test, and get temporary folders. */
   readonly threads?: NodeOptions['threads'];
   /**
-   * Gets `(groupIdx, nodeId, kind, life)`, and returns new machines for that group. It is called at each start of a
+   * Gets `(groupIdx, nodeId, kind, life)`, and returns new state machines for that group. It is called at each start of a
    * node.
    */
   readonly stateMachines?: (groupIdx: number, nodeId: number, kind: string, life: number) => StateMachine[];
@@ -68,7 +68,10 @@ export interface DeployOptions extends Partial<NodeOptions> {
   readonly nodeIds?: readonly number[];
 }
 
-/** What the new nodes of a rollout get. They keep whatever is left out here. */
+/**
+ * What the new nodes of a rollout get. It also takes `machines`, `stateMachines`, `threads`, `groupCount` and `node`, as
+ * `TestCluster.start` does. The nodes keep whatever you leave out.
+ */
 export interface RollOutOptions extends Pick<
   TestClusterOptions,
   'machines' | 'stateMachines' | 'threads' | 'groupCount' | 'node'

@@ -38,7 +38,7 @@ const LIMIT_MS = 60_000;
 const OF_IMAGE = ['machines', 'stateMachines', 'threads', 'groupCount', 'node'];
 
 /**
- * A cluster of real `Node`s in one thread. Your machines run as in production, but time passes only when the test lets
+ * A cluster of real `Node`s in one thread. Your state machines run as in production, but time passes only when the test lets
  * it pass. So wrap each call in `complete`. The same options and the same calls give the same run.
  *
  * ```ts
@@ -48,6 +48,7 @@ const OF_IMAGE = ['machines', 'stateMachines', 'threads', 'groupCount', 'node'];
  * ```
  */
 export class TestCluster {
+  /** The cluster's virtual time. Periodic work in a test uses its `setTimer` in place of `setTimeout`. */
   readonly clock = new VirtualClock();
   readonly random: SeededRandom;
   readonly network: MemoryNetwork;

@@ -42,7 +42,7 @@ const STOPPED: CallerClock = {
 };
 
 /**
- * Runs strict machines without a cluster, under the same rules of execution. It uses the classes that the test has
+ * Runs typed machines without a cluster, under the same rules of execution. It uses the classes that the test has
  * imported, so coverage, mocks and breakpoints work. Messages are delivered before a call returns.
  *
  * If a timer, continuation or internal command fails, the call that led to it completes its work, and then throws
@@ -60,7 +60,7 @@ export class TestMachines {
       !classes.every((each) => STRICT in Object(each?.prototype))
     )
       throw invalid(
-        'TestMachines takes an array of classes that extend StrictMachine or StrictSqliteMachine; for other machines, use TestCluster',
+        'TestMachines takes an array of classes that extend StrictMachine or StrictSqliteMachine; for other classes, use TestCluster',
       );
     const bySmId = new Map(classes.map((each: ReleasedClass) => [smIdOf(each), each]));
     if (bySmId.size < classes.length) throw invalid('two of the classes have the same smId');

@@ -227,7 +227,7 @@ function cannotListen(address: HostPort, error: NodeJS.ErrnoException): GaiosErr
   const text = formatAddress(address);
   const messages: Record<string, string> = {
     EADDRINUSE: `${text} is in use`,
-    EADDRNOTAVAIL: `${text} is not an address of this machine`,
+    EADDRNOTAVAIL: `${text} is not an address of this computer`,
     EACCES: `${text}: no permission to listen there`,
   };
   return new GaiosError('TRANSPORT_ADDRESS', messages[error.code ?? ''] ?? `${text}: ${error.message}`, {

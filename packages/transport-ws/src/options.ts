@@ -67,8 +67,7 @@ export const transportOptionRows = {
     min: 10,
     max: 120_000,
     unit: 'ms',
-    reason:
-      'How often a node starts a new TCP connection while a peer does not answer. The kernel alone would wait for seconds.',
+    reason: 'How often a node starts a new TCP connection while a peer does not answer.',
   },
   backoffMinMs: {
     byDefault: 50,
@@ -89,8 +88,7 @@ export const transportOptionRows = {
     min: 1,
     max: 3_600_000,
     unit: 'ms',
-    reason:
-      'How long a node waits before it dials a peer that has refused it. A refusal usually lasts until an operator acts.',
+    reason: 'How long a node waits before it dials a peer that has refused it.',
   },
   settleMs: {
     byDefault: 1_000,

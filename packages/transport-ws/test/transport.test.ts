@@ -200,7 +200,7 @@ test('a used port and a foreign address are reported in one line', async () => {
     startNode({ identity: identity(1), secret, listenAddress: '192.0.2.1:7101' }),
   ).rejects.toMatchObject({
     code: 'TRANSPORT_ADDRESS',
-    message: '192.0.2.1:7101 is not an address of this machine',
+    message: '192.0.2.1:7101 is not an address of this computer',
   });
 });
 

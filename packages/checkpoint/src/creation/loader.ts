@@ -111,7 +111,7 @@ const whyNotLoadable = (machine: StateMachine, paths: readonly string[]): string
   if (!isSnapshotMachine(machine))
     return machine.loadCheckpointState === undefined ? 'its class does not load checkpoints' : undefined;
   if (paths.length === 1 && paths[0] === SNAPSHOT_PATH) return undefined;
-  return `it contains ${paths.join(', ') || 'no files'}, instead of ${SNAPSHOT_PATH}, so it was made by another kind of machine`;
+  return `it contains ${paths.join(', ') || 'no files'}, instead of ${SNAPSHOT_PATH}, so it was made by another kind of state machine`;
 };
 
 /** Lets go of each piece, so that the bytes shrink as the state grows. */

@@ -19,7 +19,7 @@ interface Flags {
 export const registerBuild: Register = (parent, io) => {
   const command = parent
     .command('build')
-    .description('bundle your machines into a release, and report what a release cannot contain')
+    .description('bundle your typed machines into a release, and report what a release cannot contain')
     .argument(
       '<module>',
       'JavaScript or TypeScript file that exports the machines, or the module of a server',

@@ -19,7 +19,9 @@ const EXIT_CODES = `\nFurther exit codes: ${exitCodes.rejected} the machine reje
 export const registerCall: Register = (parent, io) => {
   const command = parent
     .command('call')
-    .description('call a command or view of a machine; without a name, list the machines or their members')
+    .description(
+      'call a command or view of a typed machine; without a name, list the machines or their members',
+    )
     .argument('[machine]', "the machine's smName, its smId, or the name of its class")
     .argument('[name]', 'the command or view')
     .argument('[json]', 'the argument; - reads it from standard input')
@@ -57,7 +59,9 @@ export const registerCall: Register = (parent, io) => {
         }
         // A node of an older release would ignore the key.
         if (flags.idempotencyKey !== undefined && member.isStrict !== true)
-          throw usage(`--idempotency-key needs a strict machine, but ${wanted} is not strict`);
+          throw usage(
+            `--idempotency-key needs a StrictMachine or StrictSqliteMachine, but ${wanted} is neither`,
+          );
         const call = (groupIdx?: number): Promise<Answer> =>
           ports
             .json<Answer>({ ...requestFor(name, groupIdx), body, headers, isOnce: member.kind === 'command' })

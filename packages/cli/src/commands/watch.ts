@@ -22,7 +22,7 @@ export const registerWatch: Register = (parent, io) => {
   const command = parent
     .command('watch')
     .description(
-      'print the events of a machine as they happen, or each new result of a view; without a machine, list the machines',
+      'print the events of a typed machine as they happen, or each new result of a view; without a machine, list the machines',
     )
     .argument('[machine]', "the machine's smName, its smId, or the name of its class")
     .argument(

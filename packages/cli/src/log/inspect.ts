@@ -11,7 +11,7 @@ const TABLES = `SELECT name FROM pragma_table_list WHERE schema = 'main' AND typ
 
 const select = (machine: object, groupIdx: number, sql: string, ...parameters: unknown[]): Row[] => {
   if (isSqlite(machine)) return machine.read(groupIdx, (database) => database.all(sql, ...parameters));
-  throw new Error('this machine has no SQLite database');
+  throw new Error('this state machine has no SQLite database');
 };
 
 /** The tables of a SQLite machine, as properties. A table is read only if an expression asks for it. */
@@ -95,6 +95,6 @@ const queryOf = (
   query: unknown,
   { groupIdx, instanceId, version = 1 }: QueryContext,
 ): unknown => {
-  if (machine.query === undefined) throw new Error('this machine has no query()');
+  if (machine.query === undefined) throw new Error('this state machine has no query()');
   return machine.query(query, { groupIdx, instanceId, version });
 };

@@ -127,7 +127,7 @@ describe('a machine in memory', () => {
     [['--until', 'state.nothing.size'], 1, /state\.nothing\.size throws at instance 0: TypeError/],
     [['--to', 99_999], 1, /chosen up to instance \d+/],
     [['--machine', 'Queue'], 2, /with --machine: 1 \(Ledger\)/],
-    [['--view', 'size'], 1, /only a Machine has views/],
+    [['--view', 'size'], 1, /only a typed machine has views/],
     [['--until', 'true', '--against', CHANGED], 2, /cannot be used with/],
   ])('%j is refused', async (args, code, message) => {
     expect(await gaios(['log', 'replay', LEDGER, folder, ...args])).toMatchObject({

@@ -93,7 +93,9 @@ export interface CheckpointsApi {
 
 /** Part of `NodeEvents`. */
 export interface CheckpointEvents {
-  /** This node lacks log from `from` on that is deleted everywhere. It asks the others for a checkpoint. */
+  /**
+   * This node needs the log from instance `from` on, but all others have deleted it. So the node asks them for a checkpoint.
+   */
   needsCheckpoint: [event: { groupIdx: number; from: number }];
   /** A checkpoint is complete and durable. */
   checkpointMade: [event: { groupIdx: number; durationMs: number } & CheckpointInfo];
@@ -103,7 +105,7 @@ export interface CheckpointEvents {
   checkpointProgress: [event: CheckpointProgress];
   /** A peer has received a checkpoint from this node. */
   checkpointSent: [event: { groupIdx: number; to: number; id: string; bytesSent: number }];
-  /** `from` 0: the checkpoint was already on this disk. */
+  /** This node has loaded a checkpoint of the node `from`. With 0, the checkpoint was already on this disk. */
   checkpointInstalled: [event: { groupIdx: number; from: number; id: string; instanceId: number }];
   /** This node has caught up. The sender need not keep log for it any more. */
   checkpointCaughtUp: [event: { groupIdx: number; from: number; id: string }];
@@ -116,15 +118,15 @@ export interface CheckpointEvents {
   checkpointDivergence: [
     event: { groupIdx: number; instanceId: number; peer: number; differences: readonly string[] },
   ];
-  /** Some machines offer no checkpoints. Emitted once per process. */
+  /** Some state machines offer no checkpoints. Emitted once per process. */
   checkpointNotOffered: [event: { groupIdx: number; smIds: readonly number[] }];
   /**
-   * A machine has put its state aside, in `keptIn`. Either it held instances at the start that the log of this node lacks, or
-   * it differed from the other replicas and is about to get their state.
+   * A state machine has put its state aside, in `keptIn`. Either it held instances at the start that the log of this node
+   * lacks, or it differed from the other replicas and is about to get their state.
    */
   machineSetAside: [event: { groupIdx: number; smId: number; instanceId: number; keptIn: string }];
   /**
-   * The database of a machine was damaged. The node gives the machine its state back from a checkpoint and the log.
+   * The database of a state machine was damaged. The node rebuilds the state from a checkpoint and the log.
    * `damage` names the file and the fault. `keptIn`: where the damaged files are now; empty if none were left.
    */
   machineDamaged: [event: { groupIdx: number; smId: number; damage: string; keptIn: string }];

@@ -114,8 +114,8 @@ class EngineRows {
   };
   /**
    * With `discover`: which groups this node runs. With `spread`, it runs its share of them, and only handles reach the
-   * others. With `everywhere`, it runs every group, so `propose`, `read` and its own machines work on any number of nodes.
-   * Default `spread`.
+   * others. With `everywhere`, it runs every group, so `propose`, `read` and its own `StateMachine` objects work on any
+   * number of nodes. Default `spread`.
    */
   placement: Row<'spread' | 'everywhere'> = {
     check: must.beOneOf('spread', 'everywhere'),
@@ -187,13 +187,13 @@ class EngineRows {
     flag: ['count', 'number of groups; raising it creates the missing ones'],
   };
   /**
-   * Makes the state machines of a group. Must return a fresh array of fresh machines at each call.
+   * Gets `(groupIdx, kind, life)`, and returns the state machines of that group, as a new array of new objects. If it
+   * throws, the node does not run the group, and with `discover`, a new node does not finish its start.
    *
-   * - `kind`: the kind that was passed to `createGroup`; '' for the groups of `groupCount`. List the kinds that this
-   *   node runs in `groupKinds`. If the function throws, the node does not run the group, and with `discover`, a new
-   *   node does not finish its start.
+   * - `kind`: the kind that was passed to `createGroup`; '' for the groups of `groupCount`. List the kinds that this node
+   *   runs in `groupKinds`.
    * - `life`: counts the groups that were created under this index, from 1. It is 0 for group 0 and, without `discover`,
-   *   for the other groups of the first start. A machine with files of its own should include it in their names, so that
+   *   for the other groups of the first start. If your class has files, put `life` into their names, so that
    *   a new group does not find the files of an old one.
    */
   stateMachines: Row<(groupIdx: number, kind: string, life: number) => StateMachine[]> = {
@@ -215,8 +215,8 @@ class EngineRows {
     ),
   };
   /**
-   * The kinds that `stateMachines` knows, besides ''. Each node announces its kinds to the others through group 0, and
-   * `createGroup` refuses a member that does not know the kind. Default: every kind is passed to `stateMachines`.
+   * The kinds that `stateMachines` knows, besides ''. `createGroup` refuses a member that does not know the kind. Default:
+   * every kind is passed to `stateMachines`.
    */
   groupKinds: Row<readonly string[]> = {
     check: {
@@ -274,13 +274,13 @@ class EngineRows {
     flag: ['text', 'how the log is synced: full, extra or off'],
   };
   /** Lets state machines rewrite values at the leader with `beforePropose`. Default false. */
-  changeValueBeforePropose = booleanRow(false, 'let machines rewrite values at the leader');
+  changeValueBeforePropose = booleanRow(false, 'let state machines rewrite values at the leader');
   /**
    * Whether a leader that holds a lease answers linearizable reads without asking a quorum. Default true. If false,
    * reads of level `lease` fail with NO_LEASE.
    *
-   * Leases rely on clocks that keep `tuning.maxClockDriftPpm`, and on a machine uptime that includes the time that the
-   * machine was suspended. Set this to false where that may not hold. Then each round of reads asks a quorum.
+   * Leases rely on clocks that keep `tuning.maxClockDriftPpm`, and on a computer's uptime including the time that it was
+   * suspended. Set this to false where that may not hold.
    */
   leaseReads = booleanRow(true, 'whether a leader with a lease reads without asking a quorum');
   /**
@@ -322,8 +322,8 @@ class EngineRows {
     flag: ['count', 'for a learner: the node to learn the log from'],
   };
   /**
-   * Whether the leader of a group records itself as master; a function decides for each group. Default true. This costs
-   * no message and no timer, and only the one instance that each new leader needs anyway. Set it alike on every node.
+   * Whether the leader of a group records itself as master; a function decides for each group. Default true. Set it alike on
+   * every node.
    */
   useMaster: RowWithDefault<boolean | ((groupIdx: number) => boolean)> = {
     default: true,
@@ -334,41 +334,42 @@ class EngineRows {
     flag: ['boolean', 'whether leaders record themselves as masters'],
   };
   /**
-   * Called for each version of the master, in order, and once per version in the life of this process. The first call
-   * for a group comes after `Node.run` has resolved, and reports the latest version that the node knows by then. The
-   * callback reports history: another node may be master already. Use `isMaster` to find out, and `whileMaster` to start
-   * and stop work. A group that is created anew begins with new versions. Runs synchronously and must not throw.
+   * Gets `(groupIdx, node, version)` for each new master: its node id and its version. It is called in order, and once per
+   * version in this process. It runs synchronously, and must not throw.
+   *
+   * The first call for a group comes after `Node.run` has resolved, and reports the latest master that the node knows.
+   * Another node may be master by the time of a call, so ask `isMaster`, and start and stop work with `whileMaster`. A group
+   * that is created anew begins with new versions.
    */
   onMasterChange: Row<(groupIdx: number, node: number, version: number) => void> = {
     check: must.beFunctionOf('groupIdx, node and version'),
   };
   /**
-   * Called for each membership that is executed, in order, and once per version in the life of this process. During a
-   * joint change, `members` has the old and the new members, since the group needs both. Never called for a membership
-   * that is not on this node's disk. Runs synchronously and must not throw.
+   * Gets `(groupIdx, members, version)` for each new membership, once it is on this node's disk. Each member has `nodeId`,
+   * `address` and `role`. During a change, `members` has both the old and the new members. It is called in order, and once
+   * per version in this process. It runs synchronously, and must not throw.
    *
-   * At a restart, it first reports the stored membership, before `Node.run` resolves. If the callback throws then, for
-   * example because the program has no node yet, it gets the group's latest membership again after `Node.run` has resolved.
+   * At a restart, the first call reports the stored members before `Node.run` has resolved, so your program has no `node`
+   * yet. If that call throws, Gaios reports the latest members again once `Node.run` has resolved.
    */
   onMembershipChange: Row<(groupIdx: number, members: readonly NodeAddress[], version: number) => void> = {
     check: must.beFunctionOf('groupIdx, members and version'),
   };
   /**
-   * Called for each group that is created, drained or destroyed, and when its members change, as this node executes
-   * group 0. At the start it is called for all known groups, before `Node.run` resolves, and again afterwards if it
-   * throws. Not called before the first `createGroup` or `destroyGroup` of the cluster, because there is no directory of
-   * groups until then.
+   * Gets a `GroupInfo` when a group is created, drained or destroyed, and when its members change. At the start, it is
+   * called for all known groups before `Node.run` resolves, and again afterwards if it throws. It is not called before the
+   * cluster's first `createGroup` or `destroyGroup`.
    */
   onGroupChange: Row<(group: GroupInfo) => void> = { check: must.beFunctionOf('the group') };
   /**
    * Whether this node makes checkpoints, sends them to others, and deletes the log that they cover
-   * (docs/checkpoints.md). Applies to groups whose machines all support checkpoints. Default true. Checkpoints are in
+   * (docs/checkpoints.md). Applies to groups whose state machines all support checkpoints. Default true. Checkpoints are in
    * `<dataDir>/checkpoints`.
    */
   checkpoints = booleanRow(true, 'whether to make checkpoints, and delete the log that they cover');
   /**
-   * Whether machines with `executeForCheckpoint` build their checkpoints from the start on. Default true. If false,
-   * they begin after `continueCheckpointReplayer`.
+   * Whether the replay that drives `executeForCheckpoint` begins when the node starts. Default true. If false, it waits for
+   * `continueCheckpointReplayer`.
    */
   useCheckpointReplayer = booleanRow(
     true,

@@ -97,7 +97,7 @@ export const optionRows = {
     min: 0,
     max: hour,
     reason:
-      'A group refuses a proposal that waits longer than this, or until its own time is nearly up. With 0, it refuses none for its wait.',
+      'A group refuses a proposal that has waited this long, or whose own timeout is nearly over. 0 turns both rules off.',
     whenToChange: 'Lower it if callers should get `OVERLOADED` long before their timeout.',
   },
   overloadIntervalMs: {
@@ -161,7 +161,7 @@ export const optionRows = {
     large: 500,
     min: 5,
     max: 10_000,
-    reason: 'How often a node sends a heartbeat to each other node. One heartbeat covers all groups.',
+    reason: 'How often a node sends a heartbeat to each other node.',
     whenToChange:
       'Change it together with `electionTimeoutMs`, and keep it at about a tenth of that timeout.',
   },
@@ -215,7 +215,7 @@ export const optionRows = {
     default: 30,
     min: 0,
     max: 10_000,
-    reason: 'The longest random delay before a node starts an election. It breaks ties.',
+    reason: 'The longest random delay before a node starts an election.',
   },
   electionPriorityMs: {
     unit: 'ms',
@@ -238,8 +238,7 @@ export const optionRows = {
     default: 256,
     min: 1,
     max: 65_536,
-    reason:
-      'The most elections that a node runs at once, so that thousands of groups do not all start together.',
+    reason: 'The most elections that a node runs at once.',
   },
   balanceAfterMs: {
     unit: 'ms',
@@ -330,8 +329,7 @@ export const optionRows = {
     default: 1_000,
     min: 1,
     max: 100_000,
-    reason:
-      'The most proposals in one log entry. The leader batches the proposals that arrive while it is busy.',
+    reason: 'The most proposals in one log entry.',
   },
   batchBytes: {
     unit: 'bytes',
@@ -346,7 +344,7 @@ export const optionRows = {
     min: 0,
     max: 1_000,
     reason:
-      'How long the leader waits for more proposals before it closes a batch. Batches form under load without a wait, so this gains nothing. It exists because phxpaxos has it.',
+      'How long the leader waits for more proposals before it closes a batch. Batches form under load anyway, so this gains nothing.',
   },
   announceDelayMs: {
     unit: 'ms',
@@ -437,8 +435,7 @@ export const optionRows = {
     large: 2_000,
     min: 0,
     max: 60_000,
-    reason:
-      'This has no effect any more. Further values now follow a large one on the second connection until it has arrived.',
+    reason: 'This has no effect.',
   },
   executeQueueBytes: {
     unit: 'bytes',
@@ -469,7 +466,7 @@ export const optionRows = {
     default: 10,
     min: 1,
     max: 60_000,
-    reason: 'How long the machines of all groups may run before the node lets the event loop go on.',
+    reason: 'How long the state machines of all groups may run before the node lets the event loop go on.',
   },
   executeBatchMax: {
     unit: 'count',
@@ -509,7 +506,7 @@ export const optionRows = {
     min: 100,
     max: 24 * hour,
     reason:
-      'A replica lags if its machines need longer than this to get through the entries that are already chosen. It is then not ready, and leaves the lead to a replica that is current.',
+      'A replica lags if its state machines need longer than this to get through the entries that are already chosen. It is then not ready, and leaves the lead to a replica that is current.',
   },
   auditInterval: {
     unit: 'count',
@@ -519,7 +516,7 @@ export const optionRows = {
     reason:
       'The number of operations between two audits, in which replicas compare their results and their `stateHash`. With 0, this node takes no part.',
     whenToChange:
-      'Set it on all nodes, for example to 100000, to compare the results of state machines on bytes, too, and to stop a replica that differs.',
+      'Set it on all nodes, for example to 100000, to compare the results of `StateMachine`s, too, and to stop a replica that differs.',
   },
   compareIntervalMs: {
     unit: 'ms',
@@ -527,7 +524,7 @@ export const optionRows = {
     min: 0,
     max: 24 * hour,
     reason:
-      'How soon after a command the replicas of a machine compare their results and states. A state machine on bytes with a `stateHash` is compared after six times as long, or later if the hash is slow. It is left out if its hash takes more than a quarter of `electionTimeoutMs` or of `timeoutMs`. With 0, this node takes no part, and does not check its replay at the start.',
+      'How soon after a command the replicas of a typed machine compare their results and states. A `StateMachine` with a `stateHash` is compared after six times as long, or later if the hash is slow. It is left out if its hash takes more than a quarter of `electionTimeoutMs` or of `timeoutMs`. With 0, this node takes no part, and does not check its replay at the start.',
   },
   readRetryMs: {
     unit: 'ms',
@@ -542,8 +539,7 @@ export const optionRows = {
     default: 16,
     min: 1,
     max: 1_000,
-    reason:
-      'The most requests for a read index that a node has under way at once. Reads that arrive meanwhile share the next request.',
+    reason: 'The most requests for a read index that a node has under way at once.',
   },
 
   // Checkpoints, and the deletion of log
@@ -709,7 +705,7 @@ export const optionRows = {
     min: 0,
     max: hour,
     reason:
-      'How long after its start a node keeps the log after the checkpoint with which it started, and log that a member may lack.',
+      'For this long after its start, a node deletes neither the log that follows the checkpoint with which it started, nor log that a member may lack.',
   },
 
   // Connections between nodes

@@ -353,7 +353,7 @@ export interface EngineEvents extends CheckpointEvents {
   divergence: [event: { groupIdx: number; instanceId: number; mine: number; theirs: number; peer: number }];
   /**
    * The state machines differ between nodes. `nodeId` is the node that differs from a majority; 0: no majority agrees.
-   * The code differs, a machine is not deterministic, or a state is damaged. `status().groups[i].forks` says what
+   * The code differs, a state machine is not deterministic, or a state is damaged. `status().groups[i].forks` says what
    * follows.
    */
   auditDivergence: [
@@ -488,7 +488,7 @@ export interface NewGroup {
   readonly groupIdx: number;
   /** Nodes of group 0. A plain node id stands for a voter. Default: the voters of group 0. */
   readonly members?: readonly (number | NewGroupMember)[];
-  /** Passed to `stateMachines` to choose the machines of the group. At most 64 characters. */
+  /** Passed to `stateMachines` to choose the state machines of the group. At most 64 characters. */
   readonly kind: string;
 }
 

@@ -68,7 +68,7 @@ export const importMachines = async (url: string, options: unknown): Promise<Mak
   const classes = [...new Set(Object.values(exported))].filter(isMachineClass);
   const make = (Class: MachineClass, directory: string, kind: string): StateMachine[] => {
     if (REPLICA in Class.prototype)
-      throw refusal(`exports ${Class.name}, but only a state machine on bytes can run on a thread`);
+      throw refusal(`exports ${Class.name}, but a typed machine cannot run on a thread`);
     const machine = new Class({ directory, kind, options });
     if (machine.needCallBeforePropose)
       throw refusal(`exports ${Class.name}, but beforePropose cannot be called on a thread`);

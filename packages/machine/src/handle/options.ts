@@ -82,7 +82,9 @@ export const checkAllGroups = ({ name, declared }: Known, options: unknown, isOf
   const why = whyInvalid(options, ['urgent', 'lane', ...(isOfNode ? ['caller'] : [])]);
   if (why !== undefined) throw invalid(`allGroups: ${why}`);
   if (declared === 0)
-    throw invalid(`allGroups needs a strict class with \`static groups\`, but ${name} has none`);
+    throw invalid(
+      `allGroups needs a StrictMachine or StrictSqliteMachine with \`static groups\`, but ${name} has none`,
+    );
 };
 
 /** @throws GaiosError INVALID_ARGUMENT, and as `encodeCaller` does */
@@ -134,7 +136,7 @@ const groupOf = (
   if (typeof key !== 'string') throw invalid('key must be a string');
   if (!Number.isInteger(groups) || !isWithin(groups, 1, GROUPS_MAX))
     throw invalid(
-      `a key needs groups, an integer from 1 to ${GROUPS_MAX}, or \`static groups\` in a strict class`,
+      `a key needs groups, an integer from 1 to ${GROUPS_MAX}, or \`static groups\` in a StrictMachine or StrictSqliteMachine`,
     );
   return { groupIdx: groupOfKey(key, groups), groups };
 };

@@ -12,13 +12,13 @@ export interface MachineCallOptions {
   /** Ends the call with ABORTED. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Makes a command of a strict machine safe to repeat. A later call with the same key gets the first answer, and runs
+   * Makes a command of a typed machine safe to repeat. A later call with the same key gets the first answer, and runs
    * nothing.
    */
   readonly idempotencyKey?: string | undefined;
 }
 
-/** The options of a view, and of `read` on a machine on bytes. */
+/** The options of a view, and of `read` on the handle of a `StateMachine`. */
 export interface ViewOptions extends MachineCallOptions {
   /**
    * With `'local'` or `bounded(ms)`, a near replica answers, which may lack the latest commands of others. It
@@ -69,7 +69,7 @@ export type HandleOptions = WhichGroup & Urgency;
 export type CleanUp = (timeoutMs: number) => unknown;
 
 export type NodeHandleOptions = HandleOptions & {
-  /** The node acts for this caller, whom the handlers of a strict machine see as `at.caller`. */
+  /** The node acts for this caller, whom the handlers of a typed machine see as `at.caller`. */
   readonly caller?: Caller | (Caller & Readonly<Record<string, unknown>>) | undefined;
 };
 
@@ -147,7 +147,7 @@ export type AllGroupsHandle<M extends AnyMachine> = {
 };
 
 /**
- * What `stateMachine` returns: a handle for a state machine on bytes. It finds the group wherever it runs, and repeats a call
+ * What `stateMachine` returns: a handle for a `StateMachine`. It finds the group wherever it runs, and repeats a call
  * through crashes and elections. Every failure is a `CallError`. `R` is a result, `Q` a query, and `A` its answer.
  *
  * ```ts
@@ -159,7 +159,7 @@ export type AllGroupsHandle<M extends AnyMachine> = {
 export interface StateMachineHandle<R = unknown, Q = unknown, A = unknown> {
   /**
    * Executes the value once, and resolves with what `execute` has returned. Calls that overlap may run in any order.
-   * `minVersion` is the machine's `static version` that the value needs. Until that is in force, the call fails with
+   * `minVersion` is the `static version` that the value needs. Until that version is in force, the call fails with
    * NOT_DEPLOYED.
    */
   propose(

@@ -105,7 +105,10 @@ export class LegacyRules implements Rules {
     } catch (cause) {
       const { name: className, smId } = this.#definition;
       const isView = member.kind === 'view';
-      const hint = isChecking && !isView ? ' (in a strict machine, only this call would fail)' : '';
+      const hint =
+        isChecking && !isView
+          ? ' (in a StrictMachine or StrictSqliteMachine, only this call would fail)'
+          : '';
       const detail = `the ${member.kind} ${className}.${printable(name)} threw: ${reasonOf(cause)}${hint}`;
       const code = isView ? 'MACHINE_QUERY_FAILED' : 'MACHINE_APPLY_FAILED';
       throw new GaiosError(code, detail, { facts: { smId, name }, cause });

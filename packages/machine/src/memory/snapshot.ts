@@ -191,7 +191,10 @@ function* readStore(name: string, decoder: PieceDecoder): Reading<MemoryStore> {
 }
 
 const foreign = (name: string): GaiosError =>
-  new GaiosError('NOT_DECODABLE', `the snapshot was not made by a Machine, so ${name} cannot load it`);
+  new GaiosError(
+    'NOT_DECODABLE',
+    `the snapshot was not made by a typed machine in memory, so ${name} cannot load it`,
+  );
 
 const newer = (detail: string): GaiosError =>
   new GaiosError('MACHINE_VERSION_NEWER', `the snapshot ${detail}`);

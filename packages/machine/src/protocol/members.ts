@@ -35,7 +35,7 @@ export interface StrictContext extends CommandContext {
   readonly uuid: () => string;
 }
 
-/** The types that a strict machine declares: `StrictMachine<{ event: Booked; caller: User }>`. */
+/** The types that a typed machine declares: `StrictMachine<{ event: Booked; caller: User }>`. */
 export interface MachineTypes {
   /** What `emit` takes, and watchers get. */
   readonly event?: unknown;

@@ -28,9 +28,8 @@ export class Rejection<Code extends string = string, Details = unknown> {
 }
 
 /**
- * Return this from a command or view to refuse the call. A strict machine undoes what the handler has changed, and also
- * lets you throw it. A thrown rejection is missing from the type of the result, so call such a machine through `throwing`.
- * In a `Machine` or `SqliteMachine`, the changes stay.
+ * Return this from a command or view to refuse the call. Gaios undoes what the handler has changed. You can also throw the
+ * rejection. It is then missing from the type of the result, so call the machine through `throwing`.
  */
 export function reject<const Code extends string>(code: Code): Rejection<Code, undefined>;
 export function reject<const Code extends string, Details>(

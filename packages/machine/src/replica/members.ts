@@ -237,7 +237,9 @@ export const collectMembers = (machine: object, base: object): ReadonlyMap<strin
         `${where} refers to the same ${member.kind} as another field: give each field its own definition`,
       );
     if ('keyFunction' in member && staticGroupsOf(machine.constructor) === 0)
-      throw invalid(`${where} derives its key, which needs a strict class with \`static groups\``);
+      throw invalid(
+        `${where} derives its key, which needs a StrictMachine or StrictSqliteMachine with \`static groups\``,
+      );
     members.set(name, member);
   }
   const { name } = machine.constructor;

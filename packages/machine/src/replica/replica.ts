@@ -339,7 +339,7 @@ export class MachineReplica {
     const header = this.header(groupIdx);
     const { version } = strictOf(header);
     const refusal = (error: string): SwitchTrial => ({ version, migrations: 0, error });
-    if (version === 0 && !isNew(header)) return refusal(`${this.name} still runs a class that is not strict`);
+    if (version === 0 && !isNew(header)) return refusal(`${this.name} still runs a Machine or SqliteMachine`);
     if (!release.classes.has(this.smId)) return refusal(`the release has no class for ${this.name}`);
     const old = version === 0 ? undefined : this.inForce(groupIdx);
     const read = <T>(body: (store: Store) => T): T => this.read(groupIdx, body);

@@ -10,7 +10,7 @@ export interface MachineStatus {
   readonly name: string;
   /** Its `static smName`, if it has one. */
   readonly smName?: string;
-  /** The version of the class that is in force, or the number of the release; 0 for a strict machine that was never called. */
+  /** The version of the class that is in force, or the number of the release; 0 for a typed machine that was never called. */
   readonly version: number;
   /** The release in force, and when this group switched to it, in ms since 1970. */
   readonly release?: { readonly hash: string; readonly label?: string; readonly atMs: number };
@@ -45,7 +45,7 @@ export interface MachineStatus {
   readonly stoppedChannels?: readonly StoppedChannel[];
   /** Only at the leader: the other receivers that have taken no message for 30 seconds. Absent if there are none. */
   readonly stuckChannels?: readonly StuckChannel[];
-  /** Timers and continuations of a strict machine that have failed, and wait for an operator. */
+  /** Timers and continuations that have failed, and wait for an operator. */
   readonly deadLetters: number;
   /** The members whose calls fail without running, because of `gaios machine skip --refuse`. Absent if there are none. */
   readonly refused?: readonly string[];
@@ -61,7 +61,7 @@ export interface MachineStatus {
   readonly upgrade?: PendingUpgrade;
   /** The machine still runs under the rules of an earlier Gaios. `to` is the revision of the rules that this node has. */
   readonly rulesUpgrade?: PendingUpgrade;
-  /** The handlers of a strict machine that have failed on this node since its start. */
+  /** The handlers that have failed on this node since its start. */
   readonly failures?: readonly HandlerFailures[];
 }
 

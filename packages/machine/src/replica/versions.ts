@@ -112,8 +112,8 @@ export class Versions {
     const facts = { smId, version, versions: this.all.map((each) => each.version) };
     if (version === 0) {
       const detail =
-        `the data of ${name} was written by a class that is not strict, and this node does not have that class. ` +
-        `Keep the old class, and give the strict one a higher \`static version\` and \`static previous = TheOldClass\``;
+        `the data of ${name} was written by a Machine or SqliteMachine, and this node does not have that class. ` +
+        `Keep the old class, and give the new one a higher \`static version\` and \`static previous = TheOldClass\``;
       return new GaiosError('MACHINE_VERSION_MISSING', detail, { facts });
     }
     const needs = `the data of ${name} needs version ${version} of the class, and this node has only version ${facts.versions.join(' and ')}`;

@@ -97,7 +97,7 @@ describe.each(kinds)('%s', (_kind, PlainBase, StrictBase, addField) => {
     ['goes back after the upgrade', V2, V1, /needs version 2 of the class.*Deploy the newer code/],
     ['goes back to a class that is not strict', withFee(Plain), Plain, /needs version 2 of the class/],
     ['has a new version without previous', V1, class extends V2 {}, /needs version 1 .*static previous/],
-    ['became strict without previous', Plain, V1, /not strict.*static previous/],
+    ['became strict without previous', Plain, V1, /by a Machine or SqliteMachine.*static previous/],
     [
       'has a new field without a version',
       V1,

@@ -46,7 +46,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   InvalidAccessKeyId: 'check the access key id and the endpoint',
   SignatureDoesNotMatch: 'check the secret access key and the region',
   NoSuchBucket: 'create the bucket first',
-  RequestTimeTooSkewed: 'correct the clock of this machine',
+  RequestTimeTooSkewed: 'correct the clock of this computer',
 };
 
 /** Unlike those of the system clock, its timers keep the process alive. A command may have nothing else to wait for. */

@@ -103,7 +103,7 @@ export const whyNoFolder = (path: string): string | undefined => {
   if (path.trim() === '') return 'is empty: give a folder';
   if (path.startsWith('~')) return 'begins with ~, which the shell has not expanded: give the full path';
   if (path !== '-' && !REMOTE.test(path)) return undefined;
-  return `is not a folder on this machine; if you do mean a folder, write ./${path}`;
+  return `is not a folder on this computer; if you do mean a folder, write ./${path}`;
 };
 
 const VARIABLES = { accessKeyId: 'AWS_ACCESS_KEY_ID', secretAccessKey: 'AWS_SECRET_ACCESS_KEY' } as const;

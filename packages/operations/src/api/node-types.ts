@@ -27,7 +27,10 @@ export interface NodeOptions extends EngineOptions, ServiceOptions, OperationsOp
   readonly ports?: NodePorts | undefined;
 }
 
-/** The options of a node in a cluster that manages itself: all of docs/reference/options.md, except `nodeId` and `nodes`. */
+/**
+ * The options of a node in a cluster that manages itself: all of docs/reference/options.md, with `discover` in place of
+ * `nodeId` and `nodes`.
+ */
 export interface SelfManagedOptions extends Omit<NodeOptions, 'nodeId' | 'nodes'> {
   readonly discover: NonNullable<NodeOptions['discover']>;
 }

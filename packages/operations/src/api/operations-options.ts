@@ -20,10 +20,7 @@ class OperationsRows {
     shape: must.beString,
     flag: ['token', 'file with the token for reading from the admin port'],
   };
-  /**
-   * Makes backups on a schedule (docs/backups.md): `to`, and `everyMs`, `keep`, `logEveryMs`, `encryptTo`, `partial`,
-   * `checkpointTimeoutMs` and `s3`. Default: none.
-   */
+  /** Makes backups on a schedule (docs/backups.md), which is a `BackupSchedule`. Default: none. */
   backups: Row<BackupSchedule> = { shape: must.beObject("{ to: '/backup' }"), fields: backupScheduleRows };
   /** Purges deleted data on a schedule (docs/erasure.md): `olderThanMs`, and `everyMs`. Default: never. */
   purges: Row<PurgeSchedule> = {

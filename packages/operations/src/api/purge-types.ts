@@ -1,5 +1,6 @@
 /** The types of purges that users see (docs/erasure.md). */
 
+/** The options of `node.purge`. */
 export interface PurgeOptions {
   /** Log entries, events and replies that are newer than this stay, in ms. Default 0: none of them stays. */
   readonly olderThanMs?: number | undefined;
@@ -24,8 +25,8 @@ export interface PurgeResult {
   /** All members of the cluster. Each has purged its disk. */
   readonly nodeIds: readonly number[];
   /**
-   * Files and folders that the purge has left alone, although they may belong to a group that has ended. Gaios cannot
-   * tell whether a machine uses them. Absent if there are none.
+   * Files and folders that the purge has left alone, although they may belong to a group that has ended. Gaios cannot tell
+   * whether a state machine uses them. Absent if there are none.
    */
   readonly unpurged?: readonly { readonly nodeId: number; readonly path: string }[];
   /** The oldest backup at the destination of the option `backups`. A purge changes no backup. */

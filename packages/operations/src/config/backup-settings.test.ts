@@ -30,7 +30,7 @@ test.each([
   [['--backups-to=/b', '--backups-every-ms=24'], 'must be an integer from 1000'],
   [['--backups-to=/srv/data/b'], 'is inside the data folder'],
   [['--backups-to=/b', '--checkpoints=false'], 'needs checkpoints'],
-  [['--backups-to=gs://bucket/x'], 'is not a folder on this machine'],
+  [['--backups-to=gs://bucket/x'], 'is not a folder on this computer'],
   [['--backups-to=s3://id:hush@bucket/x'], 'must have the form s3://bucket/name'],
   [['--backups-to=s3://bucket/../x'], 'must have the form s3://bucket/name'],
   [['--backups-to=s3://bucket', '--s3-endpoint=s3.example.com:9000'], '--s3-endpoint: must be a URL'],

@@ -68,7 +68,7 @@ export const runView = async (
   { groupIdx, gid }: QueryContext & { readonly gid: number },
 ): Promise<unknown> => {
   const replica = replicaOf(machine);
-  if (replica === undefined) throw new Error('only a Machine has views');
+  if (replica === undefined) throw new Error('only a typed machine has views');
   // In Gaios 0.2.0, the replica itself checks arguments.
   const checker =
     inForce(machine, groupIdx) ?? currentReplica(machine)?.definition ?? (replica as unknown as Definition);

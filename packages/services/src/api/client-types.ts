@@ -27,8 +27,8 @@ export interface ClientsOptions {
   /** The origins of other sites whose pages may connect, such as `https://app.example.com`. `*` needs `token` or `authenticate`. */
   readonly origins?: readonly string[] | undefined;
   /**
-   * The `smId`s of the state machines on bytes that clients may call (docs/engine.md). Such a machine gets whatever bytes a
-   * client sends. Default: none. Machine classes need not be listed.
+   * The `smId`s of the `StateMachine`s that clients may call (docs/engine.md). These classes get whatever bytes a client
+   * sends. Default: none. Typed machines need not be listed.
    */
   readonly expose?: readonly number[] | undefined;
   /** Finds out who a client is, unless it has one of the tokens in `token`. */

@@ -36,7 +36,7 @@ const limitShape = {
 
 class ServiceRows {
   /**
-   * The module that exports your strict machines, as a URL or a path; or the file that `gaios build` has made of it, or that
+   * The module that exports your typed machines, as a URL or a path; or the file that `gaios build` has made of it, or that
    * file's bytes. Every group runs these machines, and the cluster keeps their code (docs/changing-machines.md). The node
    * then runs code that it gets from its peers, so several nodes need `secret` or `tls`. Default: none.
    */
@@ -53,31 +53,35 @@ class ServiceRows {
    * (docs/backups.md). Default true.
    */
   performEffects = booleanRow(true, 'whether to run performers, whileMaster tasks and the jobs of queues');
-  /**
-   * The port for clients outside the cluster (docs/clients.md): `address` or your own `server` and `path`, and
-   * `advertise`, `token`, `tls`, `origins`, `expose` and `authorize`. Default: no client port.
-   */
+  /** The port for clients outside the cluster (docs/clients.md), as `ClientsOptions`. Default: no client port. */
   clients: Row<ClientsOptions> = { shape: must.beObject(), fields: clientRows };
   /**
-   * A new release, or a new version of a strict machine, takes effect only when an operator says so, and not as soon as every voter has it.
-   * Until then you can go back to the old code. One voter with this option is enough. Default false.
+   * New code for typed machines takes effect only when an operator says so, and not as soon as every voter has it. Until
+   * then you can go back to the old code. One voter with this option is enough. Default false.
    */
-  holdUpgrades = booleanRow(false, 'whether a new version of a machine waits for an operator');
+  holdUpgrades = booleanRow(false, 'whether new code for typed machines waits for an operator');
   /**
-   * Checks the handlers of strict machines for mistakes that would let replicas differ, and tells clients why a command has
+   * Checks the handlers of typed machines for mistakes that would let replicas differ, and tells clients why a command has
    * failed. `gaios dev` and the testkit set it. It is slow, and the messages may quote other callers' data. Default false.
    */
   development = booleanRow(false, 'check handlers for mistakes, and tell clients why a command failed');
   /**
-   * Ends the whole process when one handler or another function of yours has run for this long, so that its supervisor starts it
-   * again (docs/failures.md). For a machine of `threads`, it ends only the thread. Default 0, which means never. Under a release, `gaios serve` sets 10,000.
+   * Ends the whole process when the code of a typed machine, `authenticate` or `authorize` has run for this long, so that
+   * its supervisor starts it again (docs/reference/hangs.md). For a `StateMachine` of `threads`, it ends only the thread. Do
+   * not count on it for a `StateMachine` on the main thread.
+   *
+   * Default 0, which means never. Under a release, `gaios serve` sets 10,000. Set it to 0 if the data folder vanishes with
+   * the process, since one bad operation could end every replica.
    */
   handlerLimitMs: RowWithDefault<number> = {
     default: 0,
     shape: limitShape,
     flag: ['ms', `end the process if a handler takes longer; 0: never; under a release: ${RELEASE_LIMIT}`],
   };
-  /** The same for the migrations of one machine. Default: none, but 600,000 for their trial with `handlerLimitMs`. */
+  /**
+   * Like `handlerLimitMs`, for the migrations of one typed machine. By default, only their trial has a limit, of 600,000,
+   * and only if `handlerLimitMs` is set.
+   */
   migrationLimitMs: Row<number> = {
     shape: limitShape,
     flag: ['ms', 'end the process if migrations take longer; default: 10m, for trials only'],

@@ -29,17 +29,17 @@ export interface ServicePorts {
 export interface MachinesStatus {
   /** The handlers that this replica has given up, because it could not finish them. Absent if there are none. */
   readonly givenUp?: readonly GivenUpHandler[];
-  /** The group's `Machine`s that can be read; absent if it has none. */
+  /** The group's typed machines that can be read; absent if it has none. */
   readonly machines?: readonly MachineStatus[];
-  /** The `Machine`s that cannot be read, because this replica is stalled or stopped. Absent if there are none. */
+  /** The typed machines that cannot be read, because this replica is stalled or stopped. Absent if there are none. */
   readonly unreadableMachines?: readonly Pick<MachineStatus, 'smId' | 'name' | 'smName' | 'versions'>[];
   /**
-   * The group's state machines on bytes, each with the name of its class, which is empty if the class is anonymous. Gaios
-   * 0.10.0 and earlier do not report them.
+   * The group's `StateMachine`s, each with the name of its class, which is empty if the class is anonymous. Absent if the
+   * node is too old to report them.
    */
   readonly stateMachines?: readonly { readonly smId: number; readonly name: string }[];
   /**
-   * The group's state machines on bytes that have a version above 1: the version in force, and the `static version` on this
+   * The group's `StateMachine`s that have a version above 1: the version in force, and the `static version` on this
    * node. Absent if there are none.
    */
   readonly versions?: readonly { readonly smId: number; readonly inForce: number; readonly own: number }[];
@@ -51,7 +51,7 @@ export interface GroupStatus extends EngineGroupStatus, MachinesStatus {}
 
 export interface ServiceEvents {
   /**
-   * A handler of a strict machine has failed, and was undone; `error` is what it threw. With `isMistake`, the option
+   * A handler of a typed machine has failed, and was undone; `error` is what it threw. With `isMistake`, the option
    * `development` has found that it would let replicas differ. `unlogged` counts the failures since the last log line.
    */
   handlerFailed: [

@@ -9,7 +9,7 @@ export interface GivenUpHandler {
   /** The name of the member. */
   readonly name: string;
   readonly instanceId: number;
-  /** The place of its entry within the instance. Nodes of some older versions do not report it. */
+  /** The place of its entry within the instance, if the node reports it. */
   readonly batchIndex?: number;
   /** Who has called the command. The admin port shows it only to those who may see values. */
   readonly subject?: string;

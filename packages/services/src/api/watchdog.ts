@@ -1,6 +1,6 @@
 /** The port through which a node finds out in which handler its last process has ended (docs/internals/machines.md, "Skips"). */
 
-/** One run of a handler of a strict machine, for an entry of the log. */
+/** One run of a handler of a typed machine, for an entry of the log. */
 export interface HandlerRun {
   readonly groupIdx: number;
   readonly smId: number;

@@ -83,7 +83,7 @@ export class ByteMachine {
       return this.#recordedGroups.of(this.#machine, options);
     const lack =
       kind === 'groups' ? 'needs `static groups` to be called with a key' : 'has only propose and read';
-    throw invalid(`machine ${this.#machine.smId} is a state machine on bytes, which ${lack}`);
+    throw invalid(`machine ${this.#machine.smId} is a StateMachine, which ${lack}`);
   }
 
   get #members(): readonly MemberDescription[] {
@@ -99,7 +99,7 @@ export class ByteMachine {
     const { guard } = options;
     this.#checkName(request);
     if (request.idempotencyKey !== undefined)
-      throw invalid('a state machine on bytes takes no idempotency key: put the key into the value');
+      throw invalid('a StateMachine takes no idempotency key: put the key into the value');
     if (sequence !== undefined && !isSequence(sequence.session.id, sequence.number, sequence.floor))
       throw invalid('the session, number or floor of the command is invalid');
     const left = timeLeft(this.#context.clock, options);

@@ -351,7 +351,7 @@ export class Deployments implements PeerHandler {
   }
 }
 
-export const ONLY_FOR_BYTES = 'minVersion is only for the values of a state machine on bytes';
+export const ONLY_FOR_BYTES = 'minVersion is only for the values of a StateMachine';
 
 /**
  * Whether the members must be asked before a machine's first value. It could stall other machines on a member that lacks

@@ -46,7 +46,7 @@ export class Access {
       const isProxied =
         (headers.forwarded ?? headers['x-forwarded-for'] ?? headers['x-real-ip']) !== undefined;
       if (!isLocalName || isProxied || !isLoopbackIp(socket.remoteAddress ?? ''))
-        return 'without clients.token, only requests from this machine to localhost are served';
+        return 'without clients.token, only requests from this computer to localhost are served';
     }
     if (origin === undefined || this.#origins.has('*') || this.#origins.has(origin)) return undefined;
     return isOwnPage(request, origin) ? undefined : 'the origin of the page is not in clients.origins';

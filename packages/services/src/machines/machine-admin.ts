@@ -6,7 +6,7 @@ import { copyOf } from '@gaios/sm-base/internal';
 import type { SkipChoices, SkipResult } from '../api/skip-types.ts';
 import type { NodeService } from './requests.ts';
 
-/** What an operator can do with a strict machine in one group, on whichever nodes that runs. */
+/** What an operator can do with a typed machine in one group, on whichever nodes that runs. */
 export interface MachineAdmin {
   /**
    * Puts the newest version in force, also under `holdUpgrades`, and resolves with that version. Rejects with

@@ -45,9 +45,13 @@ export class MessageInbox {
     const { replica, group, facts } = this.#machine;
     this.#machine.check();
     if (!replica.definition.isStrict)
-      throw new GaiosError('UNKNOWN_NAME', `${replica.name} is not strict, so it cannot receive messages`, {
-        facts,
-      });
+      throw new GaiosError(
+        'UNKNOWN_NAME',
+        `${replica.name} is no StrictMachine or StrictSqliteMachine, so it cannot receive messages`,
+        {
+          facts,
+        },
+      );
     this.#note(this.#pauses);
     return group.bootstrap.life;
   }

@@ -224,7 +224,7 @@ export class SkipCoordinator implements Due {
     if (group.isStopped) throw group.refusal(false) as GaiosError;
     const gate = this.#gates.get(groupIdx)?.find(({ machine }) => machine.replica.smId === smId);
     if (gate !== undefined) return gate;
-    const detail = `group ${groupIdx} has no strict machine ${smId} here, and only their handlers can be skipped`;
+    const detail = `group ${groupIdx} has no StrictMachine or StrictSqliteMachine with the id ${smId} here, and only their handlers can be skipped`;
     throw new GaiosError('UNKNOWN_STATE_MACHINE', detail, { facts: { groupIdx, smId } });
   }
 }

@@ -113,7 +113,9 @@ describe.each(strictKinds)('a %s whose members derive their keys', (_kind, Numbe
     ]);
     expect(() => client.allGroups(1, { key: A })).toThrow('"key" is not an option');
     expect(() => client.allGroups(1, { caller: { subject: A } })).toThrow('"caller" is not an option');
-    expect(() => client.allGroups(2)).toThrow('needs a strict class with `static groups`');
+    expect(() => client.allGroups(2)).toThrow(
+      'needs a StrictMachine or StrictSqliteMachine with `static groups`',
+    );
   });
 });
 
@@ -155,7 +157,9 @@ test('a class with a mistaken key option is refused', () => {
   expect(made((m) => m.feed(key, { key: (_, at) => at }))).toThrow('takes only `at`');
   expect(made((m) => m.command(z.int(), key, { reader: true }))).toThrow('only the options { key }');
   for (const Base of [MemoryNumbers, Plain])
-    expect(made((m) => m.command(key, { key }), Base)).toThrow('needs a strict class with `static groups`');
+    expect(made((m) => m.command(key, { key }), Base)).toThrow(
+      'needs a StrictMachine or StrictSqliteMachine with `static groups`',
+    );
 });
 
 test('authorize sees each call once, in its group, and hides what else is wrong', async () => {

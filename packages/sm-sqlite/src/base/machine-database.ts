@@ -107,9 +107,8 @@ export interface StrictDatabase extends MachineDatabase {
  * A step of your schema, as SQL or as a function. Never change a step that you have deployed; append a new one.
  *
  * In a `StrictSqliteMachine`, a new step runs at the same point of the log on every replica, so it may change any data.
- * Without releases, it needs a new version of the class.
  *
- * In the other SQLite classes, each node runs a new step when it restarts, and so at a different point of the log.
- * There, a step may only add tables, indexes, and columns with constant defaults.
+ * In any other class, such as a `SqliteStateMachine`, each node runs a new step when it restarts, and so at a different
+ * point of the log. There, a step may only add tables, indexes, and columns with constant defaults.
  */
 export type Migration = string | ((database: MachineDatabase) => void);

@@ -60,7 +60,7 @@ const fileOf = async (
 ): Promise<{ source: string; size: number }> => {
   const [file] = files;
   if (files.length !== 1 || file !== CHECKPOINT_FILE) {
-    const detail = `the checkpoint contains ${files.join(', ') || 'no files'}, instead of ${CHECKPOINT_FILE}, so it was made by another kind of machine`;
+    const detail = `the checkpoint contains ${files.join(', ') || 'no files'}, instead of ${CHECKPOINT_FILE}, so it was made by another kind of state machine`;
     throw refused('files', detail, facts);
   }
   const source = join(directory, file);

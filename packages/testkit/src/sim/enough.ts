@@ -10,7 +10,7 @@ import type { Phase } from './cluster/phase.ts';
 import type { World } from './world.ts';
 
 export interface Minimum {
-  /** Executed operations; of a `Machine`, commands. */
+  /** Executed operations, or the commands of a typed machine. */
   readonly operations?: number;
   /** Checkpoints made. */
   readonly checkpoints?: number;

@@ -50,11 +50,11 @@ import { World } from './world.ts';
 
 export interface RunOptions<Class extends SimulatedClass = SimulatedClass> extends MachineOptions<Class> {
   /**
-   * Returns the machine of a group, or several. Called again for each life of a node. A machine that keeps files names their folder after `nodeId` and `disk`, since it
-   * must begin empty on a new disk. Default: a key-value machine.
+   * Returns the `StateMachine` of a group, or several. Called again at each start of a node. If your class keeps files, name
+   * their folder after all three arguments, since it must begin empty on a new disk. Default: a key-value store.
    */
   readonly stateMachine?: (groupIdx: number, nodeId: number, disk: number) => StateMachine | StateMachine[];
-  /** Default: sets, compare-and-sets and reads of the key-value machine, checked for linearizability. */
+  /** The calls for `stateMachine`, and your own check of their results. Default: calls of the key-value store. */
   readonly workload?: Workload;
   /** Receives the trace, line by line. */
   readonly print?: (line: string) => void;
@@ -65,7 +65,7 @@ export interface RunOptions<Class extends SimulatedClass = SimulatedClass> exten
   /** Ends the first phase after this many callbacks, if its time is not over before. */
   readonly steps?: number;
   /**
-   * The run goes on until this much has happened, and fails if it does not. For your own machines, `simulate` asks for 20
+   * The run goes on until this much has happened, and fails if it does not. For your own classes, `simulate` asks for 20
    * operations, and with `mix: 'checkpoints'` for one checkpoint.
    */
   readonly atLeast?: Minimum;
@@ -77,7 +77,7 @@ export interface SimulateOptions<Class extends SimulatedClass = SimulatedClass> 
   /** Number of voters. Default: drawn from the seed, as for every option that is not given. */
   readonly nodes?: number;
   readonly learners?: number;
-  /** Machines that may become members. With 0, the membership does not change. */
+  /** Further nodes that may become members. With 0, the membership does not change. */
   readonly spares?: number;
   /** The number of groups. With `machines`, the default is the highest `static groups`, or else 1. */
   readonly groups?: number;
@@ -88,7 +88,7 @@ export interface SimulateOptions<Class extends SimulatedClass = SimulatedClass> 
   /** How often a client is started, in each simulated second. */
   readonly operationsPerSecond?: number;
   readonly tuning?: Scenario['tuning'];
-  /** Default: `checkpoints` with `machines`. */
+  /** With `checkpoints`, the nodes make checkpoints all the time. That is the default with `machines`. */
   readonly mix?: Mix;
   /** Whether only a bare majority is healed at first, after the faults. That majority has to serve. Default false. */
   readonly majority?: boolean;
@@ -130,7 +130,7 @@ export interface SimulationReport {
 const OPERATIONS_MIN = 20;
 
 /**
- * Runs your machines and clients in a simulated cluster, with faults that are drawn from `seed`. Then it heals all
+ * Runs your state machines and clients in a simulated cluster, with faults that are drawn from `seed`. Then it heals all
  * faults, and waits until the cluster has settled.
  *
  * ```ts
@@ -142,7 +142,7 @@ const OPERATIONS_MIN = 20;
  * });
  * ```
  *
- * It rejects if a check fails. Without `machines`, it resolves instead, and the report has the `failure`.
+ * With `machines`, it rejects if a check fails. Otherwise it resolves, so look at the report's `failure`.
  */
 export const simulate = async <Class extends SimulatedClass>(
   options: SimulateOptions<Class>,

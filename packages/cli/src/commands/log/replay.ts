@@ -77,7 +77,7 @@ export const registerLogReplay: Register = (parent, io) => {
     .option('--from <instance>', 'start from the latest checkpoint at or before this instance', instanceId)
     .option('--backup <backup>', `with a data folder: also use the checkpoints of ${BACKUP}`)
     .addOption(
-      new Option('--view <name>', 'show a view of a Machine instead of the state').conflicts('print'),
+      new Option('--view <name>', 'show a view of a typed machine instead of the state').conflicts('print'),
     )
     .option('--argument <json>', 'the argument of the view', jsonArgument)
     .option(

@@ -10,7 +10,7 @@ import { excerptJson, excerptText } from '../../inspect/excerpt-text.ts';
 export const registerShow: Register = (family, io) => {
   const command = family
     .command('show')
-    .description('print a part of the state of a machine in memory')
+    .description('print a part of the state of a typed machine in memory')
     .argument('<machine>', "the machine's smName, class name or id")
     .argument(
       '[path]',

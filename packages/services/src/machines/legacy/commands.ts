@@ -9,7 +9,7 @@ import type { LocalMachine } from '../local-machine.ts';
 /** To ignore an idempotency key would let a repeat run again. */
 export const keyRefusal = ({ replica, facts }: LocalMachine, { name }: Definition): GaiosError => {
   const isComing = replica.definition.isStrict;
-  const detail = `${name} takes no idempotency key ${isComing ? 'until its strict version is in force' : 'because it is not a strict machine'}`;
+  const detail = `${name} takes no idempotency key ${isComing ? 'until its new version is in force' : 'because it is no StrictMachine or StrictSqliteMachine'}`;
   return new GaiosError(isComing ? 'NOT_DEPLOYED' : 'INVALID_ARGUMENT', detail, { facts });
 };
 

@@ -69,7 +69,7 @@ export class MachinePurge {
     ) {
       const why =
         header.strict === undefined
-          ? 'is not strict, so it is purged only while all nodes are up'
+          ? 'is a Machine or SqliteMachine, so it is purged only while all nodes are up'
           : 'still runs under the rules of Gaios 0.3.0: upgrade all nodes, and run `gaios machine upgrade`';
       throw new GaiosError('NOT_DEPLOYED', `${replica.name} ${why}`, { facts });
     }

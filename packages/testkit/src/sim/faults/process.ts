@@ -79,7 +79,7 @@ export const processFaults = {
     },
   },
   suspend: {
-    does: 'the machine sleeps: its process and its monotonic clock stop, and its uptime continues',
+    does: 'the computer sleeps: its process and its monotonic clock stop, and its uptime continues',
     weight: 3,
     draw: drawing(oneOrTwoNodes, [SLEEP_MIN_MS, 5_000]),
     begin: (world, { nodes }) => {

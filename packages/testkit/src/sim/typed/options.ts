@@ -74,7 +74,7 @@ type InForce<Class, IsLast> = IsLast extends true ? Class : VersionsOf<Class>;
 
 /** All machines in all groups at one moment. It never shows a message as received before its sender has sent it. */
 export interface GlobalState<Class, IsLast extends boolean = false> {
-  /** The state of this machine in each group, by `groupIdx`. */
+  /** The state of the given machine in each group, by `groupIdx`. */
   readonly states: <C extends Class>(machine: C) => StateOf<InForce<C, IsLast>>[];
   /**
    * The messages of this kind that are not executed yet, or that were refused and whose sender does not know that yet.
@@ -120,8 +120,8 @@ export interface PerformerContext extends InProcess {
 
 export interface MachineOptions<Class extends SimulatedClass = SimulatedClass> {
   /**
-   * The module that exports your machines, as for `Node.run`. Or classes, which each node constructs for each group whenever
-   * it starts. With a module, name the types of the states yourself: `simulate<typeof Wallet>({ … })`.
+   * The module that exports your typed machines, as for `Node.run`. Or classes, which each node constructs for each group
+   * whenever it starts. With a module, name the types of the states yourself: `simulate<typeof Wallet>({ … })`.
    */
   readonly machines?: URL | string | Uint8Array | readonly Class[];
   /**
@@ -150,7 +150,7 @@ export interface MachineOptions<Class extends SimulatedClass = SimulatedClass> {
   readonly globalInvariant?: (all: GlobalState<Class>) => unknown;
   /** Must hold for all groups together, at the end. */
   readonly globalCheck?: (all: GlobalState<Class, true>) => unknown;
-  /** The commands, timers and effects of strict machines that may throw or become dead letters. Others fail the run. */
+  /** The commands, timers and effects of typed machines that may throw or become dead letters. Others fail the run. */
   readonly mayFail?: readonly string[];
   /**
    * By default, nodes begin with the oldest `previous` class, and get each later version one by one. With false, they
