@@ -13,7 +13,7 @@ import {
   type Side,
 } from '../harness/turns.ts';
 import { warmRow } from './warm-up.ts';
-import { Phxpaxos } from '../peers/phxpaxos.ts';
+import { batchingsOf, Phxpaxos, type Batching } from '../peers/phxpaxos.ts';
 import { Cluster } from './cluster.ts';
 import {
   clusterBlocks,
@@ -53,10 +53,6 @@ export const proposeSides = (plan: Plan, builds: readonly Build[]): Side<unknown
 const suitsPhxpaxos = ({ leader, batch, valueBytes }: Shape): boolean =>
   leader === 1 && batch === 1 && valueBytes === SMALL_BYTES;
 
-/** The user of phxpaxos chooses the size of a batch. With several groups, the best size is not known in advance. */
-const batchesOf = ({ groups, clients }: Shape): number[] =>
-  groups === 1 ? [clients] : [1, 10, 100].filter((batch) => batch <= clients);
-
 const phxpaxosSide = (plan: Plan, program: string, groups: number): Side<Shape> => ({
   name: 'phxpaxos',
   isPeer: true,
@@ -66,14 +62,16 @@ const phxpaxosSide = (plan: Plan, program: string, groups: number): Side<Shape> 
     return {
       prepare: async (row) => {
         const turn = { ...row, warmMs: SETTLE_MS, measureMs: plan.turnMs };
-        const load = async (batch: number) => figuresOf(await phxpaxos.load({ ...turn, batch }));
-        const batches = batchesOf(row);
-        await load(batches[0]!);
-        const tried: { batch: number; rate: number }[] = [];
-        for (const batch of batches) tried.push({ batch, rate: (await load(batch)).rate });
-        const { batch } = tried.reduce((best, each) => (each.rate > best.rate ? each : best));
-        plan.say(`  phxpaxos has batches of ${batch}`);
-        return () => load(batch);
+        const load = async (batching: Batching) => figuresOf(await phxpaxos.load({ ...turn, ...batching }));
+        const batchings = batchingsOf(groups, row.clients);
+        await load(batchings[0]!);
+        const tried: (Batching & { rate: number })[] = [];
+        for (const batching of batchings) tried.push({ ...batching, rate: (await load(batching)).rate });
+        const { batch, delayMs } = tried.reduce((best, each) => (each.rate > best.rate ? each : best));
+        plan.say(
+          `  phxpaxos has ${batch === 1 ? 'no batches' : `batches of ${batch}, which wait for ${delayMs} ms`}`,
+        );
+        return () => load({ batch, delayMs });
       },
       stop: () => phxpaxos.stop(),
     };

@@ -92,13 +92,13 @@ export interface Plan {
 export const usage = `pnpm bench [headline] [${suites.join('] [')}] [options]
   Without a suite or a row: the published rows in turns with the last release, and the
   bounds of behaviour, in ten minutes at most.
-  headline: the tables of docs/benchmarks.md, in about seven minutes.
+  headline: the tables of docs/benchmarks.md, in about 35 minutes.
   --quick         a smoke run; targets are printed, not judged
   --only ROW      only rows whose name contains ROW, or ends with it if a $ follows;
                   may be repeated. memory: 1,000 clients for five minutes
-  --json FILE     write all measurements and a description of the machine to FILE
+  --json FILE     write all measurements and a description of the computer to FILE
   --markdown      print tables in markdown, as in docs/benchmarks.md
-  --rounds N      repetitions, default 3; 1 with --only, for headline and in the default run
+  --rounds N      repetitions, default 3; 1 in the default run, and with --only except for headline
   --seconds N     how long each side of a row is measured in each round. Default: 8 for rows in
                   turns and 2 for others; half of that in the default run; 4 for headline
   --groups LIST   numbers of groups for cluster, default 1,20,50,100
@@ -123,7 +123,7 @@ Peers run only if you name them, by a flag or by a variable such as BENCH_ETCD:
 pnpm bench meter [--only ROW] [--against VERSION] [--alone] [--turns 120] [--quick] [--cpu-prof FOLDER] [--dir FOLDER]
   The CPU time and the allocated bytes of one call, beside the last release. --only and --against may be repeated.
 pnpm bench capacity [--only memory|sqlite] [--scale 0.1,1] [--dir FOLDER]
-  The tables of docs/reference/capacity.md. The scale 1 is 3 million objects, or 10 million rows.
+  The tables of docs/capacity.md. The scale 1 is 3 million objects, or 10 million rows.
 pnpm bench overload [--quick] [--only ROW] [--work 0.5] [--burst 20] [--calm 10] [--dir FOLDER]
   Three times the capacity for --burst seconds, and then half of it. Each call takes --work ms of CPU time.
 pnpm bench failover [--timeouts 1000,250] [--rounds 5] [--etcd PROGRAM] [--dir FOLDER]
@@ -179,17 +179,17 @@ const published = [
   ...['set/c1', 'set/c100', 'set/c100-P16', 'get/c100'].map((row) => `kv/g1/${row}`),
   ...['set/c100', 'get/c100'].map((row) => `kv/g16/${row}`),
 ];
+/** The rows with several groups that suit phxpaxos: the node with the callers leads all groups. */
+const near = ['cluster/g20/c100/near', 'cluster/g100/c100/near'];
 /** The rows of `bench headline`, which docs/benchmarks.md publishes. Each list is one table, and the most important come first. */
 export const headline: readonly (readonly string[])[] = [
+  ['cluster/g1/c1', 'cluster/g1/c100', 'cluster/g1/c1000', ...near],
   ['shop/order/c50', 'shop/list/c50', 'shop/order/c1', 'shop/list/c1'],
   [
     ...['hot', 'even', 'shared', 'one'].flatMap((work) => [`bank/${work}/memory`, `bank/${work}/sqlite`]),
     'bank/even/prepared',
   ],
-  ['cluster/g1/c1', 'cluster/g1/c100', 'cluster/g1/c1000'],
 ];
-/** The rows of `cluster` that suit phxpaxos. */
-const near = ['cluster/g20/c100/near', 'cluster/g100/c100/near'];
 const peersBySuite: Partial<Record<Suite, readonly Peer[]>> = {
   shop: ['postgres', 'pg'],
   zones: ['postgres', 'pg', 'etcd'],
@@ -264,7 +264,7 @@ export const parsePlan = (args: readonly string[], variables: NodeJS.ProcessEnv 
     turnMs: (secondsOr(pace.turns * pace.turnMs) * 1000) / pace.turns,
     quick,
     rounds: Math.ceil(
-      positive('rounds', values.rounds, quick || !named || isHeadline || only.length > 0 ? 1 : 3),
+      positive('rounds', values.rounds, quick || !named || (only.length > 0 && !isHeadline) ? 1 : 3),
     ),
     measureMs: secondsOr(pace.measureMs) * 1000,
     baselineMs: quick ? 200 : 700,

@@ -8,10 +8,15 @@ import { usageOf } from '../harness/usage.ts';
 import { freePorts } from '../harness/work-dir.ts';
 import { Servers } from './servers.ts';
 
-export interface PhxpaxosLoad {
-  readonly clients: number;
+export interface Batching {
   /** The most values of a batch. With 1, the clients call `Propose`. */
   readonly batch: number;
+  /** How long a batch waits to be filled. */
+  readonly delayMs: number;
+}
+
+export interface PhxpaxosLoad extends Batching {
+  readonly clients: number;
   readonly valueBytes: number;
   readonly warmMs: number;
   readonly measureMs: number;
@@ -21,10 +26,19 @@ type Answer = Pick<LoadResult, 'calls' | 'answered' | 'p50Ms' | 'p99Ms' | 'error
   readonly executed: number;
 };
 
-/** How long a batch waits to be filled. phxpaxos's own benchmark sets the same. */
-const BATCH_DELAY_MS = 10;
+const UNBATCHED: Batching = { batch: 1, delayMs: 10 };
+/** phxpaxos's own benchmark sets 10 ms, and its default is 20. */
+const DELAYS_MS = [3, 10, 30];
 /** This limit only detects hangs. */
 const ASK_MS = 120_000;
+
+/** The settings that are worth trying. The user of phxpaxos has to choose one, and the best depends on the computer. */
+export const batchingsOf = (groups: number, clients: number): Batching[] => {
+  const batches = groups === 1 ? [clients] : [1, 3, 5, 10, 100].filter((batch) => batch <= clients);
+  return batches.flatMap((batch) =>
+    batch === 1 ? [UNBATCHED] : DELAYS_MS.map((delayMs) => ({ batch, delayMs })),
+  );
+};
 
 export class Phxpaxos {
   readonly #servers: Servers;
@@ -49,9 +63,9 @@ export class Phxpaxos {
     return new Phxpaxos(servers, nodes[0]!);
   }
 
-  async load({ clients, batch, valueBytes, warmMs, measureMs }: PhxpaxosLoad): Promise<LoadResult> {
+  async load({ clients, batch, delayMs, valueBytes, warmMs, measureMs }: PhxpaxosLoad): Promise<LoadResult> {
     const before = usageOf(this.#servers.pids);
-    const request = [clients, batch, BATCH_DELAY_MS, valueBytes, warmMs, measureMs].map(Math.round);
+    const request = [clients, batch, delayMs, valueBytes, warmMs, measureMs].map(Math.round);
     const answer = await this.#ask(request.join(' '), warmMs + measureMs + ASK_MS);
     const after = usageOf(this.#servers.pids);
     checkExecuted(answer, answer.executed);
