@@ -36,7 +36,7 @@ export interface TestClusterOptions {
   ) => void;
   /** Range of the time that a commit takes, ms. Default: 0.2 to 1. */
   readonly diskMs?: readonly [number, number];
-  /** Opens the client port of every node, in memory, for `connect`. `{}` is enough. */
+  /** Opens the client port of every node, in memory, for `connect`. `{}` is enough for typed machines. List a `StateMachine` in `expose`. */
   readonly clients?: Pick<ClientsOptions, 'token' | 'authenticate' | 'authorize' | 'expose'>;
   /** Further options for every node. */
   readonly node?: Partial<

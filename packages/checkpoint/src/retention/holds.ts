@@ -12,7 +12,7 @@ export type Cause = (typeof CAUSES)[number];
 export const HOLDERS = {
   reserve: ['retention', 'newer log takes its place (holdLogCount, holdLogBytes)'],
   start: ['retention', 'cleanSettleMs have passed since the start of this node'],
-  peer: ['retention', 'the node has learned this log, is down, or lags by cleanLagMax or cleanLagBytes'],
+  peer: ['retention', 'that peer has learned this log, is down, or lags by cleanLagMax or cleanLagBytes'],
   archive: ['retention', 'the log archive has this log, or lags by cleanLagMax or cleanLagBytes'],
   'only voter': ['retention', 'the group has made its next checkpoint'],
   offer: ['retention', 'the node has chosen a sender'],

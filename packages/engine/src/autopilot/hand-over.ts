@@ -1,4 +1,4 @@
-/** Decides how long a node that stops waits for its votes to move (docs/reference/self-managing.md, "Stopping"). */
+/** Decides how long a node that stops waits for its votes to move (docs/self-managing.md, "Stop a node"). */
 
 import type { Member } from '@gaios/core';
 import type { AutopilotContext } from './context.ts';

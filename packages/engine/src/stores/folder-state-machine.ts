@@ -1,4 +1,4 @@
-/** `FolderStateMachine`: the base class for a state in a store such as LMDB, LevelDB or RocksDB (docs/stores.md). */
+/** `FolderStateMachine`: the base class for a state in a store such as LMDB, LevelDB or RocksDB (docs/state-machines.md). */
 
 import {
   CLOSE_GROUP,

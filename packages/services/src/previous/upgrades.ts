@@ -1,5 +1,5 @@
 /**
- * Takes a class that is not in a release from one version to the next (docs/versions.md). It writes into the log only what
+ * Takes a class that is not in a release from one version to the next (docs/older-versions.md). It writes into the log only what
  * every voter's running process can execute: the first version of a new machine, the next version, commands that were
  * added, and the newest revision of the rules.
  */

@@ -559,7 +559,7 @@ export class MachineServices implements Services {
     const group = this.#context.groups.at(groupIdx);
     if (group === undefined) throw this.#context.directory.absence(groupIdx);
     if (group.machines.get(smId) === undefined) throw noMachine(groupIdx, smId);
-    const detail = `state machine ${smId} is not a typed machine: call it with propose and read. A client can do so only if clients.expose lists it`;
+    const detail = `state machine ${smId} is a StateMachine. A client can call it only if clients.expose lists it, and only with propose and read`;
     throw new GaiosError('UNKNOWN_STATE_MACHINE', detail, { facts: { groupIdx, smId } });
   }
 }

@@ -1,4 +1,4 @@
-/** Runs the steps of a schema within one transaction, and gives effect to their PRAGMAs (docs/sqlite-on-bytes.md, "Schema migrations"). */
+/** Runs the steps of a schema within one transaction, and gives effect to their PRAGMAs (docs/sqlite-state-machine.md, "Schema migrations"). */
 
 import { inspect, types } from 'node:util';
 import { invalid, watchingQueries, type Features } from '@gaios/machine/internal';
