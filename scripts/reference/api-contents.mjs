@@ -221,7 +221,7 @@ ${NOTE}`,
     file: 'testing',
     title: 'The testkit',
     about: '`TestMachines`, `simulate` and `TestCluster`',
-    introduction: `There is a guide to these tools [for a \`StateMachine\`](../testing-on-bytes.md), and one [for typed machines](../testing.md).
+    introduction: `There is a guide to these tools [for a \`StateMachine\`](../testing-state-machines.md), and one [for typed machines](../testing.md).
 \`simulate\` and \`TestCluster\` are for both layers. ${NOTE}`,
     sections: [
       {
