@@ -28,7 +28,7 @@ const vueOfThisFolder = {
 
 /** A search shows the guides first, and the past and the internals last. The browser gets this function as text. */
 const boostDocument = (id) =>
-  /CHANGELOG|internals|versions|sqlite-on-bytes/.test(id) ? 0.3 : id.includes('/reference/') ? 0.6 : 1;
+  /CHANGELOG|internals|versions/.test(id) ? 0.3 : id.includes('/reference/') ? 0.6 : 1;
 
 export default defineConfig({
   title: 'Gaios',
