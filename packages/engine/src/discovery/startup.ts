@@ -28,7 +28,7 @@ import { FORGOTTEN, type Answer, type MemberInfo } from './process-info.ts';
 import { Discovery } from './discovery.ts';
 import { allOrUntil, EmptyNode, ROUNDS } from './empty-node.ts';
 import { OwnAddress, type AddressOptions } from './own-address.ts';
-import { successorOf } from './successor.ts';
+import { copiesIn, successorOf } from './successor.ts';
 
 /** The backups of the cluster, as a node sees them that may bootstrap it. */
 export interface BootstrapBackups {
@@ -150,7 +150,7 @@ class StartingNode {
     }
     if (standing !== 'forgotten') {
       const hadRepair = await this.#parts.applyRepair(disk.storage, {
-        askAll: () => this.#askAll(disk),
+        askAll: async () => withoutCopies(disk, await this.#askAll(disk)),
         pause: () => sleep(clock, (4 * options.tuning.silentAfterMs) / ROUNDS),
       });
       const current = hadRepair ? await describe(disk.storage) : disk;
@@ -318,6 +318,12 @@ class StartingNode {
     }
   }
 }
+
+/** A copy for staging has the disks of the lost nodes too, but it does not show that they have returned. */
+const withoutCopies = ({ info: own, group0 }: Disk, answers: readonly Answer[]): Answer[] => {
+  const copyIds = group0 === undefined ? [] : copiesIn({ own, group0, answers });
+  return answers.filter(({ member }) => member === undefined || !copyIds.includes(member.clusterId));
+};
 
 const describe = async (storage: LogStorage): Promise<Disk> => {
   const { identity } = storage;

@@ -178,7 +178,7 @@ const returnedIn = (
   const members = answers.flatMap(({ member }) => member ?? []);
   const nextId = groups.find(({ groupIdx }) => groupIdx === 0)?.concluded.configuration.gid;
   if (members.some((member) => member.clusterId === nextId)) return undefined;
-  // A successor of this cluster may serve the group with that disk. A copy for staging is no successor.
+  // A successor of this cluster may serve the group with that disk.
   const related = members.filter((member) =>
     [member.clusterId, ...(member.repairedIds ?? [])].some((id) => id === clusterId),
   );

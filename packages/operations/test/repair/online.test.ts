@@ -1,7 +1,8 @@
 /** An online repair leaves one history, whenever the lost nodes return. */
 
-import { afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
 import { StateMachine } from '@gaios/sm-base';
+import { Discovery } from '../../../engine/src/discovery/discovery.ts';
 import { autopilotOf, repairOf } from '../../../node/src/node.ts';
 import { TestCluster } from '../../../testkit/src/cluster.ts';
 
@@ -15,7 +16,10 @@ class Counter extends StateMachine {
 
 let cluster;
 
-afterEach(() => cluster.close());
+afterEach(() => {
+  jest.restoreAllMocks();
+  return cluster.close();
+});
 
 const start = async (options) => {
   const node = { tuning: { heartbeatIntervalMs: 300 } };
@@ -189,6 +193,31 @@ test('a start discards the repair if a node that it shuts out answers from a rep
   await repairAfter(() => cluster.heal());
   await cluster.restart(1);
   expect(cluster.node(1).showMembership(1).members).toHaveLength(3);
+});
+
+test('a start applies the repair if the disk that it shuts out answers from a copy of the cluster', async () => {
+  await start({ discover: true });
+  const ask = jest.spyOn(Discovery.prototype, 'ask');
+  for (const nodeId of [1, 3]) await cluster.restart(nodeId);
+  const originals = [1, 3].map(
+    (nodeId) => ask.mock.calls.findLast(([, { member }]) => member?.nodeId === nodeId)[1].member,
+  );
+  await add(1);
+  await repairAfter(crashing);
+  // Copies of nodes 1 and 3, repaired without `--restored`, answer at the addresses of the lost nodes.
+  const copies = new Map(
+    originals.map((member, at) => [
+      cluster.addressOf(2 + at),
+      { ...member, clusterId: member.clusterId + 1, repairedIds: [member.clusterId] },
+    ]),
+  );
+  ask.mockImplementation((address) => {
+    const member = copies.get(address);
+    return Promise.resolve({ address, answer: member && { token: address, address, member } });
+  });
+  await cluster.restart(1);
+  expect(cluster.node(1).showMembership(0).members).toHaveLength(1);
+  expect((await add(1)).result).toBe(3);
 });
 
 test('a survivor that reaches a node which the plan shuts out refuses the repair', async () => {
