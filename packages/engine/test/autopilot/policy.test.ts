@@ -45,3 +45,18 @@ test.each([
     .map((role, at) => ({ nodeId: at + 1, role: role === 'v' ? 'voter' : 'learner' }));
   expect(() => assertRules(new Cluster(facts), facts.groups[0], { members })).toThrow(rule);
 });
+
+test.each([
+  [[], [2, 3, 4]],
+  [[0], [2, 3, 5]],
+])(
+  'if the leader cannot run the groups %j, and the disk of node 4 has left before, the voters become %j',
+  (unfit, voters) => {
+    const nodes = [1, 2, 3, 4, 5].map((id) =>
+      nodeOf(id, { ...(id === 1 && { state: 'lost' }), ...(id === 2 && { unfit }) }),
+    );
+    const groups = [groupOf(0, [2, 3, 5]), groupOf(1, [1, 2, 3], { learners: [4], returning: [4] })];
+    const step = plan(factsOf(nodes, groups)).steps.find(({ groupIdx }) => groupIdx === 1);
+    expect(idsIn(step, 'voter')).toEqual(voters);
+  },
+);
