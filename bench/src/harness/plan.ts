@@ -92,7 +92,7 @@ export interface Plan {
 export const usage = `pnpm bench [headline] [${suites.join('] [')}] [options]
   Without a suite or a row: the published rows in turns with the last release, and the
   bounds of behaviour, in ten minutes at most.
-  headline: the tables of docs/benchmarks.md, in about 35 minutes.
+  headline: the tables of docs/benchmarks.md, in about 30 minutes.
   --quick         a smoke run; targets are printed, not judged
   --only ROW      only rows whose name contains ROW, or ends with it if a $ follows;
                   may be repeated. memory: 1,000 clients for five minutes
