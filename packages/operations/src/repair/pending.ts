@@ -137,7 +137,7 @@ export class PendingRepair {
 const PENDING = 'a repair is pending on this node. To apply it, restart the process on its folder';
 
 const returnedLine = (nodeId: number): string =>
-  `a pending repair was discarded, because node ${nodeId}, which it would shut out, has returned. If a quorum is still missing, plan the repair again`;
+  `a pending repair was discarded, because node ${nodeId}, which it would shut out, has returned. If that node now belongs to a different cluster, stop one of the two clusters first. If a quorum is still missing, plan the repair again`;
 
 const DISCARDED =
   'a pending repair was discarded, because the data or the version of Gaios has changed since its plan. If a quorum is still missing, plan the repair again';

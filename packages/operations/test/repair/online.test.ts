@@ -193,6 +193,11 @@ test('a start discards the repair if a node that it shuts out answers from a rep
   await repairAfter(() => cluster.heal());
   await cluster.restart(1);
   expect(cluster.node(1).showMembership(1).members).toHaveLength(3);
+
+  // The message advises stopping one of the clusters, and planning again.
+  await repairAfter(() => [4, 5].forEach((nodeId) => cluster.crash(nodeId)));
+  await cluster.restart(1);
+  expect((await add(1, 1)).result).toBe(2);
 });
 
 test('a start applies the repair if the disk that it shuts out answers from a copy of the cluster', async () => {
