@@ -1025,6 +1025,48 @@ importers:
         specifier: npm:better-sqlite3@^13.2.0
         version: better-sqlite3@13.2.0
 
+  test/harness:
+    dependencies:
+      '@gaios/checkpoint':
+        specifier: workspace:*
+        version: link:../../packages/checkpoint
+      '@gaios/cli':
+        specifier: workspace:*
+        version: link:../../packages/cli
+      '@gaios/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@gaios/config-sm':
+        specifier: workspace:*
+        version: link:../../packages/config-sm
+      '@gaios/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@gaios/master':
+        specifier: workspace:*
+        version: link:../../packages/master
+      '@gaios/proto':
+        specifier: workspace:*
+        version: link:../../proto
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../../packages/sm-base
+      '@gaios/sm-sqlite':
+        specifier: workspace:*
+        version: link:../../packages/sm-sqlite
+      '@gaios/storage-sqlite':
+        specifier: workspace:*
+        version: link:../../packages/storage-sqlite
+      '@gaios/testkit':
+        specifier: workspace:*
+        version: link:../../packages/testkit
+      gaios:
+        specifier: workspace:*
+        version: link:../../packages/node
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
+
   verify:
     dependencies:
       '@gaios/cli':

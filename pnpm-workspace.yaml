@@ -5,11 +5,13 @@ packages:
   - bench
   - verify
   - scripts/better-sqlite3
+  - test/harness
 
-# Packages that these two depend on use them in their tests. As development dependencies they would
+# Packages that these depend on use them in their tests. As development dependencies they would
 # form cycles, so they are linked into the root's node_modules, where every test finds them.
 publicHoistPattern:
   - '@gaios/proto'
+  - '@gaios/test-harness'
   - '@gaios/testkit'
 disallowWorkspaceCycles: true
 

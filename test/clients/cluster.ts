@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { until } from '../../packages/node/test/sockets.ts';
+import { until } from '@gaios/test-harness/sockets';
 import { freePort } from '../support/ports.ts';
 import type { Line } from './checks.ts';
 import { SilentProxy } from './proxy.ts';

@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
-import { chargesOf, Load, PRICE, Served, tillsOf } from '../../packages/cli/test/releases/served.ts';
-import { IMPORTS, writeProject } from '../../packages/cli/test/releases/shop.ts';
-import { ServerProcess } from '../../packages/cli/test/server-process.ts';
-import { directory } from '../../packages/cli/test/temporary-folder.ts';
+import { chargesOf, Load, PRICE, Served, tillsOf } from '@gaios/test-harness/served';
+import { IMPORTS, writeProject } from '@gaios/test-harness/shop';
+import { ServerProcess } from '@gaios/test-harness/server-process';
+import { directory } from '@gaios/test-harness/temporary-folder';
 import { buildRelease, COMMITS } from './release.ts';
 
 afterEach(() => ServerProcess.killAll());

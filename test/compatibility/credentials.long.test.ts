@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect } from '@jest/globals';
-import { Authority } from '../../packages/transport-ws/test/certificates.ts';
+import { Authority } from '@gaios/test-harness/certificates';
 import { needs } from '../support/needs.ts';
 import { freePorts } from '../support/ports.ts';
 import { killAll, Service, thisCheckout, until } from './processes.ts';

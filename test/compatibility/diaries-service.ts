@@ -2,7 +2,7 @@
 
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ServerProcess } from '../../packages/cli/test/server-process.ts';
+import { ServerProcess } from '@gaios/test-harness/server-process';
 import { freeDevPort, freePorts } from '../support/ports.ts';
 import { SECRET } from './ledgers-service.ts';
 import { alone, EAGER_CLEANING, gaios, Service } from './processes.ts';

@@ -1,7 +1,7 @@
 /** The upgrade from 0.4.0 under `gaios serve`. Each release has a file, so that they can take turns in CI. */
 
 import { afterEach } from '@jest/globals';
-import { ServerProcess } from '../../packages/cli/test/server-process.ts';
+import { ServerProcess } from '@gaios/test-harness/server-process';
 import { needs } from '../support/needs.ts';
 import { expectUpgradeFrom } from './release-upgrade.ts';
 import { COMMITS } from './release.ts';

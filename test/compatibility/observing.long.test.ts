@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, expect } from '@jest/globals';
 import * as api from '@opentelemetry/api';
 import { NodeTracerProvider } from '@opentelemetry/sdk-trace-node';
-import { gaios } from '../../packages/cli/test/support.ts';
+import { gaios } from '@gaios/test-harness/command';
 import { connect } from '../../packages/client/src/index.ts';
 import { groupOfKey, Node } from '../../packages/node/src/index.ts';
 import { MapMachine } from '../../packages/recipes/src/index.ts';

@@ -4,9 +4,9 @@ import { randomUUID } from 'node:crypto';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
-import { chargesOf, Load, PRICE, Served, tillsOf } from '../../packages/cli/test/releases/served.ts';
-import { shop, THIS_CHECKOUT, TILLS, writeProject } from '../../packages/cli/test/releases/shop.ts';
-import { directory } from '../../packages/cli/test/temporary-folder.ts';
+import { chargesOf, Load, PRICE, Served, tillsOf } from '@gaios/test-harness/served';
+import { shop, THIS_CHECKOUT, TILLS, writeProject } from '@gaios/test-harness/shop';
+import { directory } from '@gaios/test-harness/temporary-folder';
 import { buildRelease, COMMITS } from './release.ts';
 
 /** A negative number overflows every stack. */

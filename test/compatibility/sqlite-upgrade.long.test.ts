@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect } from '@jest/globals';
-import { Served } from '../../packages/cli/test/releases/served.ts';
-import { IMPORTS, writeProject } from '../../packages/cli/test/releases/shop.ts';
-import { until } from '../../packages/node/test/sockets.ts';
+import { Served } from '@gaios/test-harness/served';
+import { IMPORTS, writeProject } from '@gaios/test-harness/shop';
+import { until } from '@gaios/test-harness/sockets';
 import { needs } from '../support/needs.ts';
 import { oldAndNewNode } from '../support/other-node.ts';
 

@@ -6,7 +6,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ServerProcess } from '../../packages/cli/test/server-process.ts';
+import { ServerProcess } from '@gaios/test-harness/server-process';
 import { AGE_KEYS } from '../support/age-keys.ts';
 import { writeAutopilot } from './autopilot-archive.ts';
 import { writeCutTexts, writeDiaries, writeHang, writeStaging, writeTrial } from './diaries-archive.ts';

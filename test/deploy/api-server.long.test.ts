@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect } from '@jest/globals';
-import { ServerProcess } from '../../packages/cli/test/server-process.ts';
+import { ServerProcess } from '@gaios/test-harness/server-process';
 import { needs } from '../support/needs.ts';
 import { startApiServer } from './api-server.ts';
 import { CHART, example, find, helm, render, type Manifest } from './chart.ts';

@@ -6,8 +6,8 @@ import { request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ServerProcess } from '../../packages/cli/test/server-process.ts';
-import { Authority } from '../../packages/transport-ws/test/certificates.ts';
+import { ServerProcess } from '@gaios/test-harness/server-process';
+import { Authority } from '@gaios/test-harness/certificates';
 import { freePort } from '../support/ports.ts';
 import type { Manifest } from './chart.ts';
 

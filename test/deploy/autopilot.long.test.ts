@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, expect, jest } from '@jest/globals';
-import { Authority } from '../../packages/transport-ws/test/certificates.ts';
+import { Authority } from '@gaios/test-harness/certificates';
 import { needs } from '../support/needs.ts';
 import type { Manifest } from './chart.ts';
 import {

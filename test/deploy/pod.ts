@@ -4,7 +4,7 @@ import { renameSync, writeFileSync } from 'node:fs';
 import { request as http } from 'node:http';
 import { request as https } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { GAIOS, ServerProcess } from '../../packages/cli/test/server-process.ts';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
 import type { Manifest } from './chart.ts';
 
 export interface Placement {

@@ -4,8 +4,8 @@ import { readdirSync } from 'node:fs';
 import { get } from 'node:https';
 import { join } from 'node:path';
 import { afterAll, expect, jest } from '@jest/globals';
-import { until } from '../../packages/node/test/sockets.ts';
-import { Authority } from '../../packages/transport-ws/test/certificates.ts';
+import { until } from '@gaios/test-harness/sockets';
+import { Authority } from '@gaios/test-harness/certificates';
 import { needs } from '../support/needs.ts';
 import {
   acknowledgedSoFar,

@@ -3,7 +3,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { until } from '../../packages/node/test/sockets.ts';
+import { until } from '@gaios/test-harness/sockets';
 import { find, type Manifest } from './chart.ts';
 import { Pod, writeNames } from './pod.ts';
 

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { GAIOS, ServerProcess } from '../../packages/cli/test/server-process.ts';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
 import { codeBlocks, root } from '../install/project.ts';
 import { needs } from '../support/needs.ts';
 

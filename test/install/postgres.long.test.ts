@@ -17,7 +17,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, expect } from '@jest/globals';
 import Database from 'better-sqlite3';
-import { closeAll, closesLater } from '../../packages/node/test/alone.ts';
+import { closeAll, closesLater } from '@gaios/test-harness/alone';
 import { needs, postgresFolder } from '../support/needs.ts';
 import { codeBlocks, freePorts, Project, root } from './project.ts';
 

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { expect, test } from '@jest/globals';
 import { connect } from '../../packages/client/src/index.ts';
-import { GAIOS, ServerProcess } from '../../packages/cli/test/server-process.ts';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
 import { until } from '../compatibility/processes.ts';
 import { poll } from '../support/poll.ts';
 import { freePort } from '../support/ports.ts';

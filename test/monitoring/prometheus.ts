@@ -2,7 +2,7 @@
 
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ServerProcess } from '../../packages/cli/test/server-process.ts';
+import { ServerProcess } from '@gaios/test-harness/server-process';
 import { root } from '../../scripts/workspace.mjs';
 import { freePort } from '../support/ports.ts';
 

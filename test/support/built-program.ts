@@ -11,6 +11,8 @@ import { build, type Plugin } from 'esbuild';
 
 const FOLDER = fileURLToPath(new URL('../../node_modules/.cache/test-programs', import.meta.url));
 const SOURCE_ENTRY = /\/src\/index\.ts$/;
+/** The harness has no build, so it is compiled with the program. */
+const OF_TESTS = /^\.|^@gaios\/test-harness\//;
 /** Marks the plugin's own questions to esbuild. */
 const OWN = Symbol('own');
 
@@ -19,7 +21,7 @@ const builtPackages: Plugin = {
   name: 'built-packages',
   setup: (esbuild) =>
     esbuild.onResolve({ filter: /./ }, async ({ path, kind, resolveDir, pluginData }) => {
-      const isPackage = !path.startsWith('.') || SOURCE_ENTRY.test(path);
+      const isPackage = !OF_TESTS.test(path) || SOURCE_ENTRY.test(path);
       if (!isPackage || kind === 'entry-point' || pluginData === OWN) return undefined;
       const built = path.replace(SOURCE_ENTRY, '/dist/index.js');
       const found = await esbuild.resolve(built, { kind, resolveDir, pluginData: OWN });

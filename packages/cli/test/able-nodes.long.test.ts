@@ -3,8 +3,8 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
-import { until } from '../../node/test/sockets.ts';
-import { LiveNodes } from './nodes.ts';
+import { until } from '@gaios/test-harness/sockets';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
 
 let live: LiveNodes;
 afterEach(() => live.close());

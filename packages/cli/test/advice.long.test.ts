@@ -10,11 +10,11 @@ import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { advised } from '../../../test/advice/list.ts';
 import { freePort } from '../../../test/support/ports.ts';
 import { Node, StrictMachine, unchecked, type NodeOptions } from '../../node/src/index.ts';
-import { until as untilNamed } from '../../node/test/sockets.ts';
-import { writeCheckpoint } from './checkpoint-folders.ts';
-import { SECRET } from './nodes.ts';
-import { gaios } from './support.ts';
-import { directory } from './temporary-folder.ts';
+import { until as untilNamed } from '@gaios/test-harness/sockets';
+import { writeCheckpoint } from '@gaios/test-harness/checkpoint-folders';
+import { SECRET } from '@gaios/test-harness/live-nodes';
+import { gaios } from '@gaios/test-harness/command';
+import { directory } from '@gaios/test-harness/temporary-folder';
 
 jest.setTimeout(180_000);
 

@@ -10,8 +10,8 @@ import { directoryOf, readTar } from '@gaios/operations/internal';
 import { Node, StrictMachine, unchecked } from 'gaios';
 import { findCheckpoints, readGroup, startOf } from '@gaios/operations/restore/internal';
 import { freePort } from '../../../test/support/ports.ts';
-import { CheckpointCluster, LOG, LogMachine } from '../../node/test/checkpoint-cluster.ts';
-import { gaios } from './support.ts';
+import { CheckpointCluster, LOG, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
+import { gaios } from '@gaios/test-harness/command';
 
 let world: CheckpointCluster | undefined;
 let folder: string;

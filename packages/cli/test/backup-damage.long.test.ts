@@ -12,9 +12,9 @@ import { Machine, unchecked } from 'gaios';
 import { examineCheckpoint } from 'gaios/internal';
 import { findCheckpoints, pathOf } from '@gaios/operations/restore/internal';
 import { folderSource } from '../src/checkpoint/folder-source.ts';
-import { openStore } from './checkpoint-folders.ts';
-import { LiveNodes } from './nodes.ts';
-import { gaios } from './support.ts';
+import { openStore } from '@gaios/test-harness/checkpoint-folders';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
+import { gaios } from '@gaios/test-harness/command';
 import Database from 'better-sqlite3';
 
 jest.setTimeout(120_000);

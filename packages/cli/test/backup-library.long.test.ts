@@ -9,12 +9,12 @@ import { PassThrough, Readable, Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { Node, type NodeOptions } from 'gaios';
-import { localAddresses } from '../../node/test/socket-nodes.ts';
-import { until } from '../../node/test/sockets.ts';
-import { List, MACHINE } from './list.ts';
-import { LiveNodes } from './nodes.ts';
-import { temporaryFolder } from './repair-folders.ts';
-import { gaios } from './support.ts';
+import { localAddresses } from '@gaios/test-harness/socket-nodes';
+import { until } from '@gaios/test-harness/sockets';
+import { List, MACHINE } from '@gaios/test-harness/list';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
+import { temporaryFolder } from '@gaios/test-harness/repair-folders';
+import { gaios } from '@gaios/test-harness/command';
 
 jest.setTimeout(120_000);
 

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Node } from 'gaios';
-import { localAddresses } from '../../node/test/socket-nodes.ts';
-import { until } from '../../node/test/sockets.ts';
-import { List, MACHINE } from './list.ts';
-import { LiveNodes } from './nodes.ts';
-import { gaios } from './support.ts';
+import { localAddresses } from '@gaios/test-harness/socket-nodes';
+import { until } from '@gaios/test-harness/sockets';
+import { List, MACHINE } from '@gaios/test-harness/list';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
+import { gaios } from '@gaios/test-harness/command';
 
 const LONG_MS = 60_000;
 const CALL = { timeoutMs: 20_000 };

@@ -10,13 +10,13 @@ import { afterAll, expect, jest } from '@jest/globals';
 import { Bucket, LogArchive, openArchiveStore, openSeries } from '@gaios/operations/internal';
 import { AGE_KEYS, writeKeyFile } from '../../../test/support/age-keys.ts';
 import { freePort } from '../../../test/support/ports.ts';
-import { until } from '../../node/test/sockets.ts';
+import { until } from '@gaios/test-harness/sockets';
 import { needs } from '../../../test/support/needs.ts';
-import { openStore, writeCheckpoint } from './checkpoint-folders.ts';
-import { temporaryFolder } from './repair-folders.ts';
-import { BUCKET, KEYS, startS3, type S3Server } from './s3-server.ts';
-import { GAIOS, ServerProcess } from './server-process.ts';
-import { gaios } from './support.ts';
+import { openStore, writeCheckpoint } from '@gaios/test-harness/checkpoint-folders';
+import { temporaryFolder } from '@gaios/test-harness/repair-folders';
+import { BUCKET, KEYS, startS3, type S3Server } from '@gaios/test-harness/s3-server';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
+import { gaios } from '@gaios/test-harness/command';
 
 jest.setTimeout(240_000);
 

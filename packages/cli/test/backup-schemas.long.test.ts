@@ -10,9 +10,9 @@ import { Node, unchecked } from 'gaios';
 import { freePort } from '../../../test/support/ports.ts';
 import { programs } from '../../../test/support/random-sql.ts';
 import { share } from '../../../test/support/share.ts';
-import { until } from '../../node/test/sockets.ts';
-import { LiveNodes, SECRET } from './nodes.ts';
-import { gaios } from './support.ts';
+import { until } from '@gaios/test-harness/sockets';
+import { LiveNodes, SECRET } from '@gaios/test-harness/live-nodes';
+import { gaios } from '@gaios/test-harness/command';
 
 const GROUPS = 6;
 

@@ -13,10 +13,10 @@ import { backUpTo, readTar } from '@gaios/operations/internal';
 import { writeTar } from '../../operations/src/backups/tar.ts';
 import { needs } from '../../../test/support/needs.ts';
 import { folderSource } from '../src/checkpoint/folder-source.ts';
-import { openStore, writeCheckpoint } from './checkpoint-folders.ts';
-import { temporaryFolder } from './repair-folders.ts';
-import { GAIOS } from './server-process.ts';
-import { gaios } from './support.ts';
+import { openStore, writeCheckpoint } from '@gaios/test-harness/checkpoint-folders';
+import { temporaryFolder } from '@gaios/test-harness/repair-folders';
+import { GAIOS } from '@gaios/test-harness/server-process';
+import { gaios } from '@gaios/test-harness/command';
 
 const directory = temporaryFolder();
 const at = (...names: string[]) => join(directory, ...names);

@@ -11,12 +11,12 @@ import { ReplicatedMap, StrictMapMachine } from '@gaios/recipes';
 import { Node, proveRequest, StrictMachine, unchecked, type QueryContext } from 'gaios';
 import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
 import { ATTACHMENT_KINDS, attachmentOf } from '../../../verify/src/harness/attachments.ts';
-import { localAddresses } from '../../node/test/socket-nodes.ts';
-import { until } from '../../node/test/sockets.ts';
-import { List } from './list.ts';
+import { localAddresses } from '@gaios/test-harness/socket-nodes';
+import { until } from '@gaios/test-harness/sockets';
+import { List } from '@gaios/test-harness/list';
 import { SqliteJournal } from './modules/journals.ts';
-import { LiveNodes, SECRET } from './nodes.ts';
-import { gaios } from './support.ts';
+import { LiveNodes, SECRET } from '@gaios/test-harness/live-nodes';
+import { gaios } from '@gaios/test-harness/command';
 
 const LONG_MS = 120_000;
 const CALL = { timeoutMs: 30_000 };

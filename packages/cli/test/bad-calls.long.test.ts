@@ -8,8 +8,8 @@ import { connect } from '@gaios/client';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { freePort } from '../../../test/support/ports.ts';
 import { isFull, share } from '../../../test/support/share.ts';
-import { GAIOS, ServerProcess } from './server-process.ts';
-import { gaios } from './support.ts';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
+import { gaios } from '@gaios/test-harness/command';
 
 jest.setTimeout(240_000);
 

@@ -16,8 +16,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from '@jest/globals';
-import { GAIOS } from './server-process.ts';
-import { gaios } from './support.ts';
+import { GAIOS } from '@gaios/test-harness/server-process';
+import { gaios } from '@gaios/test-harness/command';
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'gaios-build-')));
 afterAll(() => rmSync(folder, { recursive: true }));

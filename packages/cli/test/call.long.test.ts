@@ -9,13 +9,13 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/gl
 import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { reject, StrictMachine, unchecked } from 'gaios';
 import { attachmentOf } from '../../../verify/src/harness/attachments.ts';
-import { closeAll, closesLater, runAlone } from '../../node/test/alone.ts';
-import { Journal, TOKEN } from '../../services/test/clients/journal.ts';
-import { Wallet } from '../../services/test/clients/wallet.ts';
-import { Authority } from '../../transport-ws/test/certificates.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
+import { Journal, TOKEN } from '@gaios/test-harness/journal';
+import { Wallet } from '@gaios/test-harness/wallet';
+import { Authority } from '@gaios/test-harness/certificates';
 import { run } from '../src/index.ts';
-import { LiveNodes } from './nodes.ts';
-import { gaios } from './support.ts';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
+import { gaios } from '@gaios/test-harness/command';
 
 afterEach(closeAll);
 

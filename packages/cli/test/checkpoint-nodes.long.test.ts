@@ -7,10 +7,10 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Node, type NodeAddress, type QueryContext } from 'gaios';
 import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
 import { must } from '../../core/test/support.ts';
-import { localAddresses } from '../../node/test/socket-nodes.ts';
-import { until } from '../../node/test/sockets.ts';
-import { List, MACHINE } from './list.ts';
-import { gaios } from './support.ts';
+import { localAddresses } from '@gaios/test-harness/socket-nodes';
+import { until } from '@gaios/test-harness/sockets';
+import { List, MACHINE } from '@gaios/test-harness/list';
+import { gaios } from '@gaios/test-harness/command';
 
 const LONG_MS = 120_000;
 const GROUPS = 2;

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Node, type NodeAddress } from 'gaios';
-import { localAddresses } from '../../node/test/socket-nodes.ts';
-import { List, MACHINE } from './list.ts';
-import { gaios } from './support.ts';
+import { localAddresses } from '@gaios/test-harness/socket-nodes';
+import { List, MACHINE } from '@gaios/test-harness/list';
+import { gaios } from '@gaios/test-harness/command';
 
 const GROUP = 7;
 let directory: string;

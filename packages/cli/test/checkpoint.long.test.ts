@@ -18,10 +18,16 @@ import { decodeFrameworkState } from '@gaios/proto';
 import { DIRECTORY_SM_ID, SYSTEM_SM_ID } from '@gaios/sm-base';
 import { OfflineFolder } from '@gaios/storage-sqlite';
 import { must } from '../../core/test/support.ts';
-import { LIST_SM_ID, oldGid, OLD_BALLOT, openStore, writeCheckpoint } from './checkpoint-folders.ts';
-import { disk, member } from './repair-folders.ts';
-import { gaios } from './support.ts';
-import { directory } from './temporary-folder.ts';
+import {
+  LIST_SM_ID,
+  oldGid,
+  OLD_BALLOT,
+  openStore,
+  writeCheckpoint,
+} from '@gaios/test-harness/checkpoint-folders';
+import { disk, member } from '@gaios/test-harness/repair-folders';
+import { gaios } from '@gaios/test-harness/command';
+import { directory } from '@gaios/test-harness/temporary-folder';
 
 let data: string;
 let copy: string;

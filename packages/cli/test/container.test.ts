@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { freePort } from '../../../test/support/ports.ts';
-import { LiveNodes } from './nodes.ts';
-import { GAIOS, ServerProcess } from './server-process.ts';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
 
 const folder = mkdtempSync(join(tmpdir(), 'gaios-container-'));
 afterAll(async () => {

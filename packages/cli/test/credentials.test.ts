@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
-import { Authority } from '../../transport-ws/test/certificates.ts';
-import { LiveNodes, SECRET } from './nodes.ts';
+import { Authority } from '@gaios/test-harness/certificates';
+import { LiveNodes, SECRET } from '@gaios/test-harness/live-nodes';
 
 let live: LiveNodes;
 afterEach(() => live.close());

@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import { SourceMap } from 'node:module';
 import { WebSocket } from 'ws';
-import { until } from '../../node/test/sockets.ts';
-import type { ServerProcess } from './server-process.ts';
+import { until } from '@gaios/test-harness/sockets';
+import type { ServerProcess } from '@gaios/test-harness/server-process';
 
 export class DebuggerClient {
   /** The top frame of each stop. */

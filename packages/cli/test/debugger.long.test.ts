@@ -9,10 +9,10 @@ import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { freeDevPort, freePort } from '../../../test/support/ports.ts';
 import { connect } from '../../client/src/index.ts';
-import { until } from '../../node/test/sockets.ts';
+import { until } from '@gaios/test-harness/sockets';
 import { DebuggerClient } from './debugger-client.ts';
 import { DevProject } from './dev-project.ts';
-import { GAIOS, ServerProcess } from './server-process.ts';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
 
 jest.setTimeout(120_000);
 

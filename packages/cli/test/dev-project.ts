@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freeDevPort } from '../../../test/support/ports.ts';
-import { until } from '../../node/test/sockets.ts';
-import { GAIOS, ServerProcess } from './server-process.ts';
+import { until } from '@gaios/test-harness/sockets';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
 
 const IMPORTS = `import { Machine, StrictMachine, unchecked } from 'gaios';
 import { SqliteMachine, StrictSqliteMachine } from '@gaios/sm-sqlite';

@@ -6,7 +6,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { connect, type Client } from '../../client/src/index.ts';
 import { DevProject } from './dev-project.ts';
-import { GAIOS, ServerProcess } from './server-process.ts';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
 
 jest.setTimeout(180_000);
 

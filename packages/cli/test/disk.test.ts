@@ -4,9 +4,9 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
-import { bootstrap, write } from './repair-folders.ts';
-import { gaios } from './support.ts';
-import { directory } from './temporary-folder.ts';
+import { bootstrap, write } from '@gaios/test-harness/repair-folders';
+import { gaios } from '@gaios/test-harness/command';
+import { directory } from '@gaios/test-harness/temporary-folder';
 
 let folder: string;
 let moved: string;

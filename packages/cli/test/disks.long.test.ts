@@ -9,8 +9,8 @@ import { afterEach, expect, jest } from '@jest/globals';
 import { LoopDisk } from '../../../test/support/loop-disk.ts';
 import { needs } from '../../../test/support/needs.ts';
 import { share } from '../../../test/support/share.ts';
-import { until } from '../../node/test/sockets.ts';
-import { Served } from './releases/served.ts';
+import { until } from '@gaios/test-harness/sockets';
+import { Served } from '@gaios/test-harness/served';
 
 jest.setTimeout(240_000);
 const DISKS = ['root', 'loop', 'mkfs.ext4', 'xfs_io'] as const;

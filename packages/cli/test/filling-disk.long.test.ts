@@ -11,9 +11,9 @@ import { connect } from '@gaios/client';
 import { ReplicatedMap } from '@gaios/recipes';
 import { needs } from '../../../test/support/needs.ts';
 import { freePort } from '../../../test/support/ports.ts';
-import { until } from '../../node/test/sockets.ts';
-import { GAIOS, ServerProcess } from './server-process.ts';
-import { gaios } from './support.ts';
+import { until } from '@gaios/test-harness/sockets';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
+import { gaios } from '@gaios/test-harness/command';
 
 jest.setTimeout(240_000);
 

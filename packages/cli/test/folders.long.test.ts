@@ -7,10 +7,10 @@ import { describeDisk, SqliteLogStorage } from '@gaios/storage-sqlite';
 import { encodeConcluded, type Member } from '@gaios/core';
 import { Node, type NodeOptions } from 'gaios';
 import { needs } from '../../../test/support/needs.ts';
-import { writeCheckpoint } from './checkpoint-folders.ts';
-import { disk, bootstrap, GID, member, operation, write } from './repair-folders.ts';
-import { gaios } from './support.ts';
-import { directory } from './temporary-folder.ts';
+import { writeCheckpoint } from '@gaios/test-harness/checkpoint-folders';
+import { disk, bootstrap, GID, member, operation, write } from '@gaios/test-harness/repair-folders';
+import { gaios } from '@gaios/test-harness/command';
+import { directory } from '@gaios/test-harness/temporary-folder';
 
 let folder: string;
 

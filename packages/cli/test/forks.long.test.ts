@@ -8,9 +8,9 @@ import { SqliteMachine, StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { afterAll, afterEach, expect, test } from '@jest/globals';
 import { advised } from '../../../test/advice/list.ts';
 import { Machine, unchecked } from 'gaios';
-import { until } from '../../node/test/sockets.ts';
-import { LiveNodes } from './nodes.ts';
-import { gaios } from './support.ts';
+import { until } from '@gaios/test-harness/sockets';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
+import { gaios } from '@gaios/test-harness/command';
 
 const LONG_MS = 120_000;
 

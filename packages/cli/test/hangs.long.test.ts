@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { freePort } from '../../../test/support/ports.ts';
-import { GAIOS, ServerProcess } from './server-process.ts';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
 
 jest.setTimeout(120_000);
 

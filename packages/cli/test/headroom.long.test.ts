@@ -9,8 +9,8 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { needs } from '../../../test/support/needs.ts';
 import { freePort } from '../../../test/support/ports.ts';
-import { GAIOS, ServerProcess } from './server-process.ts';
-import { gaios } from './support.ts';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
+import { gaios } from '@gaios/test-harness/command';
 
 jest.setTimeout(120_000);
 

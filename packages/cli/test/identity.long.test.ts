@@ -6,10 +6,10 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { freePort } from '../../../test/support/ports.ts';
 import { connect } from '../../client/src/index.ts';
 import { Node, StrictMachine, unchecked, type NodeOptions } from '../../node/src/index.ts';
-import { until as untilNamed } from '../../node/test/sockets.ts';
-import { Authority } from '../../transport-ws/test/certificates.ts';
-import { gaios, repairFolders } from './support.ts';
-import { directory } from './temporary-folder.ts';
+import { until as untilNamed } from '@gaios/test-harness/sockets';
+import { Authority } from '@gaios/test-harness/certificates';
+import { gaios, repairFolders } from '@gaios/test-harness/command';
+import { directory } from '@gaios/test-harness/temporary-folder';
 
 class List extends StrictMachine {
   static smId = 1;

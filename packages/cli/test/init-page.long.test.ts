@@ -9,9 +9,9 @@ import { afterEach, expect } from '@jest/globals';
 import { launchBrowser } from '../../../test/support/browser.ts';
 import { needs } from '../../../test/support/needs.ts';
 import { freeDevPort, freePort } from '../../../test/support/ports.ts';
-import { closeAll, closesLater } from '../../node/test/alone.ts';
+import { closeAll, closesLater } from '@gaios/test-harness/alone';
 import { newFolder } from './log/support.ts';
-import { gaios } from './support.ts';
+import { gaios } from '@gaios/test-harness/command';
 
 const path = (relative) => fileURLToPath(new URL(relative, import.meta.url));
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { newFolder } from './log/support.ts';
-import { gaios } from './support.ts';
+import { gaios } from '@gaios/test-harness/command';
 
 const SOURCE = 'git+file:///a "quoted" $& path';
 

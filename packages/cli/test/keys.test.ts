@@ -2,8 +2,8 @@
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { groupOfKey, reject, StrictMachine, unchecked } from 'gaios';
-import { closeAll, runAlone } from '../../node/test/alone.ts';
-import { gaios } from './support.ts';
+import { closeAll, runAlone } from '@gaios/test-harness/alone';
+import { gaios } from '@gaios/test-harness/command';
 
 class Shop extends StrictMachine {
   static smId = 1;

@@ -2,7 +2,7 @@
 
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { advised } from '../../../test/advice/list.ts';
-import { LogMachine } from '../../node/test/checkpoint-cluster.ts';
+import { LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 import { groupsThatNeed } from '../src/placement/needed.ts';
 import type { ChangeAnswer } from '../src/admin/wire.ts';
 import { PlacementCluster, upTo } from './placement-cluster.ts';

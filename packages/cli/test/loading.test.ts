@@ -12,8 +12,8 @@ import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { commandNames, loadCommands } from '../src/commands.ts';
 import type { CliIo } from '../src/io.ts';
 import { RECIPE_IDS } from '../src/machine/report.ts';
-import { GAIOS } from './server-process.ts';
-import { gaios } from './support.ts';
+import { GAIOS } from '@gaios/test-harness/server-process';
+import { gaios } from '@gaios/test-harness/command';
 
 /** Prints the URL of each module that the process has loaded. */
 const TRACE = `import { Session } from 'node:inspector';

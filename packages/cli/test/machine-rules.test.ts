@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import { advised } from '../../../test/advice/list.ts';
 import { Counter } from '../../../test/support/counters.ts';
 import { machineLines, machinesOf } from '../src/machine/report.ts';
-import { LiveNodes } from './nodes.ts';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
 
 const OLD_RULES = 'Counter: it still runs under the rules of Gaios 0.3.0 in';
 

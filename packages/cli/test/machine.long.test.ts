@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from '@jest/globals';
 import { advised } from '../../../test/advice/list.ts';
 import { StrictMachine, unchecked, type NodeOptions } from 'gaios';
-import { LiveNodes } from './nodes.ts';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
 
 const SLOW_MS = 120_000;
 const NO_SECRET = { env: { GAIOS_SECRET_FILE: '' } };

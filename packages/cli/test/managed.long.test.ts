@@ -6,10 +6,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { advised } from '../../../test/advice/list.ts';
 import { freePort } from '../../../test/support/ports.ts';
-import { SECRET } from './nodes.ts';
-import { GAIOS, ServerProcess } from './server-process.ts';
-import { gaios } from './support.ts';
-import { directory } from './temporary-folder.ts';
+import { SECRET } from '@gaios/test-harness/live-nodes';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
+import { gaios } from '@gaios/test-harness/command';
+import { directory } from '@gaios/test-harness/temporary-folder';
 
 jest.setTimeout(180_000);
 

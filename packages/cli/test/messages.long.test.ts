@@ -6,11 +6,11 @@ import { Readable, Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { Node, StrictMachine, unchecked } from 'gaios';
-import { localAddresses } from '../../node/test/socket-nodes.ts';
-import { until } from '../../node/test/sockets.ts';
-import { LiveNodes, SECRET } from './nodes.ts';
-import { GAIOS, ServerProcess } from './server-process.ts';
-import { gaios } from './support.ts';
+import { localAddresses } from '@gaios/test-harness/socket-nodes';
+import { until } from '@gaios/test-harness/sockets';
+import { LiveNodes, SECRET } from '@gaios/test-harness/live-nodes';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
+import { gaios } from '@gaios/test-harness/command';
 
 jest.setTimeout(120_000);
 

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { clustersProblem } from '../src/admin/one-cluster.ts';
-import { LiveNodes } from './nodes.ts';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
 
 let one: LiveNodes;
 let other: LiveNodes;

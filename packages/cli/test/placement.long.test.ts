@@ -1,8 +1,8 @@
 /** `gaios rebalance` and `gaios drain` on virtual time, also while commands are interrupted and nodes crash. */
 
 import { afterEach, expect, test } from '@jest/globals';
-import { Queue } from '../../node/test/queue.ts';
-import { tuning } from '../../node/test/checkpoint-cluster.ts';
+import { Queue } from '@gaios/test-harness/queue';
+import { tuning } from '@gaios/test-harness/checkpoint-cluster';
 import { PlacementCluster, upTo } from './placement-cluster.ts';
 
 const GROUPS = 4;

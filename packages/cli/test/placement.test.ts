@@ -1,8 +1,8 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { LOG, LogMachine } from '../../node/test/checkpoint-cluster.ts';
-import { text } from '../../node/test/machines.ts';
+import { LOG, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
+import { text } from '@gaios/test-harness/machines';
 import { PlacementCluster, upTo } from './placement-cluster.ts';
-import { carryWholePayloads } from '../../engine/test/whole-payloads.ts';
+import { carryWholePayloads } from '@gaios/test-harness/whole-payloads';
 
 let world: PlacementCluster;
 

@@ -2,11 +2,11 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from '@jest/globals';
-import { closeAll, runAlone } from '../../node/test/alone.ts';
-import { LOG, LogMachine } from '../../node/test/checkpoint-cluster.ts';
+import { closeAll, runAlone } from '@gaios/test-harness/alone';
+import { LOG, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 import { AdminClient } from '../src/admin/client.ts';
 import { longCall } from '../src/admin/long-call.ts';
-import { gaios } from './support.ts';
+import { gaios } from '@gaios/test-harness/command';
 
 afterEach(closeAll);
 

@@ -6,9 +6,9 @@ import { join, relative } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { ReplicatedMap, StrictMapMachine } from '@gaios/recipes';
 import { Machine, unchecked, type NodeOptions } from 'gaios';
-import { until } from '../../node/test/sockets.ts';
+import { until } from '@gaios/test-harness/sockets';
 import { People, SqlitePeople } from './modules/people.ts';
-import { LiveNodes } from './nodes.ts';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
 
 jest.setTimeout(240_000);
 

@@ -6,8 +6,8 @@
 import { afterEach, expect, test } from '@jest/globals';
 import type { ExecuteContext, Node } from 'gaios';
 import { share } from '../../../test/support/share.ts';
-import { LOG, LogMachine, tuning } from '../../node/test/checkpoint-cluster.ts';
-import { text, untext } from '../../node/test/machines.ts';
+import { LOG, LogMachine, tuning } from '@gaios/test-harness/checkpoint-cluster';
+import { text, untext } from '@gaios/test-harness/machines';
 import { PlacementCluster, upTo } from './placement-cluster.ts';
 
 const GROUP = 1;

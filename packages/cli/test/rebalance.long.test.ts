@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from '@jest/globals';
 import { freePort } from '../../../test/support/ports.ts';
-import { SECRET } from './nodes.ts';
-import { gaios } from './support.ts';
+import { SECRET } from '@gaios/test-harness/live-nodes';
+import { gaios } from '@gaios/test-harness/command';
 
 const NODE_IDS = [1, 2, 3, 4, 5, 6];
 const GROUPS = 24;

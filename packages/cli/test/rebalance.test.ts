@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { LiveNodes } from './nodes.ts';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
 
 let live: LiveNodes;
 

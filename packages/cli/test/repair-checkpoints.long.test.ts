@@ -5,9 +5,9 @@
 
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Node } from 'gaios';
-import { NodeAndMachine, SocketNodes } from '../../node/test/socket-nodes.ts';
-import { List, MACHINE } from './list.ts';
-import { repairFolders } from './support.ts';
+import { NodeAndMachine, SocketNodes } from '@gaios/test-harness/socket-nodes';
+import { List, MACHINE } from '@gaios/test-harness/list';
+import { repairFolders } from '@gaios/test-harness/command';
 
 const LONG_MS = 120_000;
 

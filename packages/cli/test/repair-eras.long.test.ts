@@ -9,9 +9,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
 import { Node, type Snapshot } from 'gaios';
-import { NodeAndMachine, SocketNodes } from '../../node/test/socket-nodes.ts';
-import { List, MACHINE } from './list.ts';
-import { repairFolders } from './support.ts';
+import { NodeAndMachine, SocketNodes } from '@gaios/test-harness/socket-nodes';
+import { List, MACHINE } from '@gaios/test-harness/list';
+import { repairFolders } from '@gaios/test-harness/command';
 
 const LONG_MS = 120_000;
 

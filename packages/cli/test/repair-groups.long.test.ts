@@ -6,10 +6,10 @@ import { rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Node, type NodeAddress } from 'gaios';
 import { planRepair } from '@gaios/operations/internal';
-import { SocketNodes } from '../../node/test/socket-nodes.ts';
+import { SocketNodes } from '@gaios/test-harness/socket-nodes';
 import { applyRepair } from '../src/repair/apply.ts';
 import { withSurvivors } from '../src/repair/survey.ts';
-import { List, MACHINE } from './list.ts';
+import { List, MACHINE } from '@gaios/test-harness/list';
 
 const LONG_MS = 120_000;
 const GROUP = 7;

@@ -3,8 +3,8 @@
 import { rmSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { GaiosError, Node, StateMachine, type GroupStatus, type NodeAddress } from 'gaios';
-import { SocketNodes } from '../../node/test/socket-nodes.ts';
-import { gaios, repairFolders } from './support.ts';
+import { SocketNodes } from '@gaios/test-harness/socket-nodes';
+import { gaios, repairFolders } from '@gaios/test-harness/command';
 
 const LONG_MS = 120_000;
 const MACHINE = 1;

@@ -11,10 +11,10 @@ import { advised } from '../../../test/advice/list.ts';
 import { LearnServer } from '../../core/src/learner/learn-server.ts';
 import { MapMachine, ReplicatedMap } from '../../recipes/src/index.ts';
 import { freePorts } from '../../../test/support/ports.ts';
-import { until } from '../../node/test/sockets.ts';
-import { SECRET } from './nodes.ts';
-import { gaios } from './support.ts';
-import { directory } from './temporary-folder.ts';
+import { until } from '@gaios/test-harness/sockets';
+import { SECRET } from '@gaios/test-harness/live-nodes';
+import { gaios } from '@gaios/test-harness/command';
+import { directory } from '@gaios/test-harness/temporary-folder';
 
 jest.setTimeout(120_000);
 

@@ -13,8 +13,8 @@ import { applyRepair } from '../src/repair/apply.ts';
 import { differenceAfter, differenceBefore } from '../src/repair/chain.ts';
 import { planText } from '../src/repair/describe.ts';
 import { withSurvivors } from '../src/repair/survey.ts';
-import { ballot, bootstrap, operation, write, type Content } from './repair-folders.ts';
-import { directory } from './temporary-folder.ts';
+import { ballot, bootstrap, operation, write, type Content } from '@gaios/test-harness/repair-folders';
+import { directory } from '@gaios/test-harness/temporary-folder';
 
 /** Twelve instances; the first bootstraps a group of five. */
 const log = [

@@ -9,9 +9,18 @@ import { OfflineFolder, SqliteLogStorage } from '@gaios/storage-sqlite';
 import { type RepairedGroup, type RepairPlan, planRepair } from '@gaios/operations/internal';
 import { applyRepair } from '../src/repair/apply.ts';
 import { withSurvivors } from '../src/repair/survey.ts';
-import { ballot, change, disk, bootstrap, GID, member, operation, write } from './repair-folders.ts';
-import { gaios } from './support.ts';
-import { directory } from './temporary-folder.ts';
+import {
+  ballot,
+  change,
+  disk,
+  bootstrap,
+  GID,
+  member,
+  operation,
+  write,
+} from '@gaios/test-harness/repair-folders';
+import { gaios } from '@gaios/test-harness/command';
+import { directory } from '@gaios/test-harness/temporary-folder';
 
 const at = <T>(items: readonly T[], index: number): T => {
   const item = items[index];

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { gaios } from './support.ts';
+import { gaios } from '@gaios/test-harness/command';
 
 const SECRET = 'Zx81kQ/p0aVb7';
 const admin = ['--admin', '127.0.0.1:1'];

@@ -11,8 +11,8 @@ import { Node } from 'gaios';
 import { ByteCounter } from '../../../test/support/counters.ts';
 import { needs } from '../../../test/support/needs.ts';
 import { freePort } from '../../../test/support/ports.ts';
-import { until } from '../../node/test/sockets.ts';
-import { gaios } from './support.ts';
+import { until } from '@gaios/test-harness/sockets';
+import { gaios } from '@gaios/test-harness/command';
 
 const page = readFileSync(new URL('../../../docs/security.md', import.meta.url), 'utf8');
 const blocks = [...page.matchAll(/```sh\n(.*?)```/gs)].map(([, block]) => block);

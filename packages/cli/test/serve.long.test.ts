@@ -19,9 +19,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { freeDevPort, freePort } from '../../../test/support/ports.ts';
-import { until } from '../../node/test/sockets.ts';
-import { GAIOS, ServerProcess } from './server-process.ts';
-import { gaios } from './support.ts';
+import { until } from '@gaios/test-harness/sockets';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
+import { gaios } from '@gaios/test-harness/command';
 
 jest.setTimeout(120_000);
 

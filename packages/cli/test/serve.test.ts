@@ -8,11 +8,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from '@jest/globals';
 import { freePort, freePorts } from '../../../test/support/ports.ts';
-import { until } from '../../node/test/sockets.ts';
+import { until } from '@gaios/test-harness/sockets';
 import { loadMachines } from '../src/module/machines-module.ts';
 import { withModule } from '../src/server/service.ts';
-import { LiveNodes, SECRET } from './nodes.ts';
-import { gaios } from './support.ts';
+import { LiveNodes, SECRET } from '@gaios/test-harness/live-nodes';
+import { gaios } from '@gaios/test-harness/command';
 
 const moduleAt = (name: string): string => fileURLToPath(new URL(`modules/${name}.mjs`, import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'gaios-serve-'));

@@ -4,11 +4,11 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { advised } from '../../../test/advice/list.ts';
-import { until } from '../../node/test/sockets.ts';
+import { until } from '@gaios/test-harness/sockets';
 import { Tree } from './log/releases.ts';
 import { moduleOf } from './log/support.ts';
-import { LiveNodes } from './nodes.ts';
-import { gaios } from './support.ts';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
+import { gaios } from '@gaios/test-harness/command';
 
 const SLOW_MS = 120_000;
 let live: LiveNodes;

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { freeDevPort, freePort } from '../../../test/support/ports.ts';
 import { DevProject } from './dev-project.ts';
-import { GAIOS, ServerProcess } from './server-process.ts';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
 
 jest.setTimeout(120_000);
 

@@ -2,8 +2,8 @@
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { StateMachine, StrictMachine } from 'gaios';
-import { until } from '../../node/test/sockets.ts';
-import { LiveNodes } from './nodes.ts';
+import { until } from '@gaios/test-harness/sockets';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
 
 const TEST_MS = 120_000;
 

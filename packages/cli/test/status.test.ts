@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { afterEach, expect, test } from '@jest/globals';
 import { clientsAt } from '../src/admin/names.ts';
-import { gaios } from './support.ts';
+import { gaios } from '@gaios/test-harness/command';
 
 const range = (count, first = 0) => Array.from({ length: count }, (_, at) => first + at);
 

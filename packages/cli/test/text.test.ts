@@ -4,9 +4,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
 import { StateMachine, type Node } from 'gaios';
-import { closeAll, closesLater, runAlone } from '../../node/test/alone.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import { AdminClient } from '../src/admin/client.ts';
-import { gaios } from './support.ts';
+import { gaios } from '@gaios/test-harness/command';
 
 const RAW = 'bad\u001b[2J\r\nforged\u009b\u202e';
 const SHOWN = String.raw`bad\u001b[2J\r\nforged\u009b\u202e`;

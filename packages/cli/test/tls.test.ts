@@ -2,9 +2,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { connect } from '../../client/src/index.ts';
-import { Authority } from '../../transport-ws/test/certificates.ts';
-import { LiveNodes } from './nodes.ts';
-import { gaios } from './support.ts';
+import { Authority } from '@gaios/test-harness/certificates';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
+import { gaios } from '@gaios/test-harness/command';
 
 test('with TLS, reading needs only the authority, and changes need a client certificate', async () => {
   const authority = new Authority();

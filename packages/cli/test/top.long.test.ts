@@ -2,8 +2,8 @@
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { StrictMachine } from 'gaios';
-import { LiveNodes } from './nodes.ts';
-import { gaios } from './support.ts';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
+import { gaios } from '@gaios/test-harness/command';
 
 class Shop extends StrictMachine {
   static smId = 1;

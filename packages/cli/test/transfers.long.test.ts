@@ -10,8 +10,8 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from '@jest/globals';
 import { freePort } from '../../../test/support/ports.ts';
 import { share } from '../../../test/support/share.ts';
-import { SECRET } from './nodes.ts';
-import { gaios } from './support.ts';
+import { SECRET } from '@gaios/test-harness/live-nodes';
+import { gaios } from '@gaios/test-harness/command';
 
 const TRANSFERS = share(1_600, 100_000);
 const NODE_IDS = [1, 2, 3, 4, 5];

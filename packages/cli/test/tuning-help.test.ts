@@ -2,7 +2,7 @@
 
 import { expect, test } from '@jest/globals';
 import { optionRows, readOptions, settingRows } from 'gaios';
-import { gaios } from './support.ts';
+import { gaios } from '@gaios/test-harness/command';
 
 /** Pairs of a flag and its default. */
 const flagsIn = (help) =>

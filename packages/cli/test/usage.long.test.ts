@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { text as textOf } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
-import { gaios } from './support.ts';
+import { gaios } from '@gaios/test-harness/command';
 
 test('the help lists the commands, and the help of a command has examples', async () => {
   const all = await gaios(['--help']);

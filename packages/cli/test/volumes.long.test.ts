@@ -13,7 +13,7 @@ import { CheckpointChecks } from '../../engine/src/checkpoints/checks.ts';
 import { z } from '../../node/node_modules/zod/index.js';
 import { Node } from '../../node/src/index.ts';
 import { StrictSqliteMachine } from '../../sm-sqlite/src/index.ts';
-import { gaios } from './support.ts';
+import { gaios } from '@gaios/test-harness/command';
 
 jest.setTimeout(240_000);
 

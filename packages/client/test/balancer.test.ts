@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { Journal, stateMachines, upTo } from '../../services/test/clients/journal.ts';
+import { Journal, stateMachines, upTo } from '@gaios/test-harness/journal';
 
 /** `route` names the node for the dial with each number. It gets the nodes, the leader first. */
 const start = async (route: (nodeIds: number[], dial: number) => number, advertise?: string) => {

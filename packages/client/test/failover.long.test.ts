@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { decodeClientFrame } from '@gaios/proto/client';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { Journal, stateMachines, upTo } from '../../services/test/clients/journal.ts';
+import { Journal, stateMachines, upTo } from '@gaios/test-harness/journal';
 
 const start = async (options: TestClusterOptions = {}) => {
   const cluster = await TestCluster.start({ stateMachines, clients: {}, ...options });

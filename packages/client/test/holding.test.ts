@@ -2,7 +2,7 @@
 
 import { expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { Journal, stateMachines } from '../../services/test/clients/journal.ts';
+import { Journal, stateMachines } from '@gaios/test-harness/journal';
 
 const start = () => TestCluster.start({ stateMachines, clients: {} });
 const endOf = (call: Promise<unknown>) => call.catch((error) => error.code);

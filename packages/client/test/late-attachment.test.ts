@@ -6,9 +6,9 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
 import { WebSocketServer } from 'ws';
 import { connect } from '../src/index.ts';
-import { closeAll, closesLater, runAlone } from '../../node/test/alone.ts';
-import { until } from '../../node/test/sockets.ts';
-import { Journal, stateMachines } from '../../services/test/clients/journal.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
+import { until } from '@gaios/test-harness/sockets';
+import { Journal, stateMachines } from '@gaios/test-harness/journal';
 
 afterEach(closeAll);
 

@@ -2,7 +2,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { Window } from 'happy-dom';
 import { createElement as h, StrictMode } from 'react';
 import { renderToString } from 'react-dom/server';
-import { start } from '../../machine/test/classes/kinds.ts';
+import { start } from '@gaios/test-harness/kinds';
 import { groupOfKey, StrictMachine, unchecked } from '../../node/src/index.ts';
 import { LiveViews } from '../../services/src/live/live-views.ts';
 import { useLive } from '../src/react.ts';

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { connect } from '../src/index.ts';
-import { closeAll, closesLater, runAlone } from '../../node/test/alone.ts';
-import { Journal, stateMachines, TOKEN } from '../../services/test/clients/journal.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
+import { Journal, stateMachines, TOKEN } from '@gaios/test-harness/journal';
 
 afterEach(closeAll);
 

@@ -3,7 +3,7 @@
 import { expect, jest, test } from '@jest/globals';
 import { decodeClientFrame, decodeNodeFrame, encodeNodeFrame } from '@gaios/proto/client';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { Journal, stateMachines, upTo } from '../../services/test/clients/journal.ts';
+import { Journal, stateMachines, upTo } from '@gaios/test-harness/journal';
 
 const start = async (prepare?: (cluster: TestCluster) => void) => {
   const tuning = { electionTimeoutMs: 250, heartbeatIntervalMs: 25 };

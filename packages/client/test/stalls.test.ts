@@ -2,7 +2,7 @@
 
 import { expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { Journal, upTo } from '../../services/test/clients/journal.ts';
+import { Journal, upTo } from '@gaios/test-harness/journal';
 
 const start = async () => {
   const broken = new Set<number>();

@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { Journal, stateMachines } from '../../services/test/clients/journal.ts';
+import { Journal, stateMachines } from '@gaios/test-harness/journal';
 
 test('a node whose disk hangs is not ready, and a first call does not wait there', async () => {
   const cluster = await TestCluster.start({ stateMachines, clients: {} });

@@ -3,7 +3,7 @@
 import { expect, test } from '@jest/globals';
 import { decodeClientFrame } from '@gaios/proto/client';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { Journal, upTo } from '../../services/test/clients/journal.ts';
+import { Journal, upTo } from '@gaios/test-harness/journal';
 
 const start = async (machines = 1) => {
   const classes = upTo(machines).map(

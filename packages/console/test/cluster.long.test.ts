@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { builtProgram } from '../../../test/support/built-program.ts';
 import { needs } from '../../../test/support/needs.ts';
-import { closesLater } from '../../node/test/alone.ts';
-import { localAddresses } from '../../node/test/socket-nodes.ts';
+import { closesLater } from '@gaios/test-harness/alone';
+import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { card, expectText, openConsole, TEST_MS } from './pages.ts';
 
 const NODE_IDS = [1, 2, 3];

@@ -4,9 +4,9 @@ import { expect } from '@jest/globals';
 import { Machine, StrictMachine, unchecked } from 'gaios';
 import { needs } from '../../../test/support/needs.ts';
 import { freePorts } from '../../../test/support/ports.ts';
-import { runAlone } from '../../node/test/alone.ts';
-import { Counter, COUNTER, text } from '../../node/test/machines.ts';
-import { until } from '../../node/test/sockets.ts';
+import { runAlone } from '@gaios/test-harness/alone';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
+import { until } from '@gaios/test-harness/sockets';
 import { card, expectText, openConsole, TEST_MS } from './pages.ts';
 
 const SECRET = 'the secret of the nödes';

@@ -3,7 +3,7 @@
 import { afterAll, afterEach, expect } from '@jest/globals';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { launchBrowser } from '../../../test/support/browser.ts';
-import { closeAll, closesLater } from '../../node/test/alone.ts';
+import { closeAll, closesLater } from '@gaios/test-harness/alone';
 
 export const TEST_MS = 180_000;
 const WAIT_MS = 60_000;

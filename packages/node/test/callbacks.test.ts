@@ -3,7 +3,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import type { Node, ReadResult } from 'gaios';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { COUNTER, Counter, text } from './machines.ts';
+import { COUNTER, Counter, text } from '@gaios/test-harness/machines';
 
 /** A healthy cluster answers any read within this time. */
 const SOON_MS = 5;

@@ -3,7 +3,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { StateMachine, type Node } from 'gaios';
-import { closeAll, closesLater } from './alone.ts';
+import { closeAll, closesLater } from '@gaios/test-harness/alone';
 
 afterEach(closeAll);
 

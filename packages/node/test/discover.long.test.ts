@@ -9,11 +9,11 @@ import { SqliteStateMachine } from '@gaios/sm-sqlite';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
 import { Node } from 'gaios';
 import { freePorts } from '../../../test/support/ports.ts';
-import { Authority } from '../../transport-ws/test/certificates.ts';
+import { Authority } from '@gaios/test-harness/certificates';
 import { checkStart } from '../src/start/check-start.ts';
-import { closeAll, closesLater } from './alone.ts';
+import { closeAll, closesLater } from '@gaios/test-harness/alone';
 import { serveSrv } from './dns-server.ts';
-import { until } from './sockets.ts';
+import { until } from '@gaios/test-harness/sockets';
 
 afterEach(closeAll);
 

@@ -3,7 +3,7 @@
 import { createSocket } from 'node:dgram';
 import dns from 'node:dns/promises';
 import { once } from 'node:events';
-import { closesLater } from './alone.ts';
+import { closesLater } from '@gaios/test-harness/alone';
 
 const HEADER_BYTES = 12;
 const [SRV, INTERNET, NAME_OF_QUESTION] = [33, 1, 0xc000 + HEADER_BYTES];

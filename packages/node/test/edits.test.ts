@@ -7,8 +7,8 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { Node, session, StateMachine, StrictMachine } from 'gaios';
-import { MemoryList } from '../../machine/test/classes/kinds.ts';
-import { text, untext } from './machines.ts';
+import { MemoryList } from '@gaios/test-harness/kinds';
+import { text, untext } from '@gaios/test-harness/machines';
 
 const EVENTS = [
   ...readFileSync(new URL('../../../docs/reference/events.md', import.meta.url), 'utf8').matchAll(

@@ -10,7 +10,7 @@ jest.useFakeTimers();
 const { connect } = await import('../../client/src/index.ts');
 const { MapMachine, ReplicatedMap } = await import('../../recipes/src/index.ts');
 const { TestCluster } = await import('../../testkit/src/cluster.ts');
-const { closeAll, closesLater, runAlone } = await import('./alone.ts');
+const { closeAll, closesLater, runAlone } = await import('@gaios/test-harness/alone');
 
 const token = 'a token of more than sixteen bytes';
 const stateMachines = () => [new MapMachine()];

@@ -3,8 +3,8 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { Node, TypedStateMachine, type GaiosError, type StateMachine } from 'gaios';
-import { closeAll, closesLater, runAlone } from './alone.ts';
-import { Counter, COUNTER, text, untext } from './machines.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
+import { Counter, COUNTER, text, untext } from '@gaios/test-harness/machines';
 
 let lines: { message: string; error?: GaiosError }[] = [];
 const logger = {

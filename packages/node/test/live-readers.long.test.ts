@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
-import { newFolder } from '../../machine/test/classes/kinds.ts';
-import { closeAll, runAlone } from './alone.ts';
+import { newFolder } from '@gaios/test-harness/kinds';
+import { closeAll, runAlone } from '@gaios/test-harness/alone';
 import { Reports } from './reports.ts';
 
 afterEach(closeAll);

@@ -7,8 +7,8 @@ import { afterEach, expect, test } from '@jest/globals';
 import { Node, SMCtx, StateMachine, type NodeOptions, type RequestId } from 'gaios';
 import { ByteCounter } from '../../../test/support/counters.ts';
 import { freePort } from '../../../test/support/ports.ts';
-import { closeAll, closesLater, runAlone } from './alone.ts';
-import { until } from './sockets.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
+import { until } from '@gaios/test-harness/sockets';
 
 afterEach(closeAll);
 

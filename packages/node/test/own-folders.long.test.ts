@@ -7,8 +7,8 @@ import { afterEach, expect, test } from '@jest/globals';
 import { SqliteStateMachine } from '@gaios/sm-sqlite';
 import { Node } from 'gaios';
 import { freePort } from '../../../test/support/ports.ts';
-import { closeAll, closesLater } from './alone.ts';
-import { until } from './sockets.ts';
+import { closeAll, closesLater } from '@gaios/test-harness/alone';
+import { until } from '@gaios/test-harness/sockets';
 
 afterEach(closeAll);
 

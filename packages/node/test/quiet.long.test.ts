@@ -4,8 +4,8 @@ import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { NodeConsole } from '@gaios/operations/internal';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { Assembly } from '../src/assembly.ts';
-import { LOG, LogMachine, tuning } from './checkpoint-cluster.ts';
-import { text } from './machines.ts';
+import { LOG, LogMachine, tuning } from '@gaios/test-harness/checkpoint-cluster';
+import { text } from '@gaios/test-harness/machines';
 
 const GROUPS = [0, 1, 2];
 const PEER_DOWN = 'peer is down';

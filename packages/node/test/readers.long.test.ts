@@ -10,14 +10,14 @@ import { readerStarter } from '@gaios/services/internal';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { builtProgram } from '../../../test/support/built-program.ts';
 import { connect } from '../../client/src/index.ts';
-import { localAddresses } from './socket-nodes.ts';
-import { until } from './sockets.ts';
+import { localAddresses } from '@gaios/test-harness/socket-nodes';
+import { until } from '@gaios/test-harness/sockets';
 
 // Readers run the build, because they would take three times as long to start from the sources.
 const READER = fileURLToPath(new URL('../dist/reader-main.js', import.meta.url));
 jest.unstable_mockModule('../src/readers.ts', () => ({ findReader: () => readerStarter([READER]) }));
 const { Node } = await import('../src/index.ts');
-const { closeAll, closesLater, runAlone } = await import('./alone.ts');
+const { closeAll, closesLater, runAlone } = await import('@gaios/test-harness/alone');
 const { Reports } = await import('./reports.ts');
 
 jest.setTimeout(180_000);

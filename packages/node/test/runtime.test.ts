@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { StrictMachine, throwing } from 'gaios';
-import { closeAll, closesLater, runAlone } from './alone.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 
 afterEach(closeAll);
 

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
-import { newFolder } from '../../machine/test/classes/kinds.ts';
+import { newFolder } from '@gaios/test-harness/kinds';
 
 const path = (relative) => fileURLToPath(new URL(relative, import.meta.url));
 
@@ -17,7 +17,7 @@ test('types are inferred exactly, and mistakes do not compile', () => {
     '--types',
     'node',
     '--rootDir',
-    path('.'),
+    path('../../..'),
   ];
   const files = [
     '--outDir',
@@ -30,7 +30,7 @@ test('types are inferred exactly, and mistakes do not compile', () => {
     path('types/rows.ts'),
     path('types/simulation.ts'),
     path('types/throwing.ts'),
-    path('queue.ts'),
+    path('../../../test/harness/queue.ts'),
   ];
   const tsc = path('../../../node_modules/.bin/tsc');
   const { stdout, status } = spawnSync(tsc, [...strict, ...setup, ...files], { encoding: 'utf8' });

@@ -7,7 +7,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { Node } from 'gaios';
 import { freePort } from '../../../test/support/ports.ts';
 import { warnOfNotices } from '../src/process-warnings.ts';
-import { closeAll, closesLater } from './alone.ts';
+import { closeAll, closesLater } from '@gaios/test-harness/alone';
 
 afterEach(async () => {
   jest.useRealTimers();

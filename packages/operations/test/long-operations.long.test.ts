@@ -2,7 +2,7 @@
 
 import { Writable } from 'node:stream';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { CheckpointCluster, LOG, LogMachine } from '../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster, LOG, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 
 const MiB = 1024 * 1024;
 /** Makes virtual minutes cheap. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { MapMachine, ReplicatedMap } from '@gaios/recipes';
 import { expect, test } from '@jest/globals';
 import { Node } from '../../node/src/index.ts';
-import { localAddresses } from '../../node/test/socket-nodes.ts';
+import { localAddresses } from '@gaios/test-harness/socket-nodes';
 
 test('without a quorum, a call says so even if a busy event loop makes all its timers due at once', async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'gaios-busy-'));

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Node } from '../../node/src/index.ts';
 import { bytes, Numbers, SM_ID } from './support/numbers.ts';
-import { NodeAndMachine, SocketNodes } from '../../node/test/socket-nodes.ts';
+import { NodeAndMachine, SocketNodes } from '@gaios/test-harness/socket-nodes';
 
 const LONG_MS = 180_000;
 /** With these options, some hundred operations are enough to make checkpoints and truncate the log. */

@@ -6,7 +6,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { GaiosError, StateMachine } from '@gaios/sm-base';
 import { stateFilesOf } from '@gaios/sm-base/internal';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { gaios } from '../../cli/test/support.ts';
+import { gaios } from '@gaios/test-harness/command';
 import { Node } from '../../node/src/index.ts';
 import { freePort } from '../../../test/support/ports.ts';
 import { SqliteStateMachine, type MachineDatabase } from '../src/index.ts';

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { afterAll, afterEach, expect, test } from '@jest/globals';
 import { namesNode } from '../src/index.ts';
-import { Authority } from './certificates.ts';
+import { Authority } from '@gaios/test-harness/certificates';
 import { addressOf, closeAll, eventually, identity, isUp, secret, startNode, startPair } from './support.ts';
 
 const authority = new Authority();

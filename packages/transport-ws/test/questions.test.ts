@@ -6,7 +6,7 @@ import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { OPEN_DISCOVERY, vacatedAddress } from '@gaios/sm-base/internal';
 import { WebSocket } from 'ws';
 import { WebSocketTransport } from '../src/index.ts';
-import { Authority } from './certificates.ts';
+import { Authority } from '@gaios/test-harness/certificates';
 import { addressOf, closeAll, Counts, eventually, identity, isUp, Log, quick } from './support.ts';
 import { realClock, realRandom, secret, startNode } from './support.ts';
 

@@ -6,7 +6,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import type { Identity } from '@gaios/sm-base';
 import { WebSocket } from 'ws';
 import { closeCodes, WebSocketTransport } from '../src/index.ts';
-import { Authority } from './certificates.ts';
+import { Authority } from '@gaios/test-harness/certificates';
 import { connectRaw } from './raw-peer.ts';
 import {
   addressOf,

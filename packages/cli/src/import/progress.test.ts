@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { directory } from '../../test/temporary-folder.ts';
+import { directory } from '@gaios/test-harness/temporary-folder';
 import { ProgressFile } from './progress.ts';
 
 const using = <T>(act: (file: ProgressFile) => T): T => {

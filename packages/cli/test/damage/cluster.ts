@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import Database from 'better-sqlite3';
 import { Node } from 'gaios';
-import { localAddresses } from '../../../node/test/socket-nodes.ts';
+import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { People, readAll } from './people.ts';
 
 export const PEOPLE = 200;

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { committedNumber, positionOf } from '../../../../scripts/turns.mjs';
 import { share } from '../../../../test/support/share.ts';
-import { gaios } from '../support.ts';
+import { gaios } from '@gaios/test-harness/command';
 import { Cluster, contentsOf } from './cluster.ts';
 import { endOfPage, placeIn, placeOfBlob, WAYS } from './harm.ts';
 

@@ -8,8 +8,8 @@ import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { StrictMachine, unchecked } from 'gaios';
 import { ATTACHMENT_KINDS, attachmentOf } from '../../../../verify/src/harness/attachments.ts';
 import { newFolder } from '../log/support.ts';
-import { LiveNodes } from '../nodes.ts';
-import { gaios } from '../support.ts';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
+import { gaios } from '@gaios/test-harness/command';
 
 class Notes extends StrictSqliteMachine {
   static smId = 1;

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import Database from 'better-sqlite3';
-import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
-import { temporaryFolder } from '../repair-folders.ts';
-import { gaios } from '../support.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
+import { temporaryFolder } from '@gaios/test-harness/repair-folders';
+import { gaios } from '@gaios/test-harness/command';
 
 const page = readFileSync(new URL('../../../../docs/import-export.md', import.meta.url), 'utf8');
 const section = page.slice(page.indexOf('### Keys that form a cycle'), page.indexOf('## Export'));

@@ -10,10 +10,10 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import { reject, StrictMachine, unchecked } from 'gaios';
 import { ATTACHMENT_KINDS, attachmentOf } from '../../../../verify/src/harness/attachments.ts';
 import { z } from '../../../node/node_modules/zod/index.js';
-import { closeAll, closesLater } from '../../../node/test/alone.ts';
-import { LiveNodes } from '../nodes.ts';
-import { GAIOS, ServerProcess } from '../server-process.ts';
-import { gaios } from '../support.ts';
+import { closeAll, closesLater } from '@gaios/test-harness/alone';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
+import { gaios } from '@gaios/test-harness/command';
 import * as postgres from './postgres.ts';
 
 const Payment = z.object({

@@ -7,11 +7,11 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import { MapMachine, ReplicatedMap } from '@gaios/recipes';
 import { SqliteMachine, StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { groupOfKey, StrictMachine, unchecked, type NodeOptions } from 'gaios';
-import { until } from '../../../node/test/sockets.ts';
+import { until } from '@gaios/test-harness/sockets';
 import { AdminClient } from '../../src/admin/client.ts';
-import { LiveNodes, SECRET } from '../nodes.ts';
+import { LiveNodes, SECRET } from '@gaios/test-harness/live-nodes';
 import { newFolder } from '../log/support.ts';
-import { gaios } from '../support.ts';
+import { gaios } from '@gaios/test-harness/command';
 
 jest.setTimeout(120_000);
 

@@ -6,9 +6,9 @@ import { fileURLToPath } from 'node:url';
 import { expect, jest, test } from '@jest/globals';
 import type { Node } from 'gaios';
 import { CALL, newFolder, withNode } from '../log/support.ts';
-import { SECRET } from '../nodes.ts';
-import { IMPORTS, writeProject } from '../releases/shop.ts';
-import { gaios } from '../support.ts';
+import { SECRET } from '@gaios/test-harness/live-nodes';
+import { IMPORTS, writeProject } from '@gaios/test-harness/shop';
+import { gaios } from '@gaios/test-harness/command';
 
 jest.setTimeout(120_000);
 

@@ -7,9 +7,9 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { StateMachine } from '@gaios/sm-base';
-import { until } from '../../../node/test/sockets.ts';
-import { LiveNodes } from '../nodes.ts';
-import { gaios } from '../support.ts';
+import { until } from '@gaios/test-harness/sockets';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
+import { gaios } from '@gaios/test-harness/command';
 import { Counter, Notes, Tree, Wallet, WalletV2 } from './releases.ts';
 import { CALL, moduleOf, newFolder, withNode } from './support.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { chainChecksum, encodeBatch, wrapValue, type Batch, type Proposal } from 'gaios';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
-import { gaios } from '../support.ts';
+import { gaios } from '@gaios/test-harness/command';
 import { CALL, logJson, moduleOf, newFolder, withNode, write } from './support.ts';
 
 const SLOW_MS = 60_000;

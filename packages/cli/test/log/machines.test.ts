@@ -1,8 +1,8 @@
 /** `gaios log` with a `Machine` and a `SqliteMachine`. */
 
 import { beforeAll, expect, test } from '@jest/globals';
-import { until } from '../../../node/test/sockets.ts';
-import { gaios } from '../support.ts';
+import { until } from '@gaios/test-harness/sockets';
+import { gaios } from '@gaios/test-harness/command';
 import { Bank } from './bank.ts';
 import { Jobs } from './jobs.ts';
 import { CALL, fingerprint, logJson, moduleOf, newFolder, withNode } from './support.ts';

@@ -2,11 +2,11 @@
 
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { until } from '../../../node/test/sockets.ts';
+import { until } from '@gaios/test-harness/sockets';
 import { compareVersions } from '../../src/replay/compare.ts';
 import { withLogFolder } from '../../src/log/folder.ts';
 import { loadMachines } from '../../src/module/machines-module.ts';
-import { gaios } from '../support.ts';
+import { gaios } from '@gaios/test-harness/command';
 import { CALL, fingerprint, logJson, moduleOf, newFolder, withNode, write } from './support.ts';
 
 const SLOW_MS = 60_000;

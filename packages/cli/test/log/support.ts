@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll } from '@jest/globals';
 import { Node, type NodeOptions } from 'gaios';
-import { localAddresses } from '../../../node/test/socket-nodes.ts';
-import { gaios } from '../support.ts';
+import { localAddresses } from '@gaios/test-harness/socket-nodes';
+import { gaios } from '@gaios/test-harness/command';
 import { Ledger } from './ledger.ts';
 
 export const CALL = { timeoutMs: 30_000 };

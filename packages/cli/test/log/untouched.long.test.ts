@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { builtProgram } from '../../../../test/support/built-program.ts';
 import { freePort } from '../../../../test/support/ports.ts';
 import { needs } from '../../../../test/support/needs.ts';
-import { gaios } from '../support.ts';
+import { gaios } from '@gaios/test-harness/command';
 import { fingerprint, logJson, moduleOf, newFolder } from './support.ts';
 
 const LONG_MS = 120_000;

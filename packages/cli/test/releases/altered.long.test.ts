@@ -8,12 +8,12 @@ import { buildRelease } from '@gaios/releases/internal';
 import { afterEach, expect, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 import { Node, type StateMachine } from 'gaios';
-import { until } from '../../../node/test/sockets.ts';
-import { ServerProcess } from '../server-process.ts';
-import { gaios } from '../support.ts';
-import { directory } from '../temporary-folder.ts';
-import { GROUPS, SECRET, Served } from './served.ts';
-import { shop, writeProject } from './shop.ts';
+import { until } from '@gaios/test-harness/sockets';
+import { ServerProcess } from '@gaios/test-harness/server-process';
+import { gaios } from '@gaios/test-harness/command';
+import { directory } from '@gaios/test-harness/temporary-folder';
+import { GROUPS, SECRET, Served } from '@gaios/test-harness/served';
+import { shop, writeProject } from '@gaios/test-harness/shop';
 
 const MISMATCH = /its code does not match its hash/;
 const peers: Node[] = [];

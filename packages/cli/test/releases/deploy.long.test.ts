@@ -11,11 +11,11 @@ import { buildRelease } from '@gaios/releases/internal';
 import { afterEach, expect, test } from '@jest/globals';
 import { poll } from '../../../../test/support/poll.ts';
 import { TestCluster } from '../../../testkit/src/cluster.ts';
-import { ServerProcess } from '../server-process.ts';
-import { repairFolders } from '../support.ts';
-import { directory } from '../temporary-folder.ts';
-import { chargesOf, GROUPS, Load, PRICE, runsVersion, Served, tillsOf } from './served.ts';
-import { HISTORY, NOTES, shop, writeProject } from './shop.ts';
+import { ServerProcess } from '@gaios/test-harness/server-process';
+import { repairFolders } from '@gaios/test-harness/command';
+import { directory } from '@gaios/test-harness/temporary-folder';
+import { chargesOf, GROUPS, Load, PRICE, runsVersion, Served, tillsOf } from '@gaios/test-harness/served';
+import { HISTORY, NOTES, shop, writeProject } from '@gaios/test-harness/shop';
 
 afterEach(() => ServerProcess.killAll());
 

@@ -6,11 +6,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import type { Node } from 'gaios';
 import { freePort } from '../../../../test/support/ports.ts';
-import { until } from '../../../node/test/sockets.ts';
+import { until } from '@gaios/test-harness/sockets';
 import { CALL, logJson, newFolder, withNode } from '../log/support.ts';
-import { gaios } from '../support.ts';
-import { GROUPS, PRICE, runsVersion, tillsOf } from './served.ts';
-import { HISTORY, IMPORTS, NOTES, shop, TILLS, writeProject, type Edits } from './shop.ts';
+import { gaios } from '@gaios/test-harness/command';
+import { GROUPS, PRICE, runsVersion, tillsOf } from '@gaios/test-harness/served';
+import { HISTORY, IMPORTS, NOTES, shop, TILLS, writeProject, type Edits } from '@gaios/test-harness/shop';
 
 jest.setTimeout(120_000);
 

@@ -8,14 +8,14 @@ import { LogArchive, openArchiveStore } from '@gaios/operations/internal';
 import { systemClock } from '@gaios/engine/internal';
 import { Node } from 'gaios';
 import { freeDevPort } from '../../../../test/support/ports.ts';
-import { localAddresses } from '../../../node/test/socket-nodes.ts';
-import { until } from '../../../node/test/sockets.ts';
+import { localAddresses } from '@gaios/test-harness/socket-nodes';
+import { until } from '@gaios/test-harness/sockets';
 import { CALL, fingerprint, logJson, moduleOf, newFolder, write } from '../log/support.ts';
 import { Ledger } from '../log/ledger.ts';
-import { SECRET } from '../nodes.ts';
-import { IMPORTS, writeProject } from '../releases/shop.ts';
-import { GAIOS, ServerProcess } from '../server-process.ts';
-import { gaios } from '../support.ts';
+import { SECRET } from '@gaios/test-harness/live-nodes';
+import { IMPORTS, writeProject } from '@gaios/test-harness/shop';
+import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
+import { gaios } from '@gaios/test-harness/command';
 
 jest.setTimeout(120_000);
 

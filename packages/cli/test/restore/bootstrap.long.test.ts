@@ -20,11 +20,11 @@ import { advised } from '../../../../test/advice/list.ts';
 import { AGE_KEYS, writeKeyFile } from '../../../../test/support/age-keys.ts';
 import { needs } from '../../../../test/support/needs.ts';
 import { freePorts } from '../../../../test/support/ports.ts';
-import { closeAll, closesLater } from '../../../node/test/alone.ts';
-import { until } from '../../../node/test/sockets.ts';
+import { closeAll, closesLater } from '@gaios/test-harness/alone';
+import { until } from '@gaios/test-harness/sockets';
 import { emptyFolderIdentity, writeFolderIdentity } from '../../../storage-sqlite/src/folder/identity.ts';
-import { BUCKET, KEYS, startS3 } from '../s3-server.ts';
-import { gaios } from '../support.ts';
+import { BUCKET, KEYS, startS3 } from '@gaios/test-harness/s3-server';
+import { gaios } from '@gaios/test-harness/command';
 
 class List extends SqliteStateMachine {
   smId = 1;

@@ -11,12 +11,12 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { Node } from 'gaios';
 import { AGE_KEYS, writeKeyFile } from '../../../../test/support/age-keys.ts';
 import { needs } from '../../../../test/support/needs.ts';
-import { localAddresses } from '../../../node/test/socket-nodes.ts';
-import { until } from '../../../node/test/sockets.ts';
+import { localAddresses } from '@gaios/test-harness/socket-nodes';
+import { until } from '@gaios/test-harness/sockets';
 import { CALL, fingerprint, logJson, newFolder } from '../log/support.ts';
-import { SECRET } from '../nodes.ts';
-import { IMPORTS, writeProject } from '../releases/shop.ts';
-import { gaios } from '../support.ts';
+import { SECRET } from '@gaios/test-harness/live-nodes';
+import { IMPORTS, writeProject } from '@gaios/test-harness/shop';
+import { gaios } from '@gaios/test-harness/command';
 
 jest.setTimeout(120_000);
 

@@ -8,11 +8,11 @@ import Database from 'better-sqlite3';
 import { needs } from '../../../../test/support/needs.ts';
 import { freePort } from '../../../../test/support/ports.ts';
 import { share } from '../../../../test/support/share.ts';
-import { until } from '../../../node/test/sockets.ts';
+import { until } from '@gaios/test-harness/sockets';
 import { newFolder } from '../log/support.ts';
-import { PAUSE_MS, Served } from '../releases/served.ts';
-import { ServerProcess } from '../server-process.ts';
-import { gaios } from '../support.ts';
+import { PAUSE_MS, Served } from '@gaios/test-harness/served';
+import { ServerProcess } from '@gaios/test-harness/server-process';
+import { gaios } from '@gaios/test-harness/command';
 import { askBytes, inFolder, inS3, writeSite, type Destination, type Note } from './site.ts';
 
 jest.setTimeout(600_000);

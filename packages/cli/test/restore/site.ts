@@ -5,8 +5,8 @@ import { mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { IMPORTS, writeProject } from '../releases/shop.ts';
-import { BUCKET, KEYS, startS3 } from '../s3-server.ts';
+import { IMPORTS, writeProject } from '@gaios/test-harness/shop';
+import { BUCKET, KEYS, startS3 } from '@gaios/test-harness/s3-server';
 
 /** Each machine notes the id of a command with its agreed time, and returns that time. */
 export type Note = [id: number, nowMs: number];

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
 import { freePorts } from '../../../../test/support/ports.ts';
-import { IMPORTS, writeProject } from '../releases/shop.ts';
-import { ServerProcess } from '../server-process.ts';
-import { gaios } from '../support.ts';
+import { IMPORTS, writeProject } from '@gaios/test-harness/shop';
+import { ServerProcess } from '@gaios/test-harness/server-process';
+import { gaios } from '@gaios/test-harness/command';
 
 const MACHINES = `${IMPORTS}
 export class Post extends StrictMachine {

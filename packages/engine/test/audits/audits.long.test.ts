@@ -8,9 +8,9 @@ import { getEventListeners } from 'node:events';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { CHECKPOINT_SM_ID } from '@gaios/sm-base';
 import type { ExecuteContext, GaiosError } from '../../../node/src/index.ts';
-import { CheckpointCluster, LOG, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster, LOG, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 import { Proposals } from '../../src/requests/proposals.ts';
-import { Counter, text } from '../../../node/test/machines.ts';
+import { Counter, text } from '@gaios/test-harness/machines';
 
 const INTERVAL = 10;
 const MINUTE_MS = 60_000;

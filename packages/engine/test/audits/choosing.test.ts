@@ -2,7 +2,7 @@
 
 import { afterEach, expect, test } from '@jest/globals';
 import { advised } from '../../../../test/advice/list.ts';
-import { CheckpointCluster } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster } from '@gaios/test-harness/checkpoint-cluster';
 
 let world: CheckpointCluster;
 afterEach(() => world.close());

@@ -8,8 +8,8 @@ import { readFile, writeFile } from '@gaios/checkpoint';
 import { decodePayload } from '@gaios/proto';
 import { MemoryFiles } from '@gaios/testkit/files';
 import { StateMachine, type CheckpointFiles, type ExecuteContext } from '../../../node/src/index.ts';
-import { CheckpointCluster, LOG } from '../../../node/test/checkpoint-cluster.ts';
-import { text, untext } from '../../../node/test/machines.ts';
+import { CheckpointCluster, LOG } from '@gaios/test-harness/checkpoint-cluster';
+import { text, untext } from '@gaios/test-harness/machines';
 
 interface Kept {
   instanceId: number;

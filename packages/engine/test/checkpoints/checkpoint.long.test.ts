@@ -2,8 +2,8 @@
 
 import { afterEach, describe, expect, test } from '@jest/globals';
 import type { Node, Snapshot } from '../../../node/src/index.ts';
-import { CheckpointCluster, LOG, LogMachine, tuning } from '../../../node/test/checkpoint-cluster.ts';
-import { text } from '../../../node/test/machines.ts';
+import { CheckpointCluster, LOG, LogMachine, tuning } from '@gaios/test-harness/checkpoint-cluster';
+import { text } from '@gaios/test-harness/machines';
 
 let world: CheckpointCluster;
 

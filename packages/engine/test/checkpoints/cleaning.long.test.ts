@@ -5,7 +5,7 @@
 
 import { afterEach, expect, test } from '@jest/globals';
 import { decodePayload } from '@gaios/proto';
-import { CheckpointCluster } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster } from '@gaios/test-harness/checkpoint-cluster';
 
 let world: CheckpointCluster;
 

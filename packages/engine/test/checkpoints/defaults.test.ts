@@ -2,7 +2,7 @@
 
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { CheckpointPolicy, TokenBucket } from '@gaios/checkpoint';
-import { CheckpointCluster } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster } from '@gaios/test-harness/checkpoint-cluster';
 import { AdaptiveBucket } from '../../src/util/send-rate.ts';
 
 const MiB = 1024 * 1024;

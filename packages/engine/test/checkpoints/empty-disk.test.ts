@@ -1,7 +1,7 @@
 /** A new disk gets its vote when it has the log. It neither serves nor leads until it also has the state. */
 
 import { afterEach, expect, test } from '@jest/globals';
-import { CheckpointCluster, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 
 let world: CheckpointCluster;
 afterEach(() => world.close());

@@ -4,8 +4,8 @@ import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { ClientTable } from '@gaios/core';
 import { ReceivingFolder } from '../../../checkpoint/src/transfer/staging.ts';
 import type { Logger } from '../../../node/src/index.ts';
-import { CheckpointCluster, LOG, LogMachine, tuning } from '../../../node/test/checkpoint-cluster.ts';
-import { text } from '../../../node/test/machines.ts';
+import { CheckpointCluster, LOG, LogMachine, tuning } from '@gaios/test-harness/checkpoint-cluster';
+import { text } from '@gaios/test-harness/machines';
 
 let world: CheckpointCluster;
 

@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { EXAMINER } from '@gaios/sm-base/internal';
 import { MemoryFiles } from '../../../testkit/src/index.ts';
-import { CheckpointCluster, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 
 let world: CheckpointCluster;
 afterEach(() => world.close());

@@ -14,8 +14,8 @@ import {
   type Manifest,
 } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
-import { CheckpointCluster, LOG, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
-import { text } from '../../../node/test/machines.ts';
+import { CheckpointCluster, LOG, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
+import { text } from '@gaios/test-harness/machines';
 
 type SendFile = CheckpointMessageOf<'SendFile'>;
 

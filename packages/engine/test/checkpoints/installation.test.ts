@@ -8,7 +8,7 @@ import { encodeFrameworkState } from '@gaios/proto';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { Group } from '../../src/group/group.ts';
 import type { LocalCheckpoint } from '../../src/execution/installation.ts';
-import { Counter, COUNTER, countersIn, text } from '../../../node/test/machines.ts';
+import { Counter, COUNTER, countersIn, text } from '@gaios/test-harness/machines';
 
 let cluster: TestCluster;
 const machines = new Map<number, Counter>();

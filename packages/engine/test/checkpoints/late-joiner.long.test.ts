@@ -4,8 +4,8 @@
  */
 
 import { afterEach, beforeEach, test } from '@jest/globals';
-import { CheckpointCluster, LOG } from '../../../node/test/checkpoint-cluster.ts';
-import { text } from '../../../node/test/machines.ts';
+import { CheckpointCluster, LOG } from '@gaios/test-harness/checkpoint-cluster';
+import { text } from '@gaios/test-harness/machines';
 
 let world: CheckpointCluster;
 

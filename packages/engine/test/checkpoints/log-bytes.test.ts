@@ -2,8 +2,8 @@
 
 import { afterEach, expect, test } from '@jest/globals';
 import { decodePayload } from '@gaios/proto';
-import { CheckpointCluster, LOG, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
-import { carryWholePayloads } from '../whole-payloads.ts';
+import { CheckpointCluster, LOG, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
+import { carryWholePayloads } from '@gaios/test-harness/whole-payloads';
 
 let world: CheckpointCluster;
 afterEach(() => world.close());

@@ -3,8 +3,8 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from '@jest/globals';
-import { CheckpointCluster, LOG, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
-import { text } from '../../../node/test/machines.ts';
+import { CheckpointCluster, LOG, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
+import { text } from '@gaios/test-harness/machines';
 
 setFlagsFromString('--expose-gc');
 const gc = runInNewContext('gc');

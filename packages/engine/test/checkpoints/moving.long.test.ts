@@ -10,8 +10,8 @@ import {
   LogMachine,
   tuning,
   type EventOf,
-} from '../../../node/test/checkpoint-cluster.ts';
-import { text, untext } from '../../../node/test/machines.ts';
+} from '@gaios/test-harness/checkpoint-cluster';
+import { text, untext } from '@gaios/test-harness/machines';
 
 let world: CheckpointCluster;
 

@@ -1,7 +1,7 @@
 /** A node without peers can fall back on its older checkpoint, and never deletes what may be the only copy of its data. */
 
 import { afterEach, expect, test } from '@jest/globals';
-import { CheckpointCluster, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 
 let world: CheckpointCluster;
 afterEach(() => world.close());

@@ -1,7 +1,7 @@
 /** What an interrupted transfer has left goes when no transfer will continue it. It may be as large as the state. */
 
 import { afterEach, expect, test } from '@jest/globals';
-import { CheckpointCluster } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster } from '@gaios/test-harness/checkpoint-cluster';
 
 const sideOf = (groupIdx: number) => `/checkpoints/${groupIdx}/.receiving`;
 

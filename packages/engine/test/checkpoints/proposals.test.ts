@@ -5,8 +5,8 @@
 
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { StateMachine, type ExecuteContext } from '../../../node/src/index.ts';
-import { CheckpointCluster, LOG } from '../../../node/test/checkpoint-cluster.ts';
-import { text, untext } from '../../../node/test/machines.ts';
+import { CheckpointCluster, LOG } from '@gaios/test-harness/checkpoint-cluster';
+import { text, untext } from '@gaios/test-harness/machines';
 
 let world: CheckpointCluster;
 

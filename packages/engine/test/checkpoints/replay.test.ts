@@ -14,8 +14,8 @@ import {
   type ExecuteContext,
   type Node,
 } from '../../../node/src/index.ts';
-import { LogMachine, tuning } from '../../../node/test/checkpoint-cluster.ts';
-import { text, untext } from '../../../node/test/machines.ts';
+import { LogMachine, tuning } from '@gaios/test-harness/checkpoint-cluster';
+import { text, untext } from '@gaios/test-harness/machines';
 
 const REPLAYED = 9;
 const SNAPSHOT = 7;

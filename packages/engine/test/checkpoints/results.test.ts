@@ -1,7 +1,7 @@
 /** However a machine says that it has no state of its own, it gets its state from the checkpoint. */
 
 import { expect, test } from '@jest/globals';
-import { CheckpointCluster, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 
 test.each([undefined, -1, '0'])(
   'a machine whose instance is %p keeps its state over a restart',

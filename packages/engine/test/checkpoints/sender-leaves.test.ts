@@ -2,7 +2,7 @@
 
 import { afterEach, expect, test } from '@jest/globals';
 import { decodePayload } from '@gaios/proto';
-import { CheckpointCluster } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster } from '@gaios/test-harness/checkpoint-cluster';
 
 const GROUP = 1;
 /** After this time without a word from its sender, a receiver asks it again. */

@@ -3,7 +3,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { GaiosError } from '@gaios/sm-base';
 import { MemoryFiles } from '@gaios/testkit';
-import { CheckpointCluster, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 
 let world: CheckpointCluster;
 afterEach(async () => {

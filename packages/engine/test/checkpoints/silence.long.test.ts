@@ -8,7 +8,7 @@ import { decodePayload } from '@gaios/proto';
 import type { Snapshot, StateMachine } from '../../../node/src/index.ts';
 import { Group } from '../../src/group/group.ts';
 import type { Tuning } from '../../src/api/tuning.ts';
-import { CheckpointCluster, LOG, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster, LOG, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 
 /** The group whose machine does not answer. */
 const SILENT = 0;

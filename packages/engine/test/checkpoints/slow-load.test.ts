@@ -2,7 +2,7 @@
 
 import { afterEach, expect, test } from '@jest/globals';
 import { decodePayload } from '@gaios/proto';
-import { CheckpointCluster, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 
 let world: CheckpointCluster;
 afterEach(() => world.close());

@@ -6,9 +6,9 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Node, type StateMachine } from '../../../node/src/index.ts';
-import { LOG, LogMachine, tuning } from '../../../node/test/checkpoint-cluster.ts';
-import { text } from '../../../node/test/machines.ts';
-import { NodeAndMachine, SocketNodes } from '../../../node/test/socket-nodes.ts';
+import { LOG, LogMachine, tuning } from '@gaios/test-harness/checkpoint-cluster';
+import { text } from '@gaios/test-harness/machines';
+import { NodeAndMachine, SocketNodes } from '@gaios/test-harness/socket-nodes';
 
 const LONG_MS = 180_000;
 

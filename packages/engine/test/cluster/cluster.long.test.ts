@@ -11,7 +11,7 @@ import {
 import { VALUE_BYTES_MAX } from '@gaios/proto';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { optionRows } from '../../src/api/tuning.ts';
-import { Counter, COUNTER, text, untext } from '../../../node/test/machines.ts';
+import { Counter, COUNTER, text, untext } from '@gaios/test-harness/machines';
 import { helpersOf } from '../cluster-helpers.ts';
 
 /** Default of electionTimeoutMs. */

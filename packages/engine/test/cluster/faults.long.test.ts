@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { GaiosError, type Node, type NodeEvents } from '../../../node/src/index.ts';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
 import { helpersOf } from '../cluster-helpers.ts';
 
 let cluster: TestCluster;

@@ -3,8 +3,8 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { GaiosError, StateMachine, type ExecuteContext } from '../../../node/src/index.ts';
-import { LOG, LogMachine, tuning } from '../../../node/test/checkpoint-cluster.ts';
-import { text, untext } from '../../../node/test/machines.ts';
+import { LOG, LogMachine, tuning } from '@gaios/test-harness/checkpoint-cluster';
+import { text, untext } from '@gaios/test-harness/machines';
 
 let cluster: TestCluster;
 afterEach(async () => {

@@ -3,7 +3,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { StateMachine, type Node } from '../../../node/src/index.ts';
-import { text } from '../../../node/test/machines.ts';
+import { text } from '@gaios/test-harness/machines';
 
 /** A callback may use two slices of 10 ms, and begin one more call in each. */
 const HELD_MS_MAX = 30;

@@ -6,7 +6,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import type { GaiosError, GroupInfo } from '../../../node/src/index.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
 
 const NEWCOMER = 4;
 

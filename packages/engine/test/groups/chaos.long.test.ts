@@ -12,8 +12,8 @@ import { afterEach, expect, test } from '@jest/globals';
 import { GaiosError, type Node } from '../../../node/src/index.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { share } from '../../../../test/support/share.ts';
-import { LOG, LogMachine, tuning } from '../../../node/test/checkpoint-cluster.ts';
-import { text } from '../../../node/test/machines.ts';
+import { LOG, LogMachine, tuning } from '@gaios/test-harness/checkpoint-cluster';
+import { text } from '@gaios/test-harness/machines';
 
 const NODES = [1, 2, 3, 4];
 const GROUPS = [1, 2, 3];

@@ -4,7 +4,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { GaiosError } from '@gaios/sm-base';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { SnapshotStateMachine } from '../../../node/src/index.ts';
-import { COUNTER, text } from '../../../node/test/machines.ts';
+import { COUNTER, text } from '@gaios/test-harness/machines';
 
 const GROUP = 5;
 

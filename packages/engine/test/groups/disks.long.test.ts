@@ -6,8 +6,8 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { decodePayload } from '@gaios/proto';
 import type { GaiosError } from '../../../node/src/index.ts';
-import { CheckpointCluster, LOG } from '../../../node/test/checkpoint-cluster.ts';
-import { text } from '../../../node/test/machines.ts';
+import { CheckpointCluster, LOG } from '@gaios/test-harness/checkpoint-cluster';
+import { text } from '@gaios/test-harness/machines';
 
 const NODES = [1, 2, 3];
 /** One of the initial groups, until it is destroyed. */

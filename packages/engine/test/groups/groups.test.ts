@@ -4,7 +4,7 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import type { ErrorCode, GroupInfo, NewGroup, Node } from '../../../node/src/index.ts';
 import { decodePayload } from '@gaios/proto';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
 import { helpersOf } from '../cluster-helpers.ts';
 
 /** Groups of the kind `pair` have this machine as well. */

@@ -6,7 +6,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { StateMachine } from '../../../node/src/index.ts';
-import { COUNTER, text, untext } from '../../../node/test/machines.ts';
+import { COUNTER, text, untext } from '@gaios/test-harness/machines';
 
 const GROUP = 5;
 const LATE = 3;

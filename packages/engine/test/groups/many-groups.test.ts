@@ -3,7 +3,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
 import type { Node } from '../../../node/src/index.ts';
-import { COUNTER, Counter, text } from '../../../node/test/machines.ts';
+import { COUNTER, Counter, text } from '@gaios/test-harness/machines';
 
 const GROUPS = [0, 1, 2, 3, 4, 5, 6, 7];
 /** A group that takes no part in the rounds. */

@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { freePort } from '../../../../test/support/ports.ts';
 import { Node } from '../../../node/src/index.ts';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
-import { until } from '../../../node/test/sockets.ts';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
+import { until } from '@gaios/test-harness/sockets';
 
 const LONG_MS = 120_000;
 const CALL = { timeoutMs: 30_000 };

@@ -3,7 +3,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import type { NodeOptions } from '../../../node/src/index.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
 
 const GROUPS = 30;
 /** Several times the default of balanceAfterMs: a group may move to a better node first, and to the best one later. */

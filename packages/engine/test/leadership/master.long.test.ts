@@ -6,7 +6,7 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { GaiosError, type ErrorCode, type Node, type NodeOptions } from '../../../node/src/index.ts';
 import { decodePayload } from '@gaios/proto';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
 
 /** Default of electionTimeoutMs. */
 const SUPPORT_MS = 1_000;

@@ -6,7 +6,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import type { GroupChange, Node } from '../../../node/src/index.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { COUNTER, countersIn, text } from '../../../node/test/machines.ts';
+import { COUNTER, countersIn, text } from '@gaios/test-harness/machines';
 
 const GROUP = 7; /** Otherwise a node leaves group 0 only when it is in no other group. */
 const FORCE = { force: true };

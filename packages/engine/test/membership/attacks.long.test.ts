@@ -7,7 +7,7 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { decodePayload } from '@gaios/proto';
 import { GaiosError, type Node } from '../../../node/src/index.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { COUNTER, countersIn, text, type Counter } from '../../../node/test/machines.ts';
+import { COUNTER, countersIn, text, type Counter } from '@gaios/test-harness/machines';
 import { helpersOf, votersAt } from '../cluster-helpers.ts';
 
 let cluster: TestCluster;

@@ -5,7 +5,7 @@ import { GaiosError, type Membership, type Node } from '../../../node/src/index.
 import { SeededRandom } from '@gaios/testkit';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { share } from '../../../../test/support/share.ts';
-import { COUNTER, countersIn, text, type Counter } from '../../../node/test/machines.ts';
+import { COUNTER, countersIn, text, type Counter } from '@gaios/test-harness/machines';
 
 const CHANGES = 10;
 const NODES_MAX = 6;

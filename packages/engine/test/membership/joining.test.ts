@@ -5,7 +5,7 @@ import { decodePayload } from '@gaios/proto';
 import { StateMachine } from '@gaios/sm-base';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { StrictMachine } from '../../../node/src/index.ts';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
 
 let cluster: TestCluster;
 afterEach(() => cluster.close());

@@ -10,7 +10,7 @@ import {
 } from '../../../node/src/index.ts';
 import { decodePayload } from '@gaios/proto';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
 import { helpersOf, votersAt } from '../cluster-helpers.ts';
 
 let cluster: TestCluster;

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { freePort } from '../../../../test/support/ports.ts';
 import { Node, type NodeOptions } from '../../../node/src/index.ts';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
-import { until } from '../../../node/test/sockets.ts';
-import { Authority } from '../../../transport-ws/test/certificates.ts';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
+import { until } from '@gaios/test-harness/sockets';
+import { Authority } from '@gaios/test-harness/certificates';
 
 const LONG_MS = 120_000;
 const CALL = { timeoutMs: 30_000 };

@@ -2,7 +2,7 @@
 
 import { afterEach, expect, test } from '@jest/globals';
 import { decodePayload } from '@gaios/proto';
-import { CheckpointCluster } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster } from '@gaios/test-harness/checkpoint-cluster';
 
 /** Five election timeouts. */
 const SOON_MS = 5_000;

@@ -4,7 +4,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { decodePayload } from '@gaios/proto';
 import { TestCluster } from '@gaios/testkit/cluster';
 import type { GaiosError } from '../../../node/src/index.ts';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
 
 const timeoutMs = 60_000;
 /** Enough for some rounds of messages and disk writes. */

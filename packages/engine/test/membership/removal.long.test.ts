@@ -4,7 +4,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { decodePayload } from '@gaios/proto';
 import { session, type Consistency, type GaiosError } from '../../../node/src/index.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
 import { helpersOf } from '../cluster-helpers.ts';
 
 let cluster: TestCluster;

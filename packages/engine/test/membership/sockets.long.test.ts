@@ -10,8 +10,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { freePort } from '../../../../test/support/ports.ts';
 import { GaiosError, Node, type NodeAddress } from '../../../node/src/index.ts';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
-import { until } from '../../../node/test/sockets.ts';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
+import { until } from '@gaios/test-harness/sockets';
 
 const LONG_MS = 120_000;
 /** For each change. Five nodes and their clients may share a slow core. */

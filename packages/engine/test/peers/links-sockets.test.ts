@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { parseAddress } from '@gaios/sm-base';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { Authority } from '../../../transport-ws/test/certificates.ts';
+import { Authority } from '@gaios/test-harness/certificates';
 import { eventually } from '../../../transport-ws/test/support.ts';
 import { systemClock } from '../../src/adapters/system-ports.ts';
 import { OwnCertificate } from '../../src/tls/certificates.ts';

@@ -6,7 +6,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import type { Node } from '../../../node/src/index.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { COUNTER, countersIn, text, type Counter } from '../../../node/test/machines.ts';
+import { COUNTER, countersIn, text, type Counter } from '@gaios/test-harness/machines';
 
 let cluster: TestCluster;
 let machines: Map<number, Counter>;

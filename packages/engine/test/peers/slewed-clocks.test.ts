@@ -6,8 +6,8 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
 import type { VirtualClock } from '@gaios/testkit';
-import { LOG, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
-import { text } from '../../../node/test/machines.ts';
+import { LOG, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
+import { text } from '@gaios/test-harness/machines';
 
 const SLEW = 83_333 / 1_000_000;
 

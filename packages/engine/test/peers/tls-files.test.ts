@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { Authority } from '../../../transport-ws/test/certificates.ts';
+import { Authority } from '@gaios/test-harness/certificates';
 import { systemClock } from '../../src/adapters/system-ports.ts';
 import { checkOptions } from '../../../operations/src/api/node-options.ts';
 import { OwnCertificate } from '../../src/tls/certificates.ts';

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { freePort } from '../../../../test/support/ports.ts';
 import { Node, type Logger } from '../../../node/src/index.ts';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
-import { SocketNodes } from '../../../node/test/socket-nodes.ts';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
+import { SocketNodes } from '@gaios/test-harness/socket-nodes';
 
 const LONG_MS = 120_000;
 

@@ -6,9 +6,9 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Node, type NodeEvents } from '../../../node/src/index.ts';
-import { LOG, LogMachine, tuning } from '../../../node/test/checkpoint-cluster.ts';
-import { text } from '../../../node/test/machines.ts';
-import { SocketNodes } from '../../../node/test/socket-nodes.ts';
+import { LOG, LogMachine, tuning } from '@gaios/test-harness/checkpoint-cluster';
+import { text } from '@gaios/test-harness/machines';
+import { SocketNodes } from '@gaios/test-harness/socket-nodes';
 
 const LONG_MS = 120_000;
 

@@ -7,8 +7,8 @@ import { afterEach, expect, test } from '@jest/globals';
 import { advised } from '../../../../test/advice/list.ts';
 import type { GroupStatus, NodeEvents } from '../../../node/src/index.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { LOG, LogMachine, tuning } from '../../../node/test/checkpoint-cluster.ts';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { LOG, LogMachine, tuning } from '@gaios/test-harness/checkpoint-cluster';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
 
 let cluster: TestCluster;
 

@@ -1,7 +1,7 @@
 /** A damaged value of a chosen instance that no node has in its log any more is replaced by a checkpoint. */
 
 import { afterEach, expect, test } from '@jest/globals';
-import { CheckpointCluster, LOG, LogMachine } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster, LOG, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 
 let world: CheckpointCluster;
 

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '../../../../test/support/ports.ts';
 import { Node, type NodeEvents } from '../../../node/src/index.ts';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
-import { until } from '../../../node/test/sockets.ts';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
+import { until } from '@gaios/test-harness/sockets';
 
 let folder: string;
 let addresses: { nodeId: number; address: string }[];

@@ -7,7 +7,7 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { GaiosError, SMCtx } from '../../../node/src/index.ts';
 import { CLIENTS_MAX } from '@gaios/core';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { COUNTER, countersIn, text, type Counter } from '../../../node/test/machines.ts';
+import { COUNTER, countersIn, text, type Counter } from '@gaios/test-harness/machines';
 
 let cluster: TestCluster;
 const machines = new Map<number, Counter>();

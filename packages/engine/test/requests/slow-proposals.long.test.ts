@@ -4,7 +4,7 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { MemoryLogStorage } from '@gaios/testkit';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { StateMachine, type Node, type NodeOptions, type ProposeOptions } from '../../../node/src/index.ts';
-import { text, untext } from '../../../node/test/machines.ts';
+import { text, untext } from '@gaios/test-harness/machines';
 
 let cluster: TestCluster;
 let lines: Record<string, unknown>[];

@@ -4,7 +4,7 @@ import { describe, expect, test } from '@jest/globals';
 import * as v from 'valibot';
 import { z } from 'zod';
 import { CallError, isRejection, Machine, reject, unchecked } from '../../../node/src/index.ts';
-import { kinds, MemoryList, range, start } from './kinds.ts';
+import { kinds, MemoryList, range, start } from '@gaios/test-harness/kinds';
 
 const nested = (depth) => range(depth).reduce((inner) => [inner], 0);
 const invalid = (pattern) =>

@@ -6,8 +6,8 @@ import { CommandBatches } from '../../../services/src/machines/commands/batches.
 import { Linger } from '../../../services/src/machines/commands/linger.ts';
 import { LocalMachine } from '../../../services/src/machines/local-machine.ts';
 import { commandsOf, decodeEntry, describeEntry } from '../../src/index.ts';
-import { range, start } from './kinds.ts';
-import { onEveryNode, strictKinds } from './strict.ts';
+import { range, start } from '@gaios/test-harness/kinds';
+import { onEveryNode, strictKinds } from '@gaios/test-harness/strict';
 
 afterEach(() => jest.restoreAllMocks());
 

@@ -4,7 +4,7 @@ import { getEventListeners } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import { EXECUTED_BEFORE, groupOfKey } from '../../../node/src/index.ts';
-import { MemoryList, range, start } from './kinds.ts';
+import { MemoryList, range, start } from '@gaios/test-harness/kinds';
 
 test('10,000 calls and a watcher share one listener on their signal, and run in call order', async () => {
   const { list, done } = await start(MemoryList, { voters: 1 });

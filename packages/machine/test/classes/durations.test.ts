@@ -1,8 +1,8 @@
 import { encodeEntry } from '@gaios/machine';
 import { describe, expect, jest, test } from '@jest/globals';
 import { StateMachine, unchecked } from '../../../node/src/index.ts';
-import { gate, start } from './kinds.ts';
-import { MemoryNumbers, strictKinds } from './strict.ts';
+import { gate, start } from '@gaios/test-harness/kinds';
+import { MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
 
 const leasesOn = (Numbers) =>
   class Leases extends Numbers {

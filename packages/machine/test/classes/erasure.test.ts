@@ -5,8 +5,8 @@ import { encodeEntry, replicaOf } from '@gaios/machine';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { reject, unchecked } from '../../../node/src/index.ts';
 import { nonceOf } from '../../src/protocol/entry.ts';
-import { newFolder, range } from './kinds.ts';
-import { strictKinds } from './strict.ts';
+import { newFolder, range } from '@gaios/test-harness/kinds';
+import { strictKinds } from '@gaios/test-harness/strict';
 
 const MINUTE = 60_000;
 const PURGED = ['lost', ['PURGED']];

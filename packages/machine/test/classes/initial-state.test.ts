@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { expect, test } from '@jest/globals';
 import { StrictMachine } from '../../../node/src/index.ts';
-import { start } from './kinds.ts';
+import { start } from '@gaios/test-harness/kinds';
 
 const shopWith = (initial) =>
   class Shop extends StrictMachine {

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { encodeEntry } from '@gaios/machine';
 import { describe, expect, test } from '@jest/globals';
 import { encodeValue, unchecked } from '../../../node/src/index.ts';
-import { kinds, MemoryList, newFolder, range, SqliteList, start } from './kinds.ts';
+import { kinds, MemoryList, newFolder, range, SqliteList, start } from '@gaios/test-harness/kinds';
 
 const ITEMS = 20_000;
 

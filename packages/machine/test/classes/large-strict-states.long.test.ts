@@ -7,7 +7,7 @@ import { CONTENTS } from '@gaios/sm-base';
 import { expect, jest, test } from '@jest/globals';
 import { CheckpointStore } from '../../../checkpoint/src/index.ts';
 import { StrictMachine } from '../../../node/src/index.ts';
-import { gate, range, start } from './kinds.ts';
+import { gate, range, start } from '@gaios/test-harness/kinds';
 
 const ORDERS = 25_000;
 

@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import _ from 'lodash';
 import { StrictMachine } from '../../../node/src/index.ts';
-import { start } from './kinds.ts';
-import { deploy, MemoryNumbers, onEveryNode, strictKinds } from './strict.ts';
+import { start } from '@gaios/test-harness/kinds';
+import { deploy, MemoryNumbers, onEveryNode, strictKinds } from '@gaios/test-harness/strict';
 
 const production = { node: { development: false } };
 const alone = { voters: 1, ...production };

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { describe, expect, test } from '@jest/globals';
-import { kinds, MemoryList, newFolder, SqliteList, start } from './kinds.ts';
+import { kinds, MemoryList, newFolder, SqliteList, start } from '@gaios/test-harness/kinds';
 
 describe.each(kinds)('%s', (_, List) => {
   const withBug = (isMended) =>

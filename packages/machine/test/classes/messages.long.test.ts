@@ -3,8 +3,8 @@ import { encodeEntry } from '@gaios/machine';
 import { describe, expect, jest, test } from '@jest/globals';
 import { z } from 'zod';
 import { groupOfKey, Machine, reject, unchecked } from '../../../node/src/index.ts';
-import { range, start } from './kinds.ts';
-import { deploy, inMemory, MemoryNumbers, strictKinds } from './strict.ts';
+import { range, start } from '@gaios/test-harness/kinds';
+import { deploy, inMemory, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
 
 class Stranger extends inMemory(Machine) {
   static smId = 9;

@@ -3,8 +3,15 @@
 import { randomUUID } from 'node:crypto';
 import { describe, expect, test } from '@jest/globals';
 import { reject, unchecked } from '../../../node/src/index.ts';
-import { start } from './kinds.ts';
-import { deploy, MemoryNumbers, onEveryNode, SqliteNumbers, statusOn, strictKinds } from './strict.ts';
+import { start } from '@gaios/test-harness/kinds';
+import {
+  deploy,
+  MemoryNumbers,
+  onEveryNode,
+  SqliteNumbers,
+  statusOn,
+  strictKinds,
+} from '@gaios/test-harness/strict';
 
 const production = { node: { development: false } };
 const fail = (thrown) => {

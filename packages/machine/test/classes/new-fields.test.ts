@@ -4,7 +4,7 @@ import { replicaOf } from '@gaios/machine';
 import { expect, test } from '@jest/globals';
 import { StrictMachine } from '../../../node/src/index.ts';
 import { byHand } from './by-hand.ts';
-import { range } from './kinds.ts';
+import { range } from '@gaios/test-harness/kinds';
 
 const wide = (count) => Object.fromEntries(range(count).map((i) => [`c${i}`, 1]));
 const deep = (depth, leaf) => range(depth).reduce((inner) => ({ inner }), leaf);

@@ -2,8 +2,8 @@
 
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { unchecked } from '../../../node/src/index.ts';
-import { range, start } from './kinds.ts';
-import { strictKinds } from './strict.ts';
+import { range, start } from '@gaios/test-harness/kinds';
+import { strictKinds } from '@gaios/test-harness/strict';
 
 // Powers of two, so that their sums are exact.
 const TO_CLIENT_MS = 1 / 8;

@@ -3,8 +3,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { unchecked } from '../../../node/src/index.ts';
 import { byHand } from './by-hand.ts';
-import { newFolder } from './kinds.ts';
-import { strictKinds } from './strict.ts';
+import { newFolder } from '@gaios/test-harness/kinds';
+import { strictKinds } from '@gaios/test-harness/strict';
 
 const fail = (thrown) => {
   throw thrown;

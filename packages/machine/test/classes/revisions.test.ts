@@ -5,8 +5,8 @@ import { decodeState } from '@gaios/codec';
 import { decodeEntry, encodeEntry, replicaOf } from '@gaios/machine';
 import { describe, expect, test } from '@jest/globals';
 import { byHand, random } from './by-hand.ts';
-import { newFolder, start } from './kinds.ts';
-import { MemoryNumbers, onEveryNode, SqliteNumbers, statusOn, strictKinds } from './strict.ts';
+import { newFolder, start } from '@gaios/test-harness/kinds';
+import { MemoryNumbers, onEveryNode, SqliteNumbers, statusOn, strictKinds } from '@gaios/test-harness/strict';
 
 const hex = (bytes) => Buffer.from(bytes).toString('hex');
 const SWITCH = { kind: 'deployed', commands: [], version: 1, revision: 2 };

@@ -4,7 +4,7 @@ import { encodeEntry, nonceOf, replicaOf } from '@gaios/machine';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { decodeValue, encodeValue, unchecked } from '../../../node/src/index.ts';
-import { MemoryList, newFolder, range, SqliteList } from './kinds.ts';
+import { MemoryList, newFolder, range, SqliteList } from '@gaios/test-harness/kinds';
 import { Twin } from './twin.ts';
 
 /** A machine whose commands and timers do what their argument lists. */

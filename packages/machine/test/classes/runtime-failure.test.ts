@@ -5,8 +5,8 @@ import { replicaOf } from '@gaios/machine';
 import { GaiosError } from '@gaios/sm-base';
 import { breakages, unsupported } from './broken-runtime.ts';
 import { byHand } from './by-hand.ts';
-import { newFolder } from './kinds.ts';
-import { strictKinds } from './strict.ts';
+import { newFolder } from '@gaios/test-harness/kinds';
+import { strictKinds } from '@gaios/test-harness/strict';
 
 describe.each(strictKinds)('%s', (_kind, Numbers) => {
   class Shop extends Numbers {

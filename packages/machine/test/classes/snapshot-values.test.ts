@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { inspect } from 'node:util';
 import { decodeState, decodeValue } from '@gaios/codec';
 import { expect, test } from '@jest/globals';
-import { MemoryList, range, start } from './kinds.ts';
+import { MemoryList, range, start } from '@gaios/test-harness/kinds';
 
 const holding = (value) => Object.assign(new MemoryList(), { state: { items: [0, value] } });
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { groupOfKey, Machine, unchecked } from '../../../node/src/index.ts';
-import { MemoryList, range, start } from './kinds.ts';
-import { deploy, inMemory, MemoryNumbers, strictKinds } from './strict.ts';
+import { MemoryList, range, start } from '@gaios/test-harness/kinds';
+import { deploy, inMemory, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
 
 const countsOn = (Numbers, groups) =>
   class Counts extends Numbers {

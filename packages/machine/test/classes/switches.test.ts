@@ -8,8 +8,8 @@ import { StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
 import { breakages, mendRuntime, unsupported } from './broken-runtime.ts';
 import { random } from './by-hand.ts';
-import { newFolder } from './kinds.ts';
-import { MemoryNumbers, SqliteNumbers, strictKinds } from './strict.ts';
+import { newFolder } from '@gaios/test-harness/kinds';
+import { MemoryNumbers, SqliteNumbers, strictKinds } from '@gaios/test-harness/strict';
 
 const classes = [];
 const releaseOf = (Class) => {

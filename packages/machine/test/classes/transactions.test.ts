@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { z } from 'zod';
 import { giveUp, isRejection, reject, unchecked } from '../../../node/src/index.ts';
-import { range, start } from './kinds.ts';
-import { deploy, onEveryNode, strictKinds } from './strict.ts';
+import { range, start } from '@gaios/test-harness/kinds';
+import { deploy, onEveryNode, strictKinds } from '@gaios/test-harness/strict';
 
 const production = { node: { development: false } };
 

@@ -2,8 +2,8 @@ import { describe, expect, test } from '@jest/globals';
 import { z } from 'zod';
 import { Machine, StrictMachine } from '../../../node/src/index.ts';
 import { SqliteMachine, StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
-import { range, start } from './kinds.ts';
-import { deploy, inMemory, onEveryNode, onSqlite, statusOn } from './strict.ts';
+import { range, start } from '@gaios/test-harness/kinds';
+import { deploy, inMemory, onEveryNode, onSqlite, statusOn } from '@gaios/test-harness/strict';
 
 const kinds = [
   ['in memory', inMemory(Machine), inMemory(StrictMachine), (machine) => (machine.state.fees = 0)],

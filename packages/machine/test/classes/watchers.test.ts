@@ -1,7 +1,7 @@
 /** How watchers go on, and how they end. */
 
 import { expect, test } from '@jest/globals';
-import { MemoryList, range, start } from './kinds.ts';
+import { MemoryList, range, start } from '@gaios/test-harness/kinds';
 
 const take = async (events, count) => {
   const taken = [];

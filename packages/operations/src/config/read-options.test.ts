@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { Authority } from '../../../transport-ws/test/certificates.ts';
+import { Authority } from '@gaios/test-harness/certificates';
 import { optionRows } from '../../../engine/src/api/tuning.ts';
 import { setOwnId } from '../adapters/json-logger.ts';
 import { nodeRows } from '../api/node-options.ts';

@@ -6,8 +6,8 @@ import { Node, type Timer } from '../../../node/src/index.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { AdminServer, type AdminPorts } from '../../src/admin/server.ts';
 import { systemClock as clock, systemRandom } from '../../../engine/src/adapters/system-ports.ts';
-import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
 
 const TOKEN = 'sixteen bytes or more';
 afterEach(closeAll);

@@ -4,8 +4,8 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { request as httpsRequest } from 'node:https';
 import { text as textOf } from 'node:stream/consumers';
 import { proveRequest, type Node } from '../../../node/src/index.ts';
-import { Authority } from '../../../transport-ws/test/certificates.ts';
-import { closeAll, runAlone } from '../../../node/test/alone.ts';
+import { Authority } from '@gaios/test-harness/certificates';
+import { closeAll, runAlone } from '@gaios/test-harness/alone';
 
 const SECRET = 'a secret of more than sixteen bytes';
 const TOKEN = 'another one, for those who look';

@@ -5,7 +5,7 @@ import { SeededRandom } from '@gaios/testkit';
 import { GaiosError, proveRequest, type Node } from '../../../node/src/index.ts';
 import { errorAnswer, toJson } from '../../src/admin/answer.ts';
 import { routes } from '../../src/admin/routes.ts';
-import { closeAll, runAlone } from '../../../node/test/alone.ts';
+import { closeAll, runAlone } from '@gaios/test-harness/alone';
 import { FIELDS } from './fuzzed-fields.ts';
 
 const actions = [...routes].flatMap(([path, row]) => ('post' in row ? path : []));

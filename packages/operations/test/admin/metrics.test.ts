@@ -7,8 +7,8 @@ import { TestCluster } from '@gaios/testkit/cluster';
 import { metricRows, promMetrics, type Node } from '../../../node/src/index.ts';
 import { needs } from '../../../../test/support/needs.ts';
 import { Registry } from '../../src/metrics/registry.ts';
-import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
-import { text } from '../../../node/test/machines.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
+import { text } from '@gaios/test-harness/machines';
 import { sampleOf } from '../metrics/scrape.ts';
 
 afterEach(closeAll);

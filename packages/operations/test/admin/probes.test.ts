@@ -2,7 +2,7 @@
 
 import { afterEach, expect, jest, test } from '@jest/globals';
 import type { Node } from '../../../node/src/index.ts';
-import { closeAll, runAlone } from '../../../node/test/alone.ts';
+import { closeAll, runAlone } from '@gaios/test-harness/alone';
 
 const adminToken = 'sixteen bytes or more';
 afterEach(closeAll);

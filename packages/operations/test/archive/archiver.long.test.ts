@@ -3,7 +3,7 @@
 import { Writable } from 'node:stream';
 import { expect, test } from '@jest/globals';
 import type { TestClusterOptions } from '@gaios/testkit/cluster';
-import { CheckpointCluster, LOG } from '../../../node/test/checkpoint-cluster.ts';
+import { CheckpointCluster, LOG } from '@gaios/test-harness/checkpoint-cluster';
 import { LogArchive } from '../../src/archive/archive.ts';
 import { LogCursor } from '../../src/archive/cursor.ts';
 import { DESTINATION, type GivenDestination, type SeriesEntry } from '../../src/backups/series.ts';

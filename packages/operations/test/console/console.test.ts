@@ -3,8 +3,8 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { request, type IncomingHttpHeaders } from 'node:http';
 import { proveRequest, type Node, type NodeOptions } from '../../../node/src/index.ts';
-import { closeAll, runAlone } from '../../../node/test/alone.ts';
-import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { closeAll, runAlone } from '@gaios/test-harness/alone';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
 
 const SECRET = 'the secret of the nodes';
 const TOKEN = 'sixteen bytes or more';

@@ -11,14 +11,14 @@ import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { StrictMachine, type Node } from '../../../node/src/index.ts';
 import { Registry } from '../../src/metrics/registry.ts';
 import { connect } from '../../../client/src/index.ts';
-import { Authority } from '../../../transport-ws/test/certificates.ts';
-import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
-import { LOG, LogMachine, tuning as checkpointTuning } from '../../../node/test/checkpoint-cluster.ts';
-import { COUNTER, Counter, text } from '../../../node/test/machines.ts';
-import { Queue } from '../../../node/test/queue.ts';
+import { Authority } from '@gaios/test-harness/certificates';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
+import { LOG, LogMachine, tuning as checkpointTuning } from '@gaios/test-harness/checkpoint-cluster';
+import { COUNTER, Counter, text } from '@gaios/test-harness/machines';
+import { Queue } from '@gaios/test-harness/queue';
 import { metricsOf } from './metrics-of-tests.ts';
 import { sampleOf } from './scrape.ts';
-import { until } from '../../../node/test/sockets.ts';
+import { until } from '@gaios/test-harness/sockets';
 
 /** The interval at which the option `metrics` gets the gauges. */
 const GAUGES_MS = 5_000;

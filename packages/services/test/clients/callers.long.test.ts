@@ -3,9 +3,9 @@ import { decodeValue, encodeValue } from '@gaios/codec';
 import { describe, expect, test } from '@jest/globals';
 import { Machine } from '../../../node/src/index.ts';
 import { z } from 'zod';
-import { range } from '../../../machine/test/classes/kinds.ts';
-import { deploy, inMemory, MemoryNumbers, strictKinds } from '../../../machine/test/classes/strict.ts';
-import { TOKEN } from './journal.ts';
+import { range } from '@gaios/test-harness/kinds';
+import { deploy, inMemory, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
+import { TOKEN } from '@gaios/test-harness/journal';
 import { accountsOn, authenticate, startUsers, tokenOf } from './users.ts';
 
 const Memory = accountsOn(MemoryNumbers);

@@ -9,7 +9,7 @@ import {
 import { SeededRandom } from '@gaios/testkit';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { Buffers } from '../../src/clients/buffers.ts';
-import { Journal, stateMachines, TOKEN, upTo } from './journal.ts';
+import { Journal, stateMachines, TOKEN, upTo } from '@gaios/test-harness/journal';
 
 const start = (clients: TestClusterOptions['clients'] = {}) =>
   TestCluster.start({ voters: 1, stateMachines, clients });

@@ -2,8 +2,8 @@ import { inspect } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
 import { Machine, reject, unchecked } from '../../../node/src/index.ts';
 import { z } from 'zod';
-import { range } from '../../../machine/test/classes/kinds.ts';
-import { deploy, inMemory, MemoryNumbers, strictKinds } from '../../../machine/test/classes/strict.ts';
+import { range } from '@gaios/test-harness/kinds';
+import { deploy, inMemory, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
 import { accountsOn, authenticate, startUsers, tokenOf } from './users.ts';
 
 const boardOn = (Numbers) =>

@@ -3,7 +3,7 @@
 import { inspect } from 'node:util';
 import { expect, test } from '@jest/globals';
 import { GaiosError, Machine } from '../../../node/src/index.ts';
-import { inMemory, MemoryNumbers } from '../../../machine/test/classes/strict.ts';
+import { inMemory, MemoryNumbers } from '@gaios/test-harness/strict';
 import { accountsOn, authenticate, startUsers, tokenOf } from './users.ts';
 
 const Accounts = accountsOn(MemoryNumbers);

@@ -7,9 +7,9 @@ import { encodeValue } from '@gaios/codec';
 import { encodeClientFrame, requestToWire } from '@gaios/proto/client';
 import { WebSocket } from 'ws';
 import { connect } from '../../../client/src/index.ts';
-import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
-import { until } from '../../../node/test/sockets.ts';
-import { Journal, stateMachines, TOKEN, upTo } from './journal.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
+import { until } from '@gaios/test-harness/sockets';
+import { Journal, stateMachines, TOKEN, upTo } from '@gaios/test-harness/journal';
 
 afterEach(closeAll);
 

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { groupOfKey } from '../../../node/src/index.ts';
-import { closeAll, runAlone } from '../../../node/test/alone.ts';
-import { MemoryNumbers } from '../../../machine/test/classes/strict.ts';
+import { closeAll, runAlone } from '@gaios/test-harness/alone';
+import { MemoryNumbers } from '@gaios/test-harness/strict';
 import { accountsOn } from './users.ts';
 
 afterEach(closeAll);

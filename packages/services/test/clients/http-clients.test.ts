@@ -7,9 +7,9 @@ import { connect as dial } from 'node:net';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { ATTACHMENT_KINDS, attachmentOf } from '../../../../verify/src/harness/attachments.ts';
 import { connect } from '../../../client/src/index.ts';
-import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
-import { until } from '../../../node/test/sockets.ts';
-import { Journal, stateMachines, upTo } from './journal.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
+import { until } from '@gaios/test-harness/sockets';
+import { Journal, stateMachines, upTo } from '@gaios/test-harness/journal';
 
 afterEach(closeAll);
 

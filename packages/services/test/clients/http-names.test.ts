@@ -1,11 +1,11 @@
 /** Over HTTP: names of machines, their list, the values of strict machines, and the statuses of their errors. */
 
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { LiveNodes } from '../../../cli/test/nodes.ts';
+import { LiveNodes } from '@gaios/test-harness/live-nodes';
 import { StrictMachine } from '../../../node/src/index.ts';
-import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
-import { Journal } from './journal.ts';
-import { Wallet } from './wallet.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
+import { Journal } from '@gaios/test-harness/journal';
+import { Wallet } from '@gaios/test-harness/wallet';
 
 afterEach(closeAll);
 

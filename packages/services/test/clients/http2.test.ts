@@ -4,10 +4,10 @@ import { once } from 'node:events';
 import { connect as dial, constants, createSecureServer, createServer } from 'node:http2';
 import { expect, afterEach, test } from '@jest/globals';
 import { connect } from '../../../client/src/index.ts';
-import { Authority } from '../../../transport-ws/test/certificates.ts';
-import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
-import { until } from '../../../node/test/sockets.ts';
-import { Journal, stateMachines, upTo } from './journal.ts';
+import { Authority } from '@gaios/test-harness/certificates';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
+import { until } from '@gaios/test-harness/sockets';
+import { Journal, stateMachines, upTo } from '@gaios/test-harness/journal';
 
 afterEach(closeAll);
 

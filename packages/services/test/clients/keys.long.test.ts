@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { decodePayload } from '@gaios/proto';
 import { z } from 'zod';
-import { start } from '../../../machine/test/classes/kinds.ts';
-import { deploy, MemoryNumbers, strictKinds } from '../../../machine/test/classes/strict.ts';
+import { start } from '@gaios/test-harness/kinds';
+import { deploy, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
 import { groupOfKey, Machine, reject, unchecked } from '../../../node/src/index.ts';
 
 const GROUPS = 3;

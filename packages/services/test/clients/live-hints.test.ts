@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { eq } from 'drizzle-orm';
 import { integer, sqliteTable, text } from 'drizzle-orm/sqlite-core';
-import { range } from '../../../machine/test/classes/kinds.ts';
-import { MemoryNumbers, SqliteNumbers, strictKinds } from '../../../machine/test/classes/strict.ts';
+import { range } from '@gaios/test-harness/kinds';
+import { MemoryNumbers, SqliteNumbers, strictKinds } from '@gaios/test-harness/strict';
 import { replicaOf } from '../../../machine/src/index.ts';
 import { unchecked } from '../../../node/src/index.ts';
 import { drizzle } from '../../../sm-sqlite/src/drizzle.ts';

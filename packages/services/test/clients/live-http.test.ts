@@ -1,9 +1,9 @@
 /** Live views on a real node: as server-sent events. */
 
 import { afterEach, expect, test } from '@jest/globals';
-import { MemoryNumbers } from '../../../machine/test/classes/strict.ts';
+import { MemoryNumbers } from '@gaios/test-harness/strict';
 import { reject, unchecked } from '../../../node/src/index.ts';
-import { closeAll, runAlone } from '../../../node/test/alone.ts';
+import { closeAll, runAlone } from '@gaios/test-harness/alone';
 import { accountsOn } from './users.ts';
 
 afterEach(closeAll);

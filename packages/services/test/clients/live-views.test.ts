@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { z } from 'zod';
 import { GaiosError } from '@gaios/sm-base';
-import { range } from '../../../machine/test/classes/kinds.ts';
-import { deploy, MemoryNumbers, strictKinds } from '../../../machine/test/classes/strict.ts';
+import { range } from '@gaios/test-harness/kinds';
+import { deploy, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
 import { Machine, reject, unchecked } from '../../../node/src/index.ts';
 import { NOT_UNDERSTOOD } from '../../src/machines/forward-codec.ts';
 import { LiveViews } from '../../src/live/live-views.ts';

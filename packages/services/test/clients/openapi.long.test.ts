@@ -10,9 +10,9 @@ import { scope, type } from 'arktype';
 import * as v from 'valibot';
 import { z } from 'zod';
 import { StrictMachine } from '../../../node/src/index.ts';
-import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
-import { Journal, TOKEN } from './journal.ts';
-import { Wallet } from './wallet.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
+import { Journal, TOKEN } from '@gaios/test-harness/journal';
+import { Wallet } from '@gaios/test-harness/wallet';
 
 jest.setTimeout(120_000);
 afterEach(closeAll);

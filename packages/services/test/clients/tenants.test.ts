@@ -4,7 +4,7 @@ import { inspect } from 'node:util';
 import { afterEach, expect, test } from '@jest/globals';
 import { GaiosError, Machine, StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { connect } from '../../../client/src/index.ts';
-import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 
 afterEach(closeAll);
 

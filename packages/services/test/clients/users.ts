@@ -4,7 +4,7 @@ import { unchecked } from '../../../node/src/index.ts';
 import { z } from 'zod';
 import { RemoteService } from '../../../client/src/remote-service.ts';
 import { Tokens } from '../../../client/src/tokens.ts';
-import { start } from '../../../machine/test/classes/kinds.ts';
+import { start } from '@gaios/test-harness/kinds';
 
 export const accountsOn = (Numbers) =>
   class Accounts extends Numbers {

@@ -5,8 +5,8 @@ import { afterEach, expect, test } from '@jest/globals';
 import { WebSocket } from 'ws';
 import { decodeNodeFrame, encodeClientFrame } from '@gaios/proto/client';
 import { z } from 'zod';
-import { MemoryNumbers } from '../../../machine/test/classes/strict.ts';
-import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
+import { MemoryNumbers } from '@gaios/test-harness/strict';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import { accountsOn, startUsers, tokenOf } from './users.ts';
 
 afterEach(closeAll);

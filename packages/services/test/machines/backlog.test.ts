@@ -2,8 +2,8 @@ import { describe, expect, test } from '@jest/globals';
 import { Machine, StrictMachine } from '../../../node/src/index.ts';
 import { z } from 'zod';
 import { SqliteMachine } from '../../../sm-sqlite/src/index.ts';
-import { range, start } from '../../../machine/test/classes/kinds.ts';
-import { inMemory, onSqlite } from '../../../machine/test/classes/strict.ts';
+import { range, start } from '@gaios/test-harness/kinds';
+import { inMemory, onSqlite } from '@gaios/test-harness/strict';
 
 const LIMIT = 20;
 

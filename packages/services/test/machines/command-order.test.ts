@@ -1,7 +1,7 @@
 /** Commands whose schemas take their time. */
 
 import { expect, test } from '@jest/globals';
-import { MemoryList, range, start } from '../../../machine/test/classes/kinds.ts';
+import { MemoryList, range, start } from '@gaios/test-harness/kinds';
 
 const startSlow = async () => {
   const checked = [];

@@ -1,6 +1,6 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { start } from '../../../machine/test/classes/kinds.ts';
-import { strictKinds } from '../../../machine/test/classes/strict.ts';
+import { start } from '@gaios/test-harness/kinds';
+import { strictKinds } from '@gaios/test-harness/strict';
 import { Transactions } from '../../../sm-sqlite/src/database/transactions.ts';
 
 afterEach(() => void jest.restoreAllMocks());

@@ -7,8 +7,8 @@ import { encodeValue } from '@gaios/codec';
 import { TestCluster } from '@gaios/testkit/cluster';
 import type { CallError, Handle } from '../../../node/src/index.ts';
 import { decodeError, decodeRequest, encodeError } from '../../src/machines/forward-codec.ts';
-import { Queue } from '../../../node/test/queue.ts';
-import { carryWholePayloads } from '../../../engine/test/whole-payloads.ts';
+import { Queue } from '@gaios/test-harness/queue';
+import { carryWholePayloads } from '@gaios/test-harness/whole-payloads';
 
 let cluster: TestCluster;
 

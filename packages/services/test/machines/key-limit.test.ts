@@ -2,7 +2,7 @@
 
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { StrictMachine, unchecked } from '../../../node/src/index.ts';
-import { closeAll, runAlone } from '../../../node/test/alone.ts';
+import { closeAll, runAlone } from '@gaios/test-harness/alone';
 import { TimeLimit } from '../../src/adapters/time-limit.ts';
 
 afterEach(async () => {

@@ -1,8 +1,8 @@
 /** What the nodes count while their load is measured. */
 
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { start } from '../../../machine/test/classes/kinds.ts';
-import { MemoryNumbers } from '../../../machine/test/classes/strict.ts';
+import { start } from '@gaios/test-harness/kinds';
+import { MemoryNumbers } from '@gaios/test-harness/strict';
 import { LoadMeter } from '../../src/machines/load/load-meter.ts';
 import { MachineServices } from '../../src/serving/machine-services.ts';
 import { accountsOn, authenticate, tokenOf } from '../clients/users.ts';

@@ -2,7 +2,7 @@
 
 import { expect, test } from '@jest/globals';
 import { placementOf } from '@gaios/engine/internal';
-import { gate, MemoryList, range, start } from '../../../machine/test/classes/kinds.ts';
+import { gate, MemoryList, range, start } from '@gaios/test-harness/kinds';
 
 test('timers that are not due, or that wait for the outbox, put nothing into the log', async () => {
   const node = { tuning: { compareIntervalMs: 0 } };

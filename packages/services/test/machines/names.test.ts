@@ -2,7 +2,7 @@
 
 import { afterEach, expect, test } from '@jest/globals';
 import { Machine, StrictMachine, unchecked } from '../../../node/src/index.ts';
-import { closeAll, runAlone } from '../../../node/test/alone.ts';
+import { closeAll, runAlone } from '@gaios/test-harness/alone';
 
 afterEach(closeAll);
 

@@ -3,7 +3,7 @@
 import { TestCluster } from '@gaios/testkit/cluster';
 import { expect, test } from '@jest/globals';
 import { isRejection } from '../../../node/src/index.ts';
-import { Queue } from '../../../node/test/queue.ts';
+import { Queue } from '@gaios/test-harness/queue';
 
 const start = () => TestCluster.start({ stateMachines: () => [new Queue()] });
 

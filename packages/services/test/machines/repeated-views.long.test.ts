@@ -12,7 +12,7 @@ import { nodePorts } from '../../../client/src/node-ports.ts';
 import { RemoteService } from '../../../client/src/remote-service.ts';
 import { Tokens } from '../../../client/src/tokens.ts';
 import { StrictMachine, unchecked } from '../../../node/src/index.ts';
-import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
 import { decodeRequest, encodeRequest } from '../../src/machines/forward-codec.ts';
 import { REPEATED_VIEW_MS, Views } from '../../src/machines/views/views.ts';

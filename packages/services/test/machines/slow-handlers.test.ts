@@ -3,8 +3,8 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { z } from 'zod';
 import { ClockView } from '../../../testkit/src/ports/virtual-clock.ts';
-import { start } from '../../../machine/test/classes/kinds.ts';
-import { MemoryNumbers } from '../../../machine/test/classes/strict.ts';
+import { start } from '@gaios/test-harness/kinds';
+import { MemoryNumbers } from '@gaios/test-harness/strict';
 
 afterEach(() => jest.restoreAllMocks());
 

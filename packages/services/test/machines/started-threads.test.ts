@@ -4,7 +4,7 @@ import { Script } from 'node:vm';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { connect } from '../../../client/src/index.ts';
 import { StrictMachine } from '../../../node/src/index.ts';
-import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import {
   LockMachine,
   Locks,

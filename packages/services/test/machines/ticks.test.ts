@@ -3,7 +3,7 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { LocalMachine } from '../../src/machines/local-machine.ts';
 import { Ticker } from '../../src/leader/ticker.ts';
-import { kinds, MemoryList, range, start } from '../../../machine/test/classes/kinds.ts';
+import { kinds, MemoryList, range, start } from '@gaios/test-harness/kinds';
 
 const YEAR_MS = 365 * 86_400_000;
 

@@ -4,9 +4,9 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import * as api from '@opentelemetry/api';
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
 import { z } from 'zod';
-import { start } from '../../../machine/test/classes/kinds.ts';
-import { MemoryNumbers, strictKinds } from '../../../machine/test/classes/strict.ts';
-import { closeAll, runAlone } from '../../../node/test/alone.ts';
+import { start } from '@gaios/test-harness/kinds';
+import { MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
+import { closeAll, runAlone } from '@gaios/test-harness/alone';
 
 const exporter = new InMemorySpanExporter();
 const broken = { isOn: false };

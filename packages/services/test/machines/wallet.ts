@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { afterEach } from '@jest/globals';
 import { Machine, StrictMachine, unchecked } from '../../../node/src/index.ts';
-import { newFolder } from '../../../machine/test/classes/kinds.ts';
+import { newFolder } from '@gaios/test-harness/kinds';
 
 const walletOn = (Base) =>
   class extends Base {

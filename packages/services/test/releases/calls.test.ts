@@ -10,7 +10,7 @@ import type { AttemptOptions } from '@gaios/machine/caller';
 import { SMCtx, type StateMachine } from '@gaios/sm-base';
 import { Node, type PerformerExport } from '../../../node/src/index.ts';
 import { nodeLoader } from '../../../node/src/release-loader.ts';
-import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
+import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import { MachineServices } from '../../src/serving/machine-services.ts';
 import { RELEASES_SM_ID } from '../../src/releases/registry.ts';
 import { asClasses, counter, fleets, release, TABLE, titles, type Calls } from './fleet.ts';

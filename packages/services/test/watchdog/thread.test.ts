@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { expect, test } from '@jest/globals';
-import { until } from '../../../node/test/sockets.ts';
+import { until } from '@gaios/test-harness/sockets';
 import {
   NOTED,
   PROGRAM,

@@ -4,7 +4,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const THIS_CHECKOUT = fileURLToPath(new URL('../../../..', import.meta.url));
+export const THIS_CHECKOUT = fileURLToPath(new URL('../..', import.meta.url));
 export const TILLS = [1, 2];
 export const NOTES = [3, 4];
 

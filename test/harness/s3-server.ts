@@ -5,10 +5,12 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePort } from '../../../test/support/ports.ts';
+import { freePort } from '../support/ports.ts';
 import { ServerProcess } from './server-process.ts';
 
-const { AwsClient } = createRequire(new URL('../../operations/package.json', import.meta.url))('aws4fetch');
+const { AwsClient } = createRequire(new URL('../../packages/operations/package.json', import.meta.url))(
+  'aws4fetch',
+);
 
 export const BUCKET = 'backups';
 export const KEYS = { accessKeyId: 'tester', secretAccessKey: 'a/secret+of-this-test' };

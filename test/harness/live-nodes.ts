@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Node, StateMachine, type NodeOptions } from 'gaios';
-import { freePort } from '../../../test/support/ports.ts';
-import { gaios, type Ran, type RunOptions } from './support.ts';
+import { freePort } from '../support/ports.ts';
+import { gaios, type Ran, type RunOptions } from './command.ts';
 
 export const SECRET = 'a secret of more than sixteen bytes';
 

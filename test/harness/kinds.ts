@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { afterAll, afterEach } from '@jest/globals';
 import { z } from 'zod';
-import { makeTemporaryFolder } from '../../../../verify/src/search/temporary-folder.ts';
-import { Machine, unchecked } from '../../../node/src/index.ts';
-import { SqliteMachine } from '../../../sm-sqlite/src/index.ts';
+import { makeTemporaryFolder } from '../../verify/src/search/temporary-folder.ts';
+import { Machine, unchecked } from 'gaios';
+import { SqliteMachine } from '@gaios/sm-sqlite';
 
 class InMemory extends Machine {
   state = { items: [] };

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Node, type NodeOptions } from 'gaios';
-import { freePort } from '../../../test/support/ports.ts';
+import { freePort } from '../support/ports.ts';
 
 const closers: (() => Promise<void> | void)[] = [];
 

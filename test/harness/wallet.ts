@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { reject, StrictMachine, unchecked } from '../../../node/src/index.ts';
+import { reject, StrictMachine, unchecked } from 'gaios';
 
 const Folder = z.object({
   name: z.string(),

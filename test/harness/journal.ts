@@ -1,4 +1,4 @@
-import { Machine, reject, unchecked } from '../../../node/src/index.ts';
+import { Machine, reject, unchecked } from 'gaios';
 
 /** Keeps what it is told in order, so that a command that ran twice, never or too early shows. */
 export class Journal extends Machine<unknown> {

@@ -4,11 +4,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@gaios/client';
-import { freePort } from '../../../../test/support/ports.ts';
-import { share } from '../../../../test/support/share.ts';
-import { until } from '../../../node/test/sockets.ts';
-import { ServerProcess } from '../server-process.ts';
-import { gaios } from '../support.ts';
+import { freePort } from '../support/ports.ts';
+import { share } from '../support/share.ts';
+import { until } from './sockets.ts';
+import { ServerProcess } from './server-process.ts';
+import { gaios } from './command.ts';
 import { THIS_CHECKOUT, TILLS } from './shop.ts';
 
 export const SECRET = 'the secret of the nodes of this test';

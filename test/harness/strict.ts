@@ -1,7 +1,7 @@
 /** A map of numbers in both kinds of strict machine, for classes that tests build on it. */
 
-import { StrictMachine } from '../../../node/src/index.ts';
-import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
+import { StrictMachine } from 'gaios';
+import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 
 export const inMemory = (Base) =>
   class InMemory extends Base {

@@ -3,9 +3,12 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { until } from '../../node/test/sockets.ts';
+import { until } from './sockets.ts';
 
-export const GAIOS = [process.execPath, fileURLToPath(new URL('../dist/main.js', import.meta.url))];
+export const GAIOS = [
+  process.execPath,
+  fileURLToPath(new URL('../../packages/cli/dist/main.js', import.meta.url)),
+];
 
 export class ServerProcess {
   static readonly #all: ServerProcess[] = [];

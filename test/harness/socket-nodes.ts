@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Node, NodeAddress } from 'gaios';
-import { freePort } from '../../../test/support/ports.ts';
+import { freePort } from '../support/ports.ts';
 import { until } from './sockets.ts';
 
 export const localAddresses = async (nodeIds: readonly number[]): Promise<NodeAddress[]> => {

@@ -2,7 +2,7 @@
 
 import { decodePayload, encodePayload } from '@gaios/proto';
 import type { MemoryNetwork } from '@gaios/testkit';
-import { Arrivals } from '../src/links/arrivals.ts';
+import { Arrivals } from '../../packages/engine/src/links/arrivals.ts';
 
 /** From now on, the network carries a mark in place of each fragment, and the whole payload before the last mark. */
 export const carryWholePayloads = (network: MemoryNetwork): void => {

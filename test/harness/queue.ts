@@ -1,4 +1,4 @@
-/** The machine that the tests of this folder use. */
+/** A queue of jobs, as a `Machine` with a timer, an event and an effect. */
 
 import { Machine, reject } from 'gaios';
 import { z } from 'zod';

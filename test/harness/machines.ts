@@ -1,4 +1,4 @@
-/** State machines that the tests of this package run. */
+/** State machines that many tests run. */
 
 import { StateMachine, type ExecuteContext, type SMCtx } from 'gaios';
 

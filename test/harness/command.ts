@@ -1,7 +1,7 @@
 /** Runs the `gaios` command in this process, and returns its output. */
 
 import type { Readable, Writable } from 'node:stream';
-import { run, type CliIo } from '../src/index.ts';
+import { run, type CliIo } from '@gaios/cli';
 
 export interface Ran {
   readonly code: number;
