@@ -43,7 +43,7 @@ export {
   type MetricRow,
   type Reading,
 } from './api/metrics.ts';
-export { booleanRow, checkFields, collect, isObject, must, whatIs, withDefaults } from './api/option-rows.ts';
+export { booleanRow, checkFields, collect, isObject, must, withDefaults } from './api/option-rows.ts';
 export type {
   Defaulted,
   OptionsOf,
@@ -52,15 +52,8 @@ export type {
   Rows,
   RowWithDefault,
   SettingType,
-  Violation,
 } from './api/option-rows.ts';
-export {
-  type CheckedOptions,
-  checkEngineOptions,
-  checkRow,
-  invalidOptions,
-  SECRET_BYTES_MIN,
-} from './api/options.ts';
+export { type CheckedOptions, checkEngineOptions, checkRow, SECRET_BYTES_MIN } from './api/options.ts';
 export type { Readiness, ReadinessOptions, Reason } from './api/readiness.ts';
 export type { StallStatus } from './api/stall-types.ts';
 export { type Emitter, type EventRows, Telemetry } from './api/telemetry.ts';
@@ -147,7 +140,7 @@ export { delay, type Due } from './util/deadlines.ts';
 export { notExecuted, reasonOf } from './util/errors.ts';
 export type { Lane } from './requests/line.ts';
 export type { ProposeCall } from './requests/proposals.ts';
-export { andThen, isThenable } from './util/thenable.ts';
+export { andThen, invalidOptions, isThenable, whatIs, type Violation } from '@gaios/sm-base/internal';
 export { amountText, bytesText, type Progress } from './api/progress.ts';
 export { BY_PROGRESS, isByProgress, limited, timeLeft, type TimeLeft } from './util/with-timeout.ts';
 export { sleep } from './util/sleep.ts';

@@ -4,6 +4,7 @@
  */
 
 import { copyOf } from './util/copy.ts';
+import { isThenable } from './util/thenable.ts';
 
 /**
  * What became of a command or proposal whose call has failed. With `not-executed`, it has changed nothing and never
@@ -956,6 +957,50 @@ export class Withdrawn extends GaiosError {
     answer.catch(() => {});
   }
 }
+
+/** One thing that is wrong with the options. */
+export interface Violation {
+  readonly option: string;
+  readonly value: unknown;
+  readonly problem: string;
+}
+
+/** Describes a value that must not be shown, or cannot be. */
+export const whatIs = (value: unknown): string => {
+  if (value === undefined || value === null) return 'nothing';
+  if (isThenable(value)) return 'a promise';
+  return typeof value === 'object' ? 'an object' : `a ${typeof value}`;
+};
+
+export const invalidOptions = (violations: readonly Violation[]): GaiosError => {
+  const lines = violations.map(({ option, value, problem }) => `${option} = ${show(value)}: ${problem}`);
+  return new GaiosError('INVALID_OPTIONS', `invalid options:\n  ${lines.join('\n  ')}`, {
+    facts: { violations },
+  });
+};
+
+const show = (value: unknown): string => {
+  if (typeof value === 'function') return 'a function';
+  if (value === undefined || typeof value === 'number') return String(value);
+  try {
+    return isThenable(value) ? whatIs(value) : (JSON.stringify(value) ?? typeof value);
+  } catch {
+    // A bigint, or an object that contains itself.
+    return whatIs(value);
+  }
+};
+
+export interface Asked {
+  readonly groupIdx: number;
+  readonly smId: number;
+}
+
+export const wrongAnswer = (facts: Asked, method: string, expected: string, got: string): GaiosError =>
+  new GaiosError(
+    'INVALID_ARGUMENT',
+    `${method}() of state machine ${facts.smId} must return ${expected}; it returned ${got}`,
+    { facts: { ...facts, method } },
+  );
 
 /** An invariant does not hold: a bug in Gaios or in something that it relies on. The group stops. */
 export class InvariantViolation extends Error {

@@ -30,7 +30,17 @@ export const MATCHED_LOG_LINES = {
   nodeFailed: 'the node has failed',
 } as const;
 
-export { isTooLate, lacksByteHandles, tooLate, Withdrawn } from './errors.ts';
+export {
+  invalidOptions,
+  isTooLate,
+  lacksByteHandles,
+  tooLate,
+  whatIs,
+  Withdrawn,
+  wrongAnswer,
+  type Asked,
+  type Violation,
+} from './errors.ts';
 export { LoadShedder, type Waiter } from './queues/load-shedder.ts';
 export { FEW_CALLS, GROWTH_MAX, INITIAL_WINDOW, KEPT_DELAYS, Throttle } from './queues/throttle.ts';
 export type { Passage } from './queues/service-time.ts';
@@ -51,3 +61,4 @@ export {
   type NodeFolder,
 } from './cluster/discovery.ts';
 export { assign, type Demand, type Site } from './cluster/assignment.ts';
+export { andThen, isThenable } from './util/thenable.ts';

@@ -4,8 +4,7 @@
  */
 
 import { printable, type Logger, type Metrics } from '@gaios/sm-base';
-import { copyOf } from '@gaios/sm-base/internal';
-import { isThenable } from '../util/thenable.ts';
+import { copyOf, isThenable } from '@gaios/sm-base/internal';
 
 /** Returns what the hook returns, or undefined if it throws. `failed` gets what it throws or rejects with. */
 export const callHook = <T>(hook: () => T, failed: (error: unknown) => void): T | undefined => {

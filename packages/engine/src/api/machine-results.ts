@@ -5,23 +5,9 @@
 
 import { types } from 'node:util';
 import { CHECK_VALUE, CONTENTS, GaiosError, printable, type StateMachine } from '@gaios/sm-base';
-import { STATIC_VERSION } from '@gaios/sm-base/internal';
+import { isThenable, STATIC_VERSION, whatIs, wrongAnswer, type Asked } from '@gaios/sm-base/internal';
 import { reasonOf } from '../util/errors.ts';
-import { isThenable } from '../util/thenable.ts';
 import { abandon } from './hooks.ts';
-import { whatIs } from './option-rows.ts';
-
-export interface Asked {
-  readonly groupIdx: number;
-  readonly smId: number;
-}
-
-export const wrongAnswer = (facts: Asked, method: string, expected: string, got: string): GaiosError =>
-  new GaiosError(
-    'INVALID_ARGUMENT',
-    `${method}() of state machine ${facts.smId} must return ${expected}; it returned ${got}`,
-    { facts: { ...facts, method } },
-  );
 
 /**
  * The last instance that a machine's own state contains. Nothing, and -1 as in phxpaxos, mean 0. Database drivers return

@@ -3,7 +3,7 @@
  * A table is a class, because a field, unlike the property of a literal, can have a type annotation.
  */
 
-import { isThenable } from '../util/thenable.ts';
+import { whatIs, type Violation } from '@gaios/sm-base/internal';
 
 /** How the value of a flag is written. `readOptions` has a parser for each. */
 export type SettingType =
@@ -71,20 +71,6 @@ export const withDefaults = <T extends object>(rows: T, options: OptionsOf<T>): 
       .filter(([, row]) => row.default !== undefined)
       .map(([name, row]) => [name, Reflect.get(options, name) ?? row.default]),
   ) as Defaulted<T>;
-
-/** One thing that is wrong with the options. */
-export interface Violation {
-  readonly option: string;
-  readonly value: unknown;
-  readonly problem: string;
-}
-
-/** Describes a value that must not be shown, or cannot be. */
-export const whatIs = (value: unknown): string => {
-  if (value === undefined || value === null) return 'nothing';
-  if (isThenable(value)) return 'a promise';
-  return typeof value === 'object' ? 'an object' : `a ${typeof value}`;
-};
 
 export type Report = (option: string, value: unknown, problem: string) => void;
 

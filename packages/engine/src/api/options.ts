@@ -2,6 +2,7 @@
 
 import { GaiosError, isSameAddress, parseAddress } from '@gaios/sm-base';
 import { countedMs } from '@gaios/master';
+import { invalidOptions, isThenable, whatIs, type Violation } from '@gaios/sm-base/internal';
 import { reasonOf } from '../util/errors.ts';
 import {
   engineRows,
@@ -14,9 +15,8 @@ import {
 import { NODES_MAX, PRIORITY_MAX, SLEEP_SLACK_MS } from './limits.ts';
 import type { NodeAddress } from './types.ts';
 import { abandon, callHook, guardLogger } from './hooks.ts';
-import { checkValues, collect, isObject, must, whatIs, withDefaults } from './option-rows.ts';
-import type { Defaulted, Report, Rows, Violation } from './option-rows.ts';
-import { isThenable } from '../util/thenable.ts';
+import { checkValues, collect, isObject, must, withDefaults } from './option-rows.ts';
+import type { Defaulted, Report, Rows } from './option-rows.ts';
 import { optionRelations, optionRows, type OptionName, type OptionRow, type Tuning } from './tuning.ts';
 
 /** The options as the rest of the package uses them. */
@@ -125,24 +125,6 @@ export const checkRow = (name: OptionName, value: number): number => {
   const problem = rowProblem(optionRows[name], value);
   if (problem === undefined) return value;
   throw new GaiosError('INVALID_ARGUMENT', `${name} = ${value}: ${problem}`, { facts: { name, value } });
-};
-
-export const invalidOptions = (violations: readonly Violation[]): GaiosError => {
-  const lines = violations.map(({ option, value, problem }) => `${option} = ${show(value)}: ${problem}`);
-  return new GaiosError('INVALID_OPTIONS', `invalid options:\n  ${lines.join('\n  ')}`, {
-    facts: { violations },
-  });
-};
-
-const show = (value: unknown): string => {
-  if (typeof value === 'function') return 'a function';
-  if (value === undefined || typeof value === 'number') return String(value);
-  try {
-    return isThenable(value) ? whatIs(value) : (JSON.stringify(value) ?? typeof value);
-  } catch {
-    // A bigint, or an object that contains itself.
-    return whatIs(value);
-  }
 };
 
 const checkLocation = ({ zone, dataDir, ports }: EngineOptions, report: Report): void => {

@@ -15,7 +15,8 @@ import { existsSync } from 'node:fs';
 import { GaiosError, SnapshotStateMachine, StateMachine } from '@gaios/sm-base';
 import type { StoredReplica } from '@gaios/core';
 import type { StoredCheckpoint } from '@gaios/checkpoint';
-import { checkpointInstanceOf, wrongAnswer } from '../api/machine-results.ts';
+import { wrongAnswer } from '@gaios/sm-base/internal';
+import { checkpointInstanceOf } from '../api/machine-results.ts';
 import { endOf } from '../recovery/bootstrap.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 

@@ -19,6 +19,7 @@ import {
 } from '@gaios/sm-base';
 import { appended, NONE, withoutFirst, type CheckpointBase, type ClientResult } from '@gaios/core';
 import type { FrameworkState } from '@gaios/proto';
+import { isThenable } from '@gaios/sm-base/internal';
 import {
   declarationOf,
   mismatchOf,
@@ -42,7 +43,6 @@ import type { SessionTable } from './session-table.ts';
 import { SlicedWork } from './sliced-work.ts';
 import { ExecutionBarriers } from './barriers.ts';
 import { Stalls, type LongLoad, type StallPoint, type Stall, type WaitsFor } from './stalls.ts';
-import { isThenable } from '../util/thenable.ts';
 import type { TimeSlice } from '../util/time-slice.ts';
 
 export class Executor {

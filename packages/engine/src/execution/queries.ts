@@ -1,12 +1,11 @@
 /** The reads of one group that are ready to run. The executor runs them when no instance is half executed. */
 
 import type { QueryContext, SMFac } from '@gaios/sm-base';
-import { whileReadable } from '@gaios/sm-base/internal';
+import { isThenable, whileReadable } from '@gaios/sm-base/internal';
 import { isOnThread } from '../api/machine-results.ts';
 import { QueryWindow } from './query-window.ts';
 import type { StallPoint } from './stalls.ts';
 import { Queue } from '../util/queue.ts';
-import { isThenable } from '../util/thenable.ts';
 import type { TimeSlice } from '../util/time-slice.ts';
 
 /** A read that is ready to run. */

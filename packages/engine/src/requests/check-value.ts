@@ -1,9 +1,9 @@
 /** Lets a machine refuse a value before it is proposed (`CHECK_VALUE`). */
 
 import { CHECK_VALUE, GaiosError, printable, type Clock, type StateMachine } from '@gaios/sm-base';
+import { isThenable } from '@gaios/sm-base/internal';
 import { isOnThread, refusalOf } from '../api/machine-results.ts';
 import { reasonOf } from '../util/errors.ts';
-import { isThenable } from '../util/thenable.ts';
 import { limited, type Limits } from '../util/with-timeout.ts';
 
 /** A reason may quote the value, and must fit into an answer. */

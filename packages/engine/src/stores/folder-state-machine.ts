@@ -11,10 +11,15 @@ import {
   type ExecutedBefore,
   type Slices,
 } from '@gaios/sm-base';
-import { KEEP_STORE_IN, STATE_FILES, WHILE_READABLE, type StateFiles } from '@gaios/sm-base/internal';
-import { wrongAnswer } from '../api/machine-results.ts';
-import { whatIs } from '../api/option-rows.ts';
-import { isThenable } from '../util/thenable.ts';
+import {
+  isThenable,
+  KEEP_STORE_IN,
+  STATE_FILES,
+  whatIs,
+  WHILE_READABLE,
+  wrongAnswer,
+  type StateFiles,
+} from '@gaios/sm-base/internal';
 import { completeUpTo, decodePosition, encodePosition, endOf, isAfter, type Position } from './position.ts';
 import { copyFiles, filesIn, StoreFolder } from './store-folder.ts';
 import { StoreLock } from './store-lock.ts';

@@ -1,6 +1,6 @@
 /** A readers-writer lock. Operations and queries share a store; whatever closes or copies it has it alone. */
 
-import { isThenable } from '../util/thenable.ts';
+import { isThenable } from '@gaios/sm-base/internal';
 
 export class StoreLock {
   readonly #shared = new Set<PromiseLike<unknown>>();

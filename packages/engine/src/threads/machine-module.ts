@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { CHECK_VALUE, SMFac, StateMachine, type GaiosError } from '@gaios/sm-base';
-import { invalidOptions } from '../api/options.ts';
+import { invalidOptions } from '@gaios/sm-base/internal';
 
 interface Given {
   readonly directory: string;

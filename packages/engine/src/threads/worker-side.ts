@@ -16,7 +16,7 @@ import {
   type StateContext,
   type StateMachine,
 } from '@gaios/sm-base';
-import { versionOf, whileReadable } from '@gaios/sm-base/internal';
+import { isThenable, versionOf, whileReadable } from '@gaios/sm-base/internal';
 import { systemClock } from '../adapters/system-ports.ts';
 import {
   checkpointInstanceOf,
@@ -25,7 +25,6 @@ import {
   refusalOf,
   traitsOf,
 } from '../api/machine-results.ts';
-import { isThenable } from '../util/thenable.ts';
 import { Activity, BATCH_LIMITS_MAX, type Work } from './activity.ts';
 import { Channel, packed, Salvageable, type Port } from './channel.ts';
 import type { MakeMachines } from './machine-module.ts';

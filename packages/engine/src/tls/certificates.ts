@@ -6,12 +6,11 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Clock, Timer } from '@gaios/sm-base';
 import { namesNode } from '@gaios/transport-ws';
-import { formatDate, parseDate } from '@gaios/sm-base/internal';
+import { formatDate, invalidOptions, parseDate } from '@gaios/sm-base/internal';
 import type { Reading } from '../api/metrics.ts';
 import type { TlsSource } from '../api/tls-source.ts';
 import type { EngineOptions } from '../api/engine-options.ts';
 import type { NodeAddress, TlsOptions } from '../api/types.ts';
-import { invalidOptions } from '../api/options.ts';
 import { certificatesOf } from './pem.ts';
 import { TlsReloader, type Log } from './tls-files.ts';
 import { whyTlsRefuses } from './trial.ts';

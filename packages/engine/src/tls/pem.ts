@@ -2,7 +2,7 @@
 
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
-import { invalidOptions } from '../api/options.ts';
+import { invalidOptions } from '@gaios/sm-base/internal';
 import type { TlsOptions } from '../api/types.ts';
 
 const CERTIFICATE = /-----BEGIN ([A-Z0-9 ]*CERTIFICATE)-----[^-]+-----END \1-----/g;

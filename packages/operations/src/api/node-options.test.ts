@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import { VALUE_BYTES_MAX } from '@gaios/proto';
 import { GaiosError } from '@gaios/sm-base';
+import type { Violation } from '@gaios/sm-base/internal';
 import { transportOptionRows } from '@gaios/transport-ws';
 import type { NodeOptions } from './node-types.ts';
 import { optionRows, type OptionRow } from '../../../engine/src/api/tuning.ts';
-import type { Violation } from '../../../engine/src/api/option-rows.ts';
 import { checkOptions } from './node-options.ts';
 import { checkRow } from '../../../engine/src/api/options.ts';
 
