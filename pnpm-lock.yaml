@@ -477,6 +477,49 @@ importers:
         specifier: ^1.18.0
         version: 1.19.0
 
+  packages/backups:
+    dependencies:
+      '@gaios/checkpoint':
+        specifier: workspace:*
+        version: link:../checkpoint
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../codec
+      '@gaios/config-sm':
+        specifier: workspace:*
+        version: link:../config-sm
+      '@gaios/core':
+        specifier: workspace:*
+        version: link:../core
+      '@gaios/engine':
+        specifier: workspace:*
+        version: link:../engine
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
+      '@gaios/proto':
+        specifier: workspace:*
+        version: link:../../proto
+      '@gaios/services':
+        specifier: workspace:*
+        version: link:../services
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
+      age-encryption:
+        specifier: 'catalog:'
+        version: 0.3.1
+      aws4fetch:
+        specifier: 'catalog:'
+        version: 1.0.20
+      modern-tar:
+        specifier: 'catalog:'
+        version: 0.8.7
+    devDependencies:
+      '@aws-sdk/credential-provider-node':
+        specifier: ^3.972.97
+        version: 3.973.3
+
   packages/checkpoint:
     dependencies:
       '@gaios/sm-base':
@@ -485,6 +528,9 @@ importers:
 
   packages/cli:
     dependencies:
+      '@gaios/backups':
+        specifier: workspace:*
+        version: link:../backups
       '@gaios/checkpoint':
         specifier: workspace:*
         version: link:../checkpoint
@@ -688,6 +734,9 @@ importers:
 
   packages/node:
     dependencies:
+      '@gaios/backups':
+        specifier: workspace:*
+        version: link:../backups
       '@gaios/codec':
         specifier: workspace:*
         version: link:../codec
@@ -740,6 +789,9 @@ importers:
 
   packages/operations:
     dependencies:
+      '@gaios/backups':
+        specifier: workspace:*
+        version: link:../backups
       '@gaios/checkpoint':
         specifier: workspace:*
         version: link:../checkpoint
@@ -758,9 +810,6 @@ importers:
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
-      '@gaios/proto':
-        specifier: workspace:*
-        version: link:../../proto
       '@gaios/services':
         specifier: workspace:*
         version: link:../services
@@ -770,25 +819,16 @@ importers:
       '@gaios/transport-ws':
         specifier: workspace:*
         version: link:../transport-ws
-      age-encryption:
-        specifier: 'catalog:'
-        version: 0.3.1
-      aws4fetch:
-        specifier: 'catalog:'
-        version: 1.0.20
       eventemitter3:
         specifier: 'catalog:'
         version: 5.0.4
-      modern-tar:
-        specifier: 'catalog:'
-        version: 0.8.7
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
     devDependencies:
-      '@aws-sdk/credential-provider-node':
-        specifier: ^3.972.97
-        version: 3.973.3
+      '@gaios/proto':
+        specifier: workspace:*
+        version: link:../../proto
       '@opentelemetry/api':
         specifier: ~1.9.0
         version: 1.9.1

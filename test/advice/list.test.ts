@@ -25,7 +25,7 @@ const textOf = (file: string): string => readFileSync(join(packages, file), 'utf
  * `restore` and the plan of a repair to those who run a command.
  */
 const isOfNode = (file: string): boolean =>
-  !/\.test\.ts$|\/gen\/|\/api\/|^(testkit|console|releases|operations\/src\/restore)\//.test(file) &&
+  !/\.test\.ts$|\/gen\/|\/api\/|^(testkit|console|releases|backups\/src\/restore)\//.test(file) &&
   file !== 'operations/src/repair/plan.ts' &&
   (!file.startsWith('cli/') || file.startsWith('cli/src/machine/'));
 

@@ -35,7 +35,7 @@ export const ADVICE = {
   'database missing': { file: 'storage-sqlite/src/engine/recovery.ts', says: 'can do without this folder' },
 
   'survivor too old': { file: 'operations/src/repair/online.ts', says: 'Save its data with' },
-  'all nodes lost': { file: 'operations/src/bootstrap/backup-sets.ts', says: 'To restore by hand' },
+  'all nodes lost': { file: 'backups/src/bootstrap/backup-sets.ts', says: 'To restore by hand' },
 
   // Members and groups
   'not added yet': { file: 'transport-ws/src/transport.ts', says: 'is not among the peers' },
@@ -95,8 +95,8 @@ export const ADVICE = {
   },
 
   // Backups
-  'checkpoint ahead': { file: 'operations/src/backups/old-group.ts', says: 'make a new one' },
-  'checkpoints do not fit': { file: 'operations/src/backups/back-up.ts', says: 'make new checkpoints' },
+  'checkpoint ahead': { file: 'backups/src/backups/old-group.ts', says: 'make a new one' },
+  'checkpoints do not fit': { file: 'backups/src/backups/back-up.ts', says: 'make new checkpoints' },
 } satisfies Record<string, Advice>;
 
 /** These commands only show something, so advising them can do no harm. */

@@ -7,7 +7,7 @@ import type { SourceFile } from './source-file.ts';
 
 /** The log's store deletes only what a write tells it to, and backups and restores have rules of their own. */
 const NODE =
-  /^packages\/(checkpoint|engine|services|sm-sqlite|operations(?!\/src\/(archive|replay|restore|backups\/(?!responder))))\//;
+  /^packages\/(checkpoint|engine|services|sm-sqlite|operations|backups(?!\/src\/(archive|replay|restore|backups\/(?!responder))))\//;
 
 const DELETING = [
   'rm()',
@@ -47,7 +47,7 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
     ...inFile('checkpoint/store/store', 'open', '#scan', '#adopt', '#removePartial', 'setDiffersAt'),
     ...inFile('engine/stores/store-folder', 'makeEmpty', 'removeCopy'),
     'engine/threads/switch',
-    'operations/adapters/temporary-folders',
+    'backups/adapters/temporary-folders',
     'operations/repair/pending',
     'services/skips/ledger-file',
     'services/machines/trials/markers',

@@ -81,8 +81,11 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/releases': impure('@gaios/releases', '@gaios/machine', '@gaios/sm-base'),
   'packages/engine': impure('@gaios/engine', ...BELOW_ENGINE, '@gaios/transport-ws'),
   'packages/services': impure('@gaios/services', ...BELOW_RUNTIME, '@gaios/transport-ws', '@gaios/engine'),
+  'packages/backups': impure('@gaios/backups', ...BELOW_RUNTIME, '@gaios/engine', '@gaios/services'),
   'packages/operations': impure(
     '@gaios/operations',
+    '@gaios/backups',
+    '@gaios/backups/util/internal',
     ...BELOW_RUNTIME,
     '@gaios/transport-ws',
     '@gaios/engine',
@@ -96,7 +99,9 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/engine',
     '@gaios/services',
     '@gaios/operations',
-    '@gaios/operations/restore/internal',
+    '@gaios/backups',
+    '@gaios/backups/restore/internal',
+    '@gaios/backups/util/internal',
     // A release may import these two, so the node provides them.
     '@gaios/sm-sqlite',
     '@gaios/recipes',
@@ -126,7 +131,9 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/engine',
     '@gaios/operations',
     '@gaios/operations/client/internal',
-    '@gaios/operations/restore/internal',
+    '@gaios/backups',
+    '@gaios/backups/restore/internal',
+    '@gaios/backups/util/internal',
     '@gaios/services',
     '@gaios/client',
     '@gaios/recipes',
@@ -305,10 +312,10 @@ export const servicesUseServedGroup: Rule = ({ files }) =>
     .filter(({ path }) => path.startsWith('packages/services/src/'))
     .flatMap((file) => using(file, ['type Group', 'type Runtime', 'type Calls']));
 
-/** Operations get `OperatedGroup` and `OperatedRuntime`, for the same reason. */
+/** Operations and backups get `OperatedGroup` and `OperatedRuntime`, for the same reason. */
 export const operationsUseOperatedGroup: Rule = ({ files }) =>
   files
-    .filter(({ path }) => path.startsWith('packages/operations/src/'))
+    .filter(({ path }) => /^packages\/(operations|backups)\/src\//.test(path))
     .flatMap((file) => using(file, ['type Group', 'type Runtime', 'type Calls']));
 
 /** Every command of the CLI is declared below `commands/`, so that is where to look for a flag or a help text. */
@@ -408,7 +415,7 @@ export const coreKnowsNoPromises: Rule = ({ files }) =>
 
 /** Only the adapters may use the system directly, because they implement the ports. Replays and restores run without a node. */
 const RUNTIME =
-  /^packages\/(engine|services|operations(?!\/src\/(replay|restore)\/)|node)\/src\/(?!adapters\/)/;
+  /^packages\/(engine|services|operations|backups(?!\/src\/(replay|restore)\/)|node)\/src\/(?!adapters\/)/;
 
 /** This allows the simulator to run the whole runtime as in production. */
 export const runtimeUsesItsPorts: Rule = ({ files }) =>
@@ -435,7 +442,7 @@ export const checkpointsUseTheirPorts: Rule = ({ files }) =>
     ]);
 
 const NEEDS_MEMBERS =
-  /^packages\/(operations\/src\/(purge|backups)\/|engine\/src\/directory\/(rollout|leaving)\.ts)/;
+  /^packages\/(operations\/src\/purge\/|backups\/src\/backups\/|engine\/src\/directory\/(rollout|leaving)\.ts)/;
 const VIEWS_OF_MEMBERS = [
   'view.configuration',
   'machine.configuration',

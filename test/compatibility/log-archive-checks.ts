@@ -3,11 +3,11 @@
 import { expect } from '@jest/globals';
 import { fetchBackup } from '../../packages/cli/src/checkpoint/fetch.ts';
 import { withScratch } from '../../packages/cli/src/temporary.ts';
-import { findCheckpoints } from '../../packages/operations/src/replay/find.ts';
+import { findCheckpoints } from '../../packages/backups/src/replay/find.ts';
 import { decodeBatch, unwrapRequest } from '../../packages/sm-base/src/index.ts';
-import * as operations from '../../packages/operations/src/internal.ts';
+import * as backups from '../../packages/backups/src/internal.ts';
 
-const { backupNameOf, LogArchive, LogCursor, openArchiveStore, openSeries, PrivateKeys } = operations;
+const { backupNameOf, LogArchive, LogCursor, openArchiveStore, openSeries, PrivateKeys } = backups;
 
 /** Each acknowledged operation is at its place. Group 5 is in its second life. */
 export const expectArchivedLog = async (to, written, decryptWith: string[] = []) => {

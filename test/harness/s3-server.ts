@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '../support/ports.ts';
 import { ServerProcess } from './server-process.ts';
 
-const { AwsClient } = createRequire(new URL('../../packages/operations/package.json', import.meta.url))(
+const { AwsClient } = createRequire(new URL('../../packages/backups/package.json', import.meta.url))(
   'aws4fetch',
 );
 

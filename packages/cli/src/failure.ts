@@ -2,7 +2,7 @@
 
 import { getSystemErrorMap } from 'node:util';
 import { GaiosError, printable } from '@gaios/sm-base';
-import { ReplayError } from '@gaios/operations/client/internal';
+import { ReplayError } from '@gaios/backups/util/internal';
 import type { CliIo } from './io.ts';
 
 export const exitCodes = {

@@ -7,7 +7,7 @@ import { createServer, request, type IncomingMessage, type ServerResponse } from
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, expect, jest } from '@jest/globals';
-import { Bucket, LogArchive, openArchiveStore, openSeries } from '@gaios/operations/internal';
+import { Bucket, LogArchive, openArchiveStore, openSeries } from '@gaios/backups/internal';
 import { AGE_KEYS, writeKeyFile } from '../../../test/support/age-keys.ts';
 import { freePort } from '../../../test/support/ports.ts';
 import { until } from '@gaios/test-harness/sockets';

@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { SqliteMachine, StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { Machine, SnapshotStateMachine, StrictMachine, unchecked, type StateMachine } from 'gaios';
-import { withReplay } from '@gaios/operations/restore/internal';
+import { withReplay } from '@gaios/backups/restore/internal';
 import { carryOver } from '../src/dev/carry-over.ts';
 import { withFolderOrBackup } from '../src/log/folder.ts';
 import { stateOf } from '../src/log/inspect.ts';

@@ -42,12 +42,19 @@ const packagesLoadedBy = (...args: string[]): string[] => packagesIn(traceOf([GA
 
 test.each(['status', 'ready', 'top', 'member', 'master', 'drain', 'purge', 'call'])(
   'gaios %s loads neither the engine nor any machine',
-  (name) => expect(packagesLoadedBy(name, '--help')).toEqual(['cli', 'commander', 'operations', 'sm-base']),
+  (name) =>
+    expect(packagesLoadedBy(name, '--help')).toEqual([
+      'backups',
+      'cli',
+      'commander',
+      'operations',
+      'sm-base',
+    ]),
 );
 
 test.each(['serve', 'checkpoint'])('gaios %s does not load age until it is needed', (name) => {
   const loaded = packagesLoadedBy(name, '--help');
-  expect([loaded.includes('operations'), loaded.includes('age-encryption')]).toEqual([true, false]);
+  expect([loaded.includes('backups'), loaded.includes('age-encryption')]).toEqual([true, false]);
 });
 
 test('a plain node loads no YAML, age, undici or web streams', () => {

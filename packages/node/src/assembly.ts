@@ -28,8 +28,8 @@ import {
   type RuntimePorts,
 } from '@gaios/engine/internal';
 import { replicaOf } from '@gaios/machine';
+import { backupsOf, type NodeBackups } from '@gaios/backups/internal';
 import {
-  backupsOf,
   clusterLoadOf,
   Headroom,
   NodeConsole,
@@ -42,7 +42,6 @@ import {
   type AdminServer,
   type AdminSource,
   type CheckedNodeOptions,
-  type NodeBackups,
   type NodeOptions,
   type NodeStatus,
   type OwnStatus,

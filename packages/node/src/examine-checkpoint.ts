@@ -1,7 +1,7 @@
-/** Gives backups and restores their knowledge of SQLite and the recipes, which operations do not import. */
+/** Gives backups and restores their knowledge of SQLite and the recipes, which their package does not import. */
 
-import { examinerWith, type Examine } from '@gaios/operations/internal';
-import type { RestorePorts } from '@gaios/operations/restore/internal';
+import { examinerWith, type Examine } from '@gaios/backups/internal';
+import type { RestorePorts } from '@gaios/backups/restore/internal';
 import { packedValues } from '@gaios/recipes/internal';
 import {
   CHECKPOINT_FILE,

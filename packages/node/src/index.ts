@@ -39,12 +39,16 @@ export {
   type ReleaseTarget,
   type ReleaseWait,
 } from '@gaios/services/internal';
+export type {
+  BackupOptions,
+  BackupResult,
+  BackupSchedule,
+  BackupStatus,
+  S3Options,
+  S3Settings,
+} from '@gaios/backups/internal';
 export {
   type AdminRequest,
-  type BackupOptions,
-  type BackupResult,
-  type BackupSchedule,
-  type BackupStatus,
   type PurgeOptions,
   type PurgeResult,
   type PurgeSchedule,
@@ -52,8 +56,6 @@ export {
   PROOF_SCHEME,
   proveRequest,
   readOptions,
-  type S3Options,
-  type S3Settings,
   type SettingRow,
   settingRows,
 } from '@gaios/operations/internal';

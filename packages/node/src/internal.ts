@@ -14,11 +14,11 @@ export {
   type GivenDestination,
   LogArchive,
   LogCursor,
-  nodeRows,
   parsePage,
   type Piece,
   type PieceName,
   Pieces,
   reachOf,
   type SeriesEntry,
-} from '@gaios/operations/internal';
+} from '@gaios/backups/internal';
+export { nodeRows } from '@gaios/operations/internal';

@@ -49,9 +49,8 @@ import type {
   StrictClass,
   Timing,
 } from '@gaios/machine/caller';
+import type { BackupOptions, BackupResult } from '@gaios/backups/internal';
 import type {
-  BackupOptions,
-  BackupResult,
   NodeApi,
   NodeOptions,
   NodeStatus,

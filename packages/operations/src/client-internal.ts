@@ -24,6 +24,5 @@ export {
   nodesText,
   ranges,
   shortRanges,
-} from './util/lists.ts';
-export { ReplayError } from './util/replay-error.ts';
-export { timeText } from './util/time-text.ts';
+  timeText,
+} from '@gaios/backups/util/internal';

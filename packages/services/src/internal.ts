@@ -1,4 +1,4 @@
-/** The exports for the packages `operations` and `gaios`. Users get their part of them from `gaios`. */
+/** The exports for the packages `backups`, `operations` and `gaios`. Users get their part of them from `gaios`. */
 export { readerStarter, serveJobs } from './adapters/reader-process.ts';
 export { isLocalHost, parseUrl } from './api/client-options.ts';
 export type {

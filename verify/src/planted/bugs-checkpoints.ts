@@ -4,6 +4,7 @@
  */
 
 import {
+  backups,
   bug,
   checkpoint,
   core,
@@ -366,36 +367,36 @@ export const archiveBugs = {
     'a node takes a piece for written although the destination has failed',
     archive,
     {
-      file: operations('archive/archiver'),
+      file: backups('archive/archiver'),
       find: 'await archive.write(name, { ...next, gap }, candidate);',
       replace:
         'await archive.write(name, { ...next, gap }).catch(() => undefined); archive.newest = async () => this.#newest?.name;',
     },
   ),
   'needed-piece-removed': bug('archive', 'retention keeps only the pieces of the newest backup', archive, {
-    file: operations('archive/archive'),
+    file: backups('archive/archive'),
     find: 'Math.min(least, starts.get(name) ?? 0), Infinity)',
     replace: 'Math.max(least, starts.get(name) ?? 0), 0)',
   }),
   'silent-gap': bug('archive', 'the archive goes on after deleted log, and records no gap', archive, {
-    file: operations('archive/next-piece'),
+    file: backups('archive/next-piece'),
     find: 'broken.push(groupIdx);',
     replace: '',
   }),
   // N6
   'restore-trusts-a-clock': bug('archive', 'a restore stops at a piece that promises its time', archive, {
-    file: operations('archive/reader'),
+    file: backups('archive/reader'),
     find: 'latestMs > untilMs && (groupIdx !== 0 || cursor.completeMs >= untilMs)',
     replace: 'cursor.completeMs >= untilMs',
   }),
   'restore-ends-with-listing': bug('archive', 'a restore ends where a listing does', archive, {
-    file: operations('archive/reader'),
+    file: backups('archive/reader'),
     find: 'needsMore && !this.#hasReadNewest && first <= newest.sequence',
     replace: 'false',
   }),
   // N7
   'cut-listing-taken': bug('archive', 'a listing that breaks off counts', archive, {
-    file: operations('adapters/s3-xml'),
+    file: backups('adapters/s3-xml'),
     find: "!hasWhole(xml, 'ListBucketResult') || ",
     replace: '',
   }),
@@ -405,7 +406,7 @@ export const archiveBugs = {
     "the archive promises the time of its writer's clock",
     { ...archive, given: { voters: 3, learners: 0, spares: 0, groups: 2 } },
     {
-      file: operations('archive/surveyor'),
+      file: backups('archive/surveyor'),
       find: 'if (liveness.clusterClock.isConfirmed(voters, own)) return own.wallMs;',
       replace: 'if (own.wallMs >= 0) return own.wallMs;',
     },
@@ -415,7 +416,7 @@ export const archiveBugs = {
     'archive',
     'the archive goes on after a resolved fork',
     { by: 'archive', name: 'archive-fork', given: { ...twoGroups, groups: 1, simulatedMs: 2_000 } },
-    { file: operations('archive/next-piece'), find: 'page.findIndex(hasKeptState)', replace: 'Number(-1)' },
+    { file: backups('archive/next-piece'), find: 'page.findIndex(hasKeptState)', replace: 'Number(-1)' },
   ),
   // N5
   'skip-not-archived': bug(
@@ -423,7 +424,7 @@ export const archiveBugs = {
     'the archive lacks the skips',
     { by: 'archive', name: 'archive-skip', given: { ...twoGroups, groups: 1, simulatedMs: 1_500 } },
     {
-      file: operations('archive/next-piece'),
+      file: backups('archive/next-piece'),
       find: '[...archived.skips, ...survey.skips]',
       replace: 'archived.skips',
     },

@@ -1,7 +1,7 @@
 /** Planted bugs in messages, their backups, and durations (docs/internals/invariants.md, "Messages and durations"). */
 
 import type { Fault } from '@gaios/testkit/sim';
-import { bug, machine, operations, services, type ByBank, type PlantedBug } from './bug.ts';
+import { backups, bug, machine, services, type ByBank, type PlantedBug } from './bug.ts';
 
 /** A short run, for the bugs that need no fault. */
 const calm: ByBank = {
@@ -113,7 +113,7 @@ export const messageBugs = {
   // G4
 
   'backup-without-pause': bug('messages', 'a backup makes its checkpoints while deliveries go on', calm, {
-    file: operations('backups/cut'),
+    file: backups('backups/cut'),
     find: 'if (all.some(({ hasMessages }) => hasMessages))',
     replace: 'if (all.length === 0)',
   }),
@@ -127,7 +127,7 @@ export const messageBugs = {
         replace: 'if (forMs < 0) pauses(store).put(',
       },
       {
-        file: operations('backups/pause'),
+        file: backups('backups/pause'),
         find: 'last === undefined || last !== mark',
         replace: 'last === undefined || mark === undefined',
       },

@@ -15,7 +15,7 @@ import {
   type OpenCheckpoint,
   type OpenOptions,
   type Sources,
-} from '@gaios/operations/internal';
+} from '@gaios/backups/internal';
 import { answersOf, askAll, askEach, errorsOf, type Heard } from '../admin/ask.ts';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { CliError } from '../failure.ts';

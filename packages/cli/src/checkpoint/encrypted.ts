@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { GaiosError } from '@gaios/sm-base';
-import { PrivateKeys, readTar, type Summary } from '@gaios/operations/internal';
+import { PrivateKeys, readTar, type Summary } from '@gaios/backups/internal';
 import type { DecryptFlags } from './key-options.ts';
 
 /** It can be read once. */

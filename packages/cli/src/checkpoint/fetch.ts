@@ -21,8 +21,8 @@ import {
   summaryKeyOf,
   type S3Ports,
   type Summary,
-} from '@gaios/operations/internal';
-import type { Listed } from '@gaios/operations/restore/internal';
+} from '@gaios/backups/internal';
+import type { Listed } from '@gaios/backups/restore/internal';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { ProgressBar } from './bar.ts';

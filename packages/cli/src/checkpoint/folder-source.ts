@@ -4,7 +4,7 @@
  */
 
 import { GaiosError } from '@gaios/sm-base';
-import type { BackupSource, Sources } from '@gaios/operations/internal';
+import type { BackupSource, Sources } from '@gaios/backups/internal';
 import {
   examine,
   findCheckpoints,
@@ -17,7 +17,7 @@ import {
   type FoundCheckpoint,
   type Selection,
   type Workplace,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 
 export interface FolderSource extends Sources {
   /** The checkpoint that was last given for each group. */

@@ -1,7 +1,8 @@
 /** The options of commands for encrypted backups. Their errors are not those of commander, which would quote the key. */
 
 import type { Command } from 'commander';
-import { publicKeysIn, readPrivateKeys, Unreadable, whyNoPublicKeys } from '@gaios/operations/internal';
+import { publicKeysIn, whyNoPublicKeys } from '@gaios/backups/internal';
+import { readPrivateKeys, Unreadable } from '@gaios/operations/internal';
 import { usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 

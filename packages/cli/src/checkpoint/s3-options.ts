@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import type { S3Settings } from 'gaios';
-import { isS3, s3Violations, withVariables } from '@gaios/operations/internal';
+import { isS3, s3Violations, withVariables } from '@gaios/backups/internal';
 import { unreadable, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 

@@ -2,7 +2,7 @@
 
 import { printable } from '@gaios/sm-base';
 import type { BackupResult, NodeStatus } from 'gaios';
-import { publicKeysIn, type Sources } from '@gaios/operations/internal';
+import { publicKeysIn, type Sources } from '@gaios/backups/internal';
 import { answersOf, askAll, type Heard } from '../admin/ask.ts';
 import { clientsOf, finishAdmin } from '../admin/options.ts';
 import { runningSources } from '../checkpoint/admin-source.ts';

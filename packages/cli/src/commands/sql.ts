@@ -3,7 +3,7 @@
 import { Option, type Command } from 'commander';
 import type { SqlResult, SqlValue } from '@gaios/machine/internal';
 import { INSPECT_LIMITS } from '@gaios/operations/internal';
-import { faithfulJson } from '@gaios/operations/restore/internal';
+import { faithfulJson } from '@gaios/backups/restore/internal';
 import { finishAdmin } from '../admin/options.ts';
 import type { Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';

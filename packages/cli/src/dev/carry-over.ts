@@ -12,7 +12,7 @@ import {
   type LogFolder,
   type Operation,
   type ReplayOptions,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import type { MachinesModule } from '../module/machines-module.ts';
 import { INSTANCE_MAX } from '../parse.ts';
 import { RANDOM } from '../replay/migration.ts';

@@ -12,12 +12,7 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } 
 import { basename, join, relative } from 'node:path';
 import { isSnapshotMachine, printable } from '@gaios/sm-base';
 import { withoutCheckpoints } from '@gaios/checkpoint';
-import {
-  importCheckpoints,
-  makeMachines,
-  nodeFolder,
-  type LogFolder,
-} from '@gaios/operations/restore/internal';
+import { importCheckpoints, makeMachines, nodeFolder, type LogFolder } from '@gaios/backups/restore/internal';
 import { restorePorts } from 'gaios/internal';
 import { usageError } from '../failure.ts';
 import { withFolderOrBackup, withLogFolder } from '../log/folder.ts';

@@ -8,7 +8,7 @@ import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads';
 import type { Node, NodeOptions } from 'gaios';
 import { GaiosError } from '@gaios/sm-base';
 import { systemClock } from '@gaios/engine/internal';
-import { ReplayError } from '@gaios/operations/client/internal';
+import { ReplayError } from '@gaios/backups/util/internal';
 import { CliError } from '../failure.ts';
 import { loadMachines, type MachinesModule } from '../module/machines-module.ts';
 import { enableTypeScript } from '../module/typescript.ts';

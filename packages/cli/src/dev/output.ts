@@ -7,7 +7,7 @@ import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { printable } from '@gaios/sm-base';
 import { MATCHED_LOG_LINES } from '@gaios/sm-base/internal';
 import type { Node } from 'gaios';
-import { isSqlite } from '@gaios/operations/restore/internal';
+import { isSqlite } from '@gaios/backups/restore/internal';
 import type { MachinesModule } from '../module/machines-module.ts';
 
 /** Equal lines within this time are printed once, ms. */

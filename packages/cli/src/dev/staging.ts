@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { printable } from '@gaios/sm-base';
-import { importCheckpoints, nodeFolder } from '@gaios/operations/restore/internal';
+import { importCheckpoints, nodeFolder } from '@gaios/backups/restore/internal';
 import { restorePorts } from 'gaios/internal';
 import type { FetchFlags } from '../checkpoint/fetch.ts';
 import { usageError } from '../failure.ts';

@@ -15,7 +15,7 @@ import {
   withReplay,
   type LogSource,
   type Replay,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { stateOf } from '../log/inspect.ts';

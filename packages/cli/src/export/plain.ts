@@ -4,7 +4,7 @@ import { rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { nodeFiles, SNAPSHOT_PATH, withFile } from '@gaios/checkpoint';
 import { readSnapshot } from '@gaios/machine/internal';
-import { jsonPieces, pathOf, verifiedPieces, type FoundCheckpoint } from '@gaios/operations/restore/internal';
+import { jsonPieces, pathOf, verifiedPieces, type FoundCheckpoint } from '@gaios/backups/restore/internal';
 import { CliError } from '../failure.ts';
 import Database from 'better-sqlite3';
 

@@ -12,7 +12,7 @@ import {
   withArchive,
   type FoundCheckpoint,
   type LogSource,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import { askFirst } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
 import { longCall, type LongFlags } from '../admin/long-call.ts';

@@ -2,7 +2,7 @@
 
 import { printable } from '@gaios/sm-base';
 import type { Excerpt, ExcerptContainer } from '@gaios/services/internal';
-import { faithfulJson } from '@gaios/operations/restore/internal';
+import { faithfulJson } from '@gaios/backups/restore/internal';
 import { timeText } from '../table.ts';
 
 /** A container that is longer gets a line for each entry. */

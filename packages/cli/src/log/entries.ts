@@ -10,7 +10,7 @@ import {
 } from '@gaios/sm-base';
 import { agreedTime } from '@gaios/core';
 import { OfflineState } from '@gaios/engine/internal';
-import type { GroupLog } from '@gaios/operations/restore/internal';
+import type { GroupLog } from '@gaios/backups/restore/internal';
 
 /**
  * - `executed`, `skipped`: whether the user's machine gets it.

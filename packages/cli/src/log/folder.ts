@@ -11,7 +11,7 @@ import {
   LogFolder,
   type FolderGroup,
   type FoundCheckpoint,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import { withScratch } from '../temporary.ts';
 import { skipsIn } from './skips.ts';
 

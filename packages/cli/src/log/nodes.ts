@@ -6,7 +6,8 @@ import { GaiosError, parseJson, type LogRecord } from '@gaios/sm-base';
 import { MANIFEST_NAME, unsealManifest } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
 import type { GroupStatus } from 'gaios';
-import { folderWriter, type AnswerOf } from '@gaios/operations/internal';
+import { folderWriter } from '@gaios/backups/internal';
+import type { AnswerOf } from '@gaios/operations/internal';
 import {
   findGroup,
   GroupLog,
@@ -14,7 +15,7 @@ import {
   unknownGroup,
   type GroupLogParts,
   type LogSource,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { askCluster, type Cluster } from '../admin/cluster.ts';
 import { fetchCheckpoint } from '../checkpoint/admin-source.ts';

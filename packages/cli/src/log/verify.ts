@@ -2,13 +2,7 @@
 
 import { decodeBatch, unwrapRequest } from '@gaios/sm-base';
 import { chainChecksum } from 'gaios';
-import {
-  damagedAt,
-  isDamage,
-  verify,
-  type GroupLog,
-  type LogFolder,
-} from '@gaios/operations/restore/internal';
+import { damagedAt, isDamage, verify, type GroupLog, type LogFolder } from '@gaios/backups/restore/internal';
 import { INSTANCE_MAX } from '../parse.ts';
 
 export interface Verified {

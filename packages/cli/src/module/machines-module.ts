@@ -15,7 +15,7 @@ import {
 import type { ClientsOptions, Node, NodeOptions, StateMachine } from 'gaios';
 import { printable } from '@gaios/sm-base';
 import { nodeLoader, nodeRows } from 'gaios/internal';
-import { closable, type OpenMachines, type ReplayModule } from '@gaios/operations/restore/internal';
+import { closable, type OpenMachines, type ReplayModule } from '@gaios/backups/restore/internal';
 import { CliError, usageError } from '../failure.ts';
 import { BUILT_SUFFIX, builtRelease, releaseNamedBy, type BuiltRelease } from './release.ts';
 import * as recipes from '@gaios/recipes';

@@ -1,6 +1,7 @@
 /** The plan and the result of `gaios repair online`, for people. */
 
-import { distinct, groupsText, nodesText, ranges, type AnswerOf } from '@gaios/operations/internal';
+import { distinct, groupsText, nodesText, ranges } from '@gaios/operations/client/internal';
+import type { AnswerOf } from '@gaios/operations/internal';
 import { printable } from '@gaios/sm-base';
 import { table, timeText } from '../table.ts';
 

@@ -16,7 +16,7 @@ import {
   thrownText,
   type GroupLog,
   type LogSource,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import type { Probe } from '../log/inspect.ts';

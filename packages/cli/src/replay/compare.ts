@@ -22,7 +22,7 @@ import {
   type Outcome,
   type Replay,
   type ReplayOptions,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import { stateAsBefore, stateOf, type Probe } from '../log/inspect.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
 import { isMigrated } from './migration.ts';

@@ -2,7 +2,7 @@
 
 import type { Definition } from '@gaios/machine';
 import { printable, type StateMachine } from '@gaios/sm-base';
-import { classNameOf, currentReplica } from '@gaios/operations/restore/internal';
+import { classNameOf, currentReplica } from '@gaios/backups/restore/internal';
 import { groupsText } from '../table.ts';
 import type { Upgraded } from './migration.ts';
 

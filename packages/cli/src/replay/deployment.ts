@@ -24,7 +24,7 @@ import {
   withReplay,
   type Command,
   type Replay,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import { stateOf } from '../log/inspect.ts';
 import {
   compareVersions,

@@ -6,7 +6,7 @@
 import { decodeEntry, encodeEntry, replicaOf, type CommandEntry } from '@gaios/machine';
 import { partsOf, skipsOf } from '@gaios/machine/internal';
 import { decodeBatch, unwrapRequest, type StateMachine } from '@gaios/sm-base';
-import type { GroupLog, Operation, Replay } from '@gaios/operations/restore/internal';
+import type { GroupLog, Operation, Replay } from '@gaios/backups/restore/internal';
 import { RANDOM } from './migration.ts';
 
 export async function* earlierCommands(

@@ -5,7 +5,7 @@ import { encodeEntry, isNew, replicaOf, type Definition } from '@gaios/machine';
 import type { MigrationCost } from '@gaios/machine/internal';
 import { isSnapshotMachine, type StateMachine } from '@gaios/sm-base';
 import { executeOne } from '@gaios/engine/internal';
-import { currentReplica, inForce, isSqlite, isStrictClass } from '@gaios/operations/restore/internal';
+import { currentReplica, inForce, isSqlite, isStrictClass } from '@gaios/backups/restore/internal';
 
 export const RANDOM = { nextInteger: (): number => randomInt(2 ** 47) };
 

@@ -1,6 +1,6 @@
 /** The progress bar of a replay. */
 
-import type { ReplayOptions } from '@gaios/operations/restore/internal';
+import type { ReplayOptions } from '@gaios/backups/restore/internal';
 import { ProgressBar } from '../checkpoint/bar.ts';
 import type { CliIo } from '../io.ts';
 

@@ -23,7 +23,7 @@ import {
   withReplay,
   type Operation,
   type Replay,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import type { Compared, Pair } from './compare.ts';
 import type { GroupCheckOptions } from './deployment.ts';
 import { earlierCommands } from './earlier-commands.ts';

@@ -16,7 +16,7 @@ import {
   usesReleases,
   withReplay,
   type Replay,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import type { Compared, Difference } from './compare.ts';
 import { runOnLatestState, runRecentCommands, type Deployed, type RecentOptions } from './recent-commands.ts';
 import { checkSwitch, switchTo } from './switch.ts';

@@ -4,7 +4,7 @@ import { encodeEntry, type MachineReplica } from '@gaios/machine';
 import type { Release, SwitchTrial, Warning } from '@gaios/machine/internal';
 import type { StateMachine } from '@gaios/sm-base';
 import { executeOne } from '@gaios/engine/internal';
-import { currentReplica } from '@gaios/operations/restore/internal';
+import { currentReplica } from '@gaios/backups/restore/internal';
 import { RANDOM } from './migration.ts';
 
 export interface SwitchOptions {

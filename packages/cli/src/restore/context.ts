@@ -2,7 +2,7 @@
 
 import { printable } from '@gaios/sm-base';
 import { restorePorts } from 'gaios/internal';
-import type { Context } from '@gaios/operations/restore/internal';
+import type { Context } from '@gaios/backups/restore/internal';
 import { ProgressBar } from '../checkpoint/bar.ts';
 import { fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
 import type { CliIo } from '../io.ts';

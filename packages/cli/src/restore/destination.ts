@@ -10,9 +10,9 @@ import {
   openArchiveStore,
   Pieces,
   PrivateKeys,
-} from '@gaios/operations/internal';
+} from '@gaios/backups/internal';
 import { groupBy } from '@gaios/operations/client/internal';
-import { findCheckpoints, type History, type Listed } from '@gaios/operations/restore/internal';
+import { findCheckpoints, type History, type Listed } from '@gaios/backups/restore/internal';
 import {
   fetchBackup,
   isArchiveName,

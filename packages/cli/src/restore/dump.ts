@@ -1,7 +1,7 @@
 /** The archived log of one group, for `gaios log dump`. A dump gets all that can be read before an error is thrown. */
 
 import { decodeBatch } from '@gaios/sm-base';
-import { ArchiveReader, isOfPiece, keyOf, reachOf, type FollowedLog } from '@gaios/operations/internal';
+import { ArchiveReader, isOfPiece, keyOf, reachOf, type FollowedLog } from '@gaios/backups/internal';
 import {
   afterBackup,
   extentOf,
@@ -18,7 +18,7 @@ import {
   type LogSource,
   type Origin,
   type Start,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import { timeText } from '../table.ts';
 import type { CliContext } from './context.ts';
 

@@ -8,7 +8,7 @@ import {
   type Found,
   type LogFolder,
   type Restored,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import { fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
 import type { CliIo } from '../io.ts';
 import { withLogFolder } from '../log/folder.ts';

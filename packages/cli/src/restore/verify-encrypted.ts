@@ -1,8 +1,8 @@
 /** What `gaios checkpoint verify` can check without a private key: the hashes of encrypted files, and that no piece is missing. */
 
 import { GaiosError, printable } from '@gaios/sm-base';
-import { isOfPiece, keyOf, type Pieces } from '@gaios/operations/internal';
-import { firstPieceOf, type Context } from '@gaios/operations/restore/internal';
+import { isOfPiece, keyOf, type Pieces } from '@gaios/backups/internal';
+import { firstPieceOf, type Context } from '@gaios/backups/restore/internal';
 import { compare, type EncryptedBackup } from '../checkpoint/encrypted.ts';
 import type { FoundHistory } from './destination.ts';
 

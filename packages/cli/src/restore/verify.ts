@@ -2,7 +2,7 @@
 
 import { rm } from 'node:fs/promises';
 import { GaiosError, printable } from '@gaios/sm-base';
-import { isOfPiece, keyOf, reachOf, type GroupLife } from '@gaios/operations/internal';
+import { isOfPiece, keyOf, reachOf, type GroupLife } from '@gaios/backups/internal';
 import {
   afterBackup,
   fetchStart,
@@ -13,7 +13,7 @@ import {
   type Found,
   type Listed,
   type Start,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import { timeText } from '../table.ts';
 import type { FoundHistory } from './destination.ts';
 

@@ -3,7 +3,7 @@
 import { expect, jest, test } from '@jest/globals';
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { parseArgument } from '@gaios/services/internal';
-import { faithfulJson } from '@gaios/operations/restore/internal';
+import { faithfulJson } from '@gaios/backups/restore/internal';
 import { excerptOf, type Excerpt } from '../../../services/src/serving/inspection/excerpt.ts';
 import {
   KEYS_SEARCHED_MAX,

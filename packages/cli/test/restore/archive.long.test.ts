@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, write
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { LogArchive, openArchiveStore } from '@gaios/operations/internal';
+import { LogArchive, openArchiveStore } from '@gaios/backups/internal';
 import { systemClock } from '@gaios/engine/internal';
 import { Node } from 'gaios';
 import { freeDevPort } from '../../../../test/support/ports.ts';

@@ -20,13 +20,12 @@ import {
   findBackupSets,
   openArchiveStore,
   openSeries,
-  timeText,
-  type CheckedNodeOptions,
   type GivenDestination,
   type LostCluster,
-  type NodeOptions,
   type BackupSet,
-} from '@gaios/operations/internal';
+} from '@gaios/backups/internal';
+import { timeText } from '@gaios/backups/util/internal';
+import type { CheckedNodeOptions, NodeOptions } from '@gaios/operations/internal';
 import { GaiosError, printable, type Clock } from '@gaios/sm-base';
 import { restorePorts } from '../examine-checkpoint.ts';
 import { discoveryPorts } from './open-ports.ts';
@@ -133,7 +132,7 @@ const bootstrapBackups = (
       while (clock.monotonicMs() < found.atMs + quietMs && !signal.aborted) await sleep(clock, QUIET_POLL_MS);
       signal.throwIfAborted();
       await checkAbandoned(cluster, found.backupSets);
-      const { restoreForBootstrap } = await import('@gaios/operations/restore/internal');
+      const { restoreForBootstrap } = await import('@gaios/backups/restore/internal');
       await folder.fill(async (workplace) => {
         const bootstrap = { cluster, self, options, release, workplace, signal, warn, ports: restorePorts };
         const { folder: built, from, upToMs } = await restoreForBootstrap(bootstrap);

@@ -16,10 +16,9 @@ import {
   TIMEOUT_MAX_MS,
 } from '@gaios/engine/internal';
 import type { MachineAdmin, NodeService, SkipRecord } from '@gaios/services/internal';
+import type { NodeBackups, PauseMessages } from '@gaios/backups/internal';
 import type { NodeApi, NodeEvents } from '../api/node-types.ts';
 import type { PurgeOptions, PurgeResult } from '../api/purge-types.ts';
-import type { NodeBackups } from '../backups/node-backups.ts';
-import type { PauseMessages } from '../backups/requests.ts';
 import type { NodeConsole } from '../console/console.ts';
 import type { OnlineRepair } from '../repair/online.ts';
 import type { ClusterLoad } from '../top/cluster-load.ts';

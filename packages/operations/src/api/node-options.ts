@@ -15,7 +15,7 @@ import {
   withDefaults,
 } from '@gaios/engine/internal';
 import type { CheckedOptions, Defaulted, Report, Rows, Violation } from '@gaios/engine/internal';
-import { scheduleViolations } from './backup-options.ts';
+import { scheduleViolations } from '@gaios/backups/internal';
 import type { NodeOptions } from './node-types.ts';
 import { operationsRows } from './operations-options.ts';
 import { purgeScheduleViolations } from './purge-options.ts';

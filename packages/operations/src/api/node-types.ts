@@ -17,7 +17,7 @@ import type {
   EnginePorts,
   EngineStatus,
 } from '@gaios/engine/internal';
-import type { BackupEvents, BackupStatus } from './backup-types.ts';
+import type { BackupEvents, BackupStatus } from '@gaios/backups/internal';
 import type { OperationsOptions } from './operations-options.ts';
 
 /** Ports that tests and simulations replace. Leave them out in production. */

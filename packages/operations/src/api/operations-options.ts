@@ -1,8 +1,7 @@
 /** The options of operations, one row each. */
 
 import { booleanRow, must, type OptionsOf, type Row } from '@gaios/engine/internal';
-import { backupScheduleRows } from './backup-options.ts';
-import type { BackupSchedule } from './backup-types.ts';
+import { type BackupSchedule, backupScheduleRows } from '@gaios/backups/internal';
 import { purgeScheduleRows } from './purge-options.ts';
 import type { PurgeSchedule } from './purge-types.ts';
 

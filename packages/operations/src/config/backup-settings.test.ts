@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { bucketUrl } from '../adapters/s3-requests.ts';
+import { bucketUrl } from '../../../backups/src/adapters/s3-requests.ts';
 import { readOptions } from './read-options.ts';
 
 const read = (args: string[], env = {}) =>

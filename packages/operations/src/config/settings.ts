@@ -1,7 +1,7 @@
 /** The flags, variables and keys of the config file that `readOptions` reads. They follow from the rows of the options. */
 
 import { optionRows, type Rows, type SettingType } from '@gaios/engine/internal';
-import { s3Rows } from '../api/backup-options.ts';
+import { s3Rows } from '@gaios/backups/internal';
 import { nodeRows } from '../api/node-options.ts';
 import { Unreadable } from './unreadable.ts';
 

@@ -1,9 +1,9 @@
 /** Turns what was written into the value of an option, by the type of its row. */
 
 import { resolve } from 'node:path';
+import { isS3, whyNoFolder } from '@gaios/backups/internal';
 import { LOG_LEVELS } from '../adapters/json-logger.ts';
 import type { SettingType } from '@gaios/engine/internal';
-import { isS3, whyNoFolder } from '../api/backup-options.ts';
 import { quantity } from './quantities.ts';
 import type { Entry, Written } from './settings.ts';
 import { Unreadable } from './unreadable.ts';

@@ -2,9 +2,9 @@
 
 import { printable } from '@gaios/sm-base';
 import { formatDate } from '@gaios/sm-base/internal';
-import type { BackupStatus } from '../api/backup-types.ts';
+import type { BackupStatus } from '@gaios/backups/internal';
+import { nodesText } from '@gaios/backups/util/internal';
 import type { NodeStatus } from '../api/node-types.ts';
-import { nodesText } from '../util/lists.ts';
 import type { BackupSummary } from './data.ts';
 
 /** The age, in intervals, at which a backup is overdue. The alert GaiosBackupOverdue uses the same. */

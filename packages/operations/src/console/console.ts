@@ -4,10 +4,10 @@ import { quorumSystem, type Member } from '@gaios/core';
 import { printable, RESERVED_SM_ID } from '@gaios/sm-base';
 import { GRACE_MS, type OperatedGroup, type OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
+import { shortRanges } from '@gaios/backups/util/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 import { runs } from '../health/group.ts';
 import { autopilotLines } from '../health/members.ts';
-import { shortRanges } from '../util/lists.ts';
 import { summarizeBackups } from './backups.ts';
 import type {
   Condition,

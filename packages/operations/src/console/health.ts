@@ -2,9 +2,9 @@
 
 import type { ForkStatus, GroupState, StallStatus } from '@gaios/engine/internal';
 import { nodesInWords } from '@gaios/services/internal';
+import { counted, groupBy } from '@gaios/backups/util/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 import { isStalledOn, isStoppedByFork, outageOf, stalledByError, type Outage } from '../health/group.ts';
-import { counted, groupBy } from '../util/lists.ts';
 import type { Finding, Health, Link, NodeRow } from './data.ts';
 
 export interface GroupHealth {

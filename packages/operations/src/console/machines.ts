@@ -2,7 +2,7 @@
 
 import type { MachineStatus } from '@gaios/machine';
 import type { GroupStatus } from '@gaios/services/internal';
-import { distinct, grouped } from '../util/lists.ts';
+import { distinct, grouped } from '@gaios/backups/util/internal';
 import type {
   FailingHandler,
   MachineCounts,

@@ -3,7 +3,7 @@
 import type { MigrationCost } from '@gaios/machine/internal';
 import { printable } from '@gaios/sm-base';
 import type { GroupStatus, ReleasesStatus, ReleaseTarget, ReleaseWait } from '@gaios/services/internal';
-import { distinct, grouped, groupsText, nodesText } from '../util/lists.ts';
+import { distinct, grouped, groupsText, nodesText } from '@gaios/backups/util/internal';
 import type { ReleaseRemark, ReleaseRow, ReleaseSummary } from './data.ts';
 
 export interface ReleasesOfNode {

@@ -1,7 +1,7 @@
 /** The `StateMachine` classes of a cluster, over all groups and nodes. The console and the `gaios` command show them. */
 
 import type { GroupStatus } from '@gaios/services/internal';
-import { distinct, groupBy, grouped } from '../util/lists.ts';
+import { distinct, groupBy, grouped } from '@gaios/backups/util/internal';
 import type { StateMachineSummary } from './data.ts';
 
 interface Replica {

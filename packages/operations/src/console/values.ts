@@ -5,8 +5,8 @@ import { StringDecoder } from 'node:string_decoder';
 import { inspect } from 'node:util';
 import { describeEntry, replicaOf } from '@gaios/machine';
 import { printable, type StateMachine } from '@gaios/sm-base';
+import { entryText } from '@gaios/backups/internal';
 import type { ShownValue } from './data.ts';
-import { entryText } from './entry-text.ts';
 
 /** In bytes, or in characters of a decoded entry. */
 const SHOWN_MAX = 1024;

@@ -4,8 +4,8 @@
  */
 
 import type { GroupStatus } from '@gaios/services/internal';
+import { grouped, groupsText, nodesText, ranges } from '@gaios/backups/util/internal';
 import type { NodeStatus } from '../api/node-types.ts';
-import { grouped, groupsText, nodesText, ranges } from '../util/lists.ts';
 import { isStalledOn, isStoppedByFork, outageOf, runs, stalledByError, type Outage } from './group.ts';
 import { nextSteps } from './members.ts';
 

@@ -1,7 +1,7 @@
 /** What becomes of the members that are down: what the autopilot does about them, or what an operator has to do. */
 
+import { counted, distinct, nodesText } from '@gaios/backups/util/internal';
 import type { NodeStatus } from '../api/node-types.ts';
-import { counted, distinct, nodesText } from '../util/lists.ts';
 
 type Managed = Pick<NodeStatus, 'autopilot' | 'absentLearners'>;
 

@@ -3,8 +3,8 @@
 import { TIMEOUTS } from '@gaios/checkpoint/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { delay, type NodeContext, reasonOf, timeLeft, type TimeLeft } from '@gaios/engine/internal';
+import { distinct, grouped, groupBy, groupsText, nodesText } from '@gaios/backups/util/internal';
 import type { PurgeResult } from '../api/purge-types.ts';
-import { distinct, grouped, groupBy, groupsText, nodesText } from '../util/lists.ts';
 import type { AskMember, GroupLife, GroupPlan, Problem, Step, Survey } from './requests.ts';
 
 export interface RunParts {

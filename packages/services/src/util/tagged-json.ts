@@ -2,7 +2,7 @@
  * Tagged JSON: a value that JSON lacks is an object with one key, such as `{"$bigint": "5"}`. These tags are the same
  * wherever Gaios reads or writes users' values.
  *
- * The client port (clients/json.ts) and the `gaios` command (operations/src/replay/json.ts) differ in the rest, and both
+ * The client port (clients/json.ts) and the `gaios` command (backups/src/replay/json.ts) differ in the rest, and both
  * spellings are released. The port wraps an object that looks like a tag in `$object`, and repeats what is shared. The
  * command doubles the `$` of a key, and numbers what is shared.
  */

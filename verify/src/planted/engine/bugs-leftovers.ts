@@ -1,6 +1,15 @@
 /** Planted leaks, and schedules that stop (docs/internals/invariants.md, "Leftovers" and "Long runs"). */
 
-import { bug, checkpoint, master, operations, services, type ByLeftovers, type PlantedBug } from '../bug.ts';
+import {
+  backups,
+  bug,
+  checkpoint,
+  master,
+  operations,
+  services,
+  type ByLeftovers,
+  type PlantedBug,
+} from '../bug.ts';
 
 const three = { voters: 3, learners: 0, spares: 0, groups: 1 } as const;
 
@@ -83,7 +92,7 @@ export const leftoverBugs = {
 
   // H2
   'one-backup-only': bug('schedules', 'any backup counts for the current interval', alone, {
-    file: operations('backups/schedule'),
+    file: backups('backups/schedule'),
     find: 'this.#intervalOf(atMs) >= this.#intervalOf(this.#parts.clock.wallMs())',
     replace: 'atMs > 0',
   }),

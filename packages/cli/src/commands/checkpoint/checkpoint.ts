@@ -5,7 +5,7 @@
 import { resolve } from 'node:path';
 import { printable } from '@gaios/sm-base';
 import { Option } from 'commander';
-import { lacksKey, type ListedGroup } from '@gaios/operations/internal';
+import { lacksKey, type ListedGroup } from '@gaios/backups/internal';
 import {
   examine,
   findCheckpoints,
@@ -20,7 +20,7 @@ import {
   type FoundCheckpoint,
   type Problem,
   type Workplace,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import { bytesText, ProgressBar } from '../../checkpoint/bar.ts';
 import type { EncryptedBackup } from '../../checkpoint/encrypted.ts';
 import {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { isSameAddress, printable } from '@gaios/sm-base';
 import { describeDisk } from '@gaios/storage-sqlite';
 import type { TargetMember } from 'gaios';
-import { targetPath } from '@gaios/operations/internal';
+import { targetPath } from '@gaios/backups/internal';
 import {
   importCheckpoints,
   lacksText,
@@ -14,7 +14,7 @@ import {
   type ImportOptions,
   type Point,
   type Restored,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import { restorePorts } from 'gaios/internal';
 import { ProgressBar } from '../../checkpoint/bar.ts';
 import { BACKUP, fetchBackup, withFetching, type FetchFlags } from '../../checkpoint/fetch.ts';

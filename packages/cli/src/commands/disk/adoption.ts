@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { decodeConcluded, mayVote, type Configuration } from '@gaios/core';
 import { GaiosError, type GroupMeta, type StoredGroup } from '@gaios/sm-base';
 import { checkAdoptable, describeDisk, OfflineFolder, type DiskReport } from '@gaios/storage-sqlite';
-import { findCheckpoints } from '@gaios/operations/restore/internal';
+import { findCheckpoints } from '@gaios/backups/restore/internal';
 
 export interface Adoption {
   readonly disk: DiskReport;

@@ -2,7 +2,7 @@
 
 import { readdir } from 'node:fs/promises';
 import { Option } from 'commander';
-import { isS3 } from '@gaios/operations/internal';
+import { isS3 } from '@gaios/backups/internal';
 import { printable, type SMFac } from '@gaios/sm-base';
 import {
   callsOf,
@@ -13,7 +13,7 @@ import {
   makeMachines,
   type GroupLog,
   type LogSource,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import { ADMIN_VARIABLE, clientsOf, withAdmin, type AdminFlags } from '../../admin/options.ts';
 import { withFetching, type FetchFlags } from '../../checkpoint/fetch.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../../command.ts';

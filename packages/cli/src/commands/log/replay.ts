@@ -15,7 +15,7 @@ import {
   type LogSource,
   type Replay,
   type ReplayOptions,
-} from '@gaios/operations/restore/internal';
+} from '@gaios/backups/restore/internal';
 import { ADMIN_VARIABLE, clientsOf, withAdmin, type AdminFlags } from '../../admin/options.ts';
 import {
   BACKUP,

@@ -8,7 +8,7 @@ import { decodeState } from '@gaios/codec';
 import type { MachineStatus, StoppedChannel, StuckChannel } from '@gaios/machine';
 import { printable } from '@gaios/sm-base';
 import type { MachineSummary, WireMessage } from '@gaios/operations/internal';
-import { faithfulJson, lineOf } from '@gaios/operations/restore/internal';
+import { faithfulJson, lineOf } from '@gaios/backups/restore/internal';
 import { askFirst } from '../../admin/ask.ts';
 import { finishAdmin, type TimedFlags } from '../../admin/options.ts';
 import { jsonLine, type Register } from '../../command.ts';

@@ -5,7 +5,7 @@ import { groupOfKey, type AttemptOptions } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
 import { GROUP_MAX } from '@gaios/engine/internal';
 import type { ListedMachine, NodeService } from '@gaios/services/internal';
-import { distinct } from '../../util/lists.ts';
+import { distinct } from '@gaios/backups/util/internal';
 import { integerField, invalid, onlyFields } from '../body.ts';
 import { fieldsIn } from '../machine.ts';
 import { get, groupsOf, type AdminSource } from '../source.ts';

@@ -18,7 +18,7 @@ import { decodeChange } from '@gaios/core';
 import { decodeCommand } from '@gaios/config-sm';
 import { decodeMasterRecord, OWN_MACHINE_NAMES, VERSIONS_SM_ID } from '@gaios/engine/internal';
 import { describeRegistryEntry, RELEASES_SM_ID } from '@gaios/services/internal';
-import { entryText } from '../console/entry-text.ts';
+import { entryText } from '../util/entry-text.ts';
 import { MachineEntry } from './typed-machines.ts';
 
 type Decode = (value: Uint8Array) => unknown;

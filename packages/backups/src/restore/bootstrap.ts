@@ -2,11 +2,11 @@
 
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { importMachines, moduleUrl, reasonOf } from '@gaios/engine/internal';
+import { importMachines, moduleUrl, reasonOf, type EngineOptions } from '@gaios/engine/internal';
 import { GaiosError, type PeerAddress, type StateMachine } from '@gaios/sm-base';
 import { Bucket } from '../adapters/s3.ts';
 import { isS3, s3Address } from '../api/backup-options.ts';
-import type { NodeOptions } from '../api/node-types.ts';
+import type { BackupSchedule } from '../api/backup-types.ts';
 import { recordCluster } from '../archive/cluster-records.ts';
 import { findBackupSets, refusal, type LostCluster, type BackupSet } from '../bootstrap/backup-sets.ts';
 import { isWhole } from '../backups/series.ts';
@@ -20,7 +20,9 @@ import type { Context, Listed } from './start.ts';
 export interface Bootstrap extends Pick<Context, 'ports' | 'signal' | 'warn'> {
   readonly cluster: LostCluster;
   readonly self: PeerAddress;
-  readonly options: Pick<NodeOptions, 'backups' | 'stateMachines' | 'threads'>;
+  readonly options: Pick<EngineOptions, 'stateMachines' | 'threads'> & {
+    readonly backups?: BackupSchedule | undefined;
+  };
   readonly release: ReplayModule['built'];
   /** A new folder for the result, and for all that is needed on the way. */
   readonly workplace: string;

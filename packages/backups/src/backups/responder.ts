@@ -6,13 +6,12 @@ import { GaiosError } from '@gaios/sm-base';
 import { BY_PROGRESS, type CheckpointInfo, type CheckpointOptions } from '@gaios/engine/internal';
 import { isFull, noRoom } from '../adapters/temporary-folders.ts';
 import type { BackupAnswer, BackupRequest, PauseMessages } from './requests.ts';
-import type { NodeStatus } from '../api/node-types.ts';
 import type { Examine, Examined } from './examination.ts';
 import { BackupHolds, type BackupHoldsParts } from './holds.ts';
-import { sourceGroups } from './ports.ts';
+import { sourceGroups, type SourceStatus } from './ports.ts';
 
 export interface BackupResponderParts extends BackupHoldsParts {
-  readonly status: () => NodeStatus;
+  readonly status: () => SourceStatus;
   readonly checkpoint: (groupIdx: number, options: CheckpointOptions) => Promise<CheckpointInfo>;
   /** Makes a checkpoint of this replica alone. */
   readonly localCheckpoint: (groupIdx: number, options: CheckpointOptions) => Promise<CheckpointInfo>;

@@ -1,10 +1,10 @@
 /** The user's code, as a replay needs it. */
 
+import type { EngineOptions } from '@gaios/engine/internal';
 import type { LoadRelease } from '@gaios/machine/internal';
 import type { OwnRelease } from '@gaios/services/internal';
-import type { NodeOptions } from '../api/node-types.ts';
 
-type MakeMachines = NonNullable<NodeOptions['stateMachines']>;
+type MakeMachines = NonNullable<EngineOptions['stateMachines']>;
 
 export interface ReplayModule {
   /** What messages call the module. */

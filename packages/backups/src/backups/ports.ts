@@ -2,13 +2,18 @@
 
 import type { ManifestFile } from '@gaios/checkpoint';
 import type { GroupEntry } from '@gaios/config-sm';
-import type { MessagePause } from '@gaios/services/internal';
+import type { GroupStatus, MessagePause } from '@gaios/services/internal';
 import type { CheckpointInfo } from '@gaios/engine/internal';
 import type { Examined } from './examination.ts';
 import type { SourceGroup } from './requests.ts';
-import type { NodeStatus } from '../api/node-types.ts';
 
-export const sourceGroups = ({ nodeId, groups }: NodeStatus): SourceGroup[] =>
+/** What a backup reads of a node's status. */
+export interface SourceStatus {
+  readonly nodeId: number;
+  readonly groups: readonly GroupStatus[];
+}
+
+export const sourceGroups = ({ nodeId, groups }: SourceStatus): SourceGroup[] =>
   groups.map(({ groupIdx, gid, state, kind, forks, checkpoints, machines, quorumWaitsFor }) => ({
     groupIdx,
     gid,

@@ -1,5 +1,5 @@
 /**
- * `@gaios/operations/restore/internal`: reads checkpoints and logs without a node, replays them, and restores a cluster. A
+ * `@gaios/backups/restore/internal`: reads checkpoints and logs without a node, replays them, and restores a cluster. A
  * node loads it only to bootstrap its cluster from backups.
  */
 export { callsOf, carriesCode, decodeValue, lineOf, linesOf, machineName } from './replay/decode.ts';

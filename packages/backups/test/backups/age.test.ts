@@ -11,10 +11,10 @@ import { generateHybridIdentity, generateIdentity, identityToRecipient } from 'a
 import { needs } from '../../../../test/support/needs.ts';
 import { encrypt, keysMissingFrom, PrivateKeys } from '../../src/adapters/age.ts';
 import { publicKeysIn, warningsAboutKeys, whyNoPublicKeys } from '../../src/api/age-keys.ts';
-import { readPrivateKeys } from '../../src/config/key-file.ts';
-import { readOptions } from '../../src/config/read-options.ts';
+import { readPrivateKeys } from '../../../operations/src/config/key-file.ts';
+import { readOptions } from '../../../operations/src/config/read-options.ts';
 import { KeyChange } from '../../src/archive/key-change.ts';
-import { encryptionProblems } from '../../src/console/backups.ts';
+import { encryptionProblems } from '../../../operations/src/console/backups.ts';
 import { joined } from '../../src/util/joined.ts';
 
 const [KEY, OTHER, HYBRID] = [

@@ -11,7 +11,7 @@
 
 import { GaiosError, type Clock, type Timer } from '@gaios/sm-base';
 import { type Emitter, reasonOf } from '@gaios/engine/internal';
-import type { MetricName } from '../api/metric-rows.ts';
+import type { BackupMetricName } from '../api/backup-metrics.ts';
 import { publicKeysIn, warningsAboutKeys } from '../api/age-keys.ts';
 import { BACKUP_DEFAULTS } from '../api/backup-options.ts';
 import type { BackupResult, BackupSchedule, BackupStatus, BackupEvents } from '../api/backup-types.ts';
@@ -86,9 +86,9 @@ export class Schedule {
     this.#keep = parts.options.keep ?? BACKUP_DEFAULTS.keep;
   }
 
-  get gauges(): readonly (readonly [MetricName, number])[] {
+  get gauges(): readonly (readonly [BackupMetricName, number])[] {
     const { last, log } = this.status;
-    const gauges: [MetricName, number][] = [
+    const gauges: [BackupMetricName, number][] = [
       ['gaios_backup_age_seconds', (last?.ageMs ?? Infinity) / 1000],
       ['gaios_backup_interval_seconds', this.#everyMs / 1000],
     ];

@@ -1,4 +1,4 @@
-/** What a restore needs of SQLite, which operations do not import. */
+/** What a restore needs of SQLite, which this package does not import. */
 
 import type { LogRecord, LogStorage, Random } from '@gaios/sm-base';
 import type { Examine } from '../backups/examination.ts';

@@ -1,0 +1,86 @@
+/** What `operations`, `gaios` and the command need of backups and the log archive. Users get their part of it from `gaios`. */
+export { isAge, lacksKey, PrivateKeys } from './adapters/age.ts';
+export type { S3Ports } from './adapters/s3-requests.ts';
+export { parsePage } from './adapters/s3-xml.ts';
+export { Bucket } from './adapters/s3.ts';
+export { isPrivateKey, looksPrivate, publicKeysIn, whyNoPublicKeys } from './api/age-keys.ts';
+export { backupMetricRows } from './api/backup-metrics.ts';
+export {
+  backupScheduleRows,
+  isS3,
+  s3Address,
+  s3Rows,
+  s3Violations,
+  scheduleViolations,
+  whyNoFolder,
+  withVariables,
+} from './api/backup-options.ts';
+export type {
+  BackupEvents,
+  BackupOptions,
+  BackupResult,
+  BackupSchedule,
+  BackupStatus,
+  S3Options,
+  S3Settings,
+} from './api/backup-types.ts';
+export { LogArchive } from './archive/archive.ts';
+export { type ArchivedEntry, LogCursor } from './archive/cursor.ts';
+export {
+  believed,
+  type GroupLife,
+  keyOf,
+  type Piece,
+  type PieceName,
+  type Position,
+} from './archive/piece.ts';
+export { Pieces } from './archive/pieces.ts';
+export { ArchiveReader, type FollowedLog, isOfPiece, reachOf, type ReaderOptions } from './archive/reader.ts';
+export { type ArchiveStore, openArchiveStore } from './archive/store.ts';
+export type { OnBytes } from './backups/back-up.ts';
+export {
+  type Contents,
+  CONTENTS_BYTES_MAX,
+  CONTENTS_NAME,
+  decodeContents,
+  decodeSummary,
+  type DestroyedGroup,
+  type ListedGroup,
+  type Summary,
+} from './backups/contents.ts';
+export { backUpTo, type Sources } from './backups/destination.ts';
+export { ENCRYPTED_NAME, summaryKeyOf } from './backups/encrypted.ts';
+export {
+  damagedFile,
+  examinationMs,
+  type Examine,
+  type Examined,
+  TOO_OLD_TO_EXAMINE,
+} from './backups/examination.ts';
+export { examinerWith } from './backups/examiner.ts';
+export { folderWriter } from './backups/folder-writer.ts';
+export { NodeBackups } from './backups/node-backups.ts';
+export { backupsOf } from './backups/of-node.ts';
+export { ahead, directoryOf, groupsNamedBy, isLevel, oldGroup, type OldGroup } from './backups/old-group.ts';
+export { PAUSE_ANSWER_MS } from './backups/pause.ts';
+export {
+  type BackupSource,
+  type Directory,
+  type OpenCheckpoint,
+  type OpenOptions,
+  sourceGroups,
+} from './backups/ports.ts';
+export type { PauseMessages } from './backups/requests.ts';
+export {
+  backupNameOf,
+  DESTINATION,
+  type GivenDestination,
+  openSeries,
+  type SeriesEntry,
+} from './backups/series.ts';
+export { peek, readTar } from './backups/tar.ts';
+export { fillTarget, followed, targetPath } from './backups/target.ts';
+export { type BackupSet, checkAbandoned, findBackupSets, type LostCluster } from './bootstrap/backup-sets.ts';
+export { eachAtOnce } from './util/at-once.ts';
+export { entryText } from './util/entry-text.ts';
+export { joined } from './util/joined.ts';
