@@ -415,7 +415,7 @@ export const coreKnowsNoPromises: Rule = ({ files }) =>
 
 /** Only the adapters may use the system directly, because they implement the ports. Replays and restores run without a node. */
 const RUNTIME =
-  /^packages\/(engine|services|operations|backups(?!\/src\/(replay|restore)\/)|node)\/src\/(?!adapters\/)/;
+  /^packages\/(engine|services|operations|backups(?!\/src\/(replay|restore)\/)|node|transport-ws(?=\/src\/certificates\/))\/src\/(?!adapters\/)/;
 
 /** This allows the simulator to run the whole runtime as in production. */
 export const runtimeUsesItsPorts: Rule = ({ files }) =>

@@ -57,7 +57,6 @@ export { type CheckedOptions, checkEngineOptions, checkRow, SECRET_BYTES_MIN } f
 export type { Readiness, ReadinessOptions, Reason } from './api/readiness.ts';
 export type { StallStatus } from './api/stall-types.ts';
 export { type Emitter, type EventRows, Telemetry } from './api/telemetry.ts';
-export type { TlsSource } from './api/tls-source.ts';
 export { transportTuning } from './api/transport-tuning.ts';
 export { type OptionName, type OptionRow, optionRows } from './api/tuning.ts';
 export type {
@@ -96,8 +95,6 @@ export type {
   SessionRead,
   StepKind,
   TargetMember,
-  TlsFiles,
-  TlsOptions,
   WaitTarget,
 } from './api/types.ts';
 export { hasKeptState } from './audits/values.ts';
@@ -134,8 +131,6 @@ export { Runtime, type OperatedRuntime, type ServedRuntime } from './runtime/run
 export type { Services, ServicesContext } from './runtime/services.ts';
 export { groupStatus, readinessOf } from './runtime/status.ts';
 export { userCallbacks } from './runtime/user-callbacks.ts';
-export { OwnCertificate } from './tls/certificates.ts';
-export { TlsReloader } from './tls/tls-files.ts';
 export { delay, type Due } from './util/deadlines.ts';
 export { notExecuted, reasonOf } from './util/errors.ts';
 export type { Lane } from './requests/line.ts';

@@ -10,7 +10,6 @@ import {
   guardLogger,
   guardMetrics,
   openCheckpoints,
-  type OwnCertificate,
   Placement,
   readableLog,
   readGauges,
@@ -59,6 +58,7 @@ import {
 import { GaiosError, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';
 import { copyOf } from '@gaios/sm-base/internal';
 import { sqliteVersion } from '@gaios/storage-sqlite/internal';
+import type { OwnCertificate } from '@gaios/transport-ws/internal';
 import { checkStart } from './start/check-start.ts';
 import { discover, watchWait, type Discovered } from './start/discover.ts';
 import { examineCheckpoint } from './examine-checkpoint.ts';

@@ -139,10 +139,9 @@ export {
   systemClock,
   systemRandom,
   type TargetMember,
-  type TlsFiles,
-  type TlsOptions,
   type WaitTarget,
 } from '@gaios/engine/internal';
+export type { TlsFiles, TlsOptions } from '@gaios/transport-ws/internal';
 export type { Member } from '@gaios/core';
 export type { NodeReport, SideQuorum, Stage, Step, Unmet } from '@gaios/config-sm';
 export type { GroupStatus } from '@gaios/services/internal';

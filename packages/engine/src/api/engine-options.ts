@@ -2,11 +2,12 @@
 
 import { GROUP_KIND_LENGTH_MAX, GROUP_KINDS_MAX } from '@gaios/config-sm';
 import { parseAddress, type Logger, type Metrics, type StateMachine } from '@gaios/sm-base';
+import type { TlsFiles, TlsOptions } from '@gaios/transport-ws/internal';
 import { GROUP_COUNT_MAX, NODE_ID_MAX, PRIORITY_MAX } from './limits.ts';
 import { booleanRow, isObject, must } from './option-rows.ts';
 import type { OptionsOf, RequiredRow, Row, RowWithDefault } from './option-rows.ts';
 import type { OptionName } from './tuning.ts';
-import type { EnginePorts, GroupInfo, NodeAddress, TlsFiles, TlsOptions } from './types.ts';
+import type { EnginePorts, GroupInfo, NodeAddress } from './types.ts';
 
 const NAME_LENGTH_MAX = 128;
 const THREADS_MAX = 1_024;

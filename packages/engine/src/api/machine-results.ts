@@ -4,7 +4,7 @@
  */
 
 import { types } from 'node:util';
-import { CHECK_VALUE, CONTENTS, GaiosError, printable, type StateMachine } from '@gaios/sm-base';
+import { CHECK_VALUE, CONTENTS, printable, type StateMachine } from '@gaios/sm-base';
 import { isThenable, STATIC_VERSION, whatIs, wrongAnswer, type Asked } from '@gaios/sm-base/internal';
 import { reasonOf } from '../util/errors.ts';
 import { abandon } from './hooks.ts';

@@ -11,7 +11,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Authority } from '@gaios/test-harness/certificates';
 import { eventually } from '../../../transport-ws/test/support.ts';
 import { systemClock } from '../../src/adapters/system-ports.ts';
-import { OwnCertificate } from '../../src/tls/certificates.ts';
+import { OwnCertificate } from '../../../transport-ws/src/certificates/certificates.ts';
 import { Node, type NodeOptions } from '../../../node/src/index.ts';
 
 const day = 86_400_000;

@@ -4,10 +4,11 @@
  */
 
 import { fsyncSync } from 'node:fs';
-import { OwnCertificate, systemClock } from '@gaios/engine/internal';
+import { systemClock } from '@gaios/engine/internal';
 import { checkOptions, type CheckedNodeOptions, type NodeOptions } from '@gaios/operations/internal';
 import { checkPerformers, tlsOf } from '@gaios/services/internal';
 import { GaiosError, isSameAddress, parseAddress } from '@gaios/sm-base';
+import { OwnCertificate } from '@gaios/transport-ws/internal';
 import { checkPorts } from './open-ports.ts';
 import { fittedTo, openRelease, type OpenedRelease } from '../releases.ts';
 

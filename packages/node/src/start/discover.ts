@@ -12,7 +12,6 @@ import {
   type RuntimePorts,
   GRACE_MS,
   type Telemetry,
-  type TlsSource,
 } from '@gaios/engine/internal';
 import {
   checkAbandoned,
@@ -27,6 +26,7 @@ import {
 import { timeText } from '@gaios/backups/util/internal';
 import type { CheckedNodeOptions, NodeOptions } from '@gaios/operations/internal';
 import { GaiosError, printable, type Clock } from '@gaios/sm-base';
+import type { TlsSource } from '@gaios/transport-ws/internal';
 import { restorePorts } from '../examine-checkpoint.ts';
 import { discoveryPorts } from './open-ports.ts';
 import { warnProcess } from '../process-warnings.ts';

@@ -16,10 +16,10 @@ import {
   srvNameOf,
   systemClock,
   systemRandom,
-  type TlsSource,
   transportTuning,
 } from '@gaios/engine/internal';
 import type { NodeOptions } from '@gaios/operations/internal';
+import type { TlsSource } from '@gaios/transport-ws/internal';
 
 /** Throws what `openPorts` would refuse in the options. A transport opens nothing until it is started. */
 export const checkPorts = (

@@ -18,7 +18,8 @@ import {
   type Random,
 } from '@gaios/sm-base';
 import { answerPlainHttp, isLoopbackIp, trustAnchors } from '@gaios/transport-ws';
-import { BY_PROGRESS, type TlsSource } from '@gaios/engine/internal';
+import { BY_PROGRESS } from '@gaios/engine/internal';
+import type { TlsSource } from '@gaios/transport-ws/internal';
 import type { NodeOptions } from '../api/node-types.ts';
 import { failure } from './answer.ts';
 import { onlyFields, parseBody, readBody } from './body.ts';

@@ -3,7 +3,7 @@
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { invalidOptions } from '@gaios/sm-base/internal';
-import type { TlsOptions } from '../api/types.ts';
+import type { TlsOptions } from './types.ts';
 
 const CERTIFICATE = /-----BEGIN ([A-Z0-9 ]*CERTIFICATE)-----[^-]+-----END \1-----/g;
 

@@ -4,16 +4,14 @@
  */
 
 import type { X509Certificate } from 'node:crypto';
-import type { Clock, Timer } from '@gaios/sm-base';
-import { namesNode } from '@gaios/transport-ws';
+import type { Clock, PeerAddress, Timer } from '@gaios/sm-base';
 import { formatDate, invalidOptions, parseDate } from '@gaios/sm-base/internal';
-import type { Reading } from '../api/metrics.ts';
-import type { TlsSource } from '../api/tls-source.ts';
-import type { EngineOptions } from '../api/engine-options.ts';
-import type { NodeAddress, TlsOptions } from '../api/types.ts';
+import { namesNode } from '../tls.ts';
+import type { TlsSource } from './tls-source.ts';
 import { certificatesOf } from './pem.ts';
-import { TlsReloader, type Log } from './tls-files.ts';
+import { TlsReloader, type Log, type Reading } from './tls-files.ts';
 import { whyTlsRefuses } from './trial.ts';
+import type { TlsFiles, TlsOptions } from './types.ts';
 
 const DAY_MS = 86_400_000;
 /** The warning begins this long before the end, or with the last quarter of a shorter life; tools renew before that. */
@@ -31,9 +29,17 @@ interface Chain {
   readonly refusal?: string | undefined;
 }
 
+/** The options of a node that decide what its certificate must prove. */
+interface CertificateOptions {
+  readonly nodeId?: number | undefined;
+  readonly nodes?: readonly PeerAddress[] | undefined;
+  readonly secret?: unknown;
+  readonly ports?: { readonly transport?: unknown } | undefined;
+}
+
 export class OwnCertificate {
   readonly #reloader: TlsReloader;
-  readonly #node: NodeAddress | undefined;
+  readonly #node: PeerAddress | undefined;
   readonly #isShownToPeers: boolean;
   readonly #hasSecret: boolean;
   readonly #clock: Clock;
@@ -44,8 +50,8 @@ export class OwnCertificate {
 
   /** @throws GaiosError INVALID_OPTIONS if it cannot be read or used, has expired, or does not name the node */
   constructor(
-    tls: NonNullable<EngineOptions['tls']>,
-    { nodeId, nodes, secret, ports }: Pick<EngineOptions, 'nodeId' | 'nodes' | 'secret' | 'ports'>,
+    tls: TlsOptions | TlsFiles,
+    { nodeId, nodes, secret, ports }: CertificateOptions,
     clock: Clock,
   ) {
     // With a transport of the user, no peer sees the certificate.

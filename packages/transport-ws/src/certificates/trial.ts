@@ -2,8 +2,8 @@
 
 import { duplexPair } from 'node:stream';
 import { connect, createServer } from 'node:tls';
-import { trustAnchors } from '@gaios/transport-ws';
-import type { TlsOptions } from '../api/types.ts';
+import { trustAnchors } from '../tls.ts';
+import type { TlsOptions } from './types.ts';
 
 /** Why a peer with the same `ca` would refuse the certificate, if it would. Names are not checked. */
 export const whyTlsRefuses = ({ ca, cert, key }: TlsOptions): Promise<string | undefined> => {

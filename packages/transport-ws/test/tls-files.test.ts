@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Authority } from '@gaios/test-harness/certificates';
-import { systemClock } from '../../src/adapters/system-ports.ts';
-import { checkOptions } from '../../../operations/src/api/node-options.ts';
-import { OwnCertificate } from '../../src/tls/certificates.ts';
+import { systemClock } from '../../engine/src/adapters/system-ports.ts';
+import { checkOptions } from '../../operations/src/api/node-options.ts';
+import { OwnCertificate } from '../src/certificates/certificates.ts';
 
 const authority = new Authority();
 const other = new Authority('other');

@@ -8,16 +8,21 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { cleanPem, GaiosError, type Clock, type Timer } from '@gaios/sm-base';
 import { invalidOptions, type Violation } from '@gaios/sm-base/internal';
-import type { Reading } from '../api/metrics.ts';
-import type { TlsSource } from '../api/tls-source.ts';
-import type { TlsFiles, TlsOptions } from '../api/types.ts';
+import type { TlsSource } from './tls-source.ts';
 import { checkUsable } from './pem.ts';
+import type { TlsFiles, TlsOptions } from './types.ts';
 
 const POLL_MS = 1_000;
 const FIELDS = ['ca', 'cert', 'key'] as const;
 
 type Paths = Readonly<Record<keyof TlsOptions, string>>;
 export type Log = (level: 'info' | 'warn', message: string) => void;
+/** The present value of the gauge, in the form in which the engine reads its own. */
+export type Reading = readonly [
+  name: 'gaios_certificate_reload_failing',
+  value: number,
+  labels: { readonly port: string },
+];
 
 export class TlsReloader implements TlsSource {
   readonly #paths: Paths | undefined;
