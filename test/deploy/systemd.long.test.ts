@@ -31,7 +31,7 @@ needs('systemd-analyze')('systemd-analyze verify has no complaint', () => {
 });
 
 test('its command accepts the file of the manual, and a wrong file is not restarted', async () => {
-  const module = join(root, 'packages/cli/test/modules/counter.mjs');
+  const module = join(root, 'test/harness/modules/counter.mjs');
   const command = /^ExecStart=(.*)$/m.exec(unit)![1].replace('$MODULE', module).split(' ');
   const config = codeBlocks('docs/kubernetes.md', 'yaml').at(-1)!;
   writeFileSync(join(folder, 'gaios.yaml'), config);

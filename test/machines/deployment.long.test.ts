@@ -17,8 +17,7 @@ import { freePort } from '../support/ports.ts';
 
 const IDS = [1, 2, 3];
 const address = async () => `127.0.0.1:${await freePort()}`;
-const fileOf = (module) =>
-  fileURLToPath(new URL(`../../packages/cli/test/modules/wallet/${module}.mjs`, import.meta.url));
+const fileOf = (module) => fileURLToPath(new URL(`../harness/modules/wallet/${module}.mjs`, import.meta.url));
 
 /** Each call has added its cent once, and from one call on the fee as well. Returns the last total. */
 const expectEachPaidOnce = (answers) => {

@@ -14,7 +14,7 @@ import { ATTACHMENT_KINDS, attachmentOf } from '../../../verify/src/harness/atta
 import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { until } from '@gaios/test-harness/sockets';
 import { List } from '@gaios/test-harness/list';
-import { SqliteJournal } from './modules/journals.ts';
+import { SqliteJournal } from '@gaios/test-harness/modules/journals';
 import { LiveNodes, SECRET } from '@gaios/test-harness/live-nodes';
 import { gaios } from '@gaios/test-harness/command';
 

@@ -81,7 +81,7 @@ const PLACES = Object.keys(MACHINES).flatMap((name) => [0, 1, 2].map((groupIdx) 
 const allNotes = (through) => Promise.all(PLACES.map((place) => at(...place, through).notes()));
 
 beforeAll(async () => {
-  const machines = new URL('modules/bad-calls.mjs', import.meta.url);
+  const machines = new URL('../../../test/harness/modules/bad-calls.mjs', import.meta.url);
   writeFileSync(server, `export const machines = new URL('${machines.href}');\n`);
   writeFileSync(join(folder, 'secret'), SECRET, { mode: 0o600 });
   for (const kind of ['peers', 'admin', 'clients'])

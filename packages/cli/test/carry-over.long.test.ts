@@ -11,7 +11,7 @@ import { carryOver } from '../src/dev/carry-over.ts';
 import { withFolderOrBackup } from '../src/log/folder.ts';
 import { stateOf } from '../src/log/inspect.ts';
 import type { MachinesModule } from '../src/module/machines-module.ts';
-import { CALL, newFolder, withNode } from './log/support.ts';
+import { CALL, newFolder, withNode } from '@gaios/test-harness/log-folders';
 
 type Class = new (options: { directory: string }) => StateMachine;
 

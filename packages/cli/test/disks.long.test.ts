@@ -31,7 +31,7 @@ const start = async (nodeIds = served.nodeIds): Promise<void> => {
 
 const begin = async (nodeIds: number[], kind?: 'xfs' | 'ext4'): Promise<void> => {
   root = mkdtempSync(join(tmpdir(), 'gaios-disks-'));
-  const machines = new URL('modules/journals.ts', import.meta.url);
+  const machines = new URL('../../../test/harness/modules/journals.ts', import.meta.url);
   writeFileSync(join(root, 'server.mjs'), `export const machines = new URL(${JSON.stringify(machines)});`);
   served = await Served.in(join(root, 'cluster'), nodeIds);
   for (const id of nodeIds) disks.push(new LoopDisk(join(root, `${id}`), kind));

@@ -10,7 +10,7 @@ import { launchBrowser } from '../../../test/support/browser.ts';
 import { needs } from '../../../test/support/needs.ts';
 import { freeDevPort, freePort } from '../../../test/support/ports.ts';
 import { closeAll, closesLater } from '@gaios/test-harness/alone';
-import { newFolder } from './log/support.ts';
+import { newFolder } from '@gaios/test-harness/log-folders';
 import { gaios } from '@gaios/test-harness/command';
 
 const path = (relative) => fileURLToPath(new URL(relative, import.meta.url));

@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
-import { newFolder } from './log/support.ts';
+import { newFolder } from '@gaios/test-harness/log-folders';
 import { gaios } from '@gaios/test-harness/command';
 
 const SOURCE = 'git+file:///a "quoted" $& path';

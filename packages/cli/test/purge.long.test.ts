@@ -7,7 +7,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { ReplicatedMap, StrictMapMachine } from '@gaios/recipes';
 import { Machine, unchecked, type NodeOptions } from 'gaios';
 import { until } from '@gaios/test-harness/sockets';
-import { People, SqlitePeople } from './modules/people.ts';
+import { People, SqlitePeople } from '@gaios/test-harness/modules/people';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
 
 jest.setTimeout(240_000);
@@ -41,7 +41,7 @@ const classes = (id: number): Partial<NodeOptions> => ({
   stateMachines: () => [new People(), new SqlitePeople({ directory: join(root, `${id}`, 'machines') })],
 });
 const release = (): Partial<NodeOptions> => ({
-  machines: new URL('modules/people.ts', import.meta.url),
+  machines: new URL('../../../test/harness/modules/people.ts', import.meta.url),
   stateMachines: () => [],
 });
 

@@ -26,7 +26,7 @@ import { gaios } from '@gaios/test-harness/command';
 jest.setTimeout(120_000);
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
-const COUNTER = here('modules/counter.mjs');
+const COUNTER = here('../../../test/harness/modules/counter.mjs');
 let folder: string;
 let env: Record<string, string>;
 

@@ -14,7 +14,8 @@ import { withModule } from '../src/server/service.ts';
 import { LiveNodes, SECRET } from '@gaios/test-harness/live-nodes';
 import { gaios } from '@gaios/test-harness/command';
 
-const moduleAt = (name: string): string => fileURLToPath(new URL(`modules/${name}.mjs`, import.meta.url));
+const moduleAt = (name: string): string =>
+  fileURLToPath(new URL(`../../../test/harness/modules/${name}.mjs`, import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'gaios-serve-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 

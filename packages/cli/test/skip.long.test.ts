@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { advised } from '../../../test/advice/list.ts';
 import { until } from '@gaios/test-harness/sockets';
-import { Tree } from './log/releases.ts';
-import { moduleOf } from './log/support.ts';
+import { Tree } from '@gaios/test-harness/modules/log/releases';
+import { moduleOf } from '@gaios/test-harness/log-folders';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
 import { gaios } from '@gaios/test-harness/command';
 

@@ -4,8 +4,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { until } from '@gaios/test-harness/sockets';
-import { FixedTree, Tree } from './log/releases.ts';
-import { moduleOf } from './log/support.ts';
+import { FixedTree, Tree } from '@gaios/test-harness/modules/log/releases';
+import { moduleOf } from '@gaios/test-harness/log-folders';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
 
 const SLOW_MS = 60_000;

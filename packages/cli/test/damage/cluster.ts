@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import Database from 'better-sqlite3';
 import { Node } from 'gaios';
 import { localAddresses } from '@gaios/test-harness/socket-nodes';
-import { People, readAll } from './people.ts';
+import { People, readAll } from '@gaios/test-harness/modules/damage/people';
 
 export const PEOPLE = 200;
 const LIMIT_MS = 60_000;

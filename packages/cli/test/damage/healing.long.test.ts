@@ -7,7 +7,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 import { Cluster, PEOPLE } from './cluster.ts';
 import { placeIn, WAYS } from './harm.ts';
-import { People } from './people.ts';
+import { People } from '@gaios/test-harness/modules/damage/people';
 
 jest.setTimeout(180_000);
 
@@ -155,7 +155,10 @@ test('without checkpoints, a machine is rebuilt from the whole log', async () =>
 
 test('an error in a reader is a sign, and the rebuild repeats the switch to a release', async () => {
   let module = 'people.ts';
-  await start([1], () => ({ ...UNCOMPARED, machines: new URL(module, import.meta.url) }));
+  await start([1], () => ({
+    ...UNCOMPARED,
+    machines: new URL(`../../../../test/harness/modules/damage/${module}`, import.meta.url),
+  }));
   const before = await cluster.checkpoint(1);
   module = 'people-next.ts';
   await cluster.restart(1);

@@ -7,7 +7,7 @@ import Database from 'better-sqlite3';
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { StrictMachine, unchecked } from 'gaios';
 import { ATTACHMENT_KINDS, attachmentOf } from '../../../../verify/src/harness/attachments.ts';
-import { newFolder } from '../log/support.ts';
+import { newFolder } from '@gaios/test-harness/log-folders';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
 import { gaios } from '@gaios/test-harness/command';
 

@@ -10,7 +10,7 @@ import { groupOfKey, StrictMachine, unchecked, type NodeOptions } from 'gaios';
 import { until } from '@gaios/test-harness/sockets';
 import { AdminClient } from '../../src/admin/client.ts';
 import { LiveNodes, SECRET } from '@gaios/test-harness/live-nodes';
-import { newFolder } from '../log/support.ts';
+import { newFolder } from '@gaios/test-harness/log-folders';
 import { gaios } from '@gaios/test-harness/command';
 
 jest.setTimeout(120_000);

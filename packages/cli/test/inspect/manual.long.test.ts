@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, jest, test } from '@jest/globals';
 import type { Node } from 'gaios';
-import { CALL, newFolder, withNode } from '../log/support.ts';
+import { CALL, newFolder, withNode } from '@gaios/test-harness/log-folders';
 import { SECRET } from '@gaios/test-harness/live-nodes';
 import { IMPORTS, writeProject } from '@gaios/test-harness/shop';
 import { gaios } from '@gaios/test-harness/command';

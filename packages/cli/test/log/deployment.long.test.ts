@@ -10,8 +10,8 @@ import { StateMachine } from '@gaios/sm-base';
 import { until } from '@gaios/test-harness/sockets';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
 import { gaios } from '@gaios/test-harness/command';
-import { Counter, Notes, Tree, Wallet, WalletV2 } from './releases.ts';
-import { CALL, moduleOf, newFolder, withNode } from './support.ts';
+import { Counter, Notes, Tree, Wallet, WalletV2 } from '@gaios/test-harness/modules/log/releases';
+import { CALL, moduleOf, newFolder, withNode } from '@gaios/test-harness/log-folders';
 
 const SLOW_MS = 120_000;
 const modules = newFolder();

@@ -6,7 +6,7 @@ import { beforeAll, expect, test } from '@jest/globals';
 import { chainChecksum, encodeBatch, wrapValue, type Batch, type Proposal } from 'gaios';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
 import { gaios } from '@gaios/test-harness/command';
-import { CALL, logJson, moduleOf, newFolder, withNode, write } from './support.ts';
+import { CALL, logJson, moduleOf, newFolder, withNode, write } from '@gaios/test-harness/log-folders';
 
 const SLOW_MS = 60_000;
 const TEXTS = ['first', 'second\n\u001b[2J', 'third value'];

@@ -3,9 +3,9 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import { until } from '@gaios/test-harness/sockets';
 import { gaios } from '@gaios/test-harness/command';
-import { Bank } from './bank.ts';
-import { Jobs } from './jobs.ts';
-import { CALL, fingerprint, logJson, moduleOf, newFolder, withNode } from './support.ts';
+import { Bank } from '@gaios/test-harness/modules/log/bank';
+import { Jobs } from '@gaios/test-harness/modules/log/jobs';
+import { CALL, fingerprint, logJson, moduleOf, newFolder, withNode } from '@gaios/test-harness/log-folders';
 
 const [JOBS, CHANGED] = ['jobs', 'changed-jobs'].map(moduleOf);
 const folder = newFolder();

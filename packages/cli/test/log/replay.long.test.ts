@@ -7,7 +7,15 @@ import { compareVersions } from '../../src/replay/compare.ts';
 import { withLogFolder } from '../../src/log/folder.ts';
 import { loadMachines } from '../../src/module/machines-module.ts';
 import { gaios } from '@gaios/test-harness/command';
-import { CALL, fingerprint, logJson, moduleOf, newFolder, withNode, write } from './support.ts';
+import {
+  CALL,
+  fingerprint,
+  logJson,
+  moduleOf,
+  newFolder,
+  withNode,
+  write,
+} from '@gaios/test-harness/log-folders';
 
 const SLOW_MS = 60_000;
 const [LEDGER, CHANGED, TABLES] = ['ledger', 'changed-ledger', 'tables'].map(moduleOf);

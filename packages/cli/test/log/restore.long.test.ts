@@ -9,9 +9,17 @@ import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { until } from '@gaios/test-harness/sockets';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
 import { gaios } from '@gaios/test-harness/command';
-import { Bank } from './bank.ts';
-import { Ledger } from './ledger.ts';
-import { CALL, fingerprint, logJson, moduleOf, newFolder, withNode, write } from './support.ts';
+import { Bank } from '@gaios/test-harness/modules/log/bank';
+import { Ledger } from '@gaios/test-harness/modules/log/ledger';
+import {
+  CALL,
+  fingerprint,
+  logJson,
+  moduleOf,
+  newFolder,
+  withNode,
+  write,
+} from '@gaios/test-harness/log-folders';
 
 jest.setTimeout(120_000);
 

@@ -11,7 +11,7 @@ import { builtProgram } from '../../../../test/support/built-program.ts';
 import { freePort } from '../../../../test/support/ports.ts';
 import { needs } from '../../../../test/support/needs.ts';
 import { gaios } from '@gaios/test-harness/command';
-import { fingerprint, logJson, moduleOf, newFolder } from './support.ts';
+import { fingerprint, logJson, moduleOf, newFolder } from '@gaios/test-harness/log-folders';
 
 const LONG_MS = 120_000;
 const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));

@@ -1,7 +1,7 @@
 /** A node that writes 1,000 commands, says so, and waits to be killed. Arguments: its folder and its address. */
 
 import { Node } from 'gaios';
-import { Ledger } from './ledger.ts';
+import { Ledger } from '@gaios/test-harness/modules/log/ledger';
 
 const [dataDir, address] = process.argv.slice(2);
 const options = { timeoutMs: 30_000 };

@@ -7,7 +7,7 @@ import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import type { Node } from 'gaios';
 import { freePort } from '../../../../test/support/ports.ts';
 import { until } from '@gaios/test-harness/sockets';
-import { CALL, logJson, newFolder, withNode } from '../log/support.ts';
+import { CALL, logJson, newFolder, withNode } from '@gaios/test-harness/log-folders';
 import { gaios } from '@gaios/test-harness/command';
 import { GROUPS, PRICE, runsVersion, tillsOf } from '@gaios/test-harness/served';
 import { HISTORY, IMPORTS, NOTES, shop, TILLS, writeProject, type Edits } from '@gaios/test-harness/shop';
@@ -117,7 +117,7 @@ describe('a replay', () => {
   );
 
   test('runs no code of the log for a module without releases', async () => {
-    const classes = new URL('../modules/wallet/v1.mjs', import.meta.url).pathname;
+    const classes = new URL('../../../../test/harness/modules/wallet/v1.mjs', import.meta.url).pathname;
     const { code, err } = await gaios(['log', 'replay', classes, dataDir, '--machine', 1, '--from', 1]);
     expect([code, err]).toEqual([
       1,
@@ -301,7 +301,7 @@ describe('the check before a deployment', () => {
   });
 
   test('says what to name in place of a module of classes', async () => {
-    const classes = new URL('../modules/wallet/v1.mjs', import.meta.url).pathname;
+    const classes = new URL('../../../../test/harness/modules/wallet/v1.mjs', import.meta.url).pathname;
     const { code, err } = await gaios(['log', 'replay', dataDir, '--against', classes]);
     expect([code, err]).toEqual([2, expect.stringContaining('does not export `machines`')]);
   });

@@ -13,7 +13,7 @@ import { AGE_KEYS, writeKeyFile } from '../../../../test/support/age-keys.ts';
 import { needs } from '../../../../test/support/needs.ts';
 import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { until } from '@gaios/test-harness/sockets';
-import { CALL, fingerprint, logJson, newFolder } from '../log/support.ts';
+import { CALL, fingerprint, logJson, newFolder } from '@gaios/test-harness/log-folders';
 import { SECRET } from '@gaios/test-harness/live-nodes';
 import { IMPORTS, writeProject } from '@gaios/test-harness/shop';
 import { gaios } from '@gaios/test-harness/command';

@@ -9,7 +9,7 @@ import { needs } from '../../../../test/support/needs.ts';
 import { freePort } from '../../../../test/support/ports.ts';
 import { share } from '../../../../test/support/share.ts';
 import { until } from '@gaios/test-harness/sockets';
-import { newFolder } from '../log/support.ts';
+import { newFolder } from '@gaios/test-harness/log-folders';
 import { PAUSE_MS, Served } from '@gaios/test-harness/served';
 import { ServerProcess } from '@gaios/test-harness/server-process';
 import { gaios } from '@gaios/test-harness/command';

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll } from '@jest/globals';
 import { Node, type NodeOptions } from 'gaios';
-import { localAddresses } from '@gaios/test-harness/socket-nodes';
-import { gaios } from '@gaios/test-harness/command';
-import { Ledger } from './ledger.ts';
+import { localAddresses } from './socket-nodes.ts';
+import { gaios } from './command.ts';
+import { Ledger } from './modules/log/ledger.ts';
 
 export const CALL = { timeoutMs: 30_000 };
 
@@ -17,7 +17,8 @@ const directory = mkdtempSync(join(tmpdir(), 'gaios-debugging-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 export const newFolder = (): string => mkdtempSync(join(directory, 'data-'));
-export const moduleOf = (name: string): string => fileURLToPath(new URL(`${name}.ts`, import.meta.url));
+export const moduleOf = (name: string): string =>
+  fileURLToPath(new URL(`modules/log/${name}.ts`, import.meta.url));
 
 export const withNode = async <T>(
   dataDir: string,
