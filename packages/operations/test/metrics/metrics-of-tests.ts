@@ -37,7 +37,7 @@ export const metricsOf = {
     'gaios_groups_stalled_everywhere',
     'gaios_execution_lag_instances',
   ],
-  // In packages/cli/test/headroom.long.test.ts, since they need a process and a disk of their own.
+  // In packages/operations/test/headroom.long.test.ts, since they need a process and a disk of their own.
   headroom: ['gaios_heap_live_bytes', 'gaios_heap_limit_bytes', 'gaios_state_bytes', 'gaios_disk_low'],
   joining: ['gaios_groups_joining', 'gaios_groups_under_replicated'],
   // In packages/cli/test/managed.long.test.ts, since it needs `discover`.

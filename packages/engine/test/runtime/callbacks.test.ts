@@ -1,7 +1,7 @@
 /** Calls made from inside a handler, `execute` or `query`. The callback does not wait for their results. */
 
 import { afterEach, expect, test } from '@jest/globals';
-import type { Node, ReadResult } from 'gaios';
+import type { Node, ReadResult } from '../../../node/src/index.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { COUNTER, Counter, text } from '@gaios/test-harness/machines';
 

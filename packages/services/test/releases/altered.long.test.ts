@@ -7,7 +7,7 @@ import { replicaOf } from '@gaios/machine';
 import { buildRelease } from '@gaios/releases/internal';
 import { afterEach, expect, test } from '@jest/globals';
 import Database from 'better-sqlite3';
-import { Node, type StateMachine } from 'gaios';
+import { Node, type StateMachine } from '../../../node/src/index.ts';
 import { until } from '@gaios/test-harness/sockets';
 import { ServerProcess } from '@gaios/test-harness/server-process';
 import { gaios } from '@gaios/test-harness/command';

@@ -2,7 +2,7 @@
 
 import { afterEach, expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { StateMachine, type Node } from 'gaios';
+import { StateMachine, type Node } from '../../../node/src/index.ts';
 import { closeAll, closesLater } from '@gaios/test-harness/alone';
 
 afterEach(closeAll);

@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect } from '@gaios/client';
+import { connect } from '../../../client/src/index.ts';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { freePort } from '../../../test/support/ports.ts';
-import { isFull, share } from '../../../test/support/share.ts';
+import { freePort } from '../../../../test/support/ports.ts';
+import { isFull, share } from '../../../../test/support/share.ts';
 import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
 import { gaios } from '@gaios/test-harness/command';
 
@@ -81,7 +81,7 @@ const PLACES = Object.keys(MACHINES).flatMap((name) => [0, 1, 2].map((groupIdx) 
 const allNotes = (through) => Promise.all(PLACES.map((place) => at(...place, through).notes()));
 
 beforeAll(async () => {
-  const machines = new URL('../../../test/harness/modules/bad-calls.mjs', import.meta.url);
+  const machines = new URL('../../../../test/harness/modules/bad-calls.mjs', import.meta.url);
   writeFileSync(server, `export const machines = new URL('${machines.href}');\n`);
   writeFileSync(join(folder, 'secret'), SECRET, { mode: 0o600 });
   for (const kind of ['peers', 'admin', 'clients'])

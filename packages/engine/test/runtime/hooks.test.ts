@@ -2,7 +2,7 @@
 
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { Node, TypedStateMachine, type GaiosError, type StateMachine } from 'gaios';
+import { Node, TypedStateMachine, type GaiosError, type StateMachine } from '../../../node/src/index.ts';
 import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 import { Counter, COUNTER, text, untext } from '@gaios/test-harness/machines';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from '@jest/globals';
-import { project, type Files } from '../../releases/test/project.ts';
+import { project, type Files } from './project.ts';
 
 const LONG_MS = 120_000;
 const pathOf = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
@@ -15,7 +15,7 @@ const node = async (cwd: string, ...args: string[]): Promise<string> =>
 const check = (cwd: string, module: string): Promise<string> =>
   node(
     cwd,
-    pathOf('../dist/main.js'),
+    pathOf('../../cli/dist/main.js'),
     'serve',
     module,
     '--check',
@@ -68,11 +68,17 @@ test(
       'server.mjs': `import { Shop } from './machines.mjs'; console.log(Shop.sql); export const machines = './machines.mjs';`,
       'a.test.mts': `import assert from 'node:assert'; import sql from './1.sql'; assert.equal(sql as string, 'a\\nb');`,
     });
-    const register = ['--import', pathOf('../../releases/dist/register.js')];
+    const register = ['--import', pathOf('../dist/register.js')];
     expect(await check(folder, 'server.mjs')).toMatch(/^a\nb\n/);
     expect(await node(folder, ...register, 'server.mjs')).toBe('a\nb\n');
     expect(
-      await node(folder, pathOf('../node_modules/tsx/dist/cli.mjs'), ...register, '--test', 'a.test.mts'),
+      await node(
+        folder,
+        pathOf('../../cli/node_modules/tsx/dist/cli.mjs'),
+        ...register,
+        '--test',
+        'a.test.mts',
+      ),
     ).toContain('pass 1');
   },
   LONG_MS,

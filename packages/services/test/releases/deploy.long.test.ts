@@ -6,11 +6,11 @@
 import { renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
-import { clusterHealth } from '@gaios/operations/internal';
+import { clusterHealth } from '../../../operations/src/internal.ts';
 import { buildRelease } from '@gaios/releases/internal';
 import { afterEach, expect, test } from '@jest/globals';
 import { poll } from '../../../../test/support/poll.ts';
-import { TestCluster } from '../../../testkit/src/cluster.ts';
+import { TestCluster } from '@gaios/testkit/cluster';
 import { ServerProcess } from '@gaios/test-harness/server-process';
 import { repairFolders } from '@gaios/test-harness/command';
 import { directory } from '@gaios/test-harness/temporary-folder';

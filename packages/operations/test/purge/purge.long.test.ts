@@ -4,8 +4,8 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, 
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { ReplicatedMap, StrictMapMachine } from '@gaios/recipes';
-import { Machine, unchecked, type NodeOptions } from 'gaios';
+import { ReplicatedMap, StrictMapMachine } from '../../../recipes/src/index.ts';
+import { Machine, unchecked, type NodeOptions } from '../../../node/src/index.ts';
 import { until } from '@gaios/test-harness/sockets';
 import { People, SqlitePeople } from '@gaios/test-harness/modules/people';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
@@ -41,7 +41,7 @@ const classes = (id: number): Partial<NodeOptions> => ({
   stateMachines: () => [new People(), new SqlitePeople({ directory: join(root, `${id}`, 'machines') })],
 });
 const release = (): Partial<NodeOptions> => ({
-  machines: new URL('../../../test/harness/modules/people.ts', import.meta.url),
+  machines: new URL('../../../../test/harness/modules/people.ts', import.meta.url),
   stateMachines: () => [],
 });
 

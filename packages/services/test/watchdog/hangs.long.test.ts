@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { freePort } from '../../../test/support/ports.ts';
+import { freePort } from '../../../../test/support/ports.ts';
 import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
 
 jest.setTimeout(120_000);
@@ -64,7 +64,10 @@ beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'gaios-hangs-'));
   ports = [];
   while (ports.length < 7) ports.push(await freePort());
-  symlinkSync(fileURLToPath(new URL('../node_modules', import.meta.url)), join(folder, 'node_modules'));
+  symlinkSync(
+    fileURLToPath(new URL('../../../cli/node_modules', import.meta.url)),
+    join(folder, 'node_modules'),
+  );
   writeFileSync(join(folder, 'secret'), 'more than sixteen bytes of it');
   writeFileSync(join(folder, 'machines.mjs'), MACHINES);
   writeFileSync(join(folder, 'server.mjs'), SERVER);

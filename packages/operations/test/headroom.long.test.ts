@@ -34,7 +34,10 @@ let env: Record<string, string>;
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'gaios-headroom-'));
   mkdirSync(join(folder, 'disk'));
-  symlinkSync(fileURLToPath(new URL('../node_modules', import.meta.url)), join(folder, 'node_modules'));
+  symlinkSync(
+    fileURLToPath(new URL('../../cli/node_modules', import.meta.url)),
+    join(folder, 'node_modules'),
+  );
   writeFileSync(join(folder, 'secret'), 'more than sixteen bytes of it');
   writeFileSync(join(folder, 'machines.mjs'), MACHINES);
   writeFileSync(
