@@ -3,9 +3,9 @@
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { until } from '@gaios/test-harness/sockets';
-import { compareVersions } from '../../src/replay/compare.ts';
-import { withLogFolder } from '../../src/log/folder.ts';
-import { loadMachines } from '../../src/module/machines-module.ts';
+import { compareVersions } from '../../../cli/src/replay/compare.ts';
+import { withLogFolder } from '../../../cli/src/log/folder.ts';
+import { loadMachines } from '../../../cli/src/module/machines-module.ts';
 import { gaios } from '@gaios/test-harness/command';
 import {
   CALL,

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { Node, type NodeAddress } from 'gaios';
+import { Node, type NodeAddress } from '../../../node/src/index.ts';
 import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { List, MACHINE } from '@gaios/test-harness/list';
 import { gaios } from '@gaios/test-harness/command';

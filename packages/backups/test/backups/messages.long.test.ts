@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { Node, StrictMachine, unchecked } from 'gaios';
+import { Node, StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { until } from '@gaios/test-harness/sockets';
 import { LiveNodes, SECRET } from '@gaios/test-harness/live-nodes';

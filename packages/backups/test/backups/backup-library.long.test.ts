@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { PassThrough, Readable, Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { Node, type NodeOptions } from 'gaios';
+import { Node, type NodeOptions } from '../../../node/src/index.ts';
 import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { until } from '@gaios/test-harness/sockets';
 import { List, MACHINE } from '@gaios/test-harness/list';

@@ -3,13 +3,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { StrictSqliteMachine } from '@gaios/sm-sqlite';
+import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
 import { afterEach, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { Node, unchecked } from 'gaios';
-import { freePort } from '../../../test/support/ports.ts';
-import { programs } from '../../../test/support/random-sql.ts';
-import { share } from '../../../test/support/share.ts';
+import { Node, unchecked } from '../../../node/src/index.ts';
+import { freePort } from '../../../../test/support/ports.ts';
+import { programs } from '../../../../test/support/random-sql.ts';
+import { share } from '../../../../test/support/share.ts';
 import { until } from '@gaios/test-harness/sockets';
 import { LiveNodes, SECRET } from '@gaios/test-harness/live-nodes';
 import { gaios } from '@gaios/test-harness/command';

@@ -7,9 +7,9 @@ import { Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { directoryOf, readTar } from '@gaios/backups/internal';
-import { Node, StrictMachine, unchecked } from 'gaios';
+import { Node, StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { findCheckpoints, readGroup, startOf } from '@gaios/backups/restore/internal';
-import { freePort } from '../../../test/support/ports.ts';
+import { freePort } from '../../../../test/support/ports.ts';
 import { CheckpointCluster, LOG, LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 import { gaios } from '@gaios/test-harness/command';
 

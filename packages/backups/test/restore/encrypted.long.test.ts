@@ -8,7 +8,7 @@ import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inflateRawSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { Node } from 'gaios';
+import { Node } from '../../../node/src/index.ts';
 import { AGE_KEYS, writeKeyFile } from '../../../../test/support/age-keys.ts';
 import { needs } from '../../../../test/support/needs.ts';
 import { localAddresses } from '@gaios/test-harness/socket-nodes';

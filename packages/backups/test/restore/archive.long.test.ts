@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { LogArchive, openArchiveStore } from '@gaios/backups/internal';
 import { systemClock } from '@gaios/engine/internal';
-import { Node } from 'gaios';
+import { Node } from '../../../node/src/index.ts';
 import { freeDevPort } from '../../../../test/support/ports.ts';
 import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { until } from '@gaios/test-harness/sockets';

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { Node, type NodeOptions } from 'gaios';
+import { Node, type NodeOptions } from '../../../node/src/index.ts';
 import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { until } from '@gaios/test-harness/sockets';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
