@@ -767,6 +767,9 @@ importers:
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
+      '@gaios/sm-folder':
+        specifier: workspace:*
+        version: link:../sm-folder
       '@gaios/sm-sqlite':
         specifier: workspace:*
         version: link:../sm-sqlite
@@ -935,6 +938,15 @@ importers:
         version: 4.6.7
 
   packages/sm-base: {}
+
+  packages/sm-folder:
+    dependencies:
+      '@gaios/checkpoint':
+        specifier: workspace:*
+        version: link:../checkpoint
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
 
   packages/sm-sqlite:
     dependencies:

@@ -7,7 +7,7 @@ import type { SourceFile } from './source-file.ts';
 
 /** The log's store deletes only what a write tells it to, and backups and restores have rules of their own. */
 const NODE =
-  /^packages\/(checkpoint|engine|services|sm-sqlite|operations|backups(?!\/src\/(archive|replay|restore|backups\/(?!responder))))\//;
+  /^packages\/(checkpoint|engine|services|sm-folder|sm-sqlite|operations|backups(?!\/src\/(archive|replay|restore|backups\/(?!responder))))\//;
 
 const DELETING = [
   'rm()',
@@ -45,7 +45,7 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
     'checkpoint/store/writer',
     'checkpoint/transfer/staging',
     ...inFile('checkpoint/store/store', 'open', '#scan', '#adopt', '#removePartial', 'setDiffersAt'),
-    ...inFile('engine/stores/store-folder', 'makeEmpty', 'removeCopy'),
+    ...inFile('sm-folder/store-folder', 'makeEmpty', 'removeCopy'),
     'engine/threads/switch',
     'backups/adapters/temporary-folders',
     'operations/repair/pending',
@@ -66,7 +66,7 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
     ...inFile('engine/driver/guarded-replica', 'truncate', 'install'),
     ...inFile('engine/execution/installation', 'start'),
     ...inFile('engine/runtime/group-lifecycle', 'outlast', 'drop'),
-    ...inFile('engine/stores/store-folder', 'replaceStore', 'removeLeftovers', 'remove'),
+    ...inFile('sm-folder/store-folder', 'replaceStore', 'removeLeftovers', 'remove'),
     ...inFile('sm-sqlite/group-state', '#replaceBy'),
     ...inFile('sm-sqlite/sqlite-state-machine', 'removeGroup'),
     'sm-sqlite/database/folder',

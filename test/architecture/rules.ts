@@ -77,6 +77,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/machine/caller',
     '@gaios/storage-sqlite',
   ),
+  'packages/sm-folder': impure('@gaios/sm-folder', '@gaios/sm-base', '@gaios/checkpoint'),
   'packages/transport-ws': impure('@gaios/transport-ws', '@gaios/sm-base'),
   'packages/releases': impure('@gaios/releases', '@gaios/machine', '@gaios/sm-base'),
   'packages/engine': impure('@gaios/engine', ...BELOW_ENGINE, '@gaios/transport-ws'),
@@ -105,6 +106,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     // A release may import these two, so the node provides them.
     '@gaios/sm-sqlite',
     '@gaios/recipes',
+    '@gaios/sm-folder',
   ),
   // The page runs in a browser. It takes only the types of the node's answers.
   'packages/console': impure('@gaios/console', 'gaios/console-data'),
@@ -415,7 +417,7 @@ export const coreKnowsNoPromises: Rule = ({ files }) =>
 
 /** Only the adapters may use the system directly, because they implement the ports. Replays and restores run without a node. */
 const RUNTIME =
-  /^packages\/(engine|services|operations|backups(?!\/src\/(replay|restore)\/)|node|transport-ws(?=\/src\/certificates\/))\/src\/(?!adapters\/)/;
+  /^packages\/(engine|sm-folder|services|operations|backups(?!\/src\/(replay|restore)\/)|node|transport-ws(?=\/src\/certificates\/))\/src\/(?!adapters\/)/;
 
 /** This allows the simulator to run the whole runtime as in production. */
 export const runtimeUsesItsPorts: Rule = ({ files }) =>

@@ -139,7 +139,6 @@ export { andThen, invalidOptions, isThenable, whatIs, type Violation } from '@ga
 export { amountText, bytesText, type Progress } from './api/progress.ts';
 export { BY_PROGRESS, isByProgress, limited, timeLeft, type TimeLeft } from './util/with-timeout.ts';
 export { sleep } from './util/sleep.ts';
-export { FolderStateMachine } from './stores/folder-state-machine.ts';
 export { importMachines, isMachineClass, moduleUrl, type MakeMachines } from './threads/machine-module.ts';
 export { ThreadPool } from './threads/pool.ts';
 export type { WorkerData } from './threads/messages.ts';

@@ -107,7 +107,6 @@ export {
   type Progress,
   type Consistency,
   encodeResult,
-  FolderStateMachine,
   type GroupChange,
   type GroupInfo,
   type GroupsApi,
@@ -141,6 +140,7 @@ export {
   type TargetMember,
   type WaitTarget,
 } from '@gaios/engine/internal';
+export { FolderStateMachine } from '@gaios/sm-folder/internal';
 export type { TlsFiles, TlsOptions } from '@gaios/transport-ws/internal';
 export type { Member } from '@gaios/core';
 export type { NodeReport, SideQuorum, Stage, Step, Unmet } from '@gaios/config-sm';

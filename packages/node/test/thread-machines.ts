@@ -4,8 +4,8 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { threadId } from 'node:worker_threads';
-import { FolderStateMachine } from '@gaios/engine/internal';
 import { SnapshotStateMachine, type ExecuteContext, type Slices } from '@gaios/sm-base';
+import { FolderStateMachine } from '@gaios/sm-folder/internal';
 
 /** A worker can serialize this, but the main thread cannot read it. */
 const deep = () => JSON.parse(`${'{"a":'.repeat(3000)}1${'}'.repeat(3000)}`);
