@@ -506,6 +506,9 @@ importers:
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
+      '@gaios/threads':
+        specifier: workspace:*
+        version: link:../threads
       age-encryption:
         specifier: 'catalog:'
         version: 0.3.1
@@ -576,6 +579,9 @@ importers:
       '@gaios/storage-sqlite':
         specifier: workspace:*
         version: link:../storage-sqlite
+      '@gaios/threads':
+        specifier: workspace:*
+        version: link:../threads
       better-sqlite3:
         specifier: link:../../scripts/better-sqlite3
         version: link:../../scripts/better-sqlite3
@@ -776,6 +782,9 @@ importers:
       '@gaios/storage-sqlite':
         specifier: workspace:*
         version: link:../storage-sqlite
+      '@gaios/threads':
+        specifier: workspace:*
+        version: link:../threads
       '@gaios/transport-ws':
         specifier: workspace:*
         version: link:../transport-ws
@@ -1014,6 +1023,9 @@ importers:
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
+      '@gaios/threads':
+        specifier: workspace:*
+        version: link:../threads
       '@gaios/transport-ws':
         specifier: workspace:*
         version: link:../transport-ws
@@ -1024,6 +1036,18 @@ importers:
       zod:
         specifier: ^4.6.7
         version: 4.6.7
+
+  packages/threads:
+    dependencies:
+      '@gaios/checkpoint':
+        specifier: workspace:*
+        version: link:../checkpoint
+      '@gaios/engine':
+        specifier: workspace:*
+        version: link:../engine
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
 
   packages/transport-ws:
     dependencies:

@@ -7,7 +7,7 @@ import type { SourceFile } from './source-file.ts';
 
 /** The log's store deletes only what a write tells it to, and backups and restores have rules of their own. */
 const NODE =
-  /^packages\/(checkpoint|engine|services|sm-folder|sm-sqlite|operations|backups(?!\/src\/(archive|replay|restore|backups\/(?!responder))))\//;
+  /^packages\/(checkpoint|engine|threads|transport-ws\/src\/certificates|services|sm-folder|sm-sqlite|operations|backups(?!\/src\/(archive|replay|restore|backups\/(?!responder))))\//;
 
 const DELETING = [
   'rm()',
@@ -46,7 +46,7 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
     'checkpoint/transfer/staging',
     ...inFile('checkpoint/store/store', 'open', '#scan', '#adopt', '#removePartial', 'setDiffersAt'),
     ...inFile('sm-folder/store-folder', 'makeEmpty', 'removeCopy'),
-    'engine/threads/switch',
+    'threads/switch',
     'backups/adapters/temporary-folders',
     'operations/repair/pending',
     'services/skips/ledger-file',

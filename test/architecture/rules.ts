@@ -81,8 +81,15 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/transport-ws': impure('@gaios/transport-ws', '@gaios/sm-base'),
   'packages/releases': impure('@gaios/releases', '@gaios/machine', '@gaios/sm-base'),
   'packages/engine': impure('@gaios/engine', ...BELOW_ENGINE, '@gaios/transport-ws'),
+  'packages/threads': impure('@gaios/threads', '@gaios/sm-base', '@gaios/checkpoint', '@gaios/engine'),
   'packages/services': impure('@gaios/services', ...BELOW_RUNTIME, '@gaios/transport-ws', '@gaios/engine'),
-  'packages/backups': impure('@gaios/backups', ...BELOW_RUNTIME, '@gaios/engine', '@gaios/services'),
+  'packages/backups': impure(
+    '@gaios/backups',
+    ...BELOW_RUNTIME,
+    '@gaios/engine',
+    '@gaios/threads',
+    '@gaios/services',
+  ),
   'packages/operations': impure(
     '@gaios/operations',
     '@gaios/backups',
@@ -98,6 +105,8 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/storage-sqlite',
     '@gaios/transport-ws',
     '@gaios/engine',
+    '@gaios/threads',
+    '@gaios/sm-folder',
     '@gaios/services',
     '@gaios/operations',
     '@gaios/backups',
@@ -106,7 +115,6 @@ export const layers: Readonly<Record<string, Layer>> = {
     // A release may import these two, so the node provides them.
     '@gaios/sm-sqlite',
     '@gaios/recipes',
-    '@gaios/sm-folder',
   ),
   // The page runs in a browser. It takes only the types of the node's answers.
   'packages/console': impure('@gaios/console', 'gaios/console-data'),
@@ -121,6 +129,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/testkit': impure(
     '@gaios/testkit',
     '@gaios/engine',
+    '@gaios/threads',
     '@gaios/services',
     ...BELOW_RUNTIME,
     '@gaios/client',
@@ -131,6 +140,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/cli': impure(
     '@gaios/cli',
     '@gaios/engine',
+    '@gaios/threads',
     '@gaios/operations',
     '@gaios/operations/client/internal',
     '@gaios/backups',
@@ -299,10 +309,13 @@ export const foldersImportWhatTheyMay: Rule = ({ files }) =>
       .map(({ specifier }) => `${file.path} imports ${specifier}, from a folder that it may not import`);
   });
 
+/** The engine, and the parts that a node needs beside it to replicate machines on bytes. */
+const ENGINE = /^packages\/(engine|threads|sm-folder|transport-ws\/src\/certificates)\//;
+
 /** HTTP belongs to the services and to operations. `layers` keeps those, and `@gaios/machine`, out of the engine. */
 export const engineKnowsNoHttp: Rule = ({ files }) =>
   files
-    .filter(({ path }) => folderOf(path) === 'packages/engine')
+    .filter(({ path }) => ENGINE.test(path))
     .flatMap((file) => [
       ...using(file, ['fetch']),
       ...nodeModules(file, (specifier) => /^(node:)?http/.test(specifier)),
@@ -417,7 +430,7 @@ export const coreKnowsNoPromises: Rule = ({ files }) =>
 
 /** Only the adapters may use the system directly, because they implement the ports. Replays and restores run without a node. */
 const RUNTIME =
-  /^packages\/(engine|sm-folder|services|operations|backups(?!\/src\/(replay|restore)\/)|node|transport-ws(?=\/src\/certificates\/))\/src\/(?!adapters\/)/;
+  /^packages\/(engine|threads|sm-folder|services|operations|backups(?!\/src\/(replay|restore)\/)|node|transport-ws(?=\/src\/certificates\/))\/src\/(?!adapters\/)/;
 
 /** This allows the simulator to run the whole runtime as in production. */
 export const runtimeUsesItsPorts: Rule = ({ files }) =>

@@ -35,7 +35,16 @@ export {
   NODE_ID_MAX,
   TIMEOUT_MAX_MS,
 } from './api/limits.ts';
-export { checkpointInstanceOf, WATCH_LOSS } from './api/machine-results.ts';
+export {
+  asPrefix,
+  checkpointInstanceOf,
+  checkResults,
+  refusalOf,
+  STATIC_GROUPS,
+  TRAITS,
+  WATCH_LOSS,
+  type Traits,
+} from './api/machine-results.ts';
 export {
   certificateMetricRows,
   engineMetricRows,
@@ -139,11 +148,6 @@ export { andThen, invalidOptions, isThenable, whatIs, type Violation } from '@ga
 export { amountText, bytesText, type Progress } from './api/progress.ts';
 export { BY_PROGRESS, isByProgress, limited, timeLeft, type TimeLeft } from './util/with-timeout.ts';
 export { sleep } from './util/sleep.ts';
-export { importMachines, isMachineClass, moduleUrl, type MakeMachines } from './threads/machine-module.ts';
-export { ThreadPool } from './threads/pool.ts';
-export type { WorkerData } from './threads/messages.ts';
-export { warnOfSwitch } from './threads/switch.ts';
-export { WorkerSide, type LoadedModule } from './threads/worker-side.ts';
 export { classNameOf, keyGroupsOf, traitsOf } from './api/machine-results.ts';
 export { OWN_MACHINE_NAMES, RELEASES_SM_ID } from './api/own-machines.ts';
 export { Arrivals } from './links/arrivals.ts';

@@ -19,9 +19,7 @@ import {
   systemClock,
   systemRandom,
   Telemetry,
-  ThreadPool,
   userCallbacks,
-  warnOfSwitch,
   type Readiness,
   type ReadinessOptions,
   type RuntimePorts,
@@ -58,6 +56,7 @@ import {
 import { GaiosError, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';
 import { copyOf } from '@gaios/sm-base/internal';
 import { sqliteVersion } from '@gaios/storage-sqlite/internal';
+import { ThreadPool, warnOfSwitch } from '@gaios/threads/internal';
 import type { OwnCertificate } from '@gaios/transport-ws/internal';
 import { checkStart } from './start/check-start.ts';
 import { discover, watchWait, type Discovered } from './start/discover.ts';

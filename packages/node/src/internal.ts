@@ -5,7 +5,8 @@ export { ABORT_START } from './assembly.ts';
 export { checkStart } from './start/check-start.ts';
 export { nodeLoader } from './release-loader.ts';
 export { examineCheckpoint, restorePorts } from './examine-checkpoint.ts';
-export { systemClock, ThreadPool, WATCH_LOSS, type WorkerData, WorkerSide } from '@gaios/engine/internal';
+export { systemClock, WATCH_LOSS } from '@gaios/engine/internal';
+export { ThreadPool, type WorkerData, WorkerSide } from '@gaios/threads/internal';
 export {
   ArchiveReader,
   type ArchiveStore,

@@ -6,7 +6,7 @@ import Module, { createRequire, register } from 'node:module';
 import { extname } from 'node:path';
 import { MessageChannel, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import type { MessagePort } from 'node:worker_threads';
-import { importMachines, WorkerSide, type LoadedModule, type WorkerData } from '@gaios/engine/internal';
+import { importMachines, WorkerSide, type LoadedModule, type WorkerData } from '@gaios/threads/internal';
 import { initialize, load, resolve, type Answers, type HookData } from './thread-code.ts';
 import { version } from './version.ts';
 

@@ -2,7 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import { invalidOptions, type WorkerData } from '@gaios/engine/internal';
+import { invalidOptions } from '@gaios/engine/internal';
+import type { WorkerData } from '@gaios/threads/internal';
 
 /**
  * The file that a worker thread runs. Undefined in a bundle, where `import.meta` is the bundle's: the name is unknown

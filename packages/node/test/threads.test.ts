@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { traitsOf } from '../../engine/src/api/machine-results.ts';
 import { HashedMachine } from '../../engine/src/audits/hashed-machine.ts';
-import { ThreadMachine } from '../../engine/src/threads/thread-machine.ts';
+import { ThreadMachine } from '../../threads/src/thread-machine.ts';
 import { SqliteStateMachine } from '../../sm-sqlite/src/index.ts';
 import { freePort } from '../../../test/support/ports.ts';
 import { Node, SMCtx, type NodeOptions } from '../src/engine.ts';

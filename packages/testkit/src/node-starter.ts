@@ -1,11 +1,11 @@
 /** Starts the nodes of a `TestCluster` on its ports, and lets their machines keep real files. */
 
 import { join } from 'node:path';
-import { importMachines, moduleUrl } from '@gaios/engine/internal';
 import { REPLICA } from '@gaios/machine';
 import { buildOwnRelease } from '@gaios/releases/internal';
 import type { LogStorage, StateMachine } from '@gaios/sm-base';
 import { EXAMINER } from '@gaios/sm-base/internal';
+import { importMachines, moduleUrl } from '@gaios/threads/internal';
 import { Node, type ClientListener, type NodeOptions } from 'gaios';
 import { nodeLoader } from 'gaios/internal';
 import type { TestClusterOptions } from './cluster-options.ts';

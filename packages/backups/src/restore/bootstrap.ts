@@ -2,8 +2,9 @@
 
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { importMachines, moduleUrl, reasonOf, type EngineOptions } from '@gaios/engine/internal';
+import { reasonOf, type EngineOptions } from '@gaios/engine/internal';
 import { GaiosError, type PeerAddress, type StateMachine } from '@gaios/sm-base';
+import { importMachines, moduleUrl } from '@gaios/threads/internal';
 import { Bucket } from '../adapters/s3.ts';
 import { isS3, s3Address } from '../api/backup-options.ts';
 import type { BackupSchedule } from '../api/backup-types.ts';

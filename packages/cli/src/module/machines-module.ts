@@ -3,7 +3,6 @@
 import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { importMachines, isMachineClass, moduleUrl } from '@gaios/engine/internal';
 import { REPLICA, STRICT } from '@gaios/machine';
 import {
   earlierVersionsOf,
@@ -16,6 +15,7 @@ import type { ClientsOptions, Node, NodeOptions, StateMachine } from 'gaios';
 import { printable } from '@gaios/sm-base';
 import { nodeLoader, nodeRows } from 'gaios/internal';
 import { closable, type OpenMachines, type ReplayModule } from '@gaios/backups/restore/internal';
+import { importMachines, isMachineClass, moduleUrl } from '@gaios/threads/internal';
 import { CliError, usageError } from '../failure.ts';
 import { BUILT_SUFFIX, builtRelease, releaseNamedBy, type BuiltRelease } from './release.ts';
 import * as recipes from '@gaios/recipes';

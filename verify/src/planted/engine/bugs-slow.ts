@@ -1,7 +1,7 @@
 /** Planted bugs that take a slow disk or slow code for dead (docs/internals/invariants.md, "Trouble ends with its cause"). */
 
 import type { SlowDisks } from '../../trouble/slow-disks.ts';
-import { bug, core, engine, probe, type ByTrouble, type PlantedBug } from '../bug.ts';
+import { bug, core, engine, probe, threads, type ByTrouble, type PlantedBug } from '../bug.ts';
 
 const disks = (kind: SlowDisks['kind']): ByTrouble => ({
   by: 'trouble',
@@ -86,7 +86,7 @@ export const slowBugs = {
 
   // Z5
   'limit-covers-batch': bug('trouble', 'a batch gets the time of one operation', probe('shortOperations'), {
-    file: engine('threads/worker-side'),
+    file: threads('worker-side'),
     find: 'Math.min(countOf(given[0] as PackedBatch), BATCH_LIMITS_MAX)',
     replace: 'Math.min(countOf(given[0] as PackedBatch), BATCH_LIMITS_MAX, 1)',
   }),
@@ -95,7 +95,7 @@ export const slowBugs = {
     'a batch that was interrupted is tried again whole',
     probe('interruptedBatch'),
     {
-      file: engine('threads/thread-machine'),
+      file: threads('thread-machine'),
       find: 'Math.min(count, each.count)',
       replace: 'Math.max(count, each.count)',
     },
@@ -105,7 +105,7 @@ export const slowBugs = {
     'all groups of a thread wait until it has exited',
     probe('stuckThread'),
     {
-      file: engine('threads/thread'),
+      file: threads('thread'),
       find: 'setTimer(EXIT_MS,',
       replace: 'setTimer(Infinity,',
     },
@@ -115,7 +115,7 @@ export const slowBugs = {
     'a store is opened while a stuck thread may still write to it',
     probe('stuckThread'),
     {
-      file: engine('threads/pool'),
+      file: threads('pool'),
       find: 'if (thread.heldGroups.size > 0) this.#stuck.set(thread, number);',
       replace: '',
     },

@@ -5,8 +5,8 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { deserialize, serialize } from 'node:v8';
+import { reasonOf } from '@gaios/engine/internal';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
-import { reasonOf } from '../util/errors.ts';
 
 export interface Port {
   postMessage(message: Message): void;

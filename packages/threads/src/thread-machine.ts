@@ -1,5 +1,6 @@
 /** Stands on the main thread for a user's machine in a worker. To the rest of the node, it is an asynchronous machine. */
 
+import { asPrefix, STATIC_GROUPS, TRAITS, WATCH_LOSS, type Traits } from '@gaios/engine/internal';
 import {
   CHECK_VALUE,
   CLOSE_GROUP,
@@ -14,7 +15,6 @@ import {
   type StateContext,
 } from '@gaios/sm-base';
 import { STATIC_VERSION } from '@gaios/sm-base/internal';
-import { asPrefix, STATIC_GROUPS, TRAITS, WATCH_LOSS, type Traits } from '../api/machine-results.ts';
 import { BATCH_LIMITS_MAX } from './activity.ts';
 import { canCross, isCopyOf, unpacked } from './channel.ts';
 import {

@@ -1,9 +1,8 @@
 /** One worker, from its start to its end, as the main thread sees it. */
 
 import type { Worker } from 'node:worker_threads';
+import { reasonOf, systemClock } from '@gaios/engine/internal';
 import { GaiosError, type Timer } from '@gaios/sm-base';
-import { systemClock } from '../adapters/system-ports.ts';
-import { reasonOf } from '../util/errors.ts';
 import { Activity } from './activity.ts';
 import { Channel } from './channel.ts';
 import { PING, type Callbacks, type CallbackRequest, type Request } from './messages.ts';

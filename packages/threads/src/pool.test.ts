@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { systemClock } from '../adapters/system-ports.ts';
+import { systemClock } from '../../engine/src/adapters/system-ports.ts';
 import { ThreadPool } from './pool.ts';
 
 afterEach(() => void jest.restoreAllMocks());

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { systemClock } from '../adapters/system-ports.ts';
+import { systemClock } from '../../engine/src/adapters/system-ports.ts';
 import { EXIT_MS, Thread } from './thread.ts';
 
 const LIMIT_MS = 1_000;

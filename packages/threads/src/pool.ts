@@ -3,10 +3,8 @@
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Worker } from 'node:worker_threads';
+import { systemClock, type EngineOptions, type Telemetry } from '@gaios/engine/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
-import { systemClock } from '../adapters/system-ports.ts';
-import type { EngineOptions } from '../api/engine-options.ts';
-import type { Telemetry } from '../api/telemetry.ts';
 import { moduleUrl } from './machine-module.ts';
 import type { Description, Incarnation, WorkerData } from './messages.ts';
 import { ThreadMachine } from './thread-machine.ts';

@@ -3,6 +3,14 @@
 import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 import { checkFiles } from '@gaios/checkpoint/internal';
 import {
+  checkpointInstanceOf,
+  checkResults,
+  keyGroupsOf,
+  refusalOf,
+  systemClock,
+  traitsOf,
+} from '@gaios/engine/internal';
+import {
   CHECK_VALUE,
   CLOSE_GROUP,
   CONTENTS,
@@ -17,14 +25,6 @@ import {
   type StateMachine,
 } from '@gaios/sm-base';
 import { isThenable, versionOf, whileReadable } from '@gaios/sm-base/internal';
-import { systemClock } from '../adapters/system-ports.ts';
-import {
-  checkpointInstanceOf,
-  checkResults,
-  keyGroupsOf,
-  refusalOf,
-  traitsOf,
-} from '../api/machine-results.ts';
 import { Activity, BATCH_LIMITS_MAX, type Work } from './activity.ts';
 import { Channel, packed, Salvageable, type Port } from './channel.ts';
 import type { MakeMachines } from './machine-module.ts';

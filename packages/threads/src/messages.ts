@@ -1,7 +1,7 @@
 /** What the main thread and a worker ask of each other. */
 
+import type { Traits } from '@gaios/engine/internal';
 import { SMCtx, type ExecuteContext } from '@gaios/sm-base';
-import type { Traits } from '../api/machine-results.ts';
 
 /** What a worker is started with. */
 export interface WorkerData<Code = unknown> {
