@@ -477,6 +477,24 @@ importers:
         specifier: ^1.18.0
         version: 1.19.0
 
+  packages/autopilot:
+    dependencies:
+      '@gaios/config-sm':
+        specifier: workspace:*
+        version: link:../config-sm
+      '@gaios/core':
+        specifier: workspace:*
+        version: link:../core
+      '@gaios/engine':
+        specifier: workspace:*
+        version: link:../engine
+      '@gaios/proto':
+        specifier: workspace:*
+        version: link:../../proto
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
+
   packages/backups:
     dependencies:
       '@gaios/checkpoint':
@@ -740,6 +758,9 @@ importers:
 
   packages/node:
     dependencies:
+      '@gaios/autopilot':
+        specifier: workspace:*
+        version: link:../autopilot
       '@gaios/backups':
         specifier: workspace:*
         version: link:../backups
@@ -801,6 +822,9 @@ importers:
 
   packages/operations:
     dependencies:
+      '@gaios/autopilot':
+        specifier: workspace:*
+        version: link:../autopilot
       '@gaios/backups':
         specifier: workspace:*
         version: link:../backups

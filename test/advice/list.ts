@@ -49,8 +49,11 @@ export const ADVICE = {
   'node down': { file: 'operations/src/console/health.ts', says: 'is gone for good' },
   'node down, and others have room': { file: health, says: 'name all other nodes in --admin' },
   'node down, and none has room': { file: health, says: 'with the same id and address on an empty folder' },
-  'removed by an operator': { file: 'engine/src/discovery/startup.ts', says: 'To let it join as a new node' },
-  'autopilot paused': { file: 'engine/src/autopilot/facts.ts', says: 'To let it go on' },
+  'removed by an operator': {
+    file: 'autopilot/src/discovery/startup.ts',
+    says: 'To let it join as a new node',
+  },
+  'autopilot paused': { file: 'autopilot/src/autopilot/facts.ts', says: 'To let it go on' },
   'created without voters': { file: 'engine/src/directory/calls.ts', says: 'since it lacks voters' },
   'not bootstrapped': {
     file: 'engine/src/directory/manager.ts',

@@ -7,7 +7,7 @@ import type { SourceFile } from './source-file.ts';
 
 /** The log's store deletes only what a write tells it to, and backups and restores have rules of their own. */
 const NODE =
-  /^packages\/(checkpoint|engine|threads|transport-ws\/src\/certificates|services|sm-folder|sm-sqlite|operations|backups(?!\/src\/(archive|replay|restore|backups\/(?!responder))))\//;
+  /^packages\/(checkpoint|engine|autopilot|threads|transport-ws\/src\/certificates|services|sm-folder|sm-sqlite|operations|backups(?!\/src\/(archive|replay|restore|backups\/(?!responder))))\//;
 
 const DELETING = [
   'rm()',

@@ -82,6 +82,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/releases': impure('@gaios/releases', '@gaios/machine', '@gaios/sm-base'),
   'packages/engine': impure('@gaios/engine', ...BELOW_ENGINE, '@gaios/transport-ws'),
   'packages/threads': impure('@gaios/threads', '@gaios/sm-base', '@gaios/checkpoint', '@gaios/engine'),
+  'packages/autopilot': impure('@gaios/autopilot', ...BELOW_ENGINE, '@gaios/engine'),
   'packages/services': impure('@gaios/services', ...BELOW_RUNTIME, '@gaios/transport-ws', '@gaios/engine'),
   'packages/backups': impure(
     '@gaios/backups',
@@ -97,6 +98,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     ...BELOW_RUNTIME,
     '@gaios/transport-ws',
     '@gaios/engine',
+    '@gaios/autopilot',
     '@gaios/services',
   ),
   'packages/node': impure(
@@ -105,6 +107,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/storage-sqlite',
     '@gaios/transport-ws',
     '@gaios/engine',
+    '@gaios/autopilot',
     '@gaios/threads',
     '@gaios/sm-folder',
     '@gaios/services',
@@ -310,7 +313,7 @@ export const foldersImportWhatTheyMay: Rule = ({ files }) =>
   });
 
 /** The engine, and the parts that a node needs beside it to replicate machines on bytes. */
-const ENGINE = /^packages\/(engine|threads|sm-folder|transport-ws\/src\/certificates)\//;
+const ENGINE = /^packages\/(engine|autopilot|threads|sm-folder|transport-ws\/src\/certificates)\//;
 
 /** HTTP belongs to the services and to operations. `layers` keeps those, and `@gaios/machine`, out of the engine. */
 export const engineKnowsNoHttp: Rule = ({ files }) =>
@@ -430,7 +433,7 @@ export const coreKnowsNoPromises: Rule = ({ files }) =>
 
 /** Only the adapters may use the system directly, because they implement the ports. Replays and restores run without a node. */
 const RUNTIME =
-  /^packages\/(engine|threads|sm-folder|services|operations|backups(?!\/src\/(replay|restore)\/)|node|transport-ws(?=\/src\/certificates\/))\/src\/(?!adapters\/)/;
+  /^packages\/(engine|autopilot|threads|sm-folder|services|operations|backups(?!\/src\/(replay|restore)\/)|node|transport-ws(?=\/src\/certificates\/))\/src\/(?!adapters\/)/;
 
 /** This allows the simulator to run the whole runtime as in production. */
 export const runtimeUsesItsPorts: Rule = ({ files }) =>

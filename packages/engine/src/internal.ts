@@ -4,14 +4,7 @@ export { onStopSignal } from './adapters/stop-signal.ts';
 export { nextTick, systemClock, systemRandom } from './adapters/system-ports.ts';
 export type { AutopilotStatus } from './api/autopilot-types.ts';
 export { keepAlive } from './adapters/keep-alive.ts';
-export { srvNameOf } from './api/engine-options.ts';
-export {
-  findCluster,
-  type Inquiry,
-  type Startup,
-  type StartupParts,
-  type BootstrapBackups,
-} from './discovery/startup.ts';
+export { isAddress, srvNameOf, usesSrv, type Discover } from './api/engine-options.ts';
 export { NO_OPTIONS } from './api/call-options.ts';
 export type {
   CheckpointEvents,
@@ -33,6 +26,7 @@ export {
   GROUP_MAX,
   INSTANCE_MAX,
   NODE_ID_MAX,
+  NODES_MAX,
   TIMEOUT_MAX_MS,
 } from './api/limits.ts';
 export {
@@ -67,7 +61,7 @@ export type { Readiness, ReadinessOptions, Reason } from './api/readiness.ts';
 export type { StallStatus } from './api/stall-types.ts';
 export { type Emitter, type EventRows, Telemetry } from './api/telemetry.ts';
 export { transportTuning } from './api/transport-tuning.ts';
-export { type OptionName, type OptionRow, optionRows } from './api/tuning.ts';
+export { optionRows, type OptionName, type OptionRow, type Tuning } from './api/tuning.ts';
 export type {
   BoundedRead,
   CallOptions,
@@ -112,7 +106,7 @@ export type { TypedMachines } from './audits/types.ts';
 export type { GroupCheckpoints } from './checkpoints/group-checkpoints.ts';
 export type { LogHold } from './checkpoints/types.ts';
 export { currentGroups, currentMembers } from './directory/members.ts';
-export { endOf } from './recovery/bootstrap.ts';
+export { endOf, storedIncarnation } from './recovery/bootstrap.ts';
 export { dataFolderOf, openCheckpoints } from './checkpoints/manager.ts';
 export { OfflineDirectory, OfflineState, usableCheckpoints } from './checkpoints/offline-replay.ts';
 export { groupsEntry, versionEntry, VERSIONS_SM_ID, whyTooOld } from './execution/declarations.ts';
@@ -126,8 +120,13 @@ export { isOutdatedLearner } from './group/outdated-learner.ts';
 export type { OperatedGroup } from './group/operated-group.ts';
 export type { ControlledGroup, ServedGroup } from './group/served-group.ts';
 export { type GroupFailure, inStages, rollOut, whyNotLeave, whyNotLeaveFirst } from './directory/rollout.ts';
+export type { NewGroups } from './directory/context.ts';
 export { lacks } from './identity/disk-history.ts';
-export { decodeRecord, withoutRollbacks } from './identity/node-record.ts';
+export { decodeRecord, encodeRecord, NodeRecordKeeper, withoutRollbacks } from './identity/node-record.ts';
+export { areStrangers, ClusterIdentity, shareCluster } from './identity/cluster-identity.ts';
+export { fencedBy, fencedLine, supersedes } from './identity/fencing.ts';
+export { leftOutLine } from './identity/notices.ts';
+export type { Affiliation } from './identity/greeting.ts';
 export { readStored, readTail } from './recovery/stored-state.ts';
 export { noMachine, requestOf } from './requests/validate-proposal.ts';
 export type { Calls } from './runtime/calls.ts';
@@ -140,6 +139,7 @@ export { Runtime, type OperatedRuntime, type ServedRuntime } from './runtime/run
 export type { Services, ServicesContext } from './runtime/services.ts';
 export { groupStatus, readinessOf } from './runtime/status.ts';
 export { userCallbacks } from './runtime/user-callbacks.ts';
+export type { AutopilotContext, AutopilotPort } from './runtime/autopilot-port.ts';
 export { delay, type Due } from './util/deadlines.ts';
 export { notExecuted, reasonOf } from './util/errors.ts';
 export type { Lane } from './requests/line.ts';
@@ -148,6 +148,7 @@ export { andThen, invalidOptions, isThenable, whatIs, type Violation } from '@ga
 export { amountText, bytesText, type Progress } from './api/progress.ts';
 export { BY_PROGRESS, isByProgress, limited, timeLeft, type TimeLeft } from './util/with-timeout.ts';
 export { sleep } from './util/sleep.ts';
+export { emptyFolderAdvice } from './util/advice.ts';
 export { classNameOf, keyGroupsOf, traitsOf } from './api/machine-results.ts';
 export { OWN_MACHINE_NAMES, RELEASES_SM_ID } from './api/own-machines.ts';
 export { Arrivals } from './links/arrivals.ts';

@@ -1,6 +1,7 @@
 /** Puts engine, services and operations together as one node: starts them in order, connects them, and closes them. */
 
 import { once } from 'node:events';
+import { Autopilot } from '@gaios/autopilot/internal';
 import {
   checkpointInstanceOf,
   dataFolderOf,
@@ -96,7 +97,7 @@ type AssembledNode = GuardedEmitter & AdminSource;
 
 export class Assembly<N extends AssembledNode = AssembledNode> {
   readonly telemetry: Telemetry;
-  runtime!: Runtime<MachineServices>;
+  runtime!: Runtime<MachineServices, Autopilot>;
   backups!: NodeBackups;
   purges!: NodePurges;
   repair!: OnlineRepair;
@@ -342,7 +343,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       stored,
       nodeRecord,
       pendingRepair,
-      startup: found?.startup,
+      autopilot: found && ((context) => new Autopilot(context, found.startup)),
       checkpoints,
       version: gaiosVersion,
       filesAreGiven: options.ports?.files !== undefined,

@@ -1,5 +1,5 @@
 /**
- * What the nodes of a cluster that manages itself tell each other (packages/engine, autopilot/). Each message replaces
+ * What the nodes of a cluster that manages itself tell each other (packages/autopilot). Each message replaces
  * the last one of its kind, and is repeated every second. Nodes without the option `discover` ignore them.
  */
 

@@ -347,6 +347,7 @@ export const machine = (name: string): string => `packages/machine/src/${name}.t
 export const core = (name: string): string => `packages/core/src/${name}.ts`;
 export const engine = (name: string): string => `packages/engine/src/${name}.ts`;
 export const threads = (name: string): string => `packages/threads/src/${name}.ts`;
+export const autopilot = (name: string): string => `packages/autopilot/src/${name}.ts`;
 export const services = (name: string): string => `packages/services/src/${name}.ts`;
 export const backups = (name: string): string => `packages/backups/src/${name}.ts`;
 export const operations = (name: string): string => `packages/operations/src/${name}.ts`;

@@ -1,6 +1,5 @@
 /** The components of a node, for the few classes that work with most of them. `Runtime` makes them. */
 
-import type { Autopilot } from '../autopilot/autopilot.ts';
 import type { CheckpointManager } from '../checkpoints/manager.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { DirectoryManager } from '../directory/manager.ts';
@@ -19,6 +18,7 @@ import type { Peers } from '../peers/peers.ts';
 import type { ProposalGate } from '../requests/proposal-gate.ts';
 import type { SlowProposals } from '../requests/slow-proposals.ts';
 import type { DiskSpace } from '../space/disk-space.ts';
+import type { AutopilotPort } from './autopilot-port.ts';
 import type { Services } from './services.ts';
 import type { SharedMachines } from './shared-machines.ts';
 
@@ -45,7 +45,7 @@ export interface Components {
   readonly space: DiskSpace;
   readonly services: Services;
   /** Undefined without the option `discover`. */
-  readonly autopilot: Autopilot | undefined;
+  readonly autopilot: AutopilotPort | undefined;
   readonly sharedMachines: SharedMachines;
   /** With `discover`: the peers that are down, and have a vote in no group. */
   readonly absentLearners: readonly number[];

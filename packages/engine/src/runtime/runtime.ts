@@ -4,12 +4,10 @@ import { votersOf, type Configuration, type StoredReplica } from '@gaios/core';
 import { GaiosError, type Channel, type Identity, type LogStorage } from '@gaios/sm-base';
 import type { CheckedOptions } from '../api/options.ts';
 import type { Telemetry } from '../api/telemetry.ts';
-import { Autopilot } from '../autopilot/autopilot.ts';
 import { CheckpointManager, type CheckpointFiles } from '../checkpoints/manager.ts';
 import { nodeContext, type NodeContext, type RuntimePorts } from '../context/node-context.ts';
 import { absentLearners } from '../group/absent-learners.ts';
 import { DirectoryManager } from '../directory/manager.ts';
-import type { Startup } from '../discovery/startup.ts';
 import { Coalescing } from '../driver/coalescing.ts';
 import { Driver } from '../driver/driver.ts';
 import { GroupCommit } from '../driver/group-commit.ts';
@@ -37,6 +35,7 @@ import { memberMismatch } from '../recovery/stored-state.ts';
 import { ProposalGate } from '../requests/proposal-gate.ts';
 import { SlowProposals } from '../requests/slow-proposals.ts';
 import { DiskSpace } from '../space/disk-space.ts';
+import type { AutopilotContext, AutopilotPort } from './autopilot-port.ts';
 import { Calls } from './calls.ts';
 import { Changes } from './changes.ts';
 import type { Components } from './components.ts';
@@ -47,13 +46,14 @@ import type { Services, ServicesContext } from './services.ts';
 import { SharedMachines } from './shared-machines.ts';
 import { Shutdown } from './shutdown.ts';
 
-export interface RuntimeParts<S extends Services> extends GroupCallbacks, StoredGroups, CheckpointFiles {
+export interface RuntimeParts<S extends Services, A extends AutopilotPort>
+  extends GroupCallbacks, StoredGroups, CheckpointFiles {
   readonly options: CheckedOptions;
   readonly ports: RuntimePorts;
   readonly telemetry: Telemetry;
   readonly nodeRecord: StoredRecord;
-  /** What a node with the option `discover` has found. */
-  readonly startup: Startup | undefined;
+  /** Undefined without the option `discover`. */
+  readonly autopilot: ((context: AutopilotContext) => A) | undefined;
   readonly services: (context: ServicesContext<ControlledGroup>) => S;
 }
 
@@ -100,7 +100,9 @@ export interface OperatedRuntime<S extends Services> extends Pick<
   readonly stalls: { status(group: OperatedGroup): StallStatus | undefined };
 }
 
-export class Runtime<S extends Services = Services> implements Components, PeersHost {
+export class Runtime<S extends Services = Services, A extends AutopilotPort = AutopilotPort>
+  implements Components, PeersHost
+{
   readonly options: CheckedOptions;
   readonly ports: RuntimePorts;
   readonly telemetry: Telemetry;
@@ -123,7 +125,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   readonly healing: HealingManager;
   readonly space: DiskSpace;
   readonly services: S;
-  readonly autopilot: Autopilot | undefined;
+  readonly autopilot: A | undefined;
   readonly calls: Calls;
   readonly changes: Changes;
   readonly sharedMachines: SharedMachines;
@@ -133,7 +135,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   readonly #lifecycle: GroupLifecycle;
   #storageError: { readonly error: unknown } | undefined;
 
-  constructor(parts: RuntimeParts<S>) {
+  constructor(parts: RuntimeParts<S, A>) {
     const { options, ports, telemetry, stored } = parts;
     const { clock, storage, transport } = ports;
     const { tuning } = options;
@@ -217,7 +219,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       this.services.release();
       throw error;
     }
-    this.autopilot = parts.startup && new Autopilot(this, parts.startup);
+    this.autopilot = parts.autopilot?.(this);
     if (this.autopilot === undefined) this.#reportMismatches(stored);
   }
 

@@ -1,13 +1,11 @@
 /** The second stage of a start with the option `discover`: the node finds its cluster, and then opens its ports. */
 
+import { findCluster, type Startup, type StartupParts } from '@gaios/autopilot/internal';
 import {
-  findCluster,
   keepAlive,
   sleep,
   systemClock,
   systemRandom,
-  type Startup,
-  type StartupParts,
   type Runtime,
   type RuntimePorts,
   GRACE_MS,

@@ -1,6 +1,7 @@
 /** Hears the platform's request to stop, from the first line of `Node.run` on, and passes it to the autopilot once that runs. */
 
-import { onStopSignal, type Runtime } from '@gaios/engine/internal';
+import type { Autopilot } from '@gaios/autopilot/internal';
+import { onStopSignal } from '@gaios/engine/internal';
 import type { NodeOptions } from '@gaios/operations/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { DiscoveryPorts } from '@gaios/sm-base/internal';
@@ -9,7 +10,7 @@ export class StopRequest {
   readonly #controller = new AbortController();
   readonly #stopListening: () => void;
   readonly #isSimulated: boolean;
-  #autopilot: Runtime['autopilot'];
+  #autopilot: Autopilot | undefined;
   /** Set if the request has come before the autopilot. */
   #handedOver: ((when: Promise<void> | undefined) => void) | undefined;
 
@@ -43,7 +44,7 @@ export class StopRequest {
     });
   }
 
-  attach(autopilot: Runtime['autopilot']): void {
+  attach(autopilot: Autopilot | undefined): void {
     this.#autopilot = autopilot;
     this.#handedOver?.(autopilot?.handOver('signal'));
   }

@@ -3,17 +3,11 @@
  * `repair.pending` has the outcome of each group, with the rows that this disk lacks.
  */
 
+import type { Inquiry, Startup } from '@gaios/autopilot/internal';
 import { readFile, writeFile } from '@gaios/checkpoint';
 import { decodeState, encodeState } from '@gaios/codec';
 import { decodeConcluded, type StoredReplica } from '@gaios/core';
-import {
-  chainChecksum,
-  endOf,
-  readStored,
-  type Inquiry,
-  type Startup,
-  type Telemetry,
-} from '@gaios/engine/internal';
+import { chainChecksum, endOf, readStored, type Telemetry } from '@gaios/engine/internal';
 import { GaiosError, type FileSystem, type Identity, type LogStorage } from '@gaios/sm-base';
 import { lastWriteOf, type Outcome } from './compose.ts';
 

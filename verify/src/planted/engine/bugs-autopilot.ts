@@ -3,7 +3,7 @@
 import type { Mutation } from '../../mutation/loader.ts';
 import type { EpisodeName } from '../../platform/episodes.ts';
 import type { Plan } from '../../platform/plan.ts';
-import { bug, engine, node, type PlantedBug } from '../bug.ts';
+import { autopilot, bug, engine, node, type PlantedBug } from '../bug.ts';
 
 export const TUNING = {
   heartbeatIntervalMs: 330,
@@ -39,10 +39,10 @@ export const by = (
 ): PlantedBug =>
   bug('autopilot', does, { by: 'platform', episode, given: { ...PLAIN, ...given } }, ...change);
 
-const policy = engine('autopilot/policy');
-const gates = engine('autopilot/gates');
-const handOver = engine('autopilot/hand-over');
-const joining = engine('autopilot/joining');
+const policy = autopilot('autopilot/policy');
+const gates = autopilot('autopilot/gates');
+const handOver = autopilot('autopilot/hand-over');
+const joining = autopilot('autopilot/joining');
 
 export const autopilotBugs = {
   'dead-voter-dropped': by(
@@ -61,12 +61,12 @@ export const autopilotBugs = {
     },
   ),
   'restarting-node-forgotten': by('flapping node', { pods: 4 }, 'a node is forgotten after a few seconds', {
-    file: engine('autopilot/roster'),
+    file: autopilot('autopilot/roster'),
     find: 'lastedMs >= this.#limits.replaceAfterMs ||',
     replace: 'lastedMs >= this.#limits.silentAfterMs ||',
   }),
   'removed-node-joins-again': by('removal', { pods: 4 }, 'a node that an operator has removed joins anew', {
-    file: engine('autopilot/neighbours'),
+    file: autopilot('autopilot/neighbours'),
     find: "? 'forgotten' : 'removed';",
     replace: "? 'forgotten' : 'forgotten';",
   }),
@@ -91,7 +91,7 @@ export const autopilotBugs = {
     { tuning: { ...TUNING, silentAfterMs: 2_000 } },
     'empty nodes bootstrap a cluster beside a silent address',
     {
-      file: engine('discovery/choice'),
+      file: autopilot('discovery/choice'),
       find: 'if (silent !== undefined)',
       replace: 'if (silent !== undefined && replicas < 0)',
     },
@@ -101,23 +101,23 @@ export const autopilotBugs = {
     {},
     'empty nodes bootstrap a cluster without a fresh lookup',
     {
-      file: engine('discovery/empty-node'),
+      file: autopilot('discovery/empty-node'),
       find: 'isConfirmed = lookup.beganMs >=',
       replace: 'isConfirmed = beganMs >=',
     },
-    { file: engine('discovery/empty-node'), find: 'if (!isRecent || ', replace: 'if (' },
+    { file: autopilot('discovery/empty-node'), find: 'if (!isRecent || ', replace: 'if (' },
   ),
   'dialled-address-taken-as-own': by(
     'new nodes alone',
     { forwarding: { withoutHairpin: 1, virtualIpMoves: 1 }, hidesAndCuts: true },
     'a node takes every address at which it was dialled as its own, also a virtual IP',
     {
-      file: engine('discovery/discovery'),
+      file: autopilot('discovery/discovery'),
       find: 'if (isSameAddress(asker?.dialled,',
       replace: 'this.ownAddresses.add(`dialled ${asker?.dialled}`);\nif (isSameAddress(asker?.dialled,',
     },
     {
-      file: engine('discovery/empty-node'),
+      file: autopilot('discovery/empty-node'),
       find: 'ownAddresses = ownAddress.spellings;',
       replace: 'ownAddresses = addresses.filter((each) => discovery.ownAddresses.has(`dialled ${each}`));',
     },
@@ -126,13 +126,17 @@ export const autopilotBugs = {
     'restart before DNS',
     {},
     'the cluster records whatever address a node advertises',
-    { file: engine('autopilot/roster'), find: ' && this.#isProven(nodeId, presence.address)', replace: '' },
+    {
+      file: autopilot('autopilot/roster'),
+      find: ' && this.#isProven(nodeId, presence.address)',
+      replace: '',
+    },
   ),
   'guessed-address-kept': by(
     'restart before DNS',
     {},
     'a member keeps the address that it has guessed without DNS',
-    { file: engine('autopilot/neighbours'), find: 'await this.#ownAddress.update();', replace: '{}' },
+    { file: autopilot('autopilot/neighbours'), find: 'await this.#ownAddress.update();', replace: '{}' },
   ),
   'ready-before-the-votes': by(
     'rollout',
@@ -181,18 +185,18 @@ export const autopilotBugs = {
     { groupCount: 2, canaryAt: 1, pods: 4 },
     'a new node is ready before it has run any group but group 0',
     {
-      file: engine('autopilot/facts'),
+      file: autopilot('autopilot/facts'),
       find: "if (node.phase !== 'new' || node.isEverywhere) return [];",
       replace: 'if (node.nodeId > 0) return [];',
     },
   ),
   'stalled-node-runs': by('incompatible image', {}, 'Node.run resolves on a new node that has stalled', {
-    file: engine('autopilot/autopilot'),
+    file: autopilot('autopilot/autopilot'),
     find: 'this.#joining.awaitsMachines',
     replace: 'this.#fitness.unfit.length > 0',
   }),
   'stalled-group-keeps-its-voters': by('cure', {}, 'a group that is stalled on all voters has no leader', {
-    file: engine('autopilot/led-groups'),
+    file: autopilot('autopilot/led-groups'),
     find: '!node.options.changeValueBeforePropose',
     replace: 'node.nodeId < 0',
   }),
@@ -201,7 +205,7 @@ export const autopilotBugs = {
     STALLED,
     'a new node counts a stall that it shares with all voters as its own fault',
     {
-      file: engine('autopilot/fitness'),
+      file: autopilot('autopilot/fitness'),
       find: 'return stalls.shares(node.nodeId, groupIdx);',
       replace: 'return false;',
     },
