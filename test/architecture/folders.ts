@@ -20,7 +20,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     api: ['util'],
     adapters: [],
     context: ['util', 'api'],
-    links: ['util', 'api'],
+    links: ['util', 'api', 'context'],
     driver: ['util', 'api', 'links'],
     identity: ['util', 'api', 'context'],
     peers: ['util', 'api', 'context', 'links', 'identity'],

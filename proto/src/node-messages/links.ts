@@ -24,14 +24,14 @@ export interface FlowMessageMap {
 export type FlowMessageOf<K extends keyof FlowMessageMap> = { readonly kind: K } & FlowMessageMap[K];
 export type FlowMessage = { [K in keyof FlowMessageMap]: FlowMessageOf<K> }[keyof FlowMessageMap];
 
-/** Sent to a peer whose link to the sender loses packets (packages/engine, peers/link-loss.ts). */
+/** Sent to a peer whose link to the sender loses packets (packages/engine, links/link-loss.ts). */
 export interface SteadyLinksMessage {
   readonly kind: 'SteadyLinks';
   /** The nodes that the sender reaches without loss. */
   readonly nodeIds: readonly number[];
 }
 
-/** Whether other voters have faster links than a leader, since 0.9.0 (packages/engine, peers/link-comparison.ts). */
+/** Whether other voters have faster links than a leader, since 0.9.0 (packages/engine, links/link-comparison.ts). */
 export interface ProbeMessageMap {
   /** The sender's links are full at this rate, all together. It asks the receiver to probe its links to these nodes. */
   AskForProbe: { readonly bytesPerSecond: number; readonly nodeIds: readonly number[] };

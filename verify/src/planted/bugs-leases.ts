@@ -10,13 +10,13 @@ export const leaseBugs = {
   'lossy-leader-stays': {
     rule: 'master',
     does: 'a leader that loses a quarter of its packets keeps the lead',
-    change: [{ file: engine('peers/link-loss'), find: 'if (run > 0) link.silent++;', replace: '' }],
+    change: [{ file: engine('links/link-loss'), find: 'if (run > 0) link.silent++;', replace: '' }],
     detectors: [probe('lossyLeader')],
   },
   'lossy-links-move-the-lead': {
     rule: 'master',
     does: 'the lead goes round when all links lose packets',
-    change: [{ file: engine('peers/link-loss'), find: ' && silent <= STEADY_UP_TO', replace: '' }],
+    change: [{ file: engine('links/link-loss'), find: ' && silent <= STEADY_UP_TO', replace: '' }],
     detectors: [probe('lossEverywhere')],
   },
   'lagging-leader-stays': {

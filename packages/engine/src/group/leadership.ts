@@ -11,7 +11,7 @@ import {
 import type { Balanced } from '../leadership/balancer.ts';
 import type { Candidate } from '../leadership/elections.ts';
 import type { ExecutionProgress } from '../leadership/backlog.ts';
-import type { Judged, PoorPeers } from '../peers/link-comparison.ts';
+import type { Judged, PoorPeers } from '../links/link-comparison.ts';
 import type { Executing } from '../leadership/machine-lag.ts';
 import type { GroupShared } from './types.ts';
 import type { StateAndReason } from './state.ts';

@@ -21,7 +21,7 @@ import type { Tuning } from '../api/tuning.ts';
 import type { HashTurns } from '../util/hash-turns.ts';
 import type { TypedMachines } from '../audits/types.ts';
 import type { PeerSender } from '../peers/peer-sender.ts';
-import type { ValueSources } from '../peers/value-sources.ts';
+import type { ValueSources } from '../links/value-sources.ts';
 import type { ProposalGate } from '../requests/proposal-gate.ts';
 import type { SlowProposals } from '../requests/slow-proposals.ts';
 

@@ -25,9 +25,9 @@ import { SLEEP_SLACK_MS } from '../api/limits.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
 import type { Absences } from './absences.ts';
 import { ClusterClock, type ClusterClockLimits } from './cluster-clock.ts';
-import { LinkLoss } from './link-loss.ts';
+import { LinkLoss } from '../links/link-loss.ts';
 import { PeerClocks, type ClockReading, type Side } from './peer-clocks.ts';
-import { RoundTrips } from './round-trips.ts';
+import { RoundTrips } from '../links/round-trips.ts';
 import { SlowDisks, type SlowDisksParts } from './slow-disks.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 

@@ -9,7 +9,7 @@ import { Absences, type AbsencesHost } from './absences.ts';
 import { AddressBook } from './address-book.ts';
 import { Admission, type AdmissionHost } from './admission.ts';
 import { ClientUrls } from './client-urls.ts';
-import { ValueSources } from './value-sources.ts';
+import { ValueSources } from '../links/value-sources.ts';
 import { ClusterIdentity } from '../identity/cluster-identity.ts';
 import { Fencing } from '../identity/fencing.ts';
 import { FirstDials } from '../identity/first-dials.ts';

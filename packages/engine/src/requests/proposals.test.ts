@@ -8,7 +8,7 @@ import type { ProposalRequest } from '@gaios/core';
 import type { EngineEvents, ProposeOptions } from '../api/types.ts';
 import { ByteBudget } from '../util/byte-budget.ts';
 import { Deadlines } from '../util/deadlines.ts';
-import { ValueSources } from '../peers/value-sources.ts';
+import { ValueSources } from '../links/value-sources.ts';
 import { ProposalGate } from './proposal-gate.ts';
 import { Proposals } from './proposals.ts';
 import { Telemetry } from '../api/telemetry.ts';

@@ -24,7 +24,7 @@ import type { Skip, WaitingProposals } from '../execution/types.ts';
 import type { Driver } from '../driver/driver.ts';
 import type { GuardedReplica } from '../driver/guarded-replica.ts';
 import { Pacer, type PacerLinks } from '../links/pacer.ts';
-import type { ValueSources } from '../peers/value-sources.ts';
+import type { ValueSources } from '../links/value-sources.ts';
 import type { GroupView } from './group-view.ts';
 import type { WhyNoLeader } from './no-leader.ts';
 import { Line, type InLine, type Lane } from './line.ts';

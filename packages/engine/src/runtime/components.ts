@@ -10,7 +10,7 @@ import type { GroupTable } from '../group/table.ts';
 import type { HealingManager } from '../healing/manager.ts';
 import type { Balancer } from '../leadership/balancer.ts';
 import type { Elections } from '../leadership/elections.ts';
-import type { LinkComparison } from '../peers/link-comparison.ts';
+import type { LinkComparison } from '../links/link-comparison.ts';
 import type { MachineLag } from '../leadership/machine-lag.ts';
 import type { Priorities } from '../leadership/priorities.ts';
 import type { Links } from '../links/links.ts';

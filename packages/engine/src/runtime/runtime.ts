@@ -17,7 +17,7 @@ import { StuckJoins } from '../group/stuck-joins.ts';
 import { GroupTable } from '../group/table.ts';
 import { Balancer } from '../leadership/balancer.ts';
 import { Elections } from '../leadership/elections.ts';
-import { LinkComparison } from '../peers/link-comparison.ts';
+import { LinkComparison } from '../links/link-comparison.ts';
 import { MachineLag } from '../leadership/machine-lag.ts';
 import { Priorities } from '../leadership/priorities.ts';
 import { Links } from '../links/links.ts';

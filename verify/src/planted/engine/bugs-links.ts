@@ -35,8 +35,8 @@ const KiB = 1024;
 /** So long a queue that everything waits in one line. A detector travels as JSON, which has no Infinity. */
 const ONE_LINE_MS = 60_000;
 const link = engine('links/link');
-const comparison = engine('peers/link-comparison');
-const roundTrips = engine('peers/round-trips');
+const comparison = engine('links/link-comparison');
+const roundTrips = engine('links/round-trips');
 const sendWindow = engine('links/send-window');
 
 export const linkBugs = {
@@ -155,7 +155,7 @@ export const linkBugs = {
   'few-remote-calls-move-the-lead': byPoorLinks(
     { fault: 'mostly own values' },
     'a leader gives up during an import of its own program, because another node makes small calls',
-    engine('peers/value-sources'),
+    engine('links/value-sources'),
     'this.#balance.value > OWN_WEIGHT',
     'this.#balance.value !== OWN_WEIGHT',
   ),

@@ -9,10 +9,10 @@
 
 import { encodePayload, type PeerPayload } from '@gaios/proto';
 import type { NodeContext } from '../context/node-context.ts';
-import type { Links, PoorLink } from '../links/links.ts';
+import type { Links, PoorLink } from './links.ts';
 import type { ValueSources } from './value-sources.ts';
-import type { PeerLiveness } from './liveness.ts';
-import { LASTING_TIMEOUTS } from './round-trips.ts';
+import type { LinkLoss } from './link-loss.ts';
+import { LASTING_TIMEOUTS, type RoundTrips } from './round-trips.ts';
 import type { Due } from '../util/deadlines.ts';
 
 type ProbeMessage = Extract<PeerPayload, { kind: 'probe' }>['message'];
@@ -35,7 +35,7 @@ export interface Judged {
 
 export interface ComparedPeers {
   readonly valueSources: ValueSources;
-  readonly liveness: Pick<PeerLiveness, 'roundTrips' | 'loss'>;
+  readonly liveness: { readonly roundTrips: RoundTrips; readonly loss: LinkLoss };
 }
 
 /** A voter must deliver this many times as much as the leader. */
