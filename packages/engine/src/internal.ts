@@ -57,7 +57,7 @@ export type {
   SettingType,
 } from './api/option-rows.ts';
 export { type CheckedOptions, checkEngineOptions, checkRow, SECRET_BYTES_MIN } from './api/options.ts';
-export type { Readiness, ReadinessOptions, Reason } from './api/readiness.ts';
+export type { Readiness, ReadinessOptions, Reason } from './api/readiness-types.ts';
 export type { StallStatus } from './api/stall-types.ts';
 export { type Emitter, type EventRows, Telemetry } from './api/telemetry.ts';
 export { transportTuning } from './api/transport-tuning.ts';

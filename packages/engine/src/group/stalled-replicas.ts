@@ -8,7 +8,6 @@ import type { StallReport } from '@gaios/proto';
 import { AUDIT_SM_ID, GaiosError, type Identity } from '@gaios/sm-base';
 import { chainChecksum } from '../adapters/checksum.ts';
 import { machineInWords } from '../api/own-machines.ts';
-import type { StallFacts } from '../api/readiness.ts';
 import type { StallStatus } from '../api/stall-types.ts';
 import type { Due } from '../util/deadlines.ts';
 import { reasonOf } from '../util/errors.ts';
@@ -16,6 +15,17 @@ import type { Group } from './group.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { GroupTable } from './table.ts';
+
+export interface StallFacts {
+  /** The members whose replica is stalled. */
+  readonly nodeIds: readonly number[];
+  /** The stalled nodes whose stall the voters have never shared. */
+  readonly alone: readonly number[];
+  /** All voters that are up are stalled for the same cause. */
+  readonly isEverywhere: boolean;
+  /** This node is stalled, and not alone. */
+  readonly isSharedHere: boolean;
+}
 
 /** Changes of many groups go into one message, ms. */
 const GATHER_MS = 100;

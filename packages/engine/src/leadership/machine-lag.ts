@@ -7,12 +7,20 @@
  */
 
 import type { PeerPayload } from '@gaios/proto';
-import type { LagFacts } from '../api/readiness.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
 import type { PeerSender } from '../peers/peer-sender.ts';
 import type { Due } from '../util/deadlines.ts';
 import { Backlog, CHECKS, type ExecutionProgress } from './backlog.ts';
+
+export interface LagFacts {
+  /** The machines of this node lag behind the log. */
+  readonly isHere: boolean;
+  /** Whether this node's machines lag while those of another voter are current. */
+  readonly isOnlyHere: boolean;
+  /** The other nodes whose machines lag. */
+  readonly peers: readonly number[];
+}
 
 type LagMessage = Extract<PeerPayload, { kind: 'lag' }>['message'];
 type LaggingGroup = Extract<LagMessage, { kind: 'Lagging' }>['groups'][number];

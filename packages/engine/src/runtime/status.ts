@@ -1,16 +1,10 @@
 /** The status of a group for `status()` and `readiness()`: plain data, made on request. */
 
 import { votersOf } from '@gaios/core';
+import type { Readiness, ReadinessOptions } from '../api/readiness-types.ts';
 import type { Group } from '../group/group.ts';
 import { isOutdatedLearner } from '../group/outdated-learner.ts';
-import {
-  whyNoTraffic,
-  whyNotRestart,
-  whyNotServing,
-  type GroupFacts,
-  type Readiness,
-  type ReadinessOptions,
-} from '../api/readiness.ts';
+import { whyNoTraffic, whyNotRestart, whyNotServing, type GroupFacts } from './readiness.ts';
 import type { EngineGroupStatus, EngineStatus } from '../api/types.ts';
 import type { Components } from './components.ts';
 

@@ -6,65 +6,11 @@
  */
 
 import { quorumSystem, votersOf, type Configuration } from '@gaios/core';
-import type { ForkStatus } from './fork-types.ts';
-import type { GroupState, EngineStatus } from './types.ts';
-
-export interface Reason {
-  readonly code:
-    | 'NODE_NOT_RUNNING'
-    | 'NODE_JOINING'
-    | 'GROUP_NOT_RUNNING'
-    | 'NO_LEADER'
-    | 'MACHINE_LAGS'
-    | 'DISK_SLOW'
-    | 'PEER_DOWN'
-    | 'PEER_BEHIND'
-    | 'PEER_DIFFERS'
-    | 'PEER_STALLED'
-    | 'NOT_COMPARED'
-    | 'NO_QUORUM'
-    | 'NO_QUORUM_WITHOUT'
-    | 'NO_SUCCESSOR'
-    | 'CERTIFICATE_EXPIRED';
-  /** The reason as a sentence for people. */
-  readonly text: string;
-  readonly nodeId?: number;
-  /** The first group with this reason, and the number of such groups. */
-  readonly groupIdx?: number;
-  readonly groups?: number;
-}
-
-export interface Readiness {
-  readonly ready: boolean;
-  readonly reasons: readonly Reason[];
-}
-
-export interface ReadinessOptions {
-  /** Whether this node may be stopped without loss of service. */
-  readonly forRestart?: boolean;
-  /** Whether this node should get calls. A fault that all replicas of a group share does not count. */
-  readonly forTraffic?: boolean;
-}
-
-export interface StallFacts {
-  /** The members whose replica is stalled. */
-  readonly nodeIds: readonly number[];
-  /** The stalled nodes whose stall the voters have never shared. */
-  readonly alone: readonly number[];
-  /** All voters that are up are stalled for the same cause. */
-  readonly isEverywhere: boolean;
-  /** This node is stalled, and not alone. */
-  readonly isSharedHere: boolean;
-}
-
-export interface LagFacts {
-  /** The machines of this node lag behind the log. */
-  readonly isHere: boolean;
-  /** Whether this node's machines lag while those of another voter are current. */
-  readonly isOnlyHere: boolean;
-  /** The other nodes whose machines lag. */
-  readonly peers: readonly number[];
-}
+import type { ForkStatus } from '../api/fork-types.ts';
+import type { Reason } from '../api/readiness-types.ts';
+import type { GroupState, EngineStatus } from '../api/types.ts';
+import type { StallFacts } from '../group/stalled-replicas.ts';
+import type { LagFacts } from '../leadership/machine-lag.ts';
 
 export interface GroupFacts {
   readonly groupIdx: number;
