@@ -702,6 +702,9 @@ importers:
       '@gaios/master':
         specifier: workspace:*
         version: link:../master
+      '@gaios/overload':
+        specifier: workspace:*
+        version: link:../overload
       '@gaios/proto':
         specifier: workspace:*
         version: link:../../proto
@@ -721,6 +724,9 @@ importers:
       '@gaios/codec':
         specifier: workspace:*
         version: link:../codec
+      '@gaios/overload':
+        specifier: workspace:*
+        version: link:../overload
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -874,6 +880,8 @@ importers:
       prom-client:
         specifier: ^15.1.3
         version: 15.1.3
+
+  packages/overload: {}
 
   packages/recipes:
     dependencies:

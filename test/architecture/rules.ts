@@ -46,8 +46,9 @@ const BELOW_RUNTIME = [...BELOW_ENGINE, '@gaios/machine', '@gaios/machine/caller
 /** Every folder with a package, and the packages that it may import. Imports only point downwards. */
 export const layers: Readonly<Record<string, Layer>> = {
   'packages/sm-base': pure('@gaios/sm-base'),
+  'packages/overload': pure('@gaios/overload'),
   'packages/codec': pure('@gaios/codec', '@gaios/sm-base'),
-  'packages/machine': impure('@gaios/machine', '@gaios/codec', '@gaios/sm-base'),
+  'packages/machine': impure('@gaios/machine', '@gaios/codec', '@gaios/overload', '@gaios/sm-base'),
   'packages/core': pure('@gaios/core', '@gaios/sm-base'),
   'packages/master': pure('@gaios/master', '@gaios/core', '@gaios/sm-base'),
   'packages/config-sm': pure('@gaios/config-sm', '@gaios/core', '@gaios/sm-base'),
@@ -80,7 +81,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/sm-folder': impure('@gaios/sm-folder', '@gaios/sm-base', '@gaios/checkpoint'),
   'packages/transport-ws': impure('@gaios/transport-ws', '@gaios/sm-base'),
   'packages/releases': impure('@gaios/releases', '@gaios/machine', '@gaios/sm-base'),
-  'packages/engine': impure('@gaios/engine', ...BELOW_ENGINE, '@gaios/transport-ws'),
+  'packages/engine': impure('@gaios/engine', ...BELOW_ENGINE, '@gaios/overload', '@gaios/transport-ws'),
   'packages/threads': impure('@gaios/threads', '@gaios/sm-base', '@gaios/checkpoint', '@gaios/engine'),
   'packages/autopilot': impure('@gaios/autopilot', ...BELOW_ENGINE, '@gaios/engine'),
   'packages/services': impure('@gaios/services', ...BELOW_RUNTIME, '@gaios/transport-ws', '@gaios/engine'),

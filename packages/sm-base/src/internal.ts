@@ -41,9 +41,6 @@ export {
   type Asked,
   type Violation,
 } from './errors.ts';
-export { LoadShedder, type Waiter } from './queues/load-shedder.ts';
-export { FEW_CALLS, GROWTH_MAX, INITIAL_WINDOW, KEPT_DELAYS, Throttle } from './queues/throttle.ts';
-export type { Passage } from './queues/service-time.ts';
 export { unquotedVariables } from './text.ts';
 export { copyOf } from './util/copy.ts';
 export { fieldsOf, isCount, type Fields } from './util/decoded.ts';

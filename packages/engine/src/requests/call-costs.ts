@@ -3,7 +3,7 @@
  * client's calls may take 200 ms each, and another's no time at all.
  */
 
-import { INITIAL_WINDOW } from '@gaios/sm-base/internal';
+import { INITIAL_WINDOW } from '@gaios/overload/internal';
 
 /** Beyond this many lanes, those without calls in flight are forgotten. */
 const LANES_MAX = 4096;

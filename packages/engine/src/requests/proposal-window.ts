@@ -13,7 +13,6 @@
  * 3. Whatever uses a limit also teaches it. Urgent calls and Gaios's own work are measured like all others.
  */
 
-import { InvariantViolation } from '@gaios/sm-base';
 import {
   FEW_CALLS,
   GROWTH_MAX,
@@ -21,7 +20,8 @@ import {
   KEPT_DELAYS,
   LoadShedder,
   type Waiter,
-} from '@gaios/sm-base/internal';
+} from '@gaios/overload/internal';
+import { InvariantViolation } from '@gaios/sm-base';
 import type { Tuning } from '../api/tuning.ts';
 import { Queue } from '../util/queue.ts';
 import { CallCosts, type LaneCost } from './call-costs.ts';

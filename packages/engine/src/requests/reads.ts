@@ -5,8 +5,9 @@
  */
 
 import { GaiosError, type Clock, type ErrorCode } from '@gaios/sm-base';
-import { Throttle, tooLate, type Passage } from '@gaios/sm-base/internal';
+import { tooLate } from '@gaios/sm-base/internal';
 import { appended, NONE } from '@gaios/core';
+import { Throttle, type Passage } from '@gaios/overload/internal';
 import { SLEEP_SLACK_MS } from '../api/limits.ts';
 import type { Consistency, ReadOptions, ReadResult } from '../api/types.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';

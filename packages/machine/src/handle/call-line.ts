@@ -4,8 +4,9 @@
  * leaves costs nothing, and a refusal leaves no gap in the numbers of a session.
  */
 
+import { Throttle } from '@gaios/overload/internal';
 import { GaiosError } from '@gaios/sm-base';
-import { isTooLate, Throttle, tooLate } from '@gaios/sm-base/internal';
+import { isTooLate, tooLate } from '@gaios/sm-base/internal';
 import { CallQueue } from './call-queue.ts';
 import type { Call, CallerClock } from './call.ts';
 import { CallError } from './errors.ts';

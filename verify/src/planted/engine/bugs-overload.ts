@@ -2,7 +2,7 @@
 
 import { bug, engine } from '../bug.ts';
 
-const SHEDDER = 'packages/sm-base/src/queues/load-shedder.ts';
+const SHEDDER = 'packages/overload/src/load-shedder.ts';
 
 export const overloadBugs = {
   'refusal-with-time-left': bug(
