@@ -549,6 +549,9 @@ importers:
 
   packages/cli:
     dependencies:
+      '@gaios/autopilot':
+        specifier: workspace:*
+        version: link:../autopilot
       '@gaios/backups':
         specifier: workspace:*
         version: link:../backups

@@ -97,7 +97,12 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'runtime',
     ],
   },
-  'packages/autopilot/src': { discovery: [], autopilot: ['discovery'], '.': ['discovery', 'autopilot'] },
+  'packages/autopilot/src': {
+    placement: [],
+    discovery: [],
+    autopilot: ['placement', 'discovery'],
+    '.': ['discovery', 'autopilot'],
+  },
   'packages/services/src': {
     util: [],
     api: [],

@@ -144,6 +144,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/cli': impure(
     '@gaios/cli',
     '@gaios/engine',
+    '@gaios/autopilot/placement/internal',
     '@gaios/threads',
     '@gaios/operations',
     '@gaios/operations/client/internal',
@@ -417,7 +418,9 @@ const AS_VALUES: Readonly<Record<string, readonly string[]>> = {
  */
 export const pureLayersAreFunctions: Rule = ({ files }) =>
   files
-    .filter(({ path }) => layers[folderOf(path)]?.pure)
+    .filter(
+      ({ path }) => layers[folderOf(path)]?.pure || path.startsWith('packages/autopilot/src/placement/'),
+    )
     .flatMap((file) => [
       ...using(
         file,

@@ -40,7 +40,7 @@ const packagesIn = (trace: string): string[] => {
 
 const packagesLoadedBy = (...args: string[]): string[] => packagesIn(traceOf([GAIOS[1], ...args]));
 
-test.each(['status', 'ready', 'top', 'member', 'master', 'drain', 'purge', 'call'])(
+test.each(['status', 'ready', 'top', 'member', 'master', 'purge', 'call'])(
   'gaios %s loads neither the engine nor any machine',
   (name) =>
     expect(packagesLoadedBy(name, '--help')).toEqual([
@@ -51,6 +51,11 @@ test.each(['status', 'ready', 'top', 'member', 'master', 'drain', 'purge', 'call
       'sm-base',
     ]),
 );
+
+test('gaios drain loads only the placement besides', () => {
+  const trace = traceOf([GAIOS[1], 'drain', '--help']);
+  expect(packagesIn(trace)).toEqual(['autopilot', 'backups', 'cli', 'commander', 'operations', 'sm-base']);
+});
 
 test.each(['serve', 'checkpoint'])('gaios %s does not load age until it is needed', (name) => {
   const loaded = packagesLoadedBy(name, '--help');

@@ -57,5 +57,4 @@ export {
   type DiscoveryPorts,
   type NodeFolder,
 } from './cluster/discovery.ts';
-export { assign, type Demand, type Site } from './cluster/assignment.ts';
 export { andThen, isThenable } from './util/thenable.ts';

@@ -6,7 +6,8 @@
 import type { TargetMember } from '@gaios/config-sm';
 import { NODES_MAX } from '@gaios/engine/internal';
 import { isSameAddress } from '@gaios/sm-base';
-import { assign, vacatedAddress, type Demand } from '@gaios/sm-base/internal';
+import { vacatedAddress } from '@gaios/sm-base/internal';
+import { assign, type Demand } from '../placement/assignment.ts';
 import {
   Cluster,
   isReached,

@@ -1,6 +1,6 @@
 /** Decides where the replicas and masters of all groups should be (docs/scaling.md). Pure. */
 
-import { assign, type Demand, type Site } from '@gaios/sm-base/internal';
+import { assign, type Demand, type Site } from '@gaios/autopilot/placement/internal';
 import { CliError } from '../failure.ts';
 
 /** The default of `masterPriority`. This command does not load the engine, which defines it. */
