@@ -40,7 +40,7 @@ export const metricsOf = {
   // In packages/operations/test/headroom.long.test.ts, since they need a process and a disk of their own.
   headroom: ['gaios_heap_live_bytes', 'gaios_heap_limit_bytes', 'gaios_state_bytes', 'gaios_disk_low'],
   joining: ['gaios_groups_joining', 'gaios_groups_under_replicated'],
-  // In packages/cli/test/managed.long.test.ts, since it needs `discover`.
+  // In packages/autopilot/test/autopilot/managed.long.test.ts, since it needs `discover`.
   autopilot: ['gaios_autopilot_state'],
   pause: ['gaios_pauses_total', 'gaios_event_loop_delay_seconds'],
   checkpoints: [

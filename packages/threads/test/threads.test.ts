@@ -8,10 +8,10 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { traitsOf } from '../../engine/src/api/machine-results.ts';
 import { HashedMachine } from '../../engine/src/audits/hashed-machine.ts';
-import { ThreadMachine } from '../../threads/src/thread-machine.ts';
+import { ThreadMachine } from '../src/thread-machine.ts';
 import { SqliteStateMachine } from '../../sm-sqlite/src/index.ts';
 import { freePort } from '../../../test/support/ports.ts';
-import { Node, SMCtx, type NodeOptions } from '../src/engine.ts';
+import { Node, SMCtx, type NodeOptions } from '../../node/src/engine.ts';
 
 const threadIds = () =>
   (process.report.getReport() as { workers: { header: { threadId: number } }[] }).workers.map(

@@ -5,12 +5,12 @@ import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
-import { SqliteStateMachine } from '@gaios/sm-sqlite';
-import { SqliteLogStorage } from '@gaios/storage-sqlite';
-import { Node } from 'gaios';
-import { freePorts } from '../../../test/support/ports.ts';
+import { SqliteStateMachine } from '../../../sm-sqlite/src/index.ts';
+import { SqliteLogStorage } from '../../../storage-sqlite/src/index.ts';
+import { Node } from '../../../node/src/index.ts';
+import { freePorts } from '../../../../test/support/ports.ts';
 import { Authority } from '@gaios/test-harness/certificates';
-import { checkStart } from '../src/start/check-start.ts';
+import { checkStart } from '../../../node/src/start/check-start.ts';
 import { closeAll, closesLater } from '@gaios/test-harness/alone';
 import { serveSrv } from './dns-server.ts';
 import { until } from '@gaios/test-harness/sockets';
@@ -133,7 +133,7 @@ test('such a start rejects once the listener has finished its work, if the proce
   const dataDir = mkdtempSync(join(tmpdir(), 'gaios-discover-'));
   closesLater(() => rmSync(dataDir, { recursive: true, force: true }));
   const program = `
-    import { Node } from '${new URL('../dist/index.js', import.meta.url).href}';
+    import { Node } from '${new URL('../../../node/dist/index.js', import.meta.url).href}';
     process.on('SIGTERM', () => setTimeout(() => console.log('finished'), 1_000));
     const starting = Node.run(${JSON.stringify({ discover, dataDir })});
     process.kill(process.pid, 'SIGTERM');

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, expect, test } from '@jest/globals';
 import { freePort } from '../../../test/support/ports.ts';
-import { Node, type NodeOptions } from '../src/engine.ts';
+import { Node, type NodeOptions } from '../../node/src/engine.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'gaios-test-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));

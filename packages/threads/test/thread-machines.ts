@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { threadId } from 'node:worker_threads';
 import { SnapshotStateMachine, type ExecuteContext, type Slices } from '@gaios/sm-base';
-import { FolderStateMachine } from '@gaios/sm-folder/internal';
+import { FolderStateMachine } from '../../sm-folder/src/internal.ts';
 
 /** A worker can serialize this, but the main thread cannot read it. */
 const deep = () => JSON.parse(`${'{"a":'.repeat(3000)}1${'}'.repeat(3000)}`);
