@@ -9,8 +9,8 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { rolldown } from 'rolldown';
 
 const RELATIVE_IMPORT = /(?:\bfrom |\bimport |\bimport\()['"](\.[^'"\n]+)['"]/g;
-/** Outside of comments. */
-const USES_META = /^(?!\s*(?:\*|\/[*/])).*\bimport\.meta\b/m;
+/** Outside of comments. `createRequire(import.meta.url)('library')` does not count, since it finds the library from any file. */
+const USES_META = /^(?!\s*(?:\*|\/[*/])).*\bimport\.meta\b(?!\.url\)\('[@a-z])/m;
 const ONLY_TYPES = /^export \{\};$/m;
 /** A second file costs an installation more than the source map of so little code costs a start. */
 const SMALL_LENGTH = 5_000;
