@@ -2,7 +2,7 @@
 
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { StateMachine } from '@gaios/sm-base';
-import { Discovery } from '../../../engine/src/discovery/discovery.ts';
+import { Discovery } from '../../../autopilot/src/discovery/discovery.ts';
 import { autopilotOf, repairOf } from '../../../node/src/node.ts';
 import { TestCluster } from '../../../testkit/src/cluster.ts';
 

@@ -2,7 +2,7 @@
 
 import { expect, test } from '@jest/globals';
 import { TestCluster } from '../../../testkit/src/cluster.ts';
-import { Journal, stateMachines } from './journal.ts';
+import { Journal, stateMachines } from '@gaios/test-harness/journal';
 
 test('an idle client learns of the new nodes from those that stop', async () => {
   const cluster = await TestCluster.start({ discover: true, stateMachines, clients: {} });
