@@ -576,9 +576,6 @@ importers:
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
-      '@gaios/master':
-        specifier: workspace:*
-        version: link:../master
       '@gaios/operations':
         specifier: workspace:*
         version: link:../operations
