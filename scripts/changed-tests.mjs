@@ -44,6 +44,12 @@ const folderOf = (path) => /^((?:packages|examples|test)\/[^/]+|[^/]+)\//.exec(p
 const isLong = (file) => file.endsWith('.long.test.ts');
 const isGuard = (file) => file.startsWith('test/') && !isLong(file);
 
+/** The guards in test/guards come first, because an everyday change is most likely to fail them. */
+const inOrder = (guards) => [
+  ...guards.filter((file) => folderOf(file) === 'test/guards'),
+  ...guards.filter((file) => folderOf(file) !== 'test/guards'),
+];
+
 /**
  * Selects the tests of the clone in `cwd`. Uncommitted and untracked files count as changes.
  * @throws ComparisonError
@@ -61,7 +67,7 @@ export const selectTests = (cwd, commitName) => {
   return {
     commit,
     folders,
-    guards: tests.filter(isGuard),
+    guards: inOrder(tests.filter(isGuard)),
     quick: ofFolders.filter((file) => !isLong(file)),
     long: ofFolders.filter(isLong),
   };

@@ -25,6 +25,8 @@ import {
   wasInterrupted,
 } from './workspace.mjs';
 
+const IN_GIVEN_ORDER = ['--testSequencer', './scripts/jest-given-order.js'];
+
 const refuse = (message) => {
   console.error(message);
   process.exit(2);
@@ -37,12 +39,16 @@ const changedStages = ([commit, ...rest]) => {
     const selection = selectTests(root, commit);
     console.log(selectionLines(selection, readTable()).join('\n'));
     return [
-      { title: 'guards', tier: 'quick', files: selection.guards },
+      { title: 'guards', tier: 'quick', files: selection.guards, flags: IN_GIVEN_ORDER },
       { title: 'quick tests', tier: 'quick', files: selection.quick },
       { title: 'long tests', tier: 'long', files: selection.long },
     ]
       .filter(({ files }) => files.length > 0)
-      .map(({ title, tier, files }) => ({ title, tier, jestArguments: ['--runTestsByPath', ...files] }));
+      .map(({ title, tier, files, flags = [] }) => ({
+        title,
+        tier,
+        jestArguments: [...flags, '--runTestsByPath', ...files],
+      }));
   } catch (error) {
     if (error instanceof ComparisonError) refuse(error.message);
     throw error;

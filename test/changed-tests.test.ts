@@ -9,7 +9,7 @@ import { selectionLines, selectTests } from '../scripts/changed-tests.mjs';
 import { root } from '../scripts/workspace.mjs';
 import { needs } from './support/needs.ts';
 
-const GUARDS = ['test/guards/list.test.ts', 'test/links.test.ts'];
+const GUARDS = ['test/guards/list.test.ts', 'test/advice/list.test.ts', 'test/links.test.ts'];
 const OTHER_FILES = [
   'packages/core/src/a.ts',
   'packages/core/src/a.test.ts',
@@ -110,7 +110,7 @@ test('the selection is printed with its time', () => {
   expect(selectionLines(selection, rows)).toEqual([
     'These folders differ from abc: verify',
     expect.any(String),
-    '  guards: 2, about 3 s of CPU time',
+    '  guards: 3, about 5 s of CPU time',
     '  quick tests: none',
     '  long tests: 2, about 3 min of CPU time',
   ]);

@@ -13,7 +13,7 @@ test.each(bugNames)('%s still applies', (name) => {
   try {
     mutatedTexts([...change, ...withoutAssertions]);
   } catch (cause) {
-    const advice = `Update it in verify/src/planted, so that each quote matches once. Then run: npm run planted -- --only ${name}`;
+    const advice = `Search verify/src/planted for that name, and update its "find" and its "replace". Each "find" must match once. Then run: npm run planted -- --only ${name}`;
     throw new Error(`The planted bug ${name} no longer fits the source. ${advice}`, { cause });
   }
   const missing = detectors
