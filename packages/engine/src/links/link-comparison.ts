@@ -42,6 +42,8 @@ export interface ComparedPeers {
 const FASTER = 1.5;
 /** Remote callers that take this share of a link are more than a few calls beside an import. */
 const LARGE_SHARE = 1 / 5;
+/** Remote callers that take this share need the whole link. It is below one, because their values may arrive through that link, too. */
+const FULL_SHARE = 9 / 10;
 /** For this many election timeouts, a voter answers a leader from its last probes, and starts no new ones. */
 const PROBE_TIMEOUTS = 15;
 
@@ -122,11 +124,11 @@ export class LinkComparison implements Due {
 
   /**
    * Whether the own program causes most of the load, and its calls succeed. This node does not hear of calls that fail on other
-   * nodes. But those pass an import, so they suffer only if they need much of the link themselves.
+   * nodes. But those pass an import, so they suffer only if they fill the link by themselves.
    */
   #servesImport(link: PoorLink): boolean {
     const hasFailedCalls = this.#peers.valueSources.failedMs > link.sinceMs;
-    return !hasFailedCalls && !this.#favoursAnother(link) && this.#remoteShare(link) < 1 / 2;
+    return !hasFailedCalls && !this.#favoursAnother(link) && this.#remoteShare(link) < FULL_SHARE;
   }
 
   #remoteShare({ bytesPerMs }: PoorLink): number {
