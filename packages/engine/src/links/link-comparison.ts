@@ -42,7 +42,10 @@ export interface ComparedPeers {
 const FASTER = 1.5;
 /** Remote callers that take this share of a link are more than a few calls beside an import. */
 const LARGE_SHARE = 1 / 5;
-/** Remote callers that take this share need the whole link. It is below one, because their values may arrive through that link, too. */
+/**
+ * Remote callers that take this share of a link fill it by themselves. The share is below one, because the same link may
+ * limit how fast their values arrive.
+ */
 const FULL_SHARE = 9 / 10;
 /** For this many election timeouts, a voter answers a leader from its last probes, and starts no new ones. */
 const PROBE_TIMEOUTS = 15;
