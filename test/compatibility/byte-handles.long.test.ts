@@ -13,6 +13,12 @@ import { buildRelease, COMMITS } from './release.ts';
 const CLIENTS_MAX = 10_000;
 const STEP = 500;
 
+/**
+ * How many values a process has appended to its first list. A read cannot tell this: a replica refuses reads if it has stalled
+ * in the middle of an instance, and the nodes' own entries may share an instance with any other.
+ */
+const appendsOf = async (service) => (await service.call('executed'))[1];
+
 const scratch = mkdtempSync(join(tmpdir(), 'gaios-byte-handles-'));
 afterEach(async () => {
   await killAll();
@@ -46,9 +52,8 @@ needs('git')(
     expect(await first.call('proposeByHandle', Buffer.from('c'), 1)).toBe(3);
 
     const old = await start(release, 3);
-    const localList = async () => (await old.call('read', 0, 1, null, { consistency: 'local' })).result;
-    await until('it stalls or goes on', async () => old.faults.length > 0 || (await localList()).length > 2);
-    expect((await localList()).map(atob)).toEqual(['a']);
+    await until('it stalls or goes on', async () => old.faults.length > 0 || (await appendsOf(old)) > 2);
+    expect(await appendsOf(old)).toBe(1);
     expect(old.faults).toMatchObject([{ name: 'stalled' }]);
 
     await old.kill();
@@ -88,8 +93,7 @@ needs('git')(
 
     const returned = await start(release, 3);
     await until('it stalls', async () => (await returned.call('status')).groups[0].state === 'stalled');
-    const { result } = await returned.call('read', 0, 1, null, { consistency: 'local' });
-    expect(result.map(atob)).toEqual(['a', 'b']);
+    expect(await appendsOf(returned)).toBe(2);
   },
   600_000,
 );
