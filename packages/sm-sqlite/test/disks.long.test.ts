@@ -50,17 +50,25 @@ afterEach(async () => {
   rmSync(root, { recursive: true, force: true });
 });
 
-/** All nodes lose their power at the same moment. They are not started again. */
-const failPower = async (): Promise<void> => {
+/** All nodes lose their power at the same moment. They are not started again. Returns whether an unsynced file was lost. */
+const failPower = async (): Promise<boolean> => {
   for (const each of served.processes.values()) void each.signal('SIGSTOP');
   const unsynced = join(disks[0].path, 'unsynced');
   writeFileSync(unsynced, 'lost');
   for (const disk of disks) disk.cutPower();
   await killAll();
   for (const disk of disks) disk.powerOn();
-  expect(statSync(unsynced, { throwIfNoEntry: false })?.size ?? 0).toBe(0);
+  const size = statSync(unsynced, { throwIfNoEntry: false })?.size ?? 0;
   rmSync(unsynced, { force: true });
+  return size === 0;
 };
+
+/**
+ * Plays a round with a power failure until unsynced data was lost, but at most three times. The kernel may write such data
+ * whenever it likes, and a round in which it has done so cannot show a missing sync.
+ */
+const untilLossy = async (round: () => Promise<boolean>): Promise<void> =>
+  expect((await round()) || (await round()) || (await round())).toBe(true);
 
 /** Adds texts until `stop`, which resolves with those that were acknowledged. */
 const load = (journal) => {
@@ -83,12 +91,14 @@ const load = (journal) => {
 needs(...DISKS)('when all nodes lose their power, no acknowledged command is lost or repeated', async () => {
   await begin([1, 2, 3]);
   const loads = journals.map(load);
-  for (let round = 0; round < share(2, 10); round++) {
-    if (round % 2 === 1) await served.admin(['checkpoint', 'create']);
-    for (const each of loads) await each.progress();
-    await failPower();
-    await start();
-  }
+  for (let round = 0; round < share(2, 10); round++)
+    await untilLossy(async () => {
+      if (round % 2 === 1) await served.admin(['checkpoint', 'create']);
+      for (const each of loads) await each.progress();
+      const isLossy = await failPower();
+      await start();
+      return isLossy;
+    });
   const acknowledged = await Promise.all(loads.map((each) => each.stop()));
   expect(await Promise.all(journals.map((each) => each.texts()))).toEqual(acknowledged);
 });
@@ -96,22 +106,24 @@ needs(...DISKS)('when all nodes lose their power, no acknowledged command is los
 needs(...DISKS)('a power failure brings back nothing that was purged', async () => {
   await begin([1]);
   const holders = (): string => spawnSync('grep', ['-rl', 'erased-text', disks[0].path]).stdout.toString();
-  for (const hasSetAside of [false, true]) {
-    for (const each of journals) await each.add('erased-text');
-    await served.admin(['checkpoint', 'create']);
-    for (const each of journals) await each.clear();
-    if (hasSetAside) {
-      mkdirSync(join(dataDir(1), 'set-aside-00000000-1'));
-      writeFileSync(join(dataDir(1), 'set-aside-00000000-1', 'gaios.db'), 'erased-text');
-    }
-    execFileSync('sync', ['--file-system', dataDir(1)]);
-    expect(holders()).not.toBe('');
-    await served.admin(['purge']);
-    await failPower();
-    expect(holders()).toBe('');
-    await start();
-    expect(await Promise.all(journals.map((each) => each.texts()))).toEqual([[], []]);
-  }
+  for (const hasSetAside of [false, true])
+    await untilLossy(async () => {
+      for (const each of journals) await each.add('erased-text');
+      await served.admin(['checkpoint', 'create']);
+      for (const each of journals) await each.clear();
+      if (hasSetAside) {
+        mkdirSync(join(dataDir(1), 'set-aside-00000000-1'));
+        writeFileSync(join(dataDir(1), 'set-aside-00000000-1', 'gaios.db'), 'erased-text');
+      }
+      execFileSync('sync', ['--file-system', dataDir(1)]);
+      expect(holders()).not.toBe('');
+      await served.admin(['purge']);
+      const isLossy = await failPower();
+      expect(holders()).toBe('');
+      await start();
+      expect(await Promise.all(journals.map((each) => each.texts()))).toEqual([[], []]);
+      return isLossy;
+    });
 });
 
 /** How much node 1 has read or written. */
