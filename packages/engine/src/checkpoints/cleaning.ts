@@ -50,6 +50,7 @@ export class GroupCleaning {
   #measuring: 'no' | 'due' | 'reading' = 'no';
   #askedMs = -Infinity;
   #releasedUpTo = 0;
+  #upgradedAt = 0;
   #stopped = false;
 
   constructor(
@@ -103,6 +104,11 @@ export class GroupCleaning {
     this.check();
   }
 
+  /** A machine was upgraded at this instance, and its old class can go only when the log up to there is deleted. */
+  upgraded(instanceId: number): void {
+    this.#upgradedAt = Math.max(this.#upgradedAt, instanceId);
+  }
+
   stop(): void {
     this.#stopped = true;
     this.#alarm.cancel();
@@ -148,7 +154,7 @@ export class GroupCleaning {
   /** Call when more log may have become useless, or when it is time. */
   check(): void {
     if (this.#stopped || this.#group.isStopped || this.isPaused) return;
-    if (this.#releasedUpTo >= this.#group.view.minChosen) this.#releaseStrangers();
+    if (this.#upgradedAt >= this.#group.view.minChosen) this.#releaseStrangers();
     this.#releaseReceivers();
     const facts = this.#facts;
     const holds = this.#holds.all;

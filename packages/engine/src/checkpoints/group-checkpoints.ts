@@ -169,6 +169,11 @@ export class GroupCheckpoints {
       this.#partialAt = Infinity;
   }
 
+  upgraded(instanceId: number): void {
+    this.cleaning.upgraded(instanceId);
+    this.replaceLog(instanceId);
+  }
+
   /** The log up to this instance must not be replayed: it needs an older version of a machine, or it has led to a fork. */
   replaceLog(instanceId: number): void {
     if (this.#stopped) return;

@@ -206,7 +206,7 @@ export class Runtime<S extends Services = Services, A extends AutopilotPort = Au
     );
     this.healing = new HealingManager(node, this.checkpoints);
     const upgraded = (groupIdx: number, instanceId: number): void =>
-      this.checkpoints.at(groupIdx)?.replaceLog(instanceId);
+      this.checkpoints.at(groupIdx)?.upgraded(instanceId);
     const wantsCheckpoint = (groupIdx: number, instanceId: number): void =>
       this.checkpoints.at(groupIdx)?.creation.owe(instanceId);
     const checkpointsOf: ServicesContext['checkpointsOf'] = (idx) => this.checkpoints.at(idx)?.status;

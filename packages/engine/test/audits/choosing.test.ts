@@ -1,5 +1,6 @@
 /** An operator chooses a state, although nodes lag or die. */
 
+import { encodePayload } from '@gaios/proto';
 import { afterEach, expect, test } from '@jest/globals';
 import { advised } from '../../../../test/advice/list.ts';
 import { CheckpointCluster } from '@gaios/test-harness/checkpoint-cluster';
@@ -45,4 +46,32 @@ test('if the kept node dies, the status names the way out, and that works', asyn
   await cluster.until('node 3 to run', () => group(3).state === 'running');
   await world.propose(3, 1);
   expect(world.machine(3).log).toHaveLength(51);
+});
+
+test('a resolved fork does not end the hold of a receiver that is not a member', async () => {
+  world = await CheckpointCluster.start({ groupCount: 2 });
+  const { cluster } = world;
+  await world.propose(1, 5, 1);
+  const transport = cluster.network.transport();
+  await cluster.addNode(4, { ports: { transport } });
+  await cluster.complete(node(1).addMember(0, 4, cluster.addressOf(4)));
+  const { gid } = node(2).showMembership(1);
+  const message = {
+    kind: 'InstalledCheckpoint',
+    groupIdx: 1,
+    gid,
+    transfer: 1,
+    chosenUpTo: 3,
+    caughtUp: false,
+  };
+  transport.send(2, 'consensus', encodePayload({ kind: 'checkpoint', message }));
+  const isHeld = () =>
+    node(2)
+      .status()
+      .groups[1].checkpoints.holds?.some(({ holder }) => holder === 'receiver') === true;
+  await cluster.until('node 2 to hold its log', isHeld);
+  await cluster.complete(node(2).keepState(1));
+  await world.propose(2, 1, 1);
+  await cluster.advance(2_000);
+  expect(isHeld()).toBe(true);
 });
