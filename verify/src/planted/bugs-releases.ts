@@ -345,7 +345,21 @@ export const releaseBugs = {
     'releases',
     'an adoption waits for a replica that has left its group',
     probe('removedReplica'),
-    { file: services('previous/adoption'), find: 'return !isLeftOut;', replace: 'return true;' },
+    {
+      file: services('previous/adoption'),
+      find: 'return !isLeftOut || hasLogToExecute;',
+      replace: 'return true;',
+    },
+  ),
+  'adoption-forgets-stalled': bug(
+    'releases',
+    'an adoption ends while a removed replica is stalled in the log from before',
+    probe('stalledRemovedReplica'),
+    {
+      file: services('previous/adoption'),
+      find: 'if (history === undefined) return true;',
+      replace: 'if (history === undefined) return !isLeftOut;',
+    },
   ),
   'adoption-waits-for-receiver': bug(
     'releases',

@@ -4,7 +4,7 @@ import { decodeValue } from '@gaios/codec';
 import { encodeEntry, replicaOf, type Entry, type MachineReplica, type UpgradeEntry } from '@gaios/machine';
 import type { Reply } from '@gaios/machine/caller';
 import { describeRelease, packRelease } from '@gaios/releases/internal';
-import type { StateMachine } from '@gaios/sm-base';
+import { StateMachine } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
 import type { TestCluster } from '@gaios/testkit/cluster';
 import { Node, type ReleasesStatus } from 'gaios';
@@ -96,6 +96,18 @@ class ByHand {
     const value = encodeEntry({ ...entry, version: this.#replica.version(0) }, this.#random);
     const context = { groupIdx: 0, instanceId: ++this.#instanceId, batchIndex: 0, nowMs: 1 };
     return this.#machine.execute(value, context) as Reply;
+  }
+}
+
+class Sound extends StateMachine<void> {
+  readonly smId = 2;
+
+  execute(): void {}
+}
+
+class Broken extends Sound {
+  override execute(): void {
+    throw new Error('a fault of this node');
   }
 }
 
@@ -402,6 +414,27 @@ export const releaseProbes = {
           2,
           undefined,
         ]);
+      },
+    ),
+
+  /** Node 2 adopts the release, but keeps its old log. It stalls at an entry of another machine, and is then removed. */
+  stalledRemovedReplica: () =>
+    onCluster(
+      { voters: 1, learners: 1, groupCount: 2, stateMachines: () => [asClass()] },
+      async (cluster) => {
+        await add(cluster, 1);
+        await cluster.deploy(tillWith(), { stateMachines: () => [], holdUpgrades: true });
+        await cluster.advance(1_000);
+        const [node, learner] = [cluster.node(1), cluster.node(2)];
+        learner.pauseLogCleaner(1);
+        await cluster.complete(node.machineAdmin(1).upgrade());
+        await cluster.advance(60_000);
+        node.addStateMachine(1, new Sound());
+        learner.addStateMachine(1, new Broken());
+        await cluster.complete(node.propose(1, Buffer.from('entry'), 2));
+        await cluster.complete(node.removeMember(1, 2));
+        const progress = await progressOf(cluster, 60_000);
+        expectEqual('an adoption beside a removed replica that is stalled', progress, [2, 'adoption']);
       },
     ),
 

@@ -14,7 +14,13 @@ import type { Proposals } from '../requests/proposals.ts';
 import type { GroupLeadership } from './leadership.ts';
 
 type Progress =
-  'executedUpTo' | 'reachedBy' | 'lastOperationOf' | 'declarationOf' | 'isAtRest' | 'isRestoring';
+  | 'executedUpTo'
+  | 'reachedBy'
+  | 'lastOperationOf'
+  | 'declarationOf'
+  | 'isAtRest'
+  | 'isRestoring'
+  | 'lacksLog';
 type Stalls = 'isStalled' | 'stall' | 'retry' | 'lacksMachine';
 
 /** A group as each of its machines sees it. */

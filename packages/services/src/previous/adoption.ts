@@ -29,10 +29,13 @@ export class AdoptingSwitches extends Switches implements ReleasedReplica {
   }
 
   get needsClasses(): boolean {
-    const { view, isLeftOut } = this.machine.group;
-    const history = this.machine.peek((replica, at) => replica.history(at)) ?? [];
-    // A replica that is no member may never see the adoption. Once the members have cut their logs, it can only load a checkpoint.
-    if (history.at(-1)?.release === undefined) return !isLeftOut;
+    const { view, executor, isLeftOut } = this.machine.group;
+    const history = this.machine.peek((replica, at) => replica.history(at));
+    // A stalled replica cannot read its history, and a restart would execute its log again.
+    if (history === undefined) return true;
+    // A replica that is not a member may never see the adoption. It needs the classes only for the log that it has.
+    const hasLogToExecute = executor.executedUpTo < view.chosenUpTo && !executor.lacksLog;
+    if (history.at(-1)?.release === undefined) return !isLeftOut || hasLogToExecute;
     return history.some(({ isAdoption, instanceId }) => isAdoption === true && instanceId >= view.minChosen);
   }
 

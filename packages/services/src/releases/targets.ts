@@ -211,6 +211,7 @@ const errorOf = (waiting: ReleaseWait | undefined, mayQuote: boolean): GaiosErro
 const whyKeepsLog = (context: TargetsParts['context'], groupIdx: number): string | undefined => {
   const { notOfferedBy = [], cleanerPaused, replayer } = context.checkpointsOf(groupIdx) ?? {};
   const group = `group ${groupIdx}`;
+  if (context.groups.at(groupIdx)?.executor.isStalled === true) return `its replica of ${group} is stalled`;
   if (notOfferedBy.length > 0) return `machine ${notOfferedBy[0]} of ${group} offers no checkpoints`;
   if (cleanerPaused === true) return `the log cleaner of ${group} is paused`;
   return replayer?.paused === true ? `the checkpoint replayer of ${group} is paused` : undefined;

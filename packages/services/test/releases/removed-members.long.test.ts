@@ -1,7 +1,8 @@
 /** Releases in a cluster whose nodes are not members of all groups. */
 
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import type { StateMachine } from '@gaios/sm-base';
+import { LogMachine } from '@gaios/test-harness/checkpoint-cluster';
 import { asClasses, counter, fleets, release, type Fleet } from './fleet.ts';
 
 const start = fleets();
@@ -43,6 +44,31 @@ describe('a replica that was removed from its group', () => {
     cluster.node(3).continueLogCleaner();
     await cluster.until('the adoption is done', () => fleet.releases?.adoption === 'done');
     expect(fleet.errors).toEqual([]);
+  });
+
+  test('holds back an adoption while it is stalled, and the status says so', async () => {
+    const fleet = await start({ groupCount: 2, stateMachines: asClasses(FIRST) });
+    const { cluster } = fleet;
+    await fleet.call('add', 1, { groupIdx: 1 });
+    await cluster.deploy(FIRST, NONE);
+    cluster.node(3).pauseLogCleaner();
+    await fleet.inForce(2);
+    const machines = [1, 2, 3].map(() => new LogMachine(2));
+    const execute = jest.spyOn(machines[2], 'execute').mockImplementation(() => {
+      throw new Error('a fault of node 3');
+    });
+    for (const [at, machine] of machines.entries()) cluster.node(at + 1).addStateMachine(1, machine);
+    await cluster.complete(cluster.node(1).propose(1, Buffer.from('entry'), 2));
+    await remove(fleet, 3, 1);
+    await cluster.advance(120_000);
+    expect(fleet.releases).toMatchObject({
+      adoption: 'underWay',
+      waiting: { nodeIds: [3], message: expect.stringContaining('its replica of group 1 is stalled') },
+    });
+
+    execute.mockRestore();
+    cluster.node(3).continueLogCleaner();
+    await cluster.until('the adoption is done', () => fleet.releases?.adoption === 'done');
   });
 });
 
