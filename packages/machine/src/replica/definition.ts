@@ -190,6 +190,7 @@ export class Definition {
       after: (key: string, durationMs: number, payload?: unknown): void => {
         const changes = this.#current('after');
         const name = this.#nameOf(member);
+        // A handler may catch this error and store its text, so a new wording would change the replay of old entries.
         if (changes.setDuration === undefined) throw invalid(`${name}.after needs a strict machine`);
         if (typeof key !== 'string' || typeof durationMs !== 'number')
           throw invalid(`${name}.after takes a string as key and a number of milliseconds`);

@@ -214,7 +214,7 @@ export class UserDatabase implements MachineDatabase {
     }
   }
 
-  /** Gaios 0.4.0 lacks these methods. An entry that called one got a TypeError, and must get it again. */
+  /** Gaios 0.4.0 lacks these methods. An entry that called one got a TypeError, and must get it again. A handler may store its text, so never reword it. */
   #requireNewMethods(): void {
     if (!this.#features.agreedSql)
       throw new TypeError(
