@@ -100,7 +100,7 @@ const oneOf = (all: readonly ListedMachine[], wanted: string, groupIdx?: number)
   if (first !== undefined)
     throw usage(`several machines have the class ${wanted}; name one of ${texts.join(', ')}`);
   throw new CliError(
-    `there is no machine ${wanted}; the machines are ${texts.join(', ') || 'none'}. This command cannot call a StateMachine`,
+    `there is no typed machine ${wanted}; the typed machines are ${texts.join(', ') || 'none'}. This command cannot call a StateMachine`,
     {
       code: 'UNKNOWN_STATE_MACHINE',
     },

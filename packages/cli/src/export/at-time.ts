@@ -88,7 +88,7 @@ export const writeAtTime = async (
   }
   if (written.length > 0) return written;
   throw new CliError(
-    `no machine ${printable(only)} had data at that time, or its code is not in the log: then add --module FILE. The known machines are ${[...known].join(', ')}`,
+    `no machine ${printable(only)} had data at that time. If its code is not in the log, add --module FILE. The known machines are ${[...known].join(', ') || 'none'}`,
   );
 };
 

@@ -47,8 +47,8 @@ ${table(['node to shut out', 'address'], [...removed])}
 MAY BE LOST: acknowledged writes that only those nodes had. Nobody can tell which, or how many.
 ${archiveText(plan)}
 Make sure that those nodes are dead and stay dead. If they return, even while the survivors restart,
-both sides may acknowledge writes until they meet.
-The old side then stops, and its writes are lost, too (docs/recovery.md, "Fence the old hosts").
+both sides may acknowledge writes until they meet, and those of the old side are lost, too.
+Do not count on the old nodes to stop by themselves (docs/recovery.md, "Fence the old hosts").
 Then confirm, with the options that you gave for this plan:
 
   gaios repair online --plan-hash ${hash}

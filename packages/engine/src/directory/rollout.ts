@@ -195,7 +195,7 @@ const stillMember = (stays: readonly Stay[]): GaiosError => {
   const own = stays.filter((stay) => stay.nodeId === nodeId);
   const memberOf = own.map(({ groupIdx }) => groupIdx);
   const more = memberOf.length > NAMED_MAX ? ` and ${memberOf.length - NAMED_MAX} more` : '';
-  const advice = runsHere ? 'remove it from there first' : `run \`gaios drain ${nodeId}\` first`;
+  const advice = runsHere ? 'remove the node from there first' : `run \`gaios drain ${nodeId}\` first`;
   const detail = `node ${nodeId} is still a member of group ${memberOf.slice(0, NAMED_MAX).join(', ')}${more}: keep its folder, and ${advice}`;
   const code = own.some(({ isLastVoter }) => isLastVoter) ? 'LAST_VOTER' : 'STILL_A_MEMBER';
   return new GaiosError(code, detail, { facts: { nodeId, memberOf }, outcome: 'not-executed' });

@@ -75,7 +75,7 @@ export const searchMachine = async (
     for (const covered of listing?.groupIdxs ?? []) open.delete(covered);
   }
   if (errors.length > 0) throw errors[0];
-  const detail = `there is no machine ${wanted}; the machines are ${[...known].join(', ') || 'none'}. This command cannot read a StateMachine`;
+  const detail = `there is no typed machine ${wanted}; the typed machines are ${[...known].join(', ') || 'none'}. This command cannot read a StateMachine`;
   throw new GaiosError('UNKNOWN_STATE_MACHINE', detail);
 };
 
