@@ -352,6 +352,7 @@ class EngineRows {
    *
    * At a restart, the first call reports the stored members before `Node.run` has resolved, so your program has no `node`
    * yet. If that call throws, Gaios reports the latest members again once `Node.run` has resolved.
+   * A group that stalls while it replays its log gets no call until the stall has ended.
    */
   onMembershipChange: Row<(groupIdx: number, members: readonly NodeAddress[], version: number) => void> = {
     check: must.beFunctionOf('groupIdx, members and version'),
