@@ -347,18 +347,18 @@ export const releaseBugs = {
     probe('removedReplica'),
     {
       file: services('previous/adoption'),
-      find: 'return !isLeftOut || hasLogToExecute;',
+      find: 'return !isLeftOut || isExecuting;',
       replace: 'return true;',
     },
   ),
   'adoption-forgets-stalled': bug(
     'releases',
-    'an adoption ends while a removed replica is stalled in the log from before',
+    'an adoption ends while a removed replica that has switched is stalled, and keeps its old log',
     probe('stalledRemovedReplica'),
     {
       file: services('previous/adoption'),
-      find: 'if (history === undefined) return true;',
-      replace: 'if (history === undefined) return !isLeftOut;',
+      find: '?? this.#lastHistory;',
+      replace: '?? this.#lastHistory.slice(0, 0);',
     },
   ),
   'adoption-waits-for-receiver': bug(

@@ -3,7 +3,7 @@
  * "Releases"). `Upgrades` serves such a machine until its first switch, which adopts the class's state.
  */
 
-import type { Definition, MachineStatus } from '@gaios/machine';
+import type { Definition, MachineStatus, VersionRecord } from '@gaios/machine';
 import type { AttemptOptions } from '@gaios/machine/caller';
 import type { SwitchTrial } from '@gaios/machine/internal';
 import type { Decision, NodeAnswer, NodeRequest } from '../machines/requests.ts';
@@ -17,6 +17,8 @@ export class AdoptingSwitches extends Switches implements ReleasedReplica {
   #upgrades: Upgrades | undefined;
   /** The machine has switched or stopped, so no upgrade of a class may begin in the background. */
   #areUpgradesStopped = false;
+  /** The history as of the last switch, since a stalled replica cannot read its state. */
+  #lastHistory: readonly VersionRecord[] = [];
 
   constructor(machine: Rollout['machine'], targets: Targets) {
     super(machine, targets);
@@ -30,12 +32,10 @@ export class AdoptingSwitches extends Switches implements ReleasedReplica {
 
   get needsClasses(): boolean {
     const { view, executor, isLeftOut } = this.machine.group;
-    const history = this.machine.peek((replica, at) => replica.history(at));
-    // A stalled replica cannot read its history, and a restart would execute its log again.
-    if (history === undefined) return true;
-    // A replica that is not a member may never see the adoption. It needs the classes only for the log that it has.
-    const hasLogToExecute = executor.executedUpTo < view.chosenUpTo && !executor.lacksLog;
-    if (history.at(-1)?.release === undefined) return !isLeftOut || hasLogToExecute;
+    const history = this.machine.peek((replica, at) => replica.history(at)) ?? this.#lastHistory;
+    // A replica that is not a member may never see the adoption, unless it is in the log that the replica is still executing.
+    const isExecuting = this.machine.serves && !executor.lacksLog && executor.executedUpTo < view.chosenUpTo;
+    if (history.at(-1)?.release === undefined) return !isLeftOut || isExecuting;
     return history.some(({ isAdoption, instanceId }) => isAdoption === true && instanceId >= view.minChosen);
   }
 
@@ -107,6 +107,7 @@ export class AdoptingSwitches extends Switches implements ReleasedReplica {
 
   protected override switched(definition: Definition): void {
     this.#stopUpgrades();
+    this.#lastHistory = this.machine.replica.history(this.machine.group.groupIdx);
     super.switched(definition);
   }
 

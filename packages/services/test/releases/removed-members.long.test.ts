@@ -46,7 +46,20 @@ describe('a replica that was removed from its group', () => {
     expect(fleet.errors).toEqual([]);
   });
 
-  test('holds back an adoption while it is stalled, and the status says so', async () => {
+  test('holds back no adoption if it has stalled before the switch', async () => {
+    const withLog = () => [new LogMachine(2)];
+    const fleet = await start({ groupCount: 2, stateMachines: () => [...asClasses(FIRST)(), ...withLog()] });
+    const { cluster } = fleet;
+    await fleet.call('add', 1, { groupIdx: 1 });
+    await cluster.complete(cluster.node(1).propose(1, Buffer.from('entry'), 2));
+    await remove(fleet, 3, 1);
+    await cluster.deploy(FIRST, { ...NONE, nodeIds: [3] });
+    await cluster.deploy(FIRST, { stateMachines: withLog, nodeIds: [1, 2] });
+    await cluster.until('the adoption is done', () => fleet.releases?.adoption === 'done');
+    expect(cluster.node(3).status().groups[1].stall).toBeDefined();
+  });
+
+  test('must cut its log even if it has stalled after the switch, and the status says so', async () => {
     const fleet = await start({ groupCount: 2, stateMachines: asClasses(FIRST) });
     const { cluster } = fleet;
     await fleet.call('add', 1, { groupIdx: 1 });
