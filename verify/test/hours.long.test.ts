@@ -25,6 +25,15 @@ test('a node that is down for minutes misses a purge, and the cluster is left wi
   expect(report.checkpoints.installed).toBeGreaterThan(0);
 }, 900_000);
 
+test('a clogged link is free again when the faults end', () => {
+  const simulatedMs = 60 * MINUTE_MS;
+  const endsMs = Array.from({ length: 2_000 }, (_, seed) => seed + 1)
+    .flatMap((seed) => draw({ seed, voters: 3, simulatedMs, operationsPerSecond: 1e-9 }).faults)
+    .filter(({ kind, atMs }) => kind === 'clogging' && atMs < simulatedMs)
+    .map(({ atMs, durationMs }) => atMs + durationMs);
+  expect(Math.max(...endsMs)).toBeCloseTo(simulatedMs);
+});
+
 // A single voter sends no heartbeats, so its time is cheap.
 test('the schedules are kept, sessions and keys expire, and the seed replays', async () => {
   const scenario = draw({ ...shape, seed: 2, voters: 1, simulatedMs: 20 * MINUTE_MS });

@@ -72,8 +72,15 @@ const drawLongFaults = (random: SeededRandom, shape: Shape): Fault[] => {
     .flatMap((kinds) => drawFaults(random, shape, { kinds, everyMs }))
     .map(lengthened)
     .flatMap((fault) => [fault, ...(random.chance(COINCIDENCES) ? during(fault) : [])])
+    .map((fault) => withinRun(fault, shape))
     .toSorted((a, b) => a.atMs - b.atMs);
 };
+
+/** Clogged payloads arrive at the planned end of their fault. If that lay beyond the run, the link would stay clogged after all faults have ended. */
+const withinRun = (fault: Fault, { simulatedMs }: Shape): Fault =>
+  fault.kind === 'clogging'
+    ? { ...fault, durationMs: Math.max(1, Math.min(fault.durationMs, simulatedMs - fault.atMs)) }
+    : fault;
 
 /** The chance of each after an operation, with the number of operations in a burst, and the minutes of a lull. */
 const BURST = { chance: 0.01, size: [20, 150] } as const;
