@@ -43,6 +43,8 @@ type Bounds = Readonly<Record<string, number>>;
 const boundsOf = ({ groups }: NodeStatus): Bounds => ({
   'Holdings.#sent': 256,
   'LinkLoss.#links[].silences': 100,
+  // The answers that a peer has not confirmed. They stay if that peer dies before it hears them.
+  'Grants.#grants[].answered': 256,
   'Replica.state.learner.checksums': 2_048,
   // It forgets what was executed only when the next proposals are chosen.
   'ChosenTimes.#marks': 1_024,
