@@ -435,7 +435,9 @@ test.each([
   expect(await exported('Notes', '--group', '0', '--at', times.b, ...from())).toEqual({ texts: ['a', 'b'] });
   const ledger = await exported('Ledger', ...LEDGER, '--at', times.second, ...from());
   expect(ledger).toMatchObject({ lines: [{ text: 'second' }] });
-  expect(await exported('Nobody', '--at', times.b, ...from())).toMatch(/no machine Nobody.*Notes \(2\)/);
+  expect(await exported('Nobody', '--at', times.b, ...from())).toMatch(
+    /no (typed )?machine Nobody.*Notes \(2\)/,
+  );
   const { out } = await gaios(['log', 'dump', ...source(), '--since', times.a, '--until', times.b]);
   expect(out.match(/add\(.*/g)).toEqual([
     expect.stringMatching(/^add\('b'\) .*\(called by "mal.*2J.*lory.*"\)$/),
