@@ -61,6 +61,18 @@ export const sqliteBugs = {
     ],
     detectors: [probe('sharedCommit')],
   },
+  'no-redo-without-room': {
+    rule: 'transactions',
+    does: 'after a lack of room, the batches that waited are committed without their statements',
+    change: [
+      {
+        file: sqlite('database/transactions'),
+        find: 'this.redo.replay(start, end);',
+        replace: 'this.redo.replay(end, start);',
+      },
+    ],
+    detectors: [probe('sharedCommit')],
+  },
   'reader-before-commit': {
     rule: 'transactions',
     does: 'a reader misses the batches that wait for their commit',

@@ -14,12 +14,15 @@ const REBUILD = `PRAGMA foreign_keys = OFF; CREATE TABLE copy (id INTEGER PRIMAR
   INSERT INTO copy SELECT * FROM parents; DROP TABLE parents; ALTER TABLE copy RENAME TO parents`;
 const TREE = 'CREATE TABLE tree (id INTEGER PRIMARY KEY, up REFERENCES tree DEFERRABLE INITIALLY DEFERRED)';
 
+const descend = (): number => 1 + descend();
+
 class Family extends StrictSqliteMachine {
   static readonly smId = 1;
   migrations = [SCHEMA];
   kept: MachineDatabase | undefined;
   keep = this.command(() => void (this.kept = this.database));
   addParent = this.command(() => this.database.run('INSERT INTO parents VALUES (NULL)'));
+  recurse = this.command(() => descend());
   addOrphan = this.command(() => this.database.run('INSERT INTO children VALUES (2)'));
   addTree = this.command(() => void this.database.run(TREE));
   addStray = this.command(() => this.database.run('INSERT INTO tree VALUES (1, 2)'));
@@ -98,6 +101,13 @@ export const sqliteProbes = {
       log.view('children'),
     ]);
     expectEqual('a command, one that makes SQLite roll back, and the children', kept, [1, 'failed', 2]);
+    // That error looks like a full disk. After any other, the waiting batches are redone in another way.
+    const stalled = await withFamily('', async (log) => [
+      log.call('addChild'),
+      await endOf(() => log.call('recurse')),
+      log.view('children'),
+    ]);
+    expectEqual('a command, one that stalls, and the children', stalled, [1, 'MACHINE_APPLY_FAILED', 2]);
     const seen = await withFamily('', (log, family) => {
       const file = sharedFileOf(family, 0);
       // The first reader needs the lock, and so would fail without a commit.
