@@ -15,7 +15,7 @@ export interface DirectoryContext extends NodeContext {
   readonly table: GroupTable;
   readonly directory: GroupDirectory;
   readonly group0: Group0;
-  readonly host: Pick<GroupHost, 'newGroups' | 'dropPartial'>;
+  readonly host: Pick<GroupHost, 'newGroups'>;
 }
 
 /** What the autopilot knows about a group that is about to be created. */

@@ -17,8 +17,6 @@ const setUp = () => {
       deadlines: new Deadlines(clock),
       options: { tuning: { heartbeatIntervalMs: 100 } },
       group0: { barrier },
-      nodeId: 1,
-      table: { at: () => ({ members: [{ nodeId: 1 }] }) },
     },
     (groupIdx) => void passed.push(groupIdx),
   );

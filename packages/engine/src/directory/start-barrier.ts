@@ -41,8 +41,7 @@ export class StartBarrier implements Due {
   }
 
   async #ask(asked: ReadonlySet<number>): Promise<void> {
-    const { options, table, host, nodeId } = this.#context;
-    const { tuning } = options;
+    const { tuning } = this.#context.options;
     let directoryIsCurrent = true;
     // Only with a bound disk: a disk that group 0 will never bind has to be emptied, and that would end a group that
     // was bootstrapped on it.
@@ -51,10 +50,7 @@ export class StartBarrier implements Due {
     });
     this.#isAsking = false;
     if (this.#stopped) return;
-    const isMember = table.at(0)?.members.some((member) => member.nodeId === nodeId) === true;
     for (const groupIdx of asked) {
-      // Outside group 0, a node cannot pass the barrier, so no transfer would continue a partial checkpoint.
-      if (!isMember) host.dropPartial(groupIdx);
       if (directoryIsCurrent) this.#passed(groupIdx);
       else this.#waiting.add(groupIdx);
     }

@@ -66,17 +66,3 @@ test('one of a group that has no log on the node goes if the node is not a membe
   await cluster.restart(3);
   await cluster.until('it is gone', () => !hasPartial(1));
 });
-
-test('one of a group that cannot start goes when the node is removed from the cluster', async () => {
-  world = await CheckpointCluster.start({ voters: 2, groupCount: 2 });
-  const { cluster } = world;
-  await cluster.addNode(3);
-  await cluster.complete(cluster.node(1).addLearner(0, 3, cluster.addressOf(3)));
-  await cluster.until('node 3 runs group 0', () => cluster.node(3).status().groups[0].state === 'running');
-  await cluster.complete(cluster.node(1).removeMember(0, 3));
-  await cluster.stop(3);
-  await leavePartial(new Uint8Array(3), 1);
-  await cluster.restart(3);
-  await cluster.until('it is gone', () => !hasPartial(1));
-  expect(cluster.node(3).status().groups).toMatchObject([{ groupIdx: 0 }]);
-});
