@@ -1,7 +1,7 @@
 /** What the command and a node load. The processes need a build. */
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -15,22 +15,28 @@ import { RECIPE_IDS } from '../src/machine/report.ts';
 import { GAIOS } from '@gaios/test-harness/server-process';
 import { gaios } from '@gaios/test-harness/command';
 
-/** Prints the URL of each module that the process has loaded. */
-const TRACE = `import { Session } from 'node:inspector';
-  process.on('exit', () => {
-    const session = new Session();
-    session.connect();
-    session.on('Debugger.scriptParsed', ({ params }) => console.log(params.url));
-    session.post('Debugger.enable');
-  });`;
-
 const CLI = fileURLToPath(new URL('..', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'gaios-loading-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
+const TRACE_FILE = join(folder, 'trace');
+
+/** Writes the URL of each module that the process has loaded into a file. At the exit, a full pipe would lose lines. */
+const TRACE = `import { writeFileSync } from 'node:fs';
+  import { Session } from 'node:inspector';
+  process.on('exit', () => {
+    const [session, urls] = [new Session(), []];
+    session.connect();
+    session.on('Debugger.scriptParsed', ({ params }) => urls.push(params.url));
+    session.post('Debugger.enable');
+    writeFileSync(${JSON.stringify(TRACE_FILE)}, ['', ...urls, ''].join('\\n'));
+  });`;
+
 const traceOf = (args: string[]): string => {
   const flags = ['--import', `data:text/javascript,${encodeURIComponent(TRACE)}`];
-  return execFileSync(process.execPath, [...flags, ...args], { encoding: 'utf8', cwd: CLI });
+  rmSync(TRACE_FILE, { force: true });
+  execFileSync(process.execPath, [...flags, ...args], { cwd: CLI });
+  return readFileSync(TRACE_FILE, 'utf8');
 };
 
 const packagesIn = (trace: string): string[] => {
