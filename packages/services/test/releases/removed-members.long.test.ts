@@ -3,6 +3,7 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import type { StateMachine } from '@gaios/sm-base';
 import { LogMachine } from '@gaios/test-harness/checkpoint-cluster';
+import { gate } from '@gaios/test-harness/kinds';
 import { asClasses, counter, fleets, release, type Fleet } from './fleet.ts';
 
 const start = fleets();
@@ -57,6 +58,29 @@ describe('a replica that was removed from its group', () => {
     await cluster.deploy(FIRST, { stateMachines: withLog, nodeIds: [1, 2] });
     await cluster.until('the adoption is done', () => fleet.releases?.adoption === 'done');
     expect(cluster.node(3).status().groups[1].stall).toBeDefined();
+  });
+
+  test('holds back an adoption while the switch is in the log that it is still executing', async () => {
+    const fleet = await start({ groupCount: 2, stateMachines: asClasses(FIRST) });
+    const { cluster } = fleet;
+    await fleet.call('add', 1, { groupIdx: 1 });
+    await cluster.deploy(FIRST, { ...NONE, holdUpgrades: true });
+    await cluster.advance(10_000);
+    await cluster.complete(cluster.leaderOf(1).transferMaster(1, 1));
+    const machines = [1, 2, 3].map(() => new LogMachine(2));
+    const { opened, open } = gate();
+    jest.spyOn(machines[2], 'execute').mockImplementation(() => opened.then(() => 1));
+    for (const [at, machine] of machines.entries()) cluster.node(at + 1).addStateMachine(1, machine);
+    await cluster.complete(cluster.node(1).propose(1, Buffer.from('entry'), 2));
+    await fleet.upgrade({}, 1);
+    await remove(fleet, 3, 1);
+    // After a longer wait, the replica would count as stalled.
+    await cluster.advance(5_000);
+    expect(fleet.releases?.waiting?.nodeIds).toContain(3);
+
+    open();
+    await cluster.until('the adoption is done', () => fleet.releases?.adoption === 'done');
+    expect(fleet.machine(3, 1)?.version).toBe(2);
   });
 
   test('must cut its log even if it has stalled after the switch, and the status says so', async () => {
