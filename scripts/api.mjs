@@ -33,7 +33,9 @@ if (!values.check) {
   }
 } else if (outdated.length > 0) {
   for (const file of outdated) console.error(`api/${file} is out of date`);
-  console.error('Run `pnpm api` and review the diff: a program written against a release must keep working.');
+  console.error(
+    'Run `pnpm api` and review the diff: a program that follows the last manual must keep working.',
+  );
   process.exitCode = 1;
 }
 

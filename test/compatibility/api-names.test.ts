@@ -1,36 +1,37 @@
-/** Nothing that a release has exported is gone. `npm test` checks elsewhere that `api/` is up to date. */
+/** What the last release's manual shows is still exported, or is listed as removed. `npm test` checks elsewhere that `api/` is up to date. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { needs } from '../support/needs.ts';
-import { addedExports, droppedNames } from './api-names.ts';
+import { addedExports, brokenPromises, droppedNames } from './api-names.ts';
 import { run, thisCheckout } from './processes.ts';
 import { COMMITS } from './release.ts';
 
 const folder = join(thisCheckout, 'api');
 const present = new Map(readdirSync(folder).map((file) => [file, readFileSync(join(folder, file), 'utf8')]));
 
-const git = async (...args) => (await run('git', args, { cwd: thisCheckout })).stdout;
-const reportsOf = async (commit) => {
+const git = async (...args) => (await run('git', args, { cwd: thisCheckout, maxBuffer: Infinity })).stdout;
+const [release, commit] = Object.entries(COMMITS).at(-1);
+const releasedReports = async () => {
   const files = (await git('ls-tree', '--name-only', `${commit}:api`)).trim().split('\n');
   return new Map(
     await Promise.all(files.map(async (file) => [file, await git('show', `${commit}:api/${file}`)])),
   );
 };
 
-// 0.1.0 has no report, and 0.2.0 has all that it exports.
-for (const [release, commit] of Object.entries(COMMITS).slice(1)) {
-  needs('git', 'history')(
-    `every entry, export and member of ${release} is still there`,
-    async () => {
-      const released = await reportsOf(commit);
-      expect(released.get('gaios.txt')).toContain('\nexport class Node ');
-      expect(droppedNames(released, present)).toEqual([]);
-    },
-    60_000,
-  );
-}
+needs('git', 'history')(
+  `what the manual of ${release} shows is still there; if users gain by a removal, list it in CHANGELOG.md under "### Removed"`,
+  async () => {
+    const released = await releasedReports();
+    expect(released.get('gaios.txt')).toContain('\nexport class Node ');
+    const manual = await git('grep', '-hI', '', commit, '--', 'README.md', 'docs', ':!docs/internals');
+    const changelog = readFileSync(join(thisCheckout, 'CHANGELOG.md'), 'utf8');
+    expect(brokenPromises(['gaios.txt: Node.propose'], { manual, changelog: '' })).toHaveLength(1);
+    expect(brokenPromises(droppedNames(released, present), { manual, changelog })).toEqual([]);
+  },
+  60_000,
+);
 
 needs('git', 'history')(
   'each export since the last release is in the reference; wiring belongs in an internal entry',
@@ -39,7 +40,7 @@ needs('git', 'history')(
     const reference = readdirSync(pages)
       .map((page) => readFileSync(join(pages, page), 'utf8'))
       .join('');
-    const added = addedExports(await reportsOf(Object.values(COMMITS).at(-1)), present);
+    const added = addedExports(await releasedReports(), present);
     expect(added.filter((name) => !reference.includes(`\n### ${name}\n`))).toEqual([]);
   },
   60_000,
@@ -122,4 +123,37 @@ test('only an internal entry may go, or lose its exports', () => {
   const released = new Map(['box.txt', 'box.internal.txt'].map((file) => [file, BOX]));
   expect(droppedNames(released, new Map())).toEqual(['box.txt: the whole entry']);
   expect(droppedBy(() => '', 'box.internal.txt')).toEqual([]);
+});
+
+const MANUAL = "Import `Box` from '@gaios/box', and call `Box.open('write')` and `box.read({ offset })`.";
+const CHANGELOG = `## 2.0.0
+
+### Changed
+
+- \`Box\`: it is faster.
+
+### Removed
+
+- \`read.offset\` and \`other\`: use \`open\`.
+
+## 1.0.0
+
+### Removed
+
+- \`read\`: it has come back since.
+`;
+
+test.each([
+  ['@gaios.box.txt: Box', true],
+  ['@gaios.box.txt: Box.(its value)', true],
+  ['@gaios.box.txt: Box.static open', true],
+  ['@gaios.box.txt: Box.read', true],
+  ['@gaios.box.txt: Box.open."write"', true],
+  ['@gaios.box.txt: the whole entry', true],
+  ['@gaios.box.txt: Box.read.offset', false],
+  ['@gaios.box.txt: Box.inner', false],
+  ['@gaios.box.txt: Crate.read', false],
+  ['@gaios.crate.txt: Box', false],
+])('the loss of "%s" breaks a promise: %s', (name, isBroken) => {
+  expect(brokenPromises([name], { manual: MANUAL, changelog: CHANGELOG })).toEqual(isBroken ? [name] : []);
 });

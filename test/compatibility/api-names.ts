@@ -113,3 +113,41 @@ export const droppedNames = (released: Reports, present: Reports): string[] => {
     return [...new Set(dropped)];
   });
 };
+
+/** The entry whose report a file is: `@gaios/testkit/sim` for `@gaios.testkit.sim.txt`. */
+const entryOf = (file: string): string => file.replace(/\.txt$/, '').replaceAll('.', '/');
+
+/** The identifiers of a path such as `Box.static open` or `Mode."write"`. */
+const partsOf = (path: string): string[] =>
+  path
+    .replace('.(its value)', '')
+    .replace('static ', '')
+    .match(/[\w$]+/g);
+
+/** The names before the colon of each item under "Removed", in the changelog's first entry. */
+const removedIn = (changelog: string): Set<string> => {
+  const [, firstEntry = ''] = changelog.split(/^## /m);
+  const section = firstEntry.split(/^### /m).find((text) => text.startsWith('Removed\n')) ?? '';
+  const heads = section.match(/^- (?:`[^`]*`|[^`:])*/gm) ?? [];
+  const names = heads.flatMap((head) => [...head.matchAll(/`([^`]+)`/g)].map(([, name]) => name));
+  // `tuning.auditInterval` is `auditInterval` in every type that has it.
+  return new Set(names.map((name) => name.split('.').at(-1)));
+};
+
+interface Texts {
+  /** The pages for users of the last release. */
+  readonly manual: string;
+  /** The present changelog. */
+  readonly changelog: string;
+}
+
+/** Those of `droppedNames` that the manual shows, unless the changelog lists them as removed. */
+export const brokenPromises = (dropped: readonly string[], { manual, changelog }: Texts): string[] => {
+  const words = new Set([...manual.matchAll(/[\w$]+/g), ...manual.matchAll(/[\w@/-]+/g)].flat());
+  const removed = removedIn(changelog);
+  return dropped.filter((line) => {
+    const [file, path] = line.split(/: (.*)/);
+    const names = path === 'the whole entry' ? [entryOf(file)] : partsOf(path);
+    return [entryOf(file), ...names].every((name) => words.has(name)) && !removed.has(names.at(-1));
+  });
+};
