@@ -5910,6 +5910,9 @@ export namespace gaios {
             /** AskForReadIndex origin. */
             origin: number;
 
+            /** AskForReadIndex promised. */
+            promised: number;
+
             /**
              * Encodes the specified AskForReadIndex message. Does not implicitly {@link gaios.v1.AskForReadIndex.verify|verify} messages.
              * @param message AskForReadIndex message or plain object to encode
@@ -5942,6 +5945,9 @@ export namespace gaios {
 
                 /** AskForReadIndex origin */
                 origin?: number;
+
+                /** AskForReadIndex promised */
+                promised?: number;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

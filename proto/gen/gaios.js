@@ -15247,6 +15247,7 @@ export const gaios = $root.gaios = (() => {
              * @property {number} [boot] AskForReadIndex boot
              * @property {number} [requestId] AskForReadIndex requestId
              * @property {number} [origin] AskForReadIndex origin
+             * @property {number} [promised] AskForReadIndex promised
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -15303,6 +15304,14 @@ export const gaios = $root.gaios = (() => {
             AskForReadIndex.prototype.origin = 0;
 
             /**
+             * AskForReadIndex promised.
+             * @member {number} promised
+             * @memberof gaios.v1.AskForReadIndex
+             * @instance
+             */
+            AskForReadIndex.prototype.promised = 0;
+
+            /**
              * Encodes the specified AskForReadIndex message. Does not implicitly {@link gaios.v1.AskForReadIndex.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.AskForReadIndex
@@ -15324,6 +15333,8 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 2, wireType 1 =*/17).double(message.requestId);
                 if (message.origin != null && $Object.hasOwnProperty.call(message, "origin") && message.origin !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.origin);
+                if (message.promised != null && $Object.hasOwnProperty.call(message, "promised") && !$Object.is(message.promised, 0))
+                    writer.uint32(/* id 4, wireType 1 =*/33).double(message.promised);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15393,6 +15404,15 @@ export const gaios = $root.gaios = (() => {
                                 message.origin = value;
                             else
                                 delete message.origin;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.promised = value;
+                            else
+                                delete message.promised;
                             continue;
                         }
                     }

@@ -56,6 +56,8 @@ export const ballot: Field<number, number> = {
   },
 };
 
+export const ballotIfAny = ifAny(ballot);
+
 export const ballotOrNone: Field<number, number> = {
   decode: (wire, name) => (Object.is(wire, 0) ? 0 : ballot.decode(wire, name)),
 };

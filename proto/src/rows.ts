@@ -14,6 +14,7 @@ import { gaios } from '#proto';
 import { type Body, bodyOf } from './bodies.ts';
 import {
   ballot,
+  ballotIfAny,
   ballotOrNone,
   boot,
   bytes,
@@ -165,7 +166,7 @@ const specs: { readonly [K in Exclude<MessageKind, keyof typeof frequent>]: Spec
     ballot: ballotOrNone,
     origin: nodeIfAny,
   },
-  AskForReadIndex: { boot, requestId: counterOrNone, origin: nodeIfAny },
+  AskForReadIndex: { boot, requestId: counterOrNone, origin: nodeIfAny, promised: ballotIfAny },
   ReadIndex: { boot, requestId: counterOrNone, instanceId: instanceOrNone, origin: nodeIfAny },
   ConfirmLeader: { ballot, round: counterOrNone },
   ConfirmLeaderReply: { ballot, proposer: storageId, round: counterOrNone, promised: ballotOrNone },

@@ -129,7 +129,12 @@ const byKind: { readonly [K in MessageKind]: Arbitrary<MessageMap[K]> } = {
     verdict: fc.constantFrom('gap', 'full', 'not-leader'),
     origin,
   }),
-  AskForReadIndex: record({ boot, requestId: counter, origin }),
+  AskForReadIndex: record({
+    boot,
+    requestId: counter,
+    origin,
+    promised: fc.option(ballot, { nil: undefined }),
+  }),
   ReadIndex: record({ boot, requestId: counter, instanceId: orZero, origin }),
   ConfirmLeader: record({ ballot, round: counter }),
   ConfirmLeaderReply: record({ ballot, proposer, round: counter, promised }),

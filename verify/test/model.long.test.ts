@@ -193,6 +193,39 @@ describe('lost disks (rule 7)', () => {
   });
 });
 
+describe('reads (O4)', () => {
+  test.each(
+    (['read-removed', 'read-wiped', 'read-leader', 'read-joint', 'read'] as const).slice(0, share(4, 5)),
+  )(
+    '%s: no schedule gives a stale index',
+    (name) => {
+      const { violation, isExhausted } = check(changeScenario(name));
+      expect({ violation, isExhausted }).toEqual({ violation: undefined, isExhausted: true });
+    },
+    SECONDS_MAX * 1000,
+  );
+
+  test.each(['read-repeated', 'read-of-five'] as const)(
+    '%s: no schedule up to the depth limit does',
+    (name) => {
+      const { violation, distinct } = check(changeScenario(name), { depthMax: share(10, 13) });
+      expect(violation).toBeUndefined();
+      expect(distinct).toBeGreaterThan(10_000);
+    },
+  );
+
+  test.each([
+    ['read-removed', 'read-ignores-askers-promise'],
+    ['read-wiped', 'read-counts-any-asker'],
+    ['read-wiped', 'read-confirmed-by-unbound-disk'],
+    ['read-leader', 'read-unconfirmed'],
+    ['read-of-five', 'read-unconfirmed'],
+  ] as const)('%s, with %s', async (name, plant) => {
+    const { violation } = check(changeScenario(name), { on: await broken(plant) });
+    expect(violation?.sentence).toBe('stale read: the index is 2, but instance 3 was concluded before');
+  });
+});
+
 describe('a majority that bootstraps a group', () => {
   test.each((['found', 'found-mixed', 'found-wiped'] as const).slice(0, share(2, 3)))(
     '%s: no schedule breaks a rule',

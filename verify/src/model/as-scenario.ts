@@ -84,7 +84,7 @@ class Teller {
     else if (kind === 'deliver') this.#deliver(rest);
     else if (kind === 'duplicate') this.#deliver(rest, ' copy');
     else if (kind === 'restart') this.#restart(nodeId);
-    else if (kind === 'crash' || kind === 'clean') this.#play(step);
+    else if (kind === 'crash' || kind === 'clean' || kind === 'read') this.#play(step);
     else if (kind === 'wipe') this.#wipe(nodeId);
     else if (kind === 'bind') this.#play(`change ${nodeId} bind=${this.#stranger(nodeId)}`);
     else if (kind === 'leave') this.#play(`change ${nodeId} leave`);

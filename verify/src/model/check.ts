@@ -18,6 +18,7 @@ import {
 import { decodeBatch, SYSTEM_SM_ID } from '@gaios/sm-base';
 import { storageIdOf } from '@gaios/testkit';
 import type { Concluded, ModelNode, NodeOutcome } from './model-node.ts';
+import { enterReads, type OpenReads, type ReadDeed } from './reads.ts';
 import { bootstrapOf, optionsOf, requestOf, type Core, type ModelSetup } from './setup.ts';
 
 /** Returns what is wrong with a node after a step; undefined if nothing is. */
@@ -42,6 +43,7 @@ export interface Chronicle {
   readonly proposed: ReadonlyMap<string, number>;
   /** Every acceptance that has reached a disk, for instances that no node has concluded yet. */
   readonly votes: readonly Vote[];
+  readonly reads: OpenReads;
 }
 
 interface Vote {
@@ -61,7 +63,7 @@ export const firstChronicle = (core: Core, setup: ModelSetup, valueOf: ValueOf):
     const configuration = textOfConfiguration(initialConfiguration(initialMembers));
     history.set(record.instanceId, { value: valueOf(record.value), configuration });
   }
-  return { history, proposed: new Map(), votes: [] };
+  return { history, proposed: new Map(), votes: [], reads: new Map() };
 };
 
 const textOfConfiguration = ({ gid, version, members, outgoing }: Configuration): string =>
@@ -72,6 +74,7 @@ export interface Deeds {
   readonly concluded: readonly ConcludedDeed[];
   readonly proposed: readonly { readonly key: string; readonly value: number }[];
   readonly votes: readonly Vote[];
+  readonly reads: readonly ReadDeed[];
 }
 
 interface ConcludedDeed {
@@ -94,7 +97,7 @@ interface Voter {
 type ValueOf = (value: Uint8Array) => number;
 
 export const deedsOf = (
-  { node, sends, concluded, accepted }: NodeOutcome,
+  { node, sends, concluded, accepted, reads }: NodeOutcome,
   valueOf: ValueOf,
 ): Deeds | undefined => {
   const proposed = new Map<string, number>();
@@ -104,8 +107,9 @@ export const deedsOf = (
       proposed.set(`${message.ballot}/${instanceId}`, valueOf(value));
     }
   }
-  if (concluded.length === 0 && accepted.length === 0 && proposed.size === 0) return undefined;
+  if (concluded.length + accepted.length + proposed.size + reads.length === 0) return undefined;
   return {
+    reads,
     concluded: concluded.map((each) => concludedDeed(each, valueOf)),
     proposed: [...proposed].map(([key, value]) => ({ key, value })),
     votes: accepted.map(({ instanceId, ballot, value }) => ({
@@ -153,7 +157,9 @@ export const enter = (chronicle: Chronicle, deeds: Deeds): Chronicle | string =>
     }
     proposed.set(key, value);
   }
-  return { history, proposed, votes: votes.filter(({ instanceId }) => !history.has(instanceId)) };
+  const reads = enterReads(chronicle.reads, deeds.reads, Math.max(0, ...chronicle.history.keys()));
+  if (typeof reads === 'string') return reads;
+  return { history, proposed, votes: votes.filter(({ instanceId }) => !history.has(instanceId)), reads };
 };
 
 const contradiction = (
@@ -185,11 +191,12 @@ const unsupported = (concluded: ConcludedDeed, votes: readonly Vote[]): string |
 const textOf = ({ disk, instanceId, ballot, value }: Vote): string =>
   `${disk}@${ballot}/${instanceId}=${value}`;
 
-export const chronicleKey = ({ history, proposed, votes }: Chronicle): string => {
+export const chronicleKey = ({ history, proposed, votes, reads }: Chronicle): string => {
   const concluded = [...history].map(([id, { value, configuration }]) => `${id}:${value}:${configuration}`);
   const values = [...proposed].map(([key, value]) => `${key}:${value}`);
   const texts = new Set(votes.map(textOf));
-  return [concluded, values, [...texts]].map((each) => each.toSorted().join()).join('|');
+  const open = [...reads].map(([read, least]) => `${read}:${least}`);
+  return [concluded, values, [...texts], open].map((each) => each.toSorted().join()).join('|');
 };
 
 /** Exchanges nodes. Configurations stay as they are, because only nodes with the same role are exchanged. */

@@ -12,6 +12,7 @@ import type {
 } from '@gaios/core';
 import type { GroupMeta, LogRecord } from '@gaios/sm-base';
 import type { Letter } from '@gaios/testkit';
+import type { ReadDeed } from './reads.ts';
 
 /** The state of a node as of an instance (checkpoints.ts). */
 export interface ModelCheckpoint {
@@ -47,6 +48,8 @@ export interface ModelNode {
   duties: number;
   /** How often the node may still truncate its log. */
   cleans: number;
+  /** How many reads the node may still begin. */
+  reads: number;
   disk: ModelDisk;
   /** Undefined while the process is down. All following fields are empty then. */
   state: ReplicaState | undefined;
@@ -78,6 +81,8 @@ export interface NodeOutcome {
   readonly concluded: readonly Concluded[];
   /** Acceptances that reached the disk. */
   readonly accepted: readonly LogRecord[];
+  /** The reads that began or got their index, in order. */
+  readonly reads: readonly ReadDeed[];
   /** Number of campaigns that were started, for whatever reason. */
   readonly campaigns: number;
   /** What is wrong, if anything is. */

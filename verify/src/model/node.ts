@@ -36,13 +36,14 @@ import {
 import { dutyKinds, dutyOf, type DutyKind } from './duties.ts';
 import type { Concluded, ModelCheckpoint, ModelNode, NodeOutcome } from './model-node.ts';
 import { copyNode, normalise } from './normal.ts';
+import { readDeed, type ReadDeed } from './reads.ts';
 import { checkBinding, checkPromises } from './returns.ts';
 import { bootstrapOf, GID, PAST_ALL_MS, optionsOf, requestOf, type Core, type ModelSetup } from './setup.ts';
 
 export type NodeStep =
   | { readonly kind: 'deliver'; readonly letter: Letter }
   | { readonly kind: 'campaign' | 'timeout' | 'loseLeader' | 'sync' | 'slow' | 'crash' | 'restart' }
-  | { readonly kind: 'wipe' | 'delete' | 'clean' | DutyKind }
+  | { readonly kind: 'wipe' | 'delete' | 'clean' | 'read' | DutyKind }
   | { readonly kind: 'peerUp'; readonly peer: number; readonly life: number }
   | { readonly kind: 'peerDown'; readonly peer: number };
 
@@ -56,6 +57,7 @@ class Turn {
   readonly sends: Letter[] = [];
   readonly concluded: Concluded[] = [];
   readonly accepted: LogRecord[] = [];
+  readonly reads: ReadDeed[] = [];
   campaigns = 0;
   readonly #setup: ModelSetup;
   readonly #core: Core;
@@ -103,6 +105,7 @@ class Turn {
     else if (step.kind === 'loseLeader') this.#loseLeader(replica);
     else if (isDuty(step.kind)) this.#doDuty(replica, step.kind);
     else if (step.kind === 'clean') this.#clean(replica);
+    else if (step.kind === 'read') this.#read(replica);
     else if (step.kind === 'campaign') {
       this.#loseLeader(replica);
       replica.campaign();
@@ -134,6 +137,11 @@ class Turn {
       if (to !== node.nodeId) this.sends.push(shippedTo(node, to, checkpoint));
     }
     replica.truncate(node.executedUpTo + 1);
+  }
+
+  #read(replica: Replica): void {
+    this.#node.reads--;
+    this.reads.push(readDeed(this.#node, replica.read()));
   }
 
   /** The link to the leader fails and recovers at once. */
@@ -244,6 +252,7 @@ class Turn {
       this.#conclude(chosen);
       node.waiting.push({ chosen, after: effects.chosenAfter });
     }
+    for (const { readId, instanceId } of effects.reads) this.reads.push(readDeed(node, readId, instanceId));
     let looped = false;
     for (const send of effects.sends) {
       if (send.after > node.durable) node.held.push(send);
@@ -356,7 +365,8 @@ const storedConfiguration = ({ disk }: ModelNode): Configuration | undefined => 
   return bytes === undefined || bytes.length === 0 ? undefined : decodeConcluded(bytes)?.configuration;
 };
 
-type Kept = 'nodeId' | 'campaigns' | 'boot' | 'life' | 'wipes' | 'deletions' | 'duties' | 'cleans' | 'disk';
+type Kept =
+  'nodeId' | 'campaigns' | 'boot' | 'life' | 'wipes' | 'deletions' | 'duties' | 'cleans' | 'reads' | 'disk';
 
 /** The state of a node without a process. */
 const notRunning = ({ unsynced }: ModelSetup): Omit<ModelNode, Kept> => ({
@@ -385,6 +395,7 @@ export const initialNode = (core: Core, setup: ModelSetup, nodeId: number): Mode
     deletions: setup.returning?.nodeId === nodeId ? 1 : 0,
     duties: setup.duties,
     cleans: setup.cleans.get(nodeId) ?? 0,
+    reads: setup.reads?.get(nodeId) ?? 0,
     disk: { meta: bootstrap?.meta, records, checkpoints: [] },
     ...notRunning(setup),
   };
@@ -409,6 +420,6 @@ export const stepNode = (
     violation = errorText(error);
   }
   if (!raw) normalise(node, setup.bounds.timeouts > 0);
-  const { sends, concluded, accepted, campaigns } = turn;
-  return { node, sends, concluded, accepted, campaigns, violation };
+  const { sends, concluded, accepted, reads, campaigns } = turn;
+  return { node, sends, concluded, accepted, reads, campaigns, violation };
 };

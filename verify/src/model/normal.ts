@@ -12,7 +12,6 @@
  * | `highestSeen` at or below the own promise | 0 | it is used only together with the promise, which never goes down |
  * | `heard` at or below the own `chosenUpTo` | absent | only entries above it have an effect |
  * | `heardGid`, once a configuration is known | 0 | only an empty node uses it |
- * | the id of the next read | 1 | there are no reads in the model |
  * | the end of the time that a candidate has to fetch open instances | `LATER_MS`, or 0 if past | only this matters |
  * | the patience of a learner | 1 | waits end by a timeout |
  * | the time when trailing voters are next sent to | `LATER_MS`, or 0 if past | only this matters |
@@ -92,7 +91,7 @@ export const normalise = (node: ModelNode, hasTimeouts: boolean): void => {
   session.handedBefore = 0;
   session.handedBallot = 0;
   session.retryMs = LATER_MS;
-  reader.nextId = 1;
+  for (const waiting of [reader.ask, reader.round]) if (waiting !== undefined) waiting.retryAtMs = LATER_MS;
 };
 
 /** Without timeouts, nothing is ever repeated. */

@@ -121,6 +121,8 @@ interface ChangeScenario {
   readonly wipes?: readonly (readonly [number, number])[];
   readonly duties?: number;
   readonly crashes?: number;
+  readonly timeouts?: number;
+  readonly reads?: readonly (readonly [number, number])[];
   readonly returning?: Returning;
   /** The group is not bootstrapped yet, and its disks are on record. */
   readonly record?: ModelSetup['record'];
@@ -273,6 +275,41 @@ const bootstrap = {
   wipes: [[1, 1]],
   script: restarts(1, 2, 3),
 } as const;
+
+/** Node 1 leads at 2.1 and is ready for reads. Every node follows it. */
+const readOne = {
+  voters: [1, 2, 3],
+  learners: [],
+  wishes: [],
+  campaigns: [
+    [1, 1],
+    [2, 1],
+  ],
+  instances: 2,
+  ballots: 2,
+  gone: [],
+  script: [
+    ...restarts(1, 2, 3),
+    '# 1 leads at 2.1, and has executed the first instance of its reign',
+    ...leads(1, 2),
+    ...choosesWith(1, 2),
+    'deliver Accept 1>3',
+    'deliver ProposerSendSuccess 1>2 at 2.1, chosenUpTo 2',
+    'deliver ProposerSendSuccess 1>3 at 2.1, chosenUpTo 2',
+    'drop all',
+  ],
+} as const satisfies Partial<ChangeScenario>;
+
+/** A campaign makes node 3 leave its leader. After a restart, a greeting of the leader is under way, and may bring it back. */
+const greeted = startsAnew(3);
+
+/** Node 1 still believes that it leads, while node 2 has got the next instance chosen with node 3. */
+const deposed = [
+  ...readOne.script,
+  '# 2 leads at 3.2 with 3, and gets instance 3 chosen; 1 hears nothing of it',
+  ...leads(2, 3),
+  ...choosesWith(2, 3),
+] as const;
 
 const changes = {
   replace: {
@@ -520,6 +557,108 @@ const changes = {
     instances: 3,
     ballots: 1,
   },
+  read: {
+    about: 'a follower reads twice at any moments, while another node takes over',
+    ...readOne,
+    reads: [[3, 2]],
+    script: [...readOne.script, ...greeted],
+  },
+  'read-repeated': {
+    about: 'a follower repeats a request and reads again, while it may promise to another node',
+    ...readOne,
+    reads: [[3, 2]],
+    timeouts: 1,
+    script: [
+      ...readOne.script,
+      ...greeted,
+      'elect 2 asking 3',
+      'drop Prepare 2>1',
+      'deliver ProposerSendSuccess 1>3',
+      'drop ProposerSendSuccessReply 3>1',
+      'read 3',
+    ],
+  },
+  'read-leader': {
+    about: 'the leader reads at any moment, while another node takes over',
+    ...readOne,
+    reads: [[1, 1]],
+  },
+  'read-joint': {
+    about: 'a follower reads in a joint configuration, 1,2,3 to 1,3,4, while another node takes over',
+    ...readOne,
+    learners: [4],
+    wishes: [[1, [{ voters: [1, 3, 4], outgoing: [1, 2, 3], fromVersion: 1 }]]],
+    reads: [[3, 1]],
+    campaigns: [
+      [1, 1],
+      [4, 1],
+    ],
+    script: [
+      ...restarts(1, 2, 3, 4),
+      '# 1 leads at 2.1, and gets the joint configuration chosen with 3; 2 and 4 learn it',
+      ...leads(1, 3),
+      ...choosesWith(1, 3),
+      ...[2, 3, 4].map((nodeId) => `deliver ProposerSendSuccess 1>${nodeId} at 2.1, chosenUpTo 2`),
+      ...learnsFrom(2, 1),
+      ...learnsFrom(4, 1),
+      'drop all',
+      ...greeted,
+      '# 4 asks for promises, which never reach 1',
+      'elect 4 asking 2,3',
+      'drop Prepare 4>1',
+    ],
+  },
+  'read-of-five': {
+    about: 'a follower among five reads, so that its promise and a round make a quorum together',
+    ...readOne,
+    voters: [1, 2, 3, 4, 5],
+    reads: [[3, 1]],
+    script: [
+      ...restarts(1, 2, 3, 4, 5),
+      '# 1 leads at 2.1 with 3 and 4, and has executed the first instance of its reign',
+      'elect 1 asking 3,4',
+      ...[3, 4].flatMap((voter) => leads(1, voter).slice(1)),
+      ...[3, 4].flatMap((voter) => choosesWith(1, voter)),
+      'deliver Accept 1>2',
+      ...[2, 3, 4].map((nodeId) => `deliver ProposerSendSuccess 1>${nodeId} at 2.1, chosenUpTo 2`),
+      'drop all',
+      '# 2 leads at 3.2 with 4 and 5; 1 and 3 hear nothing of it',
+      'elect 2 asking 4,5',
+      ...[4, 5].flatMap((voter) => leads(2, voter).slice(1)),
+      ...choosesWith(2, 4),
+      ...['Prepare 2>1', 'Prepare 2>3', 'Accept 2>1', 'Accept 2>3'].map((letter) => `drop ${letter}`),
+      ...greeted,
+      ...['ProposerSendSuccess 2>3', 'Accept 2>3'].map((letter) => `drop ${letter}`),
+    ],
+  },
+  'read-removed': {
+    about: 'a new leader has removed a voter, which may restart, follow the former leader, and read',
+    ...readOne,
+    wishes: [[2, [{ voters: [1, 2], fromVersion: 1 }]]],
+    reads: [[3, 1]],
+    campaigns: [...readOne.campaigns, [3, 1]],
+    ballots: 3,
+    crashes: 1,
+    script: [
+      ...deposed,
+      'drop all',
+      '# 3 learns of its removal',
+      'elect 3 asking 2',
+      ...learnsFrom(3, 2),
+      'drop all',
+    ],
+  },
+  'read-wiped': {
+    about: 'a voter of the new leader loses its disk; the former leader may bind the new disk, and both read',
+    ...readOne,
+    reads: [
+      [1, 1],
+      [3, 1],
+    ],
+    wipes: [[3, 1]],
+    duties: 1,
+    script: [...deposed, 'drop all', 'wipe 3', 'drop ProposerSendSuccess 2>3'],
+  },
 } as const satisfies Record<string, ChangeScenario>;
 
 export type ChangeName = keyof typeof changes;
@@ -546,6 +685,7 @@ export const changeScenario = (name: ChangeName, given: Partial<ModelBounds> = {
       wishesAgain: false,
       wipes: new Map(wipes),
       duties,
+      reads: scenario.reads && new Map(scenario.reads),
       returning: scenario.returning,
       cleans: new Map(),
       receivers: [],
@@ -556,7 +696,7 @@ export const changeScenario = (name: ChangeName, given: Partial<ModelBounds> = {
         crashes: scenario.crashes ?? 0,
         drops: 0,
         duplicates: 0,
-        timeouts: 0,
+        timeouts: scenario.timeouts ?? 0,
         ...given,
       },
       unsynced: false,

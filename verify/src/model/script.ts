@@ -13,6 +13,7 @@
  *     delete 3                              (it deletes its replica, and starts an empty one on the same disk)
  *     readmit 1                             promote 1   (steps of a move: duties.ts)
  *     clean 1                               (truncates its log behind a checkpoint, which it sends to others)
+ *     read 3                                (begins a linearizable read)
  *     # a comment
  */
 

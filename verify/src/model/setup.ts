@@ -83,6 +83,8 @@ export interface ModelSetup {
   readonly receivers: readonly number[];
   /** This node may delete its replica once, and leaders may readmit and promote it as duties (returns.ts). */
   readonly returning?: Returning | undefined;
+  /** How often a node may begin a linearizable read, at any moment (reads.ts). */
+  readonly reads?: ReadonlyMap<number, number> | undefined;
   /** Nodes that stay down once they are down. */
   readonly gone: readonly number[];
   readonly bounds: ModelBounds;

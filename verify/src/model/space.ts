@@ -61,6 +61,7 @@ export const CODE = {
   delete: 11,
   readmit: 12,
   promote: 13,
+  read: 14,
 } as const;
 const NODES_MAX = 32;
 /** The maximum number of disks that a node may have, one after the other. */

@@ -28,9 +28,10 @@ interface Exchange {
 
 /**
  * The voters that only ever answer; none if there are fewer than two. Also none if the setup has changes of
- * configuration, lost disks, checkpoints or voters that trail.
+ * configuration, lost disks, checkpoints, reads or voters that trail.
  */
-export const alike = ({ voters, campaigns, wishes, wipes, cleans, trails }: ModelSetup): number[] => {
+export const alike = ({ voters, campaigns, wishes, wipes, cleans, reads, trails }: ModelSetup): number[] => {
+  if (reads !== undefined) return [];
   const hasChange = [...wishes.values()].flat().some((wish) => typeof wish !== 'string');
   const silent = voters.filter((nodeId) => !campaigns.has(nodeId) && !wishes.has(nodeId));
   // With voters that trail, a leader needs one of them before the other.

@@ -61,6 +61,7 @@ export const KINDS = [
   'delete',
   'readmit',
   'promote',
+  'read',
 ] as const;
 const KIND_UNIT = 2 ** 27;
 const ASKED_UNIT = 64;
@@ -161,6 +162,7 @@ export class Worlds {
     if (left(bounds, 'campaigns')) this.#expandCampaign(row, at, found);
     if (mayDelete(this.#space.setup, node)) this.#emit(row, 'delete', at, found);
     if (mayClean(node)) this.#emit(row, 'clean', at, found);
+    if (node.reads > 0) this.#emit(row, 'read', at, found);
     if (node.duties > 0 && node.state.proposer.role === 'leader') this.#expandDuties(row, at, found);
     if (!left(bounds, 'timeouts')) return;
     for (const kind of ['timeout', 'loseLeader'] as const) {

@@ -50,11 +50,54 @@ export const readBugs = {
     change: [
       {
         file: core('requests/read-index'),
-        find: 'if (!this.#configurations().every((configuration) => quorumSystem(configuration).isQuorum(round.acks)))\n      return;',
-        replace: '',
+        find: 'if (!this.#isQuorum(round.acks)) {',
+        replace: 'if (round.index < 0) {',
       },
     ],
     detectors: [{ by: 'transcript', name: 'bug-read-confirmed-by-others' }],
+  },
+  'read-confirmed-by-unbound-disk': {
+    rule: 'reads',
+    does: 'a disk that only a proposed change binds confirms a read in place of the disk that it replaces',
+    change: [
+      {
+        file: core('requests/read-index'),
+        find: 'if (mayVote(configuration, ack)) votes.add(ack.nodeId);',
+        replace: 'if (this.#configurations().some((each) => mayVote(each, ack))) votes.add(ack.nodeId);',
+      },
+    ],
+    detectors: [
+      { by: 'model', scenario: 'read-wiped' },
+      { by: 'transcript', name: 'bug-read-confirmed-by-new-disk' },
+    ],
+  },
+  'read-ignores-askers-promise': {
+    rule: 'reads',
+    does: 'the node that asks for a read index counts in the quorum, although it has promised a higher ballot',
+    change: [
+      {
+        file: core('requests/read-index'),
+        find: 'if (promised <= this.#state.proposer.ballot && ',
+        replace: 'if (promised < Infinity && ',
+      },
+    ],
+    detectors: [
+      { by: 'model', scenario: 'read-removed' },
+      { by: 'transcript', name: 'read-asker-has-promised-more' },
+    ],
+  },
+  'read-counts-any-asker': {
+    rule: 'reads',
+    does: 'the node that asks for a read index counts in the quorum, whatever disk it has',
+    change: [
+      {
+        file: core('requests/read-index'),
+        find: 'this.#isQuorum([via, ...acks])',
+        replace:
+          'this.#isQuorum([...this.#state.configuration.members.filter(({ nodeId }) => nodeId === via.nodeId), ...acks])',
+      },
+    ],
+    detectors: [{ by: 'model', scenario: 'read-wiped' }],
   },
   'read-before-execution': {
     rule: 'reads',

@@ -157,6 +157,8 @@ export interface MessageMap {
     readonly boot: number;
     readonly requestId: number;
     readonly origin?: number | undefined;
+    /** The promise of the sender, also if it relays. It counts for this request as a `ConfirmLeaderReply` would. */
+    readonly promised?: Ballot | undefined;
   };
   ReadIndex: {
     readonly boot: number;

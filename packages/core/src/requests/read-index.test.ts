@@ -132,6 +132,93 @@ describe('at the leader', () => {
   });
 });
 
+describe('the promise in a request', () => {
+  const five = configuration([1, 2, 3, 4, 5].map((nodeId) => member(nodeId)));
+  const index = { after: 0, kind: 'ReadIndex', boot: 1, requestId: 8, instanceId: 1 };
+  const askedBy = (
+    from: ReturnType<typeof speaker>,
+    more: Partial<MessageMap['AskForReadIndex']> = {},
+  ): unknown[] => {
+    readIndexer.askForReadIndex(from, { boot: 1, requestId: 8, promised: ballot, ...more });
+    readIndexer.pump(true);
+    round = s.state.reader.round?.round ?? 0;
+    return sends(s.effects());
+  };
+  const aRound = [2, 3].map((to) => ({ to, kind: 'ConfirmLeader' }));
+
+  test.each([ballot, ballot - 1])('of %d makes a quorum with the leader of three', (promised) => {
+    expect(askedBy(speaker(3), { promised })).toEqual([{ to: 3, ...index }]);
+    expect(readIndexer.deadlineMs).toBe(Infinity);
+  });
+
+  test('is that of the relay, if the request has an origin', () => {
+    expect(askedBy(speaker(3), { origin: 4 })).toEqual([{ to: 3, ...index, origin: 4 }]);
+  });
+
+  test.each([
+    ['is higher', speaker(3), { promised: 131_075 }],
+    ['is missing, as from a node of 0.11.0', speaker(3), { promised: undefined }],
+    ['comes from a node that is no voter', speaker(4), {}],
+    ['comes from a node that is no voter, and relays for one', speaker(4), { origin: 3 }],
+    ['comes from another disk', { nodeId: 3, storageId: disk(9) }, {}],
+  ])('saves no round if it %s', (_what, from, more) => {
+    expect(askedBy(from, more)).toMatchObject(aRound);
+  });
+
+  test('does not count before the leader is ready', () => {
+    readIndexer.askForReadIndex(speaker(3), { boot: 1, requestId: 8, promised: ballot });
+    readIndexer.pump(false);
+    expect(s.effects()).toEqual({});
+  });
+
+  test('must make a quorum on both sides of a joint configuration', () => {
+    s.state.configuration = configuration(
+      [member(1), member(2), member(4)],
+      [member(1), member(2), member(3)],
+    );
+    expect(askedBy(speaker(2))).toEqual([{ to: 2, ...index }]);
+    expect(askedBy(speaker(3))).toMatchObject(aRound);
+  });
+
+  test('of a disk counts only in a configuration that binds it', () => {
+    s.state.proposer.proposed = configuration([member(1), member(2), member(3, 'voter', disk(9))]);
+    const fresh = { nodeId: 3, storageId: disk(9) };
+    expect(askedBy(fresh)).toMatchObject(aRound);
+    confirm(fresh);
+    expect(s.effects()).toEqual({});
+    confirm(speaker(2));
+    expect(sends(s.effects())).toEqual([{ to: 3, ...index }]);
+  });
+
+  test('confirms no other read, and does not wait for the round of one', () => {
+    const readId = start();
+    s.effects();
+    s.state.learner.chosenUpTo = 5;
+    expect(askedBy(speaker(3))).toEqual([{ to: 3, ...index, instanceId: 5 }]);
+    expect(s.state.reader.round?.local).toEqual([readId]);
+  });
+
+  test('saves one answer of a round among five, for its own request alone', () => {
+    s.state.configuration = five;
+    const readId = readIndexer.read();
+    askedBy(speaker(3));
+    confirm(speaker(2));
+    const effects = s.effects();
+    expect([sends(effects), effects.reads]).toEqual([[{ to: 3, ...index }], undefined]);
+    confirm(speaker(4));
+    expect(s.effects()).toEqual({ reads: [{ readId, instanceId: 1 }] });
+  });
+
+  test('ends a round that nothing else waits for', () => {
+    s.state.configuration = five;
+    askedBy(speaker(3));
+    confirm(speaker(3));
+    expect(s.effects()).toEqual({});
+    confirm(speaker(2));
+    expect([sends(s.effects()), readIndexer.deadlineMs]).toEqual([[{ to: 3, ...index }], Infinity]);
+  });
+});
+
 describe('at another node', () => {
   const ask = (): { readId: number; requestId: number } => {
     const readId = readIndexer.read();
@@ -165,6 +252,27 @@ describe('at another node', () => {
     answer(second, 8);
     expect(s.effects()).toEqual({ reads: [{ readId: second.readId, instanceId: 8 }] });
     expect(readIndexer.deadlineMs).toBe(Infinity);
+  });
+
+  test('a request has the promise of the moment at which it is sent, repeated or relayed', () => {
+    s.state.acceptor.promised = ballot;
+    ask();
+    s.state.acceptor.promised = 131_075;
+    s.state.nowMs = readIndexer.deadlineMs;
+    readIndexer.tick();
+    readIndexer.askForReadIndex(speaker(3), { boot: 1, requestId: 9, promised: ballot });
+    expect(sends(s.effects())).toMatchObject([
+      { promised: ballot },
+      { promised: 131_075 },
+      { promised: 131_075, origin: 3 },
+    ]);
+  });
+
+  test('a replica that is joining names no promise', () => {
+    s.state.acceptor.promised = ballot;
+    s.state.joinsAt = { gid: 77, version: 5 };
+    const { requestId } = ask();
+    expect(sends(s.effects())).toEqual([{ to: 2, after: 0, kind: 'AskForReadIndex', boot: 4, requestId }]);
   });
 
   test('an answer also serves the reads of earlier requests', () => {

@@ -6,6 +6,10 @@
  *
  * A node asks the leader again without waiting for the last answer. An answer serves all reads that arrived before its
  * question, so only the latest question needs to be kept or repeated.
+ *
+ * A question carries the promise of its sender, which counts like an answer in a round, but for that question alone. All
+ * that a read needs to know is that no quorum had promised a higher ballot when it began. A promise never goes down, so
+ * any promise that is read after that moment shows it. With three voters, a follower's read needs no round at all.
  */
 
 import { appended, NONE } from '../util/lists.ts';
@@ -55,12 +59,12 @@ export class ReadIndexer {
 
   askForReadIndex(from: Speaker, message: MessageMap['AskForReadIndex']): void {
     const { reader, proposer } = this.#state;
-    const { boot, requestId, origin = 0 } = message;
-    const remote = { peer: origin === 0 ? from.nodeId : origin, via: from.nodeId, boot, requestId };
+    const { boot, requestId, origin = 0, promised } = message;
+    const remote = { peer: origin === 0 ? from.nodeId : origin, via: from, boot, requestId, promised };
     if (proposer.role !== 'leader') {
       const to = origin === 0 ? this.#relay.leaderFor(from.nodeId) : 0;
       if (to === 0) return this.#answer(remote, 0);
-      return this.#out.send(to, { kind: 'AskForReadIndex', boot, requestId, origin: from.nodeId });
+      return this.#ask(to, { boot, requestId, origin: from.nodeId });
     }
     // The answer to a node's latest request also serves its earlier ones.
     reader.waitingRemote = [...reader.waitingRemote.filter(({ peer }) => peer !== remote.peer), remote];
@@ -98,7 +102,10 @@ export class ReadIndexer {
     if (message.promised > proposer.ballot) return mayVote(this.#state.configuration, from);
     if (round === undefined || message.round !== round.round) return false;
     if (!this.#configurations().some((configuration) => mayVote(configuration, from))) return false;
-    round.acks.add(from.nodeId);
+    round.acks = appended(
+      round.acks.filter(({ nodeId }) => nodeId !== from.nodeId),
+      from,
+    );
     this.#finish(round);
     return false;
   }
@@ -111,9 +118,11 @@ export class ReadIndexer {
 
   /** Runs at the end of a turn: starts what can be started. `isVouched`: the lease was checked just now. */
   pump(isReady: boolean, isVouched = false): void {
-    const { reader, proposer } = this.#state;
+    const { reader, proposer, learner } = this.#state;
     if (proposer.role === 'leader') {
       if (isReady && isVouched) return this.#serveByLease();
+      if (isReady && reader.waitingRemote.length > 0)
+        reader.waitingRemote = this.#serveWithAskers(reader.waitingRemote, NONE, learner.chosenUpTo);
       const waiting = reader.waiting.length + reader.waitingRemote.length;
       if (isReady && reader.round === undefined && waiting > 0) this.#startRound();
     } else {
@@ -170,14 +179,12 @@ export class ReadIndexer {
       index: learner.chosenUpTo,
       local: reader.waiting,
       remote: reader.waitingRemote,
-      acks: new Set(),
+      acks: NONE,
       retryAtMs: nowMs + this.#tuning.retryMinMs,
     };
     reader.waiting = NONE;
     reader.waitingRemote = NONE;
     reader.round = round;
-    // The own promise is this ballot. If it were higher, this node would have stepped down.
-    round.acks.add(this.#self.nodeId);
     this.#confirm(round);
     this.#finish(round);
   }
@@ -195,18 +202,49 @@ export class ReadIndexer {
     const { ballot } = this.#state.proposer;
     const voters = new Set(this.#configurations().flatMap((configuration) => votersOf(configuration)));
     for (const nodeId of voters) {
-      if (round.acks.has(nodeId) || !this.#state.alive.has(nodeId)) continue;
+      if (!this.#state.alive.has(nodeId) || round.acks.some((ack) => ack.nodeId === nodeId)) continue;
       this.#out.send(nodeId, { kind: 'ConfirmLeader', ballot, round: round.round });
     }
   }
 
   #finish(round: ReadRound): void {
     const { reader } = this.#state;
-    if (!this.#configurations().every((configuration) => quorumSystem(configuration).isQuorum(round.acks)))
+    if (!this.#isQuorum(round.acks)) {
+      round.remote = this.#serveWithAskers(round.remote, round.acks, round.index);
+      if (round.local.length + round.remote.length === 0) reader.round = undefined;
       return;
+    }
     reader.round = undefined;
     for (const readId of round.local) this.#out.read({ readId, instanceId: round.index });
     for (const remote of round.remote) this.#answer(remote, round.index);
+  }
+
+  /** Answers each request whose sender makes a quorum with this node and `acks`. Returns the other requests. */
+  #serveWithAskers(
+    remotes: readonly RemoteRead[],
+    acks: readonly Speaker[],
+    index: number,
+  ): readonly RemoteRead[] {
+    let open: readonly RemoteRead[] = NONE;
+    for (const remote of remotes) {
+      const { via, promised = Infinity } = remote;
+      if (promised <= this.#state.proposer.ballot && this.#isQuorum([via, ...acks]))
+        this.#answer(remote, index);
+      else open = appended(open, remote);
+    }
+    return open;
+  }
+
+  /**
+   * Whether these disks and this one are a quorum. The own promise is this ballot, or this node would have stepped down. A disk
+   * counts only in a configuration that binds it: a new disk does not know what the one before it has promised (rule 7).
+   */
+  #isQuorum(acks: readonly Speaker[]): boolean {
+    return this.#configurations().every((configuration) => {
+      const votes = new Set([this.#self.nodeId]);
+      for (const ack of acks) if (mayVote(configuration, ack)) votes.add(ack.nodeId);
+      return quorumSystem(configuration).isQuorum(votes);
+    });
   }
 
   /** The present configuration, and one that is proposed and not concluded yet. */
@@ -226,7 +264,7 @@ export class ReadIndexer {
     const local = ask === undefined ? waiting : [...ask.local, ...waiting];
     reader.ask = { fromId: ask?.fromId ?? requestId, requestId, ballot: leader.ballot, local, retryAtMs };
     reader.waiting = NONE;
-    this.#out.send(to, { kind: 'AskForReadIndex', boot: this.#self.boot, requestId });
+    this.#ask(to, { boot: this.#self.boot, requestId });
   }
 
   /** Repeats the latest request under its id, so that an answer counts even if it takes longer than the retry. */
@@ -236,7 +274,17 @@ export class ReadIndexer {
     const to = this.#wayToLeader;
     if (ask === undefined || to === 0) return this.#withdrawAsk();
     reader.ask = { ...ask, retryAtMs: nowMs + this.#tuning.retryMinMs };
-    this.#out.send(to, { kind: 'AskForReadIndex', boot: this.#self.boot, requestId: ask.requestId });
+    this.#ask(to, { boot: this.#self.boot, requestId: ask.requestId });
+  }
+
+  /**
+   * The promise need not be durable: the one on disk is not higher, and only that one has been in a vote. A replica that
+   * is joining does not know what its disk has promised before (M8).
+   */
+  #ask(to: number, request: MessageMap['AskForReadIndex']): void {
+    const { acceptor, joinsAt } = this.#state;
+    const promised = joinsAt === undefined && acceptor.promised !== 0 ? acceptor.promised : undefined;
+    this.#out.send(to, { kind: 'AskForReadIndex', ...request, promised });
   }
 
   /** The peer to ask; 0: none. */
@@ -254,7 +302,8 @@ export class ReadIndexer {
   }
 
   #answer(remote: RemoteRead, instanceId: number): void {
-    const { peer, via, boot, requestId } = remote;
+    const { peer, boot, requestId } = remote;
+    const via = remote.via.nodeId;
     // That node cannot serve the read before it knows that everything up to the index is chosen.
     if (instanceId > 0) this.#state.proposer.askers.add(via);
     const origin = via === peer ? {} : { origin: peer };

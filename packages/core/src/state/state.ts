@@ -16,7 +16,7 @@ import type { WriteSeq } from '../protocol/effects.ts';
 import { InstanceMap } from '../util/instance-map.ts';
 import { NONE } from '../util/lists.ts';
 import type { ProposalRequest, ReplicaOptions, StoredReplica } from '../protocol/replica-api.ts';
-import type { InstanceValue, ProposalUnit } from '../protocol/messages.ts';
+import type { InstanceValue, ProposalUnit, Speaker } from '../protocol/messages.ts';
 
 /** A value that was accepted at an instance, or learned as chosen above a gap. */
 export interface Acceptance {
@@ -297,9 +297,11 @@ export interface PendingState {
 export interface RemoteRead {
   readonly peer: number;
   /** The node to answer: the peer itself, or the one that relayed its request. */
-  readonly via: number;
+  readonly via: Speaker;
   readonly boot: number;
   readonly requestId: number;
+  /** What `via` had promised when it sent the request, if it has said so. */
+  readonly promised: Ballot | undefined;
 }
 
 /** A round of `ConfirmLeader`. */
@@ -307,8 +309,9 @@ export interface ReadRound {
   readonly round: number;
   readonly index: number;
   readonly local: readonly number[];
-  readonly remote: readonly RemoteRead[];
-  readonly acks: Set<number>;
+  remote: readonly RemoteRead[];
+  /** The other voters that have confirmed the ballot. */
+  acks: readonly Speaker[];
   retryAtMs: number;
 }
 

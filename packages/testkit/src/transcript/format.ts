@@ -96,7 +96,8 @@ const messages: { readonly [K in MessageKind]: (message: MessageOf<K>) => string
   SendNewValue: ({ units }) => list(units.length === 0 ? [] : [unitsText(units)]),
   SendNewValueReply: ({ verdict, expected, leader }) =>
     `${verdict}${verdict === 'gap' ? `, expected ${expected}` : ''}${verdict === 'not-leader' ? `, leader ${leader}` : ''}`,
-  AskForReadIndex: ({ requestId }) => `#${requestId}`,
+  AskForReadIndex: ({ requestId, promised }) =>
+    `#${requestId}${promised === undefined ? '' : `, promised ${ballotText(promised)}`}`,
   ReadIndex: ({ requestId, instanceId }) => `#${requestId} at ${instanceId}`,
   ConfirmLeader: ({ ballot, round }) => `${ballotText(ballot)} round ${round}`,
   ConfirmLeaderReply: ({ ballot, round, promised }) =>
