@@ -1631,6 +1631,9 @@ export namespace gaios {
             /** Heartbeat firstHashes. */
             firstHashes: number;
 
+            /** Heartbeat wireVersion. */
+            wireVersion: number;
+
             /**
              * Encodes the specified Heartbeat message. Does not implicitly {@link gaios.v1.Heartbeat.verify|verify} messages.
              * @param message Heartbeat message or plain object to encode
@@ -1684,6 +1687,9 @@ export namespace gaios {
 
                 /** Heartbeat firstHashes */
                 firstHashes?: number;
+
+                /** Heartbeat wireVersion */
+                wireVersion?: number;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -4068,6 +4068,7 @@ export const gaios = $root.gaios = (() => {
              * @property {number} [flowVersion] Heartbeat flowVersion
              * @property {Array.<number>} [slowHashes] Heartbeat slowHashes
              * @property {number} [firstHashes] Heartbeat firstHashes
+             * @property {number} [wireVersion] Heartbeat wireVersion
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -4182,6 +4183,14 @@ export const gaios = $root.gaios = (() => {
             Heartbeat.prototype.firstHashes = 0;
 
             /**
+             * Heartbeat wireVersion.
+             * @member {number} wireVersion
+             * @memberof gaios.v1.Heartbeat
+             * @instance
+             */
+            Heartbeat.prototype.wireVersion = 0;
+
+            /**
              * Encodes the specified Heartbeat message. Does not implicitly {@link gaios.v1.Heartbeat.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Heartbeat
@@ -4217,6 +4226,8 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 9, wireType 2 =*/74).uint32s(message.slowHashes);
                 if (message.firstHashes != null && $Object.hasOwnProperty.call(message, "firstHashes") && message.firstHashes !== 0)
                     writer.uint32(/* id 10, wireType 0 =*/80).uint32(message.firstHashes);
+                if (message.wireVersion != null && $Object.hasOwnProperty.call(message, "wireVersion") && message.wireVersion !== 0)
+                    writer.uint32(/* id 11, wireType 0 =*/88).uint32(message.wireVersion);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4359,6 +4370,15 @@ export const gaios = $root.gaios = (() => {
                                 message.firstHashes = value;
                             else
                                 delete message.firstHashes;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.wireVersion = value;
+                            else
+                                delete message.wireVersion;
                             continue;
                         }
                     }

@@ -9,6 +9,7 @@
  */
 
 import { StateMachine, SYSTEM_SM_ID, type ExecuteContext } from '@gaios/sm-base';
+import { CLUSTER_VERSION } from '@gaios/sm-base/internal';
 import type { Configuration, ConfigurationChange, Member } from '@gaios/core';
 import type { CoreRules } from './core-rules.ts';
 import { neededMembers, type TargetMember } from './members.ts';
@@ -54,6 +55,8 @@ export interface SystemVSMOptions {
 }
 
 export class SystemVSM extends StateMachine<ChangeResult> {
+  /** The version of this machine that is in force in a group is the group's cluster version. */
+  static readonly version: number = CLUSTER_VERSION;
   readonly smId = SYSTEM_SM_ID;
   readonly #options: SystemVSMOptions;
   #configuration: Configuration;

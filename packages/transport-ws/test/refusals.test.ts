@@ -388,7 +388,7 @@ test('refuses another protocol version, and clients that send nonsense, too much
     return Promise.all(ends);
   };
   const hello = {
-    versions: [2, 9],
+    versions: [3, 9],
     cluster: 'test',
     kind: 'node',
     role: 'dialler',
@@ -406,7 +406,7 @@ test('refuses another protocol version, and clients that send nonsense, too much
     Buffer.concat([Buffer.of(1), Buffer.from(JSON.stringify({ ...hello, ...fields }))]);
   expect(await say(helloBytes({}))).toEqual([
     closeCodes.version,
-    'no common protocol version: 1-1 here, 2-9 there',
+    'no common protocol version: 1-2 here, 3-9 there',
   ]);
   expect(await say(helloBytes({ versions: [1, 9], nodeId: 70_000 }))).toEqual([
     closeCodes.badHandshake,

@@ -42,20 +42,13 @@ test('the versions of SQLite are shown only if they differ', () => {
   expect(textFor('3.53.2', '3.53.2', '3.54.1')).toContain('SQLite 3.53.2 on nodes 1-2; 3.54.1 on node 3.');
 });
 
-test('the way back is closed once a group needs more than the last release', () => {
-  const textFor = (version, ...needed) =>
-    wayBackText([
-      { version, groups: needed.map((minGaiosVersion, groupIdx) => ({ groupIdx, minGaiosVersion })) },
-    ] as never);
+test('the way back is closed once a group has the new cluster version', () => {
+  const textFor = (version, ...inGroups) =>
+    wayBackText([{ version, groups: inGroups.map((clusterVersion) => ({ clusterVersion })) }] as never);
   const wayBack = `The way back to Gaios ${LAST_RELEASE} is`;
   expect(textFor(LAST_RELEASE, undefined)).toBe('');
-  expect(textFor('0.100.0', undefined)).toBe(`${wayBack} open.\n`);
-  expect(textFor('0.100.0', undefined, '0.8.0')).toBe(
-    `${wayBack} open. No version before 0.8.0 can run group 1.\n`,
-  );
-  expect(textFor('0.100.0', '0.100.0', '0.8.0')).toBe(
-    `${wayBack} closed. No version before 0.100.0 can run group 0.\n`,
-  );
+  expect(textFor('0.100.0', 1, 1)).toBe(`${wayBack} open.\n`);
+  expect(textFor('0.100.0', 1, 2)).toBe(`${wayBack} closed.\n`);
 });
 
 test.each([

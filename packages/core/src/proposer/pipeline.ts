@@ -282,7 +282,10 @@ export class Pipeline {
     const bootstrap = { gid, fromVersion: 0, members };
     const payload = encodeChange(initialGroups === undefined ? bootstrap : { ...bootstrap, initialGroups });
     const proposal = { nodeId, storageId, boot, seq: 0, floor: 0, smId: SYSTEM_SM_ID_CORE, payload };
-    return { value: this.#options.ports.frame({ timeMs, proposals: [proposal] }), origins: [] };
+    const { ports } = this.#options;
+    const entry = ports.bootstrapEntry?.();
+    const proposals = entry === undefined ? [proposal] : [proposal, { ...proposal, ...entry }];
+    return { value: ports.frame({ timeMs, proposals }), origins: [] };
   }
 
   #cutBatch(): Batched | undefined {

@@ -121,6 +121,8 @@ export interface ReplicaPorts {
    * later leader that recovers it proposes the same bytes.
    */
   reignValue?(ballot: Ballot, reign: Ballot): ProposalRequest;
+  /** What the first instance holds after the members, if anything. It is no node's proposal either. */
+  bootstrapEntry?(): ProposalRequest | undefined;
 }
 
 /** One value to propose. */

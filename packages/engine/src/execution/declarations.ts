@@ -1,10 +1,18 @@
 /**
  * What a group's log has fixed about its machines on bytes: the `static version` in force and, in group 0, the `static groups`
- * (docs/internals/machines.md, "Versions of a StateMachine"). An entry takes effect at the end of its instance.
+ * (docs/internals/machines.md, "Versions of a StateMachine"). The version of the membership machine is the cluster version. An entry
+ * takes effect at the end of its instance.
  */
 
 import type { ProposalRequest } from '@gaios/core';
-import { AUDIT_SM_ID, GaiosError, NO_BYTES, parseJson, type StateMachine } from '@gaios/sm-base';
+import {
+  AUDIT_SM_ID,
+  GaiosError,
+  NO_BYTES,
+  parseJson,
+  SYSTEM_SM_ID,
+  type StateMachine,
+} from '@gaios/sm-base';
 import { versionOf } from '@gaios/sm-base/internal';
 import { keyGroupsOf } from '../api/machine-results.ts';
 import { VERSIONS_SM_ID } from '../api/own-machines.ts';
@@ -33,6 +41,9 @@ export const declarationOf = (declarations: Declarations, smId: number): Omit<De
   for (const each of declarations) if (each.smId === smId) return each;
   return UNDECLARED;
 };
+
+export const clusterVersionOf = (declarations: Declarations): number =>
+  declarationOf(declarations, SYSTEM_SM_ID).version;
 
 const encode = (value: object): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
 const decode = (bytes: Uint8Array): unknown => parseJson(new TextDecoder().decode(bytes));
@@ -102,7 +113,10 @@ export const whyTooOld = (
   const { smId } = machine;
   const own = versionOf(machine);
   if (own >= inForce) return undefined;
-  const detail = `version ${inForce} of state machine ${smId} is in force in group ${groupIdx}, but this code has only version ${own}: run the newer code`;
+  const detail =
+    smId === SYSTEM_SM_ID
+      ? `group ${groupIdx} has been upgraded to a newer version of Gaios than this node runs: install that version`
+      : `version ${inForce} of state machine ${smId} is in force in group ${groupIdx}, but this code has only version ${own}: run the newer code`;
   return new GaiosError('MACHINE_VERSION_NEWER', detail, { facts: { groupIdx, smId, version: inForce } });
 };
 

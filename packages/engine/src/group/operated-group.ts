@@ -3,7 +3,17 @@
 import type { Group } from './group.ts';
 
 type Facts =
-  'groupIdx' | 'gid' | 'state' | 'view' | 'members' | 'leads' | 'isStopped' | 'isRemoved' | 'refusal';
+  | 'groupIdx'
+  | 'gid'
+  | 'state'
+  | 'view'
+  | 'members'
+  | 'leads'
+  | 'isStopped'
+  | 'isRemoved'
+  | 'refusal'
+  | 'clusterVersion'
+  | 'requireClusterVersion';
 
 type Progress = 'executedUpTo' | 'executedOfNext' | 'availableUpTo' | 'checksum' | 'nowMs';
 

@@ -14,7 +14,7 @@ import {
   type Identity,
   type SMFac,
 } from '@gaios/sm-base';
-import type { LeaseOptions, ReplicaOptions, ReplicaPorts } from '@gaios/core';
+import type { LeaseOptions, ProposalRequest, ReplicaOptions, ReplicaPorts } from '@gaios/core';
 import type { LinkedOptions } from '@gaios/core/internal';
 import { encodeMasterRecord } from '@gaios/master';
 import { VALUE_BYTES_MAX } from '@gaios/proto';
@@ -39,8 +39,15 @@ interface ReplicatedGroup extends LaggingGroup {
   readonly timestamps: NonNullable<ReplicaOptions['timestamps']>;
 }
 
-/** `tuning` and `machines` are the group's own objects. They may change while the replica uses them. */
-export const replicaOptions = (group: ReplicatedGroup, shared: GroupShared): LinkedOptions => {
+/**
+ * `tuning` and `machines` are the group's own objects. They may change while the replica uses them. `bootstrapEntry` gives
+ * what the first instance holds besides the members.
+ */
+export const replicaOptions = (
+  group: ReplicatedGroup,
+  shared: GroupShared,
+  bootstrapEntry: () => ProposalRequest | undefined,
+): LinkedOptions => {
   const { groupIdx, bootstrap, tuning, machines } = group;
   const { lease } = group.leadership;
   const { self, random, telemetry } = shared;
@@ -70,6 +77,7 @@ export const replicaOptions = (group: ReplicatedGroup, shared: GroupShared): Lin
       unframe: decodeBatch,
       changesConfiguration,
       chain: chainChecksum,
+      bootstrapEntry,
       ...(useMaster(groupIdx) ? { reignValue: masterRecord(self, lease) } : {}),
     },
   };

@@ -10,6 +10,7 @@ import type { ClockWarnings } from '../peers/clock-warnings.ts';
 import type { Coalescing } from '../driver/coalescing.ts';
 import type { Driver } from '../driver/driver.ts';
 import type { Budgets } from './budgets.ts';
+import type { ClusterVersions } from './cluster-versions.ts';
 import type { Candidate } from '../leadership/elections.ts';
 import type { MachineLag } from '../leadership/machine-lag.ts';
 import type { Priorities } from '../leadership/priorities.ts';
@@ -100,6 +101,7 @@ export interface GroupShared extends NodeContext {
   readonly sender: Pick<PeerSender, 'facts' | 'rows'>;
   readonly lag: Pick<MachineLag, 'watch' | 'lags' | 'lagsAlone' | 'peerLags'>;
   readonly priorities: Pick<Priorities, 'of'>;
+  readonly clusterVersions: Pick<ClusterVersions, 'bootstrapEntry' | 'require'>;
   readonly listener: GroupListener;
   readonly typedMachines: TypedMachines;
   /** @throws GaiosError LAST_VOTER if none of the members could tell group 0 about later members */

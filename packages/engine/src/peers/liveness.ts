@@ -20,6 +20,7 @@ import {
   type PairSend,
   type SupportEvent,
 } from '@gaios/master';
+import { CLUSTER_VERSION } from '@gaios/sm-base/internal';
 import { encodePayload } from '@gaios/proto';
 import { SLEEP_SLACK_MS } from '../api/limits.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
@@ -190,6 +191,12 @@ export class PeerLiveness implements Due {
   /** The last heartbeat of that node, while it is up. */
   heartbeatOf(nodeId: number): PairMessageOf<'Heartbeat'> | undefined {
     return this.isUp(nodeId) ? this.#peers.get(nodeId)?.lastHeartbeat : undefined;
+  }
+
+  /** The newest wire version of that node, while it is connected and has sent a heartbeat. */
+  wireVersionOf(nodeId: number): number | undefined {
+    const { identity, lastHeartbeat } = this.#peers.get(nodeId) ?? {};
+    return identity && lastHeartbeat && (lastHeartbeat.wireVersion ?? 1);
   }
 
   /** Counts a first hash that begins or ends, and tells the peers at once. */
@@ -478,7 +485,12 @@ export class PeerLiveness implements Due {
 
   #send({ to, message }: PairSend): void {
     if (message.kind === 'Heartbeat') this.roundTrips.sent(to, message.seq, this.#parts.clock.monotonicMs());
-    const own = { flowVersion: 1, slowHashes: [...this.hashes.slow], firstHashes: this.hashes.first };
+    const own = {
+      wireVersion: CLUSTER_VERSION,
+      flowVersion: 1,
+      slowHashes: [...this.hashes.slow],
+      firstHashes: this.hashes.first,
+    };
     const sent = message.kind === 'Heartbeat' ? { ...own, ...message } : message;
     this.#parts.transport.sendUrgent(to, encodePayload({ kind: 'pair', message: sent }));
   }

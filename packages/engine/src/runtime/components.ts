@@ -5,6 +5,7 @@ import type { NodeContext } from '../context/node-context.ts';
 import type { DirectoryManager } from '../directory/manager.ts';
 import type { Coalescing } from '../driver/coalescing.ts';
 import type { Driver } from '../driver/driver.ts';
+import type { ClusterVersions } from '../group/cluster-versions.ts';
 import type { StalledReplicas } from '../group/stalled-replicas.ts';
 import type { GroupTable } from '../group/table.ts';
 import type { HealingManager } from '../healing/manager.ts';
@@ -39,6 +40,7 @@ export interface Components {
   readonly linkComparison: LinkComparison;
   readonly priorities: Priorities;
   readonly stalls: StalledReplicas;
+  readonly clusterVersions: ClusterVersions;
   readonly directory: DirectoryManager;
   readonly checkpoints: CheckpointManager;
   readonly healing: HealingManager;

@@ -35,6 +35,7 @@ export const groupStatus = <Machines>(
     executedUpTo: executor.executedUpTo,
     minChosen: view.minChosen,
     members: view.configuration.members.map(({ nodeId, address, role }) => ({ nodeId, address, role })),
+    clusterVersion: group.clusterVersion,
     membershipVersion: view.configuration.version,
     membershipSteps: [...group.membership.steps.values(), ...group.disk.lines],
     pendingProposals: proposals.pending,

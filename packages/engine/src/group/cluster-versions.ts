@@ -1,0 +1,143 @@
+/**
+ * Raises the cluster version of each group, on which every rule hangs that the last release does not know
+ * (docs/internals/protocol.md, "The cluster version"). A leader raises it once all members speak the new wire version.
+ */
+
+import { votersOf, type ProposalRequest } from '@gaios/core';
+import { GaiosError, SYSTEM_SM_ID } from '@gaios/sm-base';
+import { CLUSTER_VERSION, version } from '@gaios/sm-base/internal';
+import type { NodeContext } from '../context/node-context.ts';
+import { versionEntry } from '../execution/declarations.ts';
+import type { PeerLiveness } from '../peers/liveness.ts';
+import { limited, timeLeft, type TimeLeft } from '../util/with-timeout.ts';
+import { awaitedMembers } from './absent-learners.ts';
+import type { Group } from './group.ts';
+import type { GroupTable } from './table.ts';
+
+export interface ClusterVersionsHost {
+  readonly node: NodeContext;
+  readonly groups: Pick<GroupTable, 'all' | 'at'>;
+  readonly peers: { readonly liveness: Pick<PeerLiveness, 'isUp' | 'wireVersionOf'> };
+}
+
+const ENTRY = versionEntry(SYSTEM_SM_ID, CLUSTER_VERSION);
+
+/** After this time, the next heartbeat begins another attempt. */
+const ATTEMPT_MS = 10_000;
+
+const isRaised = (group: Group): boolean => group.clusterVersion >= CLUSTER_VERSION;
+
+const hasMember = (group: Group, nodeId: number): boolean =>
+  group.members.some((member) => member.nodeId === nodeId);
+
+export class ClusterVersions {
+  readonly #host: ClusterVersionsHost;
+  /** The groups that may still have an older version, each with the proposal that raises it, while that is under way. */
+  readonly #unraised = new Map<Group, Promise<void> | undefined>();
+
+  constructor(host: ClusterVersionsHost) {
+    this.#host = host;
+  }
+
+  started(group: Group): void {
+    this.#unraised.set(group, undefined);
+  }
+
+  /** Called once per heartbeat interval. */
+  tick(): void {
+    for (const group of this.#unraised.keys()) {
+      if (isRaised(group) || group.isStopped) this.#unraised.delete(group);
+      else if (group.leads && this.#mayRaise(group)) this.#raise(group).catch(() => {});
+    }
+  }
+
+  /** What the first instance of a group holds besides its members, so that a new group never runs by older rules. */
+  bootstrapEntry(group: Group): ProposalRequest | undefined {
+    return this.#awaited(group).length === 0 ? ENTRY : undefined;
+  }
+
+  /** Whether a peer of that wire version would execute one of its groups by rules that are no longer in force. */
+  isTooOld(nodeId: number, wireVersion: number): boolean {
+    return (
+      wireVersion < CLUSTER_VERSION &&
+      this.#host.groups.all.some((group) => group.clusterVersion > wireVersion && hasMember(group, nodeId))
+    );
+  }
+
+  /** See `Group.requireClusterVersion`. */
+  async require(group: Group, what: string, options: ReturnType<TimeLeft>): Promise<void> {
+    if (isRaised(group)) return;
+    const { clock } = this.#host.node;
+    const { groupIdx } = group;
+    const left = timeLeft(clock, options);
+    // This replica may only lag.
+    await group.read(left());
+    if (isRaised(group)) return;
+    const nodeIds = this.#awaited(group);
+    if (nodeIds.length === 0) return limited(clock, this.#raise(group), { facts: { groupIdx }, ...left() });
+    const { liveness } = this.#host.peers;
+    const why = nodeIds.map(
+      (nodeId) =>
+        `node ${nodeId} ${liveness.wireVersionOf(nodeId) === undefined ? 'does not answer' : 'runs an older version'}`,
+    );
+    const detail = `${what} needs Gaios ${version} on all nodes, but ${why.join(', and ')}. Finish the upgrade, and try again`;
+    throw new GaiosError('NOT_DEPLOYED', detail, { facts: { groupIdx, nodeIds }, outcome: 'not-executed' });
+  }
+
+  #mayRaise(group: Group): boolean {
+    const isCurrent = group.gid !== 0 && group.hasReplayed && !group.lacksState;
+    return isCurrent && group.refusal(true) === undefined && this.#awaited(group).length === 0;
+  }
+
+  #raise(group: Group): Promise<void> {
+    const raising =
+      this.#unraised.get(group) ??
+      this.#propose(group).finally(() => this.#unraised.has(group) && this.#unraised.set(group, undefined));
+    this.#unraised.set(group, raising);
+    return raising;
+  }
+
+  async #propose(group: Group): Promise<void> {
+    const timeoutMs = ATTEMPT_MS;
+    await group.read({ timeoutMs });
+    if (isRaised(group)) return;
+    const { instanceId } = await group.proposals.propose(ENTRY, { waitForRoom: true, timeoutMs }, true);
+    // The entry takes effect at the end of its instance.
+    await group.executor.between(() => {}, instanceId);
+    if (group.groupIdx === 0)
+      this.#host.node.telemetry.log(
+        'info',
+        'the upgrade is finished, and older versions of Gaios can no longer run this cluster',
+        {
+          clusterVersion: CLUSTER_VERSION,
+        },
+      );
+  }
+
+  /**
+   * The nodes that are not known to speak the new version. Those of group 0 count for every group, so that the way back stays
+   * open until the last node is upgraded. Once group 0 is raised, its members may be down.
+   */
+  #awaited(group: Group): number[] {
+    const { node, groups, peers } = this.#host;
+    const zero = groups.at(0);
+    const nodeIds = new Set([group, zero ?? group].flatMap((each) => this.#membersOf(each)));
+    const assumedOf = (nodeId: number): number =>
+      zero !== undefined && hasMember(zero, nodeId) ? zero.clusterVersion : 0;
+    const versionOf = (nodeId: number): number => peers.liveness.wireVersionOf(nodeId) ?? assumedOf(nodeId);
+    return [...nodeIds].filter((nodeId) => nodeId !== node.nodeId && versionOf(nodeId) < CLUSTER_VERSION);
+  }
+
+  /** A learner that has never come has no state, and may not even exist yet. */
+  #membersOf(group: Group): number[] {
+    const { node, peers } = this.#host;
+    const voters = votersOf(group.view.configuration);
+    const hasCome = (nodeId: number): boolean =>
+      peers.liveness.wireVersionOf(nodeId) !== undefined ||
+      group.members.some((member) => member.nodeId === nodeId && member.storageId !== '');
+    const { nodeId: self, options } = node;
+    return awaitedMembers({ nodeId: self, options, peers }, group).filter(
+      (nodeId) => voters.includes(nodeId) || hasCome(nodeId),
+    );
+  }
+}

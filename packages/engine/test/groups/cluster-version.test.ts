@@ -1,0 +1,131 @@
+/** The cluster version: the rules of a release begin in a group once all nodes run it. */
+
+import { expect, jest, test } from '@jest/globals';
+import { List, MACHINE } from '@gaios/test-harness/list';
+import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
+import { speakAsLastRelease } from '../../../../verify/src/harness/last-release.ts';
+import { ClusterVersions } from '../../src/group/cluster-versions.ts';
+
+const OPTIONS = { groupCount: 2, stateMachines: () => [new List()] };
+
+const versionsOf = (cluster: TestCluster) => [
+  ...new Set(cluster.nodes.flatMap((node) => node.status().groups.map((group) => group.clusterVersion))),
+];
+
+const startMixed = async (oldNodes: number[], options: TestClusterOptions = {}) => {
+  const cluster = new TestCluster({ ...OPTIONS, ...options });
+  const old = new Set(oldNodes);
+  speakAsLastRelease(cluster.network, (nodeId) => old.has(nodeId));
+  await cluster.startAll();
+  await cluster.waitForLeaders();
+  const upgrade = async (nodeId: number) => {
+    if (cluster.isRunning(nodeId)) await cluster.stop(nodeId);
+    old.delete(nodeId);
+    await cluster.complete(cluster.boot(nodeId));
+  };
+  return { cluster, old, upgrade };
+};
+
+const started = jest.spyOn(ClusterVersions.prototype, 'started');
+
+/** Asks the replica of group 1 on the node that has started last. */
+const requireVersion = (cluster: TestCluster) => {
+  const [group] = started.mock.calls.findLast(([{ groupIdx }]) => groupIdx === 1)!;
+  return cluster.complete(group.requireClusterVersion('a test', { timeoutMs: 5000 }));
+};
+
+test.each([1, 3])('a new cluster of %d nodes has the new version from its first instance', async (voters) => {
+  const cluster = await TestCluster.start({ ...OPTIONS, voters });
+  await cluster.advance(5000);
+  // The second instance is the one by which the leader becomes ready.
+  for (const group of cluster.nodes.flatMap((node) => node.status().groups))
+    expect(group).toMatchObject({ clusterVersion: 2, chosenUpTo: 2 });
+});
+
+test('a learner that has never come does not hold a new cluster back', async () => {
+  const cluster = new TestCluster({ ...OPTIONS, learners: 1 });
+  await cluster.complete(Promise.all([1, 2, 3].map((nodeId) => cluster.boot(nodeId))));
+  await cluster.advance(5000);
+  expect(versionsOf(cluster)).toEqual([2]);
+});
+
+test('the version rises with the last node, and lasts through a checkpoint and a restart', async () => {
+  const { cluster, upgrade } = await startMixed([1, 2, 3]);
+  for (const nodeId of [1, 2]) await upgrade(nodeId);
+  await cluster.advance(10_000);
+  expect(versionsOf(cluster)).toEqual([1]);
+  await expect(requireVersion(cluster)).rejects.toMatchObject({
+    code: 'NOT_DEPLOYED',
+    outcome: 'not-executed',
+    facts: { nodeIds: [3] },
+    message: expect.stringMatching(/a test needs .* node 3 runs an older version\. Finish the upgrade/),
+  });
+
+  await cluster.stop(3);
+  await cluster.advance(10_000);
+  expect(versionsOf(cluster)).toEqual([1]);
+  await expect(requireVersion(cluster)).rejects.toThrow('node 3 does not answer');
+
+  await upgrade(3);
+  await cluster.advance(5000);
+  expect(versionsOf(cluster)).toEqual([2]);
+  await cluster.complete(cluster.node(1).checkpoint(1));
+  await upgrade(1);
+  expect(versionsOf(cluster)).toEqual([2]);
+});
+
+test('an old learner keeps the old version, too', async () => {
+  const { cluster, upgrade } = await startMixed([4], { learners: 1 });
+  await cluster.advance(10_000);
+  await cluster.stop(4);
+  await cluster.advance(10_000);
+  expect(versionsOf(cluster)).toEqual([1]);
+  await upgrade(4);
+  await cluster.advance(5000);
+  expect(versionsOf(cluster)).toEqual([2]);
+});
+
+test('a call that needs the new version raises it, if it comes right after the last start', async () => {
+  const { cluster, upgrade } = await startMixed([3]);
+  await upgrade(3);
+  await requireVersion(cluster);
+  expect(cluster.node(3).status().groups[1].clusterVersion).toBe(2);
+});
+
+test('a group that is created while a node is down has the version of its cluster', async () => {
+  const { cluster, upgrade } = await startMixed([3]);
+  const create = async (groupIdx: number) => {
+    await cluster.stop(3);
+    await cluster.complete(cluster.node(1).createGroup({ groupIdx, kind: '' }));
+    await cluster.complete(cluster.node(1).readBarrier(groupIdx));
+    await cluster.advance(2000);
+    return cluster
+      .node(1)
+      .status()
+      .groups.find((group) => group.groupIdx === groupIdx)!;
+  };
+  expect((await create(2)).clusterVersion).toBe(1);
+  await upgrade(3);
+  await cluster.advance(10_000);
+  expect(await create(3)).toMatchObject({ clusterVersion: 2, chosenUpTo: 2 });
+});
+
+test('a node that goes back after the upgrade is refused, and is told what to do', async () => {
+  const { cluster, old, upgrade } = await startMixed([]);
+  await cluster.stop(3);
+  old.add(3);
+  await cluster.complete(cluster.boot(3));
+  await cluster.advance(5000);
+  await cluster.complete(cluster.node(1).propose(0, Buffer.from('a'), MACHINE));
+  await cluster.advance(5000);
+  const local = () => cluster.complete(cluster.node(3).read(0, MACHINE, undefined, { consistency: 'local' }));
+  expect((await local()).result).toEqual([]);
+  expect(cluster.node(1).status().notices).toContainEqual(
+    expect.stringMatching(/^node 3 is refused here: its version of Gaios is too old.* upgrade it/),
+  );
+
+  await upgrade(3);
+  await cluster.advance(5000);
+  expect((await local()).result).toEqual(['a']);
+  expect(cluster.node(1).status().notices).toEqual([]);
+});

@@ -1,0 +1,20 @@
+/** For runs and tests of an upgrade that is not finished. */
+
+import { decodePayload, encodePayload } from '@gaios/proto';
+import type { MemoryNetwork } from '@gaios/testkit';
+
+/**
+ * Lets the nodes for which `isOld` holds speak the wire version of the last release, so that their groups keep the cluster
+ * version 1. Call it before the nodes start.
+ */
+export const speakAsLastRelease = (network: MemoryNetwork, isOld: (nodeId: number) => boolean): void => {
+  const carry = network.carry.bind(network);
+  network.carry = (transport, to, sent) => {
+    // Such a node runs today's code, so it must not hear of the new version either.
+    const isMixed = isOld(to) || isOld(transport.self?.nodeId ?? to);
+    const decoded = isMixed ? decodePayload(sent.payload) : undefined;
+    if (decoded?.kind !== 'pair' || decoded.message.kind !== 'Heartbeat') return carry(transport, to, sent);
+    const message = { ...decoded.message, wireVersion: undefined };
+    return carry(transport, to, { ...sent, payload: encodePayload({ kind: 'pair', message }) });
+  };
+};
