@@ -1634,6 +1634,9 @@ export namespace gaios {
             /** Heartbeat wireVersion. */
             wireVersion: number;
 
+            /** Heartbeat failedTrials. */
+            failedTrials: number;
+
             /**
              * Encodes the specified Heartbeat message. Does not implicitly {@link gaios.v1.Heartbeat.verify|verify} messages.
              * @param message Heartbeat message or plain object to encode
@@ -1690,6 +1693,9 @@ export namespace gaios {
 
                 /** Heartbeat wireVersion */
                 wireVersion?: number;
+
+                /** Heartbeat failedTrials */
+                failedTrials?: number;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

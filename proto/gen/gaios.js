@@ -4069,6 +4069,7 @@ export const gaios = $root.gaios = (() => {
              * @property {Array.<number>} [slowHashes] Heartbeat slowHashes
              * @property {number} [firstHashes] Heartbeat firstHashes
              * @property {number} [wireVersion] Heartbeat wireVersion
+             * @property {number} [failedTrials] Heartbeat failedTrials
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -4191,6 +4192,14 @@ export const gaios = $root.gaios = (() => {
             Heartbeat.prototype.wireVersion = 0;
 
             /**
+             * Heartbeat failedTrials.
+             * @member {number} failedTrials
+             * @memberof gaios.v1.Heartbeat
+             * @instance
+             */
+            Heartbeat.prototype.failedTrials = 0;
+
+            /**
              * Encodes the specified Heartbeat message. Does not implicitly {@link gaios.v1.Heartbeat.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Heartbeat
@@ -4228,6 +4237,8 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 10, wireType 0 =*/80).uint32(message.firstHashes);
                 if (message.wireVersion != null && $Object.hasOwnProperty.call(message, "wireVersion") && message.wireVersion !== 0)
                     writer.uint32(/* id 11, wireType 0 =*/88).uint32(message.wireVersion);
+                if (message.failedTrials != null && $Object.hasOwnProperty.call(message, "failedTrials") && message.failedTrials !== 0)
+                    writer.uint32(/* id 12, wireType 0 =*/96).uint32(message.failedTrials);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4379,6 +4390,15 @@ export const gaios = $root.gaios = (() => {
                                 message.wireVersion = value;
                             else
                                 delete message.wireVersion;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.failedTrials = value;
+                            else
+                                delete message.failedTrials;
                             continue;
                         }
                     }

@@ -105,6 +105,7 @@ const pairSpecs: Specs<PairMessageMap> = {
     flowVersion: counterIfAny,
     slowHashes: { decode: (smIds) => (smIds.length === 0 ? undefined : smIds) },
     firstHashes: counterIfAny,
+    failedTrials: counterIfAny,
     wireVersion: counterIfAny,
   },
   HeartbeatAnswer: { boot, seq: counter, epoch: counterOrNone, durationMs: duration },

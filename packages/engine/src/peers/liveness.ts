@@ -108,7 +108,7 @@ export class PeerLiveness implements Due {
   roundTripMs = 0;
   readonly disks: SlowDisks;
   /** What the heartbeats say about this node's hashes (audits/state-rounds.ts). */
-  readonly hashes = { slow: new Set<number>(), first: 0 };
+  readonly hashes = { slow: new Set<number>(), first: 0, throwing: new Set<number>() };
   readonly #parts: PeerLivenessParts;
   readonly #peers = new Map<number, Peer>();
   #lastSeenMs: number;
@@ -490,6 +490,7 @@ export class PeerLiveness implements Due {
       flowVersion: 1,
       slowHashes: [...this.hashes.slow],
       firstHashes: this.hashes.first,
+      failedTrials: this.hashes.throwing.size,
     };
     const sent = message.kind === 'Heartbeat' ? { ...own, ...message } : message;
     this.#parts.transport.sendUrgent(to, encodePayload({ kind: 'pair', message: sent }));
