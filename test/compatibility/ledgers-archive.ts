@@ -73,7 +73,9 @@ const seenBy = async (service: Service, feeds: Feeds) => ({
 
 /** The effects of the first round are performed. Those of the second, which another process writes, stay in the outbox. */
 const writeRounds = async (checkout: string, dataDir: string, checkpoints: boolean, more = {}) => {
-  const options = { ...alone(dataDir), hasLedgers: true, checkpoints, tuning: EAGER_CLEANING, ...more };
+  // With `holdUpgrades`, the releases from 0.3.0 to 0.11.0 begin the recipes at version 1, as 0.2.0 does.
+  const old = { hasLedgers: true, holdUpgrades: true };
+  const options = { ...alone(dataDir), ...old, checkpoints, tuning: EAGER_CLEANING, ...more };
   const first = await Service.start(checkout, options);
   const feeds = await feedsOf(first);
   await first.call('perform', `${dataDir}-mailbox`);

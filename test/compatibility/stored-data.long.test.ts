@@ -9,12 +9,14 @@ import { expectCopy, expectCutTexts, expectDiaries, expectHandlerGivenUp } from 
 import { expectImportContinued, expectTags, expectTrialNotRepeated } from './diaries-checks.ts';
 import { returnForgotten } from './autopilot-archive.ts';
 import { bootstrapByMajority } from './founders.ts';
+import { expectHeirs } from './heirs-archive.ts';
 import { expectContinued, expectReadmitted, expectSeen } from './ledgers-checks.ts';
 import { upgradeRecipes } from './ledgers-service.ts';
 import { AGE_KEYS } from '../support/age-keys.ts';
 import { expectArchivedLog } from './log-archive-checks.ts';
 import { expectMachines } from './machines-checks.ts';
 import { expectDatedMap, startMap } from './map-archive.ts';
+import { expectPrices } from './prices-archive.ts';
 import { alone, gaios, killAll, ON_THREADS, run, Service, startKv, thisCheckout } from './processes.ts';
 import { expectSafes } from './safes-checks.ts';
 import { expectBackupRefuted, expectDamageNamed, expectRecovered, expectWholeTexts } from './texts-checks.ts';
@@ -275,6 +277,16 @@ const expectByKind = {
     await expectDatedMap(
       await startMap(thisCheckout, written.isBackup ? await restore(folder) : alone(folder)),
     );
+  },
+
+  async prices(folder, written) {
+    if (!written.isBackup) await adopt(folder, written);
+    await expectPrices(written.isBackup ? await restore(folder) : alone(folder), written);
+  },
+
+  async heirs(project, written) {
+    await adopt(join(project, 'node'), written);
+    await expectHeirs(project, written);
   },
 
   async kv(folder, written) {

@@ -11,6 +11,7 @@ import { AGE_KEYS } from '../support/age-keys.ts';
 import { writeAutopilot } from './autopilot-archive.ts';
 import { writeCutTexts, writeDiaries, writeHang, writeStaging, writeTrial } from './diaries-archive.ts';
 import { writeFounders } from './founders.ts';
+import { writeHeirs } from './heirs-archive.ts';
 import { writeLedgers, writeLedgersBackup, writeReadmitted } from './ledgers-archive.ts';
 import { writeMachines } from './machines-archive.ts';
 import { writeDatedMap, writeDatedMapBackup } from './map-archive.ts';
@@ -25,6 +26,7 @@ import {
   startKv,
   until,
 } from './processes.ts';
+import { writePrices, writePricesBackup } from './prices-archive.ts';
 import { buildRelease } from './release.ts';
 import { writeSafes, writeSafesBackup } from './safes-archive.ts';
 import { writeTags, writeTagsLogArchive } from './tags-archive.ts';
@@ -292,6 +294,10 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'cut-texts': (folder) => writeCutTexts(checkout, folder),
   'short-writes': (folder) => writeShortWrites(checkout, folder),
   'whole-texts': (folder) => writeWholeTexts(checkout, folder),
+  'prices-log': (folder) => writePrices(checkout, folder, false),
+  'prices-checkpoints': (folder) => writePrices(checkout, folder, true),
+  'prices-backup': (folder) => writePricesBackup(checkout, folder),
+  heirs: (folder) => writeHeirs(checkout, folder),
 };
 const names = process.argv.length > 3 ? process.argv.slice(3) : Object.keys(writers);
 for (const path of names.flatMap((name) => ['gz', 'xz'].map((end) => join(target, `${name}.tar.${end}`))))
@@ -308,7 +314,9 @@ try {
     mkdirSync(folder);
     writeFileSync(join(folder, 'written.json'), JSON.stringify(await write(join(folder, 'data'))));
     // A folder has many copies of each release, which are too far apart for gzip.
-    await run('tar', ['-cJf', join(unfinished, `${name}.tar.xz`), '-C', folder, 'written.json', 'data']);
+    // The ballast is random bytes, which a node writes again if they are missing.
+    const archive = join(unfinished, `${name}.tar.xz`);
+    await run('tar', ['-cJf', archive, '--exclude=gaios.ballast', '-C', folder, 'written.json', 'data']);
   }
   mkdirSync(target, { recursive: true });
   for (const file of readdirSync(unfinished)) renameSync(join(unfinished, file), join(target, file));
