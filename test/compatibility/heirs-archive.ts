@@ -33,7 +33,8 @@ export const writeHeirs = async (checkout: string, project: string) => {
     const service = await start(checkout, project, code);
     await notesOf(service);
     await until(`version ${at + 1} is in force`, async () => {
-      const statuses: { smId: number; version?: number }[] = (await service.call('status')).groups[0].machines;
+      const statuses: { smId: number; version?: number }[] = (await service.call('status')).groups[0]
+        .machines;
       return statuses.every(({ smId, version = 1 }) => !NOTES.includes(smId) || version === at + 1);
     });
     for (const smId of NOTES) equal(await service.call('ask', smId, 'add', `note ${at + 1}`), at + 1);

@@ -10,7 +10,7 @@ import { SqliteMachine, StrictSqliteMachine } from '@gaios/sm-sqlite';
 const IS_TYPED = true;
 
 /** The notes name the recipes, so the release does not load without them. */
-const RECIPES = [LockMachine, MapMachine, QueueMachine].map(({ smId }) => smId);
+const RECIPES = [LockMachine, MapMachine, QueueMachine].map(({ smId }) => smId).join();
 
 const inMemory = (Base, mark) =>
   class Notes extends Base {
@@ -26,7 +26,8 @@ const inSqlite = (Base, mark) =>
     migrations = ['CREATE TABLE notes (note TEXT NOT NULL) STRICT'];
     add = this.command(
       unchecked(),
-      (note) => this.database.run('INSERT INTO notes VALUES (?)', `${mark} ${note} ${RECIPES}`).lastInsertRowid,
+      (note) =>
+        this.database.run('INSERT INTO notes VALUES (?)', `${mark} ${note} ${RECIPES}`).lastInsertRowid,
     );
     all = this.view(() => this.database.all('SELECT note FROM notes ORDER BY rowid').map(({ note }) => note));
   };

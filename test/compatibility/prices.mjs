@@ -56,7 +56,9 @@ class Prices extends SqliteStateMachine {
   }
 
   query(_query, { groupIdx }) {
-    const rows = this.read(groupIdx, (database) => database.all('SELECT amount FROM prices ORDER BY position'));
+    const rows = this.read(groupIdx, (database) =>
+      database.all('SELECT amount FROM prices ORDER BY position'),
+    );
     return rows.map(({ amount }) => amount);
   }
 

@@ -51,7 +51,7 @@ export class Cluster {
       secret: SECRET,
       adminAddress: this.admins[nodeId - 1],
       timeoutMs: 30_000,
-      tuning: { ...EAGER_CLEANING, auditInterval: 50 },
+      tuning: EAGER_CLEANING,
       ...(hasLedgers && { hasLedgers, clients: { address: this.clients[nodeId - 1] } }),
       ...this.options,
     });
@@ -130,16 +130,6 @@ export const replace = async (cluster, nodeId, checkout, progress) => {
   await progress();
   // All replicas make this checkpoint at the same instance, and compare it.
   for (const groupIdx of GROUPS) await service.checkpoint(groupIdx);
-  await progress();
-};
-
-/** A shorter `replace`, without checkpoints. The node stops while calls are under way, and then leads group 0. */
-export const restart = async (cluster, nodeId, checkout, progress) => {
-  await cluster.mayRestart();
-  await Promise.all([progress(), cluster.stop(nodeId, nodeId === 2 ? 'kill' : 'close')]);
-  await cluster.start(nodeId, checkout);
-  await cluster.mayRestart();
-  await makeMaster(cluster, 0, nodeId);
   await progress();
 };
 

@@ -1,4 +1,4 @@
-/** Rollouts without disks between 0.9.0 and this build, under load. */
+/** Rollouts without disks between 0.11.0 and this build, under load. */
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -20,18 +20,17 @@ afterAll(() => {
 });
 
 needs('git')(
-  'a cluster of 0.9.0 goes to this build, to the placement everywhere, and back, and no call fails',
+  'a cluster of 0.11.0 goes back while one of its nodes remains, and then to this build, and no call fails',
   async () => {
-    const release = await buildRelease(COMMITS['0.9.0']);
+    const release = await buildRelease(COMMITS['0.11.0']);
     const port = await freePorts(4);
     const addresses = [0, 1, 2, 3].map((at) => `127.0.0.1:${port + at}`);
-    const start = async (checkout, more = {}) => {
+    const start = async (checkout) => {
       const { length } = children;
       const options = {
         discover: addresses.slice(0, Math.max(3, length + 1)),
         address: addresses[length % 4],
         dataDir: join(folder, `${length}`),
-        ...more,
       };
       const child = fork(join(root, 'test/compatibility/replica.mjs'), [checkout, JSON.stringify(options)], {
         execArgv: ['--no-warnings'],
@@ -51,13 +50,12 @@ needs('git')(
         results.push(result);
       }
     })();
-    for (const [checkout, more] of [[root], [root, { placement: 'everywhere' }], [release]] as const)
-      for (let left = 3; left > 0; left--) {
-        nodes.push(await start(checkout, more));
-        const old = nodes.shift();
-        old.kill('SIGTERM');
-        expect(await once(old, 'exit')).toEqual([0, null]);
-      }
+    for (const checkout of [root, root, release, release, release, root, root, root]) {
+      nodes.push(await start(checkout));
+      const old = nodes.shift();
+      old.kill('SIGTERM');
+      expect(await once(old, 'exit')).toEqual([0, null]);
+    }
     done.abort();
     await load;
     expect(results.length).toBeGreaterThan(30);

@@ -6,9 +6,6 @@ import { alone, EAGER_CLEANING, gaios, Service, until } from './processes.ts';
 
 export const [LETTERS, SQLITE_LETTERS, MAP] = [20, 21, 99_000_003];
 
-/** Whether `encodeInto` stops early on this version of Node.js. */
-export const hasShortWrites = new TextEncoder().encodeInto('aж'.repeat(129), new Uint8Array(387)).read < 258;
-
 /** The sizes of letters. Each outgrows the codec's buffer, and the last one is several pieces of a snapshot. */
 export const COUNTS = [6_000, 6_001, 6_002, 6_003, 70_000];
 

@@ -151,7 +151,7 @@ test('a stack trace names the line of the source', async () => {
 });
 
 needs('git')(
-  'unchanged machines build to the release that the package of 0.7.0 gave, also with Drizzle',
+  'unchanged machines build to the release that the package of 0.11.0 gave, also with Drizzle',
   async () => {
     const [, schema, notes] = codeBlocks('docs/drizzle.md', 'ts');
     const hashesIn = async (each: Project): Promise<string[]> => {
@@ -168,7 +168,7 @@ needs('git')(
       );
       return [...printed.matchAll(/"hash": ?"(\w+)"/g)].map(([, hash]) => hash);
     };
-    const before = await hashesIn(await projectWith(await buildRelease(COMMITS['0.7.0']), 'was'));
+    const before = await hashesIn(await projectWith(await buildRelease(COMMITS['0.11.0']), 'was'));
     expect(new Set(before).size).toBe(2);
     expect(await hashesIn(project)).toEqual(before);
   },
