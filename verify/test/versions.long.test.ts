@@ -1,7 +1,8 @@
-/** The replicas of a machine on bytes stay equal while it gets a second version (`pnpm sim --workload versions`). */
+/** Replicas stay equal while a machine on bytes, or Gaios, gets a second version (`pnpm sim --workload versions`, and `upgrade`). */
 
 import { expect, test } from '@jest/globals';
 import { share } from '../../test/support/share.ts';
+import { runUpgrade } from '../src/versions/cluster-version.ts';
 import { drawVersionsScenario, runVersions } from '../src/versions/workload.ts';
 
 test('under faults, while nodes return with the old code', async () => {
@@ -12,4 +13,11 @@ test('under faults, while nodes return with the old code', async () => {
     stops += happened['old code stops'] ?? 0;
   }
   expect(stops).toBeGreaterThan(0);
+}, 600_000);
+
+test('the cluster version rises under faults, once all nodes are upgraded', async () => {
+  for (let seed = 1; seed <= share(2, 20); seed++) {
+    const { failure } = await runUpgrade(drawVersionsScenario({ seed }));
+    expect(failure && { ...failure, replay: `pnpm sim --workload upgrade --seed ${seed}` }).toBeUndefined();
+  }
 }, 600_000);

@@ -181,7 +181,9 @@ const hunters = {
   recipes: byWorkload<ByRecipes>(drawRecipesScenario, (scenario) => runRecipes(scenario)),
   callers: byWorkload(drawCallersScenario, (scenario, { name }: ByCallers) => runCallers(name, scenario)),
   bytes: byWorkload<ByBytes>(drawBytesScenario, (scenario) => runBytes(scenario)),
-  versions: byWorkload<ByVersions>(workloads.versions.draw, (scenario) => workloads.versions.run(scenario)),
+  versions: byWorkload(workloads.versions.draw, (scenario, { name }: ByVersions) =>
+    workloads[name ?? 'versions'].run(scenario),
+  ),
   purges: (by: ByPurges, limits: HuntLimits) => {
     const { draw, run } = workloads[by.name];
     return byWorkload<ByPurges>(draw, (scenario) => run(scenario))(by, limits);

@@ -127,6 +127,8 @@ export interface ByBytes extends Omit<ByJournal, 'by'> {
 /** Simulation of a second version of a machine on bytes: `pnpm sim --workload versions`. */
 export interface ByVersions extends Omit<ByJournal, 'by'> {
   readonly by: 'versions';
+  /** `upgrade`: a second version of Gaios. */
+  readonly name?: 'upgrade';
 }
 
 /** Simulation of callers or of messages, with purges: `pnpm sim --workload purge-callers`. */

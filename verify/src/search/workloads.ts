@@ -24,6 +24,7 @@ import { checkRestore } from '../releases/restore.ts';
 import { drawReleasesScenario, runReleases } from '../releases/workload.ts';
 import { drawStrictScenario, runStrict } from '../strict/workload.ts';
 import { drawTroubleScenario, runTrouble } from '../trouble/workload.ts';
+import { runUpgrade } from '../versions/cluster-version.ts';
 import { drawVersionsScenario, runVersions } from '../versions/workload.ts';
 
 export interface Workload {
@@ -113,6 +114,7 @@ export const workloads = {
   trouble: { draw: drawTroubleScenario, run: runTrouble } as Workload,
   order: { draw: drawTroubleScenario, run: runOrder } as Workload,
   versions: { draw: drawVersionsScenario, run: runVersions } as Workload,
+  upgrade: { draw: drawVersionsScenario, run: runUpgrade } as Workload,
   callbacks: { draw: drawTroubleScenario, run: runCallbacks } as Workload,
   hours: { draw: drawHoursScenario, run: runHours } as Workload,
 } satisfies Record<string, Workload>;

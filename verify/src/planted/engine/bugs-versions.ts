@@ -1,8 +1,9 @@
 /** Planted bugs in the versions of machines on bytes (docs/internals/invariants.md, "Versions of a StateMachine"). */
 
-import { bug, engine, services, type Detector, type PlantedBug } from '../bug.ts';
+import { bug, engine, services, type ByVersions, type PlantedBug } from '../bug.ts';
 
-const deployment: Detector = { by: 'versions', given: { voters: 3, learners: 0, spares: 0, groups: 1 } };
+const deployment: ByVersions = { by: 'versions', given: { voters: 3, learners: 0, spares: 0, groups: 1 } };
+const upgrade: ByVersions = { ...deployment, name: 'upgrade' };
 
 export const versionBugs = {
   'old-code-goes-on': bug(
@@ -21,8 +22,8 @@ export const versionBugs = {
     deployment,
     {
       file: engine('execution/replay-state'),
-      find: 'this.#declarations = snapshot.declarations;',
-      replace: 'this.#declarations = NONE;',
+      find: 'this.#declare(snapshot.declarations);',
+      replace: 'this.#declare(NONE);',
     },
   ),
   'snapshot-told-old-version': bug(
@@ -53,6 +54,16 @@ export const versionBugs = {
       file: services('bytes/deployments'),
       find: 'if (lacking.length === 0 && isInForce()) return;',
       replace: 'if (lacking.length > 0 || isInForce()) return;',
+    },
+  ),
+  'cluster-version-without-all-members': bug(
+    'versions',
+    'the cluster version rises while a member runs the last release',
+    upgrade,
+    {
+      file: engine('group/cluster-versions'),
+      find: 'group.refusal(true) === undefined && this.#awaited(group).length === 0',
+      replace: 'group.refusal(true) === undefined && this.#awaited(group).length <= 1',
     },
   ),
 } as const satisfies Readonly<Record<string, PlantedBug>>;
