@@ -84,7 +84,7 @@ needs('postgres', 'openssl')(
       movePorts(block).replaceAll('npx gaios', 'node_modules/.bin/gaios'),
     );
     expect(blocks).toHaveLength(10);
-    const [copy, init, generate, script, single, load, learners, add, call, restart] = blocks;
+    const [copy, init, generate, script, single, load, restart, learners, add, call] = blocks;
     const [table, machine] = codeBlocks(PAGE, 'ts');
 
     const parent = new Project(newFolder(), startPostgres());
@@ -110,6 +110,9 @@ needs('postgres', 'openssl')(
     await first.prints(/node runs/);
     expect(await project.run(load)).toMatch(/Imported 1,502 rows.*1502 +152000/s);
 
+    await first.kill();
+    const grown = project.start(restart);
+    await grown.prints(/node runs/);
     await Promise.all(
       learners
         .trim()
@@ -118,7 +121,7 @@ needs('postgres', 'openssl')(
     );
     const variables = (load + add).match(/^export .*\n/gm)!.join('');
     await project.run(variables + add);
-    await first.kill();
+    await grown.kill();
     expect(JSON.parse(await project.run(`${variables}${call.trim()} --timeout 60`))).toEqual({
       id: 1,
       email: 'zoë@example.com',

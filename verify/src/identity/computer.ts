@@ -131,6 +131,13 @@ export class Computer implements Endpoint {
     return before;
   }
 
+  /** Puts an empty log beside the files of the present one. Returns the disk that it had. */
+  loseLog(): MemoryDisk {
+    const before = this.mount();
+    this.#volumes.set(this.disk, this.#volumes.get(before)!);
+    return before;
+  }
+
   mountCopy(copy: MemoryDisk): MemoryDisk {
     this.copies.add(copy);
     return this.mount(copy);

@@ -23,6 +23,7 @@ import {
   restoredCluster,
   reusedAddress,
 } from './second-clusters.ts';
+import { grownSingleNode, lostLogs, pendingRepair } from './second-starts.ts';
 
 /** In the order in which a run makes them. The last three change the members, which the others take for the initial voters. */
 const mistakes = {
@@ -34,6 +35,9 @@ const mistakes = {
   'rolled-back node': rolledBackNode,
   'rolled-back majority': rolledBackMajority,
   'copy that runs on': copyThatRunsOn,
+  'grown single node': grownSingleNode,
+  'lost logs': lostLogs,
+  'pending repair': pendingRepair,
   'rollback before a move': rollbackBeforeMove,
   'returning computer': returningComputer,
   'wiped initial voters': wipedInitialVoters,

@@ -18,6 +18,7 @@ import {
   sleep,
   storedIncarnation,
   supersedes,
+  type AnsweringNode,
   type CheckedOptions,
   type Telemetry,
 } from '@gaios/engine/internal';
@@ -46,9 +47,10 @@ export interface BootstrapBackups {
 
 /** How a node with a pending repair learns what has happened while it was down. */
 export interface Inquiry {
-  askAll(): Promise<readonly Answer[]>;
-  /** Waits until a node that has just asked all has had the time to act on the answers. */
-  pause(): Promise<void>;
+  askAll(): Promise<readonly { readonly member?: AnsweringNode | undefined }[]>;
+  readonly clock: Clock;
+  /** No answer of `askAll` is older than this. */
+  readonly roundMs: number;
 }
 
 export interface StartupParts extends DiscoveryPorts, AddressOptions {
@@ -157,7 +159,8 @@ class StartingNode {
     if (standing !== 'forgotten') {
       const hadRepair = await this.#parts.applyRepair(disk.storage, {
         askAll: async () => withoutCopies(disk, await this.#askAll(disk)),
-        pause: () => sleep(clock, (4 * options.tuning.silentAfterMs) / ROUNDS),
+        clock,
+        roundMs: options.tuning.silentAfterMs / ROUNDS,
       });
       const current = hadRepair ? await describe(disk.storage) : disk;
       this.#introduceAs(current.info);

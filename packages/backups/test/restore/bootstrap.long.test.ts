@@ -48,6 +48,7 @@ beforeEach(async () => {
   closesLater(closeLists);
   const port = await freePorts(3);
   [discover, to, warnings] = [[0, 1, 2].map((at) => `127.0.0.1:${port + at}`), join(scratch, 'backups'), []];
+  mkdirSync(to);
 });
 afterEach(closeAll);
 
@@ -118,6 +119,15 @@ test('only the backups of its own name, or a destination that cannot be read, st
     message: expect.stringContaining('cannot be read'),
   });
 }, 60_000);
+
+test('no cluster is bootstrapped while the folder of the backups is missing', async () => {
+  await live(LOG);
+  renameSync(to, `${to}-unmounted`);
+  for (const backups of [LOG, RESTORE])
+    await expect(run(backups)).rejects.toMatchObject({ code: 'STORAGE_MISSING', facts: { to } });
+  renameSync(`${to}-unmounted`, to);
+  expect(await append(await run(RESTORE))).toBe(2);
+});
 
 test('a cluster that is lost before its first backup is restored from its log, or from its predecessor', async () => {
   class WithoutBackups extends List {

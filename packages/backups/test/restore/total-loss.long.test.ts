@@ -1,6 +1,6 @@
 /** Three processes with `discover` lose all their folders, twice. They run a release with messages between its groups. */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
@@ -61,6 +61,7 @@ test('new nodes refuse to start beside the backups, and restore them if they may
   const [project, to, program] = ['project', 'backups', 'project/program.mjs'].map((name) =>
     join(scratch, name),
   );
+  mkdirSync(to);
   writeProject(project, MACHINES);
   writeFileSync(program, PROGRAM);
   const port = await freePorts(3);

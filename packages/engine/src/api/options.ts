@@ -23,6 +23,8 @@ import { optionRelations, optionRows, type OptionName, type OptionRow, type Tuni
 export interface CheckedOptions extends Omit<Defaulted<typeof engineRows>, 'masterPriority' | 'useMaster'> {
   readonly discover: Discover | undefined;
   readonly placement: EngineOptions['placement'];
+  /** The user has set `bootstrap`, and so decides for each start whether the node may bootstrap a cluster. */
+  readonly isBootstrapGiven: boolean;
   /** With `discover`, this is 0 and `nodes` is empty until the node has found its cluster. */
   readonly nodeId: number;
   readonly nodes: readonly (NodeAddress & { readonly role: 'voter' | 'learner' })[];
@@ -84,6 +86,7 @@ export const checkEngineOptions = <Options extends EngineOptions>(
     ...withDefaults(engineRows, options),
     discover: options.discover,
     placement: options.placement,
+    isBootstrapGiven: options.bootstrap !== undefined,
     balanceMasters:
       options.balanceMasters ?? (options.discover !== undefined && (options.groupCount ?? 1) > 1),
     nodeId: options.nodeId ?? 0,

@@ -3,16 +3,18 @@
  * `repair.pending` has the outcome of each group, with the rows that this disk lacks.
  */
 
-import type { Inquiry, Startup } from '@gaios/autopilot/internal';
+import type { Inquiry } from '@gaios/autopilot/internal';
 import { readFile, writeFile } from '@gaios/checkpoint';
 import { decodeState, encodeState } from '@gaios/codec';
 import { decodeConcluded, type StoredReplica } from '@gaios/core';
-import { chainChecksum, endOf, readStored, type Telemetry } from '@gaios/engine/internal';
+import { chainChecksum, endOf, readStored, sleep, type Telemetry } from '@gaios/engine/internal';
 import { GaiosError, type FileSystem, type Identity, type LogStorage } from '@gaios/sm-base';
 import { lastWriteOf, type Outcome } from './compose.ts';
 
 const FILE = 'repair.pending';
 const CHECKSUM_BYTES = 4;
+/** In so many rounds, a survivor that has just asked all has had the time to act on the answers. */
+const DECISION_ROUNDS = 4;
 
 export interface PendingGroup extends Outcome {
   /** Set for a replica that is far behind. Its log then begins here, and it gets a checkpoint. */
@@ -91,9 +93,9 @@ export class PendingRepair {
 
   /**
    * Applies all of the repair in one commit, or none of it. After a crash, the next start finds it applied, or repeats this.
-   * Only a node with `discover` has an `inquiry`. Resolves with whether a repair was pending.
+   * Resolves with whether a repair was pending.
    */
-  async apply(inquiry?: Inquiry): Promise<boolean> {
+  async apply(inquiry: Inquiry): Promise<boolean> {
     const { folder, storage, telemetry } = this.#parts;
     const stat = await folder?.files.stat(this.#path);
     if (folder === undefined || stat === undefined) return false;
@@ -101,7 +103,7 @@ export class PendingRepair {
     const groups = this.#decode(await readFile(folder.files, this.#path, stat.size))?.filter(
       ({ groupIdx, concluded }) => gidOf(replicas.get(groupIdx)) !== concluded.configuration.gid,
     );
-    const returned = groups && inquiry && (await findReturned(inquiry, groups, gidOf(replicas.get(0))));
+    const returned = groups && (await findReturned(inquiry, groups, gidOf(replicas.get(0))));
     if (returned !== undefined) telemetry.log('warn', returnedLine(returned), {});
     else if (groups?.every((group) => fits(group, replicas.get(group.groupIdx))) === true) {
       const writes = groups.map((group) =>
@@ -159,13 +161,13 @@ const findReturned = async (
 ): Promise<number | undefined> => {
   const answers = await inquiry.askAll();
   if (returnedIn(answers, groups, clusterId) === undefined) return undefined;
-  await inquiry.pause();
+  await sleep(inquiry.clock, DECISION_ROUNDS * inquiry.roundMs);
   return returnedIn([...answers, ...(await inquiry.askAll())], groups, clusterId);
 };
 
 /** A node that answers with a disk that the repair shuts out. It comes too late if another survivor has applied the repair. */
 const returnedIn = (
-  answers: Startup['answers'],
+  answers: Awaited<ReturnType<Inquiry['askAll']>>,
   groups: readonly PendingGroup[],
   clusterId: number | undefined,
 ): number | undefined => {

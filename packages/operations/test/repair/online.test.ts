@@ -131,14 +131,41 @@ test('a running survivor discards the repair when a node that it shuts out retur
   expect((await plan(1)).groups).toMatchObject([{ members: [1, 4] }]);
 });
 
-test('a start discards the repair if a node that it shuts out answers, even without a leader', async () => {
-  await start({ discover: true });
-  await repairAfter(crashing);
+test.each([true, false])(
+  'a start discards the repair if a node that it shuts out answers, even without a leader (discover: %s)',
+  async (discover) => {
+    await start({ discover });
+    await repairAfter(crashing);
+    cluster.crash(1);
+    await cluster.restart(2);
+    await cluster.restart(1);
+    expect((await add(1)).result).toBe(2);
+    expect(cluster.node(1).showMembership(0).members).toHaveLength(3);
+  },
+);
+
+test('with fixed nodes, a start applies the repair if the lost voters are back with empty disks', async () => {
+  await start();
+  await repairAfter(() => [2, 3].forEach((nodeId) => cluster.loseDisk(nodeId)));
   cluster.crash(1);
-  await cluster.restart(2);
-  await cluster.restart(1);
+  for (const nodeId of [2, 3, 1]) await cluster.restart(nodeId);
   expect((await add(1)).result).toBe(2);
-  expect(cluster.node(1).showMembership(0).members).toHaveLength(3);
+  expect(cluster.node(1).showMembership(0).members).toHaveLength(1);
+});
+
+test('with fixed nodes, a survivor follows another that has applied the repair, although a voter has returned', async () => {
+  await start({ learners: 1 });
+  await repairAfter(crashing);
+  cluster.crash(4);
+  await cluster.restart(1);
+  cluster.partition([
+    [1, 4],
+    [2, 4],
+  ]);
+  await cluster.restart(2);
+  await cluster.restart(4);
+  expect((await add(4)).result).toBe(2);
+  expect(cluster.node(4).showMembership(0).members).toHaveLength(2);
 });
 
 // A start waits 2.5 s for silent hosts, twice. Then it asks for the last time, and decides 250 ms later.

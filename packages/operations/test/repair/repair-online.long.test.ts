@@ -1,6 +1,6 @@
 /** `gaios repair online`, with real sockets and folders. test/kubernetes has the same with `--restart`. */
 
-import { cpSync, existsSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
@@ -181,6 +181,7 @@ test('with `discover`, a start discards a repair if the voters have returned whi
 
 test('the plan tells the time of the last entry, and that the log archive has later ones', async () => {
   const beganMs = Date.now();
+  mkdirSync(join(directory, 'backups'));
   await cluster(0, { backups: { to: join(directory, 'backups'), logEveryMs: 1_000 } });
   await stop(1);
   const stoppedMs = Date.now();
@@ -225,7 +226,8 @@ test('a replica that was shut out is set aside, can be read, and goes with a pur
   await start(1);
   await valueAt(1, 0);
   await repair('--plan-hash', (await settledPlan(3, 1)).hash);
-  await stop(1).then(() => start(1, 4, 5));
+  await stop(1).then(() => start(1));
+  await start(4, 5);
   const keptIn = () =>
     /(\S+set-aside-\w+-1) was set aside/.exec(nodes.get(4).status().notices.join('\n'))?.[1];
   await until('the replica to be set aside', () => keptIn() !== undefined, 30_000);

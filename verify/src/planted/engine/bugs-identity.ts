@@ -1,7 +1,7 @@
 /** Bugs in how a node tells its cluster from another, and its own disk from a copy. */
 
 import type { Mistake } from '../../identity/workload.ts';
-import { bug, engine, type PlantedBug } from '../bug.ts';
+import { bug, engine, node, type PlantedBug } from '../bug.ts';
 
 const by = (mistake: Mistake, does: string, file: string, find: string, replace: string): PlantedBug =>
   bug('identity', does, { by: 'identity', mistake }, { file, find, replace });
@@ -58,6 +58,27 @@ export const identityBugs = {
     engine('identity/cluster-identity'),
     'this.#keeper.change({ claimedBy: by });\n    this.#keeper.write();',
     'this.#keeper.change({ claimedBy: by });',
+  ),
+  'single-node-grows': by(
+    'grown single node',
+    'the only voter of the options gets a peer, and would still bootstrap on an empty folder',
+    engine('recovery/only-voter'),
+    'if (peer === undefined) return;',
+    'if (peer === undefined || groupIdx >= 0) return;',
+  ),
+  'bootstrap-beside-checkpoints': by(
+    'lost logs',
+    'nodes that have lost their logs bootstrap a cluster beside their checkpoints',
+    node('start/fixed-nodes'),
+    'if (hasCheckpoints) return',
+    'if (hasCheckpoints && nodes.length === 0) return',
+  ),
+  'fixed-nodes-not-asked': by(
+    'pending repair',
+    'a node with fixed nodes applies a pending repair, although the lost voters answer',
+    engine('identity/peer-inquiry'),
+    'new Map([...first, ...second])',
+    'new Map([...first, ...second].slice(0, 0))',
   ),
   'rolled-back-node-votes': by(
     'rolled-back majority',

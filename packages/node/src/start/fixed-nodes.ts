@@ -1,0 +1,107 @@
+/** The second stage of a start with fixed `nodes`: what the node settles with its disk and its peers before its engine runs. */
+
+import { ROUNDS, type Inquiry } from '@gaios/autopilot/internal';
+import type { Configuration, StoredReplica } from '@gaios/core';
+import {
+  bootstrapsAlone,
+  checkGrowth,
+  decodeRecord,
+  endOf,
+  PeerInquiry,
+  storedIncarnation,
+  type CheckedOptions,
+  type RuntimePorts,
+} from '@gaios/engine/internal';
+import type { PendingRepair } from '@gaios/operations/internal';
+import type { PeerAddress } from '@gaios/sm-base';
+
+export class FixedStart {
+  readonly #options: CheckedOptions;
+  readonly #ports: RuntimePorts;
+  /** Few starts need one. */
+  #inquiry: PeerInquiry | undefined;
+
+  constructor(options: CheckedOptions, ports: RuntimePorts) {
+    this.#options = options;
+    this.#ports = ports;
+  }
+
+  /** The ports for the engine. */
+  get ports(): RuntimePorts {
+    return this.#inquiry === undefined ? this.#ports : { ...this.#ports, transport: this.#inquiry };
+  }
+
+  /** Rejects with INVALID_OPTIONS if the cluster has outgrown the options. */
+  async checkOptions(): Promise<void> {
+    if (!bootstrapsAlone(this.#options)) return;
+    for (const [groupIdx, { members, outgoing = [] }] of await this.#configurations())
+      checkGrowth(this.#options, groupIdx, [...members, ...outgoing], 'and start it again');
+  }
+
+  async applyRepair(pending: PendingRepair): Promise<void> {
+    const inquiry: Inquiry = {
+      askAll: async () => (await this.#askAll()).map((member) => ({ member })),
+      roundMs: this.#roundMs,
+      clock: this.#ports.clock,
+    };
+    // Another survivor that asks now has to hear that this node has applied the repair.
+    if ((await pending.apply(inquiry)) && this.#inquiry !== undefined) await this.#introduce();
+  }
+
+  /** For people: why this node must not bootstrap a cluster, if it has no log, and has found that a cluster exists. */
+  async whyNoBootstrap(
+    stored: ReadonlyMap<number, StoredReplica>,
+    hasCheckpoints: boolean,
+  ): Promise<string | undefined> {
+    const { isBootstrapGiven, nodes } = this.#options;
+    if (isBootstrapGiven || [...stored.values()].some((replica) => endOf(replica) > 0)) return undefined;
+    if (hasCheckpoints) return BESIDE_CHECKPOINTS;
+    // Any other voter would refuse the bootstrap, but a learner has no say in it.
+    if (!bootstrapsAlone(this.#options) || nodes.length === 1) return undefined;
+    const learner = (await this.#askAll()).find(({ hasLog }) => hasLog);
+    return learner && besideLearner(learner.nodeId);
+  }
+
+  get #roundMs(): number {
+    return this.#options.tuning.silentAfterMs / ROUNDS;
+  }
+
+  async #askAll(): ReturnType<PeerInquiry['askAll']> {
+    const peers = await this.#introduce();
+    return this.#inquiry!.askAll(peers);
+  }
+
+  /** Resolves with the peers. As for the engine, an address in the log counts before that in the options. */
+  async #introduce(): Promise<PeerAddress[]> {
+    const { nodeId: self, nodes, tuning } = this.#options;
+    const configurations = await this.#configurations();
+    this.#inquiry ??= new PeerInquiry({
+      ...this.#ports,
+      address: nodes.find(({ nodeId }) => nodeId === self)?.address ?? '',
+      timeoutMs: tuning.silentAfterMs / 2,
+      roundMs: this.#roundMs,
+    });
+    this.#inquiry.introduceAs(decodeRecord(await this.#ports.storage.nodeRecord()), configurations.get(0));
+    const known = [...configurations.values()].flatMap(({ members, outgoing = [] }) => [
+      ...outgoing,
+      ...members,
+    ]);
+    const peers = new Map([...nodes, ...known].map(({ nodeId, address }) => [nodeId, { nodeId, address }]));
+    peers.delete(self);
+    return [...peers.values()];
+  }
+
+  async #configurations(): Promise<Map<number, Configuration>> {
+    const entries = (await this.#ports.storage.groups()).flatMap((stored) => {
+      const { gid, configuration } = storedIncarnation({ stored, tail: [] });
+      return gid === 0 || configuration === undefined ? [] : [[stored.groupIdx, configuration] as const];
+    });
+    return new Map(entries);
+  }
+}
+
+const BESIDE_CHECKPOINTS =
+  'this node has no log, and bootstraps no cluster, because its data folder has the checkpoints of a cluster that exists. It joins as soon as it reaches a node that has the log. If no node has the log any more, restore the cluster from these checkpoints or from a backup (docs/checkpoints.md, "All nodes have lost their logs")';
+
+const besideLearner = (nodeId: number): string =>
+  `this node has no data, and bootstraps no cluster, because node ${nodeId} has the log of a cluster that exists. If this node was its only voter, start it on its old folder, or repair the cluster (docs/recovery.md, "A quorum is lost for good"). To begin a new cluster on purpose, start all nodes on new folders`;
