@@ -41,10 +41,9 @@ const queries = [
     .map(({ query }) => ({ expr: query.replace(/^label_values\((.*), \w+\)$/, '$1'), shown: '' })),
 ];
 
-/** The series that a node has and that are not deprecated, with their labels. Prometheus adds `up`. */
+/** The series that a node has, with their labels. Prometheus adds `up`. */
 const labelsOf = new Map<string, readonly string[]>([['up', []]]);
-for (const [name, { type, labels = [], replacedBy }] of Object.entries<MetricRow>(metricRows)) {
-  if (replacedBy !== undefined) continue;
+for (const [name, { type, labels = [] }] of Object.entries<MetricRow>(metricRows)) {
   if (type !== 'histogram') labelsOf.set(name, labels);
   else
     labelsOf

@@ -16,8 +16,6 @@ spec:
   podMetricsEndpoints:
     - port: admin
       interval: {{ .Values.podMonitor.interval | default "15s" | quote }}
-      params:
-        deprecated: ['0']
       authorization:
         credentials:
           name: {{ .Values.secret.existingSecret | default $name | quote }}

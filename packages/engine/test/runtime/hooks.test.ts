@@ -62,7 +62,7 @@ describe.each([
       expect(result).toBe(count);
     }
     const names = logged('a metric could not').map((line) => (line as { metric?: string }).metric);
-    expect(names).toContain('gaios_propose_ms');
+    expect(names).toContain('gaios_propose_seconds');
     expect(new Set(names).size).toBe(names.length);
   });
 

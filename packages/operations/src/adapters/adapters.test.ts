@@ -29,7 +29,7 @@ describe('adapters', () => {
     const registry = new client.Registry();
     const metrics = promMetrics(client, registry);
     metrics.count('gaios_proposals_total', 2, { end: 'ok' });
-    metrics.observe('gaios_commit_ms', 3);
+    metrics.observe('gaios_commit_seconds', 3);
     metrics.gauge('gaios_groups_stopped', 1);
     metrics.count('transport_dropped_total', 1, { peer: '2' });
     const page = await registry.metrics();
@@ -43,14 +43,20 @@ describe('adapters', () => {
     const registry = new client.Registry();
     const metrics = promMetrics(client, registry);
     const twin = new client.Registry();
-    const { help, buckets } = metricRows.gaios_propose_ms;
-    const histogram = (name: string, text: string, labelNames: string[]): client.Histogram =>
-      new client.Histogram({ name, help: text, labelNames, buckets: [...buckets], registers: [twin] });
-    const plain = histogram('gaios_propose_ms', help, []);
-    const labelled = histogram('edge_ms', 'edge_ms', ['peer']);
+    const { help, buckets } = metricRows.gaios_propose_seconds;
+    const histogram = (name: string, text: string, labelNames: string[], unit = 1): client.Histogram =>
+      new client.Histogram({
+        name,
+        help: text,
+        labelNames,
+        buckets: buckets.map((each) => each * unit),
+        registers: [twin],
+      });
+    const plain = histogram('gaios_propose_seconds', help, []);
+    const labelled = histogram('edge_ms', 'edge_ms', ['peer'], 1000);
     const observe = (): void => {
-      for (const value of [0, 0.3, 7, 20_000]) {
-        metrics.observe('gaios_propose_ms', value);
+      for (const value of [0, 0.0003, 0.007, 20]) {
+        metrics.observe('gaios_propose_seconds', value);
         plain.observe({}, value);
       }
       metrics.observe('edge_ms', 3, { peer: '2' });
@@ -59,14 +65,14 @@ describe('adapters', () => {
       labelled.observe({}, 4);
     };
     const pageOf = async (from: client.Registry): Promise<string> =>
-      `${await from.getSingleMetricAsString('gaios_propose_ms')}\n${await from.getSingleMetricAsString('edge_ms')}`;
+      `${await from.getSingleMetricAsString('gaios_propose_seconds')}\n${await from.getSingleMetricAsString('edge_ms')}`;
     observe();
     expect(await pageOf(registry)).toBe(await pageOf(twin));
     registry.resetMetrics();
     twin.resetMetrics();
     observe();
     expect(await pageOf(registry)).toBe(await pageOf(twin));
-    expect(await pageOf(registry)).toContain('gaios_propose_ms_count 4');
+    expect(await pageOf(registry)).toContain('gaios_propose_seconds_count 4');
   });
 
   test('random numbers are in range and not all the same', () => {

@@ -26,9 +26,6 @@ const lint = (page: string): string[] => {
   });
   return status === 0 ? [] : `${stdout}${stderr}`.trim().split('\n');
 };
-const ONLY_DEPRECATED = ['gaios_commit_ms', 'gaios_propose_ms'].map(
-  (name) => `${name} metric names should not contain abbreviated units`,
-);
 
 test('needs no set-up, and reads the gauges when it is asked', async () => {
   const node = await runAlone();
@@ -53,8 +50,8 @@ test('follows the rules for reading, and refuses what it does not know', async (
   expect(await statusOf('/metrics', {})).toBe(401);
   expect(await statusOf('/metrics')).toBe(200);
   expect(await statusOf('/metrics', { headers, method: 'POST' })).toBe(405);
-  for (const query of ['x=1', 'deprecated=no', 'deprecated=0&deprecated=1'])
-    expect(await statusOf(`/metrics?${query}`)).toBe(400);
+  expect(await statusOf('/metrics?x=1')).toBe(400);
+  expect(await statusOf('/metrics?deprecated=0')).toBe(200);
 });
 
 test('has the same series with one group as with many', async () => {
@@ -64,16 +61,11 @@ test('has the same series with one group as with many', async () => {
   expect(await fixed(many)).toEqual(await fixed(one));
 });
 
-needs('promtool')('promtool objects only to the deprecated names, which can be left out', async () => {
+needs('promtool')('promtool has no objection', async () => {
   const registry = new client.Registry();
   const node = await runAlone({ metrics: promMetrics(client, registry) });
   await node.propose(0, text('x'));
-  expect(lint(await pageOf(node))).toEqual(ONLY_DEPRECATED);
-  expect(lint(await pageOf(node, '/metrics?deprecated=0'))).toEqual([]);
-  expect(lint(await registry.metrics())).toEqual(ONLY_DEPRECATED);
-  registry.removeSingleMetric('gaios_propose_ms');
-  registry.removeSingleMetric('gaios_commit_ms');
-  await node.propose(0, text('x'));
+  expect(lint(await pageOf(node))).toEqual([]);
   expect(lint(await registry.metrics())).toEqual([]);
 });
 
@@ -102,8 +94,8 @@ needs('promtool')('the page of a cluster has the samples that prom-client would 
       .filter((line) => line.startsWith('gaios_'))
       .map((line) => line.replace(/\{(le="[^"]*"),(.*)\}/, '{$2,$1}'))
       .toSorted();
-  const page = own.text({ deprecated: true });
+  const page = own.text();
   expect(samples(page)).toEqual(samples(await theirs.metrics()));
   expect(sampleOf(page, 'gaios_peer_up{peer="3"}')).toBe(0);
-  expect(lint(page)).toEqual(ONLY_DEPRECATED);
+  expect(lint(page)).toEqual([]);
 });

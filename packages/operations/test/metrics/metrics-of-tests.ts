@@ -6,12 +6,10 @@ export const metricsOf = {
   calls: [
     'gaios_proposals_total',
     'gaios_propose_seconds',
-    'gaios_propose_ms',
     'gaios_reads_total',
     'gaios_read_seconds',
     'gaios_commits_total',
     'gaios_commit_seconds',
-    'gaios_commit_ms',
     'gaios_committed_bytes_total',
     'gaios_executed_total',
     'gaios_log_instances',

@@ -54,7 +54,7 @@ const start = async (options: TestClusterOptions = {}): Promise<void> => {
 };
 
 const at = (nodeId: number, series: string): number | undefined =>
-  sampleOf(registries.get(nodeId)!.text({ deprecated: true }), series);
+  sampleOf(registries.get(nodeId)!.text(), series);
 const overAll = (series: string): number =>
   cluster.nodeIds.reduce((sum, id) => sum + (at(id, series) ?? 0), 0);
 const propose = (nodeId: number, smId = COUNTER): Promise<unknown> =>
@@ -79,7 +79,7 @@ test('proposals, reads and commits', async () => {
   expect(value('gaios_executed_total')).toBe(executedUpTo);
   expect(value('gaios_log_instances')).toBe(executedUpTo);
   expect(value('gaios_proposals_total{end="ok"}')).toBe(3);
-  expect(value('gaios_propose_seconds_sum')).toBeCloseTo(value('gaios_propose_ms_sum') / 1000, 9);
+  expect(value('gaios_propose_seconds_sum')).toBeGreaterThan(0);
   expect(value('gaios_reads_total{end="ok"}')).toBe(1);
   expect(value('gaios_read_seconds_sum')).toBeCloseTo(0.02, 6);
   expect(value('gaios_commit_seconds_sum') / value('gaios_commits_total')).toBeCloseTo(0.004, 6);
@@ -308,7 +308,7 @@ test('commands, timers and effects of a Machine', async () => {
   // What a caller names becomes no label.
   const unknown = (queues[0] as unknown as { invented(): Promise<unknown> }).invented();
   await expect(cluster.complete(unknown)).rejects.toMatchObject({ code: 'UNKNOWN_NAME' });
-  const page = registries.get(1)!.text({ deprecated: false });
+  const page = registries.get(1)!.text();
   expect(page.match(/^gaios_machine_commands_total.*/gm)).toEqual([
     'gaios_machine_commands_total{sm_id="1",command="add"} 8',
     'gaios_machine_commands_total{sm_id="1",command="finish"} 6',
