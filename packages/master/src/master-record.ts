@@ -3,9 +3,9 @@
  * ballot. So if a later leader proposes the same bytes again under its own ballot, the record still speaks of the
  * leader that created it.
  *
- *     version u8 = 1 | nodeId u16 | boot u32 | ballot f64 | reign f64 | leaseMs f64
+ *     version u8 = 1 | nodeId u16 | boot u32 | ballot f64 | reign f64 | leaseMs f64 | timeMs f64 | isTimed u8
  *
- * All fields are little-endian. Later versions may append fields, which are ignored here.
+ * All fields are little-endian. Gaios 0.11.0 neither writes nor reads the last two. Later versions may append fields, which are ignored here.
  */
 
 import { GaiosError } from '@gaios/sm-base';
@@ -24,13 +24,19 @@ export interface MasterRecord {
   readonly reign: Ballot;
   /** The longest time for which the leader relies on the support of each voter. */
   readonly leaseMs: number;
+  /** The leader's wall clock, ms since 1970. The instance of a record may have no agreed time. */
+  readonly timeMs?: number;
+  /** The group may have lost a part of its history, so the version has to follow from `timeMs`. */
+  readonly isTimed?: boolean;
 }
 
 const VERSION = 1;
-export const RECORD_BYTES = 31;
+const UNTIMED_BYTES = 31;
+const RECORD_BYTES = 40;
 
-export const encodeMasterRecord = ({ nodeId, boot, ballot, reign, leaseMs }: MasterRecord): Uint8Array => {
-  const bytes = new Uint8Array(RECORD_BYTES);
+export const encodeMasterRecord = (record: MasterRecord): Uint8Array => {
+  const { nodeId, boot, ballot, reign, leaseMs, timeMs, isTimed } = record;
+  const bytes = new Uint8Array(timeMs === undefined ? UNTIMED_BYTES : RECORD_BYTES);
   const view = new DataView(bytes.buffer);
   view.setUint8(0, VERSION);
   view.setUint16(1, nodeId, true);
@@ -38,13 +44,16 @@ export const encodeMasterRecord = ({ nodeId, boot, ballot, reign, leaseMs }: Mas
   view.setFloat64(7, ballot, true);
   view.setFloat64(15, reign, true);
   view.setFloat64(23, leaseMs, true);
+  if (timeMs === undefined) return bytes;
+  view.setFloat64(31, timeMs, true);
+  view.setUint8(39, Number(isTimed === true));
   return bytes;
 };
 
 /** @throws GaiosError STORAGE_DAMAGED */
 export const decodeMasterRecord = (bytes: Uint8Array): MasterRecord => {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  if (bytes.length < RECORD_BYTES || view.getUint8(0) !== VERSION) throw notARecord(bytes.length);
+  if (bytes.length < UNTIMED_BYTES || view.getUint8(0) !== VERSION) throw notARecord(bytes.length);
   const record = {
     nodeId: view.getUint16(1, true),
     boot: view.getUint32(3, true),
@@ -57,7 +66,8 @@ export const decodeMasterRecord = (bytes: Uint8Array): MasterRecord => {
     Number.isSafeInteger(record.reign) &&
     record.reign <= record.ballot;
   if (!isSound) throw notARecord(bytes.length);
-  return record;
+  const timeMs = bytes.length < RECORD_BYTES ? NaN : view.getFloat64(31, true);
+  return Number.isSafeInteger(timeMs) ? { ...record, timeMs, isTimed: view.getUint8(39) === 1 } : record;
 };
 
 const notARecord = (length: number): GaiosError =>

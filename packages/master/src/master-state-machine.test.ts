@@ -26,6 +26,30 @@ beforeEach(() => {
   machine = new MasterStateMachine(tell);
 });
 
+describe('after a part of the history may have been lost', () => {
+  const NOW_MS = 1_800_000_000_000;
+  const executeIn = (version: number, instanceId: number, value: MasterRecord): boolean =>
+    machine.execute(encodeMasterRecord(value), { groupIdx: 0, instanceId, batchIndex: 0, nowMs: 0, version });
+
+  test('the versions of a restored state are times, and grow even if a clock is behind', () => {
+    execute(2, record(1, 1, { timeMs: NOW_MS - 1 }));
+    machine.restored();
+    machine.loadState(machine.encodeState());
+    expect(machine.version).toBe(2);
+    execute(3, record(2, 1, { timeMs: NOW_MS }));
+    execute(4, record(3, 2, { timeMs: NOW_MS - 500 }));
+    execute(5, record(4, 3));
+    expect(told.map(([, version]) => version)).toEqual([2, NOW_MS, NOW_MS + 1, NOW_MS + 2]);
+  });
+
+  test('the record of a repaired group counts only from cluster version 2, and until then leaves the old state', () => {
+    executeIn(1, 2, record(1, 1, { timeMs: NOW_MS, isTimed: true }));
+    expect([machine.version, machine.encodeState().length]).toEqual([2, 39]);
+    executeIn(2, 3, record(2, 1, { timeMs: NOW_MS, isTimed: true }));
+    expect(machine.version).toBe(NOW_MS);
+  });
+});
+
 test('the version is the instance of the record, and changes with each reign', () => {
   expect([machine.recorded, machine.version]).toEqual([undefined, 0]);
   expect(execute(2, record(1, 1))).toBe(true);

@@ -5,26 +5,32 @@
  *
  * Every replica executes these records, even without `useMaster`, so that all replicas decide `ifMasterVersion` in the
  * same way.
+ *
+ * A version is the instance of its record. A restore or a repair uses instances a second time, so from then on, a version
+ * is the time of its record. That is above every instance, and above the versions of the history that was lost.
  */
 
 import { GaiosError, MASTER_SM_ID, StateMachine, type ExecuteContext } from '@gaios/sm-base';
-import { decodeMasterRecord, encodeMasterRecord, RECORD_BYTES, type MasterRecord } from './master-record.ts';
+import { decodeMasterRecord, encodeMasterRecord, type MasterRecord } from './master-record.ts';
 
 export interface RecordedMaster extends MasterRecord {
   /**
-   * The instance of the first record of this reign. Under one gid of the group it is a fencing token. It grows with
-   * every new reign, and with every new process of the same node.
+   * The instance or the time of the first record of this reign, and a fencing token. It grows with every new reign, and
+   * with every new process of the same node.
    */
   readonly version: number;
 }
 
+/** `instanceId` is that of the record. It is undefined if the version was loaded with a checkpoint. */
+type OnChange = (recorded: RecordedMaster, instanceId?: number) => void;
+
 export class MasterStateMachine extends StateMachine<boolean> {
   readonly smId = MASTER_SM_ID;
-  readonly #changed: (recorded: RecordedMaster) => void;
+  readonly #changed: OnChange;
   #recorded: RecordedMaster | undefined;
 
   /** `changed` is called for each new version, when its record is executed. */
-  constructor(changed: (recorded: RecordedMaster) => void = () => {}) {
+  constructor(changed: OnChange = () => {}) {
     super();
     this.#changed = changed;
   }
@@ -40,22 +46,30 @@ export class MasterStateMachine extends StateMachine<boolean> {
   }
 
   /**
-   * Returns whether the record was accepted.
+   * Returns whether the record was accepted. The `version` in the context of this machine is the cluster version.
    *
    * @throws GaiosError STORAGE_DAMAGED
    */
-  execute(value: Uint8Array, { instanceId }: ExecuteContext): boolean {
-    const record = decodeMasterRecord(value);
+  execute(value: Uint8Array, { instanceId, version: clusterVersion = 1 }: ExecuteContext): boolean {
+    const { timeMs = 0, isTimed: wantsTime = false, ...untimed } = decodeMasterRecord(value);
     const before = this.#recorded;
+    const isTimed = before?.isTimed === true || (wantsTime && clusterVersion > 1);
+    const record = isTimed ? { ...untimed, timeMs, isTimed } : untimed;
     // A later leader has found the record of a deposed leader, or one that was already executed, and proposed it again.
     if (before !== undefined && record.ballot <= before.ballot) return false;
     if (before !== undefined && isSameReign(record, before)) {
       this.#recorded = { version: before.version, ...record };
       return true;
     }
-    this.#recorded = { version: instanceId, ...record };
-    this.#changed(this.#recorded);
+    const version = isTimed ? Math.max(instanceId, this.version + 1, timeMs) : instanceId;
+    this.#recorded = { version, ...record };
+    this.#changed(this.#recorded, instanceId);
     return true;
+  }
+
+  /** For the state of a backup, from which a new cluster begins. The versions after the recorded one are times. */
+  restored(): void {
+    if (this.#recorded !== undefined) this.#recorded = { timeMs: 0, ...this.#recorded, isTimed: true };
   }
 
   override query(): RecordedMaster | undefined {
@@ -65,9 +79,10 @@ export class MasterStateMachine extends StateMachine<boolean> {
   /** The state for checkpoints. Equal states have equal bytes. */
   encodeState(): Uint8Array {
     if (this.#recorded === undefined) return new Uint8Array(0);
-    const bytes = new Uint8Array(8 + RECORD_BYTES);
+    const record = encodeMasterRecord(this.#recorded);
+    const bytes = new Uint8Array(8 + record.length);
     new DataView(bytes.buffer).setFloat64(0, this.#recorded.version, true);
-    bytes.set(encodeMasterRecord(this.#recorded), 8);
+    bytes.set(record, 8);
     return bytes;
   }
 

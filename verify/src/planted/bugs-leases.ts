@@ -382,9 +382,9 @@ export const masterBugs = {
     change: [
       {
         file: engine('group/replica-options'),
-        find: 'payload: encodeMasterRecord({ nodeId, boot, ballot, reign, leaseMs })',
+        find: 'payload: encodeMasterRecord(record)',
         replace:
-          'payload: ((lease as { kept?: Uint8Array }).kept ??= encodeMasterRecord({ nodeId, boot, ballot, reign, leaseMs }))',
+          'payload: ((lease as { kept?: Uint8Array }).kept ??= encodeMasterRecord(record))',
       },
     ],
     detectors: [{ by: 'masters', check: 'again' }],

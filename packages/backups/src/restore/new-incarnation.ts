@@ -5,7 +5,8 @@
  * - It has no former generations. After a repair, these let old nodes learn the log; here the old nodes are another
  *   cluster.
  *
- * Everything else stays: results of client requests, the agreed time, and the master record.
+ * Everything else stays: results of client requests, the agreed time, and the master record. The versions of later masters are
+ * times, so that they repeat none of the old cluster.
  */
 
 import { CHECKPOINT_SM_ID, DIRECTORY_SM_ID, GaiosError, MASTER_SM_ID, SYSTEM_SM_ID } from '@gaios/sm-base';
@@ -64,6 +65,7 @@ export const newIncarnations = (given: readonly OldGroup[], options: NewIncarnat
     const membership = encodeMembership(own.configuration);
     const machines = state.machines.map(({ smId, state: bytes }) => {
       if (smId === SYSTEM_SM_ID) return { smId, state: membership };
+      if (smId === MASTER_SM_ID && options.keepsGids !== true) return { smId, state: restoredMaster(bytes) };
       return { smId, state: smId === DIRECTORY_SM_ID ? directory : bytes };
     });
     const framework = encodeFrameworkState({ ...state, configuration: membership, machines });
@@ -116,6 +118,13 @@ const concludedIn = (
     // A new master record counts only if its ballot is above that of the recorded one.
     ballot: ballotAbove(voter?.nodeId ?? 1, concluded.ballot, recordedBallot(state)),
   };
+};
+
+const restoredMaster = (state: Uint8Array): Uint8Array => {
+  const machine = new MasterStateMachine();
+  machine.loadState(state);
+  machine.restored();
+  return machine.encodeState();
 };
 
 const recordedBallot = ({ machines }: FrameworkState): number => {

@@ -11,10 +11,9 @@ import {
   unwrapRequest,
   wrapValue,
   type Batch,
-  type Identity,
   type SMFac,
 } from '@gaios/sm-base';
-import type { LeaseOptions, ProposalRequest, ReplicaOptions, ReplicaPorts } from '@gaios/core';
+import type { Configuration, LeaseOptions, ProposalRequest, ReplicaOptions, ReplicaPorts } from '@gaios/core';
 import type { LinkedOptions } from '@gaios/core/internal';
 import { encodeMasterRecord } from '@gaios/master';
 import { VALUE_BYTES_MAX } from '@gaios/proto';
@@ -30,6 +29,7 @@ import type { Telemetry } from '../api/telemetry.ts';
 import type { GroupShared } from './types.ts';
 
 interface ReplicatedGroup extends LaggingGroup {
+  readonly view: LaggingGroup['view'] & { readonly configuration: Configuration };
   readonly groupIdx: number;
   readonly bootstrap: GroupBootstrap;
   readonly tuning: Tuning;
@@ -78,17 +78,20 @@ export const replicaOptions = (
       changesConfiguration,
       chain: chainChecksum,
       bootstrapEntry,
-      ...(useMaster(groupIdx) ? { reignValue: masterRecord(self, lease) } : {}),
+      ...(useMaster(groupIdx) ? { reignValue: masterRecord(group, shared) } : {}),
     },
   };
 };
 
 /** The leader's record of its reign, valid only for the ballot at which it is proposed. */
 const masterRecord =
-  ({ nodeId, boot }: Identity, lease: LeaseOptions): Required<ReplicaPorts>['reignValue'] =>
+  (group: ReplicatedGroup, { self: { nodeId, boot }, clock }: GroupShared): Required<ReplicaPorts>['reignValue'] =>
   (ballot, reign) => {
+    const { lease } = group.leadership;
     const leaseMs = Math.min(lease.capMs, lease.support.durationMs);
-    return { smId: MASTER_SM_ID, payload: encodeMasterRecord({ nodeId, boot, ballot, reign, leaseMs }) };
+    const isTimed = group.view.configuration.formerEras !== undefined;
+    const record = { nodeId, boot, ballot, reign, leaseMs, timeMs: Math.floor(clock.wallMs()), isTimed };
+    return { smId: MASTER_SM_ID, payload: encodeMasterRecord(record) };
   };
 
 /**

@@ -43,7 +43,7 @@ export class GroupMaster {
     this.#host = host;
     this.#replayTo = replayTo;
     this.isUsed = node.options.useMaster(host.groupIdx);
-    this.machine = new MasterStateMachine((recorded) => this.#changed(recorded));
+    this.machine = new MasterStateMachine((...change) => this.#changed(...change));
   }
 
   /**
@@ -156,8 +156,8 @@ export class GroupMaster {
     this.#transfer?.end(code, undefined, cause);
   }
 
-  #changed(recorded: RecordedMaster): void {
-    if (recorded.version <= this.#replayTo) this.#untold = [recorded];
+  #changed(recorded: RecordedMaster, instanceId = recorded.version): void {
+    if (instanceId <= this.#replayTo) this.#untold = [recorded];
     else this.#untold = appended(this.#untold, recorded);
   }
 
