@@ -23,7 +23,9 @@ export const runAlone = async (more: Partial<NodeOptions> = {}): Promise<Node> =
   closesLater(() => rmSync(dataDir, { recursive: true, force: true }));
   const nodes = [{ nodeId: 1, address: `127.0.0.1:${await freePort()}` }];
   const adminAddress = '127.0.0.1:0';
-  const node = await Node.run({ nodeId: 1, nodes, dataDir, synchronous: 'off', adminAddress, ...more });
+  // With `bootstrap`, it may grow without a restart.
+  const options = { nodeId: 1, nodes, dataDir, synchronous: 'off', adminAddress, bootstrap: true } as const;
+  const node = await Node.run({ ...options, ...more });
   closesLater(() => node.close());
   await node.waitFor({ groupIdx: 0, leader: 1 });
   await node.readBarrier(0);

@@ -136,6 +136,8 @@ export class LiveNodes {
       synchronous: 'off',
       ...(this.#options.secret === false ? {} : { secret: SECRET }),
       adminAddress: '127.0.0.1:0',
+      // A single node may grow without a restart.
+      ...(nodes?.length === 1 && { bootstrap: true }),
       ...this.#options.options?.(id),
     });
     this.#nodes.set(id, node);

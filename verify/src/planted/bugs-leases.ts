@@ -383,8 +383,7 @@ export const masterBugs = {
       {
         file: engine('group/replica-options'),
         find: 'payload: encodeMasterRecord(record)',
-        replace:
-          'payload: ((lease as { kept?: Uint8Array }).kept ??= encodeMasterRecord(record))',
+        replace: 'payload: ((lease as { kept?: Uint8Array }).kept ??= encodeMasterRecord(record))',
       },
     ],
     detectors: [{ by: 'masters', check: 'again' }],

@@ -85,7 +85,10 @@ export const replicaOptions = (
 
 /** The leader's record of its reign, valid only for the ballot at which it is proposed. */
 const masterRecord =
-  (group: ReplicatedGroup, { self: { nodeId, boot }, clock }: GroupShared): Required<ReplicaPorts>['reignValue'] =>
+  (
+    group: ReplicatedGroup,
+    { self: { nodeId, boot }, clock }: GroupShared,
+  ): Required<ReplicaPorts>['reignValue'] =>
   (ballot, reign) => {
     const { lease } = group.leadership;
     const leaseMs = Math.min(lease.capMs, lease.support.durationMs);

@@ -168,7 +168,7 @@ describe('a real node', () => {
   });
 
   test('admits no peer without a secret', async () => {
-    const node = await runAlone({ machines: ONE });
+    const node = await runAlone({ machines: ONE, bootstrap: true });
     await expect(node.addLearner(0, 2, '127.0.0.1:2')).rejects.toMatchObject({ code: 'TRANSPORT_INSECURE' });
     expect(node.showMembership(0).members).toHaveLength(1);
   });
