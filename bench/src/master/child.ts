@@ -133,7 +133,6 @@ const start = async ({ nodeId, nodes, dataDir, groups, priority }: MasterChildOp
       return [machine];
     },
     timeoutMs: CALL_TIMEOUT_MS,
-    leaseReads: true,
     masterPriority: priority,
     ports: { transport },
   });

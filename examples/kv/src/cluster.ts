@@ -165,7 +165,7 @@ class Child {
     };
     const args = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, String(value)]);
     if (options.passwordFile !== undefined) args.push('--password-file', options.passwordFile);
-    if (!options.leaseReads) args.push('--no-lease-reads');
+    if (options.leaseReads) args.push('--lease-reads');
     if (options.controlPort !== undefined) {
       const control = ['--control-port', String(options.controlPort + nodeId - 1)];
       args.push(...control, '--secret-file', secretFileOf(options));

@@ -53,7 +53,7 @@ const readLevel = (value: string): ReadLevel => {
   throw new InvalidArgumentError(`It must be ${LEVELS_TEXT.replace('bounded <', 'bounded:<')}.`);
 };
 
-const NO_LEASE_READS_TEXT = 'make leaders ask the other nodes for each read, even while they hold the lease';
+const LEASE_READS_TEXT = 'let leaders answer linearizable reads by their lease, which trusts the clocks';
 
 const readLevelOption = (): Option =>
   new Option('--read-level <level>', 'linearizable, lease, bounded:<ms>, session or local')
@@ -74,12 +74,6 @@ const machineOption = (): Option =>
   new Option('--machine <kind>', 'where the keys are stored; the same on every node')
     .choices(MACHINE_KINDS)
     .default('memory');
-
-/** Without lease reads, a read with the level `lease` could never be answered. */
-const checkLevel = <O extends Pick<ServeOptions, 'readLevel' | 'leaseReads'>>(options: O): O => {
-  if (options.readLevel.kind !== 'lease' || options.leaseReads) return options;
-  throw new StartupError('--read-level lease contradicts --no-lease-reads');
-};
 
 /** Without a secret, the control port would refuse all changes. */
 const checkControl = (options: ServeOptions): ServeOptions => {
@@ -145,13 +139,13 @@ program
   .addOption(machineOption())
   .option('--timeout-ms <ms>', 'time limit for a command, ms', timeout, 5000)
   .addOption(readLevelOption())
-  .option('--no-lease-reads', NO_LEASE_READS_TEXT)
+  .option('--lease-reads', LEASE_READS_TEXT, false)
   .addOption(
     new Option('--log-level <level>', 'least severe level to log; logs go to stderr')
       .choices(['error', 'warn', 'info', 'debug'])
       .default('warn'),
   )
-  .action((options: ServeOptions) => run(() => serve(checkControl(checkLevel(options)))));
+  .action((options: ServeOptions) => run(() => serve(checkControl(options))));
 
 program
   .command('cluster')
@@ -173,7 +167,7 @@ program
   .addOption(machineOption())
   .option('--timeout-ms <ms>', 'time limit for a command, ms', timeout, 5000)
   .addOption(readLevelOption())
-  .option('--no-lease-reads', NO_LEASE_READS_TEXT)
-  .action((options: ClusterOptions) => run(() => cluster(checkLevel(options))));
+  .option('--lease-reads', LEASE_READS_TEXT, false)
+  .action((options: ClusterOptions) => run(() => cluster(options)));
 
 await program.parseAsync();

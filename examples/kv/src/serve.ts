@@ -86,7 +86,6 @@ export const serve = async (options: ServeOptions): Promise<number> => {
       adminPort: options.adminPort,
       timeoutMs: options.timeoutMs,
       readLevel: options.readLevel,
-      leaseReads: options.leaseReads,
       metrics: promClient.register,
       now: () => performance.now(),
     });

@@ -19,8 +19,8 @@ let cluster: TestCluster;
 let load: Load;
 
 beforeEach(async () => {
-  // With lease reads, which is the default: a paused node must not trust its old leases when it continues.
-  cluster = await TestCluster.start({ groups: GROUPS });
+  // With lease reads, a paused node must not trust its old leases when it continues.
+  cluster = await TestCluster.start({ groups: GROUPS, flags: ['--lease-reads'] });
   load = Load.start(cluster, { counters: 6, tokens: 3 });
   await load.served(LONG_MS);
 }, LONG_MS);

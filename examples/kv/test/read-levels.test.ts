@@ -135,10 +135,10 @@ describe('a session', () => {
 });
 
 describe('the server', () => {
-  test('has a default level, and may have no lease reads', async () => {
+  test('has a default level', async () => {
     client.close();
     await service.stop();
-    await start({ groupCount: 1, readLevel: { kind: 'bounded', ms: 5 }, leaseReads: false });
+    await start({ groupCount: 1, readLevel: { kind: 'bounded', ms: 5 } });
     await says('GET k', '$-1');
     await says('GAIOS.READLEVEL linearizable', '+OK');
     await says('GAIOS.READLEVEL default', '+OK');
@@ -147,8 +147,6 @@ describe('the server', () => {
       { level: 'bounded', ms: 5 },
       { level: 'bounded', ms: 5 },
     ]);
-    client.send('GAIOS.READLEVEL lease\r\n');
-    expect(await client.line('PING')).toMatch(/^-ERR this server has no lease reads \(--no-lease-reads\)/);
   });
 
   test.each([

@@ -161,9 +161,6 @@ describe('errors at the start', () => {
           /--read-level.*must be linearizable, lease, bounded:<0 to 3600000 ms>, session or local/,
         );
       }
-      expect(await fails([...serve, '--read-level', 'lease', '--no-lease-reads'])).toBe(
-        'error: --read-level lease contradicts --no-lease-reads\n',
-      );
       expect(await fails([...serve, '--control-port', 3])).toMatch(
         /^error: --control-port needs --secret-file/,
       );

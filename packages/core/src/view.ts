@@ -83,6 +83,10 @@ export class View implements ReplicaView {
     return this.#parts.voterStatus.isBound;
   }
 
+  get isJoining(): boolean {
+    return this.#parts.voterStatus.isJoining;
+  }
+
   get stopped(): string | undefined {
     return this.#state.stopped;
   }

@@ -17,8 +17,8 @@ import {
 } from '@gaios/core';
 import { decodeBatch, SYSTEM_SM_ID } from '@gaios/sm-base';
 import { storageIdOf } from '@gaios/testkit';
-import type { Concluded, ModelNode, NodeOutcome } from './model-node.ts';
-import { enterReads, type OpenReads, type ReadDeed } from './reads.ts';
+import type { Concluded, ModelNode, NodeOutcome, ReadDeed } from './model-node.ts';
+import { enterReads, type OpenReads } from './reads.ts';
 import { bootstrapOf, optionsOf, requestOf, type Core, type ModelSetup } from './setup.ts';
 
 /** Returns what is wrong with a node after a step; undefined if nothing is. */

@@ -12,7 +12,6 @@ import type {
 } from '@gaios/core';
 import type { GroupMeta, LogRecord } from '@gaios/sm-base';
 import type { Letter } from '@gaios/testkit';
-import type { ReadDeed } from './reads.ts';
 
 /** The state of a node as of an instance (checkpoints.ts). */
 export interface ModelCheckpoint {
@@ -71,6 +70,12 @@ export interface ModelNode {
 /** An instance that a replica has concluded, with the configuration that follows from the log before it. */
 export interface Concluded extends ChosenInstance {
   readonly configuration: Configuration;
+}
+
+/** A read begins or, with `index`, is answered (reads.ts). */
+export interface ReadDeed {
+  readonly read: string;
+  readonly index: number | undefined;
 }
 
 /** The result of one step of a node. */

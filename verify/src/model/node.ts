@@ -34,9 +34,9 @@ import {
   startingPoints,
 } from './checkpoints.ts';
 import { dutyKinds, dutyOf, type DutyKind } from './duties.ts';
-import type { Concluded, ModelCheckpoint, ModelNode, NodeOutcome } from './model-node.ts';
+import type { Concluded, ModelCheckpoint, ModelNode, NodeOutcome, ReadDeed } from './model-node.ts';
 import { copyNode, normalise } from './normal.ts';
-import { readDeed, type ReadDeed } from './reads.ts';
+import { readDeed } from './reads.ts';
 import { checkBinding, checkPromises } from './returns.ts';
 import { bootstrapOf, GID, PAST_ALL_MS, optionsOf, requestOf, type Core, type ModelSetup } from './setup.ts';
 

@@ -3,13 +3,7 @@
  * no leases, so each index rests on promises, from a round of `ConfirmLeader` or from the node that asks.
  */
 
-import type { ModelNode } from './model-node.ts';
-
-/** A read begins or, with `index`, is answered. */
-export interface ReadDeed {
-  readonly read: string;
-  readonly index: number | undefined;
-}
+import type { ModelNode, ReadDeed } from './model-node.ts';
 
 /** For each read that waits, the last instance that was concluded when it began. */
 export type OpenReads = ReadonlyMap<string, number>;

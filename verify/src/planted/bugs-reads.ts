@@ -44,6 +44,25 @@ export const readBugs = {
       scheduled([{ kind: 'partition', atMs: 0, durationMs: 1_000, nodes: [1], amount: 1 }], { groups: 2 }),
     ],
   },
+  'removed-node-reads': {
+    rule: 'reads',
+    does: 'a node that was removed answers reads that need no other node',
+    change: [
+      {
+        file: engine('requests/reads'),
+        find: "if (group.membership.hasLeft) return this.fail(read, this.#error('NOT_A_MEMBER', {}));",
+        replace: '',
+      },
+    ],
+    detectors: [
+      threeVoters({
+        spares: 1,
+        simulatedMs: 2_000,
+        operationsPerSecond: 100,
+        faults: { kinds: ['removeMember'], everyMs: 300 },
+      }),
+    ],
+  },
   'read-unconfirmed': {
     rule: 'reads',
     does: 'a leader serves a read without confirming that it still leads',

@@ -88,7 +88,8 @@ const drawOptions = (dice: Dice, roundTripMs: number): World['options'] => {
       heartbeatIntervalMs: electionTimeoutMs / 10,
       ...(dice.chance(0.08) && { proposeWaitTimeThresholdMs: dice.scale(500, 10_000) }),
     },
-    ...(dice.chance(0.08) && { leaseReads: false }),
+    // Always given, since releases differ in its default.
+    leaseReads: dice.chance(0.08),
     ...(dice.chance(0.1) && { balanceMasters: true }),
   };
 };

@@ -52,8 +52,6 @@ export interface ServerContext {
   readonly clients: ReadonlyMap<number, Client>;
   /** The default read level of connections. */
   readonly readLevel: ReadLevel;
-  /** Whether the server supports the level `lease`. */
-  readonly leaseReads: boolean;
   readonly stats: { connections: number; commands: number };
 }
 

@@ -4,10 +4,6 @@ import { lower, text, type Call, type Command } from './command.ts';
 import { LEVELS_TEXT, parseLevel, textOfLevel } from '../store/read-level.ts';
 import { bulk, ErrorReply, OK, type Reply } from '../resp/reply.ts';
 
-const NO_LEASE_READS = new ErrorReply(
-  'ERR this server has no lease reads (--no-lease-reads); choose another level',
-);
-
 /** GAIOS.READLEVEL [level [milliseconds | token]] */
 const readLevel = ({ args, client, server }: Call): Reply => {
   const { reads } = client;
@@ -20,7 +16,6 @@ const readLevel = ({ args, client, server }: Call): Reply => {
   const token = words[0] === 'session' && words.length === 2 ? text(args[2]) : undefined;
   const level = parseLevel(token === undefined ? words : words.slice(0, 1));
   if (level === undefined) return new ErrorReply(`ERR the read level must be ${LEVELS_TEXT}, or default`);
-  if (level.kind === 'lease' && !server.leaseReads) return NO_LEASE_READS;
   if (token !== undefined && !reads.resume(token, server.store.groupCount)) {
     return new ErrorReply('ERR this is not a token from GAIOS.SESSION');
   }

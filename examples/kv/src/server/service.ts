@@ -25,8 +25,6 @@ export interface ServiceOptions {
   readonly timeoutMs: number;
   /** The default read level of connections. Default: linearizable. */
   readonly readLevel?: ReadLevel;
-  /** Whether the node may answer reads by its lease. Default: true. */
-  readonly leaseReads?: boolean;
   /** Memory for the requests of all connections together, bytes. Default: `REQUESTS_BYTES_MAX`. */
   readonly requestsBytesMax?: number;
   readonly metrics: AdminOptions['metrics'];
@@ -45,11 +43,11 @@ export interface Service {
 /** @throws StartupError for a busy port or a missing password. Then neither port is open. */
 export const startService = async (options: ServiceOptions): Promise<Service> => {
   const { node, groupCount, now, timeoutMs, requestsBytesMax = REQUESTS_BYTES_MAX } = options;
-  const { readLevel = LINEARIZABLE, leaseReads = true, respHost = HOST, password } = options;
+  const { readLevel = LINEARIZABLE, respHost = HOST, password } = options;
   checkExposure(respHost, password);
   const store = new Store({ node, groupCount, timeoutMs, now, wallMs: () => Date.now() });
   const bounds = { startedAtMs: now(), operationBytesMax: OPERATION_BYTES_MAX };
-  const context = { node, store, now, readLevel, leaseReads, respHost, password, ...bounds };
+  const context = { node, store, now, readLevel, respHost, password, ...bounds };
   const resp = new RespServer({
     port: options.respPort,
     commands: commandTable(),

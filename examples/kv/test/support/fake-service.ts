@@ -16,7 +16,6 @@ export const startFake = async ({
   timeoutMs = 5_000,
   requestsBytesMax = REQUESTS_BYTES_MAX,
   readLevel = LINEARIZABLE,
-  leaseReads = true,
   password = undefined as string | undefined,
 } = {}): Promise<FakeService> => {
   const node = new FakeNode(groupCount);
@@ -26,7 +25,6 @@ export const startFake = async ({
     timeoutMs,
     requestsBytesMax,
     readLevel,
-    leaseReads,
     password,
     respPort: 0,
     adminPort: 0,

@@ -153,6 +153,8 @@ export interface ReplicaView {
   readonly votes: boolean;
   /** Whether this disk is bound to this node in the configuration. If not, its proposals are never executed. */
   readonly bound: boolean;
+  /** Whether the configuration is still from before this replica's time (`StoredReplica.joinsAt`). */
+  readonly isJoining: boolean;
   readonly stopped: string | undefined;
   /** Node of the last known leader; 0: none, or it has released its ballot. */
   readonly lastLeader: number;

@@ -212,7 +212,10 @@ export const movedLines = (
     );
 };
 
-/** Must be shorter than 123 bytes, which is the limit for the reason of a closed connection. */
+/**
+ * Must be shorter than 123 bytes, which is the limit for the reason of a closed connection. The refused node knows it by its
+ * first sentence (membership/own-removal.ts), so that must stay the same in every release.
+ */
 export const removedReason = (nodeId: number): string =>
   `node ${nodeId} is removed. To add it again, ${emptyFolderAdvice(nodeId)}`;
 

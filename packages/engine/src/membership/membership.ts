@@ -46,6 +46,7 @@ import type { Due } from '../util/deadlines.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { Proposals } from '../requests/proposals.ts';
 import { MemberProbe, type MemberProbeHost } from './member-probe.ts';
+import { OwnRemoval } from './own-removal.ts';
 import { isRemoval, RemovalNotices } from './removal-notices.ts';
 import { isByProgress } from '../util/with-timeout.ts';
 import { JoinProgress, ownBytes } from './join-progress.ts';
@@ -58,11 +59,13 @@ interface MembershipGroup {
   readonly awaitsCure: boolean;
   readonly isUnfit: boolean;
   readonly isOnTrial: boolean;
+  readonly isRemoved: boolean;
   readonly view: ReplicaView;
   readonly replica: { campaign(mayStand: boolean): void };
   readonly executor: { readonly executedUpTo: number; readonly availableUpTo: number };
   readonly proposals: Pick<Proposals, 'propose'>;
   readonly leadership: {
+    readonly isKnown: boolean;
     transfer(nodeId: number): boolean;
     askedBy(nodeId: number): void;
     fortifiersCover(configuration: Configuration): boolean;
@@ -72,7 +75,7 @@ interface MembershipGroup {
 }
 
 interface MembershipShared extends NodeContext {
-  readonly liveness: Pick<MemberProbeHost, 'speaker'>;
+  readonly liveness: Pick<MemberProbeHost, 'speaker'> & { refusalBy(nodeId: number): string | undefined };
   readonly sender: { facts(to: number, message: FactMessage): void };
   readonly priorities: { of(nodeId: number, groupIdx: number): number };
   readonly listener: { membershipChanged(change: EngineEvents['membershipChange'][0]): void };
@@ -114,6 +117,7 @@ export class GroupMembership implements Due, MemberProbeHost {
   readonly #duties: LeaderDuties;
   readonly #probe: MemberProbe;
   readonly #notices: RemovalNotices;
+  readonly #removal: OwnRemoval;
   readonly #intervalMs: number;
   /** The directory, the option `followNodeId` or a peer has said that this node is to have the group. */
   #isPlaced: boolean;
@@ -143,6 +147,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     });
     this.#probe = new MemberProbe(this, this.#intervalMs);
     this.#notices = new RemovalNotices(this, (nodeId) => this.#tell(nodeId, 0));
+    this.#removal = new OwnRemoval(group, shared.self.nodeId, shared.liveness);
     this.machine = new SystemVSM({
       groupIdx: group.groupIdx,
       initialMembers: bootstrap.members,
@@ -162,6 +167,11 @@ export class GroupMembership implements Due, MemberProbeHost {
     return this.#stored !== undefined && this.#stored.version > configuration.version
       ? this.#stored
       : configuration;
+  }
+
+  /** Whether this node knows that it was removed, from its log or from a member. */
+  get hasLeft(): boolean {
+    return this.#removal.isKnown;
   }
 
   /**
@@ -340,6 +350,7 @@ export class GroupMembership implements Due, MemberProbeHost {
       if (sent !== undefined && memberOf(sent, this.self.nodeId) !== undefined) this.#added();
       return this.#work();
     }
+    if (sent !== undefined) this.#removal.told(this.current, sent);
     // Its disk may be bound now (`#askForBinding`). Any other answer must not begin a round, which brings more answers.
     if (lacked && message.chosenUpTo >= version && !this.#probe.isAsking) this.#check();
     const { configuration: told } = this.#probe.facts();

@@ -2,7 +2,7 @@
  * Tells a node at once that it was removed from a group, with the present members (docs/membership.md). Every member
  * does so when it executes the change, and again whenever the disk that lost its binding reconnects or proposes. The leader sends
  * nothing to a removed node, which would otherwise believe that it is a member until it missed its leader. The notice
- * only makes the node ask for the log, in which it executes its own removal.
+ * ends the node's reads (own-removal.ts), and makes it ask for the log, in which it executes its own removal.
  */
 
 import { membersOf, memberOf, type Configuration, type Speaker } from '@gaios/core';

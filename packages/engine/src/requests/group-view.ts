@@ -14,8 +14,8 @@ export interface GroupView {
   readonly whyNoLeader: WhyNoLeader;
   /** The reason, if execution is stalled on this node. */
   readonly stall: GaiosError | undefined;
-  /** Whether this node was removed from the group. It will not receive the log from then on. */
-  readonly isRemoved: boolean;
+  /** `hasLeft`: this node was removed from the group. It will not receive the log from then on. */
+  readonly membership: { readonly hasLeft: boolean };
   /** Runs the query as soon as no instance is half executed. */
   query(query: Query): void;
   /**

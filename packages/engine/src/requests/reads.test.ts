@@ -50,7 +50,7 @@ beforeEach(() => {
       detail: 'no leader',
       facts: { isFounded: true, down: [], unbound: [], silent: [] },
     },
-    isRemoved: false,
+    membership: { hasLeft: false },
     query: (query: Query): void => query.answer(executor.executedUpTo, 'state'),
     wake: () => void wakes++,
   };

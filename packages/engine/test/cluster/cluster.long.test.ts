@@ -353,7 +353,7 @@ describe('a cluster', () => {
 
 test('idle groups send nothing: as many messages with a hundred groups as with one', async () => {
   const sentInTenSeconds = async (groupCount: number): Promise<number> => {
-    await start({ groupCount, node: { leaseReads: true } });
+    await start({ groupCount });
     await cluster.advance(5_000);
     const before = cluster.network.sent;
     await cluster.advance(10_000);
@@ -414,7 +414,7 @@ describe('reads', () => {
     cluster.complete(cluster.node(nodeId).read<number>(0, COUNTER, 'count', { consistency, timeoutMs }));
 
   test('by lease are answered by the leader without a message, and refused elsewhere', async () => {
-    await start({ node: { leaseReads: true } });
+    await start();
     await cluster.complete(add(followerId(), 'a'));
     await cluster.advance(SUPPORT_MS);
     // The leader receives nothing from now on, and does not need to.
@@ -426,18 +426,6 @@ describe('reads', () => {
       if (cluster.leaderOf(0)?.nodeId === id) continue;
       await expect(countAt(id, 'lease')).rejects.toMatchObject({ code: 'NO_LEASE' });
     }
-  });
-
-  test('ask a quorum without leaseReads, and are refused by lease', async () => {
-    await start({ node: { leaseReads: false } });
-    await cluster.complete(add(1, 'a'));
-    await expect(countAt(leaderId(), 'lease')).rejects.toMatchObject({ code: 'NO_LEASE' });
-    expect((await countAt(leaderId(), 'linearizable')).result).toBe(1);
-    const id = leaderId();
-    isolate(id);
-    await expect(countAt(id, 'linearizable', 400)).rejects.toMatchObject({
-      code: expect.stringMatching(/TIMEOUT|NO_QUORUM/),
-    });
   });
 
   test('of a session are as new as what it has seen, and valid only in the same life of the group', async () => {

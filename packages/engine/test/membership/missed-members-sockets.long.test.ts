@@ -147,6 +147,9 @@ test(
     const three = await boot(3);
     await until('node 3 is refused twice', () => three.status().notices.length === 2);
     for (const notice of three.status().notices) expect(notice).toContain('node 3 is removed');
+    await expect(three.readBarrier(0, { consistency: 'local' })).rejects.toMatchObject({
+      code: 'NOT_A_MEMBER',
+    });
   },
   LONG_MS,
 );

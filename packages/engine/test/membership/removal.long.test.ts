@@ -50,7 +50,7 @@ test.each([
   });
 });
 
-test('reads at a removed node end at once, and local ones still work', async () => {
+test('reads at a removed node end at once', async () => {
   await start();
   const [nodeId = 0] = followers();
   const removed = cluster.node(nodeId);
@@ -68,7 +68,7 @@ test('reads at a removed node end at once, and local ones still work', async () 
   ask('linearizable');
   ask('local');
   await cluster.advance(AT_ONCE_MS);
-  expect(answers).toEqual(['NOT_A_MEMBER', 'NOT_A_MEMBER', 0]);
+  expect(answers).toEqual(['NOT_A_MEMBER', 'NOT_A_MEMBER', 'NOT_A_MEMBER']);
 });
 
 test('a read that waits at a node ends when the node is removed, even if nothing else is asked of it', async () => {

@@ -24,7 +24,8 @@ class Count extends StateMachine<number> {
 
 beforeEach(async () => {
   whileExecuting = () => {};
-  cluster = new TestCluster({ stateMachines: () => [new Count()] });
+  // With the lease, a read needs nothing but the end of the turn.
+  cluster = new TestCluster({ stateMachines: () => [new Count()], node: { leaseReads: true } });
   await cluster.startAll();
   await cluster.waitForLeaders();
   await cluster.advance(2_000);

@@ -130,6 +130,7 @@ test('the trial of one release leaves the marker of another, to which a deployme
   for (const folder of ['/trials/0-1', '/trials', '/']) await files.syncFolder(folder);
   await cluster.complete(cluster.boot(3));
   await deploy(false);
+  await cluster.advance(100);
   expect([await fleet.upgrade(), begun.length]).toEqual([2, 1]);
   await cluster.stop(3);
   expect(await cluster.volume(3).open().list('/trials/0-1')).toEqual(['other']);

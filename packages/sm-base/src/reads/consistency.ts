@@ -1,10 +1,10 @@
 /** The levels of reads, which the engine and handles share. */
 
 /**
- * What a read sees. All levels but `lease` work on every node.
+ * What a read sees. All levels but `lease` work on every node, unless it was removed from the group.
  * - `linearizable` (default): every operation that was acknowledged anywhere before the call.
- * - `lease`: the same, but only at a leader that holds a lease. Other nodes reject with NO_LEASE instead of asking the
- *   leader.
+ * - `lease`: the same without a round trip, as long as the clocks keep `tuning.maxClockDriftPpm` and never stand still. Only a
+ *   leader that holds a lease answers. Other nodes reject with NO_LEASE.
  * - `bounded(ms)`: every operation that was acknowledged anywhere at least `ms` before the call.
  * - `session(gid, groupIdx, instanceId)`: at least everything up to that instance.
  * - `local`: what this node has executed, however old that is.

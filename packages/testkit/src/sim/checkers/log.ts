@@ -11,6 +11,7 @@ import {
   decodeConcluded,
   initialConfiguration,
   isInitial,
+  memberOf,
   type Configuration,
   type Member,
   type Message,
@@ -140,6 +141,21 @@ export class LogChecker {
   /** The instance up to which a disk has stored that all are chosen. */
   chosenUpTo(nodeId: number, storageId: string): number {
     return this.#mirrors.get(`${nodeId}/${storageId}`)?.disk.meta?.chosenUpTo ?? 0;
+  }
+
+  /** The configuration that has last removed the node, even if it was added again. */
+  removalOf(nodeId: number): Configuration | undefined {
+    return this.#applied.findLast(({ before, after }) => memberOf(before, nodeId) && !memberOf(after, nodeId))
+      ?.after;
+  }
+
+  /** Whether the node is no member now, and has stored the change that has removed it and this disk. */
+  knowsRemoval(nodeId: number, storageId: string): boolean {
+    const removal = memberOf(this.configuration, nodeId) ? undefined : this.removalOf(nodeId);
+    return (
+      removal?.formerDisks?.includes(storageId) === true &&
+      this.hasConcluded(nodeId, storageId, removal.version)
+    );
   }
 
   /** Whether a disk has stored that an instance and all before it are chosen. */

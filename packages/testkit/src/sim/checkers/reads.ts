@@ -103,13 +103,15 @@ export class Reads {
     this.#open.set(call.id, { ...call, least: this.#leastOf(call) });
   }
 
-  answered(id: number, instanceId: number, atMs: number): void {
+  /** `isRemoved`: when the read arrived, its node had stored its own removal from the group. */
+  answered(id: number, instanceId: number, atMs: number, isRemoved = false): void {
     const read = this.#take(id);
     const { groupIdx, level, isBarrier, life, least, smId } = read;
     const name = `${isBarrier ? 'a read barrier' : 'a read'} of group ${groupIdx} at level ${level}, #${id}`;
     this.answers[level]++;
     if (instanceId < least)
       violated('reads', `${name} is answered at ${instanceId}, but ${least} was seen before`);
+    if (isRemoved) violated('reads', `${name} is answered by a node that knows of its removal`);
     if (read.isForeign)
       violated('reads', `${name} is answered although its session belongs to another life of the group`);
     if (level === 'lease' && !this.#options.leases) {

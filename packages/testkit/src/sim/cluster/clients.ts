@@ -201,6 +201,8 @@ export class Clients {
     const { groupIdx, index: id } = planned;
     this.counts.reads++;
     this.#reading.set(call, process);
+    const log = watcher.logs[groupIdx];
+    const isRemoved = log?.knowsRemoval(nodeId, disk.storageId) === true;
     const answered = ({ instanceId, result }: ReadResult): void => {
       if (process?.isDead !== false) return;
       this.#reading.delete(call);
@@ -209,7 +211,7 @@ export class Clients {
       call.instanceId = instanceId;
       if (check.level === 'session') this.#saw(groupIdx, id, instanceId);
       watcher.tell(nodeId, `client: #${id} read at ${instanceId}: ${textOfResult(result)}`);
-      watcher.check(() => watcher.reads.answered(id, instanceId, watcher.nowMs));
+      watcher.check(() => watcher.reads.answered(id, instanceId, watcher.nowMs, isRemoved));
     };
     const failed = (error: unknown): void => {
       if (process?.isDead !== false) return;
@@ -221,12 +223,13 @@ export class Clients {
       const isNew =
         (code === 'UNKNOWN_GROUP' ||
           (code === 'NOT_A_MEMBER' && watcher.joins.isToldOutside({ nodeId, life }, groupIdx))) &&
-        watcher.logs[groupIdx]?.chosenUpTo(nodeId, disk.storageId) === 0;
+        log?.chosenUpTo(nodeId, disk.storageId) === 0;
       // The directory has taken the group from this node, or is just giving it back.
       const isMoved =
         ['NOT_A_MEMBER', 'UNKNOWN_GROUP'].includes(code) &&
         node.status().groups.every((each) => each.groupIdx !== groupIdx);
-      watcher.check(() => watcher.reads.failed(id, isNew || isMoved ? 'NO_QUORUM' : code));
+      const isOut = code === 'NOT_A_MEMBER' && log?.removalOf(nodeId) !== undefined;
+      watcher.check(() => watcher.reads.failed(id, isNew || isMoved || isOut ? 'NO_QUORUM' : code));
     };
     const options = { consistency, ...this.#callOptions(planned) };
     const asked: Promise<ReadResult> = barrier
@@ -240,6 +243,8 @@ export class Clients {
     const { watcher } = this.#parts;
     const gid = watcher.logs[groupIdx]?.gid ?? 0;
     const check = { id, groupIdx, calledMs: watcher.nowMs, boundMs: 0, sawUpTo: 0, isForeign: false };
+    // A user whose clocks exceed their bound does not ask for leases.
+    if (consistency === 'lease' && !watcher.leases) consistency = 'linearizable';
     if (typeof consistency === 'string') return { consistency, check: { ...check, level: consistency } };
     if (consistency.level === 'bounded') {
       const { ms } = consistency;
