@@ -46,7 +46,6 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
     'checkpoint/transfer/staging',
     ...inFile('checkpoint/store/store', 'open', '#scan', '#adopt', '#removePartial', 'setDiffersAt'),
     ...inFile('sm-folder/store-folder', 'makeEmpty', 'removeCopy'),
-    'threads/switch',
     'backups/adapters/temporary-folders',
     'operations/repair/pending',
     'services/skips/ledger-file',

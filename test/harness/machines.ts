@@ -9,6 +9,7 @@ export const untext = (value: Uint8Array): string => new TextDecoder().decode(va
 
 /** Counts its operations and remembers them. Queries: `count` or `log`. */
 export class Counter extends StateMachine<number> {
+  static readonly atomicExecute = true;
   readonly smId: number;
   readonly log: string[] = [];
   readonly contexts: SMCtx[] = [];

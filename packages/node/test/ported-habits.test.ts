@@ -1,7 +1,7 @@
 /** Habits of programs that come from phxpaxos, and groups that leave their nodes. */
 
 import { json } from 'node:stream/consumers';
-import { afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
 import { SMCtx, SnapshotStateMachine, StateMachine } from '@gaios/sm-base';
 import { TestCluster } from '../../testkit/src/cluster.ts';
 
@@ -22,56 +22,83 @@ class Countdown extends SnapshotStateMachine {
     return { bytes: bytes(), abort() {} };
   }
   async loadSnapshot(_, bytes) {
-    return (this.count = await json(bytes));
+    this.count = await json(bytes);
   }
 }
 
 let cluster;
-let warnings;
 afterEach(() => cluster.close());
 
 const start = async (options) => {
-  warnings = [];
-  const logger = { log: (level, message) => level === 'warn' && warnings.push(message) };
-  cluster = await TestCluster.start({ node: { logger }, ...options });
+  cluster = await TestCluster.start(options);
 };
 const propose = async (nodeId, groupIdx) =>
   (await cluster.complete(cluster.node(nodeId).propose(groupIdx, Uint8Array.of(1), 1))).result;
 const create = (groupIdx, members) =>
   cluster.complete(cluster.node(1).createGroup({ groupIdx, members, kind: '' }));
 
-test.each([
-  [true, 1],
-  [false, 0],
-])('one object for all groups: %s gives %d warning, and the node runs', async (isShared, count) => {
-  const one = new Countdown();
-  await start({ voters: 1, groupCount: 3, stateMachines: () => [isShared ? one : new Countdown()] });
-  expect(await propose(1, 2)).toBe(-1);
-  expect(warnings.filter((each) => each.includes('the same object'))).toHaveLength(count);
+const SHARED = 'groups 0 and 1 have the same object of Countdown (state machine 1)';
+
+test('one object for several groups is refused before any machine is opened', async () => {
+  const [one, open] = [new Countdown(), jest.fn()];
+  const onDisk = () => Object.assign(new Countdown(), { smId: 2, getCheckpointInstanceId: open });
+  cluster = new TestCluster({ voters: 1, groupCount: 2, stateMachines: () => [one, onDisk()] });
+  const error = await cluster.startAll().catch((thrown) => thrown);
+  expect(error.message).toContain(SHARED);
+  expect(error.message).toContain('`static statePerGroup = true`');
+  expect(open).not.toHaveBeenCalled();
 });
 
-test.each([false, -1, 1])(
-  'a load that returns %s without reading stalls until it succeeds',
-  async (result) => {
-    let fails = true;
-    class Ported extends Countdown {
-      loadSnapshot(...given) {
-        return fails ? result : super.loadSnapshot(...given);
-      }
+test('a later group does not get the object of another one either', async () => {
+  const one = new Countdown();
+  await start({ voters: 1, stateMachines: (groupIdx) => (groupIdx === 2 ? [] : [one]) });
+  await create(1, [1]).catch(() => {});
+  await expect(propose(1, 1)).rejects.toMatchObject({ cause: { message: expect.stringContaining(SHARED) } });
+  await create(2, [1]);
+  expect(() => cluster.node(1).addStateMachine(2, one)).toThrow('groups 0 and 2 have the same object');
+  await expect(propose(1, 2)).rejects.toMatchObject({ code: 'UNKNOWN_STATE_MACHINE' });
+  expect(await propose(1, 0)).toBe(-1);
+});
+
+test('a class with `static statePerGroup` may serve all groups with one object', async () => {
+  class Ported extends StateMachine {
+    static statePerGroup = true;
+    smId = 1;
+    counts = [0, 0];
+    execute(_, { groupIdx }) {
+      return ++this.counts[groupIdx];
     }
-    await start({ voters: 1, stateMachines: () => [new Ported()] });
-    await propose(1, 0);
-    await cluster.complete(cluster.node(1).checkpoint(0));
-    await cluster.restart(1);
-    await cluster.advance(5_000);
-    await expect(propose(1, 0)).rejects.toThrow('has not loaded the checkpoint');
-    fails = false;
-    await cluster.advance(60_000);
-    // This load returns its state, which looks like a failure, too.
-    expect(await propose(1, 0)).toBe(-2);
-    expect(warnings).toContainEqual(expect.stringContaining('returned -1, which counts as a success'));
-  },
-);
+  }
+  const one = new Ported();
+  await start({ voters: 1, groupCount: 2, stateMachines: () => [one] });
+  expect([await propose(1, 0), await propose(1, 1), await propose(1, 1)]).toEqual([1, 1, 2]);
+});
+
+test.each([
+  [false, 'before'],
+  [false, 'after'],
+  [-1, 'after'],
+  [1, 'before'],
+])('a load that returns %s %s reading stalls until it succeeds', async (result, when) => {
+  let fails = true;
+  class Ported extends Countdown {
+    async loadSnapshot(_, bytes) {
+      if (fails && when === 'after') await json(bytes);
+      if (fails) return result;
+      // A positive number after the last byte is only a count.
+      return -(this.count = Number(await json(bytes)));
+    }
+  }
+  await start({ voters: 1, stateMachines: () => [new Ported()] });
+  await propose(1, 0);
+  await cluster.complete(cluster.node(1).checkpoint(0));
+  await cluster.restart(1);
+  await cluster.advance(5_000);
+  await expect(propose(1, 0)).rejects.toThrow(`returned ${result}, which reports a failure`);
+  fails = false;
+  await cluster.advance(60_000);
+  expect(await propose(1, 0)).toBe(-2);
+});
 
 test('a handle refuses an SMCtx', async () => {
   await start({ voters: 1 });

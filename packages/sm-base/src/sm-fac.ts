@@ -1,8 +1,8 @@
-/** `SMFac`, and the checks of a state machine that is added to a group. */
+/** `SMFac`, and what it finds out about the state machines of a group. */
 
 import { GaiosError } from './errors.ts';
-import { SnapshotStateMachine } from './snapshot-state-machine.ts';
-import { RESERVED_SM_ID, type StateMachine } from './state-machine.ts';
+import { isSnapshotMachine, SnapshotStateMachine } from './snapshot-state-machine.ts';
+import { isTyped, RESERVED_SM_ID, StateMachine } from './state-machine.ts';
 import { printable } from './text.ts';
 
 /** Checked when a state machine is added, since a missing one would show only when it is first called. */
@@ -30,6 +30,25 @@ const cannotLoad = (machine: Partial<SnapshotStateMachine>): boolean =>
   typeof machine.beginSnapshot === 'function' &&
   machine.loadCheckpoint === SnapshotStateMachine.prototype.loadCheckpoint &&
   typeof machine.loadSnapshot !== 'function';
+
+/** The key under which an object that stands for a user's machine says whether that machine is atomic. */
+export const IS_ATOMIC: unique symbol = Symbol.for('gaios.isAtomic');
+
+/**
+ * Whether a machine's state is unchanged after `execute` has thrown, so that the operation can simply be tried again.
+ *
+ * A class says so with `static atomicExecute`. Without that field, Gaios trusts only its own machines, and a class that stores
+ * its position and has `executeBatch`, whose batch is a transaction. `SqliteStateMachine` and `FolderStateMachine` are such classes.
+ */
+export const isAtomic = (machine: StateMachine): boolean => {
+  if (machine.smId >= RESERVED_SM_ID || isTyped(machine)) return true;
+  const prototype = Object.getPrototypeOf(machine) as StateMachine;
+  const declared: unknown =
+    Reflect.get(machine, IS_ATOMIC) ?? Reflect.get(prototype.constructor, 'atomicExecute');
+  if (typeof declared === 'boolean') return declared;
+  if (machine.executeBatch === undefined || isSnapshotMachine(machine)) return false;
+  return prototype.getCheckpointInstanceId !== StateMachine.prototype.getCheckpointInstanceId;
+};
 
 /**
  * Finds the state machines of one group by their `smId`. A node makes one for each group, from the option

@@ -4,7 +4,7 @@
  */
 
 import type { Slices } from './slices.ts';
-import { StateMachine, type StateContext } from './state-machine.ts';
+import { isFailedLoad, StateMachine, type StateContext } from './state-machine.ts';
 
 /** The number of bytes, and their SHA-256 in lower-case hex. */
 export interface SnapshotDigest {
@@ -61,7 +61,7 @@ export abstract class SnapshotStateMachine<R = unknown> extends StateMachine<R> 
 
   /**
    * Replaces the whole state by that of a snapshot. No operation or query runs in the meantime. If this method throws,
-   * it is called again with all bytes.
+   * or returns `false` or a negative number, the load has failed. It is then called again with all bytes.
    */
   abstract loadSnapshot(
     groupIdx: number,
@@ -88,7 +88,7 @@ export abstract class SnapshotStateMachine<R = unknown> extends StateMachine<R> 
     const loading = this.loadSnapshot(groupIdx, bytes, slices, at);
     // In plain JavaScript, it may have returned anything, also a sign of failure, which the caller checks.
     const note = <T>(result: T): T => {
-      this.#loaded.set(groupIdx, instanceId);
+      if (!isFailedLoad(result)) this.#loaded.set(groupIdx, instanceId);
       return result;
     };
     return typeof loading?.then === 'function' ? loading.then(note) : note(loading);

@@ -15,7 +15,7 @@ interface Transfer {
 const transfer = (from: string, to: string, amount: number, id = 0): Uint8Array =>
   Buffer.from(JSON.stringify({ from, to, amount, id }));
 
-/** Never throws: `execute` would be retried for ever. */
+/** Never throws, since that would stall the group. */
 const decode = (value: Uint8Array): Transfer | undefined => {
   try {
     const { from, to, amount } = JSON.parse(Buffer.from(value).toString()) as Transfer;

@@ -95,7 +95,7 @@ describe('every kind', () => {
   });
 
   test.each<[FaultKind, Fault]>(
-    [...plainKinds, ...(['slowMachine', 'laggingMachine'] as const)].map((kind) => [
+    [...plainKinds, ...(['slowMachine', 'laggingMachine', 'throwingMachine'] as const)].map((kind) => [
       kind,
       { kind, atMs: 1_500, ...faultAtlas[kind].draw(new SeededRandom(5), quiet), durationMs: 1_500 },
     ]),

@@ -3,5 +3,4 @@
 export { importMachines, isMachineClass, moduleUrl, type MakeMachines } from './machine-module.ts';
 export { ThreadPool } from './pool.ts';
 export type { WorkerData } from './messages.ts';
-export { warnOfSwitch } from './switch.ts';
 export { WorkerSide, type LoadedModule } from './worker-side.ts';

@@ -2,8 +2,8 @@
 
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { CHECK_VALUE, SMFac, StateMachine, type GaiosError } from '@gaios/sm-base';
-import { invalidOptions } from '@gaios/sm-base/internal';
+import { SMFac, StateMachine, type GaiosError } from '@gaios/sm-base';
+import { invalidOptions, OLD_VALUE } from '@gaios/sm-base/internal';
 
 interface Given {
   readonly directory: string;
@@ -31,27 +31,12 @@ export const isMachineClass = (value: unknown): value is new (given: object) => 
   return base?.name === StateMachine.name || isMachineClass(base);
 };
 
-const asBuffers = (value: unknown): unknown => {
-  if (Array.isArray(value)) return value.map(asBuffers);
-  if (!ArrayBuffer.isView(value) || Buffer.isBuffer(value)) return value;
-  return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
-};
+export const asBuffer = (value: Uint8Array): Buffer =>
+  Buffer.from(value.buffer, value.byteOffset, value.byteLength);
 
-/** A machine of this module gets its values as Buffers wherever it runs: on a thread, in a test, or in a replay of the log. */
-const takingBuffers = (machine: StateMachine): StateMachine => {
-  for (const name of [
-    'execute',
-    'executeBatch',
-    'executeForCheckpoint',
-    'executeBatchForCheckpoint',
-    CHECK_VALUE,
-  ]) {
-    const own = Reflect.get(machine, name) as ((...given: unknown[]) => unknown) | undefined;
-    if (own === undefined) continue;
-    const value = (values: unknown, ...rest: unknown[]): unknown =>
-      own.call(machine, asBuffers(values), ...rest);
-    Reflect.defineProperty(machine, name, { value, configurable: true, writable: true });
-  }
+/** A machine of this module gets old values as Buffers wherever it runs: on a thread, in a test, or in a replay of the log. */
+const takingOldValues = (machine: StateMachine): StateMachine => {
+  Reflect.defineProperty(machine, OLD_VALUE, { value: asBuffer, configurable: true });
   return machine;
 };
 
@@ -72,7 +57,7 @@ export const importMachines = async (url: string, options: unknown): Promise<Mak
     const machine = new Class({ directory, kind, options });
     if (machine.needCallBeforePropose)
       throw refusal(`exports ${Class.name}, but beforePropose cannot be called on a thread`);
-    if ((machine.smId as number | undefined) !== undefined) return [takingBuffers(machine)];
+    if ((machine.smId as number | undefined) !== undefined) return [takingOldValues(machine)];
     // A class without an id that other exported classes extend is their abstract base.
     if (classes.some((other) => other.prototype instanceof Class)) return [];
     // `SMFac` explains why a `static smId` is not enough.

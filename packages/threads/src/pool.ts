@@ -18,6 +18,10 @@ const BLOCKED =
   'the code of this group blocks its thread, and the other groups of that thread wait; handlerLimitMs ends a thread that an operation or a query blocks';
 const HELD =
   'its machines cannot be started again, because their thread is stuck in native code, such as a transaction of a store. If that does not end, kill the process and start it again';
+const CTX_LEFT_OUT =
+  'an operation is executed without its SMCtx, because only plain data can pass to a thread';
+const OLD_VALUES =
+  'a machine on a thread gets the values from before the upgrade to 0.12.0 as Buffers, and all later ones as plain Uint8Arrays. If your code calls a method of Buffer on a value, such as toString(), deploy it with Buffer.from(value) before you upgrade the last node (docs/threads.md)';
 
 export interface ThreadPoolParts {
   readonly threads: NonNullable<EngineOptions['threads']>;
@@ -40,7 +44,7 @@ export class ThreadPool {
   /** The threads that were given up before they had exited, with their numbers. */
   readonly #stuck = new Map<Thread, number>();
   #description: Description = { shapes: [], code: undefined };
-  #hasWarned = false;
+  readonly #warned = new Set<string>();
   #isClosed = false;
 
   constructor(parts: ThreadPoolParts) {
@@ -79,9 +83,10 @@ export class ThreadPool {
   machinesFor(groupIdx: number, kind: string, life: number): StateMachine[] {
     const incarnation = this.#incarnationOf(groupIdx, kind, life);
     const thread = (): Thread => this.#threadOf(groupIdx);
-    const ctxLeftOut = (): void => this.#warnOfCtx();
+    const ctxLeftOut = (): void => this.#warnOnce(CTX_LEFT_OUT);
+    const tookOldValue = (): void => this.#warnOnce(OLD_VALUES);
     return this.#description.shapes.map(
-      (shape) => new ThreadMachine({ incarnation, shape, thread, ctxLeftOut }),
+      (shape) => new ThreadMachine({ incarnation, shape, thread, ctxLeftOut, tookOldValue }),
     );
   }
 
@@ -141,9 +146,8 @@ export class ThreadPool {
     return thread;
   }
 
-  #warnOfCtx(): void {
-    const detail = 'an operation is executed without its SMCtx, because only plain data can pass to a thread';
-    if (!this.#hasWarned) this.#parts.telemetry.log('warn', detail, {});
-    this.#hasWarned = true;
+  #warnOnce(message: string): void {
+    if (!this.#warned.has(message)) this.#parts.telemetry.log('warn', message, {});
+    this.#warned.add(message);
   }
 }

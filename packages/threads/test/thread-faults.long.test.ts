@@ -35,7 +35,7 @@ writeFileSync(
       return results;
     }
     async execute(value) {
-      const command = value.toString();
+      const command = Buffer.from(value).toString();
       if (command === 'poison') { void Promise.reject(new Error('poison')); await sleep(10_000); }
       if (command === 'trap' && existsSync(this.trap)) { rmSync(this.trap); throw new Error('once'); }
       return ++this.count;
@@ -109,7 +109,7 @@ test('a node warns once when threads are turned off or on', async () => {
   const warnings = async (more: Partial<NodeOptions> = {}) => {
     logged.length = 0;
     const node = await run('switch', more);
-    await node.propose(0, Buffer.from('for no machine'));
+    await node.propose(0, Buffer.from('for no machine'), 0);
     await node.close();
     return logged.filter(({ message }) => message.includes('gets a Buffer')).length;
   };

@@ -16,7 +16,26 @@ import {
   type PlantedBug,
 } from './bug.ts';
 
+/** Machines of all nodes throw halfway, before and after the first checkpoint. */
+const throwing = scheduled(
+  [300, 800, 1_300].map(
+    (atMs, at) => ({ kind: 'throwingMachine', atMs, durationMs: 200, nodes: [at + 1], amount: 1 }) as const,
+  ),
+  { mix: 'checkpoints', spares: 0 },
+);
+
 export const executionBugs = {
+  'retry-on-dirty-state': bug('state', 'an operation is tried again on what its throw has left', throwing, {
+    file: engine('execution/executor'),
+    find: 'if (isAtomic(machine)) return this.#fail(operation, error);',
+    replace: 'if (machine.smId > 0) return this.#fail(operation, error);',
+  }),
+  'rebuild-without-load': bug('state', 'a rebuild replays the log on top of a dirty state', throwing, {
+    file: engine('healing/restarts'),
+    find: "if (state === 'dirty') await this.#emptyUnlessLoaded(machine, from, slices);",
+    replace:
+      "if (state === 'dirty' && from !== undefined) await this.#emptyUnlessLoaded(machine, from, slices);",
+  }),
   'executed-out-of-order': {
     rule: '6',
     does: 'machines execute the latest chosen value while earlier ones still have to be read from the log',

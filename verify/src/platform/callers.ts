@@ -150,7 +150,8 @@ export class Callers {
       if (beganMs >= this.orderlySinceMs) site.fail('orderly', `${who} has failed: ${String(error)}`);
     };
     const node = program?.node;
-    if (node !== undefined && site.plan.isEverywhere) node.propose(groupIdx, new Uint8Array(1)).catch(failed);
+    if (node !== undefined && site.plan.isEverywhere)
+      node.propose(groupIdx, new Uint8Array(1), 0).catch(failed);
     if (node !== undefined)
       this.#application?.call?.(node, groupIdx).catch((error: unknown) => {
         if (!(error instanceof GaiosError) && !this.#isStopped) site.failWith(error);

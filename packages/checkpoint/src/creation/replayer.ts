@@ -5,7 +5,7 @@
  */
 
 import { GaiosError, type LogRecord, type StateMachine } from '@gaios/sm-base';
-import { contextOf } from '@gaios/sm-base/internal';
+import { contextOf, valueFor } from '@gaios/sm-base/internal';
 import { instanceOf } from './machine-results.ts';
 import { Alarm, sleep, type Time } from '../base/time.ts';
 
@@ -15,6 +15,8 @@ export interface ReplayOperation {
   readonly nowMs: number;
   /** The version in force of its machine. Default 1. */
   readonly version?: number;
+  /** The cluster version in force for it. Default: the newest. */
+  readonly clusterVersion?: number;
   readonly smId: number;
   readonly value: Uint8Array;
 }
@@ -265,7 +267,7 @@ export class Replayer {
     const { groupIdx } = this.#ports;
     const machine = this.#ports.machine(first.smId);
     if (machine?.executeBatchForCheckpoint === undefined) {
-      await machine?.executeForCheckpoint?.(copyOf(first), contextOf(groupIdx, first));
+      await machine?.executeForCheckpoint?.(copyOf(machine, first), contextOf(groupIdx, first));
       return 1;
     }
     const limit = this.#batchLimits.get(first.smId) ?? this.#ports.slice?.newBatchLimit();
@@ -276,7 +278,7 @@ export class Replayer {
     );
     limit?.begin();
     await machine.executeBatchForCheckpoint(
-      operations.map(copyOf),
+      operations.map((operation) => copyOf(machine, operation)),
       operations.map((operation) => contextOf(groupIdx, operation)),
     );
     limit?.end(operations.length);
@@ -319,4 +321,5 @@ export class Replayer {
 }
 
 /** A copy, because a state machine may change the value and then throw, and the operation is retried. */
-const copyOf = ({ value }: ReplayOperation): Uint8Array => new Uint8Array(value);
+const copyOf = (machine: StateMachine, operation: ReplayOperation): Uint8Array =>
+  valueFor(machine, { ...operation, value: new Uint8Array(operation.value) });

@@ -40,7 +40,7 @@ const measure = async ({ cluster, plan }) => {
   cluster.network.filter = ({ from }) => ++payloads[from - 1] > 0;
   const proposed = plan.map(async ({ groupIdx, to }) => {
     await sleep(cluster, groupIdx);
-    return cluster.node(to.master).propose(groupIdx, Uint8Array.of(1));
+    return cluster.node(to.master).propose(groupIdx, Uint8Array.of(1), 0);
   });
   await cluster.complete(Promise.all(proposed));
   const commits = cluster.nodeIds.map((nodeId, at) => cluster.disk(nodeId).commits - before[at]);

@@ -4,9 +4,17 @@
  */
 
 import { types } from 'node:util';
-import { CHECK_VALUE, CONTENTS, printable, type StateMachine } from '@gaios/sm-base';
-import { isThenable, STATIC_VERSION, whatIs, wrongAnswer, type Asked } from '@gaios/sm-base/internal';
+import { CHECK_VALUE, CONTENTS, printable, RESERVED_SM_ID, type StateMachine } from '@gaios/sm-base';
+import {
+  isThenable,
+  isTyped,
+  STATIC_VERSION,
+  whatIs,
+  wrongAnswer,
+  type Asked,
+} from '@gaios/sm-base/internal';
 import { reasonOf } from '../util/errors.ts';
+import { plainCopy } from '../util/plain-copy.ts';
 import { abandon } from './hooks.ts';
 
 /**
@@ -32,11 +40,20 @@ export const checkpointInstanceOf = (machine: StateMachine, groupIdx: number): n
 
 const IS_PREFIX = Symbol('isPrefix');
 
+export interface Failure {
+  readonly error: unknown;
+}
+
 /**
  * Marks the results of a machine on a thread as partial: it has executed only as many operations of the batch as there
- * are results.
+ * are results. With `failure`, the operation after them has thrown.
  */
-export const asPrefix = (results: unknown[]): unknown[] => Object.assign(results, { [IS_PREFIX]: true });
+export const asPrefix = (results: unknown[], failure?: Failure): unknown[] =>
+  Object.assign(results, { [IS_PREFIX]: failure });
+
+/** What the operation after these results has thrown, if it has. */
+export const failureAfter = (results: readonly unknown[]): Failure | undefined =>
+  (results as { [IS_PREFIX]?: Failure })[IS_PREFIX];
 
 /** The key of the method by which a machine on a thread says that it has lost its state, because that thread has ended. */
 export const WATCH_LOSS: unique symbol = Symbol('watchLoss');
@@ -46,6 +63,15 @@ export const isOnThread = (machine: object | undefined): boolean =>
 
 export const watchLoss = (machine: object, onLoss: () => void): void =>
   (machine as { [WATCH_LOSS]?: (onLoss: () => void) => void })[WATCH_LOSS]?.(onLoss);
+
+/**
+ * What a caller in this process gets of a result. Call it before the machine runs again. The replies of a typed machine are
+ * encoded, and results from a thread are copies already.
+ */
+export const resultForCaller = (machine: StateMachine | undefined, result: unknown): unknown => {
+  if (typeof result !== 'object' || machine === undefined || machine.smId >= RESERVED_SM_ID) return result;
+  return isTyped(machine) || isOnThread(machine) ? result : plainCopy(result);
+};
 
 /** The key under which a machine on a thread has the `static groups` of the user's class. */
 export const STATIC_GROUPS: unique symbol = Symbol('staticGroups');

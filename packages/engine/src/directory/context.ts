@@ -40,6 +40,8 @@ export interface GroupHost {
   /** Set with the option `discover`. */
   readonly newGroups: NewGroups | undefined;
   readonly pendingRepair: { covers(groupIdx: number): boolean };
+  /** Gets and checks the machines that `make` will use, and opens none. @throws as `make` does */
+  prepare(groupIdx: number, bootstrap: GroupBootstrap): void;
   /** @throws what the user's `stateMachines` throws */
   make(groupIdx: number, bootstrap: GroupBootstrap, stored: StoredReplica): Group;
   /** The group runs from now on. */

@@ -116,11 +116,14 @@ export class GroupReconciler {
    */
   begin(): void {
     const isNew = (this.#onDisk.get(0)?.stored?.meta.chosenUpTo ?? 0) === 0;
-    for (let groupIdx = 0; groupIdx < this.#parts.groupCount; groupIdx++) {
-      const stored = this.#onDisk.get(groupIdx) ?? NOTHING;
-      const { life, gid } = storedIncarnation(stored);
-      if (groupIdx === 0 || (life === 0 && (isNew || gid !== 0))) this.#startInitial(groupIdx);
-    }
+    const { groupCount, host, bootstrap } = this.#parts;
+    const starting = Array.from({ length: groupCount }, (_, groupIdx) => groupIdx).filter((groupIdx) => {
+      const { life, gid } = storedIncarnation(this.#onDisk.get(groupIdx) ?? NOTHING);
+      return groupIdx === 0 || (life === 0 && (isNew || gid !== 0));
+    });
+    // If the machines of one group are refused, those of the others must not have changed their files.
+    for (const groupIdx of starting) host.prepare(groupIdx, bootstrap);
+    for (const groupIdx of starting) this.#startInitial(groupIdx);
   }
 
   /**

@@ -119,6 +119,7 @@ const randomLog = (random: SeededRandom): Uint8Array[] => {
 };
 
 class Plain extends StateMachine {
+  static readonly atomicExecute = true;
   readonly smId: number;
   log: readonly string[] = [];
   constructor(smId: number) {

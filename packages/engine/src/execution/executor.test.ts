@@ -157,6 +157,7 @@ const styles = ['single', 'single async', 'batch', 'batch async'] as const;
 type Style = (typeof styles)[number];
 
 class Recorder extends StateMachine {
+  static readonly atomicExecute = true;
   readonly smId: number = 1;
   readonly seen: string[] = [];
   readonly calls: number[] = [];

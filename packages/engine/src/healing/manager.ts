@@ -1,8 +1,7 @@
-/** The healing of damaged machines on a node: one `GroupHealing` for each running group, and what the status says of it. */
+/** The healing of machines on a node: a `GroupHealing` and a `MachineRestarts` for each running group, and what the status says of it. */
 
 import type { StateMachine } from '@gaios/sm-base';
 import { examinerOf, type SetAside } from '@gaios/sm-base/internal';
-import { WATCH_LOSS } from '../api/machine-results.ts';
 import type { CheckpointManager } from '../checkpoints/manager.ts';
 import type { CheckpointedGroup } from '../checkpoints/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
@@ -46,7 +45,7 @@ export class HealingManager {
       ...[...this.#found.values()].map((found) =>
         noticeOf(found, this.#groups.get(found.groupIdx)?.isRunning === true),
       ),
-      ...[...this.#groups.values()].flatMap(({ notice }) => notice ?? []),
+      ...[...this.#groups.values(), ...this.#restarts.values()].flatMap(({ notice }) => notice ?? []),
       ...this.#checkpoints.all.flatMap(({ notices }) => notices),
     ];
   }
@@ -71,7 +70,6 @@ export class HealingManager {
       setAside: (smId, setAside) => this.#report(groupIdx, smId, setAside),
     });
     this.#groups.set(groupIdx, healing);
-    if (!group.machines.users().some((machine) => WATCH_LOSS in machine)) return;
     const checkpoints = this.#checkpoints.at(groupIdx);
     this.#restarts.set(groupIdx, new MachineRestarts({ node: this.#node, group, checkpoints }));
   }

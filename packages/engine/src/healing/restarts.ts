@@ -1,20 +1,34 @@
 /**
- * Brings back a machine whose thread has ended, as a restart of the node would: the machine is opened again, loads a
- * checkpoint if its own state is older, and executes the log from there. The replica goes on voting meanwhile.
+ * Brings back a machine that has lost its state, as a restart of the node would: the machine loads a checkpoint, and executes the
+ * log from there. The replica goes on voting meanwhile. A machine whose thread has ended begins with a new object. A dirty
+ * machine, which has thrown halfway through an operation, keeps its object, so only a load can replace its state.
  */
 
-import { CLOSE_GROUP, GaiosError, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';
-import { checkpointInstanceOf, watchLoss } from '../api/machine-results.ts';
+import { needsReplay } from '@gaios/checkpoint';
+import {
+  CLOSE_GROUP,
+  GaiosError,
+  OPEN_GROUP,
+  type Slices,
+  type StateContext,
+  type StateMachine,
+} from '@gaios/sm-base';
+import { checkpointInstanceOf, classInWords, watchLoss } from '../api/machine-results.ts';
 import type { GroupCheckpoints } from '../checkpoints/group-checkpoints.ts';
 import type { CheckpointedGroup } from '../checkpoints/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { LocalCheckpoint } from '../execution/installation.ts';
+import type { Rebuilder } from '../execution/types.ts';
 import { delay } from '../util/deadlines.ts';
+import { InitialStates } from './initial-states.ts';
 import { rebuild } from './rebuild.ts';
 
 /** The pause before each attempt. It doubles while the group gets no further. */
 const PAUSE_MIN_MS = 100;
 const PAUSE_MAX_MS = 5_000;
+
+/** Neither a checkpoint nor the initial state can replace the state of a dirty machine. */
+class NoState extends Error {}
 
 export interface RestartsParts {
   readonly node: NodeContext;
@@ -22,8 +36,16 @@ export interface RestartsParts {
   readonly checkpoints: Pick<GroupCheckpoints, 'withUsable' | 'creation' | 'replay'> | undefined;
 }
 
-export class MachineRestarts {
+/** Why a dirty machine stays so, and what helps. */
+const NO_STATE =
+  'this node has no checkpoint from which to rebuild it. Remove the cause, and restart the node. If the class never throws after it has changed its state, give it `static atomicExecute = true`';
+const NOT_YET = 'it could not be rebuilt yet. The log has the error, and the node keeps trying';
+
+export class MachineRestarts implements Rebuilder {
   readonly #parts: RestartsParts;
+  readonly #initial: InitialStates;
+  /** What has kept the last rebuild of a dirty machine from succeeding. */
+  #obstacle: string | undefined;
   readonly #lost = new Set<StateMachine>();
   #isWorking = false;
   #pauseMs = PAUSE_MIN_MS;
@@ -33,7 +55,14 @@ export class MachineRestarts {
 
   constructor(parts: RestartsParts) {
     this.#parts = parts;
+    this.#initial = new InitialStates(parts.node, parts.group);
+    parts.group.executor.rebuilder = this;
     for (const machine of parts.group.machines.users()) watchLoss(machine, () => this.#lose(machine));
+  }
+
+  /** A line for the status. */
+  get notice(): string | undefined {
+    return this.#parts.group.executor.isDirty ? this.#obstacle : undefined;
   }
 
   stop(): void {
@@ -43,6 +72,57 @@ export class MachineRestarts {
   get #isOver(): boolean {
     return this.#stopped || this.#parts.group.isStopped;
   }
+
+  // ---------------------------------------------------------------- after a throw
+
+  beforeFirst(machine: StateMachine, at: StateContext): void {
+    this.#initial.keep(machine, at);
+  }
+
+  /** A checkpoint that is under way may have yet to ask the machine for its files. */
+  threw(): void {
+    this.#obstacle = undefined;
+    this.#parts.checkpoints?.creation.abort();
+  }
+
+  async rebuild(dirty: StateMachine): Promise<boolean> {
+    // The machine may have thrown because its thread has ended. Then it gets a new object.
+    if (this.#lost.has(dirty)) return false;
+    try {
+      await this.#rebuild(dirty);
+      const facts = { groupIdx: this.#parts.group.groupIdx, smId: dirty.smId };
+      this.#parts.node.telemetry.log('info', 'a state machine was rebuilt after it had thrown', facts);
+      return true;
+    } catch (error) {
+      if (!this.#isOver) this.#cannotRebuild(dirty, error);
+      return false;
+    }
+  }
+
+  async #rebuild(dirty: StateMachine): Promise<void> {
+    const { group, checkpoints } = this.#parts;
+    await checkpoints?.creation.release();
+    if (!needsReplay(dirty)) return void (await this.#replay(dirty, 'dirty'));
+    // A load replaces the second state, too. So the second execution begins again, for all machines that have one.
+    await checkpoints?.replay.stop();
+    let start: LocalCheckpoint | undefined;
+    for (const machine of group.machines.users().filter(needsReplay))
+      if (machine === dirty || group.executor.lastOperationOf(machine.smId) !== undefined)
+        start = await this.#replay(machine, 'dirty');
+    checkpoints?.replay.begin(start);
+  }
+
+  #cannotRebuild(machine: StateMachine, error: unknown): void {
+    const { node, group } = this.#parts;
+    const { groupIdx } = group;
+    const hasNoState = error instanceof NoState;
+    const obstacle = `group ${groupIdx}: ${classInWords(machine)} has thrown, and may have kept a part of that operation, but ${hasNoState ? NO_STATE : NOT_YET}`;
+    if (obstacle !== this.#obstacle)
+      node.telemetry.log('error', obstacle, { groupIdx, smId: machine.smId, ...(!hasNoState && { error }) });
+    this.#obstacle = obstacle;
+  }
+
+  // ---------------------------------------------------------------- after the end of a thread
 
   #lose(machine: StateMachine): void {
     this.#lost.add(machine);
@@ -107,21 +187,46 @@ export class MachineRestarts {
   }
 
   async #restart(machine: StateMachine): Promise<void> {
-    const { node, group, checkpoints } = this.#parts;
+    const { group, checkpoints } = this.#parts;
     const { executor, groupIdx } = group;
     await machine[OPEN_GROUP]?.(groupIdx);
+    const start = await this.#replay(machine, 'opened');
+    executor.machineAdded(machine);
+    if (this.#lost.size === 0 && !executor.lacksLog) checkpoints?.replay.begin(start);
+  }
+
+  // ---------------------------------------------------------------- both
+
+  /**
+   * Brings a machine up to the next operation of its group, and resolves with the checkpoint at which it began. A machine that was
+   * just `opened` keeps its state, unless the checkpoint has more.
+   */
+  async #replay(machine: StateMachine, state: 'opened' | 'dirty'): Promise<LocalCheckpoint | undefined> {
+    const { node, group, checkpoints } = this.#parts;
+    const { executor, groupIdx } = group;
     const reached = (): void => {
       if (this.#isOver) throw new GaiosError('CLOSED');
     };
     let start: LocalCheckpoint | undefined;
-    const replay = (from?: LocalCheckpoint): Promise<void> => {
-      start = from;
-      const containsUpTo = checkpointInstanceOf(machine, groupIdx);
-      const task = { self: node.self, group, machine, reached, containsUpTo };
-      return executor.inSlices((slices) => rebuild({ ...task, slices }, from));
-    };
+    const replay = (from?: LocalCheckpoint): Promise<void> =>
+      executor.inSlices(async (slices) => {
+        start = from;
+        if (state === 'dirty') await this.#emptyUnlessLoaded(machine, from, slices);
+        const containsUpTo = state === 'dirty' ? 0 : checkpointInstanceOf(machine, groupIdx);
+        await rebuild({ self: node.self, group, machine, reached, containsUpTo, slices }, from);
+      });
     if ((await checkpoints?.withUsable(replay)) !== true) await replay();
-    executor.machineAdded(machine);
-    if (this.#lost.size === 0 && !executor.lacksLog) checkpoints?.replay.begin(start);
+    return start;
+  }
+
+  /** A checkpoint has no state of a machine whose first operation came later. */
+  async #emptyUnlessLoaded(
+    machine: StateMachine,
+    from: LocalCheckpoint | undefined,
+    slices: Slices,
+  ): Promise<void> {
+    if (from?.loads.find(({ smId }) => smId === machine.smId)?.load !== undefined) return;
+    const hasLog = from !== undefined || this.#parts.group.view.minChosen <= 1;
+    if (!hasLog || !(await this.#initial.load(machine, slices))) throw new NoState();
   }
 }

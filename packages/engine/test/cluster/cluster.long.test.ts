@@ -128,12 +128,13 @@ describe('proposals', () => {
       ['INVALID_ARGUMENT', node.propose(0, text('x'), 100_000_000)],
       ['INVALID_ARGUMENT', node.propose(0, 'text' as unknown as Uint8Array, COUNTER)],
       ['INVALID_ARGUMENT', node.propose(0, text('x'), COUNTER, { timeoutMs: Number.NaN })],
-      ['INVALID_ARGUMENT', node.batchPropose(0, [])],
+      ['INVALID_ARGUMENT', node.batchPropose(0, [], 0)],
       [
         'INVALID_ARGUMENT',
         node.batchPropose(
           0,
           Array.from({ length: 4 }, () => text('x')),
+          0,
         ),
       ],
       ['ABORTED', node.propose(0, text('x'), COUNTER, { signal: AbortSignal.abort() })],
@@ -184,7 +185,7 @@ describe('large values', () => {
     await start({ node: { tuning }, stateMachines: () => [] });
     const node = cluster.leaderOf(0) as Node;
     const value = new Uint8Array(valueBytesMax.default);
-    const calls = Array.from({ length: 6 }, () => node.propose(0, value));
+    const calls = Array.from({ length: 6 }, () => node.propose(0, value, 0));
     expect(await cluster.complete(Promise.all(calls))).toHaveLength(6);
   });
 

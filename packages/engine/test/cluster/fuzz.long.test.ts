@@ -205,7 +205,7 @@ describe('a node', () => {
     await cluster.startAll();
     await cluster.waitForLeaders();
     const node = cluster.node(1);
-    await cluster.complete(node.propose(0, new Uint8Array(10)));
+    await cluster.complete(node.propose(0, new Uint8Array(10), 0));
     await cluster.advance(5000);
     const rejected: string[] = [];
     node.on('messageRejected', ({ reason }) => rejected.push(reason));

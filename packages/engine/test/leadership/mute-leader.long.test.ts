@@ -176,6 +176,6 @@ test.each([1, 3])(
     const membersOf = (end: GroupChange): unknown =>
       'error' in end ? end.error : end.changed.members.map(({ nodeId }) => nodeId);
     expect(ends.map(membersOf)).toEqual([[...others, 4], [4]]);
-    await cluster.complete(cluster.node(4).propose(GROUP, text('served')));
+    await cluster.complete(cluster.node(4).propose(GROUP, text('served'), 0));
   },
 );

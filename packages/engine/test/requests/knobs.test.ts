@@ -100,11 +100,11 @@ test.each([
   cluster.disk(1).commitsAtOnce = commitsAtOnce;
   const { clock } = cluster;
   // After this, the first entry of the new leader is on disk, too.
-  await cluster.complete(cluster.node(1).propose(0, text('x')));
+  await cluster.complete(cluster.node(1).propose(0, text('x'), 0));
   await cluster.advance(100);
   const beganMs = clock.monotonicMs();
   const propose = async (): Promise<number> => {
-    await cluster.node(1).propose(0, text('x'));
+    await cluster.node(1).propose(0, text('x'), 0);
     return clock.monotonicMs() - beganMs;
   };
   const first = propose();

@@ -31,7 +31,7 @@ test('needs no set-up, and reads the gauges when it is asked', async () => {
   const node = await runAlone();
   const before = await pageOf(node);
   expect(sampleOf(before, 'gaios_proposals_total{end="ok"}')).toBe(0);
-  await node.propose(0, text('x'));
+  await node.propose(0, text('x'), 0);
   const response = await get(node);
   expect(response.headers.get('content-type')).toBe('text/plain; version=0.0.4; charset=utf-8');
   const page = await response.text();
@@ -64,7 +64,7 @@ test('has the same series with one group as with many', async () => {
 needs('promtool')('promtool has no objection', async () => {
   const registry = new client.Registry();
   const node = await runAlone({ metrics: promMetrics(client, registry) });
-  await node.propose(0, text('x'));
+  await node.propose(0, text('x'), 0);
   expect(lint(await pageOf(node))).toEqual([]);
   expect(lint(await registry.metrics())).toEqual([]);
 });
@@ -82,7 +82,7 @@ needs('promtool')('the page of a cluster has the samples that prom-client would 
   closesLater(() => cluster.close());
   await cluster.stop(1);
   await cluster.complete(cluster.boot(1, { metrics }));
-  await cluster.complete(cluster.node(1).propose(0, text('x')));
+  await cluster.complete(cluster.node(1).propose(0, text('x'), 0));
   await cluster.advance(5_000);
   cluster.crash(3);
   await cluster.advance(5_000);

@@ -111,7 +111,7 @@ test('raw values are refused for a released machine and for the registry', async
   ];
   for (const result of await cluster.complete(Promise.allSettled(calls)))
     expect(result).toMatchObject({ reason: { code: 'INVALID_ARGUMENT', outcome: 'not-executed' } });
-  await cluster.complete(node.propose(0, value));
+  await cluster.complete(node.propose(0, value, 0));
 });
 
 describe('a real node', () => {

@@ -18,7 +18,7 @@ import {
   type ExecuteContext,
   type StateMachine,
 } from '@gaios/sm-base';
-import { versionOf, whileReadable } from '@gaios/sm-base/internal';
+import { checkLoadResult, versionOf, whileReadable } from '@gaios/sm-base/internal';
 import { checkDeterminism, contextFor } from './determinism.ts';
 import { inTurn } from './in-turn.ts';
 import type { TestFramework } from './storage.ts';
@@ -207,7 +207,7 @@ async function replayIsAlike(suite: Suite): Promise<void> {
   assert.deepEqual(await hashOf(first), await hashOf(first), 'a second hash of one state differs');
 }
 
-/** Only a warning, since such a machine is right as long as all nodes run it with threads, or all without. */
+/** Only a warning, since only a machine on a thread gets Buffers, and only for entries of cluster version 1. */
 async function buffersAreAlike(suite: Suite): Promise<void> {
   const [plain, threaded] = [await suite.make(), await suite.make()];
   const expected = await suite.execute(plain);
@@ -224,7 +224,7 @@ async function buffersAreAlike(suite: Suite): Promise<void> {
     );
   } catch {
     process.emitWarning(
-      `State machine ${plain.smId} behaves differently if its value is a Buffer, as it is on a thread. Use Buffer.from(value) before you turn threads on or off (docs/threads.md)`,
+      `State machine ${plain.smId} behaves differently if its value is a Buffer, as the values from before 0.12.0 are on a thread. If it runs on threads, use Buffer.from(value) (docs/threads.md)`,
     );
   }
 }
@@ -299,7 +299,8 @@ async function checkpointIsComplete(suite: Suite): Promise<void> {
   const { instanceId } = state;
   const heir = await suite.make();
   assert.ok(heir.loadCheckpointState !== undefined, 'the machine makes checkpoints but cannot load them');
-  await heir.loadCheckpointState(GROUP, folder, state.files, instanceId);
+  const loaded: unknown = await heir.loadCheckpointState(GROUP, folder, state.files, instanceId);
+  checkLoadResult(loaded, 'loadCheckpointState', { groupIdx: GROUP, smId: heir.smId });
   assert.equal(heir.getCheckpointInstanceId(GROUP), instanceId, 'the id of the checkpoint that was loaded');
   // Instance i holds operation i-1, so execution continues with the operation at `instanceId`.
   const plain = await suite.make();
@@ -326,7 +327,8 @@ async function snapshotIsComplete(suite: Suite): Promise<void> {
     const bytes = await bytesOf(snapshot);
     // A node that has fallen behind, or whose state differs, loads a snapshot over the state that it has.
     await suite.execute(heir);
-    await heir.loadCheckpoint(GROUP, inSmallPieces(bytes), taken, undefined, at);
+    const loaded: unknown = await heir.loadCheckpoint(GROUP, inSmallPieces(bytes), taken, undefined, at);
+    checkLoadResult(loaded, 'loadSnapshot', { groupIdx: GROUP, smId: heir.smId });
     const when = `after ${taken} of ${length} operations`;
     await suite.execute(plain, 0, taken);
     assert.deepEqual(

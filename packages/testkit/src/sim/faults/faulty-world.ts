@@ -214,6 +214,8 @@ interface FaultyTransfers {
 }
 
 interface RecordedMachine extends StateMachine {
+  throwsLeft: number;
+  readonly isRecovering: boolean;
   readonly inner: StateMachine;
   works: () => void;
   beginSnapshot?: unknown;

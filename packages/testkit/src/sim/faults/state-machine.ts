@@ -1,6 +1,24 @@
 /** Faults of the users' state machines. */
 
-import { drawing, someNodes, type FaultRow } from './fault.ts';
+import { FilesKv, ReplayKv, SnapshotKv } from '../workload/kv-checkpoints.ts';
+import { KvMachine } from '../workload/kv-machine.ts';
+import { drawing, restart, someNodes, type FaultRow } from './fault.ts';
+import type { FaultyNode, FaultyWorld } from './faulty-world.ts';
+
+/** The simulator's own machines, whose `execute` changes only memory. */
+const IN_MEMORY = [KvMachine, SnapshotKv, FilesKv, ReplayKv];
+
+/** How often the operator reads the status of a node whose machine has thrown. */
+const LOOK_MS = 200;
+
+/** Restarts the node only if its status says so. Any other node has to recover by itself. */
+const attend = (world: FaultyWorld, node: FaultyNode, isRecovering: () => boolean): void => {
+  if (!isRecovering()) return;
+  const notices = node.isUp ? (node.node?.status().notices ?? []) : [];
+  if (notices.some((notice) => notice.includes('has thrown') && notice.includes('restart the node')))
+    restart(node, 'lost');
+  else world.clock.setTimer(LOOK_MS, () => attend(world, node, isRecovering));
+};
 
 export const machineFaults = {
   slowMachine: {
@@ -24,6 +42,30 @@ export const machineFaults = {
       for (const process of processes) process.machineWaitMs = amount;
       return () => {
         for (const process of processes) process.machineWaitMs = 0;
+      };
+    },
+  },
+  throwingMachine: {
+    does: 'the next amount operations of each state machine in memory throw after they have changed its state',
+    weight: 1,
+    draw: drawing(someNodes, [200, 2_000], (random) => 1 + random.below(3)),
+    begin: (world, { nodes, amount }) => {
+      const ends = nodes.map((nodeId) => {
+        const node = world.node(nodeId);
+        const { process, checkpoints } = node;
+        const machines = [...checkpoints.witnesses.values()]
+          .flat()
+          .filter(({ inner }) => IN_MEMORY.some((Class) => inner instanceof Class));
+        for (const machine of machines) machine.throwsLeft = amount;
+        const isRecovering = (): boolean =>
+          process?.isDead === false && machines.some((machine) => machine.isRecovering);
+        return () => {
+          for (const machine of machines) machine.throwsLeft = 0;
+          attend(world, node, isRecovering);
+        };
+      });
+      return () => {
+        for (const end of ends) end();
       };
     },
   },

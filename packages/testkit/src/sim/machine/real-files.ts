@@ -157,7 +157,9 @@ export class RealFiles {
       },
       loadCheckpointState: async (groupIdx, directory, paths, instanceId) => {
         const folder = await this.fromVolume(files, directory, paths);
-        await call('loadCheckpointState', () => own.loadCheckpointState(groupIdx, folder, paths, instanceId));
+        return call('loadCheckpointState', () =>
+          own.loadCheckpointState(groupIdx, folder, paths, instanceId),
+        );
       },
     });
   }
