@@ -23,6 +23,8 @@ const DURATION_MS = { min: 6_000, max: 20_000 };
 const TROUBLED_MS = RECOVERY_MS + 8_000;
 /** Only the worlds from this seed on get a program, since tests rely on the worlds of lower seeds. */
 export const PROGRAMS_FROM = 10_000;
+/** For the same reason, only the worlds from this seed on mostly read without leases, as a cluster does by default. */
+const QUORUM_READS_FROM = 1_000_000;
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 const times = <T>(length: number, make: (at: number) => T): T[] =>
@@ -89,7 +91,7 @@ const drawOptions = (dice: Dice, roundTripMs: number): World['options'] => {
       ...(dice.chance(0.08) && { proposeWaitTimeThresholdMs: dice.scale(500, 10_000) }),
     },
     // Always given, since releases differ in its default.
-    leaseReads: dice.chance(0.08),
+    leaseReads: !dice.chance(0.08),
     ...(dice.chance(0.1) && { balanceMasters: true }),
   };
 };
@@ -301,7 +303,11 @@ const tryWorld = (
 export const drawWorld = (seed: number): World => {
   const dice = new Dice(seed);
   for (;;) {
-    const [site, mix] = [drawSite(dice), drawMix(dice)];
+    const [drawn, mix] = [drawSite(dice), drawMix(dice)];
+    const site =
+      seed < QUORUM_READS_FROM
+        ? drawn
+        : { ...drawn, options: { ...drawn.options, leaseReads: dice.chance(0.08) } };
     const victim = dice.chance(0.8) ? site.groups.at(-1)!.leader : 1 + dice.below(site.hosts.length);
     const troubled = site.hosts.length > 1 && dice.chance(0.25) ? victim : undefined;
     // The site stays for a while, or most worlds would have one that is cheap.
