@@ -3,20 +3,40 @@
  * (docs/internals/protocol.md, "The cluster version"). A leader raises it once all members speak the new wire version.
  */
 
-import { votersOf, type ProposalRequest } from '@gaios/core';
+import { votersOf, type Configuration, type Member, type ProposalRequest } from '@gaios/core';
 import { GaiosError, SYSTEM_SM_ID } from '@gaios/sm-base';
 import { CLUSTER_VERSION, version } from '@gaios/sm-base/internal';
 import type { NodeContext } from '../context/node-context.ts';
 import { versionEntry } from '../execution/declarations.ts';
+import type { Executor } from '../execution/executor.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
+import type { Proposals } from '../requests/proposals.ts';
 import { limited, timeLeft, type TimeLeft } from '../util/with-timeout.ts';
 import { awaitedMembers } from './absent-learners.ts';
-import type { Group } from './group.ts';
-import type { GroupTable } from './table.ts';
+
+export interface VersionedGroup {
+  readonly groupIdx: number;
+  readonly gid: number;
+  readonly clusterVersion: number;
+  readonly members: readonly Member[];
+  readonly view: { readonly configuration: Configuration };
+  readonly leads: boolean;
+  readonly isStopped: boolean;
+  readonly hasReplayed: boolean;
+  readonly lacksState: boolean;
+  readonly proposals: Pick<Proposals, 'propose'>;
+  readonly executor: Pick<Executor, 'between'>;
+  refusal(forProposal: boolean): GaiosError | undefined;
+  /** A read barrier. */
+  read(options: ReturnType<TimeLeft>): Promise<unknown>;
+}
 
 export interface ClusterVersionsHost {
   readonly node: NodeContext;
-  readonly groups: Pick<GroupTable, 'all' | 'at'>;
+  readonly groups: {
+    readonly all: readonly VersionedGroup[];
+    at(groupIdx: number): VersionedGroup | undefined;
+  };
   readonly peers: { readonly liveness: Pick<PeerLiveness, 'isUp' | 'wireVersionOf'> };
 }
 
@@ -25,21 +45,21 @@ const ENTRY = versionEntry(SYSTEM_SM_ID, CLUSTER_VERSION);
 /** After this time, the next heartbeat begins another attempt. */
 const ATTEMPT_MS = 10_000;
 
-const isRaised = (group: Group): boolean => group.clusterVersion >= CLUSTER_VERSION;
+const isRaised = (group: VersionedGroup): boolean => group.clusterVersion >= CLUSTER_VERSION;
 
-const hasMember = (group: Group, nodeId: number): boolean =>
+const hasMember = (group: VersionedGroup, nodeId: number): boolean =>
   group.members.some((member) => member.nodeId === nodeId);
 
 export class ClusterVersions {
   readonly #host: ClusterVersionsHost;
   /** The groups that may still have an older version, each with the proposal that raises it, while that is under way. */
-  readonly #unraised = new Map<Group, Promise<void> | undefined>();
+  readonly #unraised = new Map<VersionedGroup, Promise<void> | undefined>();
 
   constructor(host: ClusterVersionsHost) {
     this.#host = host;
   }
 
-  started(group: Group): void {
+  started(group: VersionedGroup): void {
     this.#unraised.set(group, undefined);
   }
 
@@ -52,7 +72,7 @@ export class ClusterVersions {
   }
 
   /** What the first instance of a group holds besides its members, so that a new group never runs by older rules. */
-  bootstrapEntry(group: Group): ProposalRequest | undefined {
+  bootstrapEntry(group: VersionedGroup): ProposalRequest | undefined {
     return this.#awaited(group).length === 0 ? ENTRY : undefined;
   }
 
@@ -65,7 +85,7 @@ export class ClusterVersions {
   }
 
   /** See `Group.requireClusterVersion`. */
-  async require(group: Group, what: string, options: ReturnType<TimeLeft>): Promise<void> {
+  async require(group: VersionedGroup, what: string, options: ReturnType<TimeLeft>): Promise<void> {
     if (isRaised(group)) return;
     const { clock } = this.#host.node;
     const { groupIdx } = group;
@@ -84,12 +104,12 @@ export class ClusterVersions {
     throw new GaiosError('NOT_DEPLOYED', detail, { facts: { groupIdx, nodeIds }, outcome: 'not-executed' });
   }
 
-  #mayRaise(group: Group): boolean {
+  #mayRaise(group: VersionedGroup): boolean {
     const isCurrent = group.gid !== 0 && group.hasReplayed && !group.lacksState;
     return isCurrent && group.refusal(true) === undefined && this.#awaited(group).length === 0;
   }
 
-  #raise(group: Group): Promise<void> {
+  #raise(group: VersionedGroup): Promise<void> {
     const raising =
       this.#unraised.get(group) ??
       this.#propose(group).finally(() => this.#unraised.has(group) && this.#unraised.set(group, undefined));
@@ -97,7 +117,7 @@ export class ClusterVersions {
     return raising;
   }
 
-  async #propose(group: Group): Promise<void> {
+  async #propose(group: VersionedGroup): Promise<void> {
     const timeoutMs = ATTEMPT_MS;
     await group.read({ timeoutMs });
     if (isRaised(group)) return;
@@ -118,7 +138,7 @@ export class ClusterVersions {
    * The nodes that are not known to speak the new version. Those of group 0 count for every group, so that the way back stays
    * open until the last node is upgraded. Once group 0 is raised, its members may be down.
    */
-  #awaited(group: Group): number[] {
+  #awaited(group: VersionedGroup): number[] {
     const { node, groups, peers } = this.#host;
     const zero = groups.at(0);
     const nodeIds = new Set([group, zero ?? group].flatMap((each) => this.#membersOf(each)));
@@ -129,7 +149,7 @@ export class ClusterVersions {
   }
 
   /** A learner that has never come has no state, and may not even exist yet. */
-  #membersOf(group: Group): number[] {
+  #membersOf(group: VersionedGroup): number[] {
     const { node, peers } = this.#host;
     const voters = votersOf(group.view.configuration);
     const hasCome = (nodeId: number): boolean =>

@@ -5,6 +5,7 @@ import { List, MACHINE } from '@gaios/test-harness/list';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { speakAsLastRelease } from '../../../../verify/src/harness/last-release.ts';
 import { ClusterVersions } from '../../src/group/cluster-versions.ts';
+import type { Group } from '../../src/group/group.ts';
 
 const OPTIONS = { groupCount: 2, stateMachines: () => [new List()] };
 
@@ -31,7 +32,7 @@ const started = jest.spyOn(ClusterVersions.prototype, 'started');
 /** Asks the replica of group 1 on the node that has started last. */
 const requireVersion = (cluster: TestCluster) => {
   const [group] = started.mock.calls.findLast(([{ groupIdx }]) => groupIdx === 1)!;
-  return cluster.complete(group.requireClusterVersion('a test', { timeoutMs: 5000 }));
+  return cluster.complete((group as Group).requireClusterVersion('a test', { timeoutMs: 5000 }));
 };
 
 test.each([1, 3])('a new cluster of %d nodes has the new version from its first instance', async (voters) => {
