@@ -183,7 +183,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     api: [],
     adapters: ['api'],
     metrics: ['api'],
-    purge: ['api'],
+    purge: ['api', 'repair'],
     repair: [],
     config: ['api', 'adapters'],
     'console/gen': [],

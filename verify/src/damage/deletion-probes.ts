@@ -74,6 +74,14 @@ export const deletionProbes = {
         await cluster.restart(1, 'kept');
         await purge(86_400_000);
         expectEqual('whether the old checkpoint is there, and is named', found(), [true, true]);
+        cluster.crash(1, 'kept');
+        await cluster.complete(cluster.boot(1, { purges: { olderThanMs: 0, everyMs: 60_000 } }));
+        const node = cluster.node(1);
+        const begins = node.getMinChosenInstanceId(0);
+        await checkpoint(1);
+        await cluster.until('a scheduled purge', () => node.getMinChosenInstanceId(0) > begins, 180_000);
+        await cluster.advance(10_000);
+        expectEqual('the same after a scheduled purge', found(), [true, true]);
         await purge(0);
         expectEqual('the same after a purge of everything', found(), [false, false]);
       },

@@ -28,6 +28,12 @@ export const damageBugs = {
       replace: 'if (to === goneOf(from) || parentOf(to) !== parentOf(from)) await',
     },
   ),
+  'other-history-purged': bug(
+    'damage',
+    'a scheduled purge deletes the set-aside checkpoints of another cluster',
+    probe('lostLog'),
+    { file: GATE, find: '!proof.isManual && ', replace: '!proof.isManual && data.ageMs < 0 && ' },
+  ),
   'young-folder-purged': bug(
     'damage',
     'a purge deletes a set-aside folder that is younger than its age',

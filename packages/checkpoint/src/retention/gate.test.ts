@@ -10,7 +10,8 @@ const data = {
   outvoted: { kind: 'state', isOutvoted: true },
   replica: { kind: 'replica' },
   'shut out': { kind: 'replica', isShutOut: true },
-  aside: { kind: 'set aside', ageMs: 100 },
+  aside: { kind: 'set aside', ageMs: 100, isOfOwnHistory: true },
+  foreign: { kind: 'set aside', ageMs: 100, isOfOwnHistory: false },
 };
 const checked = { kind: 'successor', instanceId: 10, isChecked: true };
 
@@ -21,6 +22,7 @@ test.each([
   [{ kind: 'removal', isSettled: true }, ['log', 'checkpoint', 'damaged', 'state', 'outvoted', 'replica']],
   [{ kind: 'removal', isSettled: false }, []],
   [{ kind: 'order', olderThanMs: 100, isClusterWhole: true }, ['aside']],
+  [{ kind: 'order', olderThanMs: 100, isClusterWhole: true, isManual: true }, ['aside', 'foreign']],
   [{ kind: 'order', olderThanMs: 101, isClusterWhole: true }, []],
   [{ kind: 'order', olderThanMs: 0, isClusterWhole: false }, []],
 ])('%j lets go of %j, and of nothing else', (proof, names) => {

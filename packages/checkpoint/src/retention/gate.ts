@@ -12,19 +12,27 @@ export type Data =
   | { readonly kind: 'state'; readonly isOutvoted: boolean }
   /** All that a node has of a group. Shut out: a repair has gone on without it, and may have lost its last writes. */
   | { readonly kind: 'replica'; readonly isShutOut?: boolean }
-  | { readonly kind: 'set aside'; readonly ageMs: number };
+  /** Of its own history: it is shown to hold nothing that a repair, a restore or a new start of the cluster has lost. */
+  | { readonly kind: 'set aside'; readonly ageMs: number; readonly isOfOwnHistory: boolean };
 
 export type Proof =
   /** A durable checkpoint of the same group. */
   | { readonly kind: 'successor'; readonly instanceId: number; readonly isChecked: boolean }
   /** The group was destroyed, or this node was removed from it. Settled: a quorum has stored that. */
   | { readonly kind: 'removal'; readonly isSettled: boolean }
-  /** An operator's purge. `isClusterWhole`: all groups work without the data. */
-  | { readonly kind: 'order'; readonly olderThanMs: number; readonly isClusterWhole: boolean };
+  /** A purge. `isClusterWhole`: all groups work without the data. `isManual`: an operator has asked, and not the schedule. */
+  | {
+      readonly kind: 'order';
+      readonly olderThanMs: number;
+      readonly isClusterWhole: boolean;
+      readonly isManual: boolean;
+    };
 
 const proves = (proof: Proof, data: Data): boolean => {
   if (data.kind === 'replica' && data.isShutOut === true) return false;
   if (proof.kind === 'removal') return proof.isSettled && data.kind !== 'set aside';
+  if (proof.kind === 'order' && data.kind === 'set aside' && !proof.isManual && !data.isOfOwnHistory)
+    return false;
   if (proof.kind === 'order')
     return data.kind === 'set aside' && proof.isClusterWhole && data.ageMs >= proof.olderThanMs;
   // A sound checkpoint needs no checked successor, because the last checked one is held, and so is the log after it.

@@ -28,7 +28,8 @@ export class NodePurges {
   readonly #member: PurgeMember;
   readonly #closing = new AbortController();
   /** A purge that has missed these members. It covers what happened up to `beforeMs`, on the monotonic clock. */
-  #unfinished: { readonly beforeMs: number; readonly down: readonly number[] } | undefined;
+  #unfinished:
+    { readonly beforeMs: number; readonly down: readonly number[]; readonly isManual: boolean } | undefined;
   #failure: { readonly reason: string; readonly begunMs: number } | undefined;
   #retryMs = -Infinity;
   /** When an unfinished purge may run again, and how long the wait before that is. */
@@ -57,7 +58,11 @@ export class NodePurges {
     return [...(isOver ? [] : [failure.reason]), ...this.#member.setAside.notices];
   }
 
-  async purge(options: PurgeOptions): Promise<PurgeResult> {
+  purge(options: PurgeOptions): Promise<PurgeResult> {
+    return this.#purge(options, true);
+  }
+
+  async #purge(options: PurgeOptions, isManual: boolean): Promise<PurgeResult> {
     const violations = purgeViolations(options);
     if (violations.length > 0) {
       const detail = violations.map(({ option, problem }) => `${option} ${problem}`).join('; ');
@@ -76,6 +81,7 @@ export class NodePurges {
       absentLearners: this.#runtime.absentLearners,
       ageMs,
       shrink: options.shrink === true,
+      isManual,
       timeoutMs,
       byProgress,
       signal,
@@ -101,6 +107,9 @@ export class NodePurges {
         this.#unfinished = {
           beforeMs: Math.max(beforeMs, this.#unfinished?.beforeMs ?? -Infinity),
           down,
+          // An operator's order reaches no further than its own time.
+          isManual:
+            beforeMs >= (this.#unfinished?.beforeMs ?? -Infinity) ? isManual : this.#unfinished!.isManual,
         };
       throw cause;
     } finally {
@@ -140,7 +149,7 @@ export class NodePurges {
       );
       this.#repeat = { atMs: nowMs + waitMs, waitMs };
       this.#unfinished = undefined;
-      await this.purge({ olderThanMs: Math.floor(nowMs - unfinished.beforeMs) });
+      await this.#purge({ olderThanMs: Math.floor(nowMs - unfinished.beforeMs) }, unfinished.isManual);
     } else if (this.#schedule !== undefined) await this.#purgeIfDue(this.#schedule);
   }
 
@@ -158,7 +167,7 @@ export class NodePurges {
       if (each.status === 'fulfilled' && isDue()) member.purgedMs = each.value.purgedMs;
     if (!isDue()) return;
     this.#retryMs = node.clock.monotonicMs() + everyMs / ATTEMPTS_PER_INTERVAL;
-    await this.purge({ olderThanMs });
+    await this.#purge({ olderThanMs }, false);
   }
 
   readonly #ask = (async (nodeId: number, request: PurgeRequest, signal?: AbortSignal): Promise<unknown> => {

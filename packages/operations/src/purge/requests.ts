@@ -43,6 +43,8 @@ export interface StepRequest {
   readonly beforeMs: number;
   /** Gaios 0.4.0 ignores it. */
   readonly shrink?: boolean;
+  /** An operator has asked for the purge, and not the schedule. Absent before 0.12.0. */
+  readonly isManual?: boolean;
   readonly areAllUpgraded: boolean;
   /** Every member has done the earlier steps in all its groups, and every group has a quorum. */
   readonly hasNoProblems: boolean;
