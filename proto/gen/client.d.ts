@@ -44,6 +44,9 @@ export namespace gaios {
                 /** ClientFrame cancelled. */
                 cancelled: number[];
 
+                /** ClientFrame seenMs. */
+                seenMs: number;
+
                 /**
                  * Encodes the specified ClientFrame message. Does not implicitly {@link gaios.client.v1.ClientFrame.verify|verify} messages.
                  * @param message ClientFrame message or plain object to encode
@@ -82,6 +85,9 @@ export namespace gaios {
 
                     /** ClientFrame cancelled */
                     cancelled?: number[];
+
+                    /** ClientFrame seenMs */
+                    seenMs?: number;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -134,6 +140,9 @@ export namespace gaios {
                 /** NodeFrame downNodeIds. */
                 downNodeIds: number[];
 
+                /** NodeFrame seenMs. */
+                seenMs: number;
+
                 /**
                  * Encodes the specified NodeFrame message. Does not implicitly {@link gaios.client.v1.NodeFrame.verify|verify} messages.
                  * @param message NodeFrame message or plain object to encode
@@ -181,6 +190,9 @@ export namespace gaios {
 
                     /** NodeFrame downNodeIds */
                     downNodeIds?: number[];
+
+                    /** NodeFrame seenMs */
+                    seenMs?: number;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

@@ -45,6 +45,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {boolean} [ping] ClientFrame ping
                  * @property {number} [refusedCalls] ClientFrame refusedCalls
                  * @property {Array.<number>} [cancelled] ClientFrame cancelled
+                 * @property {number} [seenMs] ClientFrame seenMs
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -119,6 +120,14 @@ export const gaios = $root.gaios = (() => {
                 ClientFrame.prototype.cancelled = $util.emptyArray;
 
                 /**
+                 * ClientFrame seenMs.
+                 * @member {number} seenMs
+                 * @memberof gaios.client.v1.ClientFrame
+                 * @instance
+                 */
+                ClientFrame.prototype.seenMs = 0;
+
+                /**
                  * Encodes the specified ClientFrame message. Does not implicitly {@link gaios.client.v1.ClientFrame.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.ClientFrame
@@ -145,6 +154,8 @@ export const gaios = $root.gaios = (() => {
                         writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.refusedCalls);
                     if (message.cancelled != null && message.cancelled.length)
                         writer.uint32(/* id 5, wireType 2 =*/42).uint32s(message.cancelled);
+                    if (message.seenMs != null && $Object.hasOwnProperty.call(message, "seenMs") && !$Object.is(message.seenMs, 0))
+                        writer.uint32(/* id 6, wireType 1 =*/49).double(message.seenMs);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -235,6 +246,15 @@ export const gaios = $root.gaios = (() => {
                                 message.cancelled.push(reader.uint32());
                                 continue;
                             }
+                        case 6: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.seenMs = value;
+                                else
+                                    delete message.seenMs;
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -268,6 +288,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {Uint8Array} [fragment] NodeFrame fragment
                  * @property {boolean} [isLastFragment] NodeFrame isLastFragment
                  * @property {Array.<number>} [downNodeIds] NodeFrame downNodeIds
+                 * @property {number} [seenMs] NodeFrame seenMs
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -368,6 +389,14 @@ export const gaios = $root.gaios = (() => {
                 NodeFrame.prototype.downNodeIds = $util.emptyArray;
 
                 /**
+                 * NodeFrame seenMs.
+                 * @member {number} seenMs
+                 * @memberof gaios.client.v1.NodeFrame
+                 * @instance
+                 */
+                NodeFrame.prototype.seenMs = 0;
+
+                /**
                  * Encodes the specified NodeFrame message. Does not implicitly {@link gaios.client.v1.NodeFrame.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.NodeFrame
@@ -402,6 +431,8 @@ export const gaios = $root.gaios = (() => {
                         writer.uint32(/* id 7, wireType 0 =*/56).bool(message.isLastFragment);
                     if (message.downNodeIds != null && message.downNodeIds.length)
                         writer.uint32(/* id 8, wireType 2 =*/66).uint32s(message.downNodeIds);
+                    if (message.seenMs != null && $Object.hasOwnProperty.call(message, "seenMs") && !$Object.is(message.seenMs, 0))
+                        writer.uint32(/* id 9, wireType 1 =*/73).double(message.seenMs);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -512,6 +543,15 @@ export const gaios = $root.gaios = (() => {
                                 if (!(message.downNodeIds && message.downNodeIds.length))
                                     message.downNodeIds = [];
                                 message.downNodeIds.push(reader.uint32());
+                                continue;
+                            }
+                        case 9: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.seenMs = value;
+                                else
+                                    delete message.seenMs;
                                 continue;
                             }
                         }

@@ -1466,6 +1466,9 @@ export namespace gaios {
             /** ForwardedRequest body. */
             body: Uint8Array;
 
+            /** ForwardedRequest seenMs. */
+            seenMs: number;
+
             /**
              * Encodes the specified ForwardedRequest message. Does not implicitly {@link gaios.v1.ForwardedRequest.verify|verify} messages.
              * @param message ForwardedRequest message or plain object to encode
@@ -1498,6 +1501,9 @@ export namespace gaios {
 
                 /** ForwardedRequest body */
                 body?: Uint8Array;
+
+                /** ForwardedRequest seenMs */
+                seenMs?: number;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1538,6 +1544,9 @@ export namespace gaios {
             /** ForwardedAnswer body. */
             body: Uint8Array;
 
+            /** ForwardedAnswer seenMs. */
+            seenMs: number;
+
             /**
              * Encodes the specified ForwardedAnswer message. Does not implicitly {@link gaios.v1.ForwardedAnswer.verify|verify} messages.
              * @param message ForwardedAnswer message or plain object to encode
@@ -1573,6 +1582,9 @@ export namespace gaios {
 
                 /** ForwardedAnswer body */
                 body?: Uint8Array;
+
+                /** ForwardedAnswer seenMs */
+                seenMs?: number;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3819,6 +3831,9 @@ export namespace gaios {
             /** GroupMessage life. */
             life: number;
 
+            /** GroupMessage seenMs. */
+            seenMs: number;
+
             /** GroupMessage prepareDryRun. */
             prepareDryRun: gaios.v1.PrepareDryRun;
 
@@ -3932,6 +3947,9 @@ export namespace gaios {
 
                 /** GroupMessage life */
                 life?: number;
+
+                /** GroupMessage seenMs */
+                seenMs?: number;
 
                 /** GroupMessage prepareDryRun */
                 prepareDryRun?: gaios.v1.PrepareDryRun.$Properties;

@@ -3689,6 +3689,7 @@ export const gaios = $root.gaios = (() => {
              * @property {number} [id] ForwardedRequest id
              * @property {number} [timeoutMs] ForwardedRequest timeoutMs
              * @property {Uint8Array} [body] ForwardedRequest body
+             * @property {number} [seenMs] ForwardedRequest seenMs
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -3745,6 +3746,14 @@ export const gaios = $root.gaios = (() => {
             ForwardedRequest.prototype.body = $util.newBuffer([]);
 
             /**
+             * ForwardedRequest seenMs.
+             * @member {number} seenMs
+             * @memberof gaios.v1.ForwardedRequest
+             * @instance
+             */
+            ForwardedRequest.prototype.seenMs = 0;
+
+            /**
              * Encodes the specified ForwardedRequest message. Does not implicitly {@link gaios.v1.ForwardedRequest.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.ForwardedRequest
@@ -3766,6 +3775,8 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 2, wireType 1 =*/17).double(message.timeoutMs);
                 if (message.body != null && $Object.hasOwnProperty.call(message, "body") && message.body.length)
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.body);
+                if (message.seenMs != null && $Object.hasOwnProperty.call(message, "seenMs") && !$Object.is(message.seenMs, 0))
+                    writer.uint32(/* id 4, wireType 1 =*/33).double(message.seenMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3837,6 +3848,15 @@ export const gaios = $root.gaios = (() => {
                                 delete message.body;
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.seenMs = value;
+                            else
+                                delete message.seenMs;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -3866,6 +3886,7 @@ export const gaios = $root.gaios = (() => {
              * @property {number} [leader] ForwardedAnswer leader
              * @property {boolean} [isError] ForwardedAnswer isError
              * @property {Uint8Array} [body] ForwardedAnswer body
+             * @property {number} [seenMs] ForwardedAnswer seenMs
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -3930,6 +3951,14 @@ export const gaios = $root.gaios = (() => {
             ForwardedAnswer.prototype.body = $util.newBuffer([]);
 
             /**
+             * ForwardedAnswer seenMs.
+             * @member {number} seenMs
+             * @memberof gaios.v1.ForwardedAnswer
+             * @instance
+             */
+            ForwardedAnswer.prototype.seenMs = 0;
+
+            /**
              * Encodes the specified ForwardedAnswer message. Does not implicitly {@link gaios.v1.ForwardedAnswer.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.ForwardedAnswer
@@ -3953,6 +3982,8 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isError);
                 if (message.body != null && $Object.hasOwnProperty.call(message, "body") && message.body.length)
                     writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.body);
+                if (message.seenMs != null && $Object.hasOwnProperty.call(message, "seenMs") && !$Object.is(message.seenMs, 0))
+                    writer.uint32(/* id 5, wireType 1 =*/41).double(message.seenMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4031,6 +4062,15 @@ export const gaios = $root.gaios = (() => {
                                 message.body = value;
                             else
                                 delete message.body;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.seenMs = value;
+                            else
+                                delete message.seenMs;
                             continue;
                         }
                     }
@@ -9911,6 +9951,7 @@ export const gaios = $root.gaios = (() => {
              * @property {number} [groupIdx] GroupMessage groupIdx
              * @property {number} [gid] GroupMessage gid
              * @property {number} [life] GroupMessage life
+             * @property {number} [seenMs] GroupMessage seenMs
              * @property {gaios.v1.PrepareDryRun.$Properties} [prepareDryRun] GroupMessage prepareDryRun
              * @property {gaios.v1.PrepareDryRunReply.$Properties} [prepareDryRunReply] GroupMessage prepareDryRunReply
              * @property {gaios.v1.Prepare.$Properties} [prepare] GroupMessage prepare
@@ -9992,6 +10033,14 @@ export const gaios = $root.gaios = (() => {
              * @instance
              */
             GroupMessage.prototype.life = 0;
+
+            /**
+             * GroupMessage seenMs.
+             * @member {number} seenMs
+             * @memberof gaios.v1.GroupMessage
+             * @instance
+             */
+            GroupMessage.prototype.seenMs = 0;
 
             /**
              * GroupMessage prepareDryRun.
@@ -10231,6 +10280,8 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 2, wireType 1 =*/17).double(message.gid);
                 if (message.life != null && $Object.hasOwnProperty.call(message, "life") && message.life !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.life);
+                if (message.seenMs != null && $Object.hasOwnProperty.call(message, "seenMs") && !$Object.is(message.seenMs, 0))
+                    writer.uint32(/* id 4, wireType 1 =*/33).double(message.seenMs);
                 if (message.prepareDryRun != null && $Object.hasOwnProperty.call(message, "prepareDryRun"))
                     $root.gaios.v1.PrepareDryRun.encode(message.prepareDryRun, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.prepareDryRunReply != null && $Object.hasOwnProperty.call(message, "prepareDryRunReply"))
@@ -10354,6 +10405,15 @@ export const gaios = $root.gaios = (() => {
                                 message.life = value;
                             else
                                 delete message.life;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.seenMs = value;
+                            else
+                                delete message.seenMs;
                             continue;
                         }
                     case 10: {

@@ -237,12 +237,18 @@ const rowSpecs: Specs<RowMessageMap> = {
 
 /** Calls of machines whose group runs on another node. */
 const forwardSpecs: Specs<ForwardMessageMap> = {
-  ForwardedRequest: { id: counter, timeoutMs: duration, body: bytesUpTo(FORWARDED_REQUEST_BYTES_MAX) },
+  ForwardedRequest: {
+    id: counter,
+    timeoutMs: duration,
+    body: bytesUpTo(FORWARDED_REQUEST_BYTES_MAX),
+    seenMs: counterIfAny,
+  },
   ForwardedAnswer: {
     id: counter,
     leader: nodeOrNone,
     isError: flag,
     body: bytesUpTo(FORWARDED_ANSWER_BYTES_MAX),
+    seenMs: counterIfAny,
   },
 };
 

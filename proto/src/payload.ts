@@ -16,7 +16,7 @@ import { gaios } from '#proto';
 import { firstTag } from './bodies.ts';
 import { encodeChunk } from './chunk.ts';
 import type { ClientUrlMessage } from './node-messages/client-url.ts';
-import { gid, group, unsigned32 } from './fields.ts';
+import { counter, gid, group, unsigned32 } from './fields.ts';
 import type { AutopilotMessage } from './node-messages/autopilot.ts';
 import type { ForwardMessage } from './node-messages/forward-messages.ts';
 import { PAYLOAD_BYTES_MAX } from './limits.ts';
@@ -62,9 +62,12 @@ const MESSAGES_TAG = firstTag(gaios.v1.Payload.encode({ messages: [{}] }));
 
 /** Does the same as the generated code, but faster (bodies.ts). */
 const writeMessages = (messages: readonly GroupMessage[], writer: protobuf.Writer): protobuf.Writer => {
-  for (const { groupIdx, life = 0, gid: identity, message } of messages) {
+  for (const { groupIdx, life = 0, gid: identity, seenMs = 0, message } of messages) {
     const { codec, write: writeBody } = rows[message.kind];
-    gaios.v1.GroupMessage.encode({ groupIdx, gid: identity, life }, writer.uint32(MESSAGES_TAG).fork());
+    gaios.v1.GroupMessage.encode(
+      { groupIdx, gid: identity, life, seenMs },
+      writer.uint32(MESSAGES_TAG).fork(),
+    );
     writeBody(codec.encode?.(message) ?? message, writer).ldelim();
   }
   return writer;
@@ -118,8 +121,11 @@ const fromWire = (wire: gaios.v1.GroupMessage): GroupMessage | undefined => {
   const row = bodies.find(({ body }) => wire[body]);
   if (row === undefined) return undefined;
   const message = decodeMessage(row, wire[row.body] ?? {});
-  if (wire.life === 0) return { groupIdx, gid: identity, message };
-  return { groupIdx, life: unsigned32.decode(wire.life, 'life'), gid: identity, message };
+  const decoded =
+    wire.life === 0
+      ? { groupIdx, gid: identity, message }
+      : { groupIdx, life: unsigned32.decode(wire.life, 'life'), gid: identity, message };
+  return wire.seenMs === 0 ? decoded : { seenMs: counter.decode(wire.seenMs, 'seenMs'), ...decoded };
 };
 
 const bodies = Object.values(rows);

@@ -331,8 +331,8 @@ export const rowMessageOf = (kind: RowMessageKind): Arbitrary<RowMessage> =>
 const rowPayload = (message: RowMessage): PeerPayload => ({ kind: 'rows', message });
 
 const byForwardKind: { readonly [K in ForwardMessageKind]: Arbitrary<ForwardMessageMap[K]> } = {
-  ForwardedRequest: record({ id: instanceId, timeoutMs: fc.nat(60_000), body: value }),
-  ForwardedAnswer: record({ id: instanceId, leader, isError: fc.boolean(), body: value }),
+  ForwardedRequest: record({ id: instanceId, timeoutMs: fc.nat(60_000), body: value, seenMs: seq }),
+  ForwardedAnswer: record({ id: instanceId, leader, isError: fc.boolean(), body: value, seenMs: seq }),
 };
 
 export const anyForwardKind = Object.keys(byForwardKind) as ForwardMessageKind[];

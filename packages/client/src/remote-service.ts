@@ -13,6 +13,7 @@ import { Attempt } from './attempt.ts';
 import { Connection, type ConnectionListener } from './connection.ts';
 import { KnownCluster } from './known-cluster.ts';
 import { Pool } from './pool.ts';
+import { SeenTime } from './seen-time.ts';
 import { asStall, isStall, Stalls } from './stalls.ts';
 import type { Tokens } from './tokens.ts';
 import type { ClientPorts } from './types.ts';
@@ -61,6 +62,8 @@ export class RemoteService implements MachineService, ConnectionListener {
   readonly staticGroups = new Map<number, number>();
   /** The smIds of those that have key functions on some node. */
   readonly derivingKeys = new Set<number>();
+  /** All lanes of a client share it. */
+  readonly seen: SeenTime;
   readonly #clock: ClientPorts['clock'];
   readonly #pool: Pool;
   readonly #another: (urls: readonly string[]) => RemoteService;
@@ -85,11 +88,12 @@ export class RemoteService implements MachineService, ConnectionListener {
   #refusals = 0;
   #closed: GaiosError | undefined;
 
-  constructor(urls: readonly string[], tokens: Tokens, ports: ClientPorts) {
+  constructor(urls: readonly string[], tokens: Tokens, ports: ClientPorts, seen = new SeenTime()) {
+    this.seen = seen;
     this.#clock = ports.clock;
     this.#pool = new Pool(urls, ports, (url) => new Connection(url, tokens, ports, this));
     this.#cluster = new KnownCluster(urls);
-    this.#another = (known) => new RemoteService(known, tokens, ports);
+    this.#another = (known) => new RemoteService(known, tokens, ports, seen);
   }
 
   /** A service with connections of its own, to the same cluster and for the same subject. */

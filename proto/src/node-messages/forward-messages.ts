@@ -3,10 +3,15 @@
  * checked by packages/services/src/machines/forward-codec.ts.
  */
 
+interface Seen {
+  /** The latest agreed time that the sender has seen in any group. */
+  readonly seenMs?: number | undefined;
+}
+
 export interface ForwardMessageMap {
   /** `timeoutMs`: how long the receiver may try. */
-  ForwardedRequest: { readonly id: number; readonly timeoutMs: number; readonly body: Uint8Array };
-  ForwardedAnswer: {
+  ForwardedRequest: Seen & { readonly id: number; readonly timeoutMs: number; readonly body: Uint8Array };
+  ForwardedAnswer: Seen & {
     readonly id: number;
     /** The leader of the group; 0: none is known. */
     readonly leader: number;

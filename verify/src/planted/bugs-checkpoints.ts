@@ -407,7 +407,7 @@ export const archiveBugs = {
     { ...archive, given: { voters: 3, learners: 0, spares: 0, groups: 2 } },
     {
       file: backups('archive/surveyor'),
-      find: 'if (liveness.clusterClock.isConfirmed(voters, own)) return own.wallMs;',
+      find: 'if (liveness.clusterClock.isConfirmed(voters, own)) return liveness.seen.stampMs(own, own.wallMs);',
       replace: 'if (own.wallMs >= 0) return own.wallMs;',
     },
   ),

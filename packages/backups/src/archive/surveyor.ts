@@ -67,9 +67,9 @@ export class Surveyor {
     const own = { nowMs: node.clock.monotonicMs(), wallMs: node.clock.wallMs() };
     const voters = groups.at(0)?.view.configuration;
     if (voters === undefined) return undefined;
-    if (liveness.clusterClock.isConfirmed(voters, own)) return own.wallMs;
+    if (liveness.clusterClock.isConfirmed(voters, own)) return liveness.seen.stampMs(own, own.wallMs);
     const estimate = liveness.hasSlept ? undefined : liveness.clusterClock.estimate(voters, own, own.wallMs);
-    return estimate?.isGuess === false ? estimate.timeMs : undefined;
+    return estimate?.isGuess === false ? liveness.seen.stampMs(own, estimate.timeMs) : undefined;
   }
 
   /** The newest format that all members of group 0 are known to read, and all other nodes that have answered. */
@@ -90,7 +90,10 @@ export class Surveyor {
 
   async survey(archived: ReadonlyMap<string, Position>): Promise<Survey> {
     const agreedMs = this.#agreedMs;
+    const { seen } = this.#runtime.liveness;
     const atMs = Math.floor(agreedMs ?? this.nowMs);
+    // The requests carry this to the peers. So whatever follows an answer that the survey has missed gets a later time.
+    if (agreedMs !== undefined) seen.note(atMs + 1);
     const first = await this.#askEach(this.nodeIds.map((nodeId) => [nodeId, {}]));
     for (const [nodeId, { format = 1 }] of first) this.#formats.set(nodeId, format);
     this.doesPeerEncrypt = [...first.values()].some(({ encrypts }) => encrypts);

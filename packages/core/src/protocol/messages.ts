@@ -192,6 +192,8 @@ export interface GroupMessage {
   readonly groupIdx: number;
   readonly life?: number;
   readonly gid: number;
+  /** Only with `SendNewValue`: the latest agreed time that the sender has seen in any group. */
+  readonly seenMs?: number;
   readonly message: Message;
 }
 

@@ -18,10 +18,10 @@ export class GroupSender {
   add(to: number, gid: number, message: Message): void {
     const groupIdx = this.#groupIdx;
     const life = this.#life;
-    this.#shared.driver.outbox.add(
-      to,
-      life === 0 ? { groupIdx, gid, message } : { groupIdx, life, gid, message },
-    );
+    const { driver, liveness } = this.#shared;
+    if (message.kind === 'SendNewValue')
+      driver.outbox.add(to, { groupIdx, life, gid, seenMs: liveness.seen.ms, message });
+    else driver.outbox.add(to, life === 0 ? { groupIdx, gid, message } : { groupIdx, life, gid, message });
   }
 
   /** Sends the last messages of a replica that ends, which say that it no longer leads. */

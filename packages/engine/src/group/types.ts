@@ -93,6 +93,7 @@ export interface GroupShared extends NodeContext {
     | 'support'
     | 'clocks'
     | 'clusterClock'
+    | 'seen'
     | 'loss'
     | 'roundTripMs'
     | 'disks'

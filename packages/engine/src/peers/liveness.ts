@@ -29,6 +29,7 @@ import { ClusterClock, type ClusterClockLimits } from './cluster-clock.ts';
 import { LinkLoss } from '../links/link-loss.ts';
 import { PeerClocks, type ClockReading, type Side } from './peer-clocks.ts';
 import { RoundTrips } from '../links/round-trips.ts';
+import { SeenTime } from './seen-time.ts';
 import { SlowDisks, type SlowDisksParts } from './slow-disks.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
@@ -102,6 +103,7 @@ export class PeerLiveness implements Due {
   readonly support: Support;
   readonly clocks: PeerClocks;
   readonly clusterClock: ClusterClock;
+  readonly seen: SeenTime;
   readonly loss = new LinkLoss();
   readonly roundTrips: RoundTrips;
   /** The longest round trip to a peer that is up, as of the last heartbeat. */
@@ -139,6 +141,7 @@ export class PeerLiveness implements Due {
     });
     this.clocks = new PeerClocks({ nodeId: self.nodeId, ageMaxMs: limits.electionTimeoutMs });
     this.clusterClock = new ClusterClock(this.clocks, limits);
+    this.seen = new SeenTime({ clock, clocks: this.clocks, clusterClock: this.clusterClock, limits });
     this.disks = new SlowDisks({
       ...parts,
       nodeId: self.nodeId,
@@ -391,6 +394,7 @@ export class PeerLiveness implements Due {
       this.#reviewLinks(nowMs);
       this.#beatMs = nowMs + limits.heartbeatIntervalMs;
       this.clusterClock.update(this.#parts.voters(), this.#read());
+      this.seen.review(this.#read());
       this.#beat([...this.#peers.keys()]);
       this.#reportDisk();
       this.#parts.tick(nowMs);

@@ -11,8 +11,10 @@ import type { Links } from '../links/links.ts';
 export class PeerSender {
   readonly #transport: Pick<Transport, 'send'>;
   readonly #links: Links;
+  readonly #seenMs: () => number;
 
-  constructor(transport: Pick<Transport, 'send'>, links: Links) {
+  constructor(transport: Pick<Transport, 'send'>, links: Links, seenMs: () => number) {
+    this.#seenMs = seenMs;
     this.#links = links;
     this.#transport = transport;
   }
@@ -60,7 +62,8 @@ export class PeerSender {
    * Sends a forwarded call, or its answer, on the bulk channel. There it cannot crowd out votes. Each group has one
    * lane for all sizes, so its calls keep their order, and do not wait for the bursts of other groups.
    */
-  forward(to: number, groupIdx: number, message: ForwardMessage): void {
+  forward(to: number, groupIdx: number, forwarded: ForwardMessage): void {
+    const message = { seenMs: this.#seenMs(), ...forwarded };
     this.#links.send(to, groupIdx, 'forward', encodePayload({ kind: 'forward', message }));
   }
 

@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { initialConfiguration } from '@gaios/core';
 import { ClusterClock } from './cluster-clock.ts';
 import { PeerClocks } from './peer-clocks.ts';
+import { SeenTime } from './seen-time.ts';
 import { Timestamps, type ClockSkew } from './timestamps.ts';
 
 const T = 1.8e12;
@@ -21,14 +22,17 @@ const setUp = (voters: number, logMs = T - 60_000) => {
   const log = { nowMs: logMs };
   const limits = { maxClockSkewMs: 1_000, maxClockDriftPpm: 90_000 };
   const clocks = new PeerClocks({ nodeId: 1, ageMaxMs: 5_000 });
-  const liveness = { clocks, clusterClock: new ClusterClock(clocks, limits), hasSlept: false };
   const warned: ClockSkew[] = [];
   const calls = { retries: 0 };
   let own = { nowMs: 0, wallMs: T };
+  const clock = { monotonicMs: () => own.nowMs, wallMs: () => own.wallMs };
+  const clusterClock = new ClusterClock(clocks, limits);
+  const seen = new SeenTime({ clock, clocks, clusterClock, limits });
+  const liveness = { clocks, clusterClock, seen, hasSlept: false };
   const timestamps = new Timestamps({
     group: { groupIdx: 0, view },
     log,
-    clock: { monotonicMs: () => own.nowMs, wallMs: () => own.wallMs },
+    clock,
     liveness,
     retry: () => void calls.retries++,
     warnings: { warn: (skew) => void warned.push(skew) },
@@ -237,4 +241,15 @@ test('the time in which another node led is not counted twice', () => {
   log.nowMs = AHEAD + 9_000;
   view.ballot = 3;
   expect([stamp(10_000, T + 10_000), stamp(11_000, T + 11_000)]).toEqual([AHEAD + 9_000, AHEAD + 9_900]);
+});
+
+test('a seen time that came from a wrong clock of this node is forgotten', () => {
+  const { liveness, beat, stamp } = setUp(1);
+  beat(0, AHEAD, []);
+  stamp(0, AHEAD);
+  liveness.seen.note(AHEAD);
+  expect(liveness.seen.ms).toBe(AHEAD);
+  beat(100, T + 100, []);
+  liveness.seen.review({ nowMs: 100, wallMs: T + 100 });
+  expect(liveness.seen.ms).toBe(0);
 });

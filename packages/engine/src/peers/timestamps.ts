@@ -8,6 +8,7 @@ import type { Clock } from '@gaios/sm-base';
 import type { ReplicaView } from '@gaios/core';
 import type { ClusterClock, Estimate } from './cluster-clock.ts';
 import type { ClockReading, PeerClocks } from './peer-clocks.ts';
+import type { SeenTime } from './seen-time.ts';
 
 export interface TimestampsParts {
   readonly group: {
@@ -20,6 +21,7 @@ export interface TimestampsParts {
   readonly liveness: {
     readonly clocks: Pick<PeerClocks, 'whenHeard'>;
     readonly clusterClock: Pick<ClusterClock, 'isConfirmed' | 'estimate'>;
+    readonly seen: Pick<SeenTime, 'stampMs'>;
     readonly hasSlept: boolean;
   };
   /** Called when there was no stamp, and there may be one now. */
@@ -70,15 +72,18 @@ export class Timestamps {
    */
   next(): number | undefined {
     // Not the time of the turn: the thread may have been blocked since, and a proposal made after that.
-    const { clock } = this.#parts;
+    const { clock, liveness } = this.#parts;
     const own = { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() };
     this.#followLog(own.nowMs);
     const passedMs = own.nowMs - this.#anchoredAtMs;
-    const timeMs = this.#checkedMs(own, this.#anchorMs + passedMs);
-    if (timeMs === undefined) {
+    const checkedMs = this.#checkedMs(own, this.#anchorMs + passedMs);
+    if (checkedMs === undefined) {
       this.#wait();
       return undefined;
     }
+    // The seen time may be this group's own last stamp, which must not make its time stand still.
+    const seenMs = liveness.seen.stampMs(own, checkedMs);
+    const timeMs = seenMs > this.#latestMs ? seenMs : checkedMs;
     if (timeMs >= this.#latestMs) {
       this.#anchorMs = timeMs;
       this.#anchoredAtMs = own.nowMs;

@@ -119,6 +119,7 @@ export class ClientConnection implements FrameHandlers {
     if (this.#parts.hooks.hasExpired(client)) return this.#expire();
     // The last first: the end of a command makes room for later ones, which must not enter the log any more.
     for (const id of frame.cancelled.toSorted((a, b) => b - a)) this.#cancellable.get(id)?.abort();
+    this.#parts.backend.seen.note(frame.seenMs);
     for (const request of frame.requests) if (!this.#isClosed) this.#take(request, client);
     if (frame.refusedCalls > 0) this.#parts.backend.countRefusals('handles', frame.refusedCalls);
     if (frame.ping) this.#pong();
@@ -348,7 +349,14 @@ export class ClientConnection implements FrameHandlers {
   #flush(downNodeIds: number[] = []): void {
     if (this.#isClosed) return;
     const nodes = this.#news();
-    const frame = encodeNodeFrame({ answers: this.#answers, routes: this.#routes, nodes, downNodeIds });
+    const seenMs = this.#parts.backend.seen.ms;
+    const frame = encodeNodeFrame({
+      answers: this.#answers,
+      routes: this.#routes,
+      nodes,
+      downNodeIds,
+      seenMs,
+    });
     this.#answers = [];
     this.#routes = [];
     this.#answerBytes = 0;
