@@ -1,6 +1,7 @@
 /** All probes. A probe throws if its rule is broken. To add some, spread another table into this one. */
 
 import { byteProbes } from './bytes/probes.ts';
+import { stepProbes } from './bytes/step-probes.ts';
 import { keyProbes } from './callers/key-probes.ts';
 import { clientProbes } from './clients/probes.ts';
 import { twinProbes } from './clients/twins.ts';
@@ -40,6 +41,7 @@ export const probes = {
   ...byteProbes,
   ...orderProbes,
   ...threadProbes,
+  ...stepProbes,
 } as const;
 
 export type ProbeName = keyof typeof probes;

@@ -17,8 +17,7 @@ import {
 import type { PinnedFile } from '@gaios/sm-base/internal';
 import { syncPathNow } from '@gaios/storage-sqlite/internal';
 
-import { openConnection, unlock, type Connection } from './database/connection.ts';
-import type { ConnectionOptions } from './database/connection-options.ts';
+import { openConnection, unlock, type Connection, type OpeningOptions } from './database/connection.ts';
 import { hashContents, hashContentsOfFile, hashRestOfFile } from './hashes/contents.ts';
 import { cloneDatabase, copyDatabase } from './checkpoints/copying.ts';
 import { digestTables } from './hashes/digest.ts';
@@ -57,13 +56,15 @@ interface Unfit {
 export class GroupState {
   /** See `StateFiles.setFull`. */
   isDiskFull = false;
-  readonly #options: ConnectionOptions;
+  readonly #options: OpeningOptions;
   readonly #folder: MachineFolder;
   readonly #clock: () => CommitClock | undefined;
   readonly #onSign: () => void;
   /** Commits the batches that wait. */
   readonly #timer: CommitTimer;
   #unfit: Unfit | undefined;
+  /** As `nextVersion`. Undefined until it is read from the present database. */
+  #nextVersion: number | undefined;
   #generation: number;
   #connection: Connection;
   #file: DatabaseFile;
@@ -92,11 +93,7 @@ export class GroupState {
    * describes.
    * @throws GaiosError
    */
-  constructor(
-    options: ConnectionOptions,
-    clock: () => CommitClock | undefined,
-    onSign: () => void = () => {},
-  ) {
+  constructor(options: OpeningOptions, clock: () => CommitClock | undefined, onSign: () => void = () => {}) {
     this.#onSign = onSign;
     this.#clock = clock;
     this.#options = options;
@@ -192,14 +189,48 @@ export class GroupState {
     return this.#connection.writes.batches;
   }
 
+  /** The version for which the next step of a `SqliteStateMachine` waits. Infinity if none waits. */
+  get nextVersion(): number {
+    return (this.#nextVersion ??=
+      this.#options.steps?.nextVersion(this.contents.schemaVersion ?? 0) ?? Infinity);
+  }
+
+  /**
+   * Runs the steps that wait for this version or an earlier one. The state has all operations of earlier versions, and is complete up to
+   * `executedUpTo`. Each version has a transaction of its own, so it does the same whether or not operations came between them.
+   */
+  migrate(version: number, executedUpTo: number): void {
+    const { steps, owner } = this.#options;
+    while (this.nextVersion <= version) {
+      const [at, due] = [this.#at(), this.nextVersion];
+      const next = { ...at, completeUpTo: Math.max(at.completeUpTo, executedUpTo) };
+      const body = (): void => steps?.runUpTo(this.#connection, due, { ...owner });
+      this.#nextVersion = undefined;
+      this.#inStorage((transactions) =>
+        this.#connection.writes.migrating(() => transactions.run(next, body, () => false)),
+      );
+    }
+  }
+
+  /** Runs the steps as `migrate` would, and rolls them back. */
+  rehearseSteps(version: number): void {
+    const { steps, owner } = this.#options;
+    if (this.nextVersion <= version)
+      this.#inStorage(() => this.#rolledBack(() => steps?.runUpTo(this.#connection, version, { ...owner })));
+  }
+
   /** Runs a migration as an operation, and rolls it back. */
   rehearse(body: (database: MachineDatabase) => void): void {
+    this.#rolledBack(() => this.#connection.writes.step(body));
+  }
+
+  #rolledBack(migration: () => void): void {
     const { raw, writes } = this.#connection;
     writes.migrating(() => {
       raw.exec('BEGIN IMMEDIATE');
       try {
         raw.exec(FORGETS_STATISTICS);
-        writes.step(body);
+        migration();
       } finally {
         if (raw.inTransaction) raw.exec('ROLLBACK');
         this.#file.dropUncommitted();
@@ -383,6 +414,7 @@ export class GroupState {
     }
     const old = { generation: this.#generation, file: this.#file, gate: this.#gate };
     this.#connection = connection;
+    this.#nextVersion = undefined;
     this.#file = new DatabaseFile(connection.raw, path, this.#options.settings);
     this.#gate = this.#gateTo(path);
     this.#releasePin();
@@ -549,7 +581,7 @@ export class GroupState {
     });
   }
 
-  #open(path: string, options: ConnectionOptions): Connection {
+  #open(path: string, options: OpeningOptions): Connection {
     const connection = openConnection(path, options, options.isShared);
     if (options.settings.sharesCache === true) shareCache(connection.raw);
     connection.statements.onError = this.#noteError;

@@ -19,6 +19,7 @@ import {
   NOTE_QUERY,
   packed,
   type MachineDatabase,
+  type Migration,
   type ReadDatabase,
   type StrictDatabase,
 } from './base/machine-database.ts';
@@ -27,7 +28,14 @@ import type { SqliteMachineOptions } from './base/settings.ts';
 import { purgeDerivedTables } from './purge/derived-tables.ts';
 import { cacheOf } from './sql/cache.ts';
 import { UserDatabase } from './sql/user-database.ts';
-import { CONNECTION_OPTIONS, PURGE, REHEARSE, SqliteStateMachine, TRY } from './sqlite-state-machine.ts';
+import {
+  CONNECTION_OPTIONS,
+  MIGRATIONS_AT_OPEN,
+  PURGE,
+  REHEARSE,
+  SqliteStateMachine,
+  TRY,
+} from './sqlite-state-machine.ts';
 import { EntryStore } from './tables/entry-store.ts';
 import { JournaledStore } from './tables/journaled-store.ts';
 import type { SharedDatabase } from './tables/shared-database.ts';
@@ -49,6 +57,7 @@ export const LENT: unique symbol = Symbol('shared database');
  * ```
  */
 export abstract class SqliteMachine<Event = never> extends SqliteStateMachine implements AnyMachine<Event> {
+  abstract override readonly migrations: readonly Migration[];
   /** The `static smId` of the class. */
   readonly smId: number;
   declare readonly '~event': Event;
@@ -144,6 +153,11 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
       store.end();
       return reply;
     });
+  }
+
+  /** @internal */
+  override [MIGRATIONS_AT_OPEN](): readonly Migration[] | undefined {
+    return this.migrations;
   }
 
   /** @internal */

@@ -104,7 +104,7 @@ test.each(['fts5', 'fts4'])(
 test('a step of the schema has the same result whether it runs together with others or later', () => {
   const steps = [
     `${SCHEMA}; INSERT INTO t (name) VALUES ('a')`,
-    `INSERT INTO notes SELECT 1, * FROM (${HISTORY})`,
+    `CREATE TABLE seen AS SELECT * FROM (${HISTORY})`,
   ];
   const directory = bench.folder();
   const first = open(directory, steps.slice(0, 1));

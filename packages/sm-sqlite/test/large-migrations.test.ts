@@ -3,7 +3,8 @@
 import { readdirSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { afterEach, expect, test } from '@jest/globals';
 import { needs } from '../../../test/support/needs.ts';
-import { Bench } from './support/numbers.ts';
+import { MIGRATIONS } from '@gaios/sm-base/internal';
+import { Bench, Numbers } from './support/numbers.ts';
 import { ReleasedLog, withSteps } from './support/released-log.ts';
 import { StrictLog } from './support/strict-log.ts';
 
@@ -45,10 +46,12 @@ const ways = {
   },
   'a machine on bytes': (step) => {
     const directory = `${bench.folder()}/it's here`;
-    const old = bench.open(directory, [TABLE]);
-    old.getCheckpointInstanceId(0);
-    old.close();
-    return [directory, () => bench.open(directory, [TABLE, step]).getCheckpointInstanceId(0)];
+    class Second extends Numbers {
+      static version = 2;
+    }
+    const machine = bench.keep(new Second({ directory }, [TABLE, { version: 2, step }] as never));
+    const declared = { instanceId: 1, version: 2, versionSteps: 2, steps: 0 };
+    return [directory, () => machine[MIGRATIONS]().run(0, declared)];
   },
 };
 

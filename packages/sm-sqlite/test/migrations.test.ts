@@ -79,7 +79,7 @@ describe.each(REBUILDS)('a rebuild in the manner of %s', (_, step) => {
       }
     };
     expect(booksOf(open([]))).toBe(ALL_BOOKS);
-    expect(errorOf(() => booksOf(open([step]))).message).toContain('run the step in a StrictSqliteMachine');
+    expect(errorOf(() => booksOf(open([step]))).message).toContain('step 5 of migrations is refused');
     expect(booksOf(open([]))).toBe(ALL_BOOKS);
     expect(booksOf(open([step], bench.folder()))).toBe('0 books, 0 shelved');
   });

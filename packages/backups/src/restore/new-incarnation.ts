@@ -4,6 +4,7 @@
  * - It gets new members with new disks. The old disks become former disks, so their proposals are skipped.
  * - It has no former generations. After a repair, these let old nodes learn the log; here the old nodes are another
  *   cluster.
+ * - It has no recorded number of migrations, so code with later steps can run them on the checkpoint.
  *
  * Everything else stays: results of client requests, the agreed time, and the master record. The versions of later masters are
  * times, so that they repeat none of the old cluster.
@@ -19,7 +20,7 @@ import {
   type GroupEntry,
 } from '@gaios/config-sm';
 import { awaitsBootstrap } from '@gaios/config-sm/internal';
-import { MasterStateMachine } from '@gaios/engine/internal';
+import { MasterStateMachine, VERSIONS_SM_ID, withoutSteps } from '@gaios/engine/internal';
 import { encodeFrameworkState, type FrameworkState } from '@gaios/proto';
 import type { DestroyedGroup, ListedGroup } from '../backups/contents.ts';
 import { directoryOf, type OldGroup } from '../backups/old-group.ts';
@@ -66,6 +67,7 @@ export const newIncarnations = (given: readonly OldGroup[], options: NewIncarnat
     const machines = state.machines.map(({ smId, state: bytes }) => {
       if (smId === SYSTEM_SM_ID) return { smId, state: membership };
       if (smId === MASTER_SM_ID && options.keepsGids !== true) return { smId, state: restoredMaster(bytes) };
+      if (smId === VERSIONS_SM_ID) return { smId, state: withoutSteps(bytes) };
       return { smId, state: smId === DIRECTORY_SM_ID ? directory : bytes };
     });
     const framework = encodeFrameworkState({ ...state, configuration: membership, machines });

@@ -1,5 +1,5 @@
 /**
- * What a group's log has fixed about its machines on bytes: the `static version` in force and, in group 0, the `static groups`
+ * What a group's log has fixed about its machines on bytes: the `static version` in force, the steps of `migrations` and, in group 0, the `static groups`
  * (docs/internals/machines.md, "Versions of a StateMachine"). The version of the membership machine is the cluster version. An entry
  * takes effect at the end of its instance.
  */
@@ -24,6 +24,9 @@ export interface Declaration {
   readonly version: number;
   /** 0: no number is recorded. */
   readonly groups: number;
+  /** Of a `SqliteStateMachine`, as in `DeclaredSteps`. Absent: 0. */
+  readonly versionSteps?: number | undefined;
+  readonly steps?: number | undefined;
 }
 
 /** Sorted by `smId`. The list is replaced, and never changed. */
@@ -48,9 +51,15 @@ export const clusterVersionOf = (declarations: Declarations): number =>
 const encode = (value: object): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
 const decode = (bytes: Uint8Array): unknown => parseJson(new TextDecoder().decode(bytes));
 
-export const versionEntry = (smId: number, version: number): ProposalRequest => ({
+export const versionEntry = (smId: number, version: number, versionSteps = 0): ProposalRequest => ({
   smId: VERSIONS_SM_ID,
-  payload: encode({ smId, version }),
+  payload: encode({ smId, version, ...(versionSteps > 0 && { versionSteps }) }),
+});
+
+/** Raises the number of steps, if it is still `from`. Earlier releases take it for an entry of version 1, which changes nothing. */
+export const stepsEntry = (smId: number, change: { from: number; steps: number }): ProposalRequest => ({
+  smId: VERSIONS_SM_ID,
+  payload: encode({ smId, ...change }),
 });
 
 /** This entry changes no execution. So it is a value of the audits, which earlier releases pass over. */
@@ -70,15 +79,16 @@ export const declarationsAfter = (
   const said = isOfGroups || to === VERSIONS_SM_ID ? declaredBy(payload) : undefined;
   if (said === undefined) return before;
   const { smId } = said;
-  const { version, groups } = declarationOf(before, smId);
-  const after = isOfGroups
-    ? { smId, version, groups: groups || said.groups }
-    : { smId, version: Math.max(version, said.version), groups };
+  const after = { ...declarationOf(before, smId), smId };
+  if (isOfGroups) after.groups ||= said.groups;
+  else if (said.version > after.version)
+    Object.assign(after, { version: said.version, versionSteps: said.versionSteps });
+  else if (said.from === (after.steps ?? 0)) after.steps = said.steps;
   return [...before.filter((each) => each.smId !== smId), after].toSorted((a, b) => a.smId - b.smId);
 };
 
 /** All replicas pass over an invalid entry. */
-const declaredBy = (payload: Uint8Array): Declaration | undefined => {
+const declaredBy = (payload: Uint8Array): (Declaration & { readonly from?: unknown }) | undefined => {
   try {
     const said = { ...UNDECLARED, ...(decode(payload) as object) };
     return isDeclaration(said) ? said : undefined;
@@ -88,7 +98,9 @@ const declaredBy = (payload: Uint8Array): Declaration | undefined => {
 };
 
 const isDeclaration = (value: Partial<Declaration>): value is Declaration =>
-  [value.smId, value.version, value.groups].every(Number.isSafeInteger);
+  [value.smId, value.version, value.groups, value.versionSteps ?? 0, value.steps ?? 0].every(
+    Number.isSafeInteger,
+  );
 
 export const encodeDeclarations = (declarations: Declarations): Uint8Array =>
   declarations.length === 0 ? NO_BYTES : encode(declarations);
@@ -103,6 +115,13 @@ export const decodeDeclarations = (bytes: Uint8Array): Declarations => {
   }
   throw new GaiosError('STORAGE_DAMAGED', 'the versions of the machines in this checkpoint are invalid');
 };
+
+/**
+ * The encoded declarations for a cluster that is restored. All its replicas begin with one checkpoint, so the steps that they run
+ * when they load it are at one place of the log.
+ */
+export const withoutSteps = (bytes: Uint8Array): Uint8Array =>
+  encodeDeclarations(decodeDeclarations(bytes).map((each) => ({ ...each, steps: undefined })));
 
 /** Why this code must neither execute nor load what belongs to the version in force. */
 export const whyTooOld = (

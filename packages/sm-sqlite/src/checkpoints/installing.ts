@@ -5,8 +5,7 @@ import { copyFile, lstat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { GaiosError, type Slices } from '@gaios/sm-base';
 
-import { openConnection } from '../database/connection.ts';
-import type { ConnectionOptions } from '../database/connection-options.ts';
+import { openConnection, type OpeningOptions } from '../database/connection.ts';
 import { codeOf, messageOf, toGaiosError, type Facts } from '../base/errors.ts';
 import { withProgress } from '../base/progress.ts';
 import { checkRoom } from '../base/room.ts';
@@ -23,15 +22,15 @@ export interface Received {
 }
 
 /**
- * Prepares `folder.incoming`: a synced database of this state machine at the given instance, with the current schema
- * and without a write-ahead log. Rejects with `MACHINE_CHECKPOINT_REFUSED` (see `facts.reason`),
+ * Prepares `folder.incoming`: a synced database of this state machine at the given instance, with the steps that wait
+ * for no version, and without a write-ahead log. Rejects with `MACHINE_CHECKPOINT_REFUSED` (see `facts.reason`),
  * `MACHINE_DATABASE_FOREIGN`, `MACHINE_DATABASE_NEWER`, `MACHINE_SCHEMA_FAILED`, `STORAGE_FULL` or `STORAGE_IO`, and
  * removes the file in this case.
  */
 export const prepareIncoming = async (
   folder: MachineFolder,
   received: Received,
-  options: ConnectionOptions,
+  options: OpeningOptions,
   slices?: Slices,
 ): Promise<void> => {
   const facts = { ...options.owner, directory: received.directory, instanceId: received.instanceId };
@@ -80,7 +79,7 @@ const copyIn = async (source: string, incoming: string, size: number): Promise<v
 const checkInstance = (
   path: string,
   { instanceId }: Received,
-  options: ConnectionOptions,
+  options: OpeningOptions,
   facts: Facts,
 ): void => {
   const { raw, writes } = openConnection(path, { ...options, mustExist: true });

@@ -16,7 +16,7 @@ export interface Owner {
 export interface ConnectionOptions {
   readonly settings: Settings;
   readonly owner: Owner;
-  /** Undefined: the schema stays as it is. So it does once a strict class is in force. */
+  /** Those of a typed class. Undefined: the schema stays as it is. So it does once a strict class is in force. */
   readonly migrations: readonly Migration[] | undefined;
   readonly rules: SqlRules;
   /** Readers may open the machine's database. Without it, the node keeps SQLite's exclusive lock for good. */

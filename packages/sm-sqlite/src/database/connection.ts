@@ -15,6 +15,7 @@ import { codeOf, toGaiosError, type Facts } from '../base/errors.ts';
 import type { ReadDatabase } from '../base/machine-database.ts';
 import { checkOwner, createOwnTable, isFresh, migrate } from './schema.ts';
 import { openUnlessDamaged } from './damage.ts';
+import type { GroupSteps } from './group-steps.ts';
 import { PAGE_BYTES, type Settings } from '../base/settings.ts';
 import { damageOfHeader } from '../tables/own-damage.ts';
 import { damageOfPosition } from './position.ts';
@@ -28,6 +29,11 @@ export interface Connection {
   readonly reads: ReadDatabase;
 }
 
+export interface OpeningOptions extends ConnectionOptions {
+  /** The migrations of a `SqliteStateMachine`. */
+  readonly steps?: GroupSteps | undefined;
+}
+
 /** A reader that sees a commit half done takes the write lock for a moment. The node waits this long for it, ms. */
 const READER_LOCK_MS = 1_000;
 
@@ -35,7 +41,7 @@ const READER_LOCK_MS = 1_000;
  * Creates the database if it does not exist, and migrates the schema. With `isShared`, `unlock` can be called later.
  * @throws GaiosError
  */
-export const openConnection = (path: string, options: ConnectionOptions, isShared = false): Connection => {
+export const openConnection = (path: string, options: OpeningOptions, isShared = false): Connection => {
   const facts = { ...options.owner, path };
   return openUnlessDamaged(path, facts, () => openOnce(path, options, facts, isShared));
 };
@@ -104,7 +110,7 @@ export const readSnapshot = <T>(
   }
 };
 
-const openOnce = (path: string, options: ConnectionOptions, facts: Facts, isShared: boolean): Connection => {
+const openOnce = (path: string, options: OpeningOptions, facts: Facts, isShared: boolean): Connection => {
   let raw: Database.Database | undefined;
   try {
     // No timeout: another process that has the database open would not release the lock soon.
@@ -129,7 +135,7 @@ const openOnce = (path: string, options: ConnectionOptions, facts: Facts, isShar
 
 const setUp = (
   raw: Database.Database,
-  { settings, owner, migrations, rules, mustExist }: ConnectionOptions,
+  { settings, owner, migrations, steps, rules, mustExist }: OpeningOptions,
   facts: Facts,
 ): Connection => {
   setUpReads(raw, settings);
@@ -165,6 +171,7 @@ const setUp = (
       writes.temporary.closeFiles = () => {};
     migrate(raw, writes, { migrations, options: settings }, facts);
   }
+  steps?.runAtOpen({ raw, writes }, mustExist === true, facts);
   return { raw, statements, writes, reads: writes.reads };
 };
 

@@ -76,8 +76,18 @@ const ownRow = (database: Database.Database): Record<string, unknown> | undefine
 const foreign = (detail: string, facts: Facts): GaiosError =>
   new GaiosError('MACHINE_DATABASE_FOREIGN', detail, { facts });
 
+/** How many steps have run on a database. @throws GaiosError `MACHINE_DATABASE_NEWER` if that is more than `known` */
+export const stepsDone = (raw: Database.Database, known: number, facts: Facts): number => {
+  const version = Number(raw.pragma('user_version', { simple: true }));
+  if (version <= known) return version;
+  const detail = `the schema has version ${version}, but this state machine knows only ${known}`;
+  throw new GaiosError('MACHINE_DATABASE_NEWER', detail, {
+    facts: { ...facts, version, versionKnown: known },
+  });
+};
+
 /**
- * Executes all missing steps of the schema in one transaction. Only `gaios dev` runs those of a strict class in this way.
+ * Executes all missing steps of a typed class in one transaction. Only `gaios dev` runs those of a strict class in this way.
  * @throws GaiosError `MACHINE_DATABASE_NEWER`, `MACHINE_SCHEMA_FAILED`, `STORAGE_FULL`
  */
 export const migrate = (
@@ -87,13 +97,8 @@ export const migrate = (
   facts: Facts,
   isStrict = false,
 ): readonly Warning[] => {
-  const version = Number(raw.pragma('user_version', { simple: true }));
   const known = migrations.length;
-  if (version > known) {
-    const detail = `the schema has version ${version}, but this state machine knows only ${known}`;
-    const newer = { ...facts, version, versionKnown: known };
-    throw new GaiosError('MACHINE_DATABASE_NEWER', detail, { facts: newer });
-  }
+  const version = stepsDone(raw, known, facts);
   if (version === known) return [];
   const transaction = raw.transaction(() => {
     const isNew = version === 0 && new PositionRow(raw).read().instanceId === 0;

@@ -73,6 +73,12 @@ const summaryOf = ({ sql, tokens: all }: SqlStatement): Summary => {
   };
 };
 
+/** The tables and views that a statement reads or writes, also in the body of a trigger. It may name other words, too. */
+export const tablesUsedBy = (tokens: readonly Token[]): string[] => [
+  ...targetsOf(tokens),
+  ...sourcesOf(tokens),
+];
+
 /** Whether SQL names a table whose row is written only at the commit, or `dbstat`, which shows the sizes of rows. */
 export const namesLateRows = (sql: string): boolean =>
   /\b(?:gaios_(?:header|journal|machine)|dbstat)\b/i.test(sql);

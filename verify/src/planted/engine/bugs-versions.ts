@@ -1,9 +1,11 @@
 /** Planted bugs in the versions of machines on bytes (docs/internals/invariants.md, "Versions of a StateMachine"). */
 
-import { bug, engine, services, type ByVersions, type PlantedBug } from '../bug.ts';
+import { bug, engine, probe, services, type ByVersions, type PlantedBug } from '../bug.ts';
 
 const deployment: ByVersions = { by: 'versions', given: { voters: 3, learners: 0, spares: 0, groups: 1 } };
 const upgrade: ByVersions = { ...deployment, name: 'upgrade' };
+const steps = probe('stepsThatChangeRows');
+const GROUP_STEPS = 'packages/sm-sqlite/src/database/group-steps.ts';
 
 export const versionBugs = {
   'old-code-goes-on': bug(
@@ -55,6 +57,17 @@ export const versionBugs = {
       find: 'if (lacking.length === 0 && isInForce()) return;',
       replace: 'if (lacking.length > 0 || isInForce()) return;',
     },
+  ),
+  'step-before-its-version': bug('versions', 'a step with a version runs when the node restarts', steps, {
+    file: GROUP_STEPS,
+    find: 'stepsUnder(this.#versions.slice(done), 1)',
+    replace: 'stepsUnder(this.#versions.slice(done), Infinity)',
+  }),
+  'row-step-on-new-database': bug(
+    'versions',
+    'a node without a database serves with a step that the others refuse',
+    steps,
+    { file: GROUP_STEPS, find: 'steps > 0 && isUnsafeAfter(', replace: 'steps < 0 && isUnsafeAfter(' },
   ),
   'cluster-version-without-all-members': bug(
     'versions',

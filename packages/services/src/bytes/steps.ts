@@ -1,0 +1,77 @@
+/**
+ * Tells a group's log of the `migrations` of a `SqliteStateMachine`, and keeps a version out of it whose steps fail
+ * (docs/sqlite-state-machine.md, "Schema migrations").
+ */
+
+import { migrationsOf, stepsUnder } from '@gaios/sm-base/internal';
+import { stepsEntry, type ControlledGroup } from '@gaios/engine/internal';
+import type { MachinesContext } from '../machines/context.ts';
+import { ASK_AGAIN_MS, OWN_WORK } from '../machines/rollout.ts';
+
+type MigratedGroup = Pick<ControlledGroup, 'groupIdx' | 'machines' | 'executor' | 'proposals' | 'refusal'>;
+
+/** A trial blocks the event loop. After one that has failed, the node serves at least this many times as long. */
+const REST_FACTOR = 20;
+
+export class Steps {
+  readonly #context: Pick<MachinesContext, 'clock' | 'telemetry'>;
+  /** The machines whose entry is under way, as `groupIdx/smId`. */
+  readonly #recording = new Set<string>();
+  /** When each machine of a group may be tried again, by smId. */
+  readonly #restUntilMs = new WeakMap<MigratedGroup, Map<number, number>>();
+
+  constructor(context: Pick<MachinesContext, 'clock' | 'telemetry'>) {
+    this.#context = context;
+  }
+
+  /** Call for each value. If the entry is lost, a later value proposes it again. */
+  record(group: MigratedGroup, smId: number): void {
+    if (entryFor(group, smId) === undefined) return;
+    const key = `${group.groupIdx}/${smId}`;
+    if (this.#recording.has(key) || group.refusal(true) !== undefined) return;
+    const ended = (): void => void this.#recording.delete(key);
+    this.#recording.add(key);
+    // Between two instances, the machine has checked its steps against the number that the entry replaces.
+    group.executor
+      .between(() => entryFor(group, smId))
+      .then((entry) => entry && group.proposals.propose(entry, { waitForRoom: true, ...OWN_WORK }, true))
+      .then(ended, ended);
+  }
+
+  /** Whether the steps up to this version succeed on this replica. If they failed at the entry, every replica would stall. */
+  async passTrial(group: MigratedGroup, smId: number, version: number): Promise<boolean> {
+    const { groupIdx, executor } = group;
+    const { clock, telemetry } = this.#context;
+    const migrations = migrationsOf(group.machines.get(smId));
+    const inForce = executor.declarationOf(smId).version;
+    if (migrations?.versions.some((each) => each > inForce && each <= version) !== true) return true;
+    const rests = this.#restUntilMs.get(group) ?? new Map<number, number>();
+    this.#restUntilMs.set(group, rests);
+    const beganMs = clock.monotonicMs();
+    if (beganMs < (rests.get(smId) ?? -Infinity)) return false;
+    try {
+      await executor.between(() => migrations.rehearse(groupIdx, version));
+      return true;
+    } catch (error) {
+      // The group says itself why it does not serve.
+      if (group.refusal(true) !== undefined) return false;
+      const endedMs = clock.monotonicMs();
+      rests.set(smId, endedMs + Math.max(ASK_AGAIN_MS.max, REST_FACTOR * (endedMs - beganMs)));
+      const message = `version ${version} of state machine ${smId} is held back, because its migrations have failed in a trial. Correct the step or the rows`;
+      telemetry.log('error', message, { groupIdx, smId, version, error });
+      return false;
+    }
+  }
+}
+
+/** The entry that records this code's steps, if the log has fewer. */
+const entryFor = (
+  { machines, executor }: MigratedGroup,
+  smId: number,
+): ReturnType<typeof stepsEntry> | undefined => {
+  const versions = migrationsOf(machines.get(smId))?.versions;
+  if (versions === undefined) return undefined;
+  const { version, steps: from = 0 } = executor.declarationOf(smId);
+  const steps = stepsUnder(versions, version);
+  return steps > from ? stepsEntry(smId, { from, steps }) : undefined;
+};

@@ -1,0 +1,154 @@
+/**
+ * Finds the statements of steps whose effect depends on the place of the log at which they run. Only the SQL and the schema
+ * count. The rows do not, since a table that is empty on one node has rows by the time the next one restarts.
+ */
+
+import { GaiosError, printable } from '@gaios/sm-base';
+
+import type { Facts } from '../base/errors.ts';
+import type { ReadDatabase } from '../base/machine-database.ts';
+import { dependentTable } from '../sql/foreign-keys.ts';
+import { tablesUsedBy, type Summary } from '../sql/summary.ts';
+import { keywordAt, splitStatements, type Token } from '../sql/tokens.ts';
+
+/** A statement that concerns rows which operations may have written, if its table is older than the deployment of its step. */
+export interface RowStep {
+  /** The index of its step. */
+  readonly index: number;
+  /** The index of the step that has created the table, or `EARLIER`. */
+  readonly createdIn: number;
+  /** What the statement does, for a message. */
+  readonly does: string;
+}
+
+/** The table was there before the first of the steps that are checked. */
+export const EARLIER = -1;
+
+/** Whether the statement makes replicas differ that already have the first `count` steps. */
+export const isUnsafeAfter = ({ index, createdIn }: RowStep, count: number): boolean =>
+  createdIn < count && count <= index;
+
+export const rowStepError = ({ index, does }: RowStep, facts: Facts): GaiosError =>
+  new GaiosError(
+    'MACHINE_SCHEMA_FAILED',
+    `step ${index + 1} of migrations is refused: it ${does}, and each node would run it at another place of the log. Raise the class's \`static version\`, and write the step as \`{ version: N, step: … }\` with the new number`,
+    { facts: { ...facts, step: index + 1 } },
+  );
+
+const OBJECTS =
+  "SELECT type, lower(name) AS name, lower(tbl_name) AS owner FROM sqlite_schema WHERE type <> 'index'";
+
+export class RowSteps {
+  readonly #database: ReadDatabase;
+  /** The step that has created each table. */
+  readonly #created = new Map<string, number>();
+  /** The table of each trigger. */
+  readonly #triggers = new Map<string, string>();
+  /** For a view, a virtual table or a table with triggers: the oldest other table that SQL reaches through it. */
+  readonly #reaches = new Map<string, number>();
+  /** The names of tables, and of columns as `table.column`, that were dropped or renamed, with the age of their table. */
+  readonly #freed = new Map<string, number>();
+
+  constructor(database: ReadDatabase) {
+    this.#database = database;
+    for (const row of database.all(OBJECTS)) {
+      const { type, name, owner } = row as Record<'type' | 'name' | 'owner', string>;
+      if (type === 'trigger') this.#triggers.set(name, owner);
+      else (type === 'table' ? this.#created : this.#reaches).set(name, EARLIER);
+    }
+  }
+
+  /** The next step may have been deployed long after this one, so it may use the names again. */
+  forgetFreedNames(): void {
+    this.#freed.clear();
+  }
+
+  /** Call before each statement of the step `index`. */
+  check(summary: Summary, index: number): RowStep | undefined {
+    const [createdIn = index, does = ''] = this.#effectOf(summary, index) ?? [];
+    return createdIn < index ? { index, createdIn, does } : undefined;
+  }
+
+  #effectOf({ sql, definition, isAboutRows }: Summary, index: number): Effect {
+    const { tokens = [] } = splitStatements(sql)[0] ?? {};
+    const [usedAge, used] = this.#oldest(tablesUsedBy(tokens));
+    const uses: Effect = [usedAge, `reads or changes rows of ${printable(used)}`];
+    if (definition === undefined) return isAboutRows ? uses : undefined;
+    const { verb, kind, name, isOfQuery } = definition;
+    if (kind === 'index') return undefined;
+    if (kind === 'trigger') return this.#trigger(verb, name, tokens, usedAge);
+    if (kind === 'view') return void this.#reaches.set(name, usedAge);
+    if (verb === 'drop') return this.#drop(name);
+    if (verb === 'alter') return this.#alter(name, tokens);
+    // With IF NOT EXISTS, nothing happens.
+    if (this.#created.has(name)) return undefined;
+    // The arguments of a module name tables in any way, as in `content = 'notes'`.
+    if (keywordAt(tokens, 1) === 'virtual')
+      this.#reaches.set(name, this.#oldest(tokens.map(({ text }) => text))[0]);
+    this.#created.set(name, index);
+    return isOfQuery && usedAge < index ? uses : this.#take(name);
+  }
+
+  #oldest(names: readonly string[]): [age: number, name: string] {
+    let oldest: [number, string] = [Infinity, ''];
+    for (const name of names) {
+      const age = Math.min(this.#created.get(name) ?? Infinity, this.#reaches.get(name) ?? Infinity);
+      if (age < oldest[0]) oldest = [age, name];
+    }
+    return oldest;
+  }
+
+  #trigger(verb: string, name: string, tokens: readonly Token[], usedAge: number): Effect {
+    const on = tokens.findIndex((_, at) => keywordAt(tokens, at) === 'on');
+    const table = verb === 'drop' ? this.#triggers.get(name) : nameAt(tokens, on + 1).name;
+    if (table === undefined) return undefined;
+    this.#triggers.set(name, table);
+    this.#reaches.set(table, Math.min(usedAge, this.#reaches.get(table) ?? Infinity));
+    return [this.#created.get(table), `changes the triggers of ${printable(table)}`];
+  }
+
+  #drop(table: string): Effect {
+    const child = dependentTable(this.#database, table);
+    const childAge = child === undefined ? undefined : this.#created.get(child.toLowerCase());
+    this.#free(table, this.#created.get(table));
+    this.#created.delete(table);
+    this.#reaches.delete(table);
+    return [childAge, `changes rows of ${printable(child ?? '')} through a foreign key`];
+  }
+
+  #alter(table: string, tokens: readonly Token[]): Effect {
+    const at = nameAt(tokens, 2).end;
+    const [action, next] = [keywordAt(tokens, at), keywordAt(tokens, at + 1)];
+    const [age, newName] = [this.#created.get(table), tokens.at(-1)?.text ?? ''];
+    if (action === 'rename' && next === 'to') {
+      this.#free(table, age);
+      for (const ages of [this.#created, this.#reaches]) {
+        ages.set(newName, ages.get(table) ?? Infinity);
+        ages.delete(table);
+      }
+      return this.#take(newName);
+    }
+    const column = `${table}.${tokens[at + (next === 'column' ? 2 : 1)]?.text}`;
+    if (action === 'add') return this.#take(column);
+    this.#free(column, age);
+    return action === 'rename' ? this.#take(`${table}.${newName}`) : undefined;
+  }
+
+  #free(name: string, age: number | undefined): void {
+    if (age !== undefined) this.#freed.set(name, Math.min(age, this.#freed.get(name) ?? Infinity));
+  }
+
+  /** Operations go on writing under the name, so what they have written until then is replaced. */
+  #take(name: string): Effect {
+    return [this.#freed.get(name), `replaces ${printable(name)}`];
+  }
+}
+
+/** The age of the oldest table that a statement concerns, if there is one, and what the statement does. */
+type Effect = readonly [createdIn: number | undefined, does: string] | undefined;
+
+/** The name at this index, without `main.`, and the index after it. */
+const nameAt = (tokens: readonly Token[], index: number): { name: string; end: number } => {
+  const at = keywordAt(tokens, index + 1) === '.' ? index + 2 : index;
+  return { name: tokens[at]?.text ?? '', end: at + 1 };
+};

@@ -1,0 +1,156 @@
+/** Which steps of a `SqliteStateMachine` may run when a node restarts. */
+
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, expect, test } from '@jest/globals';
+import { at, Bench, bytes, failureOf, FIRST_STEPS, machineFolder, Numbers } from './support/numbers.ts';
+
+const bench = new Bench();
+afterEach(() => bench.end());
+
+const DEPLOYED = [
+  ...FIRST_STEPS,
+  `CREATE TABLE parents (id INTEGER PRIMARY KEY, name TEXT);
+   CREATE TABLE children (parent REFERENCES parents ON DELETE CASCADE);
+   CREATE VIEW totals AS SELECT sum(number) AS total FROM numbers;
+   CREATE TRIGGER adopt AFTER INSERT ON parents BEGIN INSERT INTO children VALUES (new.id); END`,
+];
+
+/** A database that has executed an operation. `parents` is empty. */
+const deployed = (): string => {
+  const directory = bench.folder();
+  const machine = bench.open(directory, DEPLOYED);
+  machine.execute(bytes('add a 10'), at(1));
+  machine.close();
+  return directory;
+};
+
+const filesIn = (directory: string) =>
+  readdirSync(machineFolder(directory)).map((name) => [
+    name,
+    readFileSync(join(machineFolder(directory), name)),
+  ]);
+
+const REFUSED = Object.entries({
+  UPDATE: ['UPDATE numbers SET number = number * 2'],
+  'INSERT under another spelling': [`INSERT INTO main."NUMBERS" VALUES ('b', 1)`],
+  'DELETE from a table that is still empty': ['DELETE FROM parents'],
+  'WITH before a write': ['WITH two AS (SELECT 2) UPDATE OR IGNORE numbers SET number = (SELECT * FROM two)'],
+  'a filled column': ['ALTER TABLE numbers ADD COLUMN twice INT; UPDATE numbers SET twice = 2 * number'],
+  'CREATE TABLE AS': ['CREATE TABLE copied AS SELECT * FROM numbers'],
+  'a copy through an old view': ['CREATE TABLE sums (total); INSERT INTO sums SELECT * FROM totals'],
+  'a copy through a new view': [
+    'CREATE VIEW v AS SELECT * FROM numbers',
+    'CREATE TABLE c AS SELECT * FROM v',
+  ],
+  'a rebuild': [
+    'CREATE TABLE next (id INTEGER PRIMARY KEY); INSERT INTO next SELECT id FROM done; DROP TABLE done; ALTER TABLE next RENAME TO done',
+  ],
+  'a copy from a renamed table': ['ALTER TABLE done RENAME TO old; CREATE TABLE c AS SELECT * FROM old'],
+  'a table that is made again': ['DROP TABLE done', 'CREATE TABLE done (id INTEGER PRIMARY KEY, at, text)'],
+  'a column that is made again': ['ALTER TABLE done DROP COLUMN at; ALTER TABLE done ADD at DEFAULT 0'],
+  'columns that change places': ['ALTER TABLE done RENAME at TO x; ALTER TABLE done RENAME text TO at'],
+  'a DROP TABLE that cascades': ['DROP TABLE parents'],
+  'a new trigger': ['CREATE TRIGGER t AFTER UPDATE OF number ON numbers BEGIN DELETE FROM done; END'],
+  'a dropped trigger': ['DROP TRIGGER adopt'],
+  'a seed that fires a trigger': [
+    'CREATE TABLE n (x); CREATE TRIGGER t AFTER INSERT ON n BEGIN DELETE FROM done; END; INSERT INTO n VALUES (1)',
+  ],
+  'a seed into a table that exists': [
+    'CREATE TABLE IF NOT EXISTS parents (id); INSERT INTO parents (id) VALUES (1)',
+  ],
+  'an index of old texts': [
+    "CREATE VIRTUAL TABLE f USING fts5(text, content = 'done'); INSERT INTO f (f) VALUES ('rebuild')",
+  ],
+  'a function that finds no row yet': [
+    (database) => database.all('SELECT id FROM parents').forEach(() => database.run('DELETE FROM done')),
+  ],
+  'a function that catches the refusal': [
+    (database) => {
+      try {
+        database.run('DELETE FROM numbers');
+      } catch {}
+    },
+  ],
+});
+
+test.each(REFUSED)('%s is refused, and no file changes', async (_, steps) => {
+  const directory = deployed();
+  const before = filesIn(directory);
+  const all = [...DEPLOYED, 'CREATE INDEX by_number ON numbers (number)', ...steps];
+  const refusing = bench.open(directory, all);
+  expect(await failureOf(() => refusing.count())).toMatchObject({
+    code: 'MACHINE_SCHEMA_FAILED',
+    facts: { step: all.length },
+  });
+  expect(() => refusing.count()).toThrow('{ version: N, step: … }');
+  expect(filesIn(directory)).toEqual(before);
+  expect(bench.open(directory, DEPLOYED).count()).toBe(1);
+});
+
+test.each(REFUSED)('%s runs on a new database, which then opens as it is', (_, steps) => {
+  const directory = bench.folder();
+  for (let start = 0; start < 2; start++) {
+    const machine = bench.open(directory, [...DEPLOYED, ...steps]);
+    expect(machine.getCheckpointInstanceId(0)).toBe(0);
+    machine.close();
+  }
+});
+
+test.each(
+  Object.entries({
+    'tables, indexes and columns': [
+      'CREATE TABLE n (x REFERENCES parents ON UPDATE CASCADE); CREATE UNIQUE INDEX i ON done (at)',
+      "ALTER TABLE done ADD COLUMN note TEXT DEFAULT 'from numbers'; ANALYZE; DROP INDEX i",
+    ],
+    'seeds in a new table, also by a later step': [
+      "CREATE TABLE settings (name, owner REFERENCES parents); INSERT INTO settings (name) VALUES ('numbers')",
+      (database) =>
+        database.run('UPDATE settings SET name = ?', database.value('SELECT count(*) FROM settings')),
+      'CREATE TABLE more AS SELECT * FROM settings',
+    ],
+    'a view': ['DROP VIEW totals; CREATE VIEW totals AS SELECT count(*) FROM numbers'],
+    'triggers of a new table': [
+      `CREATE TABLE n (x); INSERT INTO n VALUES (1);
+       CREATE TRIGGER a AFTER INSERT ON n BEGIN DELETE FROM parents; END;
+       CREATE TRIGGER b AFTER DELETE ON n BEGIN DELETE FROM parents; END`,
+    ],
+    'a full-text table of its own': ["CREATE VIRTUAL TABLE f USING fts5(body); INSERT INTO f VALUES ('a')"],
+    'new names, and what is no longer used': [
+      'ALTER TABLE done RENAME COLUMN at TO at_ms; ALTER TABLE done DROP COLUMN text',
+      'DROP TABLE children; DROP TABLE parents; DROP TABLE IF EXISTS never',
+    ],
+    'a look at the schema': [
+      (database) =>
+        database.get("SELECT 1 FROM pragma_table_info('done'), sqlite_schema AS s WHERE s.name = 'numbers'"),
+    ],
+  }),
+)('%s may be added', (_, steps) => {
+  expect(bench.open(deployed(), [...DEPLOYED, ...steps]).count()).toBe(1);
+});
+
+class Third extends Numbers {
+  static version = 3;
+}
+
+test.each([
+  [[{ version: 4, step: '' }], 'write `static version = 4`'],
+  [[{ version: 1, step: '' }], 'an integer of at least 2'],
+  [[{ version: '2', step: '' }], 'an integer of at least 2'],
+  [[3, 2].map((version) => ({ version, step: '' })), 'an integer of at least 3'],
+  [[{ version: 2, sql: '' }], 'must be SQL, a function, or { version, step }'],
+])('%j is invalid', (steps, text) => {
+  const machine = bench.keep(new Third({ directory: bench.folder() }, [...FIRST_STEPS, ...steps] as never));
+  expect(() => machine.count()).toThrow(text);
+});
+
+test('without a node, the steps run before the first operation of their version, also within a batch', () => {
+  const steps = [2, 3].map((version) => ({
+    version,
+    step: `UPDATE numbers SET number = number * ${version}`,
+  }));
+  const machine = bench.keep(new Third({ directory: bench.folder() }, [...FIRST_STEPS, ...steps] as never));
+  const contexts = [1, 1, 2, 3, 3].map((version, index) => ({ ...at(index + 1), version }));
+  const values = contexts.map(() => bytes('add a 1'));
+  expect(machine.executeBatch(values, contexts)).toEqual([1, 2, 5, 16, 17]);
+});
