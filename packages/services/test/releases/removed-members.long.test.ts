@@ -66,7 +66,7 @@ describe('a replica that was removed from its group', () => {
     await fleet.call('add', 1, { groupIdx: 1 });
     await cluster.deploy(FIRST, { ...NONE, holdUpgrades: true });
     await cluster.advance(10_000);
-    await cluster.complete(cluster.leaderOf(1).transferMaster(1, 1));
+    if (cluster.leaderOf(1).nodeId !== 1) await cluster.complete(cluster.leaderOf(1).transferMaster(1, 1));
     const machines = [1, 2, 3].map(() => new LogMachine(2));
     const { opened, open } = gate();
     jest.spyOn(machines[2], 'execute').mockImplementation(() => opened.then(() => 1));
