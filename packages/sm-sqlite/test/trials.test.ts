@@ -72,6 +72,7 @@ test('the exception for a machine on bytes also holds for a proposal with a requ
 
 test('the operations of a batch that does not fit are executed one by one', async () => {
   class Small extends StateMachine {
+    static atomicExecute = true;
     smId = 1;
     count = 0;
     refused = 0;

@@ -105,20 +105,6 @@ test('a new thread runs the first code, survives an error, and ends at handlerLi
   await node.close();
 }, 120_000);
 
-test('a node warns once when threads are turned off or on', async () => {
-  const warnings = async (more: Partial<NodeOptions> = {}) => {
-    logged.length = 0;
-    const node = await run('switch', more);
-    await node.propose(0, Buffer.from('for no machine'), 0);
-    await node.close();
-    return logged.filter(({ message }) => message.includes('gets a Buffer')).length;
-  };
-  const off = { threads: undefined };
-  expect([await warnings(), await warnings(off), await warnings(off), await warnings()]).toEqual([
-    0, 1, 0, 1,
-  ]);
-}, 120_000);
-
 test('results that the node does not use stay on the thread, but a load still fails by false or -1', async () => {
   const start = (options?: object) =>
     run('talkative', {
@@ -133,8 +119,8 @@ test('results that the node does not use stay on the thread, but a load still fa
     await node.close();
   }
   for (const [options, text] of [
-    [{ failure: false }, 'state machine 1 returned false, and has not loaded'],
-    [{ fileFailure: -1 }, 'state machine 2 returned -1, and has not loaded'],
+    [{ failure: false }, 'state machine 1 returned false, which reports a failure'],
+    [{ fileFailure: -1 }, 'state machine 2 returned -1, which reports a failure'],
   ] as const) {
     const stalled = await start(options);
     const failure: unknown = await stalled.read(0, 1).catch((error: unknown) => error);

@@ -1,5 +1,8 @@
 /** A machine that throws halfway through an operation (O23). */
 
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { afterEach, expect, test } from '@jest/globals';
 import { SnapshotStateMachine, StateMachine } from '@gaios/sm-base';
@@ -196,6 +199,51 @@ test.each([Plain, PlainBatching, WithoutSnapshot, WithEndlessSnapshot])(
     expect(cluster.node(1).status().notices).toEqual([]);
   },
 );
+
+test('a class with files is rebuilt, and gives no checkpoint of what a throw has left', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'gaios-test-'));
+  const written: unknown[] = [];
+  class WithFiles extends Plain {
+    instanceId = 0;
+    getCheckpointInstanceId() {
+      return this.instanceId;
+    }
+    lockCheckpointState(_, executedUpTo) {
+      this.instanceId = executedUpTo;
+      written.push({ ...this.cents });
+      writeFileSync(join(directory, 'cents'), JSON.stringify(this.cents));
+    }
+    getCheckpointState() {
+      return { directory, files: ['cents'] };
+    }
+    loadCheckpointState(_, from, __, instanceId) {
+      [this.cents, this.instanceId] = [JSON.parse(readFileSync(join(from, 'cents'), 'utf8')), instanceId];
+    }
+  }
+  // A checkpoint reads the snapshots before it locks any files.
+  let thrown: Promise<unknown> | undefined;
+  class Neighbour extends Bank {
+    smId = 2;
+    beginSnapshot() {
+      async function* bytes() {
+        await thrown;
+        yield Buffer.from('{}');
+      }
+      return { bytes: bytes(), abort() {} };
+    }
+  }
+  await start(WithFiles, 1, () => [new Neighbour()]);
+  for (const smId of [1, 2]) await propose(1, 1, smId);
+  const node = cluster.node(1);
+  await cluster.complete(node.checkpoint(0));
+  thrown = new Promise((resolve) => node.on('stalled', resolve));
+  node.checkpoint(0).catch(() => {});
+  await cluster.until('the checkpoint to begin', () => node.status().groups[0].checkpoints.making);
+  throws[1] = 1;
+  expect(await propose(1, 30)).toEqual({ ann: 69, bob: 31 });
+  expect(written.filter(({ ann, bob }) => ann + bob !== 100)).toEqual([]);
+  rmSync(directory, { recursive: true });
+});
 
 test('a class with `static atomicExecute` is simply tried again', async () => {
   class Careful extends Plain {
