@@ -27,6 +27,7 @@ import { changeScenario, rivalScenario, smallScenario, type Scenario } from '../
 import { errorText } from '../error-text.ts';
 import type {
   ByArchive,
+  ByBackups,
   ByBank,
   ByBytes,
   ByVersions,
@@ -181,6 +182,7 @@ const hunters = {
   recipes: byWorkload<ByRecipes>(drawRecipesScenario, (scenario) => runRecipes(scenario)),
   callers: byWorkload(drawCallersScenario, (scenario, { name }: ByCallers) => runCallers(name, scenario)),
   bytes: byWorkload<ByBytes>(drawBytesScenario, (scenario) => runBytes(scenario)),
+  backups: byWorkload<ByBackups>(workloads.backups.draw, (scenario) => workloads.backups.run(scenario)),
   versions: byWorkload(workloads.versions.draw, (scenario, { name }: ByVersions) =>
     workloads[name ?? 'versions'].run(scenario),
   ),

@@ -32,6 +32,7 @@ const effort = ({ detector, after }: Found): string => {
     recipes: 'seed',
     callers: 'seed',
     bytes: 'seed',
+    backups: 'seed',
     versions: 'seed',
     purges: 'seed',
     archive: 'seed',

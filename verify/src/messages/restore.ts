@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { encodeValue } from '@gaios/codec';
-import { busyChannels, encodeEntry, pausesIn, replicaOf, waitingIn } from '@gaios/machine';
+import { busyChannels, encodeEntry, replicaOf, waitingIn } from '@gaios/machine';
 import type { Channel, Entry, MachineReplica, Message, Receipt, UpgradeEntry } from '@gaios/machine';
 import { resultOf, type Reply } from '@gaios/machine/caller';
 import type { StateMachine } from '@gaios/sm-base';
@@ -100,7 +100,7 @@ class Restored {
     return this.replica.read(this.groupIdx, busyChannels);
   }
 
-  /** Executes the log up to the backup. Then does what nodes would: upgrades the machine, and ends its pauses. */
+  /** Executes the log up to the backup. Then does what nodes would: upgrades the machine. */
   begin(world: World, upTo: number): void {
     const { replica, groupIdx } = this;
     for (const { value, instanceId, batchIndex, nowMs } of world.watcher.operations.history(groupIdx)) {
@@ -112,8 +112,6 @@ class Restored {
     const from = replica.version(groupIdx);
     if (from < version)
       this.execute(rules.prepareUpgrade?.({ groupIdx, ...this.#last }, from, commands) as UpgradeEntry);
-    for (const { id, gid } of replica.read(groupIdx, pausesIn))
-      this.execute({ kind: 'pause', id, gid, forMs: 0 });
   }
 
   payAll(groups: number): void {

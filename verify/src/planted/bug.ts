@@ -124,6 +124,11 @@ export interface ByBytes extends Omit<ByJournal, 'by'> {
   readonly by: 'bytes';
 }
 
+/** Simulation of writes that follow each other across groups, with backups: `pnpm sim --workload backups`. */
+export interface ByBackups extends Omit<ByJournal, 'by'> {
+  readonly by: 'backups';
+}
+
 /** Simulation of a second version of a machine on bytes: `pnpm sim --workload versions`. */
 export interface ByVersions extends Omit<ByJournal, 'by'> {
   readonly by: 'versions';
@@ -206,6 +211,7 @@ export type Detector =
   | ByRecipes
   | ByCallers
   | ByBytes
+  | ByBackups
   | ByVersions
   | ByPurges
   | ByArchive
@@ -271,6 +277,7 @@ export type Rule =
   | 'live'
   | 'keys'
   | 'purges'
+  | 'backups'
   | 'archive'
   | 'identity'
   | 'autopilot'

@@ -1,7 +1,7 @@
 /** Planted bugs in messages, their backups, and durations (docs/internals/invariants.md, "Messages and durations"). */
 
 import type { Fault } from '@gaios/testkit/sim';
-import { backups, bug, machine, services, type ByBank, type PlantedBug } from './bug.ts';
+import { bug, engine, machine, services, type ByBank, type PlantedBug } from './bug.ts';
 
 /** A short run, for the bugs that need no fault. */
 const calm: ByBank = {
@@ -112,28 +112,16 @@ export const messageBugs = {
 
   // G4
 
-  'backup-without-pause': bug('messages', 'a backup makes its checkpoints while deliveries go on', calm, {
-    file: backups('backups/cut'),
-    find: 'if (all.some(({ hasMessages }) => hasMessages))',
-    replace: 'if (all.length === 0)',
-  }),
-  'pause-holds-nothing': {
-    rule: 'messages',
-    does: 'deliveries go on during a pause, and the backup does not notice',
-    change: [
-      {
-        file: INBOX,
-        find: 'if (forMs > 0) pauses(store).put(',
-        replace: 'if (forMs < 0) pauses(store).put(',
-      },
-      {
-        file: backups('backups/pause'),
-        find: 'last === undefined || last !== mark',
-        replace: 'last === undefined || mark === undefined',
-      },
-    ],
-    detectors: [onSqlite(calm)],
-  },
+  'backup-while-messages-go-on': bug(
+    'messages',
+    'the groups do not hold at the markers of a backup, so deliveries go on',
+    under([], { groups: 3, operationsPerSecond: 200 }),
+    {
+      file: engine('checkpoints/moments'),
+      find: '    alarm.in(holdMs);\n',
+      replace: "    endHold('release');\n",
+    },
+  ),
 
   // G5
 

@@ -9,6 +9,7 @@ import { durabilityBugs } from './bugs-durability.ts';
 import { executionBugs } from './bugs-execution.ts';
 import { forkBugs } from './bugs-forks.ts';
 import { autopilotBugs } from './engine/bugs-autopilot.ts';
+import { backupBugs } from './engine/bugs-backups.ts';
 import { recoveryBugs } from './engine/bugs-recovery.ts';
 import { callbackBugs } from './engine/bugs-callbacks.ts';
 import { identityBugs } from './engine/bugs-identity.ts';
@@ -58,6 +59,7 @@ export const plantedBugs = {
   ...clientBugs,
   ...callerBugs,
   ...purgeBugs,
+  ...backupBugs,
   ...archiveBugs,
   ...identityBugs,
   ...autopilotBugs,

@@ -33,6 +33,7 @@ pnpm sim --runs R        runs so many seeds
   --workload callers     clients of several subjects use sessions, feeds and idempotency keys; also sqlite-callers
   --workload callbacks   programs check their callbacks and tasks, while groups move and are made anew
   --workload bytes       clients and nodes call a machine on bytes through handles
+  --workload backups     callers write to one group after another, while nodes make backups and clocks differ
   --workload purge-callers, --workload purge-messages
                          the same with purges at random moments; also sqlite-purge-callers, sqlite-purge-messages
   --workload hours       long runs: default tuning, a light load, faults of minutes, scheduled backups and purges

@@ -3,6 +3,7 @@
 import { drawScenario, runScenario } from '@gaios/testkit/sim';
 import type { RunOptions, Scenario, ScenarioOptions, SimulationReport } from '@gaios/testkit/sim';
 import { archiving, drawArchiveScenario, type Resolution } from '../archive/workload.ts';
+import { drawBackupsScenario, runBackups } from '../archive/backups-workload.ts';
 import { drawBytesScenario, runBytes } from '../bytes/workload.ts';
 import { drawCallersScenario, runCallers } from '../callers/workload.ts';
 import { runCallbacks } from '../callbacks/workload.ts';
@@ -111,6 +112,7 @@ export const workloads = {
     ]),
   ) as Record<OnPlatform, Workload>),
   bytes: { draw: drawBytesScenario, run: runBytes } as Workload,
+  backups: { draw: drawBackupsScenario, run: runBackups, needsCheckpoints: true } as Workload,
   trouble: { draw: drawTroubleScenario, run: runTrouble } as Workload,
   order: { draw: drawTroubleScenario, run: runOrder } as Workload,
   versions: { draw: drawVersionsScenario, run: runVersions } as Workload,

@@ -19,6 +19,7 @@ import {
 } from '@gaios/checkpoint';
 import { TIMEOUTS } from '@gaios/checkpoint/internal';
 import type { DirectoryState } from '@gaios/config-sm';
+import { awaitsBootstrap } from '@gaios/config-sm/internal';
 import { decodeConcluded } from '@gaios/core';
 import { manifestCodec } from '@gaios/proto';
 import { GaiosError } from '@gaios/sm-base';
@@ -26,8 +27,8 @@ import { formatDate } from '@gaios/sm-base/internal';
 import { systemClock } from '@gaios/engine/internal';
 import type { BackupResult } from '../api/backup-types.ts';
 import { CONTENTS_NAME, encodeContents } from './contents.ts';
-import { Cut, type Chosen, type CutGroup, type CutOptions } from './cut.ts';
-import type { Examine } from './examination.ts';
+import { Cut, type Chosen, type CutGroup, type CutOptions, type NamedGroup } from './cut.ts';
+import type { Examine } from '../api/examination.ts';
 import { ahead, directoryOf, groupsNamedBy, isLevel, oldGroup, type OldGroup } from './old-group.ts';
 import type { BackupWriter, OpenCheckpoint } from './ports.ts';
 
@@ -105,8 +106,15 @@ interface Copied {
   readonly directory: DirectoryState['entries'];
 }
 
-const namedBy = ({ group, directory }: Copied): { groupIdx: number; life: number }[] =>
-  groupsNamedBy(group).map((groupIdx) => ({ groupIdx, life: directory.get(groupIdx)?.life ?? 0 }));
+const namedBy = ({ group, directory }: Copied): NamedGroup[] => [
+  ...groupsNamedBy(group).map((groupIdx): NamedGroup => {
+    const { life = 0, state } = directory.get(groupIdx) ?? {};
+    return { groupIdx, life, state: state === 'draining' ? 'going' : 'live' };
+  }),
+  ...[...directory.values()]
+    .filter((entry) => entry.state === 'live' && awaitsBootstrap(entry))
+    .map(({ groupIdx, life }): NamedGroup => ({ groupIdx, life, state: 'coming' })),
+];
 
 /** An error of the source, as opposed to one of the writer, which would be the same with another source. */
 class SourceFailure extends Error {

@@ -3,37 +3,38 @@ import { VirtualClock } from '@gaios/testkit';
 import { expect, test } from '@jest/globals';
 import { Cut } from './cut.ts';
 
-/** Two nodes that run the groups 0 to 3. `hooks` run within the calls of that name. */
-const setUp = ({ withMessages = [1, 2], partial = false, hooks = {}, entries } = {}) => {
+/** Two nodes that run the groups 0 to 2. `hooks` run within the calls of that name, and may fail them for one group. */
+const setUp = ({ partial = false, hooks = {}, entries, used = [], isOld = false } = {}) => {
+  const clusterVersion = isOld ? undefined : 2;
   const clock = new VirtualClock();
-  const calls = [];
-  const marks = [0, 0, 0, 0];
+  const [calls, holds] = [[], []];
   const controller = new AbortController();
   let instanceId = 0;
-  const call = async (name, text) => {
-    calls.push(text);
-    await hooks[text]?.({
-      name,
-      marks,
-      controller,
-      sleep: (ms) => new Promise((end) => clock.setTimer(ms, end)),
-    });
-  };
+  const sleep = (ms) => new Promise((end) => clock.setTimer(ms, end));
+  const hook = (name, text, more) =>
+    Promise.resolve().then(() => hooks[text]?.({ name, controller, sleep, ...more }));
   const sources = ['a', 'b'].map((name) => ({
     name,
-    groups: marks.map((_, groupIdx) => ({
-      groupIdx,
-      gid: 1,
-      state: 'running',
-      hasMessages: withMessages.includes(groupIdx),
-    })),
-    pause: async (groupIdx, { forMs }) => {
-      await call(name, `${forMs > 0 ? 'pause' : 'end'} ${groupIdx}`);
-      return `1/${marks[groupIdx]}`;
+    groups: [0, 1, 2].map((groupIdx) => ({ groupIdx, gid: 1, state: 'running', clusterVersion })),
+    prepare: (groupIdx) => hook(name, `prepare ${groupIdx}`).then(() => ({ holdMsMax: 4_000 })),
+    moment: async ({ step, groups, holdMs, isTemporary }) => {
+      if (groups.length > 0)
+        calls.push(`${step} ${groups.join('')} at ${name}${isTemporary ? ', temporary' : ''}`);
+      if (step === 'mark') holds.push(holdMs);
+      const answerFor = (groupIdx) =>
+        hook(name, `${step} ${groupIdx}`, { holdMs }).then(
+          () => (step === 'mark' ? ++instanceId : 0),
+          ({ code, message }) => ({ code, message }),
+        );
+      return { groups: await Promise.all(groups.map(answerFor)), used: step === 'release' ? used : [] };
     },
-    checkpoint: async (groupIdx) => {
-      await call(name, `make ${groupIdx}`);
-      return { id: `${`${++instanceId}`.padStart(15, '0')}-${'0'.repeat(16)}`, instanceId };
+    checkpoint: async (groupIdx, { marked }) => {
+      calls.push(`make ${groupIdx} at ${name}`);
+      await hook(name, `make ${groupIdx}`);
+      return {
+        id: `${`${marked.instanceId}`.padStart(15, '0')}-${'0'.repeat(16)}`,
+        instanceId: marked.instanceId,
+      };
     },
   }));
   const running = entries && {
@@ -49,153 +50,174 @@ const setUp = ({ withMessages = [1, 2], partial = false, hooks = {}, entries } =
   const done = (promise) => clock.complete(promise, 600_000);
   return {
     calls,
-    clock,
-    /** Creates a group with messages, which has taken so many deliveries. */
-    create: (groupIdx, deliveries) => {
-      marks[groupIdx] = deliveries;
+    holds,
+    create: (groupIdx) => {
       entries[groupIdx] = LIVE;
-      for (const { groups } of sources)
-        groups.push({ groupIdx, gid: 1, state: 'running', hasMessages: true });
+      for (const { groups } of sources) groups.push({ groupIdx, gid: 1, state: 'running', clusterVersion });
     },
     done,
     make: () => done(Cut.make({ sources, running, partial, clock, signal: controller.signal })),
   };
 };
 
-const ROUND = ['pause 1', 'pause 2', 'make 1', 'make 2', 'make 0', 'end 1', 'end 2'];
-const fail = () => Promise.reject(new GaiosError('UNAVAILABLE'));
+const moment = (groups = '012') => [
+  `mark ${groups} at a`,
+  `release ${groups} at a`,
+  ...Array.from(groups, (groupIdx) => `make ${groupIdx} at a`),
+];
+const CANCELLED = ['mark 012 at a', 'cancel 012 at a'];
+const failWith = (code) => () => Promise.reject(new GaiosError(code));
+const fail = failWith('UNAVAILABLE');
+const onlyAtA = (act) => (call) => (call.name === 'a' ? act(call) : undefined);
+const firstTimes = (times, act) => (call) => (times-- > 0 ? act(call) : undefined);
 
-test('without messages, nothing is paused', async () => {
-  const { calls, make } = setUp({ withMessages: [] });
+test('all groups are marked, and released before their checkpoints are asked for', async () => {
+  const { calls, holds, make } = setUp();
   await make();
-  expect(calls).toEqual(['make 0', 'make 1', 'make 2', 'make 3']);
+  expect([calls, holds]).toEqual([moment(), [506]]);
 });
 
-test('the groups with messages get their checkpoints at once, within a pause that is prolonged', async () => {
-  const slowly = ({ sleep }) => sleep(10_000);
-  const { calls, make, clock } = setUp({ hooks: { 'make 1': slowly, 'make 2': slowly } });
+test('a group that is not ready gets another source before anything is held', async () => {
+  const { calls, make } = setUp({ hooks: { 'prepare 1': onlyAtA(fail) } });
   await make();
-  expect(calls).toEqual(['make 3', ...ROUND.toSpliced(4, 0, 'pause 1', 'pause 2')]);
-  expect(clock.nextMs()).toBeUndefined();
+  expect(calls.slice(0, 4)).toEqual(['mark 02 at a', 'mark 1 at b', 'release 02 at a', 'release 1 at b']);
 });
 
-test('the cut begins again if a group has taken a message, but not for ever', async () => {
-  const once = setUp({ hooks: { 'make 0': ({ marks }) => (marks[2] = 1) } });
-  await once.make();
-  expect(once.calls).toEqual(['make 3', ...ROUND, ...ROUND]);
-  const always = setUp({ partial: true, hooks: { 'make 0': ({ marks }) => marks[2]++ } });
-  await expect(always.make()).rejects.toThrow(
-    /attempted 5 times.*In group 2, .*ended before all checkpoints/,
-  );
-});
-
-test('a node that has missed the answer to a pause is asked again', async () => {
-  const asked = [];
-  const loseOnce = ({ name }) => asked.push(name) === 1 && Promise.reject(new GaiosError('RESULT_LOST'));
-  await setUp({ hooks: { 'pause 1': loseOnce } }).make();
-  expect(asked).toEqual(['a', 'a']);
-});
-
-test('a pause whose end no node confirms does not count', async () => {
-  await expect(setUp({ hooks: { 'end 1': fail } }).make()).rejects.toThrow(
-    /In group 1, .*ended before all checkpoints/,
-  );
-  const { calls, make } = setUp({ hooks: { 'end 1': ({ name }) => name === 'a' && fail() } });
-  await make();
-  expect(calls).toEqual(['make 3', ...ROUND, 'end 1']);
-});
-
-test('a checkpoint from the pause is replaced only together with the others', async () => {
-  const { calls, make, done } = setUp();
-  const cut = await make();
-  calls.length = 0;
-  const damaged = new GaiosError('CHECKPOINT_DAMAGED');
-  expect([await done(cut.replace(3, damaged)), await done(cut.replace(2, damaged))]).toEqual([false, true]);
-  expect(calls).toEqual(['make 3', ...ROUND]);
-  expect(cut.groups.map(({ chosen }) => chosen.source.name)).toEqual(['a', 'a', 'b', 'b']);
-});
-
-test('a group that cannot be paused fails the backup, or makes it partial', async () => {
-  const whole = setUp({ hooks: { 'pause 2': fail } });
+test('a dead group holds up nobody, and fails the backup or makes it partial', async () => {
+  const whole = setUp({ hooks: { 'prepare 2': fail } });
   await expect(whole.make()).rejects.toThrow('group 2 cannot be backed up');
-  expect(whole.calls).toContain('end 1');
-  const { groups } = await setUp({ partial: true, hooks: { 'pause 2': fail } }).make();
-  expect(groups.map(({ chosen }) => chosen !== undefined)).toEqual([true, true, false, true]);
-});
-
-test('a group that makes no checkpoint is not left paused', async () => {
-  const { calls, make } = setUp({ hooks: { 'make 2': fail } });
-  await expect(make()).rejects.toThrow('group 2 cannot be backed up');
-  expect(calls.slice(-2)).toEqual(['end 1', 'end 2']);
-});
-
-test('a backup that is aborted ends its pause', async () => {
-  const { calls, make } = setUp({
-    hooks: { 'make 2': ({ controller }) => controller.abort(new Error('enough')) },
-  });
-  await expect(make()).rejects.toThrow('enough');
-  expect(calls.slice(-2)).toEqual(['end 1', 'end 2']);
-});
-
-const LIVE = { gid: 1, life: 1, version: 1, state: 'live' };
-const named = (...groupIdxs) => groupIdxs.map((groupIdx) => ({ groupIdx, life: 1 }));
-
-test('a destroyed group needs a new cut only if it had messages', async () => {
-  const entries = {};
-  const { calls, make, done } = setUp({ entries });
-  const cut = await make();
-  Object.assign(entries, { 2: { ...LIVE, state: 'destroyed' }, 3: { ...LIVE, life: 2, gid: 2 } });
-  calls.length = 0;
-  cut.forget(3);
-  expect([await done(cut.expect(named(3))), calls]).toEqual([false, []]);
-  expect(cut.destroyed).toEqual([{ groupIdx: 3, life: 1, instanceId: 9, nowMs: 90 }]);
-  cut.forget(2);
-  expect(await done(cut.expect(named(2, 3)))).toBe(true);
-  expect([calls, cut.destroyed]).toEqual([['pause 1', 'make 1', 'make 0', 'end 1'], []]);
-});
-
-test('a group that is destroyed within the pause needs no new cut', async () => {
-  const entries = { 2: LIVE };
-  const drain = () => void (entries[2] = { ...LIVE, state: 'draining' });
-  const { calls, make, done } = setUp({ entries, hooks: { 'make 0': drain, 'end 2': fail } });
-  const cut = await make();
-  entries[2] = { ...LIVE, state: 'destroyed' };
-  expect(await done(cut.expect(named(2)))).toBe(false);
-  expect(calls.filter((call) => call === 'make 0')).toHaveLength(1);
-  expect(cut.destroyed).toMatchObject([{ groupIdx: 2, life: 1 }]);
+  expect(whole.calls).toEqual([]);
+  const { calls, make } = setUp({ partial: true, hooks: { 'prepare 2': fail } });
+  expect((await make()).groups.map(({ problem }) => problem !== undefined)).toEqual([false, false, true]);
+  expect(calls).toEqual(moment('01'));
 });
 
 test.each([
-  [0, ['make 4']],
-  [1, ['make 4', 'make 1', 'make 2']],
-])('a group that is created within the pause joins it, after %i deliveries', async (deliveries, made) => {
-  const hooks = {};
-  const { calls, make, create } = setUp({ entries: {}, hooks });
-  hooks['make 2'] = () => {
-    hooks['make 2'] = undefined;
-    create(4, deliveries);
-  };
+  ['a marker that is confirmed too late', 'mark 1', ({ sleep, holdMs }) => sleep(0.85 * holdMs), CANCELLED],
+  ['a release after a replica has given up', 'release 1', failWith('TIMEOUT'), moment().slice(0, 2)],
+])('%s doubles the hold', async (_, call, act, first) => {
+  const { calls, holds, make } = setUp({ hooks: { [call]: firstTimes(1, act) } });
   await make();
-  expect(calls).toEqual(['make 3', ...ROUND.toSpliced(4, 0, 'pause 4', ...made), 'end 4']);
+  expect([calls, holds]).toEqual([
+    [...first, ...moment()],
+    [506, 1_012],
+  ]);
 });
 
-test('a group that was missed gets a checkpoint, within a new pause if it has messages', async () => {
-  const { calls, make, done } = setUp({ entries: { 2: LIVE, 3: LIVE } });
+test('a group that misses the longest hold fails the backup, or is left out of the moment', async () => {
+  const hooks = { 'mark 1': failWith('TIMEOUT') };
+  const whole = setUp({ hooks });
+  await expect(whole.make()).rejects.toThrow(
+    /^group 1 cannot be backed up: it did not reach .* within 4000 ms/,
+  );
+  expect(whole.holds).toEqual([506, 1_012, 2_024, 4_000]);
+  const { calls, make } = setUp({ partial: true, hooks });
+  await make();
+  expect(calls.slice(8)).toEqual(moment('02'));
+});
+
+test('a backup that is aborted lets its groups go on', async () => {
+  const abort = ({ controller }) => (controller.abort(new Error('enough')), failWith('ABORTED')());
+  const { calls, make } = setUp({ hooks: { 'mark 2': abort } });
+  await expect(make()).rejects.toThrow('enough');
+  expect(calls).toEqual(CANCELLED);
+});
+
+test('a lost checkpoint is taken from another replica, and only then from a new moment', async () => {
+  const { calls, make, done } = setUp();
   const cut = await make();
   calls.length = 0;
-  for (const groupIdx of [2, 3]) cut.forget(groupIdx);
-  expect(await done(cut.expect(named(2, 3)))).toBe(true);
-  expect(calls).toEqual(['make 3', ...ROUND]);
+  const lost = new GaiosError('CHECKPOINT_NOT_FOUND');
+  expect([await done(cut.replace(2, lost)), await done(cut.replace(2, lost))]).toEqual([false, true]);
+  expect(calls).toEqual(['make 2 at b', ...moment()]);
+});
+
+test('a source that loses its checkpoint again and again is given up', async () => {
+  const { calls, make } = setUp({ hooks: { 'make 1': failWith('CHECKPOINT_NOT_FOUND') } });
+  await expect(make()).rejects.toThrow('group 1 cannot be backed up');
+  expect(calls.filter((call) => call.startsWith('mark'))).toHaveLength(3);
+});
+
+test('if no replica has room, the next moment has temporary checkpoints', async () => {
+  const { calls, make } = setUp({ hooks: { 'make 1': firstTimes(2, failWith('STORAGE_FULL')) } });
+  await make();
+  expect(calls.filter((call) => call.startsWith('mark'))).toEqual([
+    'mark 012 at a',
+    'mark 012 at a, temporary',
+  ]);
+  const full = setUp({ hooks: { 'make 1': failWith('STORAGE_FULL') } });
+  await expect(full.make()).rejects.toMatchObject({ code: 'STORAGE_FULL' });
+});
+
+test.each([
+  { isOld: true },
+  { hooks: { 'prepare 1': () => Promise.reject(new GaiosError('NOT_DEPLOYED', 'Finish the upgrade')) } },
+])('even a partial backup fails while a node is old: %j', async (options) => {
+  const { calls, make } = setUp({ partial: true, ...options });
+  await expect(make()).rejects.toMatchObject({
+    code: 'NOT_DEPLOYED',
+    message: expect.stringMatching(/Finish the upgrade/),
+  });
+  expect(calls).toEqual([]);
+});
+
+const LIVE = { gid: 1, life: 1, version: 1, state: 'live' };
+const named = (groupIdx, state = 'live') => [{ groupIdx, life: 1, state }];
+
+test('a group that is created while the others get ready joins the moment', async () => {
+  const hooks = {};
+  const { calls, make, create } = setUp({ entries: {}, hooks });
+  hooks['prepare 2'] = () => create(3);
+  await make();
+  expect(calls).toEqual(moment('0123'));
+});
+
+test.each([
+  ['live', [], true],
+  ['coming', [3], true],
+  ['coming', [], false],
+])(
+  'a %s group that was missed, with the used groups %j, needs a new moment: %s',
+  async (state, used, isNeeded) => {
+    const { calls, make, create, done } = setUp({ entries: {}, used });
+    const cut = await make();
+    create(3);
+    calls.length = 0;
+    expect([await done(cut.expect(named(3, state))), calls]).toEqual([
+      isNeeded,
+      isNeeded ? moment('0123') : [],
+    ]);
+  },
+);
+
+test('a group that refuses its marker because it is being destroyed needs no new moment', async () => {
+  const entries = { 2: LIVE };
+  const drain = () => ((entries[2] = { ...LIVE, state: 'draining' }), failWith('GROUP_DRAINING')());
+  const { calls, make, done } = setUp({ entries, hooks: { 'mark 2': drain } });
+  const cut = await make();
+  entries[2] = { ...LIVE, state: 'destroyed' };
+  expect(await done(cut.expect(named(2, 'going')))).toBe(false);
+  expect(calls).toEqual(moment().slice(0, -1));
+  expect(cut.destroyed).toEqual([{ groupIdx: 2, life: 1, instanceId: 9, nowMs: 90 }]);
+});
+
+test('a group that is destroyed after the moment, without a checkpoint, needs a new one', async () => {
+  const entries = { 2: LIVE };
+  const destroy = () => ((entries[2] = { ...LIVE, state: 'destroyed' }), failWith('UNKNOWN_GROUP')());
+  const { calls, make, done } = setUp({ entries, hooks: { 'make 2': destroy } });
+  const cut = await make();
+  calls.length = 0;
+  expect([await done(cut.expect(named(2))), calls, cut.destroyed]).toEqual([true, moment('01'), []]);
 });
 
 test.each(['live', 'draining'])(
   'a %s group that gives no checkpoint still fails the backup',
   async (state) => {
-    const { make, done } = setUp({ entries: { 3: { ...LIVE, state } }, hooks: { 'make 3': fail } });
+    const { make, done } = setUp({ entries: { 2: { ...LIVE, state } }, hooks: { 'make 2': fail } });
     const backUp = async () => {
       const cut = await make();
-      for (let round = 0; round < 2; round++) await done(cut.expect(named(3)));
+      for (let round = 0; round < 2; round++) await done(cut.expect(named(2, 'going')));
     };
-    await expect(backUp()).rejects.toMatchObject({ code: 'UNAVAILABLE', facts: { groups: [3] } });
+    await expect(backUp()).rejects.toMatchObject({ code: 'UNAVAILABLE', facts: { groups: [2] } });
   },
 );

@@ -5,7 +5,7 @@ import { createReadStream } from 'node:fs';
 import { access, constants, stat } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { join, machineFolder } from '@gaios/checkpoint';
-import { damagedFile, type Examined } from '../backups/examination.ts';
+import { damagedFile, type Examined } from '../api/examination.ts';
 import { pathOf, type FoundCheckpoint } from '../replay/find.ts';
 import { copyCheckpoint, verify } from '../replay/read.ts';
 import type { RestorePorts } from './ports.ts';

@@ -1,7 +1,7 @@
 /** What a restore needs of SQLite, which this package does not import. */
 
 import type { LogRecord, LogStorage, Random } from '@gaios/sm-base';
-import type { Examine } from '../backups/examination.ts';
+import type { Examine } from '../api/examination.ts';
 
 export interface RestorePorts {
   readonly openStorage: (options: {

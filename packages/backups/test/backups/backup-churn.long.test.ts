@@ -111,7 +111,7 @@ test('a group that is destroyed before it is copied is in the backup, and then l
   expect(orphans()).toEqual([]);
 }, 60_000);
 
-test('a group that is destroyed before its checkpoint stays destroyed, also in a copy of the backup', async () => {
+test('a group that is destroyed before its turn gives its checkpoint first', async () => {
   world = await CheckpointCluster.start();
   const { cluster } = world;
   for (const groupIdx of [1, 2, 3]) await cluster.complete(create(groupIdx));
@@ -128,20 +128,44 @@ test('a group that is destroyed before its checkpoint stays destroyed, also in a
   const backup = cluster.node(1).backup({ to });
   await cluster.until('the checkpoint to begin', () => resume !== undefined);
   await cluster.advance(5_000);
-  const destroyedMs = cluster.clock.wallMs();
   for (const groupIdx of [2, 3]) await cluster.complete(cluster.node(3).destroyGroup(groupIdx));
   await cluster.complete(create(3));
   resume();
   expect((await cluster.complete(backup)).lacks).toEqual([]);
+  const { groups, entries } = await restore(saved(pieces, 'backup.tar'), 'new');
+  expect(groups).toEqual([0, 1, 2, 3]);
+  expect(entries.slice(2)).toMatchObject([
+    { state: 'live', life: 1 },
+    { state: 'live', life: 1 },
+  ]);
+}, 60_000);
+
+test('a group that is being destroyed at the moment stays destroyed, also in a copy of the backup', async () => {
+  world = await CheckpointCluster.start();
+  const { cluster } = world;
+  for (const groupIdx of [1, 2]) await cluster.complete(create(groupIdx));
+  // The group drains until this call has ended.
+  const machine = world.machine(3, 2);
+  const execute = machine.execute.bind(machine);
+  machine.execute = (...given) =>
+    new Promise((resolve) => cluster.clock.setTimer(2_000, () => resolve(execute(...given))));
+  const call = cluster.node(3).propose(2, Buffer.from('slow'), LOG, { timeoutMs: 10_000 });
+  const destroyedMs = cluster.clock.wallMs() + 2_000;
+  const destroyed = cluster.node(3).destroyGroup(2, { timeoutMs: 10_000 });
+  await cluster.advance(100);
+  const pieces = [];
+  const to = new Writable({ write: (piece, _encoding, done) => done(void pieces.push(piece)) });
+  const [{ lacks }] = await cluster.complete(Promise.all([cluster.node(1).backup({ to }), call, destroyed]));
+  expect(lacks).toEqual([]);
   const tar = saved(pieces, 'backup.tar');
   const { groups, entries } = await restore(tar, 'new');
   expect(groups).toEqual([0, 1]);
-  expect(entries.map(({ state }) => state)).toEqual(['live', 'live', 'destroyed', 'destroyed']);
+  expect(entries.map(({ state }) => state)).toEqual(['live', 'live', 'destroyed']);
 
   const unpacked = await readTar(fs.createReadStream(tar), join(folder, 'unpacked'));
   const copy = join(folder, 'copy');
   expect(await gaios(['checkpoint', 'export', unpacked, '--to', copy])).toMatchObject({ code: 0 });
-  // A restore to a time at which the groups still existed must start from an earlier backup.
+  // A restore to a time at which the group still existed must start from an earlier backup.
   const start = await startOf({ location: copy }, await findCheckpoints(copy));
   expect(start.nowMs).toBeGreaterThanOrEqual(destroyedMs);
 }, 60_000);

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { Node, StrictMachine, unchecked } from '../../../node/src/index.ts';
+import { GroupMoments } from '../../../engine/src/checkpoints/moments.ts';
+import { GaiosError, Node, StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { localAddresses } from '@gaios/test-harness/socket-nodes';
 import { until } from '@gaios/test-harness/sockets';
 import { LiveNodes, SECRET } from '@gaios/test-harness/live-nodes';
@@ -72,13 +73,18 @@ test('backups under load lose and repeat no message, also if they have to begin 
   await until('some transfers', () => load.count > 20);
   expect(await live.run(['backup', '--to', at('command')])).toMatchObject({ code: 0 });
 
-  // Node 1 loses its checkpoints of group 2 while those of group 0 are being copied.
+  // Node 1 loses its checkpoints of group 2 while those of group 0 are being copied, and the others have none.
   const pieces = [];
   const write = (piece, _encoding, done) => {
-    if (pieces.push(piece) === 1)
-      for (const { id } of live.node(1).listCheckpoints(2))
-        fs.rmSync(at('node-1', 'checkpoints', '2', id), { recursive: true, force: true });
-    done();
+    if (pieces.push(piece) > 1) return done();
+    for (const { id } of live.node(1).listCheckpoints(2))
+      fs.rmSync(at('node-1', 'checkpoints', '2', id), { recursive: true, force: true });
+    const none = new GaiosError('CHECKPOINT_NOT_FOUND');
+    jest
+      .spyOn(GroupMoments.prototype, 'checkpointOf')
+      .mockRejectedValueOnce(none)
+      .mockRejectedValueOnce(none);
+    return done();
   };
   const { checkpoints } = await live.node(1).backup({ to: new Writable({ write }) });
   const names = Buffer.concat(pieces)
@@ -154,7 +160,7 @@ test('after a restore from exported checkpoints, the operator sees what is in do
   expect(states).toMatchObject([{ unknown: 1 }, { cents: 101 }, { cents: 1 }]);
 });
 
-test('a backup that pauses many groups at once warns of no leak of listeners', async () => {
+test('a backup of many groups warns of no leak of listeners', async () => {
   live = await LiveNodes.start({ ids: [1], options: () => ({ ...options, groupCount: 12 }) });
   const env = { GAIOS_ADMIN: live.adminOf(1), GAIOS_SECRET_FILE: live.secretFile };
   const command = new ServerProcess([...GAIOS, 'backup', '--to', at('monday')], env);

@@ -36,9 +36,11 @@ const sealedWith = (path: string) => {
 const backUpFrom = async (id: string, send: (response: ServerResponse) => unknown) => {
   const directory = mkdtempSync(join(tmpdir(), 'gaios-backup-'));
   const answers: Record<string, unknown> = {
-    '/status': { groups: [{ groupIdx: 0, gid: 1, state: 'running' }], notices: [] },
+    '/status': { groups: [{ groupIdx: 0, gid: 1, state: 'running', clusterVersion: 2 }], notices: [] },
     '/checkpoint/holds': { done: {} },
     '/checkpoint/directory': { done: { entries: [], instanceId: 1, nowMs: 1 } },
+    '/checkpoint/prepare': { done: { holdMsMax: 4_000 } },
+    '/checkpoint/moment': { done: { groups: [1], used: [] } },
     '/challenge': { challenge: 'c' },
     '/checkpoint/create': { done: { groupIdx: 0, id, instanceId: 1, bytes: 2 * CONTENT.length } },
   };

@@ -117,6 +117,7 @@ export interface CheckpointedGroup {
     flush(): number;
     peersAt(): ReadonlyMap<number, number>;
   };
+  hurryBackup: (() => boolean) | undefined;
   refusal(forProposal: boolean): Error | undefined;
   /** The group needs a checkpoint before it can execute its log. */
   waitsForCheckpoint(): void;

@@ -197,7 +197,9 @@ export class DirectoryReports implements Due {
     const sinceMs = this.#drainingSinceMs.get(groupIdx) ?? nowMs;
     this.#drainingSinceMs.set(groupIdx, sinceMs);
     const waitsFor = members.map((member) => member.nodeId).filter((id) => !drained.includes(id));
-    const isDrained = (table.at(groupIdx)?.calls ?? 0) === 0;
+    const group = table.at(groupIdx);
+    // A backup that has marked the group would have to begin again without its checkpoint.
+    const isDrained = group?.hurryBackup?.() !== true && (group?.calls ?? 0) === 0;
     if (waitsFor.includes(nodeId) && isDrained) return { op: 'drained', groupIdx, gid, life, nodeId };
     if (table.at(0)?.leads !== true) return 'later';
     const isOver = nowMs >= sinceMs + this.#context.options.tuning.closeDrainMs;

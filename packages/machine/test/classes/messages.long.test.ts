@@ -1,12 +1,12 @@
 import { encodeValue } from '@gaios/codec';
 import { encodeEntry } from '@gaios/machine';
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { z } from 'zod';
-import { groupOfKey, Machine, reject, unchecked } from '../../../node/src/index.ts';
+import { groupOfKey, reject, unchecked } from '../../../node/src/index.ts';
 import { range, start } from '@gaios/test-harness/kinds';
-import { deploy, inMemory, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
+import { deploy, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
 
-class Stranger extends inMemory(Machine) {
+class Stranger extends MemoryNumbers {
   static smId = 9;
 }
 class Keyed extends MemoryNumbers {
@@ -281,36 +281,14 @@ describe('messages', () => {
     expect(await notes(5)).toEqual(['early: done new']);
   });
 
-  test('wait for a pause until its backup seems dead, whatever the wall clocks say, but not after a restore', async () => {
+  test('end the pause that a backup of an earlier release has left in the state', async () => {
     const { cluster, leader, at, done, notes } = await startRelay(Relay);
     await done(at(1).limit(99));
     const { gid } = leader.status().groups[1];
-    const pauseAndPost = async (fields, payload) => {
-      const entry = { kind: 'pause', version: 1, id: 'backup', forMs: 5_000, ...fields };
-      await done(leader.propose(1, encodeEntry(entry, cluster.random), 1));
-      await done(at(0).post({ payload, to: to1 }));
-    };
-    await pauseAndPost({ gid: gid + 1 }, 'restored');
+    const entry = { kind: 'pause', version: 1, id: 'backup', forMs: 3_600_000, gid: gid + 1 };
+    await done(leader.propose(1, encodeEntry(entry, cluster.random), 1));
+    await done(at(0).post({ payload: 'restored', to: to1 }));
     expect(await notes(1)).toEqual(['took restored']);
-    await pauseAndPost({ gid }, 'paused');
-    const wallMs = cluster.clock.wallMs.bind(cluster.clock);
-    jest.spyOn(cluster.clock, 'wallMs').mockImplementation(() => wallMs() - 3_600_000);
-    expect(await notes(1)).toEqual(['took restored']);
-    await cluster.advance(1_000);
-    expect(await notes(1)).toEqual(['took restored', 'took paused']);
-  });
-
-  test('of a new channel wait only once for a dead backup, however many groups it has paused', async () => {
-    const { cluster, leader, at, done, notes } = await startRelay(Relay, { groupCount: 3 });
-    for (const { groupIdx, gid } of leader.status().groups) {
-      await done(at(groupIdx).limit(99));
-      const entry = { kind: 'pause', version: 1, id: 'backup', forMs: 5_000, gid };
-      await done(leader.propose(groupIdx, encodeEntry(entry, cluster.random), 1));
-    }
-    await done(at(1).post({ payload: 'first', to: { groupIdx: 2 } }));
-    expect(await notes(2)).toEqual([]);
-    await cluster.advance(1_000);
-    expect(await notes(2)).toEqual(['took first']);
   });
 
   test('that wait for long show in the status, and leave no timer behind when their node closes', async () => {
@@ -359,13 +337,5 @@ describe('messages', () => {
     const { at, done, notes } = await startRelay(V2, { stateMachines });
     await done(at(0).post({ payload: 'hello', to: to1 }));
     expect(await notes(0)).toEqual(['hello: done taken']);
-  });
-
-  test('to a machine that is not strict are refused', async () => {
-    const { at, done, notes } = await startRelay(Relay, {
-      stateMachines: () => [new Relay(), new Stranger()],
-    });
-    await done(at(0).post({ member: 'stranger', payload: 'plain' }));
-    expect(await notes(0)).toEqual(['plain: refused UNKNOWN_NAME']);
   });
 });

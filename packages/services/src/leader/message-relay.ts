@@ -21,7 +21,7 @@ import type { Receivers } from './receivers.ts';
 
 const ATTEMPT: AttemptOptions = { timeoutMs: 5_000 };
 const BACKOFF_MS = { min: 10, max: 1_000 };
-/** Elections and backups hold messages up for a moment. Only a longer wait is logged, and then once in this time, ms. */
+/** Elections hold messages up for a moment. Only a longer wait is logged, and then once in this time, ms. */
 const WARN_AFTER_MS = 30_000;
 /** More than a message takes in an entry besides its name and payload, and more than the head of the entry. */
 const MESSAGE_OVERHEAD_BYTES = 160;
@@ -38,7 +38,6 @@ export class MessageRelay implements Due {
   heapIndex = -1;
   readonly #machine: LocalMachine;
   readonly #receivers: Receivers;
-  readonly #isPaused: (options: AttemptOptions) => boolean;
   /** The channels that are being worked on, by `groupIdx/smId`. */
   readonly #active = new Map<string, Progress>();
   /** The count of messages at the last look. */
@@ -48,11 +47,9 @@ export class MessageRelay implements Due {
   #warnedMs = -Infinity;
   #isStopped = false;
 
-  /** `isPaused` tells whether a backup has paused the machine's group, or group 0. */
-  constructor(machine: LocalMachine, receivers: Receivers, isPaused: (options: AttemptOptions) => boolean) {
+  constructor(machine: LocalMachine, receivers: Receivers) {
     this.#machine = machine;
     this.#receivers = receivers;
-    this.#isPaused = isPaused;
   }
 
   /** Called when the state or the leader may have changed. It only sets a deadline, as the group may be in its turn. */
@@ -164,7 +161,7 @@ export class MessageRelay implements Due {
    */
   async #nextStep(channel: Channel): Promise<ChannelStep | undefined> {
     const { groupIdx, smId, life, previous, concluded, stopped } = channel;
-    if (life === undefined) return this.#bind(channel);
+    if (life === undefined) return this.#findReceiver(channel);
     if (this.#seemsGone(channel))
       return (await this.#receivers.lifeNow(groupIdx, ATTEMPT)) === life
         ? undefined
@@ -181,21 +178,12 @@ export class MessageRelay implements Due {
     if (receipt.outcomes.length === 0)
       throw new GaiosError(
         'UNAVAILABLE',
-        "the receiver is not accepting messages yet: a backup has paused them, or the receiver does not have the sender's version or code",
+        "the receiver is not accepting messages yet: it does not have the sender's version or code",
       );
     const outcomes = receipt.outcomes.map(
       (outcome, index) => [(messages[index] as Message)[0], outcome] as const,
     );
     return { step: 'delivered', outcomes: this.#fitting(outcomes, ([, outcome]) => outcome.length) };
-  }
-
-  async #bind(channel: Channel): Promise<ChannelStep> {
-    const isPaused = this.#isPaused(ATTEMPT);
-    // The request is made during a pause too, because it starts the time of the receiver's own pause.
-    const step = await this.#findReceiver(channel);
-    // The receiver may be so new that the backup has not paused it. A message to it would make the backup start over.
-    if (isPaused) throw new GaiosError('UNAVAILABLE', 'a backup has paused the messages');
-    return step;
   }
 
   async #findReceiver({ groupIdx, smId, sent: upTo }: Channel): Promise<ChannelStep> {

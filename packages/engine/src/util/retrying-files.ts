@@ -11,8 +11,8 @@ import {
   type OpenFile,
   type OpenMode,
 } from '@gaios/sm-base';
-import { isShortage, NO_DESCRIPTOR } from '../util/errors.ts';
-import { sleep } from '../util/sleep.ts';
+import { isShortage, NO_DESCRIPTOR } from './errors.ts';
+import { sleep } from './sleep.ts';
 
 const RETRY_MS = 100;
 
