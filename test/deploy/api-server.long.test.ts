@@ -37,7 +37,7 @@ const OTHER_VALUES = Object.entries({
   clients: { tokenKeys: ['a', 'b'], tls: { existingSecret: 'clients', requireCertificate: true } },
   backups: { to: 's3://backups/gaios' },
   s3: { existingSecret: 's3', region: 'auto', endpoint: 'https://s3.example.com' },
-  restore: { from: 's3://backups/monday.tar', flags: ['--partial'] },
+  restore: { from: 's3://backups/monday.tar', as: 'production', flags: ['--partial'] },
   serviceAccount: { create: true, annotations: { h: 'i' } },
   affinity: {
     nodeAffinity: {
@@ -102,7 +102,9 @@ needs('helm', 'kube-apiserver', 'etcd')(
       'gaios member add 5 gaios-4.gaios-peers.test.svc.cluster.local:7100',
     );
     expect((await stored('apps/v1', 'StatefulSet')).spec).toMatchObject({ replicas: 5, template });
-    upgrade('replicas=3,restore.from=s3://backups/one,s3.existingSecret=s3,s3.region=auto');
+    upgrade(
+      'replicas=3,restore.from=s3://backups/one,restore.as=production,s3.existingSecret=s3,s3.region=auto',
+    );
     const seed = async (): Promise<string | undefined> =>
       JSON.parse((await api.call('/api/v1/namespaces/test/configmaps/gaios-restore')).text).data
         ?.RESTORE_SEED;

@@ -54,6 +54,7 @@ needs('helm')('values that cannot work are refused with the cause', () => {
   expect(() => render('--set', 'config.dataDir=/x')).toThrow('config.dataDir is set by the chart');
   expect(() => render('--set-json', 'secret.keys=[]')).toThrow('secret.keys or tls.existingSecret');
   expect(() => render('--set', 'restore.from=/backup,replicas=5')).toThrow('a restore makes a new cluster');
+  expect(() => render('--set', 'restore.from=/backup')).toThrow('needs restore.as');
   expect(() => render('--set', 'backups.to=s3://bucket,s3.region=auto')).toThrow('Set s3.existingSecret');
   expect(() => render('--set', 'backups.to=/backups,extraVolumeMounts[0].mountPath=/back')).toThrow(
     'backups.to must be an s3:// address, or a path in one of extraVolumeMounts',
@@ -72,7 +73,7 @@ needs('helm')('values that would endanger a cluster with the autopilot are refus
     'backups.restore=true,backups.to=/b,backups.encryptTo=age1x': 'cannot read encrypted backups',
     'autopilot.enabled=false,backups.restore=true': 'needs autopilot.enabled',
     'autopilot.enabled=false,nodeIds={2,1}': 'an id for each of the 3 pods',
-    'autopilot.enabled=false,nodeIds={2,1,3},restore.from=/b': 'Remove the value nodeIds',
+    'autopilot.enabled=false,nodeIds={2,1,3},restore.from=/b,restore.as=copy': 'Remove the value nodeIds',
   };
   for (const [values, cause] of Object.entries(refusals))
     expect(() => render('--set', `autopilot.enabled=true,${values}`)).toThrow(cause);
@@ -123,7 +124,7 @@ needs(
 needs('helm')('the nodes get the public keys, and only the restore gets the private one', () => {
   const keys = AGE_KEYS.map(({ publicKey }) => publicKey).join();
   const folder = 'backups.to=/b,extraVolumeMounts[0].mountPath=/b';
-  const restore = 'restore.from=/b,restore.existingSecret=key';
+  const restore = 'restore.from=/b,restore.as=copy,restore.existingSecret=key';
   const { spec } = find(render('--set', `${folder},${restore},backups.encryptTo={${keys}}`), 'StatefulSet')
     .spec.template;
   expect(spec.containers[0].env).toContainEqual({ name: 'GAIOS_BACKUPS_ENCRYPT_TO', value: keys });

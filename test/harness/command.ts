@@ -39,7 +39,15 @@ export const gaios = async (
 export const repairFolders = async (folders: readonly string[]): Promise<string> => {
   const plan = await gaios(['repair', 'plan', ...folders]);
   const hash = /--plan-hash (\w+)/.exec(plan.out)?.[1] ?? '';
-  const { code, err } = await gaios(['repair', 'apply', '--plan-hash', hash, ...folders]);
+  const { code, err } = await gaios([
+    'repair',
+    'apply',
+    '--plan-hash',
+    hash,
+    '--as',
+    'production',
+    ...folders,
+  ]);
   if (code !== 0) throw new Error(`the repair ended with code ${code}: ${err}`);
   return plan.out;
 };

@@ -50,6 +50,8 @@ test('cursors and sessions of the old gid are refused, pending effects keep thei
     'checkpoint',
     'import',
     backup,
+    '--as',
+    'production',
     '--node',
     `1=${options.nodes[0].address}`,
     '--out',

@@ -86,6 +86,8 @@ maintenance: []
 restore:
   # An s3:// address, or a path in one of extraVolumeMounts.
   from: ''
+  # Required with `from`: production, or copy. A copy performs no effects, and makes no scheduled backups.
+  as: ''
   # For an encrypted backup: a Secret with the file from age-keygen as key.txt. Only the restore can read it.
   existingSecret: ''
   # More flags for `gaios checkpoint import`, such as --partial.

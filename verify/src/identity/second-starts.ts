@@ -1,8 +1,8 @@
-/** Mistakes after which a node could begin a second history: a grown single node, lost logs, and a repair that was left pending. */
+/** Mistakes after which a node could begin a second history: a grown single node, lost logs, and repairs beside voters that live. */
 
 import { violated } from '@gaios/testkit/internal';
 import { repairOf } from 'gaios/internal';
-import type { Computer } from './computer.ts';
+import { MAIN, type Computer } from './computer.ts';
 import { membersAt, type Estate } from './estate.ts';
 
 const gidOf = ({ node }: Computer): number => node?.status().groups[0]?.gid ?? 0;
@@ -41,6 +41,28 @@ export const lostLogs = async (estate: Estate): Promise<void> => {
   }
 };
 
+/** A clone of a voter that is down is repaired, and nobody says what it is for. Then it appears at that voter's address. */
+export const repairedClone = async (estate: Estate): Promise<void> => {
+  const [original, ...others] = estate.three;
+  const { nodeId, host, nodes } = original;
+  original.kill();
+  const clone = estate.add({ cluster: 'staging', nodeId, host, nodes, clientHost: estate.newHost() });
+  clone.mountCopy(original.disk.clone());
+  clone.moveTo('apart');
+  clone.start();
+  await estate.pass(6_000, 8_000);
+  const repair = repairOf(clone.node!);
+  const { hash } = await estate.complete('the repair is planned', repair.plan());
+  await estate.complete('the repair is pending', repair.apply(hash, false));
+  clone.restart();
+  await estate.until('the clone serves', () => clone.serves);
+  clone.moveTo(MAIN);
+  await estate.until('production has met the clone', () =>
+    others.every(({ notices }) => notices.includes(`node ${nodeId} refuses this node`)),
+  );
+  await estate.served();
+};
+
 /** The operator confirms a repair, and stops the survivor. The lost voters return, and serve, before it starts again. */
 export const pendingRepair = async (estate: Estate): Promise<void> => {
   const [survivor, ...lost] = estate.three;
@@ -48,7 +70,7 @@ export const pendingRepair = async (estate: Estate): Promise<void> => {
   await estate.pass(6_000, 8_000);
   const repair = repairOf(survivor.node!);
   const { hash } = await estate.complete('the repair is planned', repair.plan());
-  await estate.complete('the repair is pending', repair.apply(hash, false));
+  await estate.complete('the repair is pending', repair.apply(hash, false, 'production'));
   survivor.kill();
   for (const computer of lost) computer.start();
   await estate.served();

@@ -23,7 +23,7 @@ import {
   restoredCluster,
   reusedAddress,
 } from './second-clusters.ts';
-import { grownSingleNode, lostLogs, pendingRepair } from './second-starts.ts';
+import { grownSingleNode, lostLogs, pendingRepair, repairedClone } from './second-starts.ts';
 
 /** In the order in which a run makes them. The last three change the members, which the others take for the initial voters. */
 const mistakes = {
@@ -38,6 +38,7 @@ const mistakes = {
   'grown single node': grownSingleNode,
   'lost logs': lostLogs,
   'pending repair': pendingRepair,
+  'repaired clone': repairedClone,
   'rollback before a move': rollbackBeforeMove,
   'returning computer': returningComputer,
   'wiped initial voters': wipedInitialVoters,

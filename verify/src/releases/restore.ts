@@ -53,7 +53,8 @@ const imported = async (archive: Uint8Array, folder: string, address: string): P
   const say = (text: string): void => void (said += text);
   const io: CliIo = { out: say, err: say, isTerminal: false, env: {}, signal: new AbortController().signal };
   const flags = ['--node', `1=${address}`, '--only', '1', '--seed', 'restore', '--out', out, '--json'];
-  if ((await run(['checkpoint', 'import', file, ...flags], io)) !== 0) violated('restore', said);
+  if ((await run(['checkpoint', 'import', file, '--as', 'production', ...flags], io)) !== 0)
+    violated('restore', said);
   return out;
 };
 

@@ -93,6 +93,9 @@ timeoutSeconds: 5
 {{- if and (.Values.restore).from (gt $replicas $initial) -}}
 {{- fail "a restore makes a new cluster of initialReplicas pods. Set replicas and initialReplicas to the same number" -}}
 {{- end -}}
+{{- if and (.Values.restore).from (not (has (.Values.restore.as | default "") (list "production" "copy"))) -}}
+{{- fail "restore.from needs restore.as: production, or copy for a copy for staging" -}}
+{{- end -}}
 {{- with (.Values.backups).encryptTo -}}
 {{- /* The schema does not check this, since its message would quote a private key. */ -}}
 {{- if not (regexMatch "^(age1[a-z0-9]+[ ,]*)+$" (join "," .)) -}}

@@ -85,6 +85,7 @@ spec:
             - --node={{ add1 . }}={{ $name }}-{{ . }}.{{ $domain }}:{{ $.Values.ports.peer }}
             {{- end }}
             - --only=$(POD_NAME).{{ $domain }}:{{ $.Values.ports.peer }}
+            - --as={{ $.Values.restore.as }}
             - --seed=$(RESTORE_SEED)
             - --out=$(GAIOS_DATA_DIR)
             {{- if $.Values.restore.existingSecret }}

@@ -128,7 +128,7 @@ export const refusal = (
     why,
     'If a data folder is left, start its node first',
     source !== undefined &&
-      `To restore by hand, run \`gaios checkpoint import ${source}${flags} --node 1=ADDRESS --out NEW\`, and start one node on NEW/node-1`,
+      `To restore by hand, run \`gaios checkpoint import ${source}${flags} --as production --node 1=ADDRESS --out NEW\`, and start one node on NEW/node-1`,
     'To begin without the data, name another destination (docs/backups.md, "When all nodes are lost")',
   ];
   const detail = sentences.filter((each) => each !== false).join('. ');

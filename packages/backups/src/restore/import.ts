@@ -18,6 +18,7 @@ import {
   nodeFiles as files,
   privateFiles,
 } from '@gaios/checkpoint';
+import { copyIdFor, withCopyId, type Purpose } from '@gaios/engine/internal';
 import { manifestCodec } from '@gaios/proto';
 import type { OnBytes } from '../backups/back-up.ts';
 import type { ListedGroup } from '../backups/contents.ts';
@@ -36,6 +37,8 @@ export interface ImportOptions extends Pick<LoadableOptions, 'ports' | 'onRebuil
   /** The new folder, with a data folder for each node. */
   readonly out: string;
   readonly nodes: readonly TargetMember[];
+  /** Undefined: the operator has not said it, so the cluster is a copy. */
+  readonly as: Purpose | undefined;
   /** Builds only the folder of this node, as `out` itself. */
   readonly only?: { readonly nodeId: number; readonly seed: string } | undefined;
   /** Groups without a checkpoint begin empty. */
@@ -56,6 +59,8 @@ export interface Imported {
     readonly instanceId: number;
   }[];
   readonly lacks: readonly ListedGroup[];
+  /** Set if the cluster is a copy. */
+  readonly copyId: number | undefined;
 }
 
 /** The number of gids to draw from, large enough that two random ones never collide in practice. */
@@ -114,8 +119,9 @@ const build = async (
   const folderIn = (folder: string, nodeId: number): string =>
     only === undefined ? nodeFolder(folder, nodeId) : folder;
   const onBytes = options.onBegin(bytes * built.length);
+  const copyId = copyIdFor(options.as, groups[0]!.concluded.configuration.gid);
   for (const { nodeId } of built) {
-    await fillFolder(folderIn(part, nodeId), nodeId, found, groups, { ...options, onBytes });
+    await fillFolder(folderIn(part, nodeId), nodeId, found, groups, { ...options, onBytes, copyId });
   }
   return {
     nodes: built.map(({ nodeId, storageId }) => ({ nodeId, folder: folderIn(out, nodeId), storageId })),
@@ -125,6 +131,7 @@ const build = async (
       instanceId,
     })),
     lacks,
+    copyId,
   };
 };
 
@@ -183,7 +190,7 @@ const fillFolder = async (
   nodeId: number,
   found: readonly FoundCheckpoint[],
   groups: readonly NewGroup[],
-  { ports, ...progress }: Progress & Pick<ImportOptions, 'ports'>,
+  { ports, copyId, ...progress }: Progress & Pick<ImportOptions, 'ports'> & Pick<Imported, 'copyId'>,
 ): Promise<void> => {
   const root = join(dataDir, 'checkpoints');
   await makeDurableFolder(files, root);
@@ -192,7 +199,7 @@ const fillFolder = async (
   for (const group of groups) await writeCheckpoint(store, byGroup.get(group.groupIdx), group, progress);
   const storage = await ports.openStorage({ dataDir, nodeId, ifMoved: 'refuse' });
   try {
-    await storage.commit(groups.map(writeOf));
+    await storage.commit(groups.map(writeOf), withCopyId(await storage.nodeRecord(), copyId));
   } finally {
     await storage.close();
   }

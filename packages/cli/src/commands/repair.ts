@@ -8,6 +8,7 @@ import { askFirst } from '../admin/ask.ts';
 import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { usageError } from '../failure.ts';
+import { purposeOption, tellOfCopy, type PurposeFlags } from '../purpose.ts';
 import { applyRepair, type Applied } from '../repair/apply.ts';
 import { planJson, planText } from '../repair/describe.ts';
 import { onlinePlanText, onlineResultText } from '../repair/describe-online.ts';
@@ -22,11 +23,11 @@ interface PlanFlags extends Flags {
   readonly restored: boolean;
 }
 
-interface ApplyFlags extends Flags {
+interface ApplyFlags extends Flags, PurposeFlags {
   readonly planHash: string;
 }
 
-interface OnlineFlags extends AdminFlags {
+interface OnlineFlags extends AdminFlags, PurposeFlags {
   readonly planHash?: string;
   readonly restart?: true;
 }
@@ -60,18 +61,21 @@ export const registerRepair: Register = (parent, io) => {
     .command('apply')
     .description('carry out the plan with this hash; if it is interrupted, run it again')
     .requiredOption('--plan-hash <hash>', 'hash printed by `gaios repair plan`')
+    .addOption(purposeOption())
     .argument('<folders...>', FOLDERS)
     .action(async (folders: string[], flags: ApplyFlags) => {
       const applied = await applyRepair(folders, flags.planHash, {
+        as: flags.as,
         onFolder: (nodeId, what) => {
           if (!flags.json) io.err(`node ${nodeId}: ${what === 'begins' ? 'writing' : 'done'}\n`);
         },
       });
       io.out(flags.json ? jsonLine({ hash: flags.planHash, applied }) : appliedText(applied));
+      tellOfCopy(applied.find(({ copyId }) => copyId !== undefined)?.copyId, flags, io);
     });
   withExamples(
     withJson(apply),
-    'gaios repair apply --plan-hash 0123456789abcdef0123456789abcdef /srv/gaios-1 /srv/gaios-2',
+    'gaios repair apply --plan-hash 0123456789abcdef0123456789abcdef --as production /srv/gaios-1 /srv/gaios-2',
   );
   registerOnline(repair, io);
 };
@@ -81,16 +85,18 @@ const registerOnline: Register = (repair, io) => {
     .command('online')
     .description('repair the nodes that still run; without --plan-hash, only show the plan')
     .option('--plan-hash <hash>', 'confirm the plan with this hash; each node applies it at its next start')
+    .addOption(purposeOption())
     .option('--restart', 'then end the processes; the platform must restart them on the same folders')
     .action(async (flags: OnlineFlags) => {
-      const { planHash, restart = false } = flags;
+      const { planHash, restart = false, as } = flags;
       if (restart && planHash === undefined)
         throw usageError('--restart needs --plan-hash. Run the command without either to see the plan');
       const plan = await askFirst(await clientsOf(flags, io), (client) =>
-        client.post('/repair', { planHash, restart }, { signal: io.signal, timeoutMs: ONLINE_MS }),
+        client.post('/repair', { planHash, restart, as }, { signal: io.signal, timeoutMs: ONLINE_MS }),
       );
       if (flags.json) io.out(jsonLine(plan));
       else io.out(planHash === undefined ? onlinePlanText(plan) : onlineResultText(plan, restart));
+      tellOfCopy(plan.copyId, flags, io);
     });
   finishAdmin(online, 'gaios repair online --admin 127.0.0.1:7200 --secret-file secret');
 };

@@ -13,15 +13,18 @@ import {
 import { basename, dirname, join, sep } from 'node:path';
 import { printable } from '@gaios/sm-base';
 import { importCheckpoints, nodeFolder } from '@gaios/backups/restore/internal';
+import { decodeRecord } from '@gaios/engine/internal';
+import { OfflineFolder } from '@gaios/storage-sqlite';
 import { restorePorts } from 'gaios/internal';
 import type { FetchFlags } from '../checkpoint/fetch.ts';
 import { usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { fetchWithoutLog } from '../restore/destination.ts';
 import { restoreToPoint } from '../restore/point-in-time.ts';
+import { NODE_IDS } from './cluster.ts';
 import type { DevSettings } from './protocol.ts';
 
-/** This empty file marks a copy. */
+/** This empty file marks a copy. The folders of its nodes have a mark, too, but each start replaces them. */
 export const COPY_FILE = 'from-backup';
 const WORK = 'restoring';
 
@@ -62,6 +65,7 @@ export const restoreCopy = async (
     },
     out: work,
     nodes: nodes.map(({ nodeId, peer }) => ({ nodeId, address: peer, role: 'voter' })),
+    as: 'copy',
     partial: flags.partial === true,
     signal,
     onBegin: () => () => {},
@@ -73,6 +77,25 @@ export const restoreCopy = async (
 };
 
 export const isCopy = (folder: string): boolean => existsSync(join(folder, COPY_FILE));
+
+/** Gives the mark to a folder that has lost it, or that `gaios checkpoint import` has made. No node may run on it. */
+export const markIfCopy = (folder: string): void => {
+  if (!isCopy(folder) && NODE_IDS.some((nodeId) => isOfCopy(nodeFolder(folder, nodeId))))
+    writeFileSync(join(folder, COPY_FILE), '', { flush: true });
+};
+
+const isOfCopy = (dataDir: string): boolean => {
+  let opened: OfflineFolder | undefined;
+  try {
+    opened = OfflineFolder.open(dataDir);
+    return decodeRecord(opened.nodeRecord()).past?.copyId !== undefined;
+  } catch {
+    // The folder is missing, or the start reports what is wrong with it.
+    return false;
+  } finally {
+    opened?.close();
+  }
+};
 
 const realPathOf = (path: string): string =>
   existsSync(path) ? realpathSync(path) : join(realPathOf(dirname(path)), basename(path));

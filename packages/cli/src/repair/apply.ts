@@ -5,9 +5,10 @@
  */
 
 import { GaiosError, type GroupWrite, type LogRecord, type StoredGroup } from '@gaios/sm-base';
-import { withoutRollbacks } from '@gaios/engine/internal';
+import { withCopyId, withoutRollbacks, type Purpose } from '@gaios/engine/internal';
 import { adoptDisk, OfflineFolder, SqliteLogStorage } from '@gaios/storage-sqlite';
 import {
+  copyIdAfter,
   lastWriteOf,
   outcomeOf,
   type Outcome,
@@ -28,9 +29,13 @@ export interface Applied {
   readonly folder: string;
   /** Groups that were written. Empty if the folder was already in the new generation. */
   readonly groups: readonly number[];
+  /** Set if the folder's cluster is a copy now. */
+  readonly copyId?: number | undefined;
 }
 
 export interface ApplyOptions {
+  /** Without it, a repair of group 0 makes a copy. */
+  readonly as?: Purpose | undefined;
   /** Called before and after each folder is written. */
   readonly onFolder?: (nodeId: number, what: 'begins' | 'ends') => void | Promise<void>;
 }
@@ -45,7 +50,7 @@ const COMMIT_BYTES = 4 * 2 ** 20;
 export const applyRepair = async (
   folders: readonly string[],
   hash: string,
-  { onFolder = () => {} }: ApplyOptions = {},
+  { as, onFolder = () => {} }: ApplyOptions = {},
 ): Promise<readonly Applied[]> => {
   const plan = withSurvivors(folders, (survivors) =>
     planRepair(survivors, { restored: isForRestored(hash) }),
@@ -69,10 +74,11 @@ export const applyRepair = async (
   const outcomes = plan.groups.flatMap((group) =>
     group.kind === 'untouched' ? [] : [outcomeOf(name, group, plan.survivors)],
   );
+  const copyId = copyIdAfter(outcomes, as);
   const applied: Applied[] = [];
   for (const survivor of plan.survivors) {
     await onFolder(survivor.identity.nodeId, 'begins');
-    applied.push(await applyTo(survivor, outcomes, plan));
+    applied.push(await applyTo(survivor, outcomes, plan, copyId));
     await onFolder(survivor.identity.nodeId, 'ends');
   }
   return applied;
@@ -80,7 +86,7 @@ export const applyRepair = async (
 
 const toApplied =
   (groups: readonly number[]) =>
-  ({ folder, identity }: Survivor): Applied => ({ nodeId: identity.nodeId, folder, groups });
+  ({ folder, identity, copyId }: Survivor): Applied => ({ nodeId: identity.nodeId, folder, groups, copyId });
 
 /** Whether the plan was already carried out on all folders. */
 const isDone = ({ survivors }: RepairPlan, hash: string): boolean =>
@@ -94,10 +100,12 @@ const applyTo = async (
   survivor: Survivor,
   outcomes: readonly Outcome[],
   { survivors, isRestored }: RepairPlan,
+  newCopyId: number | undefined,
 ): Promise<Applied> => {
   const { nodeId } = survivor.identity;
   const own = outcomes.filter(({ nodeIds }) => nodeIds.includes(nodeId));
   if (own.length === 0) return toApplied([])(survivor);
+  const copyId = own.some(({ groupIdx }) => groupIdx === 0) ? newCopyId : survivor.copyId;
   if (survivor.moved !== undefined) adoptDisk(survivor.folder, { force: true });
   // The folder may be the last copy, so never let the storage set it aside and begin with an empty disk.
   const left = { ifMoved: 'refuse', ifDamaged: 'refuse' } as const;
@@ -114,11 +122,12 @@ const applyTo = async (
       const open = await openAbove(storage, outcome);
       writes.push(lastWriteOf(outcome, meta, { open, beginsAt: filling.beginsAt }));
     }
-    await storage.commit(writes, isRestored ? withoutRollbacks(await storage.nodeRecord()) : undefined);
+    const record = withCopyId(await storage.nodeRecord(), copyId);
+    await storage.commit(writes, isRestored ? withoutRollbacks(record) : record);
   } finally {
     await storage.close();
   }
-  return toApplied(own.map(({ groupIdx }) => groupIdx))(survivor);
+  return toApplied(own.map(({ groupIdx }) => groupIdx))({ ...survivor, copyId });
 };
 
 /** The folder was not locked between planning and now, so a node may have used it. */

@@ -51,8 +51,9 @@ both sides may acknowledge writes until they meet, and those of the old side are
 Do not count on the old nodes to stop by themselves (docs/recovery.md, "Fence the old hosts").
 Then confirm, with the options that you gave for this plan:
 
-  gaios repair online --plan-hash ${hash}
+  gaios repair online --plan-hash ${hash} --as production
 
+If these nodes run on copies of production's folders, pass --as copy instead.
 Each survivor applies the repair at its next start. Add --restart to end their processes, but only if your platform
 starts them again on the same folders, as Kubernetes does.
 `;

@@ -165,11 +165,13 @@ const short = (storageId: string): string => storageId.slice(0, 8);
 
 const endText = ({ hash, isRestored }: RepairPlan): string => {
   if (hash === '') return 'There is nothing to repair.\n';
+  const apply = `gaios repair apply --plan-hash ${hash}`;
   const unless = isRestored ? ' That is right only for a copy for staging.' : '';
   return `Before you apply this plan, make sure that all nodes that are not listed above are dead and stay dead. If they could
 still serve, there would be two clusters.${unless} To apply it, name exactly these folders:
 
-  gaios repair apply --plan-hash ${hash} FOLDERS
+  ${apply} --as production FOLDERS   # they take the place of the old cluster
+${isRestored ? `  ${apply} --as copy FOLDERS         # they are for staging` : '\nIf these folders are copies for staging, plan again with --restored instead.'}
 `;
 };
 

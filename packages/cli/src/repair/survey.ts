@@ -74,6 +74,7 @@ const survey = (open: readonly OfflineFolder[]): Survivor[] => {
     identity: folder.identity,
     ...(folder.moved === undefined ? {} : { moved: folder.moved }),
     ...setAsideIn(folder),
+    copyId: decodeRecord(folder.nodeRecord()).past?.copyId,
     ...((isMarked(folder, groups) || isShownUp(folder, open)) && { isRolledBack: true as const }),
     groups: new Map(groups.map((each) => [each.groupIdx, sightOf(folder, each, ends.get(each.groupIdx)!)])),
   }));

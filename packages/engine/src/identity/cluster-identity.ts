@@ -30,6 +30,7 @@ export class ClusterIdentity {
   readonly #self: Identity;
   readonly #keeper: NodeRecordKeeper;
   readonly #group0: () => Configuration | undefined;
+  #promotedId: number | undefined;
 
   constructor(self: Identity, keeper: NodeRecordKeeper, group0: () => Configuration | undefined) {
     this.#self = self;
@@ -42,13 +43,31 @@ export class ClusterIdentity {
     const { gid = 0, version = 0, formerEras = [] } = configuration ?? {};
     const { nodeId, storageId } = this.#self;
     const isBound = configuration !== undefined && boundStorage(configuration, nodeId) === storageId;
-    const eras = formerEras.slice(-FORMER_IDS_MAX);
-    const formerIds = eras.map((era) => era.gid);
-    const repairedIds = formerIds.slice(eras.findLastIndex(({ plan }) => plan.startsWith(RESTORED_PLAN)) + 1);
+    const formerIds = formerEras.slice(-FORMER_IDS_MAX).map((era) => era.gid);
     const { clusterId: joined = gid } = this.#keeper.past;
     const clusterId = isBound || formerIds.includes(joined) ? gid : joined;
     const affiliation = { clusterId, formerIds, hasLog: gid !== 0, boundAt: isBound ? version : 0 };
+    const { copyId, repairedIds } = this;
+    if (copyId !== undefined) return { ...affiliation, copyId };
     return repairedIds.length === 0 ? affiliation : { ...affiliation, repairedIds };
+  }
+
+  /** The clusters that repairs have ended. A copy does not tell them to its peers, since it must stop nobody. */
+  get repairedIds(): readonly number[] {
+    const eras = this.#group0()?.formerEras?.slice(-FORMER_IDS_MAX) ?? [];
+    const repairs = eras.slice(eras.findLastIndex(({ plan }) => plan.startsWith(RESTORED_PLAN)) + 1);
+    return repairs.map((era) => era.gid);
+  }
+
+  /** Undefined unless the cluster is a copy. */
+  get copyId(): number | undefined {
+    return this.#keeper.past.copyId;
+  }
+
+  /** Makes this node one of production if its cluster is the copy with this number, or turns out to be. */
+  promote(copyId: number): void {
+    this.#promotedId = copyId;
+    if (this.copyId === copyId) this.#keeper.change({ copyId: undefined });
   }
 
   /** Whether this node must not bootstrap the initial groups, because a cluster exists of which its disk is no part yet. */
@@ -70,7 +89,8 @@ export class ClusterIdentity {
     const own = this.affiliation;
     if (!peer.hasLog || (own.clusterId !== 0 && !isBeforeRepair(own, peer))) return false;
     // The next commit comes before any data of that cluster, or together with it.
-    this.#keeper.change({ clusterId: peer.clusterId });
+    const copyId = peer.copyId === this.#promotedId ? undefined : peer.copyId;
+    this.#keeper.change({ clusterId: peer.clusterId, copyId });
     return true;
   }
 

@@ -68,7 +68,8 @@ export class Fencing {
     const own = this.#cluster.affiliation;
     const { group0 } = this.#host;
     if (group0 === undefined) return;
-    if (supersedes(own, greeting) && boundStorage(group0, nodeId) === storageId)
+    const { repairedIds } = this.#cluster;
+    if (supersedes({ ...own, repairedIds }, greeting) && boundStorage(group0, nodeId) === storageId)
       this.#unrepairedMs.set(nodeId, this.#node.clock.monotonicMs());
     else this.#unrepairedMs.delete(nodeId);
     if (isOriginal && supersedes(greeting, own) && votersOf(group0).includes(nodeId))

@@ -15,6 +15,8 @@ export interface Affiliation {
   readonly formerIds: readonly number[];
   /** The last of `formerIds`, back to the latest repair of copies. Those clusters must stop. Absent: none, or 0.10.0. */
   readonly repairedIds?: readonly number[] | undefined;
+  /** Set if the cluster is a copy (copies.ts). It then names no `repairedIds`. */
+  readonly copyId?: number | undefined;
   /** Whether the node has some of the log of group 0. Otherwise it has the id from a peer. */
   readonly hasLog: boolean;
   /** The version of the node's configuration of group 0, if that binds its disk. Otherwise 0. */
@@ -70,7 +72,7 @@ const isGreeting = (fields: Fields): boolean => {
   const { clusterId, formerIds, hasLog, boundAt, address, runs, isRolledBack, sightings, mayRebuild } =
     fields;
   return (
-    [clusterId, boundAt].every(isCount) &&
+    [clusterId, boundAt, fields['copyId'] ?? 0].every(isCount) &&
     [hasLog, isRolledBack, mayRebuild].every((flag) => typeof flag === 'boolean') &&
     typeof address === 'string' &&
     address.length <= ADDRESS_LENGTH_MAX &&

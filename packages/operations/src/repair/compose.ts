@@ -8,6 +8,7 @@
 
 import {
   encodeBatch,
+  GaiosError,
   InvariantViolation,
   SYSTEM_SM_ID,
   type GroupMeta,
@@ -22,7 +23,7 @@ import {
   type ConcludedConfiguration,
   type ConfigurationChange,
 } from '@gaios/core';
-import { chainChecksum } from '@gaios/engine/internal';
+import { chainChecksum, copyIdFor, type Purpose } from '@gaios/engine/internal';
 import type { Wanted } from './fill.ts';
 import { NO_OP } from './tail.ts';
 import type { FinishedGroup, RepairedGroup, Survivor } from './model.ts';
@@ -42,6 +43,22 @@ export const outcomeOf = (
   group: RepairedGroup | FinishedGroup,
   survivors: readonly Survivor[],
 ): Outcome => (group.kind === 'repair' ? repaired(plan, group, survivors) : finished(group));
+
+/**
+ * The mark of the repaired cluster, if it is a copy. Only a repair of group 0 makes another cluster.
+ * @throws GaiosError INVALID_ARGUMENT if a copy is wanted, but the cluster would stay the same
+ */
+export const copyIdAfter = (
+  outcomes: readonly Outcome[],
+  purpose: Purpose | undefined,
+): number | undefined => {
+  const zero = outcomes.find(({ groupIdx }) => groupIdx === 0);
+  if (zero !== undefined) return copyIdFor(purpose, zero.concluded.configuration.gid);
+  if (purpose !== 'copy') return undefined;
+  const detail =
+    'this repair makes no copy, because group 0 has a quorum, and keeps its identity. Stop the copies, and repair their folders with --restored (docs/recovery.md, "Copies for staging")';
+  throw new GaiosError('INVALID_ARGUMENT', detail);
+};
 
 const finished = (group: FinishedGroup): Outcome => ({ ...group, records: [], chosenUpTo: group.upTo });
 

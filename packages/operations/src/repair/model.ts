@@ -35,6 +35,8 @@ export interface Survivor {
   readonly setAside?: string;
   /** Set if a member or another of the folders has seen a later state of the disk. */
   readonly isRolledBack?: true;
+  /** Set if the folder's cluster is a copy. */
+  readonly copyId?: number | undefined;
   readonly groups: ReadonlyMap<number, GroupSight>;
 }
 

@@ -7,7 +7,7 @@ import type { Inquiry } from '@gaios/autopilot/internal';
 import { readFile, writeFile } from '@gaios/checkpoint';
 import { decodeState, encodeState } from '@gaios/codec';
 import { decodeConcluded, type StoredReplica } from '@gaios/core';
-import { chainChecksum, endOf, readStored, sleep, type Telemetry } from '@gaios/engine/internal';
+import { chainChecksum, endOf, readStored, sleep, withCopyId, type Telemetry } from '@gaios/engine/internal';
 import { GaiosError, type FileSystem, type Identity, type LogStorage } from '@gaios/sm-base';
 import { lastWriteOf, type Outcome } from './compose.ts';
 
@@ -21,6 +21,8 @@ export interface PendingGroup extends Outcome {
   readonly beginsAt?: number;
   /** The disks that the plan shuts out, in any group. Absent if Gaios 0.10.0 has made the plan. */
   readonly shutOut?: readonly string[];
+  /** Set if the repaired cluster is a copy. */
+  readonly copyId?: number | undefined;
 }
 
 interface Stored {
@@ -112,7 +114,8 @@ export class PendingRepair {
           beginsAt: group.beginsAt,
         }),
       );
-      await storage.commit(writes);
+      const zero = groups.find(({ groupIdx }) => groupIdx === 0);
+      await storage.commit(writes, zero && withCopyId(await storage.nodeRecord(), zero.copyId));
       const facts = { groups: groups.map(({ groupIdx }) => groupIdx) };
       telemetry.log('warn', 'this node has applied a repair, and goes on without the lost voters', facts);
     } else telemetry.log('warn', DISCARDED, {});

@@ -27,7 +27,7 @@ export const FIELDS: Record<string, string[]> = {
   '/disk/allow': ['machine', 'commands'],
   '/fork/keep': ['group'],
   '/fork/reload': ['group', 'from'],
-  '/repair': ['planHash', 'restart'],
+  '/repair': ['planHash', 'restart', 'as'],
   // It has no field `group`, so few of these requests are valid. Each valid one takes two seconds.
   '/purge': ['olderThanMs', 'group'],
 };

@@ -29,7 +29,8 @@ const start = async (options) => {
 const add = (nodeId, groupIdx = 0) =>
   cluster.complete(cluster.node(nodeId).propose(groupIdx, Uint8Array.of(1), 1));
 const plan = (nodeId) => cluster.complete(repairOf(cluster.node(nodeId)).plan());
-const confirm = (nodeId, hash) => cluster.complete(repairOf(cluster.node(nodeId)).apply(hash, false));
+const confirm = (nodeId, hash) =>
+  cluster.complete(repairOf(cluster.node(nodeId)).apply(hash, false, 'production'));
 const noticesOf = (nodeId) => cluster.node(nodeId).status().notices.join('\n');
 const hasStopped = (nodeId) => cluster.node(nodeId).status().state === 'storage-failed';
 
@@ -67,6 +68,57 @@ test.each([true, false])(
     expect(errors).toEqual(discover ? [] : ['NOT_A_MEMBER', 'NOT_A_MEMBER']);
   },
 );
+
+test('the version of a master after a repair is above those that the lost voters have had', async () => {
+  await start();
+  const versionAt = (nodeId) => cluster.node(nodeId).getMasterWithVersion(0).version;
+  await repairAfter(cuttingOff);
+  for (let count = 0; count < 5; count++) await add(2);
+  for (const nodeId of [2, 3]) await cluster.restart(nodeId, 'kept');
+  await add(2);
+  const lost = versionAt(2);
+  await cluster.restart(1);
+  await add(1);
+  const version = versionAt(1);
+  expect(version).toBeGreaterThan(lost);
+  const fenced = (ifMasterVersion) =>
+    cluster.complete(cluster.node(1).propose(0, Uint8Array.of(1), 1, { ifMasterVersion }));
+  await expect(fenced(lost)).rejects.toMatchObject({ code: 'MASTER_CHANGED' });
+  expect((await fenced(version)).result).toBe(3);
+  await cluster.restart(1, 'kept');
+  expect([(await add(1)).result, versionAt(1) > version]).toEqual([4, true]);
+});
+
+test('a repair that is told nothing makes a copy, which stops the old voters only once it is promoted', async () => {
+  await start();
+  cuttingOff();
+  await cluster.advance(6_000);
+  const { copyId } = await cluster.complete(repairOf(cluster.node(1)).apply((await plan(1)).hash, false));
+  await cluster.restart(1);
+  expect(noticesOf(1)).toContain(`promoteCopy: ${copyId}`);
+  cluster.heal();
+  await cluster.advance(20_000);
+  expect([hasStopped(2), hasStopped(3), (await add(2)).result]).toEqual([false, false, 2]);
+
+  cluster.crash(1);
+  await cluster.complete(cluster.boot(1, { promoteCopy: copyId }));
+  await cluster.until('the old voters have stopped', () => hasStopped(2) && hasStopped(3), 15_000);
+  expect(noticesOf(1)).not.toContain('is a copy');
+});
+
+test('a repair that leaves group 0 as it is makes no copy', async () => {
+  await start({ learners: 2 });
+  await cluster.complete(cluster.node(1).createGroup({ groupIdx: 1, kind: '', members: [1, 4, 5] }));
+  await add(1, 1);
+  for (const nodeId of [4, 5]) cluster.crash(nodeId);
+  await cluster.advance(6_000);
+  const { hash } = await plan(1);
+  const apply = (purpose) => cluster.complete(repairOf(cluster.node(1)).apply(hash, false, purpose));
+  await expect(apply('copy')).rejects.toThrow('this repair makes no copy');
+  expect((await apply(undefined)).copyId).toBeUndefined();
+  await cluster.restart(1);
+  expect([(await add(1, 1)).result, noticesOf(1).includes('is a copy')]).toEqual([2, false]);
+});
 
 test('voters that return after the repair do not start, and do not keep a second survivor from applying it', async () => {
   await start({ discover: true, learners: 1 });

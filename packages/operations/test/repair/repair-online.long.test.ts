@@ -70,7 +70,7 @@ const cluster = async (learners, { discover = false, ...options } = {}) => {
 };
 const admin = (...words) =>
   gaios([...words, '--admin', `127.0.0.1:${port}`, '--secret-file', join(directory, 'secret')]);
-const repair = (...flags) => admin('repair', 'online', ...flags);
+const repair = (...flags) => admin('repair', 'online', '--as', 'production', ...flags);
 const plan = async () => JSON.parse((await repair('--json')).out);
 /** The plan, once the survivors have noticed the loss. */
 const settledPlan = async (survivors, groups) => {
@@ -246,9 +246,11 @@ test('a replica that was shut out is set aside, can be read, and goes with a pur
 const repairFolders = async (nodeIds, flags = []) => {
   const folders = nodeIds.map(folder);
   const { hash } = JSON.parse((await gaios(['repair', 'plan', '--json', ...flags, ...folders])).out);
-  expect(await gaios(['repair', 'apply', '--plan-hash', hash, ...folders])).toMatchObject({ code: 0 });
+  expect(
+    await gaios(['repair', 'apply', '--plan-hash', hash, '--as', 'production', ...folders]),
+  ).toMatchObject({ code: 0 });
 };
-/** Leaves node 3 stopped. */
+/** Leaves node 3 stopped. By mistake, the operator says that the copy is production. */
 const copyForStaging = async (flags = []) => {
   await stop(3);
   cpSync(folder(3), folder(STAGING), { recursive: true });

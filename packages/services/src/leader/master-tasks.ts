@@ -19,13 +19,14 @@ const isFor = ({ life }: TaskOfGroup, { bootstrap }: ServedGroup): boolean =>
 
 export class MasterTasks {
   readonly #context: ServicesContext;
-  readonly #performsEffects: boolean;
+  /** It may turn false until the node has joined its cluster, which may be a copy. */
+  readonly #performsEffects: () => boolean;
   readonly #ofEveryGroup = new Set<RegisteredTask>();
   readonly #ofGroup = new Map<number, Set<TaskOfGroup>>();
   /** By group. Only a group that runs here, and has or had a task, has an entry. */
   readonly #runners = new Map<number, Map<RegisteredTask, MasterTaskRunner>>();
 
-  constructor(context: ServicesContext, performsEffects: boolean) {
+  constructor(context: ServicesContext, performsEffects: () => boolean) {
     this.#context = context;
     this.#performsEffects = performsEffects;
   }
@@ -37,8 +38,11 @@ export class MasterTasks {
     if (!Number.isInteger(groupIdx) || !directory.exists(groupIdx)) throw directory.absence(groupIdx);
     if (!options.useMaster(groupIdx))
       throw new GaiosError('MASTER_NOT_USED', undefined, { facts: { groupIdx } });
-    if (!this.#performsEffects) return () => {};
-    const added = { task, runsIn: new Set<number>(), life: directory.entryOf(groupIdx)?.life };
+    const added = {
+      task: this.#ifEffectsOn(task),
+      runsIn: new Set<number>(),
+      life: directory.entryOf(groupIdx)?.life,
+    };
     const tasks = this.#ofGroup.get(groupIdx) ?? new Set();
     this.#ofGroup.set(groupIdx, tasks.add(added));
     const group = groups.at(groupIdx);
@@ -54,8 +58,7 @@ export class MasterTasks {
     const { groups, options } = this.#context;
     if (!options.mayHaveMasters)
       throw new GaiosError('MASTER_NOT_USED', 'no group has a master: the option useMaster is false');
-    if (!this.#performsEffects) return () => {};
-    const added = { task, runsIn: new Set<number>() };
+    const added = { task: this.#ifEffectsOn(task), runsIn: new Set<number>() };
     this.#ofEveryGroup.add(added);
     for (const group of groups.all) if (group.master.isUsed) this.#start(added, group).review();
     return () => {
@@ -95,6 +98,10 @@ export class MasterTasks {
     this.#ofEveryGroup.clear();
     this.#ofGroup.clear();
     for (const groupIdx of this.#runners.keys()) this.ended(groupIdx);
+  }
+
+  #ifEffectsOn(task: MasterTask): MasterTask {
+    return (mastership) => (this.#performsEffects() ? task(mastership) : undefined);
   }
 
   #start(task: RegisteredTask, group: ServedGroup): MasterTaskRunner {

@@ -80,6 +80,13 @@ export const identityBugs = {
     'new Map([...first, ...second])',
     'new Map([...first, ...second].slice(0, 0))',
   ),
+  'copy-stops-production': by(
+    'repaired clone',
+    'a repaired copy tells production that it has taken its place',
+    engine('identity/cluster-identity'),
+    'return { ...affiliation, copyId };',
+    'return { ...affiliation, copyId, repairedIds };',
+  ),
   'rolled-back-node-votes': by(
     'rolled-back majority',
     'a node that was shown its rollback goes on with the peers that do not know',

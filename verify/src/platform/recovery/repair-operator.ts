@@ -45,7 +45,7 @@ export const repairOnline = async (
   // With `--restart`, the product would end the simulator's own process. The caller ends the pods' processes instead.
   const done = program.isEnding
     ? undefined
-    : await command(platform, program, repair.apply(plan.hash, false));
+    : await command(platform, program, repair.apply(plan.hash, false, 'production'));
   if (done === undefined) return undefined;
   site.touch(`the operator has confirmed the repair on ${program.name}`);
   const nodeIds = done.groups.flatMap(({ members }) => members);

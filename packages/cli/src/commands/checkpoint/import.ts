@@ -22,11 +22,12 @@ import { jsonLine, withExamples, withJson, type Register } from '../../command.t
 import { usageError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
 import { member, repeated } from '../../parse.ts';
+import { purposeOption, tellOfCopy, type PurposeFlags } from '../../purpose.ts';
 import { withPoint, type PointFlags } from '../../restore/point-flags.ts';
 import { restoreToPoint } from '../../restore/point-in-time.ts';
 import { table, timeText } from '../../table.ts';
 
-interface Flags extends FetchFlags, PointFlags {
+interface Flags extends FetchFlags, PointFlags, PurposeFlags {
   readonly node: readonly TargetMember[];
   readonly out: string;
   readonly partial?: true;
@@ -48,6 +49,7 @@ export const registerCheckpointImport: Register = (parent, io) => {
       '--out <folder>',
       'new or empty folder, in which a folder node-<id> is created for each node',
     )
+    .addOption(purposeOption())
     .option('--partial', 'accept a backup in which groups are missing; those groups start empty')
     .option(
       '--rebuild-indexes',
@@ -62,10 +64,10 @@ export const registerCheckpointImport: Register = (parent, io) => {
     .action((backup: string, flags: Flags) => runImport(backup, flags, io));
   withExamples(
     withJson(withFetching(withPoint(command))),
-    'gaios checkpoint import /backup/monday --node 1=a:7001 --node 2=b:7001 --node 3=c:7001 --out /srv/new',
-    'gaios checkpoint import s3://backups/monday.tar --node 1=a:7001 --out /srv/new',
-    'gaios checkpoint import s3://backups/shop --until-time "2026-03-01 14:04 +01:00" --node 1=a:7001 --out /srv/new',
-    'gaios checkpoint import /backup/monday --log /srv/gaios --module bank.js --until-instance 0=1199 --node 1=a:7001 --out /srv/new',
+    'gaios checkpoint import /backup/monday --as production --node 1=a:7001 --node 2=b:7001 --node 3=c:7001 --out /srv/new',
+    'gaios checkpoint import s3://backups/monday.tar --as copy --node 1=a:7001 --out /srv/new',
+    'gaios checkpoint import s3://backups/shop --as production --until-time "2026-03-01 14:04 +01:00" --node 1=a:7001 --out /srv/new',
+    'gaios checkpoint import /backup/monday --as copy --log /srv/gaios --module bank.js --until-instance 0=1199 --node 1=a:7001 --out /srv/new',
   );
 };
 
@@ -110,6 +112,7 @@ const runImport = async (backup: string, flags: Flags, io: CliIo): Promise<void>
     out,
     only,
     nodes,
+    as: flags.as,
     partial: flags.partial === true,
     onUndecodable: (path, why) => io.err(`warning: in ${path}, ${why}\n`),
     onRebuilt:
@@ -122,9 +125,10 @@ const runImport = async (backup: string, flags: Flags, io: CliIo): Promise<void>
     onBegin: (bytesTotal) => (json ? () => {} : (bar = new ProgressBar(io, 'writing', bytesTotal)).add),
   }).finally(() => bar?.end());
   const { points, untilMs } = restored ?? {};
-  if (json) return io.out(jsonLine({ ...imported, points, untilMs }));
-  if (untilMs !== undefined && flags.log === undefined) io.out(`Restored up to ${timeText(untilMs)}.\n\n`);
-  io.out(importedText(imported, nodes, points));
+  if (!json && untilMs !== undefined && flags.log === undefined)
+    io.out(`Restored up to ${timeText(untilMs)}.\n\n`);
+  io.out(json ? jsonLine({ ...imported, points, untilMs }) : importedText(imported, nodes, points));
+  tellOfCopy(imported.copyId, flags, io);
 };
 
 const groupsText = (groups: Imported['groups'], points: readonly Point[] | undefined): string => {
