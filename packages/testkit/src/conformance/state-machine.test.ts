@@ -242,7 +242,7 @@ describe('the suite finds', () => {
     ],
     [
       'a result that a repeat would not get',
-      'returns plain data that later operations do not change',
+      'returns plain data',
       () =>
         new (class extends Tally {
           override execute(value: Uint8Array, context: ExecuteContext): unknown {
@@ -251,23 +251,16 @@ describe('the suite finds', () => {
         })(),
     ],
     [
-      'a result that is part of the state',
-      'returns plain data that later operations do not change',
+      'results of a batch that are part of the state',
+      'gives the same results and state in batches as one by one',
       () =>
         new (class extends Tally {
           override execute(value: Uint8Array, context: ExecuteContext): unknown {
-            super.execute(value, context);
+            void super.execute(value, context);
             return this.counts;
           }
-        })(),
-    ],
-    [
-      'an answer that is part of the state',
-      'returns plain data that later operations do not change',
-      () =>
-        new (class extends Tally {
-          override query(): unknown {
-            return this.counts;
+          override executeBatch(values: readonly Uint8Array[], contexts: readonly ExecuteContext[]) {
+            return values.map((value, at) => this.execute(value, contexts[at]));
           }
         })(),
     ],
@@ -417,6 +410,16 @@ describe('the suite finds', () => {
     ],
   ])('a snapshot that %s', async (_what, make) => {
     expect(await failuresOf(make)).toEqual(['makes a snapshot from which another machine can continue']);
+  });
+
+  test('nothing wrong with a result that is part of the state', async () => {
+    class Open extends Tally {
+      override execute(value: Uint8Array, context: ExecuteContext): unknown {
+        void super.execute(value, context);
+        return this.counts;
+      }
+    }
+    expect(await failuresOf(() => new Open())).toEqual([]);
   });
 
   test('nothing wrong with a machine that has no optional features', async () => {

@@ -66,7 +66,7 @@ export function stateMachineConformance(
     test('gives the same results and state in batches as one by one', batchesAreAlike);
     test('replays to the same results and the same state', replayIsAlike);
     test('warns if a Buffer gives other results than a Uint8Array', buffersAreAlike);
-    test('returns plain data that later operations do not change', resultsAreKept);
+    test('returns plain data', resultsArePlain);
     test('answers queries without changing anything', queriesChangeNothing);
     test('builds a checkpoint by replay without touching the active state', checkpointReplayIsApart);
     test('makes a checkpoint from which another machine can continue', checkpointIsComplete);
@@ -122,7 +122,7 @@ class Suite {
   async execute(machine: StateMachine, from = 0, to = this.fixture.operations.length): Promise<unknown[]> {
     const results: unknown[] = [];
     for (let at = from; at < to; at++) {
-      results.push(await machine.execute(this.valueAt(at), contextFor(machine, at)));
+      results.push(await received(() => machine.execute(this.valueAt(at), contextFor(machine, at))));
     }
     return results;
   }
@@ -142,12 +142,19 @@ interface Look {
   readonly answers: readonly unknown[];
 }
 
+/** What a caller gets of a result, which may be a part of the state. */
+const received = async (call: () => unknown): Promise<unknown> => {
+  // Imported here, because packages below the engine import other parts of the testkit for their own tests.
+  const { plainCopy } = await import('@gaios/engine/internal');
+  return plainCopy(await call());
+};
+
 const lookAt = async (machine: StateMachine, fixture: StateMachineFixture): Promise<Look> => {
   const answers: unknown[] = [];
   const at = { groupIdx: GROUP, instanceId: fixture.operations.length, version: versionOf(machine) };
   if (machine.query !== undefined) {
     for (const query of fixture.queries ?? [])
-      answers.push(await whileReadable(machine, () => machine.query?.(query, at)));
+      answers.push(await received(() => whileReadable(machine, () => machine.query?.(query, at))));
   }
   return { hash: await hashOf(machine), answers };
 };
@@ -175,9 +182,9 @@ async function batchesAreAlike(suite: Suite): Promise<void> {
       const { values, contexts } = batchAt(suite, many, from, size);
       const expected: unknown[] = [];
       for (const [i, context] of contexts.entries()) {
-        expected.push(await one.execute(suite.valueAt(from + i), context));
+        expected.push(await received(() => one.execute(suite.valueAt(from + i), context)));
       }
-      const actual: unknown[] = await many.executeBatch(values, contexts);
+      const actual = await received(() => many.executeBatch?.(values, contexts));
       assert.deepEqual(actual, expected, `batches of ${size}, from operation ${from}`);
     }
     await assertAlike(many, one, suite);
@@ -215,7 +222,9 @@ async function buffersAreAlike(suite: Suite): Promise<void> {
   try {
     const results: unknown[] = [];
     for (const at of expected.keys())
-      results.push(await threaded.execute(Buffer.from(suite.valueAt(at)), contextFor(threaded, at)));
+      results.push(
+        await received(() => threaded.execute(Buffer.from(suite.valueAt(at)), contextFor(threaded, at))),
+      );
     const { encodeResult } = await import('gaios');
     // As bytes, a Buffer within a result is equal to a Uint8Array.
     assert.deepEqual(
@@ -229,25 +238,13 @@ async function buffersAreAlike(suite: Suite): Promise<void> {
   }
 }
 
-async function resultsAreKept(suite: Suite): Promise<void> {
-  // Imported here, because packages below `gaios` import other parts of the testkit for their own tests.
+async function resultsArePlain(suite: Suite): Promise<void> {
   const { encodeResult } = await import('gaios');
-  const machine = await suite.make();
-  const returned: { readonly what: string; readonly value: unknown; readonly bytes: unknown }[] = [];
-  for (let at = 0; at < suite.fixture.operations.length; at++) {
-    const [value] = await suite.execute(machine, at, at + 1);
-    const bytes = encodeResult(value);
+  for (const [at, result] of (await suite.execute(await suite.make())).entries())
     assert.ok(
-      bytes !== undefined || suite.fixture.requestIds === false,
+      encodeResult(result) !== undefined || suite.fixture.requestIds === false,
       `operation ${at} returns something other than plain data of at most 1 MiB: a repeated request would fail with RESULT_LOST`,
     );
-    returned.push({ what: `the result of operation ${at}`, value, bytes });
-    const { answers } = await lookAt(machine, suite.fixture);
-    for (const [i, answer] of answers.entries())
-      returned.push({ what: `the answer to query ${i}`, value: answer, bytes: encodeResult(answer) });
-  }
-  for (const { what, value, bytes } of returned)
-    assert.deepEqual(encodeResult(value), bytes, `a later operation has changed ${what}: return a copy`);
 }
 
 async function queriesChangeNothing(suite: Suite): Promise<void> {

@@ -59,7 +59,8 @@ const ADVICE: Readonly<Record<string, string>> = {
   audit: `Check that execute and stateHash depend only on the operations, and that a checkpoint has the whole state. Also, ${ONE_MACHINE}`,
   history:
     'Check that getCheckpointInstanceId returns the last instance that the stored state contains completely.',
-  results: 'If a result is a part of the state, a later operation may change it. Return a copy.',
+  results:
+    'Gaios does not copy an instance of a class, so a later operation may change such a result. Return plain data.',
   workload: 'Put the `index` of `workload.operation` into each value, so that all values are different.',
 };
 
