@@ -53,7 +53,7 @@ export const backUpTo = async (
     return options.onBegin?.(bytes) ?? (() => {});
   };
   const write = async (writer: BackupWriter): Promise<BackupResult> =>
-    backUp({ ...options, ...(await findSources()), onBegin }, writer);
+    backUp({ ...options, ...(await findSources()), onBegin, isEncrypted: encryptTo !== undefined }, writer);
   const keys = encryptTo && { publicKeys: encryptTo, hasLog: options.hasLog };
   /** Resolves with a summary if the archive is encrypted. */
   const writeArchive = async (

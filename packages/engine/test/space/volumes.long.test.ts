@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { afterEach, expect, jest } from '@jest/globals';
 import { connect } from '../../../client/src/index.ts';
+import { AGE_KEYS } from '../../../../test/support/age-keys.ts';
 import { needs } from '../../../../test/support/needs.ts';
 import { freePort } from '../../../../test/support/ports.ts';
 import { CheckpointChecks } from '../../src/checkpoints/checks.ts';
@@ -322,6 +323,19 @@ needs('root')(
     await isClean();
     expect(node.status().groups[0].checkpoints?.stored).toEqual([stored]);
     await expect(node.checkpoint(0)).rejects.toMatchObject({ code: 'STORAGE_FULL' });
+
+    // A temporary checkpoint is plain text, so an encrypted backup makes none.
+    const [{ publicKey }] = AGE_KEYS;
+    checks.mockClear();
+    await expect(node.backup({ to: join(folder, 'sealed'), encryptTo: publicKey })).rejects.toMatchObject({
+      code: 'STORAGE_FULL',
+      message: expect.stringContaining('would be plain text'),
+    });
+    expect(await run(['backup', '--to', join(folder, 'sealed'), '--encrypt-to', publicKey])).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('would be plain text'),
+    });
+    expect(checks.mock.calls.filter(([made]) => made.folder.includes(temporary))).toEqual([]);
 
     const encrypted = folderOnDisk();
     fs.writeFileSync(join(encrypted, 'gaios-encrypted'), '');
