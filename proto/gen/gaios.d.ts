@@ -6375,6 +6375,18 @@ export namespace gaios {
             /** FrameworkState sessions. */
             sessions: gaios.v1.ClientRow[];
 
+            /** FrameworkState silentSeed. */
+            silentSeed: number;
+
+            /** FrameworkState silentClockMs. */
+            silentClockMs: number;
+
+            /** FrameworkState silentTickMs. */
+            silentTickMs: number;
+
+            /** FrameworkState silentBuckets. */
+            silentBuckets: Uint8Array[];
+
             /**
              * Encodes the specified FrameworkState message. Does not implicitly {@link gaios.v1.FrameworkState.verify|verify} messages.
              * @param message FrameworkState message or plain object to encode
@@ -6428,6 +6440,18 @@ export namespace gaios {
 
                 /** FrameworkState sessions */
                 sessions?: gaios.v1.ClientRow.$Properties[];
+
+                /** FrameworkState silentSeed */
+                silentSeed?: number;
+
+                /** FrameworkState silentClockMs */
+                silentClockMs?: number;
+
+                /** FrameworkState silentTickMs */
+                silentTickMs?: number;
+
+                /** FrameworkState silentBuckets */
+                silentBuckets?: Uint8Array[];
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

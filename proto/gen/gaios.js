@@ -16410,6 +16410,10 @@ export const gaios = $root.gaios = (() => {
              * @property {Array.<gaios.v1.MachineState.$Properties>} [machines] FrameworkState machines
              * @property {boolean} [hasSessions] FrameworkState hasSessions
              * @property {Array.<gaios.v1.ClientRow.$Properties>} [sessions] FrameworkState sessions
+             * @property {number} [silentSeed] FrameworkState silentSeed
+             * @property {number} [silentClockMs] FrameworkState silentClockMs
+             * @property {number} [silentTickMs] FrameworkState silentTickMs
+             * @property {Array.<Uint8Array>} [silentBuckets] FrameworkState silentBuckets
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -16439,6 +16443,7 @@ export const gaios = $root.gaios = (() => {
                 this.clients = [];
                 this.machines = [];
                 this.sessions = [];
+                this.silentBuckets = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -16526,6 +16531,38 @@ export const gaios = $root.gaios = (() => {
             FrameworkState.prototype.sessions = $util.emptyArray;
 
             /**
+             * FrameworkState silentSeed.
+             * @member {number} silentSeed
+             * @memberof gaios.v1.FrameworkState
+             * @instance
+             */
+            FrameworkState.prototype.silentSeed = 0;
+
+            /**
+             * FrameworkState silentClockMs.
+             * @member {number} silentClockMs
+             * @memberof gaios.v1.FrameworkState
+             * @instance
+             */
+            FrameworkState.prototype.silentClockMs = 0;
+
+            /**
+             * FrameworkState silentTickMs.
+             * @member {number} silentTickMs
+             * @memberof gaios.v1.FrameworkState
+             * @instance
+             */
+            FrameworkState.prototype.silentTickMs = 0;
+
+            /**
+             * FrameworkState silentBuckets.
+             * @member {Array.<Uint8Array>} silentBuckets
+             * @memberof gaios.v1.FrameworkState
+             * @instance
+             */
+            FrameworkState.prototype.silentBuckets = $util.emptyArray;
+
+            /**
              * Encodes the specified FrameworkState message. Does not implicitly {@link gaios.v1.FrameworkState.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.FrameworkState
@@ -16565,6 +16602,15 @@ export const gaios = $root.gaios = (() => {
                 if (message.sessions != null && message.sessions.length)
                     for (let i = 0; i < message.sessions.length; ++i)
                         $root.gaios.v1.ClientRow.encode(message.sessions[i], writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
+                if (message.silentSeed != null && $Object.hasOwnProperty.call(message, "silentSeed") && message.silentSeed !== 0)
+                    writer.uint32(/* id 11, wireType 0 =*/88).uint32(message.silentSeed);
+                if (message.silentClockMs != null && $Object.hasOwnProperty.call(message, "silentClockMs") && !$Object.is(message.silentClockMs, 0))
+                    writer.uint32(/* id 12, wireType 1 =*/97).double(message.silentClockMs);
+                if (message.silentTickMs != null && $Object.hasOwnProperty.call(message, "silentTickMs") && !$Object.is(message.silentTickMs, 0))
+                    writer.uint32(/* id 13, wireType 1 =*/105).double(message.silentTickMs);
+                if (message.silentBuckets != null && message.silentBuckets.length)
+                    for (let i = 0; i < message.silentBuckets.length; ++i)
+                        writer.uint32(/* id 14, wireType 2 =*/114).bytes(message.silentBuckets[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16693,6 +16739,41 @@ export const gaios = $root.gaios = (() => {
                             if (!(message.sessions && message.sessions.length))
                                 message.sessions = [];
                             message.sessions.push($root.gaios.v1.ClientRow.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.silentSeed = value;
+                            else
+                                delete message.silentSeed;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.silentClockMs = value;
+                            else
+                                delete message.silentClockMs;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.silentTickMs = value;
+                            else
+                                delete message.silentTickMs;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.silentBuckets && message.silentBuckets.length))
+                                message.silentBuckets = [];
+                            message.silentBuckets.push(reader.bytes());
                             continue;
                         }
                     }

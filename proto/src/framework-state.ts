@@ -39,6 +39,11 @@ export interface FrameworkState {
   /** Whether the table of sessions is in force. */
   readonly hasSessions?: boolean | undefined;
   readonly sessions?: readonly (StoredClient & { readonly usedMs: number })[] | undefined;
+  /** The clients that have dropped out of `clients`. The engine knows the contents of a bucket, and checks them. */
+  readonly silentBuckets?: readonly Uint8Array[] | undefined;
+  readonly silentSeed?: number | undefined;
+  readonly silentClockMs?: number | undefined;
+  readonly silentTickMs?: number | undefined;
 }
 
 export interface StoredExecution {
@@ -118,6 +123,10 @@ const machineState: Field<Uint8Array, Uint8Array> = {
 };
 const machine = struct<StoredMachine, gaios.v1.MachineState>({ smId: unsigned32, state: machineState });
 
+const unlessZero = ({ decode }: Field<number, number>): Field<number | undefined, number> => ({
+  decode: (wire, name) => decode(wire, name) || undefined,
+});
+
 const codec = struct<FrameworkState, gaios.v1.FrameworkState>({
   format: counter,
   instanceId: instance,
@@ -129,6 +138,10 @@ const codec = struct<FrameworkState, gaios.v1.FrameworkState>({
   machines: ordered(machine, ({ smId }) => smId),
   hasSessions: { decode: (wire) => wire || undefined },
   sessions: { decode: (wire, name) => (wire.length === 0 ? undefined : list(session, 1).decode(wire, name)) },
+  silentSeed: unlessZero(unsigned32),
+  silentClockMs: unlessZero(counterOrNone),
+  silentTickMs: unlessZero(counterOrNone),
+  silentBuckets: { decode: (wire) => (wire.length === 0 ? undefined : wire) },
 });
 
 /** The caller must sort the lists. */
@@ -141,6 +154,8 @@ export const encodeFrameworkState = (state: FrameworkState): Uint8Array => {
 
 /** With the maximum number of results for each client, encoding this many takes some milliseconds. */
 const CLIENTS_IN_PIECE = 100;
+/** With a million silent clients, so many buckets have some 200 kB. */
+const BUCKETS_IN_PIECE = 32;
 const NOTHING: FrameworkState = {
   format: 0,
   instanceId: 0,
@@ -154,12 +169,14 @@ const NOTHING: FrameworkState = {
 
 /**
  * Returns the same bytes as `encodeFrameworkState`, but encodes them piece by piece on request, since there may be many
- * clients. `toRow` is applied to each client and session.
+ * clients. `toRow` is applied to each client and session, and `toBucket` to each bucket of silent clients.
  */
 export function* frameworkPieces(
-  { clients, machines, hasSessions, sessions = [], ...state }: FrameworkState,
+  { clients, machines, hasSessions, sessions = [], silentBuckets = [], ...rest }: FrameworkState,
   toRow = (row: StoredClient): StoredClient => row,
+  toBucket = (bucket: Uint8Array): Uint8Array => bucket,
 ): Generator<Uint8Array, void> {
+  const { silentSeed, silentClockMs, silentTickMs, ...state } = rest;
   yield encodeFrameworkState({ ...state, clients: [], machines: [] });
   for (let at = 0; at < clients.length; at += CLIENTS_IN_PIECE)
     yield encodeFrameworkState({ ...NOTHING, clients: clients.slice(at, at + CLIENTS_IN_PIECE).map(toRow) });
@@ -167,6 +184,11 @@ export function* frameworkPieces(
   for (let at = 0; at < sessions.length; at += CLIENTS_IN_PIECE) {
     const rows = sessions.slice(at, at + CLIENTS_IN_PIECE).map((row) => ({ ...row, ...toRow(row) }));
     yield encodeFrameworkState({ ...NOTHING, sessions: rows });
+  }
+  if (silentBuckets.length > 0) yield encodeFrameworkState({ ...NOTHING, silentSeed, silentClockMs, silentTickMs });
+  for (let at = 0; at < silentBuckets.length; at += BUCKETS_IN_PIECE) {
+    const buckets = silentBuckets.slice(at, at + BUCKETS_IN_PIECE).map((each) => toBucket(each));
+    yield encodeFrameworkState({ ...NOTHING, silentBuckets: buckets });
   }
 }
 

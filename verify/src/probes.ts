@@ -14,6 +14,7 @@ import { replicaProbes } from './machines/replica-probes.ts';
 import { orderProbes } from './order/probes.ts';
 import { skipProbes } from './skips/probes.ts';
 import { releaseProbes } from './releases/probes.ts';
+import { requestIdProbes } from './request-ids/probes.ts';
 import { batchingProbes } from './strict/batching-probes.ts';
 import { journalProbes } from './strict/journal-probes.ts';
 import { strictNodeProbes } from './strict/node-probes.ts';
@@ -39,6 +40,7 @@ export const probes = {
   ...twinProbes,
   ...keyProbes,
   ...byteProbes,
+  ...requestIdProbes,
   ...orderProbes,
   ...threadProbes,
   ...stepProbes,

@@ -25,6 +25,7 @@ const MiB = 2 ** 20;
 /** 1 KiB per key on average. */
 const STATE = { keys: 1_000_000, bytes: 1024 * MiB };
 const OPERATIONS = 1_000_000;
+const CLIENTS = 1_000_000;
 const SQLITE_ROWS = 50_000;
 const EXAMINED_ROWS = 1_000_000;
 const CHANGED = 0.01;
@@ -210,6 +211,18 @@ const unchanged = (plan: Plan): Promise<Found> =>
     }
   });
 
+const requestIds = (plan: Plan): Promise<Found> =>
+  withFolder(plan, async (folder) => {
+    const [port] = await freePorts(1);
+    const child = new Child(new URL('request-ids-child.js', import.meta.url), 'node', profiled(plan.cpuProfiles));
+    try {
+      const asked = { folder, address: `127.0.0.1:${port}`, clients: sized(plan, CLIENTS) };
+      return await child.ask<Found>('measure', asked, ASK_MS);
+    } finally {
+      await child.stop();
+    }
+  });
+
 const restoreOf = (store: 'memory' | 'sqlite'): Block => ({
   rows: [`checkpoint/restore/${store}`],
   run: (plan) =>
@@ -228,6 +241,7 @@ const blocks: readonly Block[] = [
   { rows: ['checkpoint/difference'], run: difference },
   { rows: ['checkpoint/restart'], run: restart },
   { rows: ['checkpoint/unchanged'], run: unchanged },
+  { rows: ['checkpoint/request-ids/memory', 'checkpoint/request-ids/pause'], run: requestIds },
   restoreOf('memory'),
   restoreOf('sqlite'),
   {

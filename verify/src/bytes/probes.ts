@@ -1,13 +1,12 @@
 /** What the simulator does not reach of the handles for machines on bytes: the end of sessions, and what they leave. */
 
-import { CLIENTS_MAX } from '@gaios/core';
 import { StateMachine } from '@gaios/sm-base';
 import type { TestCluster } from '@gaios/testkit/cluster';
 import { expectEqual, onCluster } from '../harness/probe.ts';
 import { leftInMemory } from '../leftovers/inside.ts';
+import { silenceClients } from '../request-ids/probes.ts';
 
 const [ONE, NOTHING] = [Uint8Array.of(1), Uint8Array.of(0)];
-const FLOOD_STEP = 1_000;
 const RESULT_BYTES = 50_000;
 
 class Sum extends StateMachine<number> {
@@ -42,7 +41,7 @@ const repeatAfter = (
   return onCluster(options, async (cluster) => {
     const handle = (await cluster.connect()).stateMachine(1);
     await cluster.complete(handle.propose(NOTHING));
-    const end = handle.propose(ONE, { timeoutMs: 600_000 }).catch(({ code, outcome }) => [code, outcome]);
+    const end = handle.propose(ONE, { timeoutMs: 7_200_000 }).catch(({ code, outcome }) => [code, outcome]);
     await cluster.until('the command is executed', () => sum.sum === 1);
     cluster.clientNetwork.block(1);
     cluster.clientNetwork.reset(1);
@@ -53,15 +52,11 @@ const repeatAfter = (
   });
 };
 
-/** Under the rule of Gaios 0.7.0, other clients displace a session. */
+/** Under the rule of Gaios 0.7.0, other clients displace a session, and its hour passes. */
 const forgottenSession = (): Promise<void> =>
   repeatAfter(true, async (cluster) => {
-    for (let first = 0; first < CLIENTS_MAX; first += FLOOD_STEP) {
-      const others = Array.from({ length: FLOOD_STEP }, (_, at) =>
-        cluster.node(1).propose(0, NOTHING, 1, { requestId: { clientId: `${first + at}`, number: 1 } }),
-      );
-      await cluster.complete(Promise.all(others));
-    }
+    await silenceClients(cluster);
+    await cluster.advance(62 * 60_000);
   });
 
 /** The node's clock is two hours ahead after a restart, so the next session that opens ends the old one. */

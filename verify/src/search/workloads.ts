@@ -23,6 +23,7 @@ import { withPurges } from '../purges/operator.ts';
 import { drawSkipScenario, runSkip } from '../skips/workload.ts';
 import { checkRestore } from '../releases/restore.ts';
 import { drawReleasesScenario, runReleases } from '../releases/workload.ts';
+import { drawRequestIdsScenario, runRequestIds } from '../request-ids/workload.ts';
 import { drawStrictScenario, runStrict } from '../strict/workload.ts';
 import { drawTroubleScenario, runTrouble } from '../trouble/workload.ts';
 import { runUpgrade } from '../versions/cluster-version.ts';
@@ -113,6 +114,7 @@ export const workloads = {
   ) as Record<OnPlatform, Workload>),
   bytes: { draw: drawBytesScenario, run: runBytes } as Workload,
   backups: { draw: drawBackupsScenario, run: runBackups, needsCheckpoints: true } as Workload,
+  'request-ids': { draw: drawRequestIdsScenario, run: runRequestIds } as Workload,
   trouble: { draw: drawTroubleScenario, run: runTrouble } as Workload,
   order: { draw: drawTroubleScenario, run: runOrder } as Workload,
   versions: { draw: drawVersionsScenario, run: runVersions } as Workload,

@@ -7,7 +7,7 @@
 /** Results kept for each client. With no more requests than this under way, a client finds the result of each. */
 export const CLIENT_RESULTS = 64;
 /**
- * With more clients than this, the one that was silent longest is forgotten. The table is kept in memory and is part of
+ * With more clients than this, the one that was silent longest drops out. The table is kept in memory and is part of
  * each checkpoint.
  */
 export const CLIENTS_MAX = 10_000;
@@ -18,6 +18,8 @@ export const CLIENTS_MAX = 10_000;
 export const RESULTS_BYTES_MAX = 256 * 1024 * 1024;
 /** Results are dropped down to this size, so that not every request has to drop some. */
 const RESULTS_BYTES_LEFT = (7 / 8) * RESULTS_BYTES_MAX;
+
+const ITERATOR_RECORDS_MAX = 1_000;
 
 const lastUseOf = (row: ClientRow | undefined): number =>
   row?.results.reduce((last, { instanceId }) => Math.max(last, instanceId), 0) ?? Number.MAX_SAFE_INTEGER;
@@ -51,6 +53,13 @@ export interface ClientRow<R = unknown> {
   readonly results: readonly ClientResult<R>[];
 }
 
+/** The first result; `expired` if it may have been executed and forgotten; undefined if the client has not used the number. */
+export const findInRow = <R>(row: ClientRow<R>, number: number): ClientResult<R> | 'expired' | undefined => {
+  const known = row.results.findLast((each) => each.number <= number);
+  if (known?.number === number) return known;
+  return number <= row.forgottenUpTo ? 'expired' : undefined;
+};
+
 /**
  * Returns a test for the requests of a batch, which are recorded only after all have run. Call it for each request in
  * order. It is true only if `find` would not find the request, even with those before it recorded.
@@ -62,6 +71,9 @@ export class ClientTable<R = unknown> {
   readonly #rows = new Map<string, ClientRow<R | undefined>>();
   readonly #bytesOf: (result: R | undefined) => number;
   #bytes = 0;
+  /** It stands before the oldest row. A new iterator would first pass the places of all rows that were deleted. */
+  #oldest: Iterator<ClientRow<R | undefined>, undefined> | undefined;
+  #recordsSinceDrop = 0;
 
   constructor(bytesOf: (result: R | undefined) => number = () => 0) {
     this.#bytesOf = bytesOf;
@@ -70,10 +82,8 @@ export class ClientTable<R = unknown> {
   /** The first result; `expired` if it may have been executed and forgotten; undefined if it was never executed. */
   find({ clientId, number, openedAt }: ClientRequest): ClientResult<R | undefined> | 'expired' | undefined {
     const row = this.#rows.get(clientId);
-    const known = row?.results.findLast((each) => each.number <= number);
-    if (known?.number === number) return known;
-    if (row !== undefined && number <= row.forgottenUpTo) return 'expired';
-    if (openedAt === undefined) return undefined;
+    const known = row && findInRow(row, number);
+    if (known !== undefined || openedAt === undefined) return known;
     if (this.#rows.size < CLIENTS_MAX) return undefined;
     // Every row that was dropped had its last use before the oldest row that is left.
     return openedAt < lastUseOf(this.#rows.values().next().value) ? 'expired' : undefined;
@@ -101,9 +111,22 @@ export class ClientTable<R = unknown> {
     };
   }
 
-  /** Records the result of a request that was executed. */
-  record(clientId: string, result: ClientResult<R | undefined>): void {
-    const row = this.#rows.get(clientId);
+  /** What the table has of a client. */
+  rowOf(clientId: string): ClientRow<R | undefined> | undefined {
+    return this.#rows.get(clientId);
+  }
+
+  /**
+   * Records the result of a request that was executed, and returns the row that has dropped out for it, if any. `earlier` is the
+   * row of this client, if that has dropped out before.
+   */
+  record(
+    clientId: string,
+    result: ClientResult<R | undefined>,
+    earlier?: ClientRow<R | undefined>,
+  ): ClientRow<R | undefined> | undefined {
+    if (earlier !== undefined) this.#bytes += this.#bytesOfRow(earlier);
+    const row = earlier ?? this.#rows.get(clientId);
     const results = [...(row?.results ?? [])];
     results.splice(results.findLastIndex(({ number }) => number < result.number) + 1, 0, result);
     const oldest = results.length > CLIENT_RESULTS ? results.shift() : undefined;
@@ -111,12 +134,16 @@ export class ClientTable<R = unknown> {
     this.#bytes += this.#bytesOf(result.result) - this.#bytesOf(oldest?.result);
     this.#rows.delete(clientId);
     this.#rows.set(clientId, { clientId, forgottenUpTo, results });
-    const [silent] = this.#rows.values();
-    if (this.#rows.size > CLIENTS_MAX && silent !== undefined) {
+    const silent = this.#rows.size > CLIENTS_MAX ? (this.#oldest ??= this.#rows.values()).next().value : undefined;
+    this.#recordsSinceDrop = silent === undefined ? this.#recordsSinceDrop + 1 : 0;
+    // An iterator that is not used keeps each storage that the map has had since.
+    if (this.#recordsSinceDrop > ITERATOR_RECORDS_MAX) this.#oldest = undefined;
+    if (silent !== undefined) {
       this.#bytes -= this.#bytesOfRow(silent);
       this.#rows.delete(silent.clientId);
     }
     if (this.#bytes > RESULTS_BYTES_MAX) this.#loseResults();
+    return silent;
   }
 
   #loseResults(): void {
@@ -149,6 +176,7 @@ export class ClientTable<R = unknown> {
   /** Replaces everything that was recorded so far. */
   restore(rows: readonly ClientRow<R | undefined>[]): void {
     this.#rows.clear();
+    this.#oldest = undefined;
     this.#bytes = 0;
     for (const row of rows) {
       this.#rows.set(row.clientId, row);

@@ -101,8 +101,8 @@ describe('a request id', () => {
     }
     const outcomeOf = (clientId: string) =>
       cluster.complete(cluster.node(2).outcome(0, { clientId, number: 1 }));
-    expect(await outcomeOf('first')).toEqual({ state: 'expired' });
-    expect(await outcomeOf('c0')).toMatchObject({ state: 'executed' });
+    expect(await outcomeOf('unknown')).toEqual({ state: 'expired' });
+    expect(await outcomeOf('first')).toMatchObject({ state: 'executed' });
   });
 
   test('that is out of bounds, or is used for a batch, is refused before anything is sent', async () => {
