@@ -48,6 +48,8 @@ export class Shipping {
   readonly #holds = new Map<string, Map<number, Hold>>();
   /** By life and group of the receiver. */
   readonly #receiving = new Map<string, Receiving>();
+  /** The last round of questions for a checkpoint, with the peers that it has reached, by life and group. */
+  readonly #rounds = new Map<string, { readonly round: number; readonly asked: readonly number[] }>();
   /** Instance of each checkpoint that was offered, by its id. */
   readonly #offered = new Map<string, number>();
   /** The checkpoint of each transfer, by sender, receiver and number of the transfer. */
@@ -64,7 +66,7 @@ export class Shipping {
     const key = `${by.life}/${message.groupIdx}`;
     switch (message.kind) {
       case 'AskForCheckpoint':
-        return this.#asks(key);
+        return this.#asks(key, to, message.round);
       case 'CheckpointOffer':
         return void this.#offered.set(message.id, message.instanceId);
       case 'TakeCheckpoint':
@@ -141,7 +143,12 @@ export class Shipping {
     return !clocksGoOn || nowMs() - heardMs > holdMs / 2;
   }
 
-  #asks(key: string): void {
+  #asks(key: string, to: number, round: number): void {
+    const last = this.#rounds.get(key);
+    // A question may wait in the link to one peer, while another peer has answered the same round.
+    const isLate = last?.round === round && !last.asked.includes(to);
+    this.#rounds.set(key, { round, asked: last?.round === round ? [...last.asked, to] : [to] });
+    if (isLate) return;
     const receiving = this.#receiving.get(key);
     if (receiving === undefined || this.#isSilent(receiving)) return;
     violated('shipping', `${key} asks for a checkpoint while it receives one from node ${receiving.from}`);
