@@ -185,7 +185,8 @@ export function* frameworkPieces(
     const rows = sessions.slice(at, at + CLIENTS_IN_PIECE).map((row) => ({ ...row, ...toRow(row) }));
     yield encodeFrameworkState({ ...NOTHING, sessions: rows });
   }
-  if (silentBuckets.length > 0) yield encodeFrameworkState({ ...NOTHING, silentSeed, silentClockMs, silentTickMs });
+  if (silentBuckets.length > 0)
+    yield encodeFrameworkState({ ...NOTHING, silentSeed, silentClockMs, silentTickMs });
   for (let at = 0; at < silentBuckets.length; at += BUCKETS_IN_PIECE) {
     const buckets = silentBuckets.slice(at, at + BUCKETS_IN_PIECE).map((each) => toBucket(each));
     yield encodeFrameworkState({ ...NOTHING, silentBuckets: buckets });

@@ -214,7 +214,11 @@ const unchanged = (plan: Plan): Promise<Found> =>
 const requestIds = (plan: Plan): Promise<Found> =>
   withFolder(plan, async (folder) => {
     const [port] = await freePorts(1);
-    const child = new Child(new URL('request-ids-child.js', import.meta.url), 'node', profiled(plan.cpuProfiles));
+    const child = new Child(
+      new URL('request-ids-child.js', import.meta.url),
+      'node',
+      profiled(plan.cpuProfiles),
+    );
     try {
       const asked = { folder, address: `127.0.0.1:${port}`, clients: sized(plan, CLIENTS) };
       return await child.ask<Found>('measure', asked, ASK_MS);

@@ -21,7 +21,9 @@ class Count extends StateMachine<number> {
 export const silenceClients = async (cluster: TestCluster, prefix = 'other'): Promise<void> => {
   for (let first = 0; first < CLIENTS_MAX; first += STEP) {
     const others = Array.from({ length: STEP }, (_, at) =>
-      cluster.nodes[0]!.propose(0, NO_BYTES, 0, { requestId: { clientId: `${prefix} ${first + at}`, number: 1 } }),
+      cluster.nodes[0]!.propose(0, NO_BYTES, 0, {
+        requestId: { clientId: `${prefix} ${first + at}`, number: 1 },
+      }),
     );
     await cluster.complete(Promise.all(others));
   }

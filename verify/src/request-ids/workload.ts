@@ -103,9 +103,13 @@ class Workload extends Tally implements Outsiders {
     this.#world.clock.setTimer(CALL_EVERY_MS, () => this.#go());
     if (this.#requests.length === 0 || random.chance(0.3)) this.#send(this.#newRequest());
     // The first requests are the ones whose clients fall silent.
-    else this.#send(random.pick(random.chance(0.5) ? this.#requests : this.#requests.slice(0, LATE_REPEATS_MIN)));
+    else
+      this.#send(
+        random.pick(random.chance(0.5) ? this.#requests : this.#requests.slice(0, LATE_REPEATS_MIN)),
+      );
     // Until some requests are acknowledged, there is nobody to silence.
-    if ((this.happened['acknowledged'] ?? 0) >= LATE_REPEATS_MIN && this.#crowdServed < CROWD_MAX) this.#crowd();
+    if ((this.happened['acknowledged'] ?? 0) >= LATE_REPEATS_MIN && this.#crowdServed < CROWD_MAX)
+      this.#crowd();
   }
 
   #newRequest(): Request {
@@ -119,7 +123,12 @@ class Workload extends Tally implements Outsiders {
     const id = `request ${this.#requests.length}`;
     const value = encodeKv({ id, kind: 'set', key: 'of requests', value: id });
     const text = Buffer.from(value).toString('latin1');
-    const request = { client, requestId: { clientId: client.clientId, number: ++client.requests }, value, text };
+    const request = {
+      client,
+      requestId: { clientId: client.clientId, number: ++client.requests },
+      value,
+      text,
+    };
     // Repeats keep no order, so each value has a proposer of its own.
     this.#world.watcher.operations.proposed(0, { nodeId: -this.#requests.push(request), boot: 1 }, text);
     return request;
@@ -137,7 +146,12 @@ class Workload extends Tally implements Outsiders {
         if (!isRepeat) client.silentFrom = this.#crowdServed;
         this.count(isLate ? LATE : 'acknowledged');
         if (first !== JSON.stringify(result))
-          watcher.check(() => violated('results', `${text} had the result ${first}, but a repeat got ${JSON.stringify(result)}`));
+          watcher.check(() =>
+            violated(
+              'results',
+              `${text} had the result ${first}, but a repeat got ${JSON.stringify(result)}`,
+            ),
+          );
       } catch (error) {
         if (!(error instanceof GaiosError)) throw error;
         if (error.code === 'RESULT_LOST' && isLate) this.count(LATE);

@@ -134,7 +134,8 @@ export class ClientTable<R = unknown> {
     this.#bytes += this.#bytesOf(result.result) - this.#bytesOf(oldest?.result);
     this.#rows.delete(clientId);
     this.#rows.set(clientId, { clientId, forgottenUpTo, results });
-    const silent = this.#rows.size > CLIENTS_MAX ? (this.#oldest ??= this.#rows.values()).next().value : undefined;
+    const silent =
+      this.#rows.size > CLIENTS_MAX ? (this.#oldest ??= this.#rows.values()).next().value : undefined;
     this.#recordsSinceDrop = silent === undefined ? this.#recordsSinceDrop + 1 : 0;
     // An iterator that is not used keeps each storage that the map has had since.
     if (this.#recordsSinceDrop > ITERATOR_RECORDS_MAX) this.#oldest = undefined;

@@ -8,14 +8,18 @@ import { comparablePieces, freezeFramework, restoreFramework } from './framework
 import { ReplayState } from './replay-state.ts';
 
 const self = { nodeId: 1, storageId: '1'.repeat(32), boot: 1 };
-const newState = () => new ReplayState(self, { members: [{ ...self, address: 'a:1', role: 'voter' }], life: 0 });
+const newState = () =>
+  new ReplayState(self, { members: [{ ...self, address: 'a:1', role: 'voter' }], life: 0 });
 
 /** The state of a replica whose first 100 clients are silent, and whose operations all had this result. */
 const frozen = (result: unknown, firstId = 0) => {
   const state = newState();
   for (let at = 0; at < CLIENTS_MAX + 100; at++) {
     const requestId = { clientId: `${at === 0 ? firstId : at}`, number: 1 };
-    state.record({ requestId, smId: 1, instanceId: 2, batchIndex: at, nowMs: 5, clusterVersion: 2 } as never, result);
+    state.record(
+      { requestId, smId: 1, instanceId: 2, batchIndex: at, nowMs: 5, clusterVersion: 2 } as never,
+      result,
+    );
   }
   state.clients.tick(60_005);
   return { state, stored: freezeFramework(2, state, []) };

@@ -48,11 +48,9 @@ test('a silent client keeps its results, also when it calls again', () => {
   const kept = ids.map((id) => log.record(id, Number.MAX_SAFE_INTEGER - 1));
   log.crowd();
   expect(ids.map((id) => log.find(id, Number.MAX_SAFE_INTEGER - 1))).toEqual(kept);
-  expect([log.find('a', 1), log.find('b'), log.table.mayHaveForgotten({ clientId: 'a', number: 1 })]).toEqual([
-    undefined,
-    undefined,
-    false,
-  ]);
+  expect([log.find('a', 1), log.find('b'), log.table.mayHaveForgotten({ clientId: 'a', number: 1 })]).toEqual(
+    [undefined, undefined, false],
+  );
   const earlier = log.record('a', 1);
   for (let round = 0; round < 2; round++, log.crowd())
     expect([log.find('a', 1), log.find('a', Number.MAX_SAFE_INTEGER - 1)]).toEqual([earlier, kept[0]]);
@@ -70,7 +68,13 @@ test('the requests before the last eight of a silent client are expired', () => 
   for (let number = 2; number <= 40; number += 2) log.record('a', number);
   log.crowd();
   const found = [2, 23, 24, 25, 26].map((number) => log.find('a', number));
-  expect(found).toEqual(['expired', 'expired', 'expired', undefined, expect.objectContaining({ number: 26 })]);
+  expect(found).toEqual([
+    'expired',
+    'expired',
+    'expired',
+    undefined,
+    expect.objectContaining({ number: 26 }),
+  ]);
 });
 
 test('large results are lost before small ones, and their requests stay known', () => {
@@ -101,7 +105,10 @@ test.each([
 
 test('a full table refuses only new clients, until the hour of the first ones is over', () => {
   const log = new Log(new RequestTable(100));
-  const refused = () => ['new', 'other 0', 'other 99', 'other 500'].filter((id) => log.table.refuses({ clientId: id, number: 2 }));
+  const refused = () =>
+    ['new', 'other 0', 'other 99', 'other 500'].filter((id) =>
+      log.table.refuses({ clientId: id, number: 2 }),
+    );
   log.crowd(CLIENTS_MAX + 50);
   log.tick(30);
   log.crowd(49);
@@ -112,18 +119,29 @@ test('a full table refuses only new clients, until the hour of the first ones is
   log.tick(30);
   expect(refused()).toEqual(['new']);
   log.tick(1);
-  expect([refused(), log.find('other 49'), log.find('other 50')]).toMatchObject([[], undefined, { number: 1 }]);
+  expect([refused(), log.find('other 49'), log.find('other 50')]).toMatchObject([
+    [],
+    undefined,
+    { number: 1 },
+  ]);
 });
 
 test('a purge erases results, and no request', () => {
   const log = new Log();
-  const [first, flag] = [log.record('a', 1, new Uint8Array(200).fill(77)), log.record('a', 2, Uint8Array.of(3))];
+  const [first, flag] = [
+    log.record('a', 1, new Uint8Array(200).fill(77)),
+    log.record('a', 2, Uint8Array.of(3)),
+  ];
   log.crowd(500);
   const later = log.record('a', 3);
   log.crowd();
   log.table.eraseSilent(later.instanceId - 1);
   for (const each of [log, log.copy()]) {
-    expect([1, 2, 3].map((number) => each.find('a', number))).toEqual([{ ...first, result: undefined }, flag, later]);
+    expect([1, 2, 3].map((number) => each.find('a', number))).toEqual([
+      { ...first, result: undefined },
+      flag,
+      later,
+    ]);
     expect(each.find('other 499')).toMatchObject({ number: 1, result: undefined });
   }
   expect(Buffer.concat(log.table.silentState().buckets).includes(Buffer.alloc(8, 77))).toBe(false);
@@ -162,7 +180,9 @@ test('buckets that are cut or missing are refused', () => {
   log.crowd(CLIENTS_MAX + 1);
   const state = log.table.silentState();
   for (const buckets of [state.buckets.map((each) => each.subarray(0, -1)), state.buckets.slice(1)])
-    expect(() => new RequestTable().restore([], { ...state, buckets })).toThrow('request ids in this checkpoint');
+    expect(() => new RequestTable().restore([], { ...state, buckets })).toThrow(
+      'request ids in this checkpoint',
+    );
 });
 
 test('a batch takes only requests that would be executed one by one', () => {

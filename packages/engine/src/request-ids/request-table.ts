@@ -78,7 +78,12 @@ export class RequestTable {
     const earlier = this.recent.rowOf(clientId) ? undefined : this.#silent?.take(clientId);
     const dropped = this.recent.record(clientId, result, earlier);
     if (dropped === undefined || clusterVersion < 2) return;
-    this.#silent ??= new SilentClients({ seed: seedOf(nowMs, result), clockMs: 0, tickMs: nowMs, buckets: [] });
+    this.#silent ??= new SilentClients({
+      seed: seedOf(nowMs, result),
+      clockMs: 0,
+      tickMs: nowMs,
+      buckets: [],
+    });
     this.#silent.add(dropped);
   }
 

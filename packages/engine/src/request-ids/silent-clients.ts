@@ -76,7 +76,9 @@ export class SilentClients {
     this.#seed = seed;
     this.#clockMs = clockMs;
     this.#tickMs = tickMs;
-    this.#buckets = Array.from({ length: BUCKETS }, (_, index) => (buckets[index]?.length ? buckets[index] : NO_BYTES));
+    this.#buckets = Array.from({ length: BUCKETS }, (_, index) =>
+      buckets[index]?.length ? buckets[index] : NO_BYTES,
+    );
     this.#ends = Uint32Array.from(this.#buckets, ({ length }) => length);
   }
 
@@ -160,7 +162,9 @@ export class SilentClients {
     return {
       clientId,
       forgottenUpTo: Math.max(forgottenUpTo, results.at(-REQUESTS_KEPT - 1)?.number ?? 0),
-      results: results.slice(-REQUESTS_KEPT).map((each) => (fits(each) ? each : { ...each, result: undefined })),
+      results: results
+        .slice(-REQUESTS_KEPT)
+        .map((each) => (fits(each) ? each : { ...each, result: undefined })),
     };
   }
 

@@ -33,9 +33,10 @@ let cluster: TestCluster;
 afterEach(() => cluster.close());
 
 const call = (clientId: string, number = 1, nodeId = 1) =>
-  cluster
-    .complete(cluster.node(nodeId).propose(0, NO_BYTES, 1, { requestId: { clientId, number } }))
-    .then(({ result }) => result, ({ code, outcome }) => `${code}, ${outcome}`);
+  cluster.complete(cluster.node(nodeId).propose(0, NO_BYTES, 1, { requestId: { clientId, number } })).then(
+    ({ result }) => result,
+    ({ code, outcome }) => `${code}, ${outcome}`,
+  );
 const groupOf = (nodeId: number) => cluster.node(nodeId).status().groups[0];
 
 test('a node that loads a checkpoint knows the silent clients, until a purge erases their results', async () => {
@@ -60,7 +61,11 @@ test('until the last node is upgraded, calls work by the rule of the last releas
   await cluster.startAll();
   await call('first');
   await silenceClients(cluster);
-  expect([await call('first'), await call('first'), groupOf(1).clusterVersion]).toEqual(['result 2', 'result 2', 1]);
+  expect([await call('first'), await call('first'), groupOf(1).clusterVersion]).toEqual([
+    'result 2',
+    'result 2',
+    1,
+  ]);
   isOld = false;
   await cluster.until('the upgrade', () => groupOf(1).clusterVersion === 2);
   await silenceClients(cluster, 'later');
@@ -72,7 +77,8 @@ test('until the last node is upgraded, calls work by the rule of the last releas
 test('with a million silent clients, a group refuses new ones until the hour is over, and then is idle again', async () => {
   cluster = await TestCluster.start({ ...OPTIONS, voters: 1 });
   await call('first');
-  for (let round = 0; round < SILENT_CLIENTS_MAX / CLIENTS_MAX; round++) await silenceClients(cluster, `${round}`);
+  for (let round = 0; round < SILENT_CLIENTS_MAX / CLIENTS_MAX; round++)
+    await silenceClients(cluster, `${round}`);
   for (let client = 1; client < CLIENTS_MAX; client += 1000) {
     const length = Math.min(1000, CLIENTS_MAX - client);
     const requestOf = (at: number) => ({ requestId: { clientId: `last ${client + at}`, number: 1 } });
@@ -81,7 +87,11 @@ test('with a million silent clients, a group refuses new ones until the hour is 
     );
   }
   const FULL = 'REQUEST_IDS_FULL, not-executed';
-  expect([await call('new'), await call('first'), await call('0 0', 2)]).toEqual([FULL, 'result 1', 'result 2']);
+  expect([await call('new'), await call('first'), await call('0 0', 2)]).toEqual([
+    FULL,
+    'result 1',
+    'result 2',
+  ]);
   await cluster.complete(cluster.node(1).checkpoint(0));
   await cluster.complete(cluster.restart(1));
   await cluster.advance(58 * MINUTE_MS);
