@@ -18,7 +18,7 @@ const script = `
   };
   const api = () => complaintsOf((complain) => apiPages(declarations, complain));
   const sound = api();
-  LEFT_OUT.gaios = LEFT_OUT.gaios.filter((name) => name !== 'Machine');
+  LEFT_OUT.gaios = LEFT_OUT.gaios.filter((name) => name !== 'AnyMachine');
   for (const section of API_PAGES.flatMap(({ sections }) => sections))
     section.nodeMembers &&= section.nodeMembers.filter((name) => name !== 'backup');
   const unplaced = api();
@@ -48,7 +48,7 @@ test('an error code must say both what it means and what to do', () => {
 test('an export, and a member of Node, must have a place', () => {
   expect(complaints.sound).toEqual([]);
   expect(complaints.unplaced).toEqual([
-    expect.stringContaining('gaios exports Machine,'),
+    expect.stringContaining('gaios exports AnyMachine,'),
     expect.stringContaining('Node has backup,'),
   ]);
 });

@@ -272,12 +272,12 @@ ${NOTE}`,
 ];
 
 /**
- * Each export of these entries must be on a page, in `gaios/engine`, or listed here. Listed are the older classes, types that
+ * Each export of these entries must be on a page, in `gaios/engine`, or listed here. Listed are types that
  * TypeScript infers, results that an editor explains, and what only tools need.
  */
 export const LEFT_OUT = {
   gaios: words(`
-    Machine TypedStateMachine OperationCodec CommandContext MachineLimits MachineTimer
+    CommandContext MachineLimits MachineTimer
     AnyMachine Callable CleanUp EffectsOf FeedOptions GiveUp MachineClass MachineFeed MachineInternal MasterTask
     NodeHandleOptions PerformerExport Schema
     BackupResult DeadLettersResult ForkStatus MachineStatus MessageInDoubt Readiness ReadinessOptions Reason
@@ -285,7 +285,5 @@ export const LEFT_OUT = {
     Timing Violation HandlerFailures PendingUpgrade StoppedChannel StuckChannel StrictClass FrameHandlers FrameSocket
     AdminRequest ClientListener ClientsTls OptionSources PROOF_SCHEME proveRequest SettingRow settingRows`),
   'gaios/client': words('CleanUp ClientPorts FeedOptions FrameHandlers FrameSocket StrictClass Timing'),
-  'gaios/sqlite': words(
-    'MachineDatabase ReadDatabase Row SettingName settingRows SqliteMachine SqliteStateMachine',
-  ),
+  'gaios/sqlite': words('MachineDatabase ReadDatabase Row SettingName settingRows SqliteStateMachine'),
 };

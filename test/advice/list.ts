@@ -91,11 +91,6 @@ export const ADVICE = {
   },
   'trial interrupted': { file: 'services/src/machines/trials/local-trial.ts', says: 'repeat the trial with' },
   'trial silent': { file: 'services/src/machines/trials/trial-requests.ts', says: 'has ended for good' },
-  'recipe of version 1': { file: 'recipes/src/callers/link/link.ts', says: 'and version 1 is in force' },
-  'purge under old rules': {
-    file: 'services/src/machines/purge/machine-purge.ts',
-    says: 'still runs under the rules of',
-  },
 
   // Backups
   'checkpoint ahead': { file: 'backups/src/backups/old-group.ts', says: 'make a new one' },

@@ -174,6 +174,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     ...BELOW_RUNTIME,
     'gaios',
     'gaios/internal',
+    'gaios/migrate',
     '@gaios/cli',
     '@gaios/storage-sqlite',
     '@gaios/sm-sqlite',

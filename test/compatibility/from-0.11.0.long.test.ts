@@ -110,6 +110,7 @@ needs('git')(
       // Node 1 replays the skip, and node 2 needs checkpoints. Each build directs a purge of the other.
       const upgraded = code(THIS_CHECKOUT, second);
       await served.restart(1, upgraded);
+      await untilRecipes(served, [2, 2, 2]);
       await purge(1);
       await served.restart(2, upgraded, wipe(2));
       await purge(3);

@@ -72,6 +72,7 @@ const writeFirstRound = async (checkout: string, dataDir: string, checkpoints: b
   const keyed: Keyed = [];
   const machines = writeEdition(dataDir, 1);
   const service = await startWallets(checkout, dataDir, { ...options, machines, holdUpgrades: false });
+  // Only the releases up to 0.11.0 have this field, and may have held revision 1.
   await untilHold(service, [...WALLETS, ...RECIPES], { rulesUpgrade: undefined });
   await service.call('performMail');
   await useRecipes(service, 1, 'ann');

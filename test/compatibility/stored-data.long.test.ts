@@ -11,7 +11,6 @@ import { returnForgotten } from './autopilot-archive.ts';
 import { bootstrapByMajority } from './founders.ts';
 import { expectHeirs } from './heirs-archive.ts';
 import { expectContinued, expectReadmitted, expectSeen } from './ledgers-checks.ts';
-import { upgradeRecipes } from './ledgers-service.ts';
 import { AGE_KEYS } from '../support/age-keys.ts';
 import { expectArchivedLog } from './log-archive-checks.ts';
 import { expectMachines } from './machines-checks.ts';
@@ -157,8 +156,6 @@ const expectByKind = {
     // Without their databases, machines on SQLite execute the old entries, too.
     if (!written.checkpoints) rmSync(join(folder, 'ledgers'), { recursive: true });
     const service = await Service.start(thisCheckout, { ...alone(folder), hasLedgers: true });
-    await expectSeen(service, written);
-    await upgradeRecipes(service);
     await expectSeen(service, written);
     await expectContinued(service, join(scratch, 'mailbox'));
   },

@@ -1,7 +1,7 @@
-import { Machine, reject, unchecked } from 'gaios';
+import { StrictMachine, reject, unchecked } from 'gaios';
 
 /** Keeps what it is told in order, so that a command that ran twice, never or too early shows. */
-export class Journal extends Machine<unknown> {
+export class Journal extends StrictMachine<{ event: unknown }> {
   static readonly smId = 1;
   state = { entries: [] as unknown[] };
 

@@ -6,28 +6,34 @@ import { TestCluster } from '@gaios/testkit/cluster';
 import { afterAll, afterEach } from '@jest/globals';
 import { z } from 'zod';
 import { makeTemporaryFolder } from '../../verify/src/search/temporary-folder.ts';
-import { Machine, unchecked } from 'gaios';
-import { SqliteMachine } from '@gaios/sm-sqlite';
+import { StrictMachine, unchecked } from 'gaios';
+import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 
-class InMemory extends Machine {
-  state = { items: [] };
-  push(item) {
-    return this.state.items.push(item);
-  }
-  all() {
-    return this.state.items;
-  }
-}
+export const memoryListOn = (Base) =>
+  listOn(
+    class extends Base {
+      state = { items: [] };
+      push(item) {
+        return this.state.items.push(item);
+      }
+      all() {
+        return this.state.items;
+      }
+    },
+  );
 
-class InSqlite extends SqliteMachine {
-  migrations = ['CREATE TABLE items (item TEXT NOT NULL)'];
-  push(item) {
-    return this.database.run('INSERT INTO items VALUES (?)', JSON.stringify(item)).lastInsertRowid;
-  }
-  all() {
-    return this.database.all('SELECT item FROM items ORDER BY rowid').map(({ item }) => JSON.parse(item));
-  }
-}
+export const sqliteListOn = (Base) =>
+  listOn(
+    class extends Base {
+      migrations = ['CREATE TABLE items (item TEXT NOT NULL)'];
+      push(item) {
+        return this.database.run('INSERT INTO items VALUES (?)', JSON.stringify(item)).lastInsertRowid;
+      }
+      all() {
+        return this.database.all('SELECT item FROM items ORDER BY rowid').map(({ item }) => JSON.parse(item));
+      }
+    },
+  );
 
 const listOn = (Base) =>
   class List extends Base {
@@ -46,11 +52,11 @@ const listOn = (Base) =>
     mail = this.effect();
   };
 
-export const MemoryList = listOn(InMemory);
-export const SqliteList = listOn(InSqlite);
+export const MemoryList = memoryListOn(StrictMachine);
+export const SqliteList = sqliteListOn(StrictSqliteMachine);
 export const kinds = [
-  ['Machine', MemoryList],
-  ['SqliteMachine', SqliteList],
+  ['StrictMachine', MemoryList],
+  ['StrictSqliteMachine', SqliteList],
 ];
 
 const root = makeTemporaryFolder();

@@ -1,9 +1,9 @@
-/** A queue of jobs, as a `Machine` with a timer, an event and an effect. */
+/** A queue of jobs, as a `StrictMachine` with a timer, an event and an effect. */
 
-import { Machine, reject } from 'gaios';
+import { StrictMachine, reject } from 'gaios';
 import { z } from 'zod';
 
-export class Queue extends Machine<{ type: 'done'; id: number }> {
+export class Queue extends StrictMachine<{ event: { type: 'done'; id: number } }> {
   static readonly smId = 1;
   state = { nextId: 1, jobs: new Map<number, { body: string; taken: boolean }>() };
 

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { Machine, unchecked } from '../../packages/node/src/index.ts';
+import { StrictMachine, unchecked } from '../../packages/node/src/index.ts';
 import { poll } from '../support/poll.ts';
 import { freePorts } from '../support/ports.ts';
 import { share } from '../support/share.ts';
@@ -48,7 +48,7 @@ const expectEachOnce = ({ fired, attempts, firstMs, kills, startsWithCheckpoint 
   expect(attempts.length).toBeGreaterThanOrEqual(COUNT + kills);
 };
 
-test(`SqliteMachine: ${PROMISE}`, async () => {
+test(`StrictSqliteMachine: ${PROMISE}`, async () => {
   const smId = 2;
   const port = await freePorts(3);
   const nodes = [1, 2, 3].map((nodeId) => ({ nodeId, address: `127.0.0.1:${port + nodeId - 1}` }));
@@ -115,7 +115,7 @@ const FAULTS = [
 ];
 
 /** Like the machines of test/compatibility/machines.mjs. */
-class Reminders extends Machine {
+class Reminders extends StrictMachine {
   static smId = 1;
   state = { rows: [] };
   plan = this.command(unchecked(), (inMs, { nowMs }) => {
@@ -131,7 +131,7 @@ class Reminders extends Machine {
   mail = this.effect();
 }
 
-test(`Machine: ${PROMISE}`, async () => {
+test(`StrictMachine: ${PROMISE}`, async () => {
   const [machines, attempts, faults] = [new Map(), [], []];
   const cluster = await TestCluster.start({
     stateMachines: (_groupIdx, nodeId) => [machines.set(nodeId, new Reminders()).get(nodeId)],

@@ -1,10 +1,10 @@
 /** The simulator runs users' strict machines, deploys their versions, and finds their mistakes. */
 
 import { randomUUID } from 'node:crypto';
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { simulate } from '@gaios/testkit/sim';
-import { Machine, reject, StrictMachine } from 'gaios';
+import { reject, StrictMachine } from 'gaios';
 import { z } from 'zod';
 import { Counter } from '../../test/support/counters.ts';
 
@@ -101,7 +101,7 @@ describe('mistakes', () => {
 });
 
 describe('a deployment', () => {
-  class V1 extends Machine {
+  class V1 extends StrictMachine {
     static smId = 1;
     state = { total: 0 };
     add = this.command((at) => {
@@ -164,17 +164,5 @@ describe('a deployment', () => {
     }
     const run = simulate({ ...deployed, nodes: 1, machines: [Without] });
     await expect(run).rejects.toThrow(/version 2 of Without does not have the timer remind.*dead letter/);
-  });
-
-  test('is offered once to the user of a class that is not strict', async () => {
-    const write = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
-    try {
-      for (const Class of [V1, V1, Counter]) await simulate({ ...small, nodes: 1, machines: [Class] });
-      expect(write.mock.calls).toEqual([
-        [expect.stringMatching(/^gaios: if V1 extended StrictMachine, .*\n$/)],
-      ]);
-    } finally {
-      write.mockRestore();
-    }
   });
 });

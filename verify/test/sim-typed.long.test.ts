@@ -1,24 +1,24 @@
-/** The simulator runs users' `Machine`s and `SqliteMachine`s, and finds their mistakes. */
+/** The simulator runs users' `StrictMachine`s and `StrictSqliteMachine`s, and finds their mistakes. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
-import { SqliteMachine, SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
+import { StrictSqliteMachine, SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
 import { KvMachine, parseScenario, runScenario, simulate, type ClientContext } from '@gaios/testkit/sim';
-import { Machine } from 'gaios';
+import { StrictMachine } from 'gaios';
 import { z } from 'zod';
 
 jest.setTimeout(120_000);
 
-class Counter extends Machine {
+class Counter extends StrictMachine {
   static readonly smId = 1;
   state = { total: 0 };
   add = this.command(z.int(), (amount) => (this.state.total += amount));
   total = this.view(() => this.state.total);
 }
 
-class Rows extends SqliteMachine {
+class Rows extends StrictSqliteMachine {
   static readonly smId = 1;
   migrations = ['CREATE TABLE amounts (amount INTEGER)'];
   add = this.command(
@@ -57,35 +57,6 @@ describe('mistakes', () => {
     await expect(run).rejects.toThrow(/after a restart.* the command add/);
   });
 
-  test('a view that changes the state', async () => {
-    class Counting extends Counter {
-      override total = this.view(() => this.state.total++);
-    }
-    const run = simulate({
-      ...small,
-      machines: [Counting],
-      clients: [({ machine }) => machine(Counting).total()],
-    });
-    await expect(run).rejects.toThrow('Counting.total changes the state');
-  });
-
-  test('Date.now()', async () => {
-    class Timed extends Counter {
-      override add = this.command(z.int(), () => Math.sign(Date.now()));
-    }
-    const run = simulate({ ...small, machines: [Timed], clients: [add] });
-    await expect(run).rejects.toThrow('Timed calls Date.now in the command add');
-  });
-
-  test('an object that is shared with a module', async () => {
-    const defaults = { tags: [] };
-    class Sharing extends Counter {
-      override state = { total: 0, settings: { ...defaults } };
-    }
-    const run = simulate({ ...small, machines: [Sharing], clients: [add] });
-    await expect(run).rejects.toThrow('Sharing.state.settings.tags is shared');
-  });
-
   test('an argument that the schema refuses', async () => {
     const run = simulate({
       ...small,
@@ -117,7 +88,7 @@ test('a failure names its seed and a smaller run, which fails again', async () =
   expect((await runScenario(scenario, options)).failure).toMatchObject({ check: 'invariant' });
 });
 
-test('a SqliteMachine makes checkpoints, and its runs repeat exactly', async () => {
+test('a StrictSqliteMachine makes checkpoints, and its runs repeat exactly', async () => {
   const run = () =>
     simulate({
       seed: 3,

@@ -120,7 +120,6 @@ const aims: Readonly<Record<string, readonly Aim[]>> = {
     ['http/c100', 'rate', 12],
     ['http/c1', 'rate', 8],
   ],
-  Machine: [['machine/classes/c100', 'rate', 0.85]],
   class: [['machine/release/c100', 'rate', 0.95]],
   success: ['throws', 'rejects'].map((how) => [`machine/${how}/c100`, 'rate', 0.9]),
   'etcd under h2load': [
@@ -133,7 +132,6 @@ const aims: Readonly<Record<string, readonly Aim[]>> = {
     ['clients/watch/c100', 'p50', 1],
   ],
   propose: [
-    ['machine/commands/c100', 'rate', 0.5],
     ['machine/strict/c100', 'rate', 0.45],
     ['clients/commands/c100', 'rate', 0.4],
   ],

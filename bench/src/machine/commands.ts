@@ -1,4 +1,4 @@
-/** The rows of `bench machine` about what a command costs: beside a proposal, beside the other class, under a release, and when it fails. */
+/** The rows of `bench machine` about what a command costs: beside a proposal, under a release, and when it fails. */
 
 import { Cluster } from '../cluster/cluster.ts';
 import { proposeSides } from '../cluster/compare.ts';
@@ -10,7 +10,6 @@ import { compareInTurns, ownSides, referenceSides, type Running, type Side } fro
 import { warmRow } from '../cluster/warm-up.ts';
 
 export const STRICT_CHILD = new URL('strict-child.js', import.meta.url);
-const RELEASED_CHILD = new URL('node-child.js', import.meta.url);
 
 const starter =
   (plan: Plan, nodeChild: URL, call: 'command' | 'throws' | 'rejects') =>
@@ -36,18 +35,10 @@ export const compareCommands = async (
   builds: readonly Build[],
   comparisons: Comparisons,
 ): Promise<void> => {
-  const [released, strict] = [
-    starter(plan, RELEASED_CHILD, 'command'),
-    starter(plan, STRICT_CHILD, 'command'),
-  ];
+  const strict = starter(plan, STRICT_CHILD, 'command');
   const success = referenceSides(plan, builds, 'success', strict);
   const rows: Record<string, Side<unknown>[]> = {
     'machine/strict/c100': [...ownSides(builds, strict), ...proposeSides(plan, builds)],
-    'machine/commands/c100': [...ownSides(builds, released), ...proposeSides(plan, builds)],
-    'machine/classes/c100': [
-      ...ownSides(builds, strict),
-      ...referenceSides(plan, builds, 'Machine', released),
-    ],
     'machine/release/c100': [
       ...ownSides(builds, starter(plan, new URL('release-child.js', import.meta.url), 'command')),
       ...referenceSides(plan, builds, 'class', strict),

@@ -2,7 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import { encodeValue } from '@gaios/codec';
-import { encodeEntry, nonceOf, type Entry } from '@gaios/machine';
+import { encodeEntry, nonceOf, replicaOf, type Entry, type UpgradeEntry } from '@gaios/machine';
 import { contentsOf } from '@gaios/sm-base';
 import type { Figures } from '../harness/comparisons.ts';
 import { serveChild } from '../harness/serve-child.ts';
@@ -30,13 +30,17 @@ const execute = (value: Uint8Array): unknown =>
     nowMs: Date.now(),
   });
 
+const { rules, commands: names, version } = replicaOf(counter)!.definition;
+const first = rules.prepareUpgrade?.({ groupIdx: 0, nowMs: Date.now() }, 0, names) as UpgradeEntry;
+execute(encodeEntry({ ...first, version: 0 }, random));
+
 interface Session {
   readonly id: string;
   number: number;
 }
 
 const open = (): Session => {
-  const entry = encodeEntry({ kind: 'open' }, random);
+  const entry = encodeEntry({ kind: 'open', version }, random);
   execute(entry);
   return { id: nonceOf(entry), number: 0 };
 };
@@ -44,7 +48,8 @@ const open = (): Session => {
 const command = (session: Session, name: string, argument?: unknown): Uint8Array => {
   const number = ++session.number;
   const place = { session: session.id, number, floor: number };
-  const entry: Entry = { kind: 'command', name, argument: encodeValue(argument), ...place };
+  const one = { kind: 'command', name, argument: encodeValue(argument), ...place } as const;
+  const entry: Entry = { kind: 'commands', commands: [one], version };
   return encodeEntry(entry, random);
 };
 
@@ -56,9 +61,9 @@ const stocks: Record<Stock, (count: number) => () => Uint8Array> = {
     return () => command(session, 'arm', { from: randomInt(count), count: 1 });
   },
   sessions: (count) => {
-    const first = open();
-    execute(command(first, 'limit', { sessionsMax: count }));
-    const sessions = [first, ...Array.from({ length: count - 1 }, open)];
+    const oldest = open();
+    execute(command(oldest, 'limit', { sessionsMax: count }));
+    const sessions = [oldest, ...Array.from({ length: count - 1 }, open)];
     return () => command(sessions[randomInt(count)]!, 'add', VALUE);
   },
   events: (count) => {

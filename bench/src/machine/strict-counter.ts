@@ -1,4 +1,4 @@
-/** `Counter` as a strict machine. It has a file of its own, because earlier releases cannot load it. */
+/** A counter whose commands may also fail. A release and a server export it, so it has a file of its own. */
 
 import { reject, StrictMachine, unchecked } from 'gaios';
 

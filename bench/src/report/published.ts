@@ -42,8 +42,6 @@ const titles: Readonly<Record<string, string>> = {
   'cluster/g20/c100/near': '20 groups, 100 callers',
   'cluster/g100/c100/near': '100 groups, 100 callers',
   'machine/strict/c100': 'commands of a `StrictMachine`',
-  'machine/commands/c100': 'commands of a `Machine`',
-  'machine/classes/c100': 'commands of a `StrictMachine`',
   'machine/release/c100': 'commands of a release',
   'machine/watchdog/c100': 'commands with the watchdog',
   'machine/archive/c100': 'commands with the log archive',

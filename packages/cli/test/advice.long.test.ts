@@ -508,11 +508,3 @@ test('a backup of checkpoints that do not fit together succeeds after new ones w
   await succeeds(exporting);
   await expectHealthy(['first']);
 });
-
-test('a purge succeeds once a machine is under the new rules', async () => {
-  await boot(1, { nodes: [at(1)], holdUpgrades: true });
-  await add(1, 'first');
-  await succeeds(advised('purge under old rules', await failureOf(node(1).purge())));
-  await node(1).purge();
-  await expectHealthy(['first']);
-});

@@ -1,4 +1,4 @@
-/** What a client is told when a handler throws. */
+/** What a client is told when a handler stalls its replica, as one does that runs out of stack. */
 
 import { expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
@@ -12,7 +12,7 @@ const start = async () => {
     risky = this.command(() => this.risk());
     alarm = this.timer(() => this.risk());
     risk() {
-      if (broken.has(this.nodeId)) throw new Error('a bug');
+      if (broken.has(this.nodeId)) this.risk();
     }
   }
   const cluster = await TestCluster.start({
@@ -34,9 +34,9 @@ const start = async () => {
   return { cluster, leader, broken, journal, watched, failure };
 };
 
-const stalled = { code: 'GROUP_STALLED', message: expect.stringContaining('a bug') };
+const stalled = { code: 'GROUP_STALLED', message: expect.stringContaining('call stack') };
 
-test('a timer that throws everywhere fails calls and watchers, until the code is corrected', async () => {
+test('a timer that stalls every replica fails calls and watchers, until the code is corrected', async () => {
   const { cluster, broken, journal, watched, failure } = await start();
   for (const nodeId of cluster.nodeIds) broken.add(nodeId);
   await cluster.complete(journal.arm());

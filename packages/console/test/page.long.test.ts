@@ -1,7 +1,7 @@
 /** The page in Chromium, against one real node. */
 
 import { expect } from '@jest/globals';
-import { Machine, StrictMachine, unchecked } from 'gaios';
+import { StrictMachine, unchecked } from 'gaios';
 import { needs } from '../../../test/support/needs.ts';
 import { freePorts } from '../../../test/support/ports.ts';
 import { runAlone } from '@gaios/test-harness/alone';
@@ -82,14 +82,14 @@ needs('chromium')(
   TEST_MS,
 );
 
-class Shop extends Machine {
+class Shop extends StrictMachine {
   static readonly smId = 1;
   state = { orders: 0 };
   order = this.command(unchecked(), () => ++this.state.orders);
 }
 
 needs('chromium')(
-  'shows the commands of a Machine as calls, and the checkpoints',
+  'shows the commands of a StrictMachine as calls, and the checkpoints',
   async () => {
     const node = await runAlone({ adminShowsValues: true, stateMachines: () => [new Shop()] });
     await node.machine(Shop).order({ items: new Map([[MARKUP, 2n]]) });
@@ -188,7 +188,7 @@ needs('chromium')(
   TEST_MS,
 );
 
-class Thrower extends Machine {
+class Thrower extends StrictMachine {
   static smId = 1;
   state = {};
   fail = this.command(() => JSON.parse('{'));

@@ -1,4 +1,4 @@
-/** `Machine`, the class that users extend for a state that fits into memory (docs/machines.md). */
+/** `Machine`, the base of `StrictMachine`: it keeps a state in memory, and gives its entries to a replica. */
 
 import {
   CONTENTS,
@@ -9,7 +9,7 @@ import {
 } from '@gaios/sm-base';
 import type { Contents, Slices, Snapshot } from '@gaios/sm-base';
 import { hashState } from './hashes/state.ts';
-import { legacyVersionOf, migratedState } from './legacy/migration.ts';
+import { legacyVersionOf, migratedState } from './replay/migration.ts';
 import { adaptSnapshot } from './memory/adapt.ts';
 import { MemoryStore } from './memory/memory-store.ts';
 import { hasShortWrite, isProneToShortWrite, SHORT_WRITE_BYTES_MIN } from './memory/short-writes.ts';
@@ -30,21 +30,8 @@ import { defineCommand, defineView } from './replica/members.ts';
 import { MachineReplica, REPLICA } from './replica/replica.ts';
 
 /**
- * ```ts
- * class Counter extends Machine<{ total: number }> {
- *   static readonly smId = 1;
- *   state = { total: 0 };
- *   add = this.command(z.int(), (amount) => {
- *     this.state.total += amount;
- *     this.emit({ total: this.state.total });
- *     return this.state.total;
- *   });
- *   total = this.view(() => this.state.total);
- * }
- * ```
- *
- * The names of the public fields are stored in the log: never remove or change a command or timer that was released.
- * When the shape of `state` changes, raise `static version` (default 1) and write `static migrate(state, fromVersion)`.
+ * The class of Gaios 0.2.0 for a state in memory. A node takes it only as the `static previous` of a typed machine, where it
+ * replays its old entries (docs/upgrading.md, "Classes of 0.2.0").
  */
 export abstract class Machine<Event = never> extends SnapshotStateMachine implements AnyMachine<Event> {
   /**

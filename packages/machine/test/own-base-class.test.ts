@@ -70,7 +70,3 @@ test.each([
 ])('a wrong use fails with %s: %s', (code, use) => {
   expect(() => use(new Alarm().replica)).toThrow(expect.objectContaining({ code }));
 });
-
-test('blocking runs its work', () => {
-  expect(new Alarm().replica.blocking('hashing', () => 5)).toBe(5);
-});

@@ -164,11 +164,6 @@ test('bad calls get typed errors, and change nothing', async () => {
   expect(await run(map.increment('low'))).toMatchObject({ count: Number.MIN_SAFE_INTEGER + 1 });
 });
 
-test('under version 1, the error advises the upgrade', async () => {
-  const { failureOf, map } = await begin({ node: { holdUpgrades: true } });
-  expect((await failureOf(map.increment('a'))).message).toContain('increment needs version 2 of MapMachine');
-});
-
 test('a subclass has the calls while it is the previous class of another', async () => {
   class Own extends StrictMapMachine {}
   class Next extends Own {

@@ -3,7 +3,7 @@
 import { Election, LockMachine, Locks, MapMachine, Queue, QueueMachine, ReplicatedMap } from '@gaios/recipes';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { beforeEach, expect, test } from '@jest/globals';
-import { Machine } from '../../node/src/index.ts';
+import { StrictMachine } from '../../node/src/index.ts';
 
 let cluster: TestCluster;
 const run = <T>(promise: Promise<T>) => cluster.complete(promise);
@@ -129,7 +129,7 @@ test('a take ends in whichever moment it is aborted, and its job is returned or 
 });
 
 test.each(['node', 'client'])('the waits of a %s end when the group is stalled', async (kind) => {
-  class Faulty extends Machine {
+  class Faulty extends StrictMachine {
     static smId = 1;
     state = {};
     stall = this.command(() => JSON.parse('no JSON'));

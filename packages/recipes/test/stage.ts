@@ -1,13 +1,7 @@
 /** A cluster with the recipes, in virtual time. */
 
-import {
-  LockMachine,
-  MapMachine,
-  QueueMachine,
-  StrictLockMachine,
-  StrictMapMachine,
-  StrictQueueMachine,
-} from '@gaios/recipes';
+import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
+import { stopWritingOldRules, writeOldRules } from '@gaios/test-harness/old-data';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 
 export const recipes = () => [new LockMachine(), new QueueMachine(), new MapMachine()];
@@ -49,20 +43,16 @@ export const start = async (options: TestClusterOptions = {}) => {
 
 /** Version 2 under this revision of the rules. Each token is its own subject. */
 export const startUnder = async (revision: number, clients = {}) => {
-  // Without `previous`, they begin with version 2 even while upgrades are held.
-  const classes = [StrictLockMachine, StrictQueueMachine, StrictMapMachine].map(
-    (Recipe) => class extends Recipe {},
-  );
+  if (revision === 1) writeOldRules();
   const stage = await start({
-    stateMachines: () => classes.map((Recipe) => new Recipe()),
     clients: { authenticate: ({ token }) => ({ subject: token }), ...clients },
-    node: { holdUpgrades: revision === 1 },
   });
   const { cluster, run } = stage;
-  /** Replays the log, and holds no upgrade any more. */
+  /** Replays the log, and goes on under the newest rules. */
   const restart = async () => {
     await run(cluster.stop(1));
-    await run(cluster.boot(1, { holdUpgrades: false }));
+    stopWritingOldRules();
+    await run(cluster.boot(1));
     await cluster.advance(3_000);
   };
   return { ...stage, restart, signIn: (token: string) => cluster.connect({ token }) };

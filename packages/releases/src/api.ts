@@ -23,6 +23,7 @@ export interface ReleaseModules {
   readonly gaios: Readonly<Record<(typeof GAIOS_EXPORTS)[number], unknown>>;
   readonly 'gaios/sqlite': object;
   readonly 'gaios/recipes': object;
+  readonly 'gaios/migrate': object;
 }
 
 /** The variable by which the code of a release reaches its `process`, which has no environment variables. */

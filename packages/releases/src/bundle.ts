@@ -27,6 +27,7 @@ const ENTRIES: ReadonlyMap<string, keyof ReleaseModules> = new Map([
   ['@gaios/sm-sqlite', 'gaios/sqlite'],
   ['gaios/recipes', 'gaios/recipes'],
   ['@gaios/recipes', 'gaios/recipes'],
+  ['gaios/migrate', 'gaios/migrate'],
 ]);
 
 const SYNTAX = {
@@ -125,7 +126,7 @@ const imports: Esbuild.Plugin = {
     build.onResolve({ filter: /^@?gaios(\/|$)/ }, ({ path }) => {
       const entry = ENTRIES.get(path);
       if (entry !== undefined) return { path: entry, external: true, sideEffects: false };
-      const text = `a release cannot import ${path}. It may import gaios, gaios/sqlite, gaios/drizzle and gaios/recipes; move this code into the module that starts the node`;
+      const text = `a release cannot import ${path}. It may import gaios, gaios/sqlite, gaios/drizzle, gaios/recipes and gaios/migrate; move this code into the module that starts the node`;
       return { errors: [{ text }] };
     });
     build.onResolve({ filter: /^(node:)?process$/ }, ({ importer }) =>

@@ -1,6 +1,6 @@
 /** Finds the machines among the exports of a release, and refuses the classes that belong elsewhere. */
 
-import { Machine, smIdOf, STRICT } from '@gaios/machine';
+import { REPLICA, smIdOf, STRICT } from '@gaios/machine';
 import type { ReleasedClass } from '@gaios/machine/internal';
 import { GaiosError, printable, StateMachine } from '@gaios/sm-base';
 
@@ -60,8 +60,9 @@ const whyNotReleased = (Class: ReleasedClass, recipes: object): string | undefin
   if (Object.values(recipes).some(isOwn))
     return `${Class.name} is a recipe, whose code comes with Gaios and not with a release. ${MOVE}`;
   if (STRICT in Class.prototype) return undefined;
-  const base = Class.prototype instanceof Machine ? 'extends Machine' : 'has another base class';
-  return `${Class.name} ${base}, but a release holds only classes that extend StrictMachine or StrictSqliteMachine. ${MOVE}`;
+  if (REPLICA in Class.prototype)
+    return `${Class.name} extends a class of gaios/migrate, which only replays old data. Export the typed machine that names it as \`static previous\``;
+  return `${Class.name} has another base class, but a release holds only classes that extend StrictMachine or StrictSqliteMachine. ${MOVE}`;
 };
 
 const whyNoId = (Class: ReleasedClass, others: ReadonlyMap<number, ReleasedClass>): string | undefined => {

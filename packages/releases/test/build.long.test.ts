@@ -217,12 +217,12 @@ describe('a mistake is told with its file and line', () => {
 
   test.each([
     [`export { StrictMapMachine } from 'gaios/recipes';`, 'is a recipe.*gaios serve'],
-    [`export class Old extends Machine { static smId = 2; }`, 'Old extends Machine.*gaios serve'],
+    [`export class Old extends Machine { static smId = 2; }`, 'Old extends a class of gaios/migrate'],
     [`export class Twin extends StrictMachine { static smId = 1; }`, 'have the same smId'],
     [`export class Nameless extends StrictMachine {}`, 'needs `static smId`'],
   ])('%s', (line, text) =>
     expectRefusal(
-      { 'machines.ts': machine(`import { Machine } from 'gaios';\n${line}`) },
+      { 'machines.ts': machine(`import { Machine } from 'gaios/migrate';\n${line}`) },
       new RegExp(`^machines\\.ts:2: .*${text}`),
     ),
   );

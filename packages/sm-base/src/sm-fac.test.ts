@@ -2,13 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { GaiosError } from './errors.ts';
 import { SMFac } from './sm-fac.ts';
 import { SnapshotStateMachine } from './snapshot-state-machine.ts';
-import {
-  RESERVED_SM_ID,
-  StateMachine,
-  TypedStateMachine,
-  type ExecuteContext,
-  type OperationCodec,
-} from './state-machine.ts';
+import { RESERVED_SM_ID, StateMachine } from './state-machine.ts';
 
 class Named extends StateMachine<string> {
   readonly smId: number;
@@ -77,25 +71,5 @@ describe('SMFac', () => {
 
   test.each([0, -1, 1.5, Number.NaN, RESERVED_SM_ID])('refuses the id %p', (smId) => {
     expect(codeOf(() => new SMFac(0, [new Named(smId)]))).toBe('INVALID_ARGUMENT');
-  });
-});
-
-describe('TypedStateMachine', () => {
-  test('decodes the operation before it applies it', async () => {
-    class Adder extends TypedStateMachine<{ by: number }, number> {
-      readonly smId = 1;
-      readonly codec: OperationCodec<{ by: number }> = {
-        encode: ({ by }) => Uint8Array.of(by),
-        decode: (value) => ({ by: value[0] ?? 0 }),
-      };
-      sum = 0;
-      override apply({ by }: { by: number }, _context: ExecuteContext): number {
-        return (this.sum += by);
-      }
-    }
-    const adder = new Adder();
-    const context = { groupIdx: 0, instanceId: 1, batchIndex: 0, nowMs: 0 };
-    expect(await adder.execute(adder.codec.encode({ by: 2 }), context)).toBe(2);
-    expect(await adder.execute(adder.codec.encode({ by: 3 }), context)).toBe(5);
   });
 });

@@ -44,17 +44,8 @@ import type { SharedDatabase } from './tables/shared-database.ts';
 export const LENT: unique symbol = Symbol('shared database');
 
 /**
- * A `Machine` with `migrations` and `this.database` in place of `state`. Its sessions, timers, events and effects change
- * in the same transaction as its rows. Names of tables that begin with `gaios_` are taken. The node closes the database.
- *
- * ```ts
- * class Notes extends SqliteMachine {
- *   static readonly smId = 1;
- *   migrations = ['CREATE TABLE notes (text TEXT NOT NULL)'];
- *   add = this.command(z.string(), (text) => this.database.run('INSERT INTO notes VALUES (?)', text).lastInsertRowid);
- *   count = this.view(() => Number(this.database.value('SELECT count(*) FROM notes')));
- * }
- * ```
+ * A `Machine` with `migrations` and `this.database` in place of `state`. Like `Machine`, it only replays old data, as the
+ * `static previous` of a `StrictSqliteMachine` (docs/upgrading.md, "Classes of 0.2.0").
  */
 export abstract class SqliteMachine<Event = never> extends SqliteStateMachine implements AnyMachine<Event> {
   abstract override readonly migrations: readonly Migration[];

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 import { examineDatabase } from '../src/checkpoints/examine.ts';
-import { SqliteMachine } from '../src/index.ts';
+import { SqliteMachine } from '../src/sqlite-machine.ts';
 import { Bench } from './support/numbers.ts';
 import { ReleasedLog, withSteps } from './support/released-log.ts';
 import { errorOf, StrictLog } from './support/strict-log.ts';

@@ -1,7 +1,7 @@
 /** The PRAGMAs of migrations, above all those with which a table is rebuilt. */
 
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { SqliteMachine } from '../src/index.ts';
+import { SqliteMachine } from '../src/sqlite-machine.ts';
 import { Bench, FIRST_STEPS } from './support/numbers.ts';
 import { errorOf, StrictLog } from './support/strict-log.ts';
 

@@ -11,7 +11,7 @@ import { examinerOf } from '@gaios/sm-base/internal';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 import { examineDatabase } from '../src/checkpoints/examine.ts';
-import { SqliteMachine } from '../src/index.ts';
+import { SqliteMachine } from '../src/sqlite-machine.ts';
 import { createStrictTables } from '../src/tables/sqlite-store.ts';
 
 class Empty extends SqliteMachine {

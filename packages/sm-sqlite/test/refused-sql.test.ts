@@ -3,7 +3,8 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import Database from 'better-sqlite3';
 import { featuresOf } from '@gaios/machine/internal';
-import { SqliteMachine, SqliteStateMachine } from '../src/index.ts';
+import { SqliteStateMachine } from '../src/index.ts';
+import { SqliteMachine } from '../src/sqlite-machine.ts';
 import { UserDatabase } from '../src/sql/user-database.ts';
 import { at, Bench, bytes } from './support/numbers.ts';
 

@@ -3,7 +3,7 @@
 import { types } from 'node:util';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import Database from 'better-sqlite3';
-import { SqliteMachine } from '../src/index.ts';
+import { SqliteMachine } from '../src/sqlite-machine.ts';
 import { Statements } from '../src/database/statements.ts';
 import { at, Bench, bytes } from './support/numbers.ts';
 import { errorOf, StrictLog } from './support/strict-log.ts';

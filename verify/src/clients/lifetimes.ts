@@ -7,11 +7,10 @@ export type Lifetime = (step: Step<unknown>) => boolean;
 
 export const FOR_EVER: Lifetime = () => false;
 
-/** Version 1 counts on the agreed time, and version 2 on the clock of durations. */
-export const after = (durationMs: number, start: Step<unknown>): Lifetime => {
-  const clock = start.version === 1 ? 'nowMs' : 'elapsedMs';
-  return (step) => step[clock] >= start[clock] + durationMs;
-};
+export const after =
+  (durationMs: number, start: Step<unknown>): Lifetime =>
+  (step) =>
+    step.elapsedMs >= start.elapsedMs + durationMs;
 
 export class Leases {
   readonly #leases = new Map<string, { readonly ttlMs: number; isOver: Lifetime }>();

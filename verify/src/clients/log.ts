@@ -45,7 +45,6 @@ export interface Step<Event> {
   readonly argument: Argument;
   readonly result: unknown;
   readonly events: readonly Event[];
-  readonly version: number;
   /** Of the caller. */
   readonly subject: string | undefined;
   /** The agreed time, and the clock of durations. */
@@ -116,7 +115,6 @@ const recorderOf = (machine: StateMachine) => {
             argument,
             result: asSent(result),
             events,
-            version: definition.version,
             subject: (at as { caller?: { subject: string } }).caller?.subject,
           });
         return result;

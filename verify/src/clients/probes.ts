@@ -25,21 +25,13 @@ interface Roles {
 
 const TOKEN = 'a token of enough bytes';
 const TTL_MS = 5_000;
-/** What is left of `TTL_MS` with the default bound on drift, and in version 1 with that on skew. */
+/** What is left of `TTL_MS` with the default bound on drift. */
 const SAFE_MS = (TTL_MS * 0.91) / 1.09;
-const SAFE_OF_VERSION_1_MS = (TTL_MS - 2 * 1_000) * 0.91;
-
-/** A subclass stays with version 1. */
-class OldLockMachine extends LockMachine {}
 
 const staged =
-  (
-    probe: (stage: Roles) => Promise<void>,
-    clients: TestClusterOptions['clients'] = {},
-    Locking = LockMachine,
-  ) =>
+  (probe: (stage: Roles) => Promise<void>, clients: TestClusterOptions['clients'] = {}) =>
   (): Promise<void> => {
-    const stateMachines = () => [new Locking(), new MapMachine(), new QueueMachine()];
+    const stateMachines = () => [new LockMachine(), new MapMachine(), new QueueMachine()];
     return onCluster({ clients, stateMachines }, (cluster) => {
       const leader = (cluster.leaderOf(0) as Node).nodeId;
       return probe({ cluster, leader, follower: (leader % 3) + 1 });
@@ -52,32 +44,25 @@ const cutOffClients = (cluster: TestCluster): void =>
 const acquire = (client: Client): Promise<Lock> => new Locks(client).acquire('lock', { ttlMs: TTL_MS });
 
 /** Cuts off the holder, whose last confirmed request was first sent at `sentMs`. */
-const expectLost = async (
-  cluster: TestCluster,
-  lock: Lock,
-  sentMs: number,
-  safeMs = SAFE_MS,
-): Promise<void> => {
+const expectLost = async (cluster: TestCluster, lock: Lock, sentMs: number): Promise<void> => {
   cutOffClients(cluster);
-  await cluster.advance(sentMs + safeMs - 20 - cluster.clock.monotonicMs());
+  await cluster.advance(sentMs + SAFE_MS - 20 - cluster.clock.monotonicMs());
   expectEqual('held shortly before its time is over', lock.isHeld(), true);
   await cluster.advance(40);
   expectEqual('lost when its time is over', lock.lost.aborted, true);
 };
 
-const slowGrant =
-  (safeMs: number) =>
-  async ({ cluster }: Roles): Promise<void> => {
-    const client = await cluster.connect();
-    // Otherwise the first request would only ask for the version.
-    await cluster.complete((await cluster.complete(new Locks(client).acquire('other'))).release());
-    const sentMs = cluster.clock.monotonicMs();
-    cutOffClients(cluster);
-    const acquiring = acquire(client);
-    await cluster.advance(400);
-    cluster.clientNetwork.heal();
-    await expectLost(cluster, await cluster.complete(acquiring), sentMs, safeMs);
-  };
+const slowGrant = async ({ cluster }: Roles): Promise<void> => {
+  const client = await cluster.connect();
+  // Otherwise the first request would only ask for the cursor of hand-overs.
+  await cluster.complete((await cluster.complete(new Locks(client).acquire('other'))).release());
+  const sentMs = cluster.clock.monotonicMs();
+  cutOffClients(cluster);
+  const acquiring = acquire(client);
+  await cluster.advance(400);
+  cluster.clientNetwork.heal();
+  await expectLost(cluster, await cluster.complete(acquiring), sentMs);
+};
 
 /** The reply to the next command is lost, and the client stays cut off for this long. */
 const loseReply = async (cluster: TestCluster, forMs: number): Promise<void> => {
@@ -183,18 +168,6 @@ export const clientProbes = {
     { authorize: ({ name }) => name !== 'set' },
   ),
 
-  failedFirstUse: staged(async ({ cluster, leader }) => {
-    const map = new ReplicatedMap(await cluster.connect());
-    await cluster.complete(map.set('key', 'text'));
-    const end = await cluster.complete(endOf(() => map.increment('key')));
-    const needed = cluster.node(leader).status().groups[0]?.minGaiosVersion;
-    expectEqual(
-      'a failed first use, and the Gaios that it needs',
-      [end, needed],
-      ['NOT_AN_INTEGER', undefined],
-    );
-  }),
-
   lostReply: staged(async ({ cluster, leader }) => {
     const { clientNetwork, clock } = cluster;
     const map = new ReplicatedMap(await cluster.connect({ via: [leader] }));
@@ -257,8 +230,7 @@ export const clientProbes = {
     return staged(probe, { authorize: ({ kind }) => (admitted += Number(kind === 'watch')) >= 0 })();
   },
 
-  slowGrant: staged(slowGrant(SAFE_MS)),
-  slowGrantOfVersion1: staged(slowGrant(SAFE_OF_VERSION_1_MS), {}, OldLockMachine),
+  slowGrant: staged(slowGrant),
 
   slowRenewal: staged(async ({ cluster }) => {
     const client = await cluster.connect();

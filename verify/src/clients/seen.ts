@@ -48,8 +48,6 @@ export class Seen {
   readonly lives = new Map<object, LifeSeen>();
   /** The attempts that workers have got, as `id/attempt`. */
   readonly attempts = new Set<string>();
-  /** The tokens of claims with a lease, which depend on no wall clock. */
-  readonly leasedTokens = new Set<bigint>();
   readonly commands: CommandSeen[] = [];
   readonly mapCalls: MapCallSeen[] = [];
   /** What increments and reads have returned of the keys under `count/`. */

@@ -15,7 +15,7 @@ import type { SeededRandom } from '@gaios/testkit';
 import { violated } from '@gaios/testkit/internal';
 import { checkAttachment } from '../harness/attachment-checker.ts';
 import { attachmentOf, type Attachment } from '../harness/attachments.ts';
-import { checkAlone, type Trust } from './checkers.ts';
+import { checkAlone } from './checkers.ts';
 import type { CommandSeen, LifeSeen, MapCallSeen, Seen, WatchSeen } from './seen.ts';
 
 export interface Task {
@@ -26,8 +26,7 @@ export interface Task {
   readonly where: { readonly groupIdx: number };
   readonly seen: Seen;
   readonly random: SeededRandom;
-  readonly lockName: string;
-  readonly trusts: Trust;
+  readonly ratesAreRight: boolean;
   /** How long to wait for a lock or a job, if that must outlast an outage. */
   readonly waitMs: number | undefined;
   /** Otherwise the agreed time may stand for long, and delayed jobs with it. */
@@ -221,7 +220,7 @@ const holdLock = async (task: Task, name: string, ttlMs: number): Promise<void> 
   const lock = await new Locks(client, where)[random.chance(0.2) ? 'tryAcquire' : 'acquire'](name, options);
   if (lock === undefined) return count('not free');
   seen.locks.set(lock, name);
-  checkAlone(name, seen, task.trusts);
+  if (task.ratesAreRight) checkAlone(name, seen);
   count('held');
   await sleep(task, random.pick([1, 50, 300, 1_500]));
   if (!lock.isHeld()) count('lock lost');
@@ -229,7 +228,7 @@ const holdLock = async (task: Task, name: string, ttlMs: number): Promise<void> 
 };
 
 export const hold = (task: Task): Promise<void> =>
-  holdLock(task, task.lockName, 2 * task.client.timing.maxClockSkewMs + task.random.pick([300, 1_000]));
+  holdLock(task, 'lock', 2 * task.client.timing.maxClockSkewMs + task.random.pick([300, 1_000]));
 
 /** A claim that is left behind here does not run out before the end. */
 const holdOwn = (task: Task): Promise<void> => holdLock(task, `lock of ${task.life.name}`, 3_600_000);

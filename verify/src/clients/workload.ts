@@ -1,13 +1,7 @@
 /** Clients outside the cluster that use the recipes. An operation of the scenario starts a task of one client. */
 
 import type { CallError, Client } from '@gaios/client';
-import {
-  ReplicatedMap,
-  StrictLockMachine,
-  StrictMapMachine,
-  StrictQueueMachine,
-  type Caller,
-} from '@gaios/recipes';
+import { ReplicatedMap, LockMachine, MapMachine, QueueMachine, type Caller } from '@gaios/recipes';
 import { SeededRandom } from '@gaios/testkit';
 import { clockFaultsBeyond, runWithOutsiders, violated, type World } from '@gaios/testkit/internal';
 import { drawScenario } from '@gaios/testkit/sim';
@@ -15,6 +9,7 @@ import type { RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import { optionRows } from 'gaios';
 import { Host, hostFaults, openClientPorts, type Life } from '../harness/host.ts';
 import { HostWorkload, type TaskParts } from '../harness/host-workload.ts';
+import { beginWith, inOldClass } from '../harness/old-data.ts';
 import type { WorkloadReport } from '../harness/run.ts';
 import {
   checkClosed,
@@ -26,7 +21,7 @@ import {
   checkWatchers,
   heldBy,
 } from './checkers.ts';
-import type { LockState, Trust } from './checkers.ts';
+import type { LockState } from './checkers.ts';
 import { checkCounters } from './counter-checker.ts';
 import { FailOver } from './fail-over.ts';
 import { logOf, type Machines } from './log.ts';
@@ -36,26 +31,15 @@ import { drain, hold, lastingTasks, set, tasks, type Task } from './tasks.ts';
 
 const HOSTS = 3;
 const LOOK_MS = 211;
-/** Only the claims of version 1 may overlap in runs with these faults. With `clockFaultsBeyond`, all may. */
 const WALL_JUMPS = ['wallJump', 'leaderWallJump'];
-/** Version 1 is in force for a while if a voter is down at the first call. */
-const OF_FAULTS = new Set([
-  'TIMEOUT',
-  'ABORTED',
-  'NO_QUORUM',
-  'UNAVAILABLE',
-  'SESSION_EXPIRED',
-  'NOT_DEPLOYED',
-]);
-/** A node that has gone back to version 1 lacks names, and stalls once version 2 is in force. */
-const OF_DEPLOYMENTS = new Set(['UNKNOWN_NAME', 'GROUP_STALLED']);
+const OF_FAULTS = new Set(['TIMEOUT', 'ABORTED', 'NO_QUORUM', 'UNAVAILABLE', 'SESSION_EXPIRED']);
 /** Longer than the lease of a waiting worker. */
 const LONG_OUTAGE_MS = 35_000;
 const DAY_MS = 86_400_000;
 
 /** What a run has besides the usual faults. A long outage takes the most time, so it comes last, at seed 4. */
 const themeOf = (seed: number) =>
-  (['long outage', 'wall clocks', 'deployment', 'any clock'] as const)[seed % 4];
+  (['long outage', 'wall clocks', 'version 1', 'any clock'] as const)[seed % 4];
 
 export const drawRecipesScenario = (options: ScenarioOptions): Scenario => {
   const scenario = drawScenario({ operationsPerSecond: 30, ...options });
@@ -92,12 +76,14 @@ export const runRecipes = async (
     scenario,
     {
       ...options,
-      machines: [StrictLockMachine, StrictMapMachine, StrictQueueMachine],
-      deploy: themeOf(scenario.seed) === 'deployment',
+      machines: [LockMachine, MapMachine, QueueMachine],
       invariant: (state, { groupIdx }) =>
-        'lines' in (state as object) ? workload.checkHeld(state as LockState, groupIdx) : true,
+        'claims' in (state as object) ? workload.checkHeld(state as LockState, groupIdx) : true,
     },
-    (world) => (workload = new Workload(scenario, world)),
+    (world) => {
+      if (themeOf(scenario.seed) === 'version 1') beginWith(world, inOldClass);
+      return (workload = new Workload(scenario, world));
+    },
   );
   return workload.withCounts(report);
 };
@@ -155,7 +141,7 @@ class Workload extends HostWorkload<Task> {
 
   checkHeld(state: LockState, groupIdx: number): void {
     const seen = this.#groups[groupIdx] as Seen;
-    checkHeld(state, seen, this.#trustIn(seen));
+    checkHeld(state, seen, this.#ratesAreRight);
   }
 
   check(): void {
@@ -170,17 +156,11 @@ class Workload extends HostWorkload<Task> {
     }
   }
 
-  #trustIn({ leasedTokens }: Seen): Trust {
-    return (token) => this.#wallsAreRight || (this.#ratesAreRight && leasedTokens.has(token));
-  }
-
-  /** A node with the old version may refuse the clean-up at once. */
   #ended(life: Life, isClean: boolean): void {
-    const isTrusted = isClean && themeOf(this.seed) !== 'deployment';
-    if (isTrusted) this.count('closed');
+    if (isClean) this.count('closed');
     for (const [groupIdx, { lives }] of this.#groups.entries()) {
       const closedAfter = this.world.watcher.operations.history(groupIdx).length;
-      Object.assign(lives.get(life) ?? {}, isTrusted ? { closedAfter } : { end: 'died' });
+      Object.assign(lives.get(life) ?? {}, isClean ? { closedAfter } : { end: 'died' });
     }
   }
 
@@ -227,10 +207,8 @@ class Workload extends HostWorkload<Task> {
       where: { groupIdx },
       seen,
       random,
-      // If the agreed time has leapt ahead, it stands for long, and a dead holder of version 1 keeps its lock.
-      lockName: this.isHealed && !this.#wallsAreRight ? `lock ${this.last}` : 'lock',
       waitMs: this.#tooSoon() === undefined ? undefined : LONG_OUTAGE_MS + 4_000,
-      trusts: this.#trustIn(seen),
+      ratesAreRight: this.#ratesAreRight,
       wallsAreRight: this.#wallsAreRight,
       wallMs: () =>
         Math.floor(Math.min(...this.world.nodes.map(({ machineClock }) => machineClock.wallMs()))),
@@ -240,11 +218,7 @@ class Workload extends HostWorkload<Task> {
   }
 
   protected isExpected({ code }: CallError, life: Life): boolean {
-    return (
-      OF_FAULTS.has(code) ||
-      (code === 'CLOSED' && life.isClosing) ||
-      (OF_DEPLOYMENTS.has(code) && themeOf(this.seed) === 'deployment')
-    );
+    return OF_FAULTS.has(code) || (code === 'CLOSED' && life.isClosing);
   }
 
   readonly #look = (): void => {

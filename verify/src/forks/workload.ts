@@ -13,9 +13,9 @@ import type { ForkStatus, Node } from 'gaios';
 import { replicaPosition } from 'gaios/internal';
 import { callAt, type SimNode } from '../harness/operator.ts';
 import { nothingBeside, Tally, type Beside, type WorkloadReport } from '../harness/run.ts';
-import { Large, Released, Strict, type State } from './machines.ts';
+import { Large, Strict, type State } from './machines.ts';
 
-const CLASSES = [Released, Strict, Large, Strict] as const;
+const CLASSES = [Strict, Strict, Large, Strict] as const;
 const LOOK_MS = 503;
 /** The operator leaves a fork alone for this long, since it may yet be decided. */
 const PATIENCE_MS = 3_000;
@@ -127,12 +127,7 @@ class Workload extends Tally implements Outsiders {
     if (!this.#isFlawed) return;
     const forks = this.#forks();
     for (const { cause, reaction } of forks) this.count(`${cause} ${reaction}`);
-    const mustAct = forks.some(
-      ({ cause, reaction }) =>
-        cause === 'split' ||
-        reaction === 'waits' ||
-        (reaction === 'serves' && (this.#class as unknown) === Released),
-    );
+    const mustAct = forks.some(({ cause, reaction }) => cause === 'split' || reaction === 'waits');
     if (!this.#isHealed || (!mustAct && !(this.#refused && this.#members.some(isLoading))))
       this.#forkedSinceMs = Infinity;
     else if (world.nowMs - (this.#forkedSinceMs = Math.min(this.#forkedSinceMs, world.nowMs)) > PATIENCE_MS)

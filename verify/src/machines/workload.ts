@@ -1,4 +1,4 @@
-/** Runs the journals of a `Machine` and a `SqliteMachine`, with limits so small that they are reached all the time. */
+/** Runs the journals in memory and on SQLite, with limits so small that they are reached all the time. */
 
 import { SeededRandom } from '@gaios/testkit';
 import { drawScenario, runScenario } from '@gaios/testkit/sim';

@@ -90,7 +90,7 @@ export interface ByJournal {
 export interface ByStrict extends Omit<ByJournal, 'by'> {
   readonly by: 'strict';
   readonly name: 'strict' | 'sqlite-strict';
-  readonly versions: 'deployed' | 'newest' | 'oldest' | 'alone';
+  readonly versions: 'deployed' | 'newest' | 'alone';
 }
 
 /** Simulation of messages, durations and backups: `pnpm sim --workload messages`. */

@@ -102,16 +102,6 @@ export const clientBugs = {
     find: 'if (!isAdded) return decide();',
     replace: 'if (isAdded !== undefined) return decide();',
   }),
-  'failure-closes-way-back': bug(
-    'clients',
-    'a first use that fails enters the log',
-    probe('failedFirstUse'),
-    {
-      file: services('serving/calls'),
-      find: 'failure === undefined',
-      replace: 'failure !== null',
-    },
-  ),
   'watchers-unbounded': bug('clients', 'a connection may have any number of watchers', probe('watchersMax'), {
     file: services('clients/connection'),
     find: 'if (isPoll(request)) this.#watchers += by;',
@@ -179,16 +169,6 @@ export const clientBugs = {
     find: 'if (isAlive) this.confirm(sentMs);',
     replace: 'if (isAlive) this.confirm(sentMs && clock.monotonicMs());',
   }),
-  'ttl-with-one-skew': bug(
-    'locks',
-    'a holder of version 1 allows for the skew only once',
-    probe('slowGrantOfVersion1'),
-    {
-      file: recipe('callers/legacy/claims'),
-      find: '(ttlMs - 2 * maxClockSkewMs) * rate;',
-      replace: '(ttlMs - maxClockSkewMs) * rate;',
-    },
-  ),
   'ttl-without-drift': bug(
     'locks',
     "a holder does not allow for the drift of the leader's clock",
@@ -210,7 +190,7 @@ export const clientBugs = {
     probe('pausedHolder'),
     {
       file: recipe('callers/lock'),
-      find: 'if (!this.#claim.isConfirmed) this.#lose(LAPSED);',
+      find: 'if (!this.#ticket.isConfirmed) this.#lose(LAPSED);',
       replace: '',
     },
   ),

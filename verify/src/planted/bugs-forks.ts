@@ -53,7 +53,7 @@ export const forkBugs = {
   'fork-forgotten': bug(
     'a restart ends the report of a fork',
     [engine('audits/forks'), 'this.#checkpoints?.writeNote(note);', 'void note;'],
-    'oddEvent',
+    'oddFiles',
   ),
   'odd-replica-sends': bug(
     'a replica that differs gives its checkpoint to another node',
@@ -62,7 +62,7 @@ export const forkBugs = {
       "isOutvoted || disk === 'suspect'",
       "(isOutvoted && false) || disk === 'suspect'",
     ],
-    'oddState',
+    'oddFiles',
   ),
   'strict-replica-serves-on': bug(
     'a strict replica that differs does not reload',

@@ -3,14 +3,14 @@
  * operator chooses it. All later nodes must have that state.
  */
 
-import { Large, Released, Strict } from '../forks/machines.ts';
+import { Large, Strict } from '../forks/machines.ts';
 import { first } from '../platform/goals.ts';
 import type { Platform } from '../platform/platform.ts';
 import type { Application, Program } from '../platform/program.ts';
 
 export const forks = (platform: Platform): Application => {
   const { site, controller } = platform;
-  const Class = site.random.pick([Released, Strict, Large]) as typeof Strict;
+  const Class = site.random.pick([Strict, Strict, Large]);
   const machines = new WeakMap<Program, Strict>();
   let flaw = 0;
   const difference = (program: Program): string | undefined =>

@@ -68,7 +68,6 @@ export class Model {
   readonly #replies = new Map<string, string>();
   #version: number = VERSIONS.plain;
   #nowMs = 0;
-  #wasFull = false;
   #revision = 1;
   /** The revision of the first entry. */
   #firstRevision: number | undefined;
@@ -82,11 +81,11 @@ export class Model {
   execute({ value, nowMs, result, groupIdx, instanceId, batchIndex }: ExecutedOperation): void {
     const entry = decodeEntry(Buffer.from(value, 'latin1')) as Entry;
     const place = `the ${entry.kind} entry at ${groupIdx}/${instanceId}.${batchIndex}`;
-    if (entry.version === 0 && entry.kind !== 'upgrade' && !this.#wasFull)
-      violated('formats', `${place} has format 2, and the outbox of the Machine was never full`);
+    if (entry.version === undefined && commandsOf(entry).length > 0)
+      violated('formats', `${place} is a call for the class of 0.2.0, which only replays`);
     if (entry.kind === 'shared') this.#count('shared entry');
     if (entry.kind === 'shared' && this.#revision < 2)
-      violated('formats', `${place} comes under revision 1, and Gaios 0.3.0 cannot read it`);
+      violated('formats', `${place} comes under revision 1, which has no such entries`);
     let expected = VOID;
     if (this.#isVoid(entry)) this.#count(`void ${entry.kind}`);
     else {
@@ -94,7 +93,6 @@ export class Model {
       this.#revise(entry);
       expected = this.#apply(entry, result);
     }
-    this.#wasFull ||= this.#isFull;
     if (result !== expected) violated('model', `${place} is answered "${result}" instead of "${expected}"`);
   }
 

@@ -8,7 +8,7 @@ import { CheckpointWriter } from '@gaios/checkpoint';
 import { backUpTo } from '@gaios/backups/internal';
 import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { Machine, unchecked } from '../../../node/src/index.ts';
+import { StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { examineCheckpoint } from '../../../node/src/internal.ts';
 import { findCheckpoints, pathOf } from '@gaios/backups/restore/internal';
 import { folderSource } from '../../../cli/src/checkpoint/folder-source.ts';
@@ -25,7 +25,7 @@ class Users extends StrictSqliteMachine {
   add = this.command(unchecked(), (name) => void this.database.run('INSERT INTO users VALUES (?)', name));
 }
 
-class Notes extends Machine {
+class Notes extends StrictMachine {
   static smId = 2;
   state = { notes: [] };
   add = this.command(unchecked(), (note) => void this.state.notes.push(note));

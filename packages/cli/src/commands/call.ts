@@ -57,7 +57,6 @@ export const registerCall: Register = (parent, io) => {
           const detail = `machine ${wanted} has no command or view ${name}; it has ${known.join(', ') || 'none'}`;
           throw new CliError(detail, { code: 'UNKNOWN_NAME' });
         }
-        // A node of an older release would ignore the key.
         if (flags.idempotencyKey !== undefined && member.isStrict !== true)
           throw usage(
             `--idempotency-key needs a StrictMachine or StrictSqliteMachine, but ${wanted} is neither`,

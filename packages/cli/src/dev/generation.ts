@@ -12,8 +12,8 @@ const NODES = new URL(`nodes${extname(import.meta.url)}`, import.meta.url);
 
 export class Generation {
   readonly loaded: Promise<{ readonly stamps: Stamps; readonly failure?: Failure | undefined }>;
-  /** Resolves with advice. It stays pending if the nodes never serve. */
-  readonly ready: Promise<readonly string[]>;
+  /** It stays pending if the nodes never serve. */
+  readonly ready: Promise<unknown>;
   /** Resolves with the reason, unless the process was told to stop and did. */
   readonly ended: Promise<Failure | undefined>;
   readonly #child: ChildProcess;
@@ -38,7 +38,7 @@ export class Generation {
       });
     });
     this.loaded = Promise.race([next('loaded'), this.ended.then((why) => ({ stamps: {}, failure: why }))]);
-    this.ready = next('ready').then(({ advice }) => advice);
+    this.ready = next('ready');
   }
 
   start(): void {

@@ -2,13 +2,9 @@
 
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { REPLICA, STRICT } from '@gaios/machine';
-import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { printable } from '@gaios/sm-base';
 import { MATCHED_LOG_LINES } from '@gaios/sm-base/internal';
 import type { Node } from 'gaios';
-import { isSqlite } from '@gaios/backups/restore/internal';
-import type { MachinesModule } from '../module/machines-module.ts';
 
 /** Equal lines within this time are printed once, ms. */
 const REPEAT_MS = 5_000;
@@ -18,7 +14,6 @@ const TOLD_OTHERWISE = new Set<string>([
   MATCHED_LOG_LINES.stalled,
   MATCHED_LOG_LINES.nodeFailed,
 ]);
-const RECIPES = [LockMachine, MapMachine, QueueMachine].map(({ name }) => name);
 
 /** The folder with all packages of Gaios. */
 const PACKAGES = fileURLToPath(new URL('../../../', import.meta.url));
@@ -46,37 +41,14 @@ const placeOf = (error: unknown): string => {
 export const thrownLine = (error: unknown): string =>
   printable(`${error instanceof Error ? error.message : String(error)}${placeOf(error)}`);
 
-const isRecipe = (Class: { readonly name: string } | null): boolean =>
-  Class !== null && (RECIPES.includes(Class.name) || isRecipe(Object.getPrototypeOf(Class) as typeof Class));
-
 export class DevOutput {
   readonly #isJson: boolean;
   readonly #stopping: AbortSignal;
-  readonly #advice = new Set<string>();
   readonly #printedMs = new Map<string, number>();
 
   constructor(isJson: boolean, stopping: AbortSignal) {
     this.#isJson = isJson;
     this.#stopping = stopping;
-  }
-
-  /** What the strict classes offer, for each class that is not strict. */
-  get advice(): string[] {
-    return [...this.#advice];
-  }
-
-  /** The same module. Its machines are looked at as they are made. */
-  observing(module: MachinesModule): MachinesModule {
-    const open: MachinesModule['open'] = (...given) => {
-      const opened = module.open(...given);
-      const stateMachines: typeof opened.stateMachines = (...group) => {
-        const machines = opened.stateMachines(...group);
-        if (Array.isArray(machines)) for (const machine of machines as unknown[]) this.#advise(machine);
-        return machines;
-      };
-      return { stateMachines, close: () => opened.close() };
-    };
-    return { ...module, open };
   }
 
   follow(node: Node): void {
@@ -116,15 +88,6 @@ export class DevOutput {
     if (this.#printedMs.has(text)) return;
     this.#printedMs.set(text, nowMs);
     this.say(text);
-  }
-
-  #advise(machine: unknown): void {
-    if (typeof machine !== 'object' || machine === null || !(REPLICA in machine) || STRICT in machine) return;
-    if (isRecipe(machine.constructor)) return;
-    const strict = isSqlite(machine) ? 'StrictSqliteMachine' : 'StrictMachine';
-    this.#advice.add(
-      `If ${printable(machine.constructor.name)} extended ${strict}, a handler that throws would fail only its call, and its code could change safely.`,
-    );
   }
 }
 

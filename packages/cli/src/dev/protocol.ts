@@ -37,6 +37,5 @@ export interface Failure {
 export type Report =
   /** Without `failure`, the process waits for `start`. */
   | { readonly kind: 'loaded'; readonly stamps: Stamps; readonly failure?: Failure }
-  /** `advice`: lines about classes that are not strict. */
-  | { readonly kind: 'ready'; readonly advice: readonly string[] }
+  | { readonly kind: 'ready' }
   | { readonly kind: 'failed'; readonly failure: Failure };

@@ -24,7 +24,6 @@ export class Supervisor {
   readonly #options: SupervisorOptions;
   readonly #io: CliIo;
   readonly #aborted: Promise<undefined>;
-  readonly #advised = new Set<string>();
   #running: Generation | undefined;
   #stamps: Stamps = {};
   #hasServed = false;
@@ -84,18 +83,14 @@ export class Supervisor {
     this.#tell(await this.#running?.stop({ saves: true }, settings.inspector && this.#aborted), false);
     this.#running = next;
     if (!this.#io.signal.aborted) next.start();
-    void next.ready.then((advice) => this.#ready(advice));
+    void next.ready.then(() => this.#ready());
     return undefined;
   }
 
-  #ready(advice: readonly string[]): void {
+  #ready(): void {
     if (this.#hasServed) this.#say('The nodes serve the new code.');
     else this.#options.welcome();
     this.#hasServed = true;
-    for (const line of advice.filter((each) => !this.#advised.has(each))) {
-      this.#advised.add(line);
-      this.#say(line);
-    }
   }
 
   #tell(failure: Failure | undefined, saysWhatFollows = true): void {

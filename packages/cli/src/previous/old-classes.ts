@@ -33,7 +33,6 @@ export const oldClassesOf = (
     .flatMap(({ groupIdx, machines = [] }) =>
       machines
         .filter((each) => each.smId === smId)
-        // Gaios 0.2.0 reports no version.
         .map(
           ({
             version = 1,

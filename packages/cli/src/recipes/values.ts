@@ -10,10 +10,10 @@ import type { CliIo } from '../io.ts';
 const CELL_LENGTH_MAX = 100;
 
 export const valueOf = async (given: string, io: CliIo): Promise<unknown> =>
-  parseArgument((await argumentOf(given, io)) ?? '', true);
+  parseArgument((await argumentOf(given, io)) ?? '');
 
 export const jsonOf = (value: unknown, indent?: number): string =>
-  JSON.stringify(toJson(value, true), undefined, indent);
+  JSON.stringify(toJson(value), undefined, indent);
 
 /** For a table, where one long value would widen every row. */
 export const cellOf = (value: unknown): string | undefined => {

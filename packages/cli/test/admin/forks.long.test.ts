@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SqliteMachine, StrictSqliteMachine } from '@gaios/sm-sqlite';
+import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { afterAll, afterEach, expect, test } from '@jest/globals';
 import { advised } from '../../../../test/advice/list.ts';
-import { Machine, unchecked } from 'gaios';
+import { StrictMachine, unchecked } from 'gaios';
 import { until } from '@gaios/test-harness/sockets';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
 import { gaios } from '@gaios/test-harness/command';
@@ -29,7 +29,7 @@ const start = async (machineOf, compareIntervalMs = 100) => {
 };
 
 const walletWith = (fee) =>
-  new (class Wallet extends Machine {
+  new (class Wallet extends StrictMachine {
     static smId = 1;
     state = { cents: 2_000 };
     pay = this.command(unchecked(), (cents) => void (this.state.cents -= cents + fee));
@@ -54,17 +54,20 @@ test(
   'status, backups and exports tell of an odd replica until it has the state of the majority',
   async () => {
     await start((id) => walletWith(id === 1 ? 75 : 0));
+    // After its first difference, a replica reloads by itself.
+    const installed = new Promise((resolve) => live.node(1).once('checkpointInstalled', resolve));
+    await at(2).pay(0);
+    await installed;
+    await known(0);
     await at(2).pay(100);
     await known(1);
     const checked = await live.run(['status', '--check', ...only(3)]);
     expect(checked.code).toBe(1);
-    expect(checked.out).toMatch(
-      /node 1 differs from the majority in the state of Wallet \(machine 1\) in group 0.*gaios fork resolve/,
-    );
+    expect(checked.out).toMatch(/node 1 .* the state of Wallet \(machine 1\) in group 0.*gaios fork resolve/);
     const backup = await backUp('copy');
-    expect(backup.err).toMatch('warning: node 1 differs');
+    expect(backup.err).toMatch('warning: node 1 has loaded the state of the majority, and differs again');
     expect(JSON.parse(backup.out).checkpoints[0].from).toBe(live.adminOf(2));
-    expect(JSON.parse((await backUp('odd', ...only(1))).out).error.code).toBe('REPLICA_DIFFERS');
+    expect(JSON.parse((await backUp('odd', ...only(1))).out).error.code).toBe('GROUP_STALLED');
     const exported = await gaios([
       'checkpoint',
       'export',
@@ -81,7 +84,7 @@ test(
     expect((await live.run(['fork', 'resolve', '--keep', 9])).err).toMatch('node 9 has not answered');
     const alone = await live.run(['fork', 'resolve', '--keep', 1, '--overrule-majority', ...only(1)]);
     expect(alone.err).toMatch('node 2-3 must take part');
-    expect(await balances()).toEqual([1_825, 1_900, 1_900]);
+    await expect(at(1).balance()).rejects.toMatchObject({ code: 'GROUP_STALLED' });
 
     const resolve = advised('fork', checked.out).map((word) => (word === 'NODE' ? 3 : word));
     expect(await live.run(resolve)).toMatchObject({
@@ -107,7 +110,7 @@ test(
   async () => {
     await start(
       (id) =>
-        new (class extends SqliteMachine {
+        new (class extends StrictSqliteMachine {
           static smId = 1;
           migrations = ['CREATE TABLE items (n INTEGER)'];
           fill = this.command(() => {
@@ -145,7 +148,7 @@ test(
   async () => {
     await start(
       (id) =>
-        new (class extends SqliteMachine {
+        new (class extends StrictSqliteMachine {
           static smId = 1;
           migrations = ['CREATE TABLE items (n INTEGER, data BLOB)'];
           fill = this.command(() =>

@@ -57,7 +57,7 @@ const imported = async (schema, content, options = {}) => {
   for await (const piece of rowsOf(Readable.from([content]), {}, warn)) rows.push(...piece);
   return called(schema, columns.jsonOf(rows.at(-1)));
 };
-const called = (schema, json) => schema.parse(parseArgument(json, true));
+const called = (schema, json) => schema.parse(parseArgument(json));
 
 const cellOf = (value) => {
   if (value === null || value === undefined) return '';
@@ -71,7 +71,7 @@ test.each(FIELDS.map(([field, values, fitsCsv = false]) => [field, values, fitsC
   const schema = z.object({ id: z.int(), value: field });
   const options = fc.record({ utc: fc.constant(true), decimal: fc.constant(',') }, { requiredKeys: [] });
   const property = fc.asyncProperty(values, options, async (value, given) => {
-    const json = JSON.stringify(toJson({ id: 1, value }, true));
+    const json = JSON.stringify(toJson({ id: 1, value }));
     const expected = called(schema, json);
     expect(await imported(schema, json, given)).toEqual(expected);
     expect(await imported(schema, fitsCsv ? `id,value\n1,${cellOf(value)}` : json)).toEqual(expected);

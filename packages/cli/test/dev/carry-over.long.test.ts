@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { SqliteMachine, StrictSqliteMachine } from '@gaios/sm-sqlite';
-import { Machine, SnapshotStateMachine, StrictMachine, unchecked, type StateMachine } from 'gaios';
+import { StrictSqliteMachine } from '@gaios/sm-sqlite';
+import { SnapshotStateMachine, StrictMachine, unchecked, type StateMachine } from 'gaios';
 import { withReplay } from '@gaios/backups/restore/internal';
 import { carryOver } from '../../src/dev/carry-over.ts';
 import { withFolderOrBackup } from '../../src/log/folder.ts';
@@ -64,9 +64,9 @@ const written = (Class: Class, command: unknown): string => {
   return folder;
 };
 
-const inMemory = (initial: object, Base: typeof Machine = StrictMachine, statics = {}): Class =>
+const inMemory = (initial: object, statics = {}): Class =>
   Object.assign(
-    class Edited extends Base {
+    class Edited extends StrictMachine {
       static smId = 1;
       state: unknown = structuredClone(initial);
       run = this.command(unchecked(), (state) => void (this.state = state));
@@ -74,8 +74,8 @@ const inMemory = (initial: object, Base: typeof Machine = StrictMachine, statics
     statics,
   );
 
-const onSqlite = (steps: string[], Base: typeof SqliteMachine = StrictSqliteMachine): Class =>
-  class Edited extends Base {
+const onSqlite = (steps: string[]): Class =>
+  class Edited extends StrictSqliteMachine {
     static smId = 1;
     migrations = steps;
     run = this.command(unchecked<string>(), (sql) => this.database.exec(sql));
@@ -85,7 +85,6 @@ describe('a state in memory', () => {
   const INITIAL = { count: 0, limits: { daily: 1 }, users: { admin: 1 } };
   const STATE = { count: 5, limits: { daily: 9 }, users: { ann: 2 } };
   const strict = written(inMemory(INITIAL), STATE);
-  const plain = written(inMemory(INITIAL, Machine), STATE);
   const nested = written(inMemory({ plans: { free: { limits: { calls: 1 } } } }), {
     plans: { free: { limits: { calls: 9 } } },
   });
@@ -93,11 +92,9 @@ describe('a state in memory', () => {
   test.each([
     ['nothing', inMemory(INITIAL)],
     ['an initial value', inMemory({ ...INITIAL, count: 7 })],
-    ['the base class to Machine', inMemory(INITIAL, Machine)],
-    ['the version, without previous', inMemory(INITIAL, StrictMachine, { version: 4 })],
+    ['the version, without previous', inMemory(INITIAL, { version: 4 })],
   ])('stays as it is after a change of %s', async (_, Class) => {
-    for (const from of [strict, plain])
-      expect(await carried(from, Class)).toEqual({ state: STATE, said: [] });
+    expect(await carried(strict, Class)).toEqual({ state: STATE, said: [] });
   });
 
   test('follows fields that are added, removed, or of another type', async () => {
@@ -121,19 +118,8 @@ describe('a state in memory', () => {
     });
   });
 
-  test('of a Machine goes through its migrate, and loses no field', async () => {
-    const migrate = (old: typeof STATE) => ({ ...old, count: 10 * old.count });
-    expect(
-      (await carried(plain, inMemory({ count: 0, more: 1 }, Machine, { version: 2, migrate }))).state,
-    ).toEqual({
-      ...STATE,
-      count: 50,
-      more: 1,
-    });
-  });
-
   test('says that keys may be lost with another number of groups', async () => {
-    expect((await carried(strict, inMemory(INITIAL, StrictMachine, { groups: 2 }))).said).toEqual([
+    expect((await carried(strict, inMemory(INITIAL, { groups: 2 }))).said).toEqual([
       expect.stringMatching(/^! the number of groups has changed/),
     ]);
   });
@@ -155,14 +141,12 @@ describe('a database', () => {
   const log = [{ text: 'ann' }, { text: 'ann' }];
   const COPIED = 'its migrations were edited, so the rows were copied into the new tables';
   const strict = written(onSqlite([USERS, LOG]), ROWS);
-  const plain = written(onSqlite([USERS, LOG], SqliteMachine), ROWS);
 
-  test.each([StrictSqliteMachine, SqliteMachine])('gets appended steps, also in a %p', async (Base) => {
-    for (const from of [strict, plain])
-      expect(await carried(from, onSqlite([USERS, LOG, 'UPDATE users SET age = age + 1'], Base))).toEqual({
-        state: { log, users: users.map((user) => ({ ...user, age: user.age + 1 })) },
-        said: [],
-      });
+  test('gets appended steps', async () => {
+    expect(await carried(strict, onSqlite([USERS, LOG, 'UPDATE users SET age = age + 1']))).toEqual({
+      state: { log, users: users.map((user) => ({ ...user, age: user.age + 1 })) },
+      said: [],
+    });
   });
 
   test('says if a step loses a trigger, whether it was appended or edited', async () => {

@@ -8,8 +8,8 @@ import { freeDevPort } from '../../../../test/support/ports.ts';
 import { until } from '@gaios/test-harness/sockets';
 import { GAIOS, ServerProcess } from '@gaios/test-harness/server-process';
 
-const IMPORTS = `import { Machine, StrictMachine, unchecked } from 'gaios';
-import { SqliteMachine, StrictSqliteMachine } from '@gaios/sm-sqlite';
+const IMPORTS = `import { StrictMachine, unchecked } from 'gaios';
+import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 `;
 
 export class DevProject {

@@ -31,8 +31,8 @@ const machines = async (...smIds: number[]): Promise<Handle[]> => {
   return smIds.map((smId) => client.machine(smId) as unknown as Handle);
 };
 
-const wallet = ({ base = 'StrictMachine', state = 'paid: 0', fee = '0', more = '' } = {}): string => `
-export class Wallet extends ${base} {
+const wallet = ({ state = 'paid: 0', fee = '0', more = '' } = {}): string => `
+export class Wallet extends StrictMachine {
   static smId = 1;
   state = { ${state} };
   pay = this.command(unchecked<number>(), (cents) => { this.emit(cents); return (this.state.paid += cents + ${fee}); });
@@ -40,8 +40,8 @@ export class Wallet extends ${base} {
   ${more}
 }`;
 
-const notes = (steps: string[], base = 'StrictSqliteMachine'): string => `
-export class Notes extends ${base} {
+const notes = (steps: string[]): string => `
+export class Notes extends StrictSqliteMachine {
   static smId = 2;
   migrations = ${JSON.stringify(steps)};
   run = this.command(unchecked<string>(), (sql) => this.database.run(sql).lastInsertRowid);
@@ -55,8 +55,8 @@ test('new rules, fields and migrations take over the data, and a client goes on'
   project.write(
     'machines.ts',
     imported +
-      wallet({ base: 'Machine', fee: 'FEE.now' }) +
-      notes([TABLE], 'SqliteMachine') +
+      wallet({ fee: 'FEE.now' }) +
+      notes([TABLE]) +
       `export { LockMachine } from ${JSON.stringify(new URL('../../../recipes/dist/index.js', import.meta.url))};`,
   );
   await project.start();
@@ -67,9 +67,7 @@ test('new rules, fields and migrations take over the data, and a client goes on'
   expect((await first).value.event).toBe(100);
   for (const sql of ["INSERT INTO notes VALUES ('x'), ('a')", "DELETE FROM notes WHERE text = 'x'"])
     await table.run(sql);
-  expect(project.said).toMatch(
-    /^If Notes extended StrictSqliteMachine, .*\nIf Wallet extended StrictMachine, .*\n$/,
-  );
+  expect(project.said).toBe('');
 
   expect(await project.edit('export enum FEE { now = 30 }', 'fee.ts')).toBe(
     'fee.ts has changed.\nThe nodes serve the new code.\n',
@@ -137,17 +135,20 @@ test('a failing command is one line, and broken code costs no data', async () =>
   expect(await table.rows('SELECT * FROM notes')).toHaveLength(2);
 });
 
-test('a command that stalls a Machine is dropped, and a real version beside its exported previous class is upgraded to', async () => {
-  const code = wallet({ base: 'Machine', more: 'bug = this.command(() => this.state.no.such);' });
+test('a command that stalls its group is dropped, and a real version beside its exported previous class is upgraded to', async () => {
+  const code = wallet({
+    more: `bug = this.command(unchecked(), () => {});
+    execute(value, at) { return Buffer.from(value).includes('boom') ? this.no.such : super.execute(value, at); }`,
+  });
   project.write('machines.ts', code);
   await project.start();
   const [money] = await machines(1);
   await money.pay(100);
-  expect(await project.says('is stalled', () => expect(money.bug()).rejects.toThrow(/./))).toMatch(
-    /^error: group 0 is stalled: the command Wallet\.bug threw: .* \(machines\.ts:9:\d+\)\n/,
+  expect(await project.says('is stalled', () => expect(money.bug('boom')).rejects.toThrow(/./))).toMatch(
+    /^error: group 0 is stalled: .* \(machines\.ts:10:\d+\)\n/,
   );
   expect(await project.edit(`${code}\n`)).toContain(
-    'Machine 1 cannot execute bug(), so that command and its later ones were dropped',
+    'Machine 1 cannot execute bug("boom") [version 1], so that command and its later ones were dropped',
   );
   expect(await money.pay(1)).toBe(101);
 

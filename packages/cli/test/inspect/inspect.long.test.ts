@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { MapMachine, ReplicatedMap } from '@gaios/recipes';
-import { SqliteMachine, StrictSqliteMachine } from '@gaios/sm-sqlite';
+import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { groupOfKey, StrictMachine, unchecked, type NodeOptions } from 'gaios';
 import { until } from '@gaios/test-harness/sockets';
 import { AdminClient } from '../../src/admin/client.ts';
@@ -31,11 +31,6 @@ class Wallet extends StrictMachine {
   put = this.command(unchecked<[unknown, unknown]>(), (entry) => void this.state.accounts.set(...entry));
 }
 
-class Old extends SqliteMachine {
-  static readonly smId = 3;
-  migrations = [];
-}
-
 class Unused extends StrictSqliteMachine {
   static readonly smId = 4;
   migrations = ['CREATE TABLE notes (text TEXT)'];
@@ -47,7 +42,7 @@ const options =
     const directory = newFolder();
     return {
       stateMachines: () => [
-        ...[Bank, Old, Unused].map((Class) => new Class({ directory })),
+        ...[Bank, Unused].map((Class) => new Class({ directory })),
         new Wallet(),
         new MapMachine(),
       ],
@@ -213,7 +208,6 @@ describe('one node', () => {
     test.each([
       [['sql', 'Nobody', 'SELECT 1'], 'UNKNOWN_STATE_MACHINE', 'bank (1)'],
       [['sql', 'Wallet', 'SELECT 1', '--group', 0], 'NOT_QUERYABLE', 'gaios machine show'],
-      [['sql', 'Old', 'SELECT 1'], 'NOT_QUERYABLE', 'StrictSqliteMachine'],
       [['sql', 'Unused', 'SELECT 1'], 'NOT_DEPLOYED', 'first call'],
       [['sql', 'Unused', 'SELECT 1', '--key', 'ann'], 'INVALID_ARGUMENT', 'never been called with a key'],
       [['sql', 'Bank', 'SELECT 1'], 'INVALID_ARGUMENT', 'spread over 2 groups'],

@@ -12,11 +12,7 @@ import {
 } from '../../../services/src/serving/inspection/state-path.ts';
 import { excerptJson, excerptText } from '../../src/inspect/excerpt-text.ts';
 
-const at = (state: unknown, path: string): unknown =>
-  valueAt(
-    state,
-    parsePath(path, (json) => parseArgument(json, true)),
-  );
+const at = (state: unknown, path: string): unknown => valueAt(state, parsePath(path, parseArgument));
 const sent = (value: unknown, limit = 100): Excerpt =>
   decodeValue(encodeValue(excerptOf(value, limit), { bytesMax: 2 ** 21 })) as Excerpt;
 const text = (value: unknown, limit?: number): string => excerptText(sent(value, limit));

@@ -10,7 +10,7 @@ import { StateMachine } from '@gaios/sm-base';
 import { until } from '@gaios/test-harness/sockets';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
 import { gaios } from '@gaios/test-harness/command';
-import { Counter, Notes, Tree, Wallet, WalletV2 } from '@gaios/test-harness/modules/log/releases';
+import { Notes, Tree, Wallet, WalletV2 } from '@gaios/test-harness/modules/log/releases';
 import { CALL, moduleOf, newFolder, withNode } from '@gaios/test-harness/log-folders';
 
 const SLOW_MS = 120_000;
@@ -98,7 +98,7 @@ describe('a strict machine whose only commands are in group 2, before the last c
     expect(await notChecked('FeeWallet', '--to', 1)).toMatch(/outside --from and --to.*\n.*not groups 1-2/);
     expect(await notChecked('SharingV2')).toContain('Both modules import the same class Wallet');
     expect(await notChecked('SameWallet Counter')).toMatch(/Counter \(machine 2\) is only in .*Counter\.mjs/);
-    const one = await against('Wallet Counter', folder, 'FeeWallet CounterV2', '--machine', 'Counter');
+    const one = await against('Wallet Counter', folder, 'FeeWallet Counter', '--machine', 'Counter');
     expect(one.out).toContain('Wallet (machine 1) was left out by --machine');
   });
 
@@ -108,46 +108,28 @@ describe('a strict machine whose only commands are in group 2, before the last c
   });
 });
 
-describe('classes that are not strict, without a checkpoint', () => {
+describe('a SqliteStateMachine without a checkpoint', () => {
   const folder = newFolder();
-  const check = (next: string, ...more: string[]) => against('Counter Notes', folder, next, ...more);
+  const check = (next: string) => against('Notes', folder, next);
 
-  beforeAll(
-    () =>
-      withNode(
-        folder,
-        async (node) => {
-          await node.machine(Counter).add(500);
-          for (const text of ['twice', 'twice']) await node.machine(Notes).add(text);
-        },
-        { stateMachines: () => [new Counter(), new Notes({ directory: join(folder, 'machines') })] },
-      ),
-    SLOW_MS,
-  );
+  beforeAll(async () => {
+    const notes = new Notes({ directory: join(folder, 'machines') });
+    const propose = (node) => node.propose(0, Buffer.from('twice'), notes.smId, CALL);
+    await withNode(folder, propose, { stateMachines: () => [notes] });
+    notes.close();
+  }, SLOW_MS);
 
-  test('a new shape and a new column pass without a view', async () => {
-    const { code, out } = await check('CounterV2 NotesWithColumn');
-    expect(out).toMatch(/Counter2 .* migrated\nNotes .* migrated\n/);
-    expect(code).toBe(0);
-  });
-
-  test.each([
-    [
-      'LosingCounterV2 Notes',
-      [],
-      /^The migration of Counter2 .* would differ\.\n  migrated  \{"sum":0\}\n  replayed  \{"sum":500\}/,
-    ],
-    ['LosingCounterV2 Notes', ['--machine', '2', '--view', 'count'], /\n  before  500\n  after   0\n/],
-    ['Counter NotesInCapitals', [], /^The migration of Notes .*\n  migrated .*TWICE.*\n  replayed .*twice/],
-    ['Counter UniqueNotes', [], /^The upgrade of StrictNotes in group 0 fails: .*UNIQUE/],
-  ])('%s %j fails', async (next, more, text) => {
-    expect(await check(next, ...more)).toMatchObject({ code: 1, out: expect.stringMatching(text) });
-  });
-
-  test('the migrations of a strict class may change any data', async () => {
-    expect(await check('Counter StrictNotes')).toMatchObject({
+  test('a new column passes without a view', async () => {
+    expect(await check('NotesWithColumn')).toMatchObject({
       code: 0,
-      out: expect.stringContaining('upgraded from version 1 to 2'),
+      out: expect.stringMatching(/Notes .* migrated\n/),
+    });
+  });
+
+  test('a migration fails if it gives other rows than a replay', async () => {
+    expect(await check('NotesInCapitals')).toMatchObject({
+      code: 1,
+      out: expect.stringMatching(/^The migration of Notes .*\n  migrated .*TWICE.*\n  replayed .*twice/),
     });
   });
 });

@@ -65,10 +65,7 @@ test(
   async () => {
     await start([1, 2, 3], OrdersV1, { holdUpgrades: true });
     for (const groupIdx of [0, 1]) await orders(groupIdx).order([]);
-    await prints(
-      ['machine', 'list'],
-      /\nOrdersV1 +1 +0-2 +none yet \(2\), 1 \(0-1\) +0 +0 +0 +0\n\n.* rules of Gaios 0\.3\.0 in groups 0-1\..*\n$/,
-    );
+    await prints(['machine', 'list'], /\nOrdersV1 +1 +0-2 +none yet \(2\), 1 \(0-1\) +0 +0 +0 +0\n$/);
     const deploy = async (id: number) => {
       code.set(id, Orders);
       await live.restart(id);
@@ -88,10 +85,11 @@ test(
     await deploy(3);
     await prints(['status'], 'is held. Release it with `gaios machine upgrade Orders`');
 
-    expect(await live.run(['machine', 'upgrade', 'Orders'], NO_SECRET)).toMatchObject({ code: 2 });
+    const release = advised('upgrade held', (await live.run(['status'])).out);
+    expect(await live.run(release, NO_SECRET)).toMatchObject({ code: 2 });
     for (const groupIdx of [0, 1])
-      expect((await live.run(['machine', 'upgrade', 1, '--group', groupIdx])).out).toBe(
-        `Orders: version 2 and the new rules are in force in group ${groupIdx}.\n`,
+      expect((await live.run([...release, '--group', groupIdx])).out).toBe(
+        `Orders: version 2 is in force in group ${groupIdx}.\n`,
       );
     await prints(['machine', 'list'], /keep the class of version 1\. It was never called in group 2/);
     expect((await live.run(['status'])).out).not.toContain('You can delete');

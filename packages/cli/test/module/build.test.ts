@@ -25,7 +25,7 @@ mkdirSync(join(folder, 'node_modules'));
 symlinkSync(fileURLToPath(new URL('../../../node', import.meta.url)), join(folder, 'node_modules/gaios'));
 
 const saved = (name: string, text: string): string => {
-  writeFileSync(join(folder, name), `import { Machine, StrictMachine } from 'gaios';\n${text}`);
+  writeFileSync(join(folder, name), `import { StrictMachine } from 'gaios';\n${text}`);
   return join(folder, name);
 };
 
@@ -92,7 +92,7 @@ test('the build does not overwrite a module', async () => {
 test('classes are served beside a release, and its own are served once', async () => {
   const server = saved(
     'beside.mjs',
-    `${NAMES_RELEASE} export * from './machines.mjs'; export class Old extends Machine { static smId = 2; state = {}; }`,
+    `${NAMES_RELEASE} export * from './machines.mjs'; export class Old extends StrictMachine { static smId = 2; state = {}; }`,
   );
   expect(JSON.parse((await check(server)).out)).toMatchObject({ machines: 'Counter, Old' });
   expect((await check(server, ['--group-count=1'])).out).toContain('--group-count 2');

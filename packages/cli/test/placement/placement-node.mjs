@@ -1,12 +1,12 @@
 /** A node for rebalance.long.test.ts. It calls the machines of all groups until its parent tells it to stop. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Machine, Node, reject } from 'gaios';
+import { StrictMachine, Node, reject } from 'gaios';
 
 const anything = { '~standard': { version: 1, vendor: 'test', validate: (value) => ({ value }) } };
 
 /** Takes from each writer only its next number, so a command that is lost or repeated shows at once. */
-class Ledger extends Machine {
+class Ledger extends StrictMachine {
   static smId = 1;
   state = {};
   append = this.command(anything, ([writer, number]) => {

@@ -2,9 +2,9 @@
 
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { Node, TypedStateMachine, type GaiosError, type StateMachine } from '../../../node/src/index.ts';
+import { Node, type GaiosError, type StateMachine } from '../../../node/src/index.ts';
 import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
-import { Counter, COUNTER, text, untext } from '@gaios/test-harness/machines';
+import { Counter, COUNTER, text } from '@gaios/test-harness/machines';
 
 let lines: { message: string; error?: GaiosError }[] = [];
 const logger = {
@@ -189,48 +189,5 @@ describe('a wrong shape', () => {
       .catch(() => {});
     await cluster.advance(3000);
     expect(cluster.node(1).status().groups[0]).toMatchObject({ state: 'stalled' });
-  });
-});
-
-describe('a value that a TypedStateMachine cannot decode', () => {
-  class Doubler extends TypedStateMachine<number> {
-    readonly smId = 1;
-    readonly codec = {
-      encode: (n: number) => text(`${n}`),
-      decode: (value: Uint8Array) => JSON.parse(untext(value)) as number,
-    };
-    apply(n: number): unknown {
-      if (n < 0) throw new Error('not now');
-      return 2 * n;
-    }
-  }
-  const applyUndecodable = (error: Error, value: Uint8Array): string => `${error.name} in ${untext(value)}`;
-  const context = { groupIdx: 0, instanceId: 1, batchIndex: 0, nowMs: 0 };
-
-  test('becomes a result with applyUndecodable, and the group goes on', async () => {
-    const cluster = await start({
-      stateMachines: () => [Object.assign(new Doubler(), { applyUndecodable })],
-    });
-    const results = await cluster.complete(cluster.node(1).batchPropose(0, [text('{'), text('2')], 1));
-    expect(results.map(({ result }) => result)).toEqual(['SyntaxError in {', 4]);
-  });
-
-  test('is thrown without it, as is every error of apply, and a missing codec', () => {
-    const lenient = Object.assign(new Doubler(), { applyUndecodable });
-    expect(() => new Doubler().execute(text('{'), context)).toThrow('JSON');
-    expect(() => lenient.execute(text('-1'), context)).toThrow('not now');
-    expect(() => Object.assign(lenient, { codec: undefined }).execute(text('1'), context)).toThrow(
-      'must have a codec',
-    );
-  });
-
-  test('may come from a decode that returns a promise', async () => {
-    const codec = {
-      decode: (value: Uint8Array) =>
-        Promise.resolve(untext(value)).then((json) => JSON.parse(json) as unknown),
-    };
-    const machine = Object.assign(new Doubler(), { applyUndecodable, codec });
-    expect(await machine.execute(text('2'), context)).toBe(4);
-    expect(await machine.execute(text('{'), context)).toBe('SyntaxError in {');
   });
 });

@@ -1,7 +1,6 @@
 /** For `gaios dev`: fits a snapshot to a class whose `state` was edited in any way (../strict/adapt.ts). */
 
 import { printable } from '@gaios/sm-base';
-import { migratedState } from '../legacy/migration.ts';
 import type { Definition } from '../replica/definition.ts';
 import { releaseRows } from '../replica/releases.ts';
 import type { MachineReplica } from '../replica/replica.ts';
@@ -36,13 +35,10 @@ export const adaptSnapshot = (
 const stateForClass = (contents: SnapshotContents, target: Definition, adapted: Adapted): unknown => {
   const { store } = contents;
   const header = store.readHeader();
-  const { machine, version } = target;
-  const isMigrated = !target.isStrict && header.strict === undefined && contents.version < version;
-  const old = isMigrated ? migratedState(machine.constructor, contents) : contents.state;
-  const initial = copyState((machine as WithState).state);
+  const initial = copyState((target.machine as WithState).state);
   // A release records no fields.
   const recorded = header.strict?.release === undefined ? recordedFields(store, header) : undefined;
-  return fit(old, initial, 'state', { recorded, shape: shapeOf(initial), adapted });
+  return fit(contents.state, initial, 'state', { recorded, shape: shapeOf(initial), adapted });
 };
 
 /** New migrations run under the rules of production. Without any, a field of another type is reset, and not refused. */

@@ -5,11 +5,15 @@ import { throwIfRuntimeFailure } from '../determinism/runtime-failure.ts';
 import { staticGroupsOf } from '../protocol/classes.ts';
 import type { UpgradeEntry } from '../protocol/entry-kinds.ts';
 import { invalid } from '../protocol/errors.ts';
+import { extendsNewRecipe } from '../replay/advice.ts';
 import type { Definition } from '../replica/definition.ts';
 import { reasonOf } from '../replica/handlers.ts';
 import type { Operation } from '../replica/rules.ts';
 import { EMPTY_STRICT_HEADER, strictOf } from '../replica/store.ts';
 import { versionRecords, type VersionRecord } from '../replica/versions.ts';
+
+/** The recipes have the smIds above this one. */
+const RECIPES_ABOVE = 99_000_000;
 
 export const recordUpgrade = (
   { store, header, instanceId }: Pick<Operation, 'store' | 'header' | 'instanceId'>,
@@ -56,6 +60,9 @@ export const previousClassOf = ({
     throw invalid(`${name}.previous must be the class of the previous version`);
   const { smId: itsId, version: itsVersion = 1 } = previous as { smId?: unknown; version?: unknown };
   if (itsId !== smId) throw invalid(`${name}.previous must have the same smId as ${name}, which is ${smId}`);
+  // Both have inherited their version.
+  if (smId > RECIPES_ABOVE && itsVersion === version && !Object.hasOwn(previous, 'version'))
+    throw invalid(extendsNewRecipe(name));
   if (!((itsVersion as number) < version))
     throw invalid(
       `${name} needs a higher version than its previous class: write \`static version = ${Number(itsVersion) + 1}\``,

@@ -2,6 +2,7 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import type { UpgradeEntry } from '../protocol/entry-kinds.ts';
+import { lacksOldClass } from '../replay/advice.ts';
 import type { Definition } from './definition.ts';
 import type { Member } from './members.ts';
 import { strictOf, type Header, type Store, type Table } from './store.ts';
@@ -110,12 +111,7 @@ export class Versions {
   #missing(version: number): GaiosError {
     const { name, smId } = this.newest;
     const facts = { smId, version, versions: this.all.map((each) => each.version) };
-    if (version === 0) {
-      const detail =
-        `the data of ${name} was written by a Machine or SqliteMachine, and this node does not have that class. ` +
-        `Keep the old class, and give the new one a higher \`static version\` and \`static previous = TheOldClass\``;
-      return new GaiosError('MACHINE_VERSION_MISSING', detail, { facts });
-    }
+    if (version === 0) return new GaiosError('MACHINE_VERSION_MISSING', lacksOldClass(name), { facts });
     const needs = `the data of ${name} needs version ${version} of the class, and this node has only version ${facts.versions.join(' and ')}`;
     if (version > entryVersionOf(this.newest))
       return new GaiosError('MACHINE_VERSION_NEWER', `${needs}. Deploy the newer code on this node`, {

@@ -3,20 +3,21 @@
 import { describe, expect, test } from '@jest/globals';
 import * as v from 'valibot';
 import { z } from 'zod';
-import { CallError, isRejection, Machine, reject, unchecked } from '../../../node/src/index.ts';
+import { CallError, isRejection, StrictMachine, reject, unchecked } from '../../../node/src/index.ts';
 import { kinds, MemoryList, range, start } from '@gaios/test-harness/kinds';
 
 const nested = (depth) => range(depth).reduce((inner) => [inner], 0);
+const LINK = new URL('https://example.com');
 const invalid = (pattern) =>
   expect.objectContaining({ code: 'INVALID_ARGUMENT', message: expect.stringMatching(pattern) });
 
 describe.each(kinds)('%s', (_, List) => {
   class Odd extends List {
-    dated = this.command(() => ({ count: this.push('dated'), at: [new Date(0)] }));
+    linked = this.command(() => ({ count: this.push('linked'), at: [LINK] }));
     huge = this.command(() => new Uint8Array(2 ** 20 + this.push('huge')));
     wrap = this.command(unchecked(), (value) => this.emit([[[value]]]));
     broken = this.view(() => JSON.parse('{'));
-    datedView = this.view(() => ({ at: new Date(0) }));
+    linkedView = this.view(() => ({ at: LINK }));
     emitting = this.view(() => this.emit(1));
     refusing = this.view(() => reject('NO', { why: 1n }));
   }
@@ -36,13 +37,13 @@ describe.each(kinds)('%s', (_, List) => {
       [() => list.ad(1), 'UNKNOWN_NAME', { name: 'ad', known: expect.arrayContaining(['add']) }],
       [() => list.alarm(1), 'UNKNOWN_NAME'],
       [() => list.push(1), 'UNKNOWN_NAME'],
-      [() => list.keep({ list: [new Date()] }), 'NOT_ENCODABLE', { path: 'argument.list[0]' }],
+      [() => list.keep({ list: [LINK] }), 'NOT_ENCODABLE', { path: 'argument.list[0]' }],
       [() => list.keep(cycle), 'NOT_ENCODABLE', { path: 'argument.self' }],
       [() => list.keep(nested(65)), 'VALUE_TOO_LARGE'],
       [() => list.keep(new Uint8Array(2 ** 20)), 'VALUE_TOO_LARGE'],
       [() => list.broken(), 'MACHINE_QUERY_FAILED'],
       [() => list.emitting(), 'MACHINE_QUERY_FAILED'],
-      [() => list.datedView(), 'NOT_ENCODABLE', { path: 'result.at' }],
+      [() => list.linkedView(), 'NOT_ENCODABLE', { path: 'result.at' }],
       [() => leader.machine(2).add(1), 'UNKNOWN_STATE_MACHINE'],
       [() => leader.machine(Odd, { groupIdx: 9 }).add(1), 'UNKNOWN_GROUP'],
     ];
@@ -58,15 +59,15 @@ describe.each(kinds)('%s', (_, List) => {
 
   test('results that cannot be sent, events beyond the limits, and bytes that are no entry', async () => {
     const { leader, list, done, failure } = await start(Odd);
-    const lost = { code: 'RESULT_LOST', outcome: 'executed', retryable: false };
-    expect(await failure(list.dated())).toMatchObject({ ...lost, facts: { path: 'result.at[0]' } });
-    expect(await failure(list.huge())).toMatchObject(lost);
+    const failed = { code: 'COMMAND_FAILED', outcome: 'not-executed', retryable: false };
+    expect(await failure(list.linked())).toMatchObject(failed);
+    expect(await failure(list.huge())).toMatchObject(failed);
     const events = list.watch();
     await done(list.wrap(nested(64)));
     expect((await done(events.next())).value.event).toEqual(nested(67));
     for (const bytes of [[], [1, 2, 3], [0xff, 0x47, 0x4d, 1, 0], [0xff, 0x47, 0x4d, 1, 99]])
       expect((await done(leader.propose(0, Uint8Array.from(bytes), 1))).result.status).toBe('undecodable');
-    expect(await done(list.items())).toEqual(['dated', 'huge']);
+    expect(await done(list.items())).toEqual([]);
   });
 
   test('a full outbox, and cursors that are too old, foreign, made up or none', async () => {
@@ -151,20 +152,23 @@ test('a schema that throws, never answers, or gives what cannot be encoded', asy
       z.string().refine(() => new Promise(() => {})),
       () => 1,
     );
-    date = this.command(z.coerce.date(), () => 1);
+    link = this.command(
+      z.string().transform(() => LINK),
+      () => 1,
+    );
   }
   const { list, done, failure } = await start(Strict);
   const outcome = 'not-executed';
   expect(await failure(list.json('{'))).toMatchObject({ code: 'INVALID_ARGUMENT', outcome });
   expect(await failure(list.silent('a', { timeoutMs: 500 }))).toMatchObject({ code: 'TIMEOUT', outcome });
-  expect(await failure(list.date(0))).toMatchObject({ code: 'NOT_ENCODABLE', outcome });
+  expect(await failure(list.link(''))).toMatchObject({ code: 'NOT_ENCODABLE', outcome });
   expect(await done(list.add(1))).toBe(1);
 });
 
 test('a class with a mistake is refused before it runs', async () => {
   const { leader } = await start(MemoryList, { voters: 1 });
   const adding = (define) => () => {
-    class Wrong extends Machine {
+    class Wrong extends StrictMachine {
       static smId = 2;
     }
     const machine = new Wrong();
@@ -178,7 +182,7 @@ test('a class with a mistake is refused before it runs', async () => {
   expect(adding((m) => ({ a: m.command(Number, () => {}) }))).toThrow(invalid(/Standard Schema/));
   expect(adding((m) => ({ a: m.command((body, at) => [body, at]) }))).toThrow(invalid(/Standard Schema/));
   expect(adding(() => ({ smId: 3 }))).toThrow(invalid(/field smId/));
-  expect(() => new (class extends Machine {})()).toThrow(invalid(/static smId/));
+  expect(() => new (class extends StrictMachine {})()).toThrow(invalid(/static smId/));
   expect(() => leader.machine(new MemoryList())).toThrow(invalid(/pass the machine's class/));
   expect(() => leader.perform(MemoryList, 'male', () => {})).toThrow(/has no effect "male"; it has mail/);
 });

@@ -6,6 +6,7 @@ import { CommandBatches } from '../../../services/src/machines/commands/batches.
 import { Linger } from '../../../services/src/machines/commands/linger.ts';
 import { LocalMachine } from '../../../services/src/machines/local-machine.ts';
 import { commandsOf, decodeEntry, describeEntry } from '../../src/index.ts';
+import { writeOldRules } from '@gaios/test-harness/old-data';
 import { range, start } from '@gaios/test-harness/kinds';
 import { onEveryNode, strictKinds } from '@gaios/test-harness/strict';
 
@@ -76,8 +77,9 @@ describe.each(strictKinds)('%s', (_, Base) => {
     expect(sizes()).toEqual([2]);
   });
 
-  test('under revision 1, callers share no entry, since Gaios 0.3.0 could not read it', async () => {
-    const { bySubjects, sizes } = await begin(undefined, { node: { holdUpgrades: true } });
+  test('under revision 1, callers share no entry', async () => {
+    writeOldRules();
+    const { bySubjects, sizes } = await begin();
     expect(await bySubjects(['who', 'who', 'who'])).toEqual(['s0', 's1', 's2']);
     expect(sizes()).toEqual([1, 1, 1]);
   });

@@ -2,6 +2,7 @@
 
 import { getEventListeners } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { WIDE_WINDOW } from '../../src/protocol/service.ts';
 import { expect, test } from '@jest/globals';
 import { EXECUTED_BEFORE, groupOfKey } from '../../../node/src/index.ts';
 import { MemoryList, range, start } from '@gaios/test-harness/kinds';
@@ -22,16 +23,16 @@ test('an abort says of each call whether it may have run, and none runs after a 
   const { cluster, list, done } = await start(MemoryList);
   await done(list.add(-1));
   const controller = new AbortController();
-  const calls = range(200).map((i) => list.add(i, { signal: controller.signal }).catch((error) => error));
+  const calls = range(1_200).map((i) => list.add(i, { signal: controller.signal }).catch((error) => error));
   await cluster.advance(0.1);
   controller.abort('enough');
-  await done(list.add(200));
+  await done(list.add(1_200));
   const errors = await done(Promise.all(calls));
   expect(errors).toMatchObject(errors.map(() => ({ code: 'ABORTED', cause: 'enough', retryable: false })));
   const items = await done(list.items());
-  expect(items).toEqual([-1, ...range(items.length - 2), 200]);
+  expect(items).toEqual([-1, ...range(items.length - 2), 1_200]);
   expect(items.filter((i) => errors[i]?.outcome === 'not-executed')).toEqual([]);
-  expect(errors.slice(64).filter(({ outcome }) => outcome !== 'not-executed')).toEqual([]);
+  expect(errors.slice(WIDE_WINDOW).filter(({ outcome }) => outcome !== 'not-executed')).toEqual([]);
 });
 
 test('calls that fail their schema leave gaps that hold up no other', async () => {
@@ -44,7 +45,7 @@ test('a call that waits behind a full window keeps its own deadline', async () =
   const { cluster, follower, list, done, failure } = await start(MemoryList);
   await done(list.add(-1));
   cluster.partition([[follower.nodeId]]);
-  const patient = Promise.all(range(64).map((i) => list.add(i, { timeoutMs: 50_000 })));
+  const patient = Promise.all(range(WIDE_WINDOW).map((i) => list.add(i, { timeoutMs: 50_000 })));
   const late = await cluster.complete(
     list.add(99, { timeoutMs: 100 }).catch((error) => error),
     101,
@@ -53,7 +54,7 @@ test('a call that waits behind a full window keeps its own deadline', async () =
   expect(await failure(list.items({ timeoutMs: 100 }))).toMatchObject({ outcome: 'not-executed' });
   cluster.heal();
   await done(patient);
-  expect(await done(list.items())).toEqual([-1, ...range(64)]);
+  expect(await done(list.items())).toEqual([-1, ...range(WIDE_WINDOW)]);
 });
 
 test('an argument that looks like options is not taken for them while its call waits for a watcher', async () => {
@@ -111,11 +112,13 @@ test('close lets calls finish, fails those that cannot, and refuses new ones', a
   const cutOff = leader.machine(MemoryList);
   await done(cutOff.add(1));
   cluster.partition([[leader.nodeId]], { silent: true });
-  const errors = range(65).map((i) => cutOff.add(i, { timeoutMs: 600_000 }).catch((error) => error));
+  const errors = range(WIDE_WINDOW + 1).map((i) =>
+    cutOff.add(i, { timeoutMs: 600_000 }).catch((error) => error),
+  );
   await nextTurn();
   await cluster.stop(leader.nodeId);
   expect((await Promise.all(errors)).map(({ code, outcome }) => `${code} ${outcome}`)).toEqual([
-    ...range(64).map(() => 'CLOSED unknown'),
+    ...range(WIDE_WINDOW).map(() => 'CLOSED unknown'),
     'CLOSED not-executed',
   ]);
 });

@@ -4,7 +4,10 @@ import { crc32 } from 'node:zlib';
 import { decodeEntry, encodeEntry } from '@gaios/machine';
 import { expect, test } from '@jest/globals';
 import { encodeValue, groupOfKey } from '../../../node/src/index.ts';
-import { MemoryList, newFolder, range, SqliteList } from '@gaios/test-harness/kinds';
+import { Machine, SqliteMachine } from '../../../node/src/migrate.ts';
+import { memoryListOn, newFolder, range, sqliteListOn } from '@gaios/test-harness/kinds';
+
+const [MemoryList, SqliteList] = [memoryListOn(Machine), sqliteListOn(SqliteMachine)];
 
 const hex = (bytes) => Buffer.from(bytes).toString('hex');
 const random = { nextInteger: () => 0x1111_1111 };

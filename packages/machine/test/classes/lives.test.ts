@@ -1,9 +1,11 @@
-/** Starts, bugs in handlers, checkpoints and new versions of a class. */
+/** Starts, and bugs in handlers that stall a replica. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { describe, expect, test } from '@jest/globals';
-import { kinds, MemoryList, newFolder, SqliteList, start } from '@gaios/test-harness/kinds';
+import { kinds, newFolder, SqliteList, start } from '@gaios/test-harness/kinds';
+
+const recurse = () => recurse() + 1;
 
 describe.each(kinds)('%s', (_, List) => {
   const withBug = (isMended) =>
@@ -17,12 +19,12 @@ describe.each(kinds)('%s', (_, List) => {
         this.push(where);
         this.emit(where);
         this.mail.add(where);
-        if (!isMended(where)) throw new Error('a bug');
+        if (!isMended(where)) recurse();
       }
     };
 
   test.each(['command', 'timer'])(
-    'a %s that throws shows nothing, until corrected code runs it once',
+    'a %s that runs out of stack shows nothing, until corrected code runs it once',
     async (bug) => {
       const { cluster, code, list, done, failure } = await start(withBug((where) => where !== bug));
       const performed = [];
@@ -35,7 +37,7 @@ describe.each(kinds)('%s', (_, List) => {
       })().catch((error) => error);
       await failure(list.risky({ timeoutMs: 1_000 }));
       await cluster.advance(2_000);
-      const stalled = { code: 'GROUP_STALLED', message: expect.stringContaining('threw: a bug') };
+      const stalled = { code: 'GROUP_STALLED', message: expect.stringContaining('call stack') };
       expect(await failure(list.add(1))).toMatchObject({ ...stalled, outcome: 'not-executed' });
       expect(await failure(list.items())).toMatchObject(stalled);
       expect(await done(watching)).toMatchObject(stalled);
@@ -76,18 +78,18 @@ describe.each(kinds)('%s', (_, List) => {
 test('a start that fails closes the databases, so that the next one can open them', async () => {
   class Broken extends SqliteList {
     static smId = 2;
-    migrations = ['NO SQL'];
+    watch = this.view(() => 1);
   }
   const directory = newFolder();
   const run = (...classes) =>
     TestCluster.start({ voters: 1, stateMachines: () => classes.map((Class) => new Class({ directory })) });
-  await expect(run(SqliteList, Broken)).rejects.toMatchObject({ code: 'MACHINE_SCHEMA_FAILED' });
+  await expect(run(SqliteList, Broken)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
   const cluster = await run(SqliteList);
   expect(await cluster.complete(cluster.node(1).machine(SqliteList).add(1))).toBe(1);
   await cluster.close();
 });
 
-test('a SqliteMachine may serve its group again after that was destroyed', async () => {
+test('a StrictSqliteMachine may serve its group again after that was destroyed', async () => {
   const machine = new SqliteList({ directory: newFolder() });
   const cluster = await TestCluster.start({
     voters: 1,
@@ -102,36 +104,4 @@ test('a SqliteMachine may serve its group again after that was destroyed', async
     while ((await Promise.race([destroying, sleep(1, 'waiting')])) === 'waiting') await cluster.advance(10);
   }
   await cluster.close();
-});
-
-test('a state that cannot be encoded fails the checkpoint with its path, and the group goes on', async () => {
-  class Spoilt extends MemoryList {
-    spoil = this.command(() => this.push(new URL('https://example.com')));
-  }
-  const { leader, list, done, failure } = await start(Spoilt, { node: { tuning: { auditInterval: 2 } } });
-  await done(list.spoil());
-  const error = await failure(leader.checkpoint(0));
-  expect(error).toMatchObject({
-    code: 'CHECKPOINT_FAILED',
-    message: expect.stringContaining('state.items[0]'),
-  });
-  for (const count of [2, 3, 4, 5]) expect(await done(list.add(1))).toBe(count);
-});
-
-test('migrate carries a checkpoint forward, with its timers, and the old class refuses a newer one', async () => {
-  class Second extends MemoryList {
-    static version = 2;
-    static migrate = ({ items }, from) => ({ items, from });
-    from = this.view(() => this.state.from);
-  }
-  const { cluster, code, leader, list, done } = await start(MemoryList, { voters: 1 });
-  await done(Promise.all([list.add(7), list.after(5_000)]));
-  await done(leader.checkpoint(0));
-  code.Class = Second;
-  const node = await cluster.restart(1);
-  await cluster.advance(6_000);
-  expect(await done(node.machine(Second).from())).toBe(1);
-  expect(await done(node.machine(Second).items())).toEqual([7, { lateMs: expect.any(Number) }]);
-  const loading = new MemoryList().loadSnapshot(0, new Second().beginSnapshot().bytes);
-  await expect(loading).rejects.toThrow(/version 2 of List, and this node runs version 1/);
 });

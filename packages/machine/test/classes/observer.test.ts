@@ -1,7 +1,8 @@
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { replicaOf } from '@gaios/machine';
 import { NO_OBSERVER } from '@gaios/machine/internal';
-import { Machine, StrictMachine } from '../../../node/src/index.ts';
+import { StrictMachine } from '../../../node/src/index.ts';
+import { Machine } from '../../../node/src/migrate.ts';
 import { byHand } from './by-hand.ts';
 
 const withMembers = (Base) =>

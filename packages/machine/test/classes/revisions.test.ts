@@ -6,7 +6,8 @@ import { decodeEntry, encodeEntry, replicaOf } from '@gaios/machine';
 import { describe, expect, test } from '@jest/globals';
 import { byHand, random } from './by-hand.ts';
 import { newFolder, start } from '@gaios/test-harness/kinds';
-import { MemoryNumbers, onEveryNode, SqliteNumbers, statusOn, strictKinds } from '@gaios/test-harness/strict';
+import { stopWritingOldRules, writeOldRules } from '@gaios/test-harness/old-data';
+import { MemoryNumbers, onEveryNode, SqliteNumbers, strictKinds } from '@gaios/test-harness/strict';
 
 const hex = (bytes) => Buffer.from(bytes).toString('hex');
 const SWITCH = { kind: 'deployed', commands: [], version: 1, revision: 2 };
@@ -87,9 +88,6 @@ describe('an entry', () => {
   });
 });
 
-const HOLD = { holdUpgrades: true };
-const rulesOn = (run, nodeId) => statusOn(run, nodeId).machines[0].rulesUpgrade;
-
 describe.each(strictKinds)('a %s', (kind, Numbers) => {
   const startCounter = async (options) => {
     class Counter extends Numbers {
@@ -97,48 +95,31 @@ describe.each(strictKinds)('a %s', (kind, Numbers) => {
     }
     const run = await start(Counter, options);
     await run.done(run.list.count());
-    const restart = async (nodeId, given) => {
-      if (run.cluster.isRunning(nodeId)) await run.cluster.stop(nodeId);
-      await run.done(run.cluster.boot(nodeId, given));
-      await run.cluster.advance(3_000);
-    };
     const revisions = () =>
-      [1, 2, 3].map((nodeId) => replicaOf(run.objectOn(nodeId)).header(0).revision ?? 1);
-    return { ...run, restart, revisions };
+      run.cluster.nodes.map(({ nodeId }) => replicaOf(run.objectOn(nodeId)).header(0).revision ?? 1);
+    return { ...run, revisions };
   };
 
-  test('begins with the newest revision', async () => {
-    const run = await startCounter();
+  test('begins with the newest revision, also under holdUpgrades', async () => {
+    const run = await startCounter({ node: { holdUpgrades: true } });
     await run.cluster.waitForConvergence();
     const newest = kind === 'StrictSqliteMachine' ? 5 : 2;
-    expect([run.revisions(), rulesOn(run, 1)]).toEqual([[newest, newest, newest], undefined]);
+    expect(run.revisions()).toEqual([newest, newest, newest]);
   });
 
-  test('keeps revision 1 under holdUpgrades, until an operator releases the upgrade', async () => {
-    const run = await startCounter({ node: HOLD });
-    await run.cluster.advance(60_000);
-    expect([run.revisions(), rulesOn(run, 1)]).toEqual([[1, 1, 1], { to: 2, waitsFor: [], isHeld: true }]);
-    expect(await run.done(run.follower.machineAdmin(1).upgrade())).toBe(1);
-    await run.cluster.waitForConvergence();
-    expect([run.revisions(), rulesOn(run, 1)]).toEqual([[2, 2, 2], undefined]);
-  });
-
-  test('switches by itself once no voter holds or is down', async () => {
-    const run = await startCounter({ node: HOLD });
-    const { cluster, restart } = run;
-    for (const nodeId of [1, 2]) await restart(nodeId, { holdUpgrades: false });
-    await restart(3, HOLD);
-    expect([run.revisions(), rulesOn(run, 1)]).toEqual([[1, 1, 1], { to: 2, waitsFor: [], isHeld: true }]);
-    await cluster.stop(3);
-    await cluster.advance(60_000);
-    expect(rulesOn(run, 1)).toEqual({ to: 2, waitsFor: [3], isHeld: false });
-    expect(await run.failure(cluster.node(1).machineAdmin(1).upgrade())).toMatchObject({
-      code: 'NOT_DEPLOYED',
-      facts: { nodeIds: [3] },
-    });
-    await restart(3, { holdUpgrades: false });
-    expect([run.revisions(), rulesOn(run, 1)]).toEqual([[2, 2, 2], undefined]);
+  test('leaves revision 1 by itself, although upgrades are held and a voter is down', async () => {
+    writeOldRules();
+    const run = await startCounter({ node: { holdUpgrades: true } });
+    const { cluster, follower } = run;
+    await cluster.waitForConvergence();
+    expect(run.revisions()).toEqual([1, 1, 1]);
+    await cluster.stop(follower.nodeId);
+    stopWritingOldRules();
+    await cluster.advance(5_000);
+    expect(run.revisions()).toEqual([2, 2]);
+    await run.done(cluster.boot(follower.nodeId));
     expect(await onEveryNode(run)).toEqual([{ count: 1 }, { count: 1 }, { count: 1 }]);
+    expect(run.revisions()).toEqual([2, 2, 2]);
   });
 });
 

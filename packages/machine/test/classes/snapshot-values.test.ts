@@ -4,7 +4,10 @@ import { createHash } from 'node:crypto';
 import { inspect } from 'node:util';
 import { decodeState, decodeValue } from '@gaios/codec';
 import { expect, test } from '@jest/globals';
-import { MemoryList, range, start } from '@gaios/test-harness/kinds';
+import { memoryListOn, range } from '@gaios/test-harness/kinds';
+import { Machine } from '../../../node/src/migrate.ts';
+
+const MemoryList = memoryListOn(Machine);
 
 const holding = (value) => Object.assign(new MemoryList(), { state: { items: [0, value] } });
 
@@ -130,29 +133,4 @@ test('a Date makes it format 2, and a later format is refused as such', async ()
   await expect(new MemoryList().loadSnapshot(0, [bytes.with(1, 5)])).rejects.toMatchObject({
     code: 'MACHINE_VERSION_NEWER',
   });
-});
-
-test('a replica that lacks the traits raises no alarm, and one with other contents does', async () => {
-  const machines = new Map();
-  class Files extends MemoryList {
-    put = this.command(() => this.push([Buffer.from('hi'), Object.freeze({}), new Date(0)]));
-  }
-  const { cluster, done, leader, follower } = await start(Files, {
-    stateMachines: (_, nodeId) => [machines.set(nodeId, new Files()).get(nodeId)],
-    node: { tuning: { auditInterval: 1 } },
-  });
-  const alarms = [];
-  for (const node of cluster.nodes)
-    for (const name of ['checkpointDivergence', 'auditDivergence']) node.on(name, () => alarms.push(name));
-  const checked = async (first) => {
-    await cluster.advance(100);
-    machines.get(follower.nodeId).state.items[0] = [first, {}, new Date(0)];
-    await done(leader.checkpoint(0));
-    await done(leader.machine(Files).add(1));
-    await cluster.advance(100);
-    return new Set(alarms);
-  };
-  await done(leader.machine(Files).put());
-  expect(await checked(Uint8Array.from(Buffer.from('hi')))).toEqual(new Set());
-  expect(await checked(Buffer.from('ho'))).toEqual(new Set(['checkpointDivergence', 'auditDivergence']));
 });

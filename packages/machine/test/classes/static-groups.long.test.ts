@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { groupOfKey, Machine, unchecked } from '../../../node/src/index.ts';
-import { MemoryList, range, start } from '@gaios/test-harness/kinds';
-import { deploy, inMemory, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
+import { groupOfKey, unchecked } from '../../../node/src/index.ts';
+import { range, start } from '@gaios/test-harness/kinds';
+import { deploy, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
 
 const countsOn = (Numbers, groups) =>
   class Counts extends Numbers {
@@ -106,17 +106,8 @@ test('a number that is invalid, beyond the cluster, or not that of the previous 
   }
 });
 
-test('in a Machine, the name is the user’s own', async () => {
-  const { list, done } = await start(
-    class extends MemoryList {
-      static groups = ['admins'];
-    },
-  );
-  expect(await done(list.add(1))).toBe(1);
-});
-
 describe('a version that adds static groups', () => {
-  const Old = countsOn(inMemory(Machine), undefined);
+  const Old = countsOn(MemoryNumbers, undefined);
   const withGroups = (groups) =>
     Object.assign(countsOn(MemoryNumbers, groups), { version: 2, previous: Old });
   const key = keyIn(1, 2);

@@ -1,8 +1,9 @@
 /** A handler may catch an error of Gaios and store its text. Old entries then replay as they did only if that text stays. */
 
 import { expect, test } from '@jest/globals';
-import { start } from '@gaios/test-harness/kinds';
-import { Machine } from '../../../node/src/index.ts';
+import { decodeValue, encodeValue } from '@gaios/codec';
+import { byHand } from './by-hand.ts';
+import { Machine } from '../../../node/src/migrate.ts';
 
 class Catching extends Machine {
   static smId = 1;
@@ -17,7 +18,8 @@ class Catching extends Machine {
   });
 }
 
-test('the refusal of a duration keeps its text', async () => {
-  const { list: machine, done } = await start(Catching);
-  expect(await done(machine.grant())).toBe('expire.after needs a strict machine');
+test('the refusal of a duration keeps its text', () => {
+  const call = { name: 'grant', argument: encodeValue(undefined), session: '', number: 0, floor: 0 };
+  const reply = byHand(new Catching()).execute({ kind: 'command', ...call, version: undefined });
+  expect(decodeValue(reply.value)).toBe('expire.after needs a strict machine');
 });

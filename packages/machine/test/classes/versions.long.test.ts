@@ -1,15 +1,16 @@
 import { describe, expect, test } from '@jest/globals';
 import { z } from 'zod';
-import { Machine, StrictMachine } from '../../../node/src/index.ts';
-import { SqliteMachine, StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
+import { StrictMachine } from '../../../node/src/index.ts';
+import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
+import { Machine, SqliteMachine } from '../../../node/src/migrate.ts';
 import { range, start } from '@gaios/test-harness/kinds';
+import { proposeOld } from '@gaios/test-harness/old-data';
 import { deploy, inMemory, onEveryNode, onSqlite, statusOn } from '@gaios/test-harness/strict';
 
 const kinds = [
-  ['in memory', inMemory(Machine), inMemory(StrictMachine), (machine) => (machine.state.fees = 0)],
+  ['in memory', inMemory(StrictMachine), (machine) => (machine.state.fees = 0)],
   [
     'on SQLite',
-    onSqlite(SqliteMachine),
     onSqlite(StrictSqliteMachine),
     (machine) => machine.migrations.push('ALTER TABLE numbers ADD note TEXT'),
   ],
@@ -17,7 +18,7 @@ const kinds = [
 
 const versionsOf = (run) => [1, 2, 3].map((nodeId) => statusOn(run, nodeId).machines?.[0]?.version);
 
-describe.each(kinds)('%s', (_kind, PlainBase, StrictBase, addField) => {
+describe.each(kinds)('%s', (_kind, StrictBase, addField) => {
   const walletOn = (Base) =>
     class Wallet extends Base {
       pay = this.command(z.int(), (cents) => {
@@ -30,7 +31,6 @@ describe.each(kinds)('%s', (_kind, PlainBase, StrictBase, addField) => {
       remind = this.timer(() => {});
       mail = this.effect();
     };
-  const Plain = walletOn(PlainBase);
   const V1 = walletOn(StrictBase);
   const withFee = (previous) =>
     class Wallet extends V1 {
@@ -48,14 +48,11 @@ describe.each(kinds)('%s', (_kind, PlainBase, StrictBase, addField) => {
     };
   const V2 = withFee(V1);
 
-  test.each([
-    ['a strict class', V1],
-    ['a class that is not strict', Plain],
-  ])('an upgrade from %s waits for every voter, and takes effect at one entry', async (_, Old) => {
-    const run = await start(Old);
+  test('an upgrade waits for every voter, and takes effect at one entry', async () => {
+    const run = await start(V1);
     const { cluster, done, failure } = run;
     await done(run.list.pay(1));
-    await deploy(run, withFee(Old), [1, 2]);
+    await deploy(run, V2, [1, 2]);
     const wallet = cluster.node(1).machine(1);
     expect(await done(wallet.pay(1))).toBe(2);
     expect(await failure(wallet.refund())).toMatchObject({ code: 'NOT_DEPLOYED', retryable: true });
@@ -64,10 +61,10 @@ describe.each(kinds)('%s', (_kind, PlainBase, StrictBase, addField) => {
       versions: [1, 2],
       upgrade: { to: 2, waitsFor: [3], isHeld: false },
     });
-    await deploy(run, withFee(Old), [3]);
+    await deploy(run, V2, [3]);
     expect(versionsOf(run)).toEqual([2, 2, 2]);
     expect(await done(wallet.pay('1'))).toBe(1_003);
-    await deploy(run, withFee(Old));
+    await deploy(run, V2);
     expect(await onEveryNode(run)).toEqual(range(3).map(() => ({ paid: 1_003 })));
   });
 
@@ -95,9 +92,7 @@ describe.each(kinds)('%s', (_kind, PlainBase, StrictBase, addField) => {
 
   test.each([
     ['goes back after the upgrade', V2, V1, /needs version 2 of the class.*Deploy the newer code/],
-    ['goes back to a class that is not strict', withFee(Plain), Plain, /needs version 2 of the class/],
     ['has a new version without previous', V1, class extends V2 {}, /needs version 1 .*static previous/],
-    ['became strict without previous', Plain, V1, /by a Machine or SqliteMachine.*static previous/],
     [
       'has a new field without a version',
       V1,
@@ -147,7 +142,7 @@ describe.each(kinds)('%s', (_kind, PlainBase, StrictBase, addField) => {
   });
 
   test('a new machine begins with the highest version that all voters have', async () => {
-    const newest = await start(withFee(Plain));
+    const newest = await start(V2);
     expect(await newest.done(newest.list.pay(1))).toBe(1_001);
     const mixed = await start(V1);
     await deploy(mixed, V2, [1, 2]);
@@ -156,14 +151,6 @@ describe.each(kinds)('%s', (_kind, PlainBase, StrictBase, addField) => {
     withOneDown.cluster.crash(3);
     await deploy(withOneDown, V2, [1, 2]);
     expect(await withOneDown.done(withOneDown.cluster.node(1).machine(1).pay(1))).toBe(1);
-  });
-
-  test('a new machine does not begin with a class that is not strict if a voter has deleted that', async () => {
-    const run = await start(Plain);
-    run.cluster.crash(3);
-    await deploy(run, class extends withFee(Plain) {}, [2]);
-    await deploy(run, withFee(Plain), [1]);
-    expect(await run.done(run.cluster.node(1).machine(1).pay(1))).toBe(1_001);
   });
 
   test('a machine that was never called needs its old class until it has begun with the new one', async () => {
@@ -182,7 +169,7 @@ describe.each(kinds)('%s', (_kind, PlainBase, StrictBase, addField) => {
   });
 
   test('a machine that was never called and whose class holds its upgrade has no version until an operator or a call gives it one', async () => {
-    const run = await start(Object.assign(withFee(Plain), { holdUpgrade: true }));
+    const run = await start(Object.assign(withFee(V1), { holdUpgrade: true }));
     await run.cluster.advance(5_000);
     expect(run.status()).toMatchObject({ version: 0, oldestVersionNeeded: 1 });
     expect(run.status().upgrade).toBeUndefined();
@@ -191,7 +178,7 @@ describe.each(kinds)('%s', (_kind, PlainBase, StrictBase, addField) => {
   });
 
   test('a checkpoint of a machine that was never called does not give it its old version', async () => {
-    const run = await start(Object.assign(withFee(Plain), { holdUpgrade: true }));
+    const run = await start(Object.assign(withFee(V1), { holdUpgrade: true }));
     await run.done(run.leader.checkpoint(0));
     await deploy(run, run.code.Class);
     expect(await run.done(run.cluster.node(1).machine(1).pay(1))).toBe(1_001);
@@ -343,9 +330,8 @@ describe('the state of a new version', () => {
       state = { isBuffer: true };
       all = this.view(() => this.state.isBuffer);
     }
-    const run = await start(Old);
-    await run.done(run.list.touch());
-    await deploy(run, New);
+    const run = await start(New);
+    await run.done(proposeOld(run.leader, [['touch']]));
     expect(await onEveryNode(run)).toEqual([false, false, false]);
   });
 

@@ -1,14 +1,14 @@
 /** Compiled by types.long.test.ts, and never run. */
 
-import { isRejection, Machine, reject, type Node } from 'gaios';
+import { isRejection, StrictMachine, reject, type Node } from 'gaios';
 import { z } from 'zod';
-import { SqliteMachine } from '../../../sm-sqlite/dist/index.js';
+import { StrictSqliteMachine } from '../../../sm-sqlite/dist/index.js';
 
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the way to compare types exactly
 type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
 declare const typeOf: <A>(value: A) => { is: <B>(same: Same<A, B>) => void };
 
-export class InMemory extends Machine<{ id: number }> {
+export class InMemory extends StrictMachine<{ event: { id: number } }> {
   static readonly smId = 1;
   state = { count: 0 };
   add = this.command(z.string().transform(Number), (id) => (id > 0 ? id : reject('NO')));
@@ -26,7 +26,7 @@ export class InMemory extends Machine<{ id: number }> {
   slowTimer = this.timer(() => Promise.resolve());
 }
 
-export class InSqlite extends SqliteMachine<{ id: number }> {
+export class InSqlite extends StrictSqliteMachine<{ event: { id: number } }> {
   static readonly smId = 2;
   migrations = [];
   add = this.command(z.string().transform(Number), (id) => (id > 0 ? id : reject('NO')));

@@ -1,6 +1,6 @@
 /** Compiled by types.long.test.ts, and never run. */
 
-import { giveUp, Machine, performer, reject, StrictMachine } from 'gaios';
+import { giveUp, performer, reject, StrictMachine } from 'gaios';
 import type { AnyMachine, Authenticate, Handle, MachineClass, Node } from 'gaios';
 import type { Client } from '../../../client/dist/index.js';
 import { z } from 'zod';
@@ -98,12 +98,6 @@ export class Anybody extends StrictSqliteMachine {
   who = this.view(({ caller }) => caller.subject);
 }
 
-export class Released extends Machine {
-  static smId = 5;
-  static groups = 3;
-  state = {};
-}
-
 export const authenticate: Authenticate<User> = ({ token }) =>
   Promise.resolve(token === undefined ? undefined : { subject: token, isAdmin: false, expiresMs: 0 });
 // @ts-expect-error -- not the caller
@@ -124,7 +118,6 @@ export const useKeys = (node: Node, client: Client, caller: User): unknown[] => 
   client.machine<typeof Notes>(3, { key: 'ann' }).read() satisfies Promise<string>,
   node.machine(Anybody).who(),
   node.machine(Anybody, { key: 'ann', groups: 2, caller }),
-  node.machine(Released),
   // @ts-expect-error -- no key
   node.machine(Wallet),
   // @ts-expect-error -- no key

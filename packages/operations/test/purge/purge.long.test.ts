@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { ReplicatedMap, StrictMapMachine } from '../../../recipes/src/index.ts';
-import { Machine, unchecked, type NodeOptions } from '../../../node/src/index.ts';
+import { type NodeOptions } from '../../../node/src/index.ts';
 import { until } from '@gaios/test-harness/sockets';
 import { People, SqlitePeople } from '@gaios/test-harness/modules/people';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
@@ -14,12 +14,6 @@ jest.setTimeout(240_000);
 
 /** One word, so that a full-text index has it whole. No other word begins alike, so the index does not shorten it. */
 const ADDRESS = 'zqxerasedaddress';
-
-class OldPeople extends Machine<string> {
-  static smId = 3;
-  state = {};
-  echo = this.command(unchecked<string>(), (address) => (this.emit(address), address));
-}
 
 let live: LiveNodes;
 let root: string;
@@ -133,12 +127,12 @@ test('the command names the files that it cannot judge', async () => {
   expect([code, out]).toEqual([0, expect.stringContaining(`delete them yourself:\n  node 1: ${path}\n`)]);
 });
 
-test('a recipe and an older class are purged, and the oldest backup is named', async () => {
+test('a recipe is purged, and the oldest backup is named', async () => {
   const backups = mkdtempSync(join(tmpdir(), 'gaios-purge-backups-'));
   try {
     await start(
       () => ({
-        stateMachines: () => [new StrictMapMachine(), new OldPeople()],
+        stateMachines: () => [new StrictMapMachine()],
         backups: { to: backups },
         largeValueMode: true,
       }),
@@ -148,7 +142,6 @@ test('a recipe and an older class are purged, and the oldest backup is named', a
     const map = new ReplicatedMap(node);
     await map.set(ADDRESS, ADDRESS);
     await map.delete(ADDRESS);
-    await node.machine(OldPeople).echo(ADDRESS);
     await until('there is a backup', () => node.status().backups?.last !== undefined);
 
     expect((await live.run(['purge', '--older-than', '1h'])).out).toContain(

@@ -2,7 +2,8 @@
 
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { GaiosError } from '@gaios/sm-base';
-import { Machine, StrictMachine, unchecked } from '../../../node/src/index.ts';
+import { decodeEntry } from '../../../machine/src/index.ts';
+import { StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { TestCluster } from '../../../testkit/src/cluster.ts';
 import { PurgeMember } from '../../src/purge/member.ts';
 
@@ -136,12 +137,14 @@ test('a learner is purged, also one that was down', async () => {
 test('a stalled replica keeps its log and is named, and the others are purged', async () => {
   let brokenId = 3;
   const pickyOn = (nodeId) =>
-    class Picky extends Machine {
+    class Picky extends StrictMachine {
       static smId = 2;
       state = {};
-      act = this.command(() => {
-        if (nodeId === brokenId) throw new Error('a bug');
-      });
+      act = this.command(() => {});
+      execute(value, context) {
+        if (nodeId === brokenId && decodeEntry(value).kind === 'commands') throw new Error('a bug');
+        return super.execute(value, context);
+      }
     };
   const { cluster, done, echo, purge, logsWith } = await start({
     groupCount: 2,

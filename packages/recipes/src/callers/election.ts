@@ -1,7 +1,7 @@
 /** An election is a lock whose holder is the leader. */
 
 import type { HandleOptions } from '@gaios/machine/caller';
-import type { Holder } from '../machines/legacy/lock-machine.ts';
+import type { Holder } from '../machines/replay/lock-machine.ts';
 import type { Caller } from './link/caller.ts';
 import { CALL, checked } from './link/options.ts';
 import type { WaitOptions } from './link/wait.ts';

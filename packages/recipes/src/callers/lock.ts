@@ -1,7 +1,14 @@
 /** A lock that is held: it knows by its own clock how long it can be sure (docs/recipes.md). */
 
 import { GaiosError } from '@gaios/machine/caller';
-import type { Claim } from './link/claim.ts';
+
+/** What a lock needs of the ticket that keeps it alive. */
+interface Claim {
+  readonly isConfirmed: boolean;
+  onLapse: (() => void) | undefined;
+  onEnd: ((why: Error) => void) | undefined;
+  leave(): Promise<void>;
+}
 
 const LAPSED = 'the lock could not be renewed in time';
 
@@ -11,7 +18,7 @@ export class Lock {
   /** Aborts when the lock is no longer held. In a paused process that can be late; `isHeld` never is. */
   readonly lost: AbortSignal;
   readonly #name: string;
-  readonly #claim: Claim;
+  readonly #ticket: Claim;
   readonly #controller = new AbortController();
   #releasing: Promise<void> | undefined;
 
@@ -24,18 +31,18 @@ export class Lock {
     });
   }
 
-  constructor(name: string, token: bigint, claim: Claim) {
+  constructor(name: string, token: bigint, ticket: Claim) {
     this.token = token;
     this.lost = this.#controller.signal;
     this.#name = name;
-    this.#claim = claim;
-    claim.onLapse = () => this.#lose(LAPSED);
-    claim.onEnd = ({ message }) => this.#lose(`the lock was lost: ${message}`);
+    this.#ticket = ticket;
+    ticket.onLapse = () => this.#lose(LAPSED);
+    ticket.onEnd = ({ message }) => this.#lose(`the lock was lost: ${message}`);
   }
 
   /** Turns false before another is granted the lock, and stays false. */
   isHeld(): boolean {
-    if (!this.#claim.isConfirmed) this.#lose(LAPSED);
+    if (!this.#ticket.isConfirmed) this.#lose(LAPSED);
     return !this.lost.aborted;
   }
 
@@ -55,6 +62,6 @@ export class Lock {
     this.#controller.abort(
       new GaiosError('LOCK_LOST', why, { facts: { name: this.#name, token: this.token } }),
     );
-    this.#releasing = this.#claim.leave();
+    this.#releasing = this.#ticket.leave();
   }
 }

@@ -6,7 +6,7 @@ import { MIB, type Usage } from './parts/limits.ts';
 import { append, emptyList, itemsOf, unlink, UNLINKED, type Linked, type List } from './parts/linked-list.ts';
 import type { Owned } from './parts/owners.ts';
 import { pack, type Packed } from './parts/packed.ts';
-import type { QueueMachine as QueueMachineV1 } from './legacy/queue-machine.ts';
+import type { QueueMachine as QueueMachineV1 } from './replay/queue-machine.ts';
 
 export type JobStatus = 'delayed' | 'ready' | 'taken' | 'dead';
 

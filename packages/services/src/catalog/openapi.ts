@@ -182,15 +182,11 @@ class Document {
         );
   }
 
-  #call(
-    machine: ListedMachine,
-    { name, kind, argument, isStrict, derivesKey }: ListedMember,
-    id: string,
-  ): object {
+  #call(machine: ListedMachine, { name, kind, argument, derivesKey }: ListedMember, id: string): object {
     return {
       summary: `The ${kind} ${name}`,
       parameters:
-        kind === 'command' && isStrict
+        kind === 'command'
           ? parametersOf(machine, derivesKey, 'idempotencyKey')
           : parametersOf(machine, derivesKey, ...(kind === 'view' ? VIEW_PARAMETERS : [])),
       ...(argument !== undefined && {

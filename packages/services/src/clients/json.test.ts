@@ -97,7 +97,7 @@ test.each([
   ['2028-02-29 23:00:00.123000-02:00', '2028-03-01T01:00:00.123Z'],
   ['-000001-01-01T00:00:00.000Z', '-000001-01-01T00:00:00.000Z'],
 ])('reads the date %s', (text, time) => {
-  expect((parseArgument(JSON.stringify({ $date: text }), true) as Date).toISOString()).toBe(time);
+  expect((parseArgument(JSON.stringify({ $date: text })) as Date).toISOString()).toBe(time);
 });
 
 test.each([
@@ -112,7 +112,7 @@ test.each([
   1_900_000_000,
   null,
 ])('refuses the date %s, which would change or is none', (text) => {
-  expect(() => parseArgument(JSON.stringify({ $date: text }), true)).toThrow('$date takes');
+  expect(() => parseArgument(JSON.stringify({ $date: text }))).toThrow('$date takes');
 });
 
 const shared = { n: 1 };
@@ -137,10 +137,10 @@ test.each([
 });
 
 test.each([
-  [{ $set: [], gone: undefined }, '{"$object":{"$set":[]}}', '{"$object":{"$set":[]}}'],
-  [Buffer.of(255), '{"$bytes":"/w=="}', '{"$buffer":"/w=="}'],
-  [{ $date: 1 }, '{"$date":1}', '{"$object":{"$date":1}}'],
-  [new Date(0), '{"$date":"1970-01-01T00:00:00.000Z"}', '{"$date":"1970-01-01T00:00:00.000Z"}'],
-])('%p is %s, and %s from a strict machine', (value, plain, strict) => {
-  expect([false, true].map((isStrict) => JSON.stringify(toJson(value, isStrict)))).toEqual([plain, strict]);
+  [{ $set: [], gone: undefined }, '{"$object":{"$set":[]}}'],
+  [Buffer.of(255), '{"$buffer":"/w=="}'],
+  [{ $date: 1 }, '{"$object":{"$date":1}}'],
+  [new Date(0), '{"$date":"1970-01-01T00:00:00.000Z"}'],
+])('%p is %s', (value, json) => {
+  expect(JSON.stringify(toJson(value))).toBe(json);
 });

@@ -48,7 +48,6 @@ export const malformed = (tag: string, what: string): never => {
 const bufferOf = (tag: string, json: unknown): Buffer =>
   typeof json === 'string' && isBase64(json) ? Buffer.from(json, 'base64') : malformed(tag, 'base64');
 
-/** The tags of every machine. */
 export const tagReaders: Readonly<Record<string, TagReader>> = {
   $undefined: () => undefined,
   $number: (json) =>
@@ -74,10 +73,6 @@ export const tagReaders: Readonly<Record<string, TagReader>> = {
       budget.countKey(map.set(key, value), key);
     return map;
   },
-};
-
-/** The further tags of a strict machine. */
-export const strictTagReaders: Readonly<Record<string, TagReader>> = {
   $date: dateOfText,
   $buffer: (json) => bufferOf('$buffer', json),
 };

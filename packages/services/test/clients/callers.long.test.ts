@@ -1,10 +1,9 @@
 import { inspect } from 'node:util';
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { describe, expect, test } from '@jest/globals';
-import { Machine } from '../../../node/src/index.ts';
 import { z } from 'zod';
 import { range } from '@gaios/test-harness/kinds';
-import { deploy, inMemory, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
+import { deploy, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
 import { TOKEN } from '@gaios/test-harness/journal';
 import { accountsOn, authenticate, startUsers, tokenOf } from './users.ts';
 
@@ -83,17 +82,6 @@ describe.each(strictKinds)('in a %s', (_kind, Numbers) => {
     const replies = await done(Promise.all(range(20).map((index) => ann.zeros(1_500 + index))));
     expect(replies.map(({ length }) => length - 1_500)).toEqual(range(20));
   });
-});
-
-test('a session from before the machine was strict goes on, and belongs to its next user', async () => {
-  const Old = accountsOn(inMemory(Machine));
-  const run = await startUsers(Old);
-  const [ann, bob] = [await run.requester('ann'), await run.requester('bob')];
-  const session = await ann({ kind: 'open' });
-  expect(decodeValue((await ann(command(session, 1, 'whoCalls'))).value)).toBeUndefined();
-  await deploy(run, Object.assign(accountsOn(MemoryNumbers), { version: 2, previous: Old }));
-  expect(decodeValue((await ann(command(session, 2, 'whoCalls'))).value)).toEqual({ subject: 'ann' });
-  expect((await bob(command(session, 2, 'whoCalls'))).status).toBe('expired');
 });
 
 describe('authenticate', () => {
@@ -215,12 +203,9 @@ describe('a function for the token', () => {
   });
 });
 
-describe.each([
-  ['a strict machine', MemoryNumbers],
-  ['a Machine', inMemory(Machine)],
-])('authorize, for %s,', (_kind, Numbers) => {
+describe('authorize', () => {
   let drawn = 0;
-  class Orders extends accountsOn(Numbers) {
+  class Orders extends accountsOn(MemoryNumbers) {
     order = this.command(z.object({ id: z.int().default(() => ++drawn) }), ({ id }, { caller }) => [
       id,
       caller?.subject,
@@ -254,7 +239,7 @@ describe.each([
     };
     const [ann, eve] = [await connect('ann'), await connect('eve')];
     const orders = await done(Promise.all(range(10).map(() => ann.order({}))));
-    expect(orders).toEqual(seen.map((id) => [id, Numbers === MemoryNumbers ? 'ann' : undefined]));
+    expect(orders).toEqual(seen.map((id) => [id, 'ann']));
     expect(await done(ann.price('100'))).toBe(100);
     const codes = async (...calls) => (await Promise.all(calls.map(failure))).map(({ code }) => code);
     expect(await codes(ann.add('101'), ann.price('101'), eve.add('many'))).toEqual(

@@ -1,9 +1,9 @@
 import { inspect } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
-import { Machine, reject, unchecked } from '../../../node/src/index.ts';
+import { reject, unchecked } from '../../../node/src/index.ts';
 import { z } from 'zod';
 import { range } from '@gaios/test-harness/kinds';
-import { deploy, inMemory, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
+import { deploy, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
 import { accountsOn, authenticate, startUsers, tokenOf } from './users.ts';
 
 const boardOn = (Numbers) =>
@@ -218,7 +218,7 @@ test('only the node itself can watch all events of a class with feeds', async ()
 test.each([true, false])(
   'a feed waits for its version, which keeps the unfiltered watch only on purpose (%s)',
   async (unfilteredWatch) => {
-    const Old = boardOn(inMemory(Machine));
+    const Old = boardOn(MemoryNumbers);
     const run = await startBoard(Old, {}, { node: { holdUpgrades: true } });
     const { as, done, failure, numbers, cluster } = run;
     const ann = await as('ann');

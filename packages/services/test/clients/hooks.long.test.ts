@@ -2,7 +2,8 @@
 
 import { inspect } from 'node:util';
 import { expect, test } from '@jest/globals';
-import { GaiosError, Machine } from '../../../node/src/index.ts';
+import { decodeEntry } from '@gaios/machine';
+import { GaiosError, StrictMachine } from '../../../node/src/index.ts';
 import { inMemory, MemoryNumbers } from '@gaios/test-harness/strict';
 import { accountsOn, authenticate, startUsers, tokenOf } from './users.ts';
 
@@ -82,9 +83,14 @@ test.each([
 });
 
 test('a node that forwards a call tells nothing of what a view or a stalled command has thrown', async () => {
-  class Faulty extends inMemory(Machine) {
+  class Faulty extends inMemory(StrictMachine) {
     read = this.view(() => BigInt('in private'));
-    spoil = this.command(() => BigInt('in private'));
+    spoil = this.command(() => {});
+    execute(value, context) {
+      return decodeEntry(value).commands?.[0].name === 'spoil'
+        ? BigInt('in private')
+        : super.execute(value, context);
+    }
   }
   const options = { groupCount: 2, node: { development: false } };
   const { cluster, done, failure, leader } = await startUsers(Faulty, {}, options);

@@ -149,7 +149,10 @@ test('neither a full port nor a closing node ends a request of the user on a con
 
 test('an EventSource gets a status other than 200 only if asking again would not help', async () => {
   class Fragile extends Journal {
-    fail = this.command(() => JSON.parse('{'));
+    fail = this.command(() => this.recurse());
+    recurse() {
+      return this.recurse() + 1;
+    }
   }
   const { ask } = await serve(false, { stateMachines: () => [new Fragile()] });
   const eventSource = { accept: 'text/event-stream' };

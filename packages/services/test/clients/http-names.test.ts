@@ -139,12 +139,6 @@ describe('values', () => {
       if ((text += piece).includes('data:')) break;
     expect(text).toContain(`data: ${JSON.stringify({ cents: 1, due: DUE })}\n`);
   });
-
-  test('of the older classes have no new tags', async () => {
-    const ask = askerOf(await run(Journal));
-    const value = [{ $date: 5 }, DUE, { $buffer: '?' }];
-    expect(await ask('/machines/1/echo', JSON.stringify(value))).toEqual([200, { result: value }]);
-  });
 });
 
 test('a command that throws has the status 500, and one that not all voters have 503', async () => {

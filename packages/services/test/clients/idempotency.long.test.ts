@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { Machine, reject, unchecked } from '../../../node/src/index.ts';
+import { reject, unchecked } from '../../../node/src/index.ts';
 import { z } from 'zod';
 import { range } from '@gaios/test-harness/kinds';
-import { deploy, inMemory, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
+import { deploy, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
 import { accountsOn, authenticate, startUsers, tokenOf } from './users.ts';
 
 const outside = { drawn: 0, isOpen: true };
@@ -176,18 +176,9 @@ test('a full outbox does not use up a key', async () => {
   expect(await failure(list.send(keyed('a')))).toBeUndefined();
 });
 
-test('a key is refused, and never ignored, if it is invalid or the machine is not strict', async () => {
-  const Old = shopOn(inMemory(Machine));
-  const run = await startUsers(Old, {}, { node: { holdUpgrades: true } });
-  const { as, done, failure, cluster } = run;
+test('a key is refused, and never ignored, if it is invalid', async () => {
+  const { as, done, failure } = await startUsers(shopOn(MemoryNumbers));
   const ann = await as('ann');
-  expect(await failure(ann.add(1, keyed('a')))).toMatchObject({
-    code: 'INVALID_ARGUMENT',
-    outcome: 'not-executed',
-  });
-  await deploy(run, Object.assign(shopOn(MemoryNumbers), { version: 2, previous: Old }));
-  expect(await failure(ann.add(1, keyed('a')))).toMatchObject({ code: 'NOT_DEPLOYED', retryable: true });
-  await done(cluster.node(1).machineAdmin(1).upgrade());
   for (const key of ['', 'x'.repeat(256), 'schlüssel', 'a\n', 7, null])
     expect(await failure(ann.add(1, keyed(key)))).toMatchObject({
       code: 'INVALID_ARGUMENT',

@@ -3,7 +3,8 @@ import { decodePayload } from '@gaios/proto';
 import { z } from 'zod';
 import { start } from '@gaios/test-harness/kinds';
 import { deploy, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
-import { groupOfKey, Machine, reject, unchecked } from '../../../node/src/index.ts';
+import { groupOfKey, reject, unchecked } from '../../../node/src/index.ts';
+import { Machine } from '../../../node/src/migrate.ts';
 
 const GROUPS = 3;
 const keyIn = (groupIdx) => 'abcdefgh'.split('').find((key) => groupOfKey(key, GROUPS) === groupIdx);

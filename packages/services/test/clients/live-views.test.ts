@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { GaiosError } from '@gaios/sm-base';
 import { range } from '@gaios/test-harness/kinds';
 import { deploy, MemoryNumbers, strictKinds } from '@gaios/test-harness/strict';
-import { Machine, reject, unchecked } from '../../../node/src/index.ts';
+import { StrictMachine, reject, unchecked } from '../../../node/src/index.ts';
 import { NOT_UNDERSTOOD } from '../../src/machines/forward-codec.ts';
 import { LiveViews } from '../../src/live/live-views.ts';
 import { accountsOn, startUsers, tokenOf } from './users.ts';
@@ -248,7 +248,7 @@ test('mistakes get typed errors', async () => {
 });
 
 test('a class with a member `live` keeps it', async () => {
-  class Show extends Machine {
+  class Show extends StrictMachine {
     static smId = 1;
     state = { calls: [] };
     live = this.command(unchecked(), (value) => this.state.calls.push(value));

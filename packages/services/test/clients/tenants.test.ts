@@ -2,7 +2,8 @@
 
 import { inspect } from 'node:util';
 import { afterEach, expect, test } from '@jest/globals';
-import { GaiosError, Machine, StrictMachine, unchecked } from '../../../node/src/index.ts';
+import { decodeEntry } from '@gaios/machine';
+import { GaiosError, StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { connect } from '../../../client/src/index.ts';
 import { closeAll, closesLater, runAlone } from '@gaios/test-harness/alone';
 
@@ -46,23 +47,27 @@ const serve = async ({
   return { node, ask, as, log: () => lines.join() };
 };
 
-test.each([StrictMachine, Machine])(
-  'the error of a view goes to the log, and not to the client',
-  async (Base) => {
-    const { node, ask, as, log } = await serve({ Base });
-    const { text } = await ask('read');
-    const error = await (await as('bob')).machine(1).read().catch(inspect);
-    for (const told of [text, error]) {
-      expect(told).toContain('MACHINE_QUERY_FAILED');
-      expect(told).not.toContain('note of ann');
-    }
-    expect(log()).toContain('note of ann');
-    await expect(node.machine(1).read()).rejects.toThrow('note of ann');
-  },
-);
+test('the error of a view goes to the log, and not to the client', async () => {
+  const { node, ask, as, log } = await serve();
+  const { text } = await ask('read');
+  const error = await (await as('bob')).machine(1).read().catch(inspect);
+  for (const told of [text, error]) {
+    expect(told).toContain('MACHINE_QUERY_FAILED');
+    expect(told).not.toContain('note of ann');
+  }
+  expect(log()).toContain('note of ann');
+  await expect(node.machine(1).read()).rejects.toThrow('note of ann');
+});
 
 test('so does the error that has stalled a group', async () => {
-  const { ask, log } = await serve({ Base: Machine });
+  class Stalling extends StrictMachine {
+    execute(value, context) {
+      return decodeEntry(value).commands?.[0].name === 'spoil'
+        ? BigInt('the note of ann')
+        : super.execute(value, context);
+    }
+  }
+  const { ask, log } = await serve({ Base: Stalling });
   const told = [(await ask('spoil?timeoutMs=100', { body: '' })).text];
   while (!told.at(-1).includes('GROUP_STALLED')) told.push((await ask('hello?timeoutMs=100')).text);
   expect(told.join()).not.toContain('note of ann');

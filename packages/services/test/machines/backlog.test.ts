@@ -1,18 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
-import { Machine, StrictMachine } from '../../../node/src/index.ts';
 import { z } from 'zod';
-import { SqliteMachine } from '../../../sm-sqlite/src/index.ts';
 import { range, start } from '@gaios/test-harness/kinds';
-import { inMemory, onSqlite } from '@gaios/test-harness/strict';
+import { strictKinds } from '@gaios/test-harness/strict';
 
 const LIMIT = 20;
 
-describe.each([
-  ['Machine', inMemory(Machine)],
-  ['SqliteMachine', onSqlite(SqliteMachine)],
-  ['StrictMachine', inMemory(StrictMachine)],
-])('the full outbox of a %s', (kind, Numbers) => {
-  const formats = new Set();
+describe.each(strictKinds)('the full outbox of a %s', (_, Numbers) => {
   class Orders extends Numbers {
     limit = this.command(z.int(), (effectsMax) => this.setLimits({ effectsMax }));
     place = this.command(z.int(), (steps) => void this.step.add(steps));
@@ -21,14 +14,9 @@ describe.each([
       if (steps > 1) this.step.add(steps - 1);
     });
     step = this.effect();
-    execute(value, context) {
-      formats.add(value[3]);
-      return super.execute(value, context);
-    }
   }
 
   const filled = async (steps) => {
-    formats.clear();
     const run = await start(Orders);
     await run.done(run.list.limit(LIMIT));
     await run.done(Promise.all(range(LIMIT).map(() => run.list.place(steps))));
@@ -39,7 +27,7 @@ describe.each([
   test.each([
     ['adds no effect', 1],
     ['adds the next effect', 3],
-  ])('drains if the performer books its result with a command that %s', async (_, steps) => {
+  ])('drains if the performer books its result with a command that %s', async (_what, steps) => {
     const { cluster, done, status } = await filled(steps);
     for (const nodeId of [1, 2, 3]) await cluster.restart(nodeId);
     let attempts = 0;
@@ -60,21 +48,5 @@ describe.each([
     await done(orders.place(1));
     expect(await failure(orders.place(1))).toMatchObject({ code: 'BACKLOG_FULL' });
     expect(status().isBacklogFull).toBe(true);
-  });
-
-  if (kind !== 'Machine') return;
-
-  test('gets no entry of a new format before it is full, or while a member may be unable to read it', async () => {
-    const { cluster, leader, follower, done, failure, warnings } = await filled(1);
-    expect([...formats]).toEqual([1]);
-    cluster.crash(follower.nodeId);
-    await cluster.advance(5_000);
-    expect(await failure(leader.machine(Orders).limit(99))).toMatchObject({ code: 'BACKLOG_FULL' });
-    expect(warnings(new RegExp(`0.3.0 or later is running on node ${follower.nodeId}`))).toHaveLength(1);
-    expect([...formats]).toEqual([1]);
-    await done(cluster.boot(follower.nodeId));
-    await cluster.advance(5_000);
-    await done(leader.machine(Orders).limit(99));
-    expect([...formats]).toEqual([1, 2]);
   });
 });

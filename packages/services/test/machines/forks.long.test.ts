@@ -1,9 +1,9 @@
-/** The default comparison of machines that only report: what it finds, what it lets pass, and how long a fork is known. */
+/** The default comparison of machines: what it finds, what it lets pass, and how long a fork is known. */
 
 import { describe, expect, test } from '@jest/globals';
 import { SnapshotStateMachine, unchecked } from '../../../node/src/index.ts';
-import { SqliteMachine } from '../../../sm-sqlite/src/index.ts';
-import { everywhere, NONE, startWallets, Wallet, withFee } from './wallet.ts';
+import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
+import { everywhere, NONE, startWallets, StrictWallet as Wallet, withFee } from './wallet.ts';
 
 const oddOne =
   (Odd, Usual = Wallet) =>
@@ -28,8 +28,7 @@ describe('a difference', () => {
     async (what) => {
       const { cluster, at, done, forks, group, events } = await startWallets(oddOne(acting(what), acting()));
       await done(at(2).do(what));
-      await cluster.advance(10_000);
-      expect(forks()).toEqual(everywhere('1 minority serves'));
+      await cluster.until('all know', () => forks().every((fork) => fork === '1 minority reloads'), 10_000);
       expect(group(3).forks[0].text).toMatch(
         `node 1 differs from the majority in the ${what} of machine 1 in group 0`,
       );
@@ -45,7 +44,7 @@ describe('a difference', () => {
     expect(forks()).toEqual(NONE);
     for (let count = 0; count < 40; count++) await done(at(2).do());
     await cluster.advance(2_000);
-    expect(forks()).toEqual(everywhere('1 code serves'));
+    expect(forks()).toEqual(everywhere('1 code waits'));
   });
 
   test('in the checkpoints of a machine on bytes is known until checkpoints agree', async () => {
@@ -66,41 +65,6 @@ describe('a difference', () => {
     await done(cluster.node(2).checkpoint(0));
     await cluster.advance(5_000);
     expect(forks()).toEqual(NONE);
-  });
-
-  test('outlasts later rounds that agree, and restarts of all nodes behind a checkpoint', async () => {
-    const { cluster, at, done, forks, deploy, resolve } = await startWallets(
-      oddOne(acting('events'), acting()),
-    );
-    await done(at(2).do('events'));
-    await cluster.advance(10_000);
-    await done(at(2).pay(1));
-    await done(cluster.node(2).checkpoint(0));
-    await cluster.advance(10_000);
-    for (const nodeId of [1, 2, 3]) await deploy(nodeId, Wallet);
-    await cluster.advance(20_000);
-    expect(forks()).toEqual(everywhere('1 minority serves'));
-    await resolve(2, [1]);
-    expect(forks()).toEqual(NONE);
-    await deploy(1);
-    expect(forks()).toEqual(NONE);
-  });
-
-  test('keeps a replica from giving its checkpoint to a node that has lost its disk', async () => {
-    const node = { tuning: { holdLogCount: 0, cleanSettleMs: 0 } };
-    const { cluster, at, done, balances, deploy } = await startWallets(oddOne(withFee(Wallet)), { node });
-    // A follower is preferred as the sender.
-    await cluster.advance(1_000);
-    if (cluster.leaderOf(0).nodeId !== 2) await done(cluster.leaderOf(0).transferMaster(0, 2));
-    await done(at(2).pay(100));
-    await done(cluster.node(2).checkpoint(0));
-    await cluster.until('the log is cut', () =>
-      cluster.nodes.every((each) => each.status().groups[0].minChosen > 1),
-    );
-    cluster.loseDisk(3);
-    await deploy(3);
-    await cluster.advance(10_000);
-    expect(balances()).toEqual([1_825, 1_900, 1_900]);
   });
 
   test('without a majority stops nobody, until the others take the state of one', async () => {
@@ -125,19 +89,8 @@ describe('a difference', () => {
     expect(forks()).toEqual(['1 split serves,2 split serves', '1 split serves,2 split serves']);
     await deploy(3);
     await cluster.advance(10_000);
-    expect(forks()).toEqual(everywhere('1 code serves'));
+    expect(forks().slice(1)).toEqual(['1 code waits', '1 code waits']);
   });
-});
-
-test('a fee that changes the past is reported by the first node that has it, and the previous code mends that', async () => {
-  const { cluster, at, done, forks, balances, deploy } = await startWallets(() => Wallet);
-  await done(Promise.all([at(2).pay(100), at(2).pay(100)]));
-  await deploy(3, withFee(Wallet));
-  await cluster.advance(20_000);
-  expect([balances(), forks()]).toEqual([[1_800, 1_800, 1_650], everywhere('3 replay serves')]);
-  await deploy(3, Wallet);
-  await cluster.advance(2_000);
-  expect([balances(), forks()]).toEqual([[1_800, 1_800, 1_800], NONE]);
 });
 
 test.each([
@@ -170,9 +123,10 @@ describe('no alarm is raised by', () => {
     return [events, forks()];
   };
 
-  test.each([0, 7])('a new version that migrates at other places, with %i MiB', async (count) => {
+  test.each([0, 7])('a new version that migrates, with %i MiB', async (count) => {
     class Next extends Wallet {
       static version = 2;
+      static previous = Wallet;
       static migrate = (old) => ({ ...old, currency: 'EUR' });
       state = { currency: 'EUR', cents: 2_000, filler: [] };
       pay = this.command(unchecked(), (cents) => ({ left: (this.state.cents -= cents) }));
@@ -186,50 +140,33 @@ describe('no alarm is raised by', () => {
 
   test('a migration of a database that shows in replies', async () => {
     const onSqlite = (...more) =>
-      class extends SqliteMachine {
+      class extends StrictSqliteMachine {
         static smId = 1;
         migrations = ['CREATE TABLE paid (cents INTEGER)', ...more];
         pay = this.command(unchecked(), (cents) =>
           this.database.get('INSERT INTO paid (cents) VALUES (?) RETURNING *', cents),
         );
       };
-    const world = await startWallets(() => onSqlite());
+    const First = onSqlite();
+    const world = await startWallets(() => First);
     const Next = onSqlite(
       "ALTER TABLE paid ADD note TEXT DEFAULT ''; CREATE INDEX cents ON paid (cents); ANALYZE",
     );
-    expect(await rolling(world, Next)).toEqual([[], NONE]);
-  });
-
-  test('a batch on SQLite that one node rolls back and tries again', async () => {
-    let failures = 1;
-    const classOf = (nodeId) =>
-      class extends SqliteMachine {
-        static smId = 1;
-        migrations = [];
-        pay = this.command(unchecked(), (cents) => {
-          if (nodeId === 1 && cents === 3 && failures-- > 0) throw new Error('a passing fault');
-          this.emit(cents);
-        });
-      };
-    const { cluster, at, done, events } = await startWallets(classOf);
-    await done(at(2).pay(0));
-    await done(Promise.all([1, 2, 3].map((cents) => at(2).pay(cents))));
-    await cluster.advance(6_000);
-    expect([events, failures]).toEqual([[], -1]);
+    expect(await rolling(world, Object.assign(Next, { version: 2, previous: First }))).toEqual([[], NONE]);
   });
 });
 
 test('a row that differs in a database is found', async () => {
   const classOf = (nodeId) =>
-    class extends SqliteMachine {
+    class extends StrictSqliteMachine {
       static smId = 1;
       migrations = ['CREATE TABLE paid (cents INTEGER)'];
       pay = this.command(() => void this.database.run('INSERT INTO paid VALUES (?)', Number(nodeId === 1)));
     };
-  const { cluster, at, done, forks } = await startWallets(classOf);
+  const { cluster, at, done, events } = await startWallets(classOf);
   await done(at(2).pay());
   await cluster.advance(10_000);
-  expect(forks()).toEqual(everywhere('1 minority serves'));
+  expect(new Set(events.map(({ nodeId }) => nodeId))).toEqual(new Set([1]));
 });
 
 test('what an audit finds without a majority is a fork, too', async () => {

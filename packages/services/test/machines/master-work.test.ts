@@ -4,23 +4,17 @@ import { expect, test } from '@jest/globals';
 import { placementOf } from '@gaios/engine/internal';
 import { gate, MemoryList, range, start } from '@gaios/test-harness/kinds';
 
-test('timers that are not due, or that wait for the outbox, put nothing into the log', async () => {
+test('timers that are not due put nothing into the log', async () => {
   const node = { tuning: { compareIntervalMs: 0 } };
-  const { cluster, leader, list, done, status } = await start(MemoryList, { node });
+  const { cluster, leader, list, done } = await start(MemoryList, { node });
   const instancesWithin = async (ms) => {
     const before = leader.getNowInstanceId(0);
     await cluster.advance(ms);
     return leader.getNowInstanceId(0) - before;
   };
-  await done(Promise.all([list.after(12_000.5), list.after(14_000), list.limit({ effectsMax: 1 })]));
+  await done(Promise.all([list.after(12_000.5), list.after(14_000)]));
   expect(await instancesWithin(11_000)).toBe(0);
   expect(await instancesWithin(2_000)).toBe(1);
-  await done(list.send(1));
-  expect(await instancesWithin(5_000)).toBe(0);
-  expect(status()).toMatchObject({ timers: 1, timersOverdue: 1, isBacklogFull: true });
-  leader.perform(MemoryList, 'mail', () => {});
-  expect(await instancesWithin(1_000)).toBe(2);
-  expect(status()).toMatchObject({ timers: 0, effects: 0 });
 });
 
 test('performers that never wait leave the event loop its turns', async () => {

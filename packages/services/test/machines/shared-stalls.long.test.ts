@@ -2,15 +2,17 @@
 
 import { TestCluster } from '@gaios/testkit/cluster';
 import { describe, expect, test } from '@jest/globals';
-import { Machine, unchecked } from '../../../node/src/index.ts';
+import { StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { StrictSqliteMachine } from '../../../sm-sqlite/src/index.ts';
-import { startWallets, StrictWallet, Wallet, withFee } from './wallet.ts';
+import { startWallets, StrictWallet, withFee } from './wallet.ts';
 
 const IDS = [1, 2, 3];
 
-class Throwing extends Wallet {
+const recurse = () => recurse() + 1;
+
+class Throwing extends StrictWallet {
   act() {
-    throw new Error('no such account');
+    recurse();
   }
 }
 
@@ -28,7 +30,7 @@ const ALL = ['', '', ''];
 const stallAll = async (options) => {
   const world = await startWallets(() => Throwing, options);
   await world.done(world.at(1).pay(100));
-  await expect(world.done(world.at(1).do({ timeoutMs: 5_000 }))).rejects.toThrow('no such account');
+  await expect(world.done(world.at(1).do({ timeoutMs: 5_000 }))).rejects.toThrow('call stack');
   await world.cluster.advance(10_000);
   return world;
 };
@@ -46,7 +48,7 @@ const roll = async ({ cluster, deploy }, Class) => {
   return undefined;
 };
 
-describe('a command that throws on all replicas', () => {
+describe('a command that runs out of stack on all replicas', () => {
   test('takes no node out of service, and a rolling restart delivers corrected code', async () => {
     const world = await stallAll();
     const { cluster, group, done, at } = world;
@@ -57,7 +59,7 @@ describe('a command that throws on all replicas', () => {
       extent: 'all',
       advice: expect.stringContaining('rolling restart'),
     });
-    expect(await roll(world, Wallet)).toBeUndefined();
+    expect(await roll(world, StrictWallet)).toBeUndefined();
     expect([codes(cluster), group(1).stall]).toEqual([ALL, undefined]);
     expect(await done(at(3).balance())).toBe(1_900);
   });
@@ -67,7 +69,7 @@ describe('a command that throws on all replicas', () => {
     await deploy(2);
     await cluster.advance(3_000);
     expect(traffic(cluster)).toEqual(ALL);
-    await deploy(1, Wallet);
+    await deploy(1, StrictWallet);
     await cluster.advance(30_000);
     expect(group(1).stall).toMatchObject({ nodeIds: [2, 3], extent: 'remaining' });
   });
@@ -81,9 +83,9 @@ describe('a command that throws on all replicas', () => {
   });
 
   test('does not excuse new code that fails earlier', async () => {
-    class Worse extends Wallet {
+    class Worse extends StrictWallet {
       fee() {
-        throw new Error('no fee');
+        return recurse();
       }
     }
     expect(await roll(await stallAll(), Worse)).toBe(1);
@@ -94,10 +96,7 @@ describe('a command that throws on all replicas', () => {
       static smId = 1;
       migrations = ['CREATE TABLE t (a)'];
       pay = this.command(unchecked(), () => {});
-      do = this.command(unchecked(), () => this.recurse());
-      recurse() {
-        return this.recurse() + 1;
-      }
+      do = this.command(unchecked(), recurse);
     }
     class Migrated extends Table {
       migrations = ['CREATE TABLE t (a)', 'CREATE TABLE u (a)'];
@@ -157,7 +156,7 @@ describe('a fault of one node', () => {
 });
 
 test('a group without a quorum takes no node out of service, unless that node is cut off', async () => {
-  class Counter extends Machine {
+  class Counter extends StrictMachine {
     static smId = 1;
     state = {};
     add = this.command(unchecked(), () => {});

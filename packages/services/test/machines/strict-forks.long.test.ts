@@ -1,7 +1,7 @@
 /** What a strict replica does when it differs from a majority, or from its own past. */
 
 import { describe, expect, test } from '@jest/globals';
-import { everywhere, NONE, startWallets, StrictWallet, Wallet, withFee } from './wallet.ts';
+import { everywhere, NONE, startWallets, StrictWallet, withFee } from './wallet.ts';
 
 const WithFee = withFee(StrictWallet);
 const start = (options) => startWallets(() => StrictWallet, options);
@@ -239,35 +239,29 @@ test('an operator can keep the state of a replica that was about to reload, also
   expect([balances(), forks()]).toEqual([[1_901, 1_901, 1_901], NONE]);
 });
 
-test.each([
-  ['a strict', StrictWallet],
-  ['a released', Wallet],
-])(
-  'a fee in a new version of %s class raises no alarm, and that version is compared',
-  async (_, Previous) => {
-    class Next extends WithFee {
-      static version = 2;
-      static previous = Previous;
-    }
-    const { cluster, at, done, deploy, isReady, events, balances, machines } = await startWallets(
-      () => Previous,
-    );
-    for (const nodeId of [1, 2, 3]) {
-      await done(at(2).pay(100));
-      await deploy(nodeId, Next);
-      await cluster.until('it is ready', () => isReady(nodeId), 3_000);
-      await cluster.advance(6_000);
-    }
+test('a fee in a new version raises no alarm, and that version is compared', async () => {
+  class Next extends WithFee {
+    static version = 2;
+    static previous = StrictWallet;
+  }
+  const { cluster, at, done, deploy, isReady, events, balances, machines } = await startWallets(
+    () => StrictWallet,
+  );
+  for (const nodeId of [1, 2, 3]) {
     await done(at(2).pay(100));
-    await deploy(1);
+    await deploy(nodeId, Next);
+    await cluster.until('it is ready', () => isReady(nodeId), 3_000);
     await cluster.advance(6_000);
-    expect([events, balances()]).toEqual([[], [1_525, 1_525, 1_525]]);
-    machines.get(1).state.cents++;
-    await done(at(2).do());
-    await cluster.advance(20_000);
-    expect(balances()).toEqual([1_525, 1_525, 1_525]);
-  },
-);
+  }
+  await done(at(2).pay(100));
+  await deploy(1);
+  await cluster.advance(6_000);
+  expect([events, balances()]).toEqual([[], [1_525, 1_525, 1_525]]);
+  machines.get(1).state.cents++;
+  await done(at(2).do());
+  await cluster.advance(20_000);
+  expect(balances()).toEqual([1_525, 1_525, 1_525]);
+});
 
 test('a state that differs while the previous version is in force is found', async () => {
   class Next extends StrictWallet {

@@ -3,30 +3,26 @@
 import { join } from 'node:path';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { afterEach } from '@jest/globals';
-import { Machine, StrictMachine, unchecked } from '../../../node/src/index.ts';
+import { StrictMachine, unchecked } from '../../../node/src/index.ts';
 import { newFolder } from '@gaios/test-harness/kinds';
 
-const walletOn = (Base) =>
-  class extends Base {
-    static smId = 1;
-    state = { cents: 2_000, filler: [] };
-    pay = this.command(unchecked(), (cents) => void (this.state.cents -= cents + this.fee()));
-    do = this.command(unchecked(), (what) => this.act(what));
-    fill = this.command(
-      unchecked(),
-      (megabytes) => void (this.state.filler = new Uint8Array(megabytes * 2 ** 20)),
-    );
-    balance = this.view(() => this.state.cents);
-    alarm = this.timer(() => {});
-    mail = this.effect();
-    fee() {
-      return 0;
-    }
-    act() {}
-  };
-
-export const Wallet = walletOn(Machine);
-export const StrictWallet = walletOn(StrictMachine);
+export class StrictWallet extends StrictMachine {
+  static smId = 1;
+  state = { cents: 2_000, filler: [] };
+  pay = this.command(unchecked(), (cents) => void (this.state.cents -= cents + this.fee()));
+  do = this.command(unchecked(), (what) => this.act(what));
+  fill = this.command(
+    unchecked(),
+    (megabytes) => void (this.state.filler = new Uint8Array(megabytes * 2 ** 20)),
+  );
+  balance = this.view(() => this.state.cents);
+  alarm = this.timer(() => {});
+  mail = this.effect();
+  fee() {
+    return 0;
+  }
+  act() {}
+}
 
 export const withFee = (Base) =>
   class extends Base {

@@ -57,7 +57,7 @@ export const adaptCheckpoint = (
       writes,
       { migrations: steps.slice(0, count), options: given.settings },
       { ...given.owner },
-      target.isStrict,
+      true,
     );
   const tellOf = (warnings: readonly Warning[]): void => {
     for (const { message } of warnings) adapted(message, false);
@@ -76,10 +76,8 @@ export const adaptCheckpoint = (
   using(path, (connection) => {
     tellOf(run(connection));
     inTransaction(connection, (database) => {
-      const own = UserDatabase.unrestricted(database);
-      if (target.isStrict) createStrictTables(own);
+      createStrictTables(UserDatabase.unrestricted(database));
       adaptStore(new SqliteStore(database), target, adapted);
-      if (!target.isStrict) own.exec('DROP TABLE IF EXISTS gaios_rows');
     });
   });
   return folder;

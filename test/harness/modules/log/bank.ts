@@ -1,9 +1,9 @@
-/** A user's module with a `SqliteMachine`. */
+/** A user's module with a `StrictSqliteMachine`. */
 
-import { SqliteMachine } from '@gaios/sm-sqlite';
+import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { unchecked } from 'gaios';
 
-export class Bank extends SqliteMachine {
+export class Bank extends StrictSqliteMachine {
   static readonly smId = 1;
   migrations = ['CREATE TABLE bookings (amount INTEGER NOT NULL)'];
 

@@ -8,7 +8,7 @@ export class ChangedJobs extends Jobs {
   }
 
   protected override checked(cost: bigint): bigint {
-    return (cost * cost) / cost;
+    return cost === 0n ? this.checked(cost) + 1n : cost;
   }
 
   protected override lifeMs(name: string): number {

@@ -1,8 +1,8 @@
-/** A user's module with a `Machine`. */
+/** A user's module with a `StrictMachine`. */
 
-import { Machine, reject, unchecked } from 'gaios';
+import { StrictMachine, reject, unchecked } from 'gaios';
 
-export class Jobs extends Machine {
+export class Jobs extends StrictMachine {
   static readonly smId = 1;
   state = { jobs: new Map<string, bigint>() };
 

@@ -1,7 +1,7 @@
 /** Releases of some users' machines: those that are deployed, and good and bad successors. */
 
-import { SqliteMachine, StrictSqliteMachine } from '@gaios/sm-sqlite';
-import { Machine, StrictMachine, unchecked } from 'gaios';
+import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
+import { StrictMachine, unchecked } from 'gaios';
 
 // oxlint-disable typescript/no-explicit-any -- successors change the types of these fields
 const amount = unchecked<number>();
@@ -53,52 +53,26 @@ export const ThrowingV2 = walletV2(({ paid }) => ({ total: paid === 0 ? 0 : paid
 
 export class LoneV2 extends WalletV2 {}
 
-export class Counter extends Machine {
+export class Counter extends StrictMachine {
   static smId = 2;
   state = { count: 0 };
   add = this.command(amount, (n) => (this.state.count += n));
-  count = this.view(() => this.state.count);
 }
 
-const counterV2 = (field: string) =>
-  class Counter2 extends Machine {
-    static smId = 2;
-    static version = 2;
-    static migrate = (old: any) => ({ sum: old[field] ?? 0 });
-    state = { sum: 0 };
-    add = this.command(amount, (n) => (this.state.sum += n));
-    count = this.view(() => this.state.sum);
-  };
-
-export const CounterV2 = counterV2('count');
-export const LosingCounterV2 = counterV2('cuont');
-
 const TABLE = 'CREATE TABLE notes (text TEXT)';
-const UNIQUE = 'CREATE UNIQUE INDEX texts ON notes (text)';
 
 const notes = (...steps: string[]) =>
-  class Notes extends SqliteMachine {
-    static smId = 3;
-    migrations = [TABLE, ...steps];
-    add = this.command(unchecked<string>(), (text) => {
-      this.database.run('INSERT INTO notes (text) VALUES (?)', text);
-    });
+  class Notes extends SqliteStateMachine {
+    readonly smId = 3;
+    readonly migrations = [TABLE, ...steps];
+    protected override apply(database: MachineDatabase, value: Uint8Array): void {
+      database.run('INSERT INTO notes (text) VALUES (?)', Buffer.from(value).toString());
+    }
   };
 
 export const Notes = notes();
 export const NotesWithColumn = notes('ALTER TABLE notes ADD COLUMN stars INTEGER DEFAULT 0');
 export const NotesInCapitals = notes('UPDATE notes SET text = upper(text)');
-
-const strictNotes = (...steps: string[]) =>
-  class StrictNotes extends StrictSqliteMachine {
-    static smId = 3;
-    static version = 2;
-    static previous = notes();
-    migrations = [TABLE, ...steps];
-  };
-
-export const StrictNotes = strictNotes('UPDATE notes SET text = upper(text)');
-export const UniqueNotes = strictNotes(UNIQUE);
 
 const depthOf = (levels: number): number => (levels === 0 ? 0 : 1 + depthOf(levels - 1));
 

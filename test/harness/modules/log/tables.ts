@@ -1,7 +1,7 @@
 /** A user's module that chooses its machines by kind, and names the folder of a real node for its database. */
 
 import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
-import { TypedStateMachine, type StateMachine } from 'gaios';
+import { StateMachine } from 'gaios';
 
 class Notes extends SqliteStateMachine<void> {
   readonly smId = 2;
@@ -12,16 +12,15 @@ class Notes extends SqliteStateMachine<void> {
   }
 }
 
-class Sum extends TypedStateMachine<{ add: bigint }, void> {
+class Sum extends StateMachine<void> {
   readonly smId = 3;
   readonly codec = {
-    encode: ({ add }: { add: bigint }) => Uint8Array.of(Number(add)),
     decode: (value: Uint8Array) => ({ add: BigInt(value[0]) }),
   };
   sum = 0n;
 
-  async apply({ add }: { add: bigint }): Promise<void> {
-    this.sum += await Promise.resolve(add);
+  async execute(value: Uint8Array): Promise<void> {
+    this.sum += await Promise.resolve(this.codec.decode(value).add);
   }
 }
 

@@ -37,7 +37,7 @@ export const dataRoutes = {
     limit: limitIn(fields, INSPECT_LIMITS.rows),
   })),
   '/machine/state': inspecting(['path'], (query, fields) => {
-    const steps = parsePath(query.get('path') ?? '', (json) => parseArgument(json, true));
+    const steps = parsePath(query.get('path') ?? '', parseArgument);
     return {
       of: 'state',
       steps: encodeValue(steps, { exact: true }),

@@ -5,7 +5,7 @@ import { hasCode } from './errors.ts';
 import { TIMEOUT_MAX_MS } from './options.ts';
 
 /** Renewals in one time to live, so that one or two may fail. */
-export const RENEWALS = 3;
+const RENEWALS = 3;
 /** After this share of the time to live, a renewal may be stuck behind other work. */
 const LATE_SHARE = 0.1;
 const RETRY_MS = 250;

@@ -1,14 +1,13 @@
 /** One claim, wait or key of this client, from its first command until it is given up (machines/leasing-machine.ts). */
 
 import { CallError, isRejection } from '@gaios/machine/caller';
-import type { Claim } from './claim.ts';
 import type { Addressed, Addressee, HandOvers } from './hand-overs.ts';
 import type { Lease, Member } from './lease.ts';
 import type { Wait } from './wait.ts';
 
 type Command<Result> = (fields: { readonly ticket: string; readonly seen: number }) => Promise<Result>;
 
-export class Ticket implements Claim, Member, Addressee {
+export class Ticket implements Member, Addressee {
   readonly id: string;
   readonly lease: Lease;
   onLapse: (() => void) | undefined;

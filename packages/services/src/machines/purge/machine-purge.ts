@@ -51,27 +51,15 @@ export class MachinePurge {
     }
   }
 
-  /**
-   * Writes the entries of the purge. `areAllUpgraded`: every node has said that
-   * it can execute the entries. Rejects with NOT_DEPLOYED, and as a proposal does.
-   */
-  async erase(
-    { ageMs, events, areAllUpgraded }: { ageMs: number; events: number; areAllUpgraded: boolean },
-    left: TimeLeft,
-  ): Promise<void> {
+  /** Writes the entries of the purge. Rejects with NOT_DEPLOYED, and as a proposal does. */
+  async erase({ ageMs, events }: { ageMs: number; events: number }, left: TimeLeft): Promise<void> {
     const machine = this.#machine;
     const { replica, group, facts } = machine;
     const header = replica.header(group.groupIdx);
     if (isNew(header)) return;
-    if (
-      !featuresOf(revisionOf(header)).sharedAndPurgeEntries &&
-      (header.strict !== undefined || !areAllUpgraded)
-    ) {
-      const why =
-        header.strict === undefined
-          ? 'is a Machine or SqliteMachine, so it is purged only while all nodes are up'
-          : 'still runs under the rules of Gaios 0.3.0: upgrade all nodes, and run `gaios machine upgrade`';
-      throw new GaiosError('NOT_DEPLOYED', `${replica.name} ${why}`, { facts });
+    if (!featuresOf(revisionOf(header)).sharedAndPurgeEntries) {
+      const detail = `${replica.name} has not left its old class or rules yet. Purge again when its upgrade has taken effect`;
+      throw new GaiosError('NOT_DEPLOYED', detail, { facts });
     }
     const areAgesKnown = replica.read(group.groupIdx, (store) => replica.answerAges.areKnown(store, ageMs));
     for (let isComplete = false; !isComplete;) {

@@ -17,8 +17,6 @@ export interface DebtsParts {
   readonly debtors: () => readonly Debtor[];
   /** The effects that have a performer, as `smId/name`. */
   readonly performed: ReadonlySet<string>;
-  /** Whether work can cause more work at once, through continuations and messages. */
-  readonly hasStrict: boolean;
 }
 
 /** What one machine owed at one moment. */
@@ -37,7 +35,7 @@ export const settling = (parts: DebtsParts): Phase => {
   let paidMs = Infinity;
   const lacks = (): string | undefined => {
     const owed = firstOwed(parts, debts);
-    if (owed !== undefined || !parts.hasStrict) return owed;
+    if (owed !== undefined) return owed;
     const nowMs = parts.clock.monotonicMs();
     paidMs = Math.min(paidMs, nowMs);
     return nowMs - paidMs < FOLLOW_UP_MS ? firstOwed(parts, new Map()) : undefined;

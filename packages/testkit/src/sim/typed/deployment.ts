@@ -54,7 +54,7 @@ export class Deployment implements Deployer {
 
   constructor(parts: DeploymentParts) {
     const { seed, machines, deploys, goesBack, world } = parts;
-    const last = Math.max(...machines.map(({ all }) => all.length - 1));
+    const last = Math.max(...machines.map(({ deployable }) => deployable.length - 1));
     this.#parts = parts;
     this.#last = last;
     this.#restarts = new RollingRestarts({

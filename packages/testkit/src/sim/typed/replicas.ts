@@ -1,18 +1,18 @@
 /** The objects of users' classes that the nodes get. While they run, it looks for the mistakes that users make. */
 
-import { describeEntry, replicaOf } from '@gaios/machine';
+import { describeEntry } from '@gaios/machine';
 import type { SnapshotStateMachine, StateMachine } from '@gaios/sm-base';
 import { watchSynchronously } from '../../conformance/determinism-traps.ts';
 import { SeededRandom } from '../../ports/seeded-random.ts';
 import { hashOf } from '../checkers/trace.ts';
-import { SimViolation, violated } from '../checkers/violation.ts';
+import { SimViolation } from '../checkers/violation.ts';
 import type { MakeMachine, SimNode } from '../cluster/sim-node.ts';
 import type { Watcher } from '../cluster/watcher.ts';
 import { DatabaseFolder } from '../machine/database-folder.ts';
 import { overriding } from '../machine/overriding.ts';
 import type { RealFiles } from '../machine/real-files.ts';
 import type { Deployer } from './deployment.ts';
-import { checkState, checkUnshared, construct, inFolder, isOnSqlite, release } from './objects.ts';
+import { checkState, construct, inFolder, isOnSqlite, release } from './objects.ts';
 import type { MachineOptions } from './options.ts';
 import { checkedSnapshot } from './snapshots.ts';
 import { inForce, type ClassVersions } from './versions.ts';
@@ -54,15 +54,13 @@ export class Replicas {
   }
 
   make(node: SimNode, groupIdx: number, smId: number, make: MakeMachine): StateMachine {
-    const { machines, watcher } = this.#parts;
+    const { machines } = this.#parts;
     const versions = machines.find((each) => each.smId === smId) as ClassVersions;
     const directory = isOnSqlite(versions.newest) ? this.#folderOf(node, `${groupIdx}/${smId}`) : '';
     const before = this.of(node, groupIdx, versions);
     if (before !== undefined) release(before);
     const machine = inFolder(make, directory);
     this.#latest.set(`${node.nodeId}/${groupIdx}/${smId}`, machine);
-    const plain = replicaOf(machine)?.versions.plain;
-    if (plain !== undefined) watcher.check(() => checkUnshared(plain.machine, versions.at(0).machine));
     return this.#guarded(machine, versions, node.nodeId, groupIdx);
   }
 
@@ -93,11 +91,7 @@ export class Replicas {
     const executing = <T>(values: readonly Uint8Array[], execute: () => T): T => {
       const onCall = (called: string): void => {
         const what = values.map((value) => textOfEntry(value)).join(', ');
-        const oldest = versions.at(0);
-        const advice =
-          oldest.isStrict || known > oldest.version
-            ? 'use at.nowMs, at.random() or at.uuid()'
-            : 'use at.nowMs, or let the caller pass the value';
+        const advice = 'use at.nowMs, at.random() or at.uuid()';
         watcher.fail(new SimViolation('determinism', `${name} calls ${called} in ${what}: ${advice}`));
       };
       const result = watchSynchronously(onCall, execute);
@@ -121,23 +115,6 @@ export class Replicas {
           : own.beginSnapshot(groupIdx, slices),
       execute: (value, context) => executing([value], () => own.execute(value, context)),
       executeBatch: (values, contexts) => executing(values, () => own.executeBatch(values, contexts)),
-      query: (query, at) => {
-        // SQLite refuses the writes of a view itself, and a strict machine reports them.
-        if (isOnSqlite(versions.newest) || inForce(machine, groupIdx)?.isStrict !== false)
-          return own.query(query, at);
-        const before = stateOf(machine, groupIdx);
-        try {
-          return own.query(query, at);
-        } finally {
-          watcher.check(() => {
-            if (stateOf(machine, groupIdx) === before) return;
-            violated(
-              'view',
-              `${name}.${(query as { name: string }).name} changes the state: make it a command`,
-            );
-          });
-        }
-      },
     };
     return overriding(machine, methods);
   }

@@ -50,7 +50,6 @@ export class TypedRun {
   readonly #parts: TypedRunParts;
   readonly #failures: Failures;
   readonly #versions: readonly ClassVersions[];
-  readonly #hasStrict: boolean;
   readonly #global: GlobalChecks | undefined;
   #lateLooks = 0;
 
@@ -80,7 +79,6 @@ export class TypedRun {
     this.replicas = new Replicas({ ...parts, machines, deployment, watcher: world.watcher });
     this.clients = new TypedClients({ ...parts, machines, hasSwitches });
     for (const { smId } of classes) world.watcher.operations.typed.add(smId);
-    this.#hasStrict = machines.some(({ all }) => all.some(({ isStrict }) => isStrict));
     if (options.globalInvariant === undefined && options.globalCheck === undefined) return;
     this.#global = new GlobalChecks({ options, machines, groupCount, files });
     world.watcher.operations.onTyped = (operation) => this.#global?.executed(operation);
@@ -121,7 +119,7 @@ export class TypedRun {
    * message.
    */
   get lastPhases(): readonly Phase[] {
-    return this.#hasStrict ? [this.#settling()] : [];
+    return [this.#settling()];
   }
 
   /** Called when all members have executed the whole history. @throws SimViolation */
@@ -179,7 +177,7 @@ export class TypedRun {
         return { name: `${versions.newest.name} of group ${groupIdx}`, groupIdx, replica };
       });
     const { clock } = this.#parts.world;
-    return settling({ clock, debtors, performed: this.clients.performed, hasStrict: this.#hasStrict });
+    return settling({ clock, debtors, performed: this.clients.performed });
   }
 
   #leading(groupIdx: number, versions: ClassVersions): MachineReplica | undefined {

@@ -13,6 +13,8 @@ export class ClassVersions {
   readonly newest: SimulatedClass;
   /** Oldest first. They belong to an object that never runs. */
   readonly all: readonly Definition[];
+  /** Those that a node can be given. A class of 0.2.0 is only ever the previous one. */
+  readonly deployable: readonly Definition[];
   readonly #releases: Releases | undefined;
 
   /** @throws GaiosError if a class is invalid */
@@ -25,6 +27,9 @@ export class ClassVersions {
     this.all =
       releases?.with(this.smId).map(({ classes }) => replicaFor(classes.get(this.smId)).definition) ??
       replicaFor(newest).versions.all;
+    this.deployable = this.all.filter(({ isStrict }) => isStrict);
+    // It refuses such a class as a node does.
+    if (this.deployable.length === 0) replicaFor(newest).take(0);
   }
 
   /** An object that belongs to no node, and can execute the whole history, also the part before an adoption. */
@@ -62,7 +67,7 @@ export class ClassVersions {
 
   /** The version of a stage, counted from 0. A class with fewer versions than others stays at its newest. */
   at(stage: number): Definition {
-    return (this.all[stage] ?? this.all.at(-1)) as Definition;
+    return (this.deployable[stage] ?? this.deployable.at(-1)) as Definition;
   }
 
   classOf({ version, release, machine }: Definition): SimulatedClass {

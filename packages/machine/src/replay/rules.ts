@@ -13,7 +13,7 @@ import { changedLimits, DEFAULT_LIMITS, TIMERS_PER_OPERATION } from '../replica/
 import type { CallableMember, TimerMember } from '../replica/members.ts';
 import { addEffect, isBacklogFull, nextEffectId, removeEffect } from '../replica/outbox.ts';
 import { commandReply, DONE, statusReply, viewReply } from '../replica/replies.ts';
-import type { Changes, Observer, Operation, Rules } from '../replica/rules.ts';
+import type { Changes, Operation, Rules } from '../replica/rules.ts';
 import { runOnce } from '../replica/sessions.ts';
 import type { Header, Store, StoredTimer } from '../replica/store.ts';
 import { cancelTimer, setTimer } from '../replica/timers.ts';
@@ -43,8 +43,8 @@ export class LegacyRules implements Rules {
     }
   }
 
-  view(name: string, argument: unknown, at: ViewContext, observer: Observer): Reply {
-    return viewReply(this.#call(observer, name, this.#definition.member('view', name), argument, at));
+  view(name: string, argument: unknown, at: ViewContext): Reply {
+    return viewReply(this.#call(name, this.#definition.member('view', name), argument, at));
   }
 
   nextTimerMs(store: Store, header: Header): number {
@@ -60,12 +60,10 @@ export class LegacyRules implements Rules {
     const run = (): Reply => {
       this.#fireTimers(operation);
       if (isBacklogFull(header) && entry.ignoresBacklog !== true) return statusReply('backlog-full');
-      const { effects } = operation;
       let reply: Reply | undefined;
       observer.handlerBegan?.('command', entry.name, undefined, operation);
       try {
-        const result = this.#call(observer, entry.name, member, argument.value, { nowMs: header.nowMs });
-        if (operation.effects > effects) observer.addedEffect(entry.name);
+        const result = this.#call(entry.name, member, argument.value, { nowMs: header.nowMs });
         return (reply = commandReply(result));
       } finally {
         observer.handlerEnded?.(reply);
@@ -86,30 +84,20 @@ export class LegacyRules implements Rules {
       const member = this.#definition.member('timer', name);
       observer.handlerBegan?.('timer', name, undefined, operation);
       try {
-        this.#call(observer, name, member, decodeState(payload), { nowMs: header.nowMs });
+        this.#call(name, member, decodeState(payload), { nowMs: header.nowMs });
       } finally {
         observer.handlerEnded?.();
       }
     }
   }
 
-  #call(
-    { isChecking }: Observer,
-    name: string,
-    member: CallableMember | TimerMember,
-    argument: unknown,
-    at: CommandContext,
-  ): unknown {
+  #call(name: string, member: CallableMember | TimerMember, argument: unknown, at: CommandContext): unknown {
     try {
       return synchronous(member.handler(argument, at));
     } catch (cause) {
       const { name: className, smId } = this.#definition;
       const isView = member.kind === 'view';
-      const hint =
-        isChecking && !isView
-          ? ' (in a StrictMachine or StrictSqliteMachine, only this call would fail)'
-          : '';
-      const detail = `the ${member.kind} ${className}.${printable(name)} threw: ${reasonOf(cause)}${hint}`;
+      const detail = `the ${member.kind} ${className}.${printable(name)} threw: ${reasonOf(cause)}`;
       const code = isView ? 'MACHINE_QUERY_FAILED' : 'MACHINE_APPLY_FAILED';
       throw new GaiosError(code, detail, { facts: { smId, name }, cause });
     }
