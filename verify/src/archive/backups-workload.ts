@@ -18,22 +18,35 @@ import { Causes, type Write } from './causes.ts';
 
 const KV: SmId<KvMachine> = KV_SM_ID;
 const KEY = 'a';
-const SHARES = { backups: 0.1, lateBackups: 0.7, ofNodes: 0.5, beginsWithRead: 0.3, skewedRuns: 0.7 };
+const SHARES = {
+  backups: 0.1,
+  lateBackups: 0.7,
+  ofNodes: 0.5,
+  beginsWithRead: 0.3,
+  skewedRuns: 0.7,
+  slowLinks: 0.6,
+};
+const SLOW_LINK_MS = 60;
 const LEVELS: readonly Consistency[] = ['linearizable', 'local'];
 const CHAIN_LENGTH = 6;
 
-/** In most runs, the clocks of the nodes differ by up to `maxClockSkewMs` from the start. */
+/** Most runs have clocks that differ by up to `maxClockSkewMs`, and a slow link that delays only some markers of a backup. */
 export const drawBackupsScenario = (options: ScenarioOptions): Scenario => {
   const shape = { simulatedMs: 4_000, operationsPerSecond: 20, groups: 3 };
   const scenario = withCheckpoints(drawScenario({ ...shape, ...options, mix: 'checkpoints' }));
   const random = new SeededRandom(options.seed + 8).fork();
-  if (!random.chance(SHARES.skewedRuns)) return scenario;
-  const skews = Array.from({ length: scenario.voters + scenario.learners }, (_, at): Fault => {
-    const amount = Math.trunc(random.pick([-1, 1, random.between(-1, 1)]) * 0.45 * skewMsOf(scenario));
-    return { kind: 'wallJump', atMs: 0, durationMs: scenario.simulatedMs, nodes: [at + 1], amount };
-  });
-  const others = scenario.faults.filter(({ kind }) => kind !== 'wallJump' && kind !== 'leaderWallJump');
-  return { ...scenario, faults: [...skews, ...others] };
+  const always = { atMs: 0, durationMs: scenario.simulatedMs };
+  let { faults } = scenario;
+  if (random.chance(SHARES.skewedRuns)) {
+    const skews = Array.from({ length: scenario.voters + scenario.learners }, (_, at): Fault => {
+      const amount = Math.trunc(random.pick([-1, 1, random.between(-1, 1)]) * 0.45 * skewMsOf(scenario));
+      return { kind: 'wallJump', ...always, nodes: [at + 1], amount };
+    });
+    faults = [...skews, ...faults.filter(({ kind }) => kind !== 'wallJump' && kind !== 'leaderWallJump')];
+  }
+  if (scenario.voters > 1 && random.chance(SHARES.slowLinks))
+    faults = [{ kind: 'delay', ...always, nodes: [1, 2], amount: SLOW_LINK_MS }, ...faults];
+  return { ...scenario, faults };
 };
 
 /** A group with a `plain` machine cannot be backed up. */
@@ -105,6 +118,9 @@ class Workload extends HostWorkload<Task> {
     const backUp = async (): Promise<void> => {
       const to = new Writable({ write: (_piece, _encoding, done) => done() });
       this.#backingUp.add(process);
+      // The markers of one leader are chosen together.
+      const leader = 1 + (groupIdx % this.#scenario.voters);
+      await node.transferMaster(groupIdx, leader, { timeoutMs: 500 }).catch(() => {});
       const made = node.backup({ to, checkpointTimeoutMs: 3_000 });
       this.#causes.backedUp(await made.finally(() => this.#backingUp.delete(process)));
       this.count('backup');

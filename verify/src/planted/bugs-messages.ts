@@ -1,7 +1,7 @@
 /** Planted bugs in messages, their backups, and durations (docs/internals/invariants.md, "Messages and durations"). */
 
 import type { Fault } from '@gaios/testkit/sim';
-import { bug, engine, machine, services, type ByBank, type PlantedBug } from './bug.ts';
+import { backups, bug, machine, services, type ByBank, type PlantedBug } from './bug.ts';
 
 /** A short run, for the bugs that need no fault. */
 const calm: ByBank = {
@@ -112,16 +112,23 @@ export const messageBugs = {
 
   // G4
 
-  'backup-while-messages-go-on': bug(
-    'messages',
-    'the groups do not hold at the markers of a backup, so deliveries go on',
-    under([], { groups: 3, operationsPerSecond: 200 }),
-    {
-      file: engine('checkpoints/moments'),
-      find: '    alarm.in(holdMs);\n',
-      replace: "    endHold('release');\n",
-    },
-  ),
+  'backup-while-messages-go-on': {
+    rule: 'messages',
+    does: 'a backup takes the present state of one group after the other',
+    change: [
+      {
+        file: backups('backups/cut'),
+        find: 'source.checkpoint(group.groupIdx, { marked: moment })',
+        replace: 'source.checkpoint(group.groupIdx, moment && { local: true })',
+      },
+      {
+        file: backups('backups/cut'),
+        find: 'await eachAtOnce(this.#onNodes, GROUPS_AT_ONCE,',
+        replace: 'await eachAtOnce(this.#onNodes, 1,',
+      },
+    ],
+    detectors: [{ ...calm, given: { ...calm.given, operationsPerSecond: 500 } }],
+  },
 
   // G5
 

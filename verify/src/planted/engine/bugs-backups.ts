@@ -1,23 +1,26 @@
 /** Planted bugs in the order across groups (docs/internals/invariants.md, "Order across groups"). */
 
-import { backups, bug, engine, type ByBackups, type PlantedBug } from '../bug.ts';
+import { bug, engine, type ByBackups, type PlantedBug } from '../bug.ts';
 
 /** The seed draws only the calls, the delays, and how far the clocks differ. */
 const calm: ByBackups = {
   by: 'backups',
-  given: { voters: 3, learners: 0, spares: 0, simulatedMs: 2_000, operationsPerSecond: 100, faults: false },
+  given: {
+    voters: 3,
+    learners: 0,
+    spares: 0,
+    simulatedMs: 2_000,
+    operationsPerSecond: 80,
+    faults: false,
+    tuning: { heartbeatIntervalMs: 50, electionTimeoutMs: 300 },
+  },
 };
 
 export const backupBugs = {
-  'moment-holds-nothing': bug('backups', 'a replica goes on after the marker of a backup', calm, {
+  'only-the-source-holds': bug('backups', 'only the source waits at the marker of a backup', calm, {
     file: engine('checkpoints/moments'),
-    find: '    if (this.#own?.id === id && this.#own.end !== undefined) return endHold(this.#own.end);',
-    replace: "    if (this.#own?.end !== 'cancel') return endHold('release');",
-  }),
-  'moment-released-early': bug('backups', 'a group goes on as soon as its own marker is chosen', calm, {
-    file: backups('backups/moment-responder'),
-    find: '    return marking.chosen;',
-    replace: '    return marking.chosen.finally(() => void moments.release(id, holdMs).catch(() => {}));',
+    find: '    alarm.in(holdMs);\n',
+    replace: "    if (this.#own?.id === id) alarm.in(holdMs);\n    else endHold('release');\n",
   }),
   'seen-time-ignored': bug('time', 'a leader stamps its own clock, whatever the caller has seen', calm, {
     file: engine('peers/timestamps'),
