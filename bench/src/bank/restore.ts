@@ -51,7 +51,18 @@ export const measureRestore = async (
 ): Promise<{ readonly ratio: number; readonly note: string }> => {
   const to = join(folder, 'backups');
   const { loadMs, endMs, transfers } = await load(plan, store, to);
-  const args = ['checkpoint', 'import', to, '--node', '1=a:1', '--out', join(folder, 'new'), '--json'];
+  const args = [
+    'checkpoint',
+    'import',
+    '--as',
+    'production',
+    to,
+    '--node',
+    '1=a:1',
+    '--out',
+    join(folder, 'new'),
+    '--json',
+  ];
   const begunMs = performance.now();
   const { stdout } = await promisify(execFile)(process.execPath, [commandOf(BUILD), ...args]);
   const restoreMs = performance.now() - begunMs;

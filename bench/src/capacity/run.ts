@@ -97,7 +97,16 @@ const measure = async (shop: Shop, records: number, folder: string): Promise<voi
   cluster.edit(shop.source(1));
   const restore = async (): Promise<void> => {
     const nodes = cluster.members.flatMap((member) => ['--node', member]);
-    await cluster.gaios('checkpoint', 'import', backup, ...nodes, '--out', cluster.dataFolder);
+    await cluster.gaios(
+      'checkpoint',
+      'import',
+      '--as',
+      'production',
+      backup,
+      ...nodes,
+      '--out',
+      cluster.dataFolder,
+    );
     await cluster.start(...NODE_IDS);
     await withHandle(cluster, records);
   };

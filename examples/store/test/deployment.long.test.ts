@@ -154,6 +154,8 @@ test('the replicas stay equal, and no append is lost or taken for a put', async 
     GAIOS,
     'checkpoint',
     'import',
+    '--as',
+    'production',
     join(root, 'backup'),
     '--node',
     `1=${peers[0]}`,

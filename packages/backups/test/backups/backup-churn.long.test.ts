@@ -34,7 +34,17 @@ const create = async (groupIdx) => {
 const restore = async (from, name) => {
   expect(await gaios(['checkpoint', 'verify', from])).toMatchObject({ code: 0 });
   const out = join(folder, name);
-  const imported = await gaios(['checkpoint', 'import', from, '--node', '1=127.0.0.1:1', '--out', out]);
+  const imported = await gaios([
+    'checkpoint',
+    'import',
+    '--as',
+    'production',
+    from,
+    '--node',
+    '1=127.0.0.1:1',
+    '--out',
+    out,
+  ]);
   expect(imported).toMatchObject({ code: 0 });
   const { checkpoints } = await findCheckpoints(join(out, 'node-1'));
   const entries = [...directoryOf(await readGroup(checkpoints[0])).values()];
@@ -222,7 +232,17 @@ const runAlone = async (dataDir, port, more = {}) =>
 /** In the restored cluster, each cent must come back, and only once. */
 const expectBalanced = async (backup, name) => {
   const [port, out] = [await freePort(), join(folder, name)];
-  const args = ['checkpoint', 'import', backup, '--node', `1=127.0.0.1:${port}`, '--out', out];
+  const args = [
+    'checkpoint',
+    'import',
+    '--as',
+    'production',
+    backup,
+    '--node',
+    `1=127.0.0.1:${port}`,
+    '--out',
+    out,
+  ];
   expect(await gaios(args)).toMatchObject({ code: 0 });
   const node = await runAlone(join(out, 'node-1'), port);
   try {

@@ -50,7 +50,17 @@ test('a node backs up the groups that it does not run, too, and fails if their n
     lacks: [],
   });
   const nodes = await localAddresses([1]);
-  const args = ['checkpoint', 'import', '-', '--node', `1=${nodes[0].address}`, '--out', at('new')];
+  const args = [
+    'checkpoint',
+    'import',
+    '--as',
+    'production',
+    '-',
+    '--node',
+    `1=${nodes[0].address}`,
+    '--out',
+    at('new'),
+  ];
   expect(await gaios(args, { input: Readable.from([bytes]) })).toMatchObject({ code: 0 });
   await using restored = await Node.run({
     nodeId: 1,

@@ -58,7 +58,18 @@ const create = async () => {
 };
 
 const importing = (address: string, ...more: string[]) =>
-  gaios(['checkpoint', 'import', at('backup'), '--node', `5=${address}`, '--out', at('new'), ...more]);
+  gaios([
+    'checkpoint',
+    'import',
+    '--as',
+    'production',
+    at('backup'),
+    '--node',
+    `5=${address}`,
+    '--out',
+    at('new'),
+    ...more,
+  ]);
 
 /** Each group's kind and items in the restored cluster, after one more item. */
 const restored = async (groups: readonly number[]) => {

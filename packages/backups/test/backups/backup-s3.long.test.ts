@@ -87,7 +87,16 @@ needs('weed')('a backup goes to S3, is restored from there, and is not overwritt
     out: expect.stringContaining(`s3://${BUCKET}/${name}`),
   });
   expect(await names('März 1/')).toEqual(["a+b (it's 100%).tar"]);
-  const imported = await run(['import', `s3://${BUCKET}/${name}`, '--node', '1=a:1', '--out', at('new')]);
+  const imported = await run([
+    'import',
+    '--as',
+    'production',
+    `s3://${BUCKET}/${name}`,
+    '--node',
+    '1=a:1',
+    '--out',
+    at('new'),
+  ]);
   expect(imported).toMatchObject({ code: 0, err: '' });
   const { folder } = (await openStore(at('new', 'node-1'))).newest(0)!;
   expect(fs.readFileSync(join(folder, 'sm-1/deep/state')).equals(STATE)).toBe(true);
@@ -149,7 +158,17 @@ needs('weed')(
   'a download that breaks off goes on, one that cannot restores nothing, and a redirect is not followed',
   async () => {
     await upload('whole.tar');
-    const args = ['import', `s3://${BUCKET}/whole.tar`, '--node', '1=a:1', '--out', at('never'), '--partial'];
+    const args = [
+      'import',
+      '--as',
+      'production',
+      `s3://${BUCKET}/whole.tar`,
+      '--node',
+      '1=a:1',
+      '--out',
+      at('never'),
+      '--partial',
+    ];
     const resumed = await withProxy(
       () => false,
       (env) => run(['verify', `s3://${BUCKET}/whole.tar`], env),
@@ -221,6 +240,8 @@ s3:
     expect(kept).toEqual(expect.arrayContaining([made().at(-1), 'notes.txt']));
     const imported = await run([
       'import',
+      '--as',
+      'production',
       `s3://${BUCKET}/nightly`,
       '--node',
       '1=a:1',

@@ -76,7 +76,17 @@ test.each([...Array(share(1, 10)).keys()])(
       out: expect.stringContaining('and verified'),
     });
     expect(
-      await gaios(['checkpoint', 'import', backup, '--node', `1=${address}`, '--out', out]),
+      await gaios([
+        'checkpoint',
+        'import',
+        '--as',
+        'production',
+        backup,
+        '--node',
+        `1=${address}`,
+        '--out',
+        out,
+      ]),
     ).toMatchObject({ code: 0 });
     const nodes = [{ nodeId: 1, address }];
     restored = await Node.run({

@@ -99,7 +99,17 @@ test(
     const nodes = await localAddresses([7]);
     const member = `7=${nodes[0].address}`;
     expect(
-      await gaios(['checkpoint', 'import', at('whole'), '--node', member, '--out', at('new')]),
+      await gaios([
+        'checkpoint',
+        'import',
+        '--as',
+        'production',
+        at('whole'),
+        '--node',
+        member,
+        '--out',
+        at('new'),
+      ]),
     ).toMatchObject({ code: 0 });
     const restored = await Node.run({
       nodeId: 7,
@@ -203,6 +213,8 @@ test(
     const imported = await gaios([
       'checkpoint',
       'import',
+      '--as',
+      'production',
       at('as-if-killed'),
       '--node',
       '1=127.0.0.1:1',
@@ -249,6 +261,8 @@ test(
     const args = [
       'checkpoint',
       'import',
+      '--as',
+      'production',
       at('texts'),
       '--node',
       `1=${nodes[0].address}`,

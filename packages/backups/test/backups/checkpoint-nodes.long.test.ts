@@ -132,7 +132,17 @@ test(
     const fresh = await localAddresses([2, 7, 8]);
     const out = join(directory, 'new');
     const named = fresh.flatMap(({ nodeId, address }) => ['--node', `${nodeId}=${address}`]);
-    const imported = await gaios(['checkpoint', 'import', copy, ...named, '--out', out, '--json']);
+    const imported = await gaios([
+      'checkpoint',
+      'import',
+      '--as',
+      'production',
+      copy,
+      ...named,
+      '--out',
+      out,
+      '--json',
+    ]);
     expect(imported).toMatchObject({ code: 0, err: '' });
     const folderOf = (nodeId: number): string => join(out, `node-${nodeId}`);
     const after = await Promise.all(fresh.map(({ nodeId }) => boot(nodeId, fresh, folderOf(nodeId))));
@@ -189,7 +199,16 @@ test(
     const out = join(directory, 'new');
     const named = members.flatMap(({ nodeId, address }) => ['--node', `${nodeId}=${address}`]);
     expect(
-      await gaios(['checkpoint', 'import', join(directory, 'old-1'), ...named, '--out', out]),
+      await gaios([
+        'checkpoint',
+        'import',
+        '--as',
+        'production',
+        join(directory, 'old-1'),
+        ...named,
+        '--out',
+        out,
+      ]),
     ).toMatchObject({ code: 0 });
     await stop(one.node);
     const restored = await boot(1, members, join(out, 'node-1'));
@@ -237,7 +256,9 @@ test(
     const target = must(fresh);
     const out = join(directory, 'new');
     const named = ['--node', `${target.nodeId}=${target.address}`];
-    expect(await gaios(['checkpoint', 'import', copy, ...named, '--out', out])).toMatchObject({ code: 0 });
+    expect(
+      await gaios(['checkpoint', 'import', '--as', 'production', copy, ...named, '--out', out]),
+    ).toMatchObject({ code: 0 });
     const after = await boot(9, [target], join(out, 'node-9'));
     const held = (await after.node.read<number>(0, 2, undefined)).result;
     expect(held).toBeGreaterThanOrEqual(200 + atBegin);
@@ -262,7 +283,17 @@ test(
     stored.close();
     const out = join(directory, 'new');
     const named = `1=${must(nodes[0]).address}`;
-    const imported = await gaios(['checkpoint', 'import', oldFolder, '--node', named, '--out', out]);
+    const imported = await gaios([
+      'checkpoint',
+      'import',
+      '--as',
+      'production',
+      oldFolder,
+      '--node',
+      named,
+      '--out',
+      out,
+    ]);
     expect(imported).toMatchObject({ code: 0, err: '' });
     const after = await boot(1, nodes, join(out, 'node-1'));
     await until('the node to know the second life of group 1', () =>

@@ -48,7 +48,17 @@ test('a backup is refused if a group is younger than the checkpoint of group 0',
   expect(await gaios(['checkpoint', 'export', oldFolder, '--to', copy])).toMatchObject({ code: 0 });
   const out = join(directory, 'new');
   const named = nodes.map(({ nodeId, address }) => `${nodeId}=${address}`).join();
-  const imported = await gaios(['checkpoint', 'import', copy, '--node', named, '--out', out]);
+  const imported = await gaios([
+    'checkpoint',
+    'import',
+    '--as',
+    'production',
+    copy,
+    '--node',
+    named,
+    '--out',
+    out,
+  ]);
   expect(imported).toMatchObject({ code: 0 });
   const after = await boot(nodes, join(out, 'node-1'));
   await after.readBarrier(0);

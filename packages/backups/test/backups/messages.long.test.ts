@@ -48,7 +48,17 @@ const at = (...names) => join(live.directory, ...names);
 
 const restore = async (from, name, more = {}) => {
   const nodes = await localAddresses([1]);
-  const args = ['checkpoint', 'import', from, '--node', `1=${nodes[0].address}`, '--out', at(name)];
+  const args = [
+    'checkpoint',
+    'import',
+    '--as',
+    'production',
+    from,
+    '--node',
+    `1=${nodes[0].address}`,
+    '--out',
+    at(name),
+  ];
   expect(await gaios(args, more)).toMatchObject({ code: 0 });
   const dataDir = at(name, 'node-1');
   return Node.run({

@@ -99,6 +99,8 @@ const restore = async (from: string, ...flags: string[]) => {
   const { code, out: said } = await gaios([
     'checkpoint',
     'import',
+    '--as',
+    'production',
     from,
     ...flags,
     '--node',

@@ -298,7 +298,17 @@ test('a node without a quorum writes a partial backup of all that it has execute
   expect(lacks).toMatchObject([0, 1].map((groupIdx) => ({ groupIdx, id: expect.any(String) })));
   await left.close();
 
-  const restore = ['checkpoint', 'import', to, '--node', `1=${discover[0]}`, '--out', join(scratch, 'new')];
+  const restore = [
+    'checkpoint',
+    'import',
+    '--as',
+    'production',
+    to,
+    '--node',
+    `1=${discover[0]}`,
+    '--out',
+    join(scratch, 'new'),
+  ];
   expect((await gaios(restore)).err).toContain('add --partial');
   expect(await gaios([...restore, '--partial'])).toMatchObject({ code: 0 });
   const restored = await run(undefined, { dataDir: join(scratch, 'new/node-1'), groupCount: 2 });

@@ -126,7 +126,7 @@ const copyOf = (folder: string): string => {
 const restore = async (from: string, flags: string[], input?: Readable) => {
   const out = join(newFolder(), 'new');
   const ran = await gaios(
-    ['checkpoint', 'import', from, ...flags, '--node', '1=a:1', '--out', out, '--json'],
+    ['checkpoint', 'import', '--as', 'production', from, ...flags, '--node', '1=a:1', '--out', out, '--json'],
     { input },
   );
   expect(fs.existsSync(out)).toBe(ran.code === 0);
@@ -188,7 +188,7 @@ test('every command reads with the key, and with a wrong one or none says which 
   const commands = () => [
     ['checkpoint', 'list', backup],
     ['checkpoint', 'export', backup, '--to', fresh(), '--encrypt-to', NEW.publicKey],
-    ['checkpoint', 'import', to, '--node', '1=a:1', '--out', fresh()],
+    ['checkpoint', 'import', '--as', 'production', to, '--node', '1=a:1', '--out', fresh()],
     ['export', '2', '--from', backup, '--to', fresh()],
     ['export', 'Notes', '--from', to, '--at', between, '--to', fresh()],
     ['log', 'dump', to],

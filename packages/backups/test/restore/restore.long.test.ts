@@ -29,6 +29,8 @@ const restore = async (backup: string, flags: (string | number)[], module = 'led
   const ran = await gaios([
     'checkpoint',
     'import',
+    '--as',
+    'production',
     backup,
     '--module',
     moduleOf(module),

@@ -143,7 +143,8 @@ const loseSite = async (folder: string, { to, env, setAway }: Destination): Prom
 
   const restored = await Served.in(join(folder, 'new'));
   const target = [...restored.nodes.flatMap((node) => ['--node', node]), '--out', restored.folder];
-  const restore = (...flags: string[]) => gaios(['checkpoint', 'import', to, ...target, ...flags], { env });
+  const restore = (...flags: string[]) =>
+    gaios(['checkpoint', 'import', '--as', 'production', to, ...target, ...flags], { env });
   expect((await restore()).err).toMatch(/UNKNOWN_STATE_MACHINE.*machine 3.*--module/);
   expect(await restore('--module', second.bytes)).toMatchObject({ code: 0 });
   for (const nodeId of restored.nodeIds) start(restored, nodeId, second.server);

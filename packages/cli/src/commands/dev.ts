@@ -9,7 +9,7 @@ import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { DEV_PORT, DEV_PORT_MAX, devNodes, devSecret, type DevNode } from '../dev/cluster.ts';
 import { handOverInspector } from '../dev/inspector.ts';
 import { ReservedPorts } from '../dev/ports.ts';
-import { restoreCopy, type StagingFlags } from '../dev/staging.ts';
+import { markIfCopy, restoreCopy, type StagingFlags } from '../dev/staging.ts';
 import { Supervisor } from '../dev/supervisor.ts';
 import { usageError } from '../failure.ts';
 import { integer } from '../parse.ts';
@@ -61,6 +61,7 @@ export const registerDev: Register = (parent, io) => {
     try {
       const isRestored = fromBackup !== undefined;
       if (isRestored) await restoreCopy(fromBackup, { folder, nodes, path }, flags, io);
+      else markIfCopy(folder);
       const secrets = { secretFile: devSecret(folder), tokenFile: devSecret(folder, 'token') };
       const settings = { path, folder, nodes, args, json: flags.json === true, inspector, isRestored };
       const welcome = (): void =>

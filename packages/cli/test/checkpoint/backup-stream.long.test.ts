@@ -46,7 +46,7 @@ beforeAll(async () => {
 afterAll(() => fs.rmSync(directory, { recursive: true }));
 
 test('what goes to standard output is restored from standard input, and nothing else is left', async () => {
-  const args = ['checkpoint', 'import', '-', '--node', '1=a:1', '--out', at('new')];
+  const args = ['checkpoint', 'import', '--as', 'production', '-', '--node', '1=a:1', '--out', at('new')];
   expect(await gaios(args, { input: Readable.from([archive]) })).toMatchObject({ code: 0, err: '' });
   expect(fs.readdirSync(at('new'))).toEqual(['node-1']);
   const { folder } = (await openStore(at('new', 'node-1'))).newest(1)!;

@@ -189,7 +189,7 @@ describe('export', () => {
     expect(none.err).toContain('CHECKPOINT_AHEAD');
     // import refuses them, too, if they were copied by hand.
     cpSync(join(data, 'checkpoints'), copy, { recursive: true });
-    const ran = await gaios(['checkpoint', 'import', copy, ...NODES, '--out', out]);
+    const ran = await gaios(['checkpoint', 'import', '--as', 'production', copy, ...NODES, '--out', out]);
     expect(ran.err).toContain('CHECKPOINT_AHEAD');
   });
 
@@ -258,7 +258,18 @@ interface Life {
 }
 
 const imported = async (...args: (string | number)[]): Promise<Life[]> => {
-  const ran = await gaios(['checkpoint', 'import', copy, ...NODES, '--out', out, '--json', ...args]);
+  const ran = await gaios([
+    'checkpoint',
+    'import',
+    '--as',
+    'production',
+    copy,
+    ...NODES,
+    '--out',
+    out,
+    '--json',
+    ...args,
+  ]);
   expect(ran).toMatchObject({ code: 0, err: '' });
   return (JSON.parse(ran.out) as { groups: Life[] }).groups;
 };
@@ -283,6 +294,8 @@ describe('import', () => {
       gaios([
         'checkpoint',
         'import',
+        '--as',
+        'production',
         from,
         '--node=1=a:7001',
         '--node=2=b:7001',
@@ -394,7 +407,7 @@ describe('import', () => {
     ['a cluster without voters', ['--node', '1=a:1/learner'], 'NO_VOTERS'],
   ])('refuses %s', async (_what, nodes, code) => {
     await export2();
-    const ran = await gaios(['checkpoint', 'import', copy, ...nodes, '--out', out]);
+    const ran = await gaios(['checkpoint', 'import', '--as', 'production', copy, ...nodes, '--out', out]);
     expect(ran).toMatchObject({ code: 1, out: '' });
     expect(ran.err).toContain(code);
     expect(existsSync(out)).toBe(false);
@@ -406,7 +419,7 @@ describe('import', () => {
   ])('refuses a checkpoint %s', async (_what, wanted, code) => {
     await writeCheckpoint(data, { instanceId: 7, bytes: bytes('seven'), ...wanted });
     cpSync(join(data, 'checkpoints'), copy, { recursive: true });
-    const ran = await gaios(['checkpoint', 'import', copy, ...NODES, '--out', out]);
+    const ran = await gaios(['checkpoint', 'import', '--as', 'production', copy, ...NODES, '--out', out]);
     expect(ran).toMatchObject({ code: 1, out: '' });
     expect(ran.err).toContain(code);
     expect(readdirSync(directory).toSorted()).toEqual(['copy', 'data']);
@@ -417,12 +430,12 @@ describe('import', () => {
     const [id = ''] = readdirSync(join(copy, '0'));
     const state = join(copy, '0', id, 'sm-1', 'deep', 'state');
     writeFileSync(state, 'Seven');
-    const ran = await gaios(['checkpoint', 'import', copy, ...NODES, '--out', out]);
+    const ran = await gaios(['checkpoint', 'import', '--as', 'production', copy, ...NODES, '--out', out]);
     expect(ran.err).toContain('CHECKPOINT_DAMAGED');
     expect(readdirSync(directory).toSorted()).toEqual(['copy', 'data']);
     writeFileSync(state, 'seven');
     await imported();
-    const again = await gaios(['checkpoint', 'import', copy, ...NODES, '--out', out]);
+    const again = await gaios(['checkpoint', 'import', '--as', 'production', copy, ...NODES, '--out', out]);
     expect(again.err).toContain('CHECKPOINT_TARGET');
   });
 });

@@ -78,6 +78,8 @@ test('a copy performs no effect until it is told to, and touches neither the bac
   );
   await stopsWithoutEffects();
 
+  // The folders of the nodes say that they are a copy, too.
+  rmSync(join(project.folder, 'copy', 'from-backup'));
   project.write('machines.ts', MACHINES.replace("'text'", '0'));
   await project.start('--data-dir', 'copy');
   expect(await place()).toMatchObject({ result: 3 });

@@ -187,7 +187,7 @@ test('every command takes links and mount points', async () => {
     ['checkpoint', 'verify', link],
     ['checkpoint', 'export', link, '--to', backup],
     ['checkpoint', 'verify', backup],
-    ['checkpoint', 'import', backup, ...NODES, '--out', out],
+    ['checkpoint', 'import', '--as', 'production', backup, ...NODES, '--out', out],
   ]) {
     expect({ command, ...(await gaios([...command, '--json'])) }).toMatchObject({ command, code: 0 });
   }
@@ -215,7 +215,9 @@ needs('root')('commands that root runs keep the owner of the folder', async () =
   for (const path of below(directory)) if (!path.includes('/checkpoints/')) fs.chownSync(path, user, user);
   expect(await adopt()).toMatchObject({ code: 0 });
   expect(await gaios(['checkpoint', 'export', folder, '--to', backup])).toMatchObject({ code: 0 });
-  expect(await gaios(['checkpoint', 'import', backup, ...NODES, '--out', out])).toMatchObject({ code: 0 });
+  expect(
+    await gaios(['checkpoint', 'import', '--as', 'production', backup, ...NODES, '--out', out]),
+  ).toMatchObject({ code: 0 });
   const { hash } = JSON.parse((await gaios(['repair', 'plan', '--json', folder])).out) as { hash: string };
   expect(await gaios(['repair', 'apply', '--plan-hash', hash, folder])).toMatchObject({ code: 0 });
   expect(below(directory).filter((path) => fs.statSync(path).uid !== user)).toEqual([]);

@@ -141,6 +141,8 @@ test(
     const imported = await gaios([
       'checkpoint',
       'import',
+      '--as',
+      'production',
       at('backup'),
       ...logs,
       '--node',

@@ -33,7 +33,17 @@ test('the operator can back up, replace the node and purge, and is told how to b
     expect(await live.run(['backup', '--to', backup])).toMatchObject({ code: 0 });
     const nodes = await localAddresses([9]);
     expect(
-      await gaios(['checkpoint', 'import', backup, '--node', `9=${nodes[0].address}`, '--out', restored]),
+      await gaios([
+        'checkpoint',
+        'import',
+        '--as',
+        'production',
+        backup,
+        '--node',
+        `9=${nodes[0].address}`,
+        '--out',
+        restored,
+      ]),
     ).toMatchObject({ code: 0 });
     {
       await using after = await Node.run({

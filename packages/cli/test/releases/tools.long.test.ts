@@ -139,6 +139,8 @@ describe("today's code alone continues", () => {
     const ran = await gaios([
       'checkpoint',
       'import',
+      '--as',
+      'production',
       backup,
       '--node',
       '1=127.0.0.1:7101',
@@ -180,7 +182,17 @@ describe("today's code alone continues", () => {
     const newest = shop(HISTORY.at(-1));
     const source = [from, '--log', log, '--module', project(newest), '--until-time', times.at(-3)];
     expect(
-      await gaios(['checkpoint', 'import', ...source, '--node', '1=127.0.0.1:7101', '--out', out]),
+      await gaios([
+        'checkpoint',
+        'import',
+        '--as',
+        'production',
+        ...source,
+        '--node',
+        '1=127.0.0.1:7101',
+        '--out',
+        out,
+      ]),
     ).toMatchObject({ code: 0, err: '' });
     await withRelease(join(out, 'node-1'), newest, async (node) => {
       for (const groupIdx of GROUPS) await node.readBarrier(groupIdx);

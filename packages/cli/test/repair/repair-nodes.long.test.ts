@@ -164,7 +164,9 @@ describe('a repaired cluster', () => {
       const onFolder = (nodeId: number, what: string): void => {
         if (nodeId === 1 && what === 'ends') throw new Error('cut off');
       };
-      await expect(applyRepair([folderOf(1), folderOf(2)], hash, { onFolder })).rejects.toThrow('cut off');
+      await expect(
+        applyRepair([folderOf(1), folderOf(2)], hash, { as: 'production', onFolder }),
+      ).rejects.toThrow('cut off');
       await Promise.all([1, 2].map((nodeId) => boot(nodeId, five)));
       const tries = [1, 2].map((nodeId) =>
         nodeOf(nodeId).propose(0, bytes(`x${nodeId}`), MACHINE, { timeoutMs: 3_000 }),
@@ -172,7 +174,17 @@ describe('a repaired cluster', () => {
       const fates = await Promise.allSettled(tries);
       expect(fates.map(({ status }) => status)).toEqual(['rejected', 'rejected']);
       await Promise.all([1, 2].map(stop));
-      const again = await gaios(['repair', 'apply', '--json', '--plan-hash', hash, folderOf(1), folderOf(2)]);
+      const again = await gaios([
+        'repair',
+        'apply',
+        '--json',
+        '--as',
+        'production',
+        '--plan-hash',
+        hash,
+        folderOf(1),
+        folderOf(2),
+      ]);
       expect(again).toMatchObject({ code: 0, err: '' });
       await Promise.all([1, 2].map((nodeId) => boot(nodeId, five)));
       await nodeOf(1).propose(0, bytes('b'), MACHINE);

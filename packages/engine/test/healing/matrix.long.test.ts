@@ -188,6 +188,8 @@ const restore = async (cluster) => {
   const imported = await gaios([
     'checkpoint',
     'import',
+    '--as',
+    'production',
     to,
     '--node',
     `1=${cluster.addresses[0].address}`,

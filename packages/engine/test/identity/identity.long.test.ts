@@ -117,6 +117,8 @@ describe.each(Object.keys(credentials))('with %s', (name) => {
       await gaios([
         'checkpoint',
         'import',
+        '--as',
+        'production',
         join(directory, 'backup'),
         ...members,
         '--out',

@@ -365,6 +365,8 @@ needs('root')(
       const args = [
         'checkpoint',
         'import',
+        '--as',
+        'production',
         join(folder, name),
         '--node',
         `1=${members[0].address}`,

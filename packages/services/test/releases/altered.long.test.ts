@@ -105,6 +105,8 @@ test('altered code from a disk, a peer or a backup is never run, and a node with
   const imported = await gaios([
     'checkpoint',
     'import',
+    '--as',
+    'production',
     backup,
     '--node',
     ...restored.nodes,

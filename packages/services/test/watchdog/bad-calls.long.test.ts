@@ -158,7 +158,9 @@ test('a node that joins later, a replay and a restore reach the same state', asy
 
   const source = ['--log', join(folder, '1'), '--module', server, '--until-time', new Date().toISOString()];
   const target = ['--node', `1=${address('peers', 1)}`, '--out', join(folder, 'restored')];
-  expect(await gaios(['checkpoint', 'import', join(folder, 'backup'), ...source, ...target])).toMatchObject({
+  expect(
+    await gaios(['checkpoint', 'import', '--as', 'production', join(folder, 'backup'), ...source, ...target]),
+  ).toMatchObject({
     code: 0,
   });
   supervise(1, join(folder, 'restored', 'node-1'), [1]);
