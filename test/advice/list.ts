@@ -73,7 +73,7 @@ export const ADVICE = {
   'kept node gone': { file: 'engine/src/execution/replica-condition.ts', says: 'choose the state to keep' },
   'not compared': { file: 'operations/src/health/cluster.ts', says: 'was not compared' },
   'hash too slow': {
-    file: 'engine/src/audits/state-rounds.ts',
+    file: 'engine/src/audits/bytes/state-rounds.ts',
     says: 'make the hash faster',
   },
   'handler given up': { file: 'services/src/skips/gate.ts', says: 'gaios machine skip' },

@@ -30,7 +30,8 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'request-ids': [],
     execution: ['util', 'api', 'adapters', 'recovery', 'request-ids'],
     requests: ['util', 'api', 'context', 'links', 'driver', 'peers', 'execution'],
-    audits: ['util', 'api', 'execution', 'requests'],
+    audits: ['util', 'api', 'execution', 'requests', 'audits/bytes'],
+    'audits/bytes': ['util', 'api', 'audits'],
     membership: ['util', 'api', 'context', 'recovery', 'requests'],
     checkpoints: [
       'util',

@@ -106,7 +106,7 @@ export class CheckpointCluster {
     return made;
   }
 
-  /** Records the node's events about checkpoints and audits. */
+  /** Records the node's events about checkpoints and forks. */
   watch(node: Node): Node {
     const names = [
       'needsCheckpoint',

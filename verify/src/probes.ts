@@ -7,6 +7,7 @@ import { clientProbes } from './clients/probes.ts';
 import { twinProbes } from './clients/twins.ts';
 import { deletionProbes } from './damage/deletion-probes.ts';
 import { damageProbes } from './damage/probes.ts';
+import { byteForkProbes } from './forks/byte-probes.ts';
 import { forkProbes } from './forks/probes.ts';
 import { linkProbes } from './machines/link-probes.ts';
 import { nodeProbes } from './machines/node-probes.ts';
@@ -33,6 +34,7 @@ export const probes = {
   ...batchingProbes,
   ...releaseProbes,
   ...forkProbes,
+  ...byteForkProbes,
   ...damageProbes,
   ...deletionProbes,
   ...skipProbes,

@@ -84,7 +84,7 @@ export const targets: readonly Target[] = [
   aim('machine/idle/cpu', '<=', 0.6, 'CPU s a minute more'),
   aim('machine/idle/entries', '<=', 0, 'log entries'),
   ...['objects', 'rows'].flatMap((records) =>
-    ['checkpoint', 'audit', 'load'].map((work) =>
+    ['checkpoint', 'load'].map((work) =>
       aim(`machine/pause/${records}/${work}`, '<=', 50, 'ms, longest pause'),
     ),
   ),

@@ -202,7 +202,7 @@ interface Block {
 }
 
 const pauses = (records: Records): Block => {
-  const works = ['checkpoint', 'audit', 'load'] as const;
+  const works = ['checkpoint', 'load'] as const;
   const rowOf = (work: string): string => `machine/pause/${records}/${work}`;
   const run = async (plan: Plan): Promise<Record<string, number>> => {
     const child = new Child(new URL('pause-child.js', import.meta.url), 'node', profiled(plan.cpuProfiles));

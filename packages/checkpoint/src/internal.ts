@@ -1,6 +1,7 @@
 /** What the other packages of Gaios need of this one. Any release may change it. */
 
 export { TIMEOUTS } from './base/timeouts.ts';
+export { loadSnapshot } from './creation/loader.ts';
 export { checkFiles, checkPiece, checkSnapshot } from './creation/machine-results.ts';
 export { impliedHolds, type LogFacts } from './retention/cleaner.ts';
 export { mayDelete, type Proof } from './retention/gate.ts';

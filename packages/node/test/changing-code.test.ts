@@ -433,14 +433,14 @@ describe('the default comparison', () => {
     },
   };
 
-  test('reports a small state that differs within a minute, until a restart has mended it', async () => {
+  test('finds a small state that differs within a minute, and replaces it', async () => {
     await start(hashing(0), { node: { tuning: { heartbeatIntervalMs: 2_000, electionTimeoutMs: 10_000 } } });
     await endOf(propose(1, 'a'));
     made.get(3)!.entries.push('stray');
     await cluster.until('the fork is found', () => forksOf(1).length > 0, 60_000);
-    expect(forksOf(1)).toMatchObject([{ nodeId: 3, smId: 1, cause: 'minority', reaction: 'serves' }]);
-    await deploy([3], hashing(0));
+    expect(forksOf(1)).toMatchObject([{ nodeId: 3, smId: 1, cause: 'minority', reaction: 'reloads' }]);
     await cluster.until('the fork is gone', () => forksOf(1).length === 0, 60_000);
+    expect(made.get(3)!.entries).toEqual(['a@1']);
   });
 
   test('takes about 1 % of the time for a large state', async () => {
@@ -473,27 +473,22 @@ describe('the default comparison', () => {
     return hashes;
   };
 
-  test('never calls an async hash without slices, and says so', async () => {
-    const lines: string[] = [];
-    const hashes = await startBlocking(15_000, true, { node: loggingTo(lines, slow.node.tuning) });
-    await work(12_000);
-    expect(hashes).toEqual([]);
-    expect(lines).toEqual(Array(3).fill(expect.stringContaining('has no parameter for slices')));
-  });
-
-  test('tries a hash that cannot be given up once, on the followers, and names it', async () => {
-    const hashes = await startBlocking(15_000, false, slow);
-    const leader = cluster.leaderOf(0)!.nodeId;
-    const reasons = new Set<string | undefined>();
-    for (let round = 0; round < 30; round++) {
-      expect(await endOf(propose(leader, 'a'))).toBe('a@1');
-      await cluster.advance(2_000);
-      for (const nodeId of cluster.nodeIds) reasons.add(groupOf(nodeId).reason);
-    }
-    const followers = cluster.nodeIds.filter((nodeId) => nodeId !== leader);
-    expect(hashes.map(({ nodeId }) => nodeId)).toEqual(followers);
-    expect([...reasons].join()).toMatch(/Gaios's audit machine cannot .* the promise of stateHash has not/);
-  });
+  test.each([false, true])(
+    'tries a hash that cannot be given up once, on the followers: async %s',
+    async (isAsync) => {
+      const hashes = await startBlocking(15_000, isAsync, slow);
+      const leader = cluster.leaderOf(0)!.nodeId;
+      const reasons = new Set<string | undefined>();
+      for (let round = 0; round < 30; round++) {
+        expect(await endOf(propose(leader, 'a'))).toBe('a@1');
+        await cluster.advance(2_000);
+        for (const nodeId of cluster.nodeIds) reasons.add(groupOf(nodeId).reason);
+      }
+      const followers = cluster.nodeIds.filter((nodeId) => nodeId !== leader);
+      expect(hashes.map(({ nodeId }) => nodeId)).toEqual(followers);
+      expect([...reasons].join()).toMatch(/Gaios's audit machine cannot .* the promise of stateHash has not/);
+    },
+  );
 
   test('hashes the groups of a node one after the other, with gaps', async () => {
     const hashes = await startBlocking(200, false, { ...slow, groupCount: 8 });
@@ -510,11 +505,11 @@ describe('the default comparison', () => {
   test('that is turned off ends its alarm', async () => {
     await start(hashing(0), slow);
     await endOf(propose(1, 'a'));
-    made.get(3)!.entries.push('stray');
-    await cluster.until('the fork is found', () => forksOf(1).length > 0, 60_000);
+    for (const nodeId of [2, 3]) made.get(nodeId)!.entries.push(`stray ${nodeId}`);
+    await cluster.until('the fork is found', () => forksOf(3).length === 3, 60_000);
     await cluster.stop(3);
     await cluster.complete(cluster.boot(3, { tuning: { ...slow.node.tuning, compareIntervalMs: 0 } }));
-    expect(forksOf(3)).toEqual([]);
+    expect(forksOf(3).filter(({ nodeId }) => nodeId === 3)).toEqual([]);
   });
 
   test.each([
@@ -527,10 +522,13 @@ describe('the default comparison', () => {
     await work(200_000);
     expect(advised('hash too slow', log)).toEqual(['checkpoint', 'create']);
     await beforeFork();
+    await cluster.advance(5_000);
+    const found: number[] = [];
+    cluster.node(1).on('auditDivergence', ({ nodeId }) => found.push(nodeId));
     made.get(3)!.entries.push('stray');
     await afterFork();
-    await cluster.until('the fork is found', () => forksOf(1).length > 0, 60_000);
-    expect(forksOf(1)).toMatchObject([{ nodeId: 3, smId: 1, cause: 'minority' }]);
+    await cluster.until('the fork is found', () => found.length > 0, 60_000);
+    expect(found).toEqual([3]);
   });
 
   test('does not compare the hashes of different versions', async () => {

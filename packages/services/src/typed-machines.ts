@@ -1,4 +1,4 @@
-/** Shows `Machine`s to the audits of the engine. */
+/** Shows `Machine`s to the engine's comparison of replicas. */
 
 import { REPLICA, replicaOf, STRICT } from '@gaios/machine';
 import type { TypedMachines } from '@gaios/engine/internal';

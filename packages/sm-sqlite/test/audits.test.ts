@@ -1,4 +1,4 @@
-/** Audits of replicas whose databases are ahead of the executed log. */
+/** The comparison of replicas whose databases are ahead of the executed log. */
 
 import { afterEach, expect, test } from '@jest/globals';
 import { TestCluster } from '@gaios/testkit/cluster';
@@ -12,11 +12,11 @@ afterEach(async () => {
   bench.end();
 });
 
-test('an audit ignores that a database already contains a part of the audited instance', async () => {
+test('a round ignores that a database already contains a part of its instance', async () => {
   const folders = new Map([1, 2, 3].map((nodeId) => [nodeId, bench.folder()]));
   const machines = new Map<number, Numbers>();
   cluster = await TestCluster.start({
-    node: { tuning: { auditInterval: 1 } },
+    node: { tuning: { compareIntervalMs: 1 } },
     stateMachines: (_groupIdx, nodeId) => {
       machines.get(nodeId)?.close();
       const machine = bench.open(folders.get(nodeId));
@@ -25,7 +25,7 @@ test('an audit ignores that a database already contains a part of the audited in
     },
   });
   const stalled: unknown[] = [];
-  // The leader proposes an audit after an operation, and the next operation is in the same instance, after the audit.
+  // The leader asks for a round after an operation, and the next operation may be in the same instance.
   const leader = cluster.leaderOf(0)?.nodeId ?? 0;
   const follower = leader === 1 ? 2 : 1;
   for (let round = 0; round < 5; round++) {

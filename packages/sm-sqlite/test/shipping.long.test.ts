@@ -18,7 +18,7 @@ const tuning = {
   cleanSettleMs: 0,
   cleanIntervalMs: 10,
   cleanLagMax: 20,
-  auditInterval: 30,
+  compareIntervalMs: 50,
 };
 
 /** A node and its state machine, which has its own databases. */

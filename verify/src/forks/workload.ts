@@ -1,6 +1,7 @@
 /**
  * Changes the state of one replica, once, under every fault. The change must be found, and all replicas must end equal.
- * The operator acts only where the manual says that one has to: never for a strict replica that a majority outvotes.
+ * The operator acts only where the manual says that one has to: never for a replica whose hash a majority outvotes.
+ * No replica may be stopped that has never had the changed state, unless that state has spread to another node.
  */
 
 import { replicaOf } from '@gaios/machine';
@@ -13,13 +14,23 @@ import type { ForkStatus, Node } from 'gaios';
 import { replicaPosition } from 'gaios/internal';
 import { callAt, type SimNode } from '../harness/operator.ts';
 import { nothingBeside, Tally, type Beside, type WorkloadReport } from '../harness/run.ts';
+import { Counter, COUNTER, HashedCounter, OddCounter, SilentCounter } from './counters.ts';
 import { Large, Strict, type State } from './machines.ts';
 
 const CLASSES = [Strict, Strict, Large, Strict] as const;
+const ON_BYTES = [HashedCounter, SilentCounter, Counter, OddCounter] as const;
+type MachineClass = typeof Strict | typeof Counter;
+
+const isOnBytes = (Class: MachineClass): Class is typeof Counter =>
+  Class === Counter || Class.prototype instanceof Counter;
+
 const LOOK_MS = 503;
 /** The operator leaves a fork alone for this long, since it may yet be decided. */
 const PATIENCE_MS = 3_000;
 const COMMAND_EVERY_MS = 1_000;
+
+/** The outsiders make all calls. */
+const NO_CALLS = { operation: () => ({ kind: 'propose', smId: COUNTER, values: [] }) as const };
 
 const isLoading = (node: SimNode): boolean => node.status(0)?.condition === 'loading';
 
@@ -37,21 +48,28 @@ export const runFork = async (
   { beside = nothingBeside, onKept, ...options }: ForkOptions = {},
 ): Promise<WorkloadReport> => {
   let workload!: Workload;
-  const machineClass = CLASSES[scenario.seed % CLASSES.length] as typeof Strict;
-  const report = await runWithOutsiders(scenario, { ...options, machines: [machineClass] }, (world) => {
+  // What runs beside this workload replays typed machines.
+  const classes = beside === nothingBeside ? [...CLASSES, ...ON_BYTES] : CLASSES;
+  const machineClass = classes[scenario.seed % classes.length] as MachineClass;
+  const machines = isOnBytes(machineClass)
+    ? { stateMachine: (_groupIdx: number, nodeId: number) => new machineClass(nodeId), workload: NO_CALLS }
+    : { machines: [machineClass] };
+  const report = await runWithOutsiders(scenario, { ...options, ...machines }, (world) => {
     workload = new Workload(scenario, world, machineClass, onKept);
     return beside(world, workload.count, workload);
   });
   return { ...report, happened: workload.happened };
 };
 
-/** Counts the causes and reactions that status shows, and `resolved` when the operator acts. */
+/** Counts the causes and reactions that status shows, each replica that is `stopped`, and `resolved` when the operator acts. */
 class Workload extends Tally implements Outsiders {
   readonly #world: World;
-  readonly #class: typeof Strict;
+  readonly #class: MachineClass;
   readonly #random: SeededRandom;
   readonly #onKept: ForkOptions['onKept'];
-  #isFlawed = false;
+  /** The nodes that have had the changed state. */
+  readonly #flawed = new Set<number>();
+  #calls = 0;
   #isHealed = false;
   #forkedSinceMs = Infinity;
   /** The node whose state the operator was last not allowed to keep. */
@@ -70,7 +88,7 @@ class Workload extends Tally implements Outsiders {
   constructor(
     { seed, simulatedMs }: Scenario,
     world: World,
-    machineClass: typeof Strict,
+    machineClass: MachineClass,
     onKept: ForkOptions['onKept'],
   ) {
     super();
@@ -78,12 +96,41 @@ class Workload extends Tally implements Outsiders {
     this.#world = world;
     this.#class = machineClass;
     this.#random = new SeededRandom(seed + 1);
-    world.clock.setTimer(this.#random.between(0.2, 0.9) * simulatedMs, () => this.#flaw());
+    const flawMs = this.#random.between(0.2, 0.9) * simulatedMs;
+    if (machineClass !== OddCounter) world.clock.setTimer(flawMs, () => this.#flaw());
+    if (isOnBytes(machineClass)) world.watcher.expectedStalls.push((...stall) => this.#stalled(...stall));
     this.#look();
   }
 
   call({ nodeId }: Pick<PlannedOperation, 'nodeId'>): void {
-    callAt(this.#world, this.#world.node(nodeId), (node) => node.machine(Strict).add({ timeoutMs: 2_000 }));
+    const world = this.#world;
+    const options = { timeoutMs: 2_000 };
+    callAt(world, world.node(nodeId), (node) => {
+      if (!isOnBytes(this.#class)) return node.machine(Strict).add(options);
+      const text = `${++this.#calls}`;
+      // No order is checked, so each value has a proposer of its own.
+      world.watcher.operations.proposed(0, { nodeId: -this.#calls, boot: 1 }, text);
+      return node.propose(0, Buffer.from(text), COUNTER, options);
+    });
+  }
+
+  /** Excuses nothing. Only a stop by a comparison names the differences. */
+  #stalled(nodeId: number, error: unknown): false {
+    if (!(error instanceof GaiosError) || error.facts['differences'] === undefined) return false;
+    this.#noteLoads();
+    this.count('stopped');
+    if (!this.#flawed.has(nodeId) && this.#flawed.size < 2)
+      this.#world.watcher.check(() =>
+        violated('fork', `node ${nodeId} is stopped, although its state is right`),
+      );
+    return false;
+  }
+
+  #noteLoads(): void {
+    for (const node of this.#world.living) {
+      const machine = node.checkpoints.witnesses.get(0)?.[0]?.inner;
+      if (machine instanceof Counter && machine.hasLoadedFlaw) this.#flawed.add(node.nodeId);
+    }
   }
 
   heal(): void {
@@ -107,7 +154,7 @@ class Workload extends Tally implements Outsiders {
       world.watcher.checkpoints.excuses.give(cause, victim.nodeId, 0);
     world.watcher.tell(victim.nodeId, 'its state is changed');
     (this.#stateOf(victim) as State).flaw = 1;
-    this.#isFlawed = true;
+    this.#flawed.add(victim.nodeId);
   }
 
   /** An idle group compares nothing, and a large state only at a checkpoint. */
@@ -124,10 +171,14 @@ class Workload extends Tally implements Outsiders {
   #look(): void {
     const world = this.#world;
     world.clock.setTimer(LOOK_MS, () => this.#look());
-    if (!this.#isFlawed) return;
+    if (this.#flawed.size === 0) return;
+    this.#noteLoads();
     const forks = this.#forks();
     for (const { cause, reaction } of forks) this.count(`${cause} ${reaction}`);
-    const mustAct = forks.some(({ cause, reaction }) => cause === 'split' || reaction === 'waits');
+    const mustAct = forks.some(
+      ({ cause, reaction }) =>
+        cause === 'split' || reaction === 'waits' || (reaction === 'serves' && this.#class === Counter),
+    );
     if (!this.#isHealed || (!mustAct && !(this.#refused && this.#members.some(isLoading))))
       this.#forkedSinceMs = Infinity;
     else if (world.nowMs - (this.#forkedSinceMs = Math.min(this.#forkedSinceMs, world.nowMs)) > PATIENCE_MS)
@@ -187,7 +238,7 @@ class Workload extends Tally implements Outsiders {
 
   #stateOf({ checkpoints }: SimNode): State | undefined {
     const machine = checkpoints.witnesses.get(0)?.[0]?.inner;
-    return replicaOf(machine) && (machine as Strict).state;
+    return machine instanceof Counter ? machine.state : replicaOf(machine) && (machine as Strict).state;
   }
 
   #difference(): string | undefined {

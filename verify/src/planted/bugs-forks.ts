@@ -66,7 +66,7 @@ export const forkBugs = {
   ),
   'strict-replica-serves-on': bug(
     'a strict replica that differs does not reload',
-    [engine('audits/forks'), 'this.#stop(finding.smId, !machine.replays);', 'void this.#stop;'],
+    [engine('audits/forks'), 'this.#stop(machine);', 'void this.#stop;'],
     'damagedState',
     simulated,
   ),
@@ -79,14 +79,14 @@ export const forkBugs = {
     'a replica with other code reloads',
     [
       engine('audits/forks'),
-      "code[smId] !== machine.code)) return 'code';",
-      "code[smId] === '')) return 'code';",
+      "=> code[smId] !== machine.code)) return 'code';",
+      "=> code[smId] === '')) return 'code';",
     ],
     'changedCode',
   ),
   'release-blamed-on-class': bug(
     'a difference under a release is put down to the class of the process',
-    [engine('audits/compared-machine'), 'if ((this.release ?? 0) > 0) return RELEASED;', ''],
+    [engine('audits/hashed-machine'), 'if ((this.release ?? 0) > 0) return RELEASED;', ''],
     'differsDuringDeployment',
     'otherNodeReplays',
   ),
@@ -142,6 +142,73 @@ export const forkBugs = {
     'a member that was down replays the log across a resolved fork',
     [engine('audits/group-audit'), 'atMs < this.#startedMs', 'atMs < 0'],
     'absentAtChoice',
+  ),
+  'results-not-compared': bug(
+    'different results of a machine on bytes go unnoticed',
+    [
+      engine('audits/bytes/result-hash'),
+      'mix(this.#hash, this.#of(result))',
+      'mix(this.#hash, 0 * this.#of(result))',
+    ],
+    simulated,
+    'oddResults',
+  ),
+  'results-prove-a-fork': bug(
+    'a correct replica is stopped or reported because its results name its node',
+    [engine('audits/divergence-detector'), 'if (isHintOnly({ aspect })) return true;', 'void isHintOnly;'],
+    simulated,
+  ),
+  'outvoted-hash-serves-on': bug(
+    'a machine on bytes serves although a majority has another hash',
+    [
+      engine('audits/compared-machine'),
+      'tuning.compareIntervalMs > 0;\n  }',
+      'tuning.compareIntervalMs < 0;\n  }',
+    ],
+    simulated,
+    'outvotedHash',
+  ),
+  'right-replica-stops': {
+    rule: 'forks',
+    does: 'a machine on bytes stops because one other replica has another hash',
+    change: [
+      {
+        file: engine('audits/round'),
+        find: 'if (isMajority(majority.length, this.voters))',
+        replace: "if (row[2].endsWith('periodic') ? hash !== own : isMajority(majority.length, this.voters))",
+      },
+      { file: engine('audits/forks'), find: 'finding.isProven === true', replace: 'finding.smId > 0' },
+    ],
+    detectors: [simulated],
+  },
+  'all-replicas-stop': bug(
+    'each replica stops for another machine',
+    [engine('audits/round'), 'ofB === undefined || ofA === ofB;', "ofB === undefined || ofA !== '';"],
+    'eachOutvoted',
+  ),
+  'stopped-state-lost': bug(
+    'a reload discards the state in memory that was stopped',
+    [engine('checkpoints/distrust'), 'if (!this.#keepsCheckpoints) return;', 'if (executedUpTo > 0) return;'],
+    'outvotedHash',
+  ),
+  'own-snapshot-not-checked': bug(
+    'code that cannot load its own snapshot passes its trial',
+    [engine('audits/bytes/snapshot-trial'), 'hash !== before.hash &&', "hash === '' &&"],
+    'ownSnapshot',
+  ),
+  'single-node-not-tried': bug(
+    'a single node does not load its own snapshot',
+    [engine('audits/bytes/state-trial'), 'if (hasTime) for (', 'if (!hasTime) for ('],
+    'ownSnapshotAlone',
+  ),
+  'throwing-hash-passes': bug(
+    'a hash that throws passes the trial',
+    [
+      engine('audits/bytes/state-trial'),
+      'if (isWanted()) this.#setThrowing(',
+      'if (!isWanted()) this.#setThrowing(',
+    ],
+    'throwingHash',
   ),
   'log-before-choice-kept': bug(
     'the log from before a resolved fork stays',

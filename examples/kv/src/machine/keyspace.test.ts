@@ -11,11 +11,11 @@ import { KvMachine } from './kv-machine.ts';
 import { encodeOperation, OPERATIONS, type OperationCode } from './operations.ts';
 import { encodeQuery, replyIn, type KvQuery, type ScanPage } from './queries.ts';
 import { bulk, type Reply } from '../resp/reply.ts';
-import { SqliteKvMachine } from './sqlite-kv-machine.ts';
+import { HashedSqliteKvMachine } from '../../test/support/hashed.ts';
 import { sent } from '../../test/support/sent.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'gaios-kv-keyspace-'));
-const sqlite = new SqliteKvMachine({ directory: root });
+const sqlite = new HashedSqliteKvMachine({ directory: root });
 let instanceId = 0;
 afterAll(() => {
   sqlite.close();
@@ -24,10 +24,10 @@ afterAll(() => {
 
 const op = (code: OperationCode, ...fields: string[]): Buffer => encodeOperation(code, fields.map(bulk));
 
-const run = (machine: KvMachine | SqliteKvMachine, operation: Buffer, nowMs = 0): Reply =>
+const run = (machine: KvMachine | HashedSqliteKvMachine, operation: Buffer, nowMs = 0): Reply =>
   sent(machine.execute(operation, { groupIdx: 0, instanceId: ++instanceId, batchIndex: 0, nowMs }) as Reply);
 
-const ask = (machine: KvMachine | SqliteKvMachine, query: KvQuery): Reply =>
+const ask = (machine: KvMachine | HashedSqliteKvMachine, query: KvQuery): Reply =>
   sent(replyIn(machine.query([query], { groupIdx: 0, instanceId })[0]));
 
 const reloaded = async (machine: KvMachine): Promise<KvMachine> => {
@@ -80,7 +80,7 @@ test('replay, snapshots and SQLite lead to the same results and the same state',
 
 test('a database without deadlines gets those of a checkpoint', async () => {
   const [sender, receiver] = ['sender', 'receiver'].map(
-    (name) => new SqliteKvMachine({ directory: join(root, name) }),
+    (name) => new HashedSqliteKvMachine({ directory: join(root, name) }),
   );
   const query = { kind: 'deadline', key: bulk('k') } as const;
   expect(ask(receiver, query)).toBe(-2);

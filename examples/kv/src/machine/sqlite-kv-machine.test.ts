@@ -12,7 +12,7 @@ import type { KvQuery } from './kv-logic.ts';
 import { KvMachine } from './kv-machine.ts';
 import { encodeOperation, OPERATIONS } from './operations.ts';
 import type { Reply } from '../resp/reply.ts';
-import { SqliteKvMachine } from './sqlite-kv-machine.ts';
+import { HashedSqliteKvMachine } from '../../test/support/hashed.ts';
 import { sent } from '../../test/support/sent.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'gaios-kv-sqlite-'));
@@ -45,7 +45,7 @@ test('every operation has the same result and leads to the same state', () => {
   fc.assert(
     fc.property(fc.array(operation, { maxLength: 40 }), (operations) => {
       const memory = new KvMachine();
-      const sqlite = new SqliteKvMachine({ directory: join(root, String(++made)) });
+      const sqlite = new HashedSqliteKvMachine({ directory: join(root, String(++made)) });
       for (const [index, { code, fields, flags }] of operations.entries()) {
         const encoded = encodeOperation(code, fields, flags);
         const reply = sqlite.execute(encoded, contextAt(index + 1)) as Reply;
@@ -62,7 +62,7 @@ test('every operation has the same result and leads to the same state', () => {
 
 test('the hash covers all rows, even if they are read in several pages', () => {
   const memory = new KvMachine();
-  const sqlite = new SqliteKvMachine({ directory: join(root, String(++made)) });
+  const sqlite = new HashedSqliteKvMachine({ directory: join(root, String(++made)) });
   const fields = Array.from({ length: 5000 }, (_, i) =>
     Buffer.from(i % 2 === 0 ? `key-${i * 7919}` : `${i}`),
   );

@@ -6,7 +6,7 @@
 import { SqliteStateMachine, type MachineDatabase, type ReadDatabase } from '@gaios/sm-sqlite';
 import type { ExecuteContext, ExecutedBefore, QueryContext } from 'gaios/engine';
 
-import { applyOperation, hashEntries, KV_SM_ID } from './kv-logic.ts';
+import { applyOperation, KV_SM_ID } from './kv-logic.ts';
 import { answerQueries, type Answer } from './queries.ts';
 import type { Reply } from '../resp/reply.ts';
 import { ENTRIES_TABLE, ReadStoredEntries, StoredEntries } from './sqlite-entries.ts';
@@ -56,11 +56,6 @@ export class SqliteKvMachine extends SqliteStateMachine<Reply> {
 
   override query(query: unknown, { groupIdx }: QueryContext): Answer[] {
     return this.read(groupIdx, (database) => answerQueries(this.#reading(groupIdx, database), query));
-  }
-
-  /** Reads the whole database. */
-  override stateHash(groupIdx: number): Uint8Array {
-    return this.read(groupIdx, (database) => hashEntries(this.#reading(groupIdx, database)));
   }
 
   #reading(groupIdx: number, database: ReadDatabase): ReadStoredEntries {

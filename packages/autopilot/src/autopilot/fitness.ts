@@ -66,7 +66,7 @@ export class Fitness {
     const { groups, directory, stalls, node } = this.#context;
     const group = groups.at(groupIdx);
     if (group !== undefined) {
-      const { reason = DIFFERS } = group.state;
+      const { reason = group.audit.comparison.stateTrial.failure ?? DIFFERS } = group.state;
       const mayNeedNode = group.awaitsCure && group.executor.stall?.waitsFor === undefined;
       return mayNeedNode && !stalls.shares(node.nodeId, groupIdx) ? `${reason}. ${BEFORE_THE_START}` : reason;
     }

@@ -100,7 +100,7 @@ describe('a bad image', () => {
     await replaceLog(0);
     // The voters answer so late that only the trial keeps the new node waiting.
     delayMs = 1_150;
-    await expect(cluster.rollOut(image(taking(240, Misreads)))).rejects.toThrow('its state differs');
+    await expect(cluster.rollOut(image(taking(240, Misreads)))).rejects.toThrow('differs in the state');
     expect([cluster.isRunning(4), votersOf(0)]).toEqual([false, [1, 2, 3]]);
     await cluster.rollOut(image(Hashed));
     expect(await add(0)).toBe(22);
@@ -119,7 +119,7 @@ describe('a bad image', () => {
   test('that executes differently is not ready on a kept disk, and the good one is', async () => {
     await fill(Hashed, { groupCount: 3 });
     await expect(cluster.rollOut({ keepDisks: true, ...image(Miscounts) })).rejects.toThrow(
-      "that differs from the majority's",
+      'The node has started with this state',
     );
     expect(cluster.nodeIds.filter(isReady)).toHaveLength(2);
     expect(await timeOf(() => cluster.rollOut({ keepDisks: true, ...image(Hashed) }))).toBeLessThan(6_000);
@@ -129,6 +129,18 @@ describe('a bad image', () => {
     expect(await add(2)).toBe(2);
   });
 });
+
+test.each([false, true])(
+  'a bad snapshot or hash stops a rollout although the log is whole, with keepDisks: %s',
+  async (keepDisks) => {
+    await fill(Hashed);
+    await expect(cluster.rollOut({ keepDisks, ...image(Misreads) })).rejects.toThrow('after it has loaded');
+    await cluster.rollOut({ keepDisks, ...image(Hashed) });
+    await expect(cluster.rollOut({ keepDisks, ...image(Throws) })).rejects.toThrow('throws on this node');
+    await cluster.rollOut({ keepDisks, ...image(Hashed) });
+    expect(await add(0)).toBe(2);
+  },
+);
 
 test.each([false, true])('another hash needs a higher version, with keepDisks: %s', async (keepDisks) => {
   class Rehashed extends Hashed {
@@ -153,26 +165,16 @@ describe('on a kept disk', () => {
     await cluster.until('it has a leader', () => cluster.node(3).status().groups[0].leader > 0);
   };
 
-  test('only readiness waits, and a later fork does not end it', async () => {
-    const made = [];
+  test('only readiness waits', async () => {
     await fill(Hashed, { discover: false });
-    await restart(
-      class extends taking(200) {
-        at = made.push(this);
-      },
-    );
+    await restart(taking(200));
     expect(cluster.node(3).readiness().reasons).toMatchObject([{ code: 'NOT_COMPARED' }]);
-    expect(await timeOf(() => cluster.until('it is ready', () => isReady(3)))).toBeLessThan(500);
-    made.at(-1).count++;
-    await add(0);
-    await cluster.until('it differs', () => cluster.node(3).status().groups[0].forks?.length > 0, 60_000);
-    expect(isReady(3)).toBe(true);
+    expect(await timeOf(() => cluster.until('it is ready', () => isReady(3)))).toBeLessThan(900);
   });
 
   test.each([
     ['there is no hash', Unhashed, {}, 0],
     ['comparisons are off', taking(200), { tuning: { compareIntervalMs: 0 } }, 0],
-    ['the hash throws', Throws, {}, 50],
     ['the hash is slow', taking(60_000), {}, 600],
   ])('readiness does not wait if %s', async (_, Machine, more, limitMs) => {
     await fill(Machine, { discover: false });
@@ -192,9 +194,8 @@ describe('on a kept disk', () => {
 
   test('a node that has stored a wrong state is ready once it has loaded the right one', async () => {
     await fill(Hashed, { discover: false });
-    await restart(Miscounts);
+    await restart(Miscounts, { tuning: { compareIntervalMs: 0, checkpointEveryInstances: 1 } });
     await cluster.advance(1_000);
-    await cluster.complete(cluster.node(3).checkpoint(0));
     await restart(Hashed);
     await cluster.advance(1_000);
     expect(cluster.node(3).readiness().reasons).toMatchObject([
@@ -213,12 +214,11 @@ describe('on a kept disk', () => {
     await restart(Listed);
     await cluster.advance(3_000);
     made.at(-1).count++;
-    await add(1);
-    await cluster.until('it differs', () => cluster.node(3).status().groups[1].forks?.length > 0, 60_000);
     await cluster.complete(cluster.node(3).checkpoint(1));
+    await cluster.until('it differs', () => cluster.node(3).status().groups[1].forks?.length > 0, 60_000);
     await restart(Hashed);
-    await cluster.advance(3_000);
-    expect([isReady(3), cluster.node(3).status().groups[1].forks.length]).toEqual([true, 1]);
+    await cluster.until('it is ready', () => isReady(3));
+    expect((await cluster.complete(cluster.node(3).propose(1, Uint8Array.of(1), 1))).result).toBe(2);
   });
 
   test('a failed trial outlasts a restart, unless the class has lost its hash', async () => {
@@ -228,22 +228,6 @@ describe('on a kept disk', () => {
       await cluster.advance(1_000);
       expect(isReady(3)).toBe(Machine === Unhashed);
     }
-  });
-
-  test('a hash that needs something which the program sets up later is compared again', async () => {
-    let isSetUp = false;
-    await fill(Hashed, { discover: false });
-    await restart(
-      class extends Hashed {
-        stateHash() {
-          return isSetUp ? super.stateHash() : Uint8Array.of(0);
-        }
-      },
-    );
-    await cluster.advance(2_000);
-    expect(isReady(3)).toBe(false);
-    isSetUp = true;
-    await cluster.until('it is ready', () => isReady(3), 60_000);
   });
 
   test('a group whose trial hangs does not hold up the trials of the others', async () => {

@@ -74,6 +74,10 @@ export class SetAsideCheckpoints {
       if (this.#isUnclaimed(each)) void this.#move(each, this.#lostGid);
   }
 
+  hasOutvoted(groupIdx: number): boolean {
+    return this.folders.some((path) => path.endsWith(`-outvoted-${groupIdx}`));
+  }
+
   /**
    * Sets aside the checkpoints of an outvoted replica. A replica that is outvoted again and again would fill its disk, so
    * this does nothing while the last ones are still there.

@@ -3,8 +3,14 @@
  * never. What has only one meaning is accepted.
  */
 
-import { types } from 'node:util';
-import { CHECK_VALUE, CONTENTS, printable, RESERVED_SM_ID, type StateMachine } from '@gaios/sm-base';
+import {
+  CHECK_VALUE,
+  CONTENTS,
+  printable,
+  RESERVED_SM_ID,
+  type Slices,
+  type StateMachine,
+} from '@gaios/sm-base';
 import {
   isThenable,
   isTyped,
@@ -73,6 +79,14 @@ export const resultForCaller = (machine: StateMachine | undefined, result: unkno
   return isTyped(machine) || isOnThread(machine) ? result : plainCopy(result);
 };
 
+/** The key of the method by which a `SqliteStateMachine` on a thread hashes the rows in the folder of a checkpoint. */
+export const HASH_CHECKPOINT: unique symbol = Symbol('hashCheckpoint');
+
+type HashCheckpoint = (directory: string, slices: Slices) => Promise<string>;
+
+export const checkpointHasherOf = (machine: object): HashCheckpoint | undefined =>
+  (machine as { [HASH_CHECKPOINT]?: HashCheckpoint })[HASH_CHECKPOINT];
+
 /** The key under which a machine on a thread has the `static groups` of the user's class. */
 export const STATIC_GROUPS: unique symbol = Symbol('staticGroups');
 
@@ -88,9 +102,12 @@ export interface Traits {
   readonly className: string;
   /** Why a `version` that the class has does not count. */
   readonly versionMistake: string | undefined;
-  readonly hasAsyncHashWithoutSlices: boolean;
+  /** The source text of the class. */
+  readonly source: string;
   /** The number of `migrations` of a `SqliteStateMachine`, or 0. */
   readonly migrations: number;
+  /** Whether it is a `SqliteStateMachine` without a `stateHash`. On a thread, the hash of its rows takes that place. */
+  readonly hashesRows: boolean;
 }
 
 /** The key under which a machine on a thread has the traits of the user's class. */
@@ -98,13 +115,13 @@ export const TRAITS: unique symbol = Symbol('traits');
 
 export const traitsOf = (machine: StateMachine): Traits => {
   if (TRAITS in machine) return machine[TRAITS] as Traits;
-  const hash: unknown = Reflect.get(machine, 'stateHash');
   const migrations: unknown = CONTENTS in machine && Reflect.get(machine, 'migrations');
   return {
     className: classNameOf(machine),
     versionMistake: versionMistakeOf(machine),
-    hasAsyncHashWithoutSlices: typeof hash === 'function' && types.isAsyncFunction(hash) && hash.length < 2,
+    source: String((Object.getPrototypeOf(machine) as object).constructor),
     migrations: Array.isArray(migrations) ? migrations.length : 0,
+    hashesRows: CONTENTS in machine && machine.stateHash === undefined,
   };
 };
 

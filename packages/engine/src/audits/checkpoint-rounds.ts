@@ -93,6 +93,11 @@ export class CheckpointRounds {
     );
   }
 
+  /** The instance of the last marker, or 0. */
+  get lastMarker(): number {
+    return this.#kept.at(-1)?.round.instanceId ?? 0;
+  }
+
   get status(): CheckpointStatus['comparison'] {
     const found = this.#kept.findLast(({ round }) => this.#own.has(round.instanceId) && !round.isOver);
     if (found === undefined) return undefined;

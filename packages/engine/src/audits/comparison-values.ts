@@ -1,5 +1,5 @@
 /**
- * The values that the default comparison writes to the log, for the machine of the audits. Earlier releases pass over
+ * The values that the comparison writes to the log, for the audit machine. Earlier releases pass over
  * them, and they change no replicated state.
  */
 

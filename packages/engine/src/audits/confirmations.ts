@@ -11,8 +11,8 @@ import type { Proposals, ProposeCall } from '../requests/proposals.ts';
 import type { Operation } from '../execution/replay-state.ts';
 import { COMPARED_BYTES_MAX, COMPARED_DEPTH_MAX } from '../execution/result-bytes.ts';
 import { Confirmation } from '../requests/confirmation.ts';
+import { isMajority } from './round.ts';
 import type { GotResult, GotResults } from './values.ts';
-import { isMajority } from './verdict.ts';
 
 /**
  * Results of operations that are older than this, by the clock, are not reported. This node was away, and their

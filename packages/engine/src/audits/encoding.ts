@@ -1,4 +1,4 @@
-/** Audits, comparisons and the markers of checkpoints write their values to the log as JSON. */
+/** Comparisons and the markers of checkpoints write their values to the log as JSON. */
 
 import { parseJson } from '@gaios/sm-base';
 

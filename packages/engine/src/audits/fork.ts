@@ -2,6 +2,7 @@
 
 import { AUDIT_SM_ID, printable } from '@gaios/sm-base';
 import type { ForkStatus } from '../api/fork-types.ts';
+import { RESULTS, SNAPSHOT } from './bytes/aspects.ts';
 
 export interface Fork extends Pick<ForkStatus, 'smId' | 'instanceId' | 'cause' | 'reaction'> {
   /** The name of the machine's class. */
@@ -19,6 +20,8 @@ export interface Fork extends Pick<ForkStatus, 'smId' | 'instanceId' | 'cause' |
   readonly sqliteVersions?: string;
   /** Whether the replica wants to reload, but no node has offered its state. */
   readonly isUnanswered?: boolean;
+  /** Whether the trial of a machine on bytes has detected the fork, in this process or an earlier one. Absent before 0.11.0. */
+  readonly hasFailedTrial?: boolean;
 }
 
 const CAUSES: readonly unknown[] = ['minority', 'code', 'repeated', 'replay', 'split'];
@@ -38,9 +41,17 @@ export const isFork = (value: unknown): value is Fork => {
   );
 };
 
+const isOfResults = ({ aspects }: Fork): boolean => Object.keys(aspects).join() === RESULTS;
+
+const isOfSnapshot = ({ aspects }: Fork): boolean => Object.keys(aspects).join() === SNAPSHOT;
+
+/** Whether a restart must remember the fork. No round could clear the other ones, and they show again if they are still there. */
+export const isLasting = (fork: Fork): boolean => !isOfResults(fork) && !isOfSnapshot(fork);
+
 /** Says what differs, for example "the replies and state of Wallet (machine 1)". */
 export const subjectOf = ({ smId, name, aspects }: Pick<Fork, 'smId' | 'name' | 'aspects'>): string => {
   if (smId === 0) return "the framework's state";
+  // A peer with 0.11.0 may have audits.
   if (smId === AUDIT_SM_ID) return 'the audited results or state';
   const all = Object.keys(aspects);
   const listed = all.length === 1 ? all[0] : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`;
@@ -66,7 +77,11 @@ const builtInsOf = ({ builtIns }: Fork): string =>
     ? `Code in that process has changed ${printable(builtIns)}, which also affects old commands; if that change is new, remove it. `
     : '';
 
-const findingOf = ({ cause, source }: Fork, nodeId: number, found: string): string => {
+const findingOf = (fork: Fork, nodeId: number, found: string): string => {
+  const { cause, source } = fork;
+  if (isOfResults(fork))
+    return `node ${nodeId} differs from other nodes in ${found}, and Gaios cannot compare their states`;
+  if (isOfSnapshot(fork)) return `node ${nodeId} has another stateHash after it has loaded ${found}`;
   if (source === 'earlier')
     return `the code on the other nodes has changed, and node ${nodeId} has not followed: it differs from them in ${found}`;
   if (source === 'same' && cause === 'replay')
@@ -105,6 +120,13 @@ const adviceOf = (fork: Fork, nodeId: number, groupIdx: number): string => {
   const isReleased = source === 'release';
   // Only the classes of users have a name.
   const causes = name === '' ? '' : `${isReleased ? CAUSES_UNDER_RELEASE : LIKELY_CAUSES}. `;
+  if (isOfResults(fork))
+    return (
+      'If the results are meant to differ between nodes, give the class a `stateHash`. ' +
+      `Otherwise remove the cause, and restart the node. If the class has checkpoints, also choose a state: ${resolve()}`
+    );
+  if (isOfSnapshot(fork))
+    return 'Nothing is lost. Go back to the previous code, or correct `beginSnapshot`, `loadSnapshot` or `stateHash`, and restart the node';
   if (reaction === 'reloads' && !isReleased) return RELOADS;
   if (reaction === 'reloads' && cause !== 'replay') return `${causes}${RELOADS}`;
   if (cause === 'split') return `${causes}Choose the node whose state is right, and run ${resolve()}`;
@@ -113,6 +135,14 @@ const adviceOf = (fork: Fork, nodeId: number, groupIdx: number): string => {
       `To keep their change, restart node ${nodeId} with their code. ` +
       `To undo it, restart them with the code of node ${nodeId}, and run ${resolve(`${nodeId} --overrule-majority`)}`
     );
+  if (fork.hasFailedTrial === true)
+    return (
+      'The node has started with this state. If its code has changed, go back to the previous code; ' +
+      'a change of `execute` or `stateHash` needs a higher `static version`. ' +
+      `If going back does not help, run ${resolve()} with a node of the majority`
+    );
+  if (cause === 'minority' && reaction === 'waits')
+    return 'It cannot load the state of another node without checkpoints. Remove the cause, and restart the node (docs/forks.md)';
   if (cause === 'minority')
     return `${causes}Remove the cause, and run ${resolve()} with a node of the majority`;
   const override = `To override this, give all nodes the state of one node: ${resolve()}`;

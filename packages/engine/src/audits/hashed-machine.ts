@@ -1,14 +1,19 @@
-/** The hashes that each round of the default comparison takes of a machine, on a replica or in a replay without a node. */
+/** The hashes that each round of the comparison takes of a machine, on a replica or in a replay without a node. */
 
+import { createHash } from 'node:crypto';
 import { contentsOf, type Contents, type Hashing, type StateMachine } from '@gaios/sm-base';
 import { versionOf } from '@gaios/sm-base/internal';
 import { isOnThread, traitsOf } from '../api/machine-results.ts';
 import type { HashRow } from './comparison-values.ts';
+import { CONTEXT, RESULTS } from './bytes/aspects.ts';
+import { ResultHash } from './bytes/result-hash.ts';
 import { RELEASE, STATE, WHOLE_TEXTS } from './round.ts';
 import type { TypedMachine, TypedMachines } from './types.ts';
 
 /** Raise this when equal outcomes or states get other hashes than in the last release. */
 const SCHEME = 1;
+/** Stands for the code of a machine under a release. That comes from the log, so it is the same on all replicas. */
+export const RELEASED = 'released';
 
 export interface HashingParts {
   readonly groupIdx: number;
@@ -19,8 +24,10 @@ export interface HashingParts {
 /** A machine that cannot be read is left out, so nothing throws. */
 export class HashedMachine {
   readonly smId: number;
-  /** The machine's replica. It is undefined for a machine on bytes, of which only checkpoints and `stateHash` are compared. */
+  /** The machine's replica. It is undefined for a machine on bytes. */
   readonly replica: TypedMachine | undefined;
+  /** Only a machine on bytes has this. The caller adds each of its results. */
+  readonly results: ResultHash | undefined;
   /** Whether the machine's state was too large for a round. It is tried again at the next checkpoint. */
   isLarge = false;
   protected readonly machine: StateMachine;
@@ -28,10 +35,12 @@ export class HashedMachine {
   protected readonly hashing: HashingParts;
   /** The hash of its state in the last round that took one. */
   protected lastState: string | undefined;
+  #code: string | undefined;
 
   constructor(machine: StateMachine, hashing: HashingParts) {
     this.smId = machine.smId;
     this.replica = hashing.typedMachines.replicaOf(machine);
+    this.results = this.replica === undefined ? new ResultHash() : undefined;
     this.machine = machine;
     this.groupIdx = hashing.groupIdx;
     this.hashing = hashing;
@@ -41,14 +50,28 @@ export class HashedMachine {
     return this.replica?.name ?? '';
   }
 
+  /** A hash of the source of its class, or `RELEASED`. */
+  get code(): string {
+    if ((this.release ?? 0) > 0) return RELEASED;
+    const { machine, hashing } = this;
+    return (this.#code ??= short(
+      this.replica === undefined ? traitsOf(machine).source : hashing.typedMachines.sourcesOf(machine).join(),
+    ));
+  }
+
   get scheme(): string {
     // Newer code of a machine on bytes may keep more in its state, or hash it differently. Version 1 counts as none.
     const version = this.safely(() => this.replica?.version(this.groupIdx) ?? versionOf(this.machine) - 1);
     const texts = this.replica?.isProneToShortWrites === true ? WHOLE_TEXTS : '';
-    // A database on a thread is hashed by the user's `stateHash`, and so is unlike one on the main thread.
-    const onThread = isOnThread(this.machine) ? traitsOf(this.machine).migrations : 0;
-    const schema = onThread > 0 ? `thread.${onThread}` : (this.contents?.schemaVersion ?? 0);
-    return `${texts}${SCHEME}/${version}.${schema}`;
+    return `${texts}${SCHEME}/${version}.${this.#schema}`;
+  }
+
+  /** A database on a thread is hashed by the user's `stateHash`, if there is one, and so is unlike one on the main thread. */
+  get #schema(): string | number {
+    if (!isOnThread(this.machine)) return this.contents?.schemaVersion ?? 0;
+    const { hashesRows, migrations } = traitsOf(this.machine);
+    if (hashesRows) return `rows.${migrations}`;
+    return migrations > 0 ? `thread.${migrations}` : 0;
   }
 
   /**
@@ -56,10 +79,19 @@ export class HashedMachine {
    * up to here are the same entries.
    */
   takeOutcomes(): HashRow[] {
-    if (this.replica === undefined) return [];
+    if (this.replica === undefined) return this.#takeResults();
     const { entries, hashes } = this.replica.outcomes.take();
     const scheme = `${this.scheme}/${entries}`;
     return Object.entries(hashes).map(([aspect, hash]) => [this.smId, aspect, scheme, hash]);
+  }
+
+  /** Other code may return other results. So may a thread, which turns an instance of a class into a plain object. */
+  #takeResults(): HashRow[] {
+    const { count, hash, hadContext } = this.results!.take();
+    if (count === 0) return [];
+    const scheme = `${this.scheme}/${this.code}${isOnThread(this.machine) ? '.thread' : ''}/${count}`;
+    const row: HashRow = [this.smId, RESULTS, scheme, hash];
+    return hadContext ? [row, [this.smId, CONTEXT, '', '']] : [row];
   }
 
   /** A switch that is void on only some replicas gives them different schemes, so that no other row would tell. */
@@ -111,3 +143,6 @@ export const advance = (hashing: Hashing, workMax: number): string | undefined =
   }
   return undefined;
 };
+
+export const short = (data: string | Uint8Array): string =>
+  createHash('sha256').update(data).digest('base64url').slice(0, 12);

@@ -1,4 +1,4 @@
-/** Proposes a value for the machine of the audits. */
+/** Proposes a value for the audit machine. */
 
 import { AUDIT_SM_ID, type ErrorCode } from '@gaios/sm-base';
 import type { ComparedMachine } from './compared-machine.ts';
@@ -25,7 +25,7 @@ export const proposeAuditValue = async (
   try {
     return (await group.proposals.propose(request, { waitForRoom: true }, true)).instanceId;
   } catch (error) {
-    telemetry.log('debug', 'a value for an audit could not be proposed', { error });
+    telemetry.log('debug', 'a value for the comparison of replicas could not be proposed', { error });
     return error as { readonly outcome?: string };
   }
 };

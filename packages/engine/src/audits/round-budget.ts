@@ -1,4 +1,4 @@
-/** Limits what the rounds of the default comparison cost, also in a replay, which passes thousands of them at once. */
+/** Limits what the rounds of the comparison cost, also in a replay, which passes thousands of them at once. */
 
 import type { AuditParts } from './types.ts';
 

@@ -3,9 +3,10 @@
  * that the next start knows it, too: the instance below which the checkpoints are suspect, and the note on the forks.
  */
 
+import { existsSync } from 'node:fs';
 import { join, machineFolder, type ForkNote, type StoredCheckpoint } from '@gaios/checkpoint';
 import { withPin } from '@gaios/checkpoint/internal';
-import { GaiosError } from '@gaios/sm-base';
+import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import type { AuditedCheckpoints } from '../audits/types.ts';
 import type { CheckpointCreation } from './creation.ts';
 import { setAsideCheckpoint } from './startup.ts';
@@ -42,8 +43,24 @@ export class GroupDistrust implements AuditedCheckpoints {
     return this.#parts.creation.hasMade;
   }
 
+  get isMaking(): boolean {
+    return this.#parts.creation.isUnderWay;
+  }
+
+  get newestBytes(): number {
+    return this.#parts.creation.newestBytes ?? 0;
+  }
+
   get isReceiving(): boolean {
     return ['receiving', 'installing'].includes(this.#parts.transfer.state);
+  }
+
+  get hasSetAside(): boolean {
+    const { aside, setAside } = this.#shared;
+    const { groupIdx, machines } = this.#group;
+    const hasFolder = ({ smId }: StateMachine): boolean =>
+      existsSync(setAside.get(`${groupIdx}/${smId}`) ?? '');
+    return aside.hasOutvoted(groupIdx) || machines.users().some(hasFolder);
   }
 
   get note(): ForkNote | undefined {
@@ -69,6 +86,22 @@ export class GroupDistrust implements AuditedCheckpoints {
     this.#parts.creation.request();
   }
 
+  async settled(instanceId: number): Promise<void> {
+    await this.#parts.creation.at(instanceId).catch(() => {});
+  }
+
+  async saveStopped(): Promise<void> {
+    const { executedUpTo } = this.#group.executor;
+    if (!this.#keepsCheckpoints) return;
+    this.#parts.creation.marked(executedUpTo);
+    await this.settled(executedUpTo);
+  }
+
+  /** The checkpoints are all that is left of a machine that cannot set its own state aside. */
+  get #keepsCheckpoints(): boolean {
+    return this.#group.machines.users().some((each) => each.setAsideGroup === undefined);
+  }
+
   async withFolder<T>(instanceId: number, smId: number, use: (directory: string) => Promise<T>): Promise<T> {
     const { creation } = this.#parts;
     const made = await creation.at(instanceId);
@@ -81,13 +114,12 @@ export class GroupDistrust implements AuditedCheckpoints {
   /** The machines have the state of this checkpoint, from that node or (0) from this disk. The suspect ones go. */
   replacedBy(checkpoint: StoredCheckpoint, from = 0): void {
     const { store, aside } = this.#shared;
-    const { groupIdx, audit, machines } = this.#group;
+    const { groupIdx, audit } = this.#group;
     const differsAt = store.differsAt(groupIdx);
     if (checkpoint.manifest.instanceId < differsAt) return;
     const suspect = (): StoredCheckpoint[] =>
       store.list(groupIdx).filter(({ manifest }) => manifest.instanceId < differsAt);
-    // They are all that is left of a machine that cannot set its own state aside.
-    if (machines.users().some((each) => each.setAsideGroup === undefined)) aside.keepOutvoted(suspect());
+    if (this.#keepsCheckpoints) aside.keepOutvoted(suspect());
     const rest = suspect();
     for (const each of rest)
       void setAsideCheckpoint(this.#shared, each, new Error('this replica differed from the others'));

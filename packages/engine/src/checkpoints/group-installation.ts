@@ -39,6 +39,7 @@ export class GroupInstallation {
     let damage: GaiosError | undefined;
     // Otherwise an operation of the replay could get into the loaded state.
     const ready = (): Promise<void> => replay.stop();
+    await this.#group.audit.forks.saving;
     const local = {
       ...followLoads(
         this.#shared,

@@ -87,10 +87,7 @@ export class OfflineState {
     return this.#second.each(instanceId, value, result);
   }
 
-  /**
-   * Freezes the state for a checkpoint of the last instance, from which a new cluster is made. The checkpoint has no
-   * audit under way.
-   */
+  /** Freezes the state for a checkpoint of the last instance, from which a new cluster is made. */
   freeze(instanceId: number): Omit<FrozenGroup, 'lastOperations'> {
     const { configuration, configurationBallot: ballot } = this.#state;
     const membership = {

@@ -7,10 +7,9 @@
 import type { StoredCheckpoint } from '@gaios/checkpoint';
 import { withPin } from '@gaios/checkpoint/internal';
 import { AUDIT_SM_ID, contentsOf, decodeBatch, GaiosError, type StateMachine } from '@gaios/sm-base';
-import { RELEASED } from '../audits/compared-machine.ts';
 import type { Hashes } from '../audits/comparison-values.ts';
-import { hasKeptState } from '../audits/values.ts';
-import { decodeAudit } from '../audits/values.ts';
+import { RELEASED } from '../audits/hashed-machine.ts';
+import { decodeAudit, hasKeptState } from '../audits/values.ts';
 import { setAsideCheckpoint } from './startup.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 

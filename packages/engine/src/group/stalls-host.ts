@@ -32,7 +32,7 @@ export const stallsHost = (
       if (!group.executor.isStalled) return;
       listener.stallChanged(groupIdx, true);
       if (!group.leadership.mayLeadStalled) group.leadership.resign('a state machine cannot execute');
-      // An audit stops the replica from within an operation.
+      // A replica that has missed the resolution of a fork is stopped from within an operation.
       if (stall.waitsFor === 'checkpoint' && serves(group.condition.now))
         group.condition.stop({ kind: 'stop', next: 'loading', disk: 'suspect' }, stall.instanceId);
       replayEnded();

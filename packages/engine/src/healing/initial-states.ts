@@ -3,22 +3,17 @@
  * machine yet. A new object would not do: the program may hold the old one, and the state may be outside the object.
  */
 
-import { checkPiece, checkSnapshot } from '@gaios/checkpoint/internal';
 import {
-  GaiosError,
   isSnapshotMachine,
   type Slices,
-  type Snapshot,
   type SnapshotStateMachine,
   type StateContext,
   type StateMachine,
 } from '@gaios/sm-base';
-import { checkLoadResult } from '@gaios/sm-base/internal';
 import type { CheckpointedGroup } from '../checkpoints/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
+import { loadAgain, readSnapshot, type SnapshotInMemory } from '../util/snapshot-in-memory.ts';
 
-/** The largest initial state that is kept. */
-const BYTES_MAX = 16 * 1024 * 1024;
 /** The share of `executeSilenceMs` for which the group waits for the snapshot. */
 const WAIT_SHARE = 1 / 4;
 
@@ -26,7 +21,7 @@ export class InitialStates {
   readonly #node: NodeContext;
   readonly #group: CheckpointedGroup;
   /** By smId. */
-  readonly #kept = new Map<number, { readonly pieces: readonly Uint8Array[]; readonly at: StateContext }>();
+  readonly #kept = new Map<number, SnapshotInMemory>();
 
   constructor(node: NodeContext, group: CheckpointedGroup) {
     this.#node = node;
@@ -40,11 +35,9 @@ export class InitialStates {
 
   /** Gives a machine its initial state back. Resolves with false if that was not kept. */
   async load(machine: StateMachine, slices: Slices): Promise<boolean> {
-    const [{ smId }, { groupIdx }] = [machine, this.#group];
-    const kept = this.#kept.get(smId);
+    const kept = this.#kept.get(machine.smId);
     if (kept === undefined || !isSnapshotMachine(machine)) return false;
-    const result: unknown = await machine.loadCheckpoint(groupIdx, copies(kept.pieces), 0, slices, kept.at);
-    checkLoadResult(result, 'loadSnapshot', { groupIdx, smId });
+    await loadAgain(machine, kept, 0, slices);
     return true;
   }
 
@@ -56,42 +49,12 @@ export class InitialStates {
     const work = executor.beginWork();
     const slices = work.slices();
     slices.hold();
-    let snapshot: Snapshot | undefined;
-    const giveUp = (error: unknown): void => {
-      const begun = snapshot;
-      snapshot = undefined;
-      try {
-        begun?.abort();
-      } catch {
-        // The snapshot has failed already.
-      }
-      if (!work.isOver)
-        telemetry.log('debug', 'the initial state of a machine is not kept', { groupIdx, smId, error });
-      work.end();
-    };
-    const limitMs = WAIT_SHARE * options.tuning.executeSilenceMs;
-    const limit = clock.setTimer(limitMs, () => giveUp(new Error('its snapshot takes too long')));
+    const timeoutMs = WAIT_SHARE * options.tuning.executeSilenceMs;
     try {
-      snapshot = checkSnapshot(machine.beginSnapshot(groupIdx, slices, at));
-      const pieces: Uint8Array[] = [];
-      let size = 0;
-      for await (const piece of snapshot.bytes) {
-        // Once the work is over, operations may change what the snapshot reads.
-        if (work.isOver) throw new GaiosError('ABORTED');
-        if ((size += checkPiece(piece).length) > BYTES_MAX) throw new Error('its snapshot is too large');
-        pieces.push(new Uint8Array(piece));
-      }
-      if (!work.isOver) this.#kept.set(smId, { pieces, at });
-      work.end();
+      this.#kept.set(smId, await readSnapshot(machine, { groupIdx, at, slices, clock, timeoutMs }));
     } catch (error) {
-      giveUp(error);
+      telemetry.log('debug', 'the initial state of a machine is not kept', { groupIdx, smId, error });
     }
-    limit.cancel();
+    work.end();
   }
-}
-
-/** The reader may keep or change the pieces. */
-// oxlint-disable-next-line typescript/require-await -- a load takes an async iterable
-async function* copies(pieces: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
-  for (const piece of pieces) yield piece.slice();
 }

@@ -32,8 +32,8 @@ export interface GroupFacts {
   readonly forks?: readonly Pick<ForkStatus, 'nodeId' | 'reaction'>[];
   /** Whether a machine has yet to agree with the other replicas, after a start or a reload. */
   readonly isOnTrial?: boolean;
-  /** The fork of a `stateHash` that this replica has had ever since its start. */
-  readonly failedTrial?: Pick<ForkStatus, 'text'> | undefined;
+  /** Why this replica has failed the trial after its start. */
+  readonly failedTrial?: string | undefined;
   readonly stall?: StallFacts | undefined;
   readonly lag?: LagFacts | undefined;
   /** This node is a learner that lacks the version in force. It passes calls on, and needs the restart. */
@@ -150,10 +150,7 @@ const addNotServing = (
   else if (isOnTrial === true) {
     const text = `the machines of group ${groupIdx} are being compared with those of the other nodes`;
     reasons.add({ code: 'NOT_COMPARED', ...at, text });
-  } else if (failedTrial !== undefined) {
-    const text = `this node has started with a state that differs from the majority's. If its code has changed, go back to the previous code; a change of \`execute\` or \`stateHash\` needs a higher \`static version\`. If going back does not help: ${failedTrial.text}`;
-    reasons.add({ code: 'GROUP_NOT_RUNNING', ...at, text });
-  }
+  } else if (failedTrial !== undefined) reasons.add({ code: 'GROUP_NOT_RUNNING', ...at, text: failedTrial });
 };
 
 const addLag = (reasons: Reasons, { groupIdx }: GroupFacts): void => {

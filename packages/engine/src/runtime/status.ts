@@ -92,7 +92,7 @@ const groupFacts = (group: Group): GroupFacts => {
   const compared = {
     forks: forks.status,
     isOnTrial: comparison.schedule.isOnTrial || (!group.isAdded && group.isOnTrial),
-    failedTrial: group.isAdded ? undefined : forks.failedTrial,
+    failedTrial: group.isAdded ? undefined : comparison.stateTrial.failure,
   };
   const hasLeader = group.leadership.isKnown;
   const hasQuorum = quorum.waitsFor === undefined;

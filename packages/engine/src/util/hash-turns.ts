@@ -1,5 +1,5 @@
 /**
- * Spreads the hashes of a node's groups over time (audits/state-rounds.ts). A hash may block the process, and every replica takes it
+ * Spreads the hashes of a node's groups over time (audits/bytes/state-rounds.ts). A hash may block the process, and every replica takes it
  * at the same place in the log. So many hashes in a row would silence all nodes at once, and every group would hold an election.
  */
 
@@ -47,10 +47,11 @@ export class HashTurns implements Due {
   }
 
   /**
-   * Runs the trials of the groups one after the other (audits/state-trial.ts). A rollout waits for them, so they keep no gaps
+   * Runs the trials of the groups one after the other (audits/bytes/state-trial.ts). A rollout waits for them, so they keep no gaps
    * between them. Instead, `hasTime` is false while they have used up their time. A trial that is slow does not hold up the next.
+   * Resolves when the next may begin.
    */
-  addTrial(run: (hasTime: boolean) => Promise<void>, limitMs: number): void {
+  addTrial(run: (hasTime: boolean) => Promise<void>, limitMs: number): Promise<void> {
     const turn = async (): Promise<void> => {
       const startMs = this.#clock.monotonicMs();
       const allowedMs = TRIAL_LIMITS * limitMs;
@@ -59,7 +60,7 @@ export class HashTurns implements Due {
       const tookMs = this.#clock.monotonicMs() - startMs;
       this.#trialGapEndsMs = Math.max(this.#trialGapEndsMs, startMs) + GAP_FACTOR * tookMs;
     };
-    this.#trials = this.#trials.then(turn);
+    return (this.#trials = this.#trials.then(turn));
   }
 
   /** Whether the node has just hashed for longer than this. That happens if it catches up, or if several peers ask at once. */

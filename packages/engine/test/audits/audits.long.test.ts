@@ -1,7 +1,4 @@
-/**
- * Audits: replicas compare what their machines did. A replica that differs stops serving, and installs the state of the
- * others.
- */
+/** A replica that differs stops serving, and installs the state of the others. Also, `confirm`. */
 
 import { createHash } from 'node:crypto';
 import { getEventListeners } from 'node:events';
@@ -13,6 +10,7 @@ import { Proposals } from '../../src/requests/proposals.ts';
 import { Counter, text } from '@gaios/test-harness/machines';
 
 const INTERVAL = 10;
+const COMPARE_MS = 50;
 const MINUTE_MS = 60_000;
 
 /** Its results and state are the same on all nodes, until a test spoils them. */
@@ -42,12 +40,12 @@ const start = (
   make: (nodeId: number) => LogMachine,
   more: Readonly<Record<string, number>> = {},
 ): Promise<CheckpointCluster> =>
-  CheckpointCluster.start({ node: { tuning: { auditInterval: INTERVAL, ...more } } }, make);
+  CheckpointCluster.start({ node: { tuning: { compareIntervalMs: COMPARE_MS, ...more } } }, make);
 
 const differences = (nodeId: number): readonly unknown[] => world.said(nodeId, 'auditDivergence');
 
-const allKnow = (): Promise<void> =>
-  world.cluster.until('all to know', () => [1, 2, 3].every((nodeId) => differences(nodeId).length > 0));
+const spoil = (nodeId: number, groupIdx = 0): void =>
+  void world.machine(nodeId, groupIdx).log.push('nobody proposed this');
 
 const rebuilt = (nodeId: number): Promise<void> =>
   world.cluster.until(`node ${nodeId} to have the state of the others`, () => {
@@ -74,20 +72,6 @@ describe('replicas that executed the same', () => {
 });
 
 describe('a replica that differs', () => {
-  test('in a result is reported by every node, stops serving, and continues with the state of the others', async () => {
-    world = await start(() => new Audited());
-    (world.machine(3) as unknown as Audited).spoilsResult = (value) => value === 'v4';
-    await world.propose(1, 2 * INTERVAL);
-    await rebuilt(3);
-    await allKnow();
-    const found = { nodeId: 3, differences: ['the results of operations'] };
-    for (const nodeId of [1, 2, 3]) expect(differences(nodeId)).toMatchObject([found]);
-    expect(world.said(3, 'stalled')).toMatchObject([{ error: { code: 'REPLICA_DIFFERS' } }]);
-    await world.propose(3, 2 * INTERVAL);
-    await world.expectEqual();
-    expect(differences(1)).toHaveLength(1);
-  });
-
   test('in its state refuses reads of every level until it has the state of the others', async () => {
     // No checkpoint is made before one is requested.
     world = await start(() => new Hashed(), { checkpointEveryInstances: 0 });
@@ -105,15 +89,15 @@ describe('a replica that differs', () => {
     expect(error.code).toBe('GROUP_STALLED');
     expect(error.cause).toMatchObject({
       code: 'REPLICA_DIFFERS',
-      facts: { differences: [`the state of machine ${LOG}`] },
+      facts: { smId: LOG, differences: [expect.stringContaining('the state of')] },
     });
     await rebuilt(3);
     await world.expectEqual();
   });
 
   test('and was cut off for long gets a checkpoint soon after the partition heals', async () => {
-    world = await start(() => new Audited(), { checkpointEveryInstances: 0 });
-    (world.machine(3) as unknown as Audited).spoilsResult = (value) => value === 'v4';
+    world = await start(() => new Hashed(), { checkpointEveryInstances: 0 });
+    spoil(3);
     await world.propose(1, INTERVAL);
     await world.cluster.until('node 3 to know', () => world.said(3, 'stalled').length > 0);
     world.cluster.partition([[1, 2], [3]]);
@@ -124,34 +108,13 @@ describe('a replica that differs', () => {
     await world.expectEqual();
   });
 
-  test('but has no checkpoints recovers by a restart if replaying the log now gives the results of the others', async () => {
-    let flips = true;
-    class Flipping extends Counter {
-      override execute(value: Uint8Array, context: ExecuteContext): number {
-        const count = super.execute(value, context) as number;
-        return flips && count === 3 ? -count : count;
-      }
-    }
-    world = await CheckpointCluster.start(
-      { node: { tuning: { auditInterval: INTERVAL } } },
-      (nodeId) => new (nodeId === 3 ? Flipping : Counter)(LOG),
-    );
-    await world.propose(1, INTERVAL);
-    await world.cluster.until('node 3 to know', () => world.said(3, 'stalled').length > 0);
-    await world.cluster.advance(20_000);
-    const status = (): unknown => world.cluster.node(3).status().groups[0];
-    expect(status()).toMatchObject({
-      state: 'stalled',
-      reason: expect.stringContaining('differs from a majority'),
-    });
-    flips = false;
-    await world.cluster.restart(3);
-    const { result } = await world.cluster.complete(world.cluster.node(3).propose(0, text('on'), LOG));
-    expect(result).toBe(INTERVAL + 1);
-  });
-
   test('in a machine with its own database and no checkpoints recovers once the database is deleted', async () => {
     let database = { instanceId: 0, count: 0 };
+    class Volatile extends Counter {
+      override stateHash(): Uint8Array {
+        return Uint8Array.of(this.log.length);
+      }
+    }
     class Durable extends Counter {
       override execute(_value: Uint8Array, { instanceId }: ExecuteContext): number {
         database = { instanceId, count: database.count + 1 };
@@ -160,10 +123,13 @@ describe('a replica that differs', () => {
       override getCheckpointInstanceId(): number {
         return database.instanceId;
       }
+      override stateHash(): Uint8Array {
+        return Uint8Array.of(database.count);
+      }
     }
     world = await CheckpointCluster.start(
-      { node: { tuning: { auditInterval: INTERVAL } } },
-      (nodeId) => new (nodeId === 3 ? Durable : Counter)(LOG),
+      { node: { tuning: { compareIntervalMs: COMPARE_MS } } },
+      (nodeId) => new (nodeId === 3 ? Durable : Volatile)(LOG),
     );
     database.count = 7;
     await world.propose(1, INTERVAL);
@@ -171,6 +137,7 @@ describe('a replica that differs', () => {
     await world.cluster.advance(20_000);
     const state = (): unknown => world.cluster.node(3).status().groups[0]?.state;
     await world.cluster.restart(3);
+    await world.cluster.advance(1_000);
     expect(state()).toBe('stalled');
     world.cluster.crash(3);
     database = { instanceId: 0, count: 0 };
@@ -179,17 +146,20 @@ describe('a replica that differs', () => {
     expect(result).toBe(INTERVAL + 1);
   });
 
-  test('is found even if the deciding vote comes from a replica that was several audits behind', async () => {
-    world = await start(() => new Audited(), { checkpointEveryInstances: 0 });
+  test('is found even if the deciding vote comes from a replica that was several rounds behind', async () => {
+    world = await start(() => new Hashed(), { checkpointEveryInstances: 0 });
     await world.propose(1, 1);
     const leader = world.cluster.leaderOf(0)?.nodeId ?? 0;
     const [late = 0, differing = 0] = [1, 2, 3].filter((nodeId) => nodeId !== leader);
-    (world.machine(differing) as unknown as Audited).spoilsResult = (value) => value === 'v4';
     world.cluster.partition([[leader, differing], [late]]);
-    await world.propose(leader, 3 * INTERVAL);
+    spoil(differing);
+    for (let round = 0; round < 3; round++) {
+      await world.propose(leader, INTERVAL);
+      await world.cluster.advance(1_000);
+    }
     world.cluster.heal();
     await rebuilt(differing);
-    expect(differences(leader)).toMatchObject([{ nodeId: differing }]);
+    expect(differences(leader).at(-1)).toMatchObject({ nodeId: differing });
   });
 
   test('stops leading, and still differs after a restart', async () => {
@@ -197,7 +167,7 @@ describe('a replica that differs', () => {
     await world.propose(1, 3);
     const leader = world.cluster.leaderOf(0)?.nodeId ?? 0;
     const others = [1, 2, 3].filter((nodeId) => nodeId !== leader);
-    world.machine(leader).log.push('nobody proposed this');
+    spoil(leader);
     await world.propose(others[0] ?? 0, INTERVAL);
     await world.cluster.until('the leader to know', () => world.said(leader, 'stalled').length > 0);
     world.cluster.crash(leader);
@@ -210,8 +180,8 @@ describe('a replica that differs', () => {
 });
 
 test('a differing replica that restarts before it has the state of the others does not serve until it has', async () => {
-  world = await start(() => new Audited(), { checkpointEveryInstances: 5 });
-  (world.machine(3) as unknown as Audited).spoilsResult = (value) => value === 'v4';
+  world = await start(() => new Hashed(), { checkpointEveryInstances: 5 });
+  spoil(3);
   await world.propose(1, INTERVAL - 2);
   await world.cluster.until('a checkpoint', () => world.said(3, 'checkpointMade').length > 0);
   await world.propose(1, 2);
@@ -239,17 +209,17 @@ test('a differing replica that restarts before it has the state of the others do
 
 test('a differing replica that waits for its turn asks the others for a checkpoint until they have one', async () => {
   const tuning = {
-    auditInterval: INTERVAL,
+    compareIntervalMs: COMPARE_MS,
     checkpointEveryInstances: 0,
     checkpointReceivesMax: 1,
     checkpointSendBytes: 33_000,
     checkpointSendsMax: 1,
   };
   const make = (_nodeId: number, groupIdx: number): LogMachine =>
-    new LogMachine(LOG, groupIdx === 0 ? 500_000 : 0);
+    new Hashed(LOG, groupIdx === 0 ? 500_000 : 0);
   world = await CheckpointCluster.start({ groupCount: 2, node: { tuning } }, make);
   const differ = async (groupIdx: number): Promise<void> => {
-    world.machine(3, groupIdx).log.push('nobody proposed this');
+    spoil(3, groupIdx);
     await world.propose(1, INTERVAL, groupIdx);
     await world.cluster.until('node 3 to know', () =>
       world.said(3, 'stalled').some((event) => event.groupIdx === groupIdx),
@@ -274,8 +244,8 @@ test('a differing replica that waits for its turn asks the others for a checkpoi
 });
 
 test('a differing replica that closes does not wait for its own proposals', async () => {
-  world = await start(() => new LogMachine());
-  world.machine(3).log.push('nobody proposed this');
+  world = await start(() => new Hashed());
+  spoil(3);
   await world.propose(1, INTERVAL);
   await world.cluster.until('node 3 to know', () => world.said(3, 'stalled').length > 0);
   world.cluster.partition([[1, 2], [3]]);
@@ -287,9 +257,9 @@ test('a differing replica that closes does not wait for its own proposals', asyn
 });
 
 test('a differing replica gets a checkpoint even if the others take long to make it', async () => {
-  const tuning = { auditInterval: INTERVAL, checkpointEveryInstances: 0, checkpointWriteBytes: 20_000 };
-  world = await CheckpointCluster.start({ node: { tuning } }, () => new LogMachine(LOG, 400_000));
-  world.machine(3).log.push('nobody proposed this');
+  const tuning = { compareIntervalMs: COMPARE_MS, checkpointEveryInstances: 0, checkpointWriteBytes: 20_000 };
+  world = await CheckpointCluster.start({ node: { tuning } }, () => new Hashed(LOG, 400_000));
+  spoil(3);
   await world.propose(1, INTERVAL);
   await world.cluster.until('node 3 to know', () => world.said(3, 'stalled').length > 0);
   await world.cluster.advance(90_000);
@@ -298,14 +268,14 @@ test('a differing replica gets a checkpoint even if the others take long to make
 
 describe('checkpoints that a differing replica has made itself', () => {
   const differ = async (proposed: number): Promise<void> => {
-    world.machine(3).log.push('nobody proposed this');
+    spoil(3);
     await world.propose(1, INTERVAL - proposed);
     await world.cluster.until('node 3 to know', () => world.said(3, 'stalled').length > 0);
   };
 
   test('are deleted if it restarts while it loads the state of the others', async () => {
     let loads = false;
-    class Slow extends LogMachine {
+    class Slow extends Hashed {
       override loadSnapshot(groupIdx: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
         return loads ? super.loadSnapshot(groupIdx, bytes) : new Promise(() => {});
       }
@@ -328,7 +298,7 @@ describe('checkpoints that a differing replica has made itself', () => {
 
   test('are not finished after it has the state of the others', async () => {
     const tuning = { checkpointEveryInstances: 0, checkpointWriteBytes: 20_000 };
-    world = await start((nodeId) => new LogMachine(LOG, nodeId === 3 ? 400_000 : 0), tuning);
+    world = await start((nodeId) => new Hashed(LOG, nodeId === 3 ? 400_000 : 0), tuning);
     const made = world.cluster.node(3).checkpoint(0);
     made.catch(() => {});
     await differ(0);
@@ -336,17 +306,6 @@ describe('checkpoints that a differing replica has made itself', () => {
     await world.cluster.advance(40_000);
     expect(world.cluster.node(3).listCheckpoints(0)).toHaveLength(1);
   });
-});
-
-test('if no majority agrees, every replica reports it and continues', async () => {
-  world = await start(() => new Audited());
-  for (const nodeId of [2, 3]) world.machine(nodeId).log.push(...Array.from({ length: nodeId }, String));
-  await world.propose(3, INTERVAL);
-  await allKnow();
-  for (const nodeId of [1, 2, 3])
-    expect(differences(nodeId)).toMatchObject([{ nodeId: 0, differences: ['the results of operations'] }]);
-  const { result } = await world.cluster.complete(world.cluster.node(3).propose(0, text('on'), LOG));
-  expect(result).toBe(3 + INTERVAL + 1);
 });
 
 describe('a proposal with `confirm: majority`', () => {

@@ -89,9 +89,9 @@ test('a machine that never finishes loading its checkpoint is reported, and does
 });
 
 test('a differing machine that never finishes loading the state of the others does not keep other groups from checkpoints', async () => {
-  await start(3, 3, { auditInterval: 10 });
+  await start(3, 3);
   const { cluster } = world;
-  silent(3).log.push('nobody proposed this');
+  await cluster.complete(cluster.node(3).reloadState(SILENT, 1));
   await world.propose(1, 10, SILENT);
   await cluster.until('node 3 to load', () => silent(3).isLoading);
   await leaveBehind(OTHER);
@@ -172,7 +172,7 @@ test('a machine that never finishes giving its checkpoint is reported, and does 
 });
 
 test('a checkpoint that a query has delayed is made after the answer, even if nothing else is executed', async () => {
-  await start(3, 2, { checkpointEveryMs: 5_000 });
+  await start(3, 2, { checkpointEveryMs: 5_000, compareIntervalMs: 0 });
   const { cluster } = world;
   const node = cluster.node(2);
   // A leader would hand over, and the next leader would write to the log.

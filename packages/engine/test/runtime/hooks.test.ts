@@ -165,10 +165,12 @@ describe('a wrong shape', () => {
     ['hex', []],
   ])('of a state hash is logged: %p', async (hash, messages) => {
     const stateMachines = (): StateMachine[] => counterWith({ stateHash: () => hash });
-    const cluster = await start({ stateMachines, node: { tuning: { auditInterval: 1 } } });
+    const cluster = await start({ stateMachines, voters: 3, node: { tuning: { compareIntervalMs: 10 } } });
     await cluster.complete(cluster.node(1).propose(0, text('x'), COUNTER));
-    await cluster.advance(100);
-    expect(logged('stateHash').map(({ error }) => error?.message)).toEqual(messages);
+    await cluster.advance(500);
+    expect([...new Set(logged('a machine could not be hashed').map(({ error }) => error?.message))]).toEqual(
+      messages,
+    );
   });
 
   test('of useMaster is logged, and one of a priority is refused', async () => {

@@ -1,10 +1,10 @@
-/** Checkpoints, audits and loads of states that take more than one slice. */
+/** Checkpoints, hashes and loads of states that take more than one slice. */
 
 import { createHash } from 'node:crypto';
 import { encodeEntry } from '@gaios/machine';
 import { describe, expect, test } from '@jest/globals';
 import { encodeValue, unchecked } from '../../../node/src/index.ts';
-import { kinds, MemoryList, newFolder, range, SqliteList, start } from '@gaios/test-harness/kinds';
+import { MemoryList, newFolder, range, SqliteList, start } from '@gaios/test-harness/kinds';
 
 const ITEMS = 20_000;
 
@@ -26,9 +26,6 @@ const largeOn = (List, timing = { clock: undefined, pauseMs: 0, pauses: 0 }) => 
     });
     count = this.view(() => this.all().length);
     rotate = this.view(() => this.all().push(this.all().shift()));
-    stateHash(groupIdx, slices) {
-      return super.stateHash(groupIdx, slowed(slices));
-    }
   }
   if (List === MemoryList) {
     Large.prototype.beginSnapshot = function (groupIdx, slices) {
@@ -172,19 +169,6 @@ describe('a checkpoint', () => {
     expect(cluster.clock.monotonicMs() - sinceMs).toBeLessThan(5_000);
     expect(await done(checkpoint)).toBeInstanceOf(Error);
   });
-});
-
-test.each(kinds)('a long audit of a %s is no stall, and finds the replicas equal', async (_, List) => {
-  const { cluster, list, done, timing, events } = await filled(List, {
-    auditInterval: 4,
-    executeSilenceMs: 400,
-  });
-  timing.pauseMs = 200;
-  for (const item of range(3)) await done(list.add(item));
-  await cluster.advance(5_000);
-  expect(timing.pauses).toBeGreaterThan(3 * 3);
-  expect(events).toEqual([]);
-  expect(await done(list.count())).toBe(ITEMS + 3);
 });
 
 const counting = () => {

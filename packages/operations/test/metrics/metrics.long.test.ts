@@ -244,10 +244,12 @@ test('a replica is not compared while the others make no checkpoint', async () =
 });
 
 test('a replica differs, and reloads', async () => {
+  let isOdd = true;
   const stateMachines = (_: number, nodeId: number) => [
-    Object.assign(new LogMachine(), { execute: () => nodeId === 3 }),
+    Object.assign(new LogMachine(), { stateHash: () => Uint8Array.of(Number(nodeId === 3 && isOdd)) }),
   ];
-  await start({ stateMachines, node: { tuning: { auditInterval: 1 } } });
+  await start({ stateMachines, node: { tuning: { compareIntervalMs: 100 } } });
+  cluster.node(3).on('stalled', () => (isOdd = false));
   // The others have just made a checkpoint, and rest for longer than the gauges take to be read.
   await cluster.complete(cluster.node(1).checkpoint(0));
   await propose(1, LOG);

@@ -169,25 +169,6 @@ test('a row that differs in a database is found', async () => {
   expect(new Set(events.map(({ nodeId }) => nodeId))).toEqual(new Set([1]));
 });
 
-test('what an audit finds without a majority is a fork, too', async () => {
-  const classOf = (nodeId) =>
-    class extends SnapshotStateMachine {
-      smId = 1;
-      execute = ([isOdd]) => isOdd * nodeId;
-      beginSnapshot = () => ({ bytes: [], abort() {} });
-      async loadSnapshot() {}
-    };
-  const { cluster, done, forks } = await startWallets(classOf, { node: { tuning: { auditInterval: 1 } } });
-  for (const [isOdd, expected] of [
-    [1, everywhere('1 split serves,2 split serves,3 split serves')],
-    [0, NONE],
-  ]) {
-    await done(cluster.node(2).propose(0, Uint8Array.of(isOdd), 1));
-    await cluster.advance(1_000);
-    expect(forks()).toEqual(expected);
-  }
-});
-
 test('a node reloads only from another member, and only if the group has checkpoints', async () => {
   const { cluster, done, group } = await startWallets(() => Wallet, { node: { checkpoints: false } });
   const codes = [1, 9, 2].map((from) =>

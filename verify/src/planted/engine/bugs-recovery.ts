@@ -25,7 +25,7 @@ const SHORT_LOG: Partial<Plan> = {
 };
 
 const noTrial = {
-  file: engine('audits/state-trial'),
+  file: engine('audits/bytes/state-trial'),
   find: 'isMajority(this.#judges.length,',
   replace: 'isMajority(0,',
 };

@@ -1,18 +1,18 @@
 /**
- * The rounds in which machines on bytes are compared by their `stateHash`, by default. The group waits for such a hash, and
+ * The rounds in which machines on bytes are compared by their `stateHash`. The group waits for such a hash, and
  * nobody has asked for it, so it must be short. Gaios cannot tell what a hash costs before it has taken one. So the first
  * hash is taken by one follower alone, which the group can do without, and the time that a hash has taken decides when the next is due.
  */
 
 import { votersOf } from '@gaios/core';
-import type { Due } from '../util/deadlines.ts';
-import type { ComparedMachine, ComparedMachines } from './compared-machine.ts';
-import type { Compare, HashRow } from './comparison-values.ts';
-import type { Forks } from './forks.ts';
-import { TRIAL_LIMITS, type Asker } from '../util/hash-turns.ts';
-import { proposeAuditValue } from './propose.ts';
-import type { AuditParts } from './types.ts';
-import { isMajority } from './verdict.ts';
+import type { Due } from '../../util/deadlines.ts';
+import type { ComparedMachine, ComparedMachines } from '../compared-machine.ts';
+import type { Compare, HashRow } from '../comparison-values.ts';
+import type { Forks } from '../forks.ts';
+import { TRIAL_LIMITS, type Asker } from '../../util/hash-turns.ts';
+import { proposeAuditValue } from '../propose.ts';
+import { isMajority } from '../round.ts';
+import type { AuditParts } from '../types.ts';
 
 /** The least time before a round, in units of `compareIntervalMs`. */
 const INTERVALS = 6;
@@ -25,13 +25,19 @@ const PAUSE_SHARE = 0.25;
 /** A machine is left out once its slow hashes in a row have taken this many times the limit. One may have met a pause of the process. */
 const LIMITS_MAX = 2;
 
-const TOO_SLOW = 'holds up its group for too long';
-const TAKES_NO_SLICES =
-  'is async and has no parameter for slices, so it could hold up its group for any time';
+/** The same text for each group, so that the status has it once. */
+const slowLine = (machine: string): string =>
+  `stateHash of ${machine} holds up its group for too long, so this node compares it only if the results differ: ` +
+  'make the hash faster, and let it work in slices, or compare the replicas with `gaios checkpoint create`';
+
+export const throwingLine = (machine: string): string =>
+  `stateHash of ${machine} throws on this node, so its state is not compared. The log has the error. Correct the method, or remove it`;
 
 export class StateRounds implements Due, Asker {
   dueMs = Infinity;
   heapIndex = -1;
+  /** Called after each hash that has not thrown. */
+  onHashed: (machine: ComparedMachine) => void = () => {};
   readonly #parts: AuditParts;
   readonly #machines: ComparedMachines;
   readonly #forks: Forks;
@@ -82,7 +88,6 @@ export class StateRounds implements Due, Asker {
 
   async ask(): Promise<void> {
     const { hashTurns } = this.#parts;
-    this.#leaveOutUnbounded();
     const changed = this.#mayAsk ? this.#changed : [];
     const untried = this.mayTry ? changed.filter((smId) => !this.#quick.has(smId)) : [];
     const states = changed.filter((smId) => this.#quick.has(smId));
@@ -100,7 +105,6 @@ export class StateRounds implements Due, Asker {
 
   /** Asks for the round of a trial. Resolves with its instance, if there is such a round. Never rejects. */
   async askAtOnce(): Promise<number | undefined> {
-    this.#leaveOutUnbounded();
     const { liveness } = this.#parts;
     const { slow } = liveness.hashes;
     const said = this.#members.flatMap(({ nodeId }) => liveness.heartbeatOf(nodeId)?.slowHashes ?? []);
@@ -150,7 +154,6 @@ export class StateRounds implements Due, Asker {
   #hashable(smIds: readonly number[], instanceId: number, isUrgent: boolean): ComparedMachine[] {
     const { group, hashTurns } = this.#parts;
     if (hashTurns.hasJustSpent(this.limitMs * (isUrgent ? TRIAL_LIMITS : 1))) return [];
-    this.#leaveOutUnbounded();
     // A machine with a state of its own may be ahead of the log.
     return this.#compared.filter(
       ({ smId }) => smIds.includes(smId) && !group.executor.contains(smId, instanceId - 1),
@@ -171,7 +174,7 @@ export class StateRounds implements Due, Asker {
   }
 
   async #limited(machine: ComparedMachine, limitMs: number): Promise<HashRow[]> {
-    const { clock, hashTurns, liveness } = this.#parts;
+    const { clock, hashTurns, liveness, telemetry, group } = this.#parts;
     const { smId } = machine;
     const startMs = clock.monotonicMs();
     const rows = await machine.wholeState(() => clock.monotonicMs() - startMs > limitMs);
@@ -182,25 +185,34 @@ export class StateRounds implements Due, Asker {
     if (limits > LIMITS_MAX) hashTurns.leftOut.add(smId);
     if (hashTurns.leftOut.has(smId)) liveness.hashes.slow.add(smId);
     else if (limits <= 1) liveness.hashes.slow.delete(smId);
-    if (inARow > LIMITS_MAX) this.#warn(smId, TOO_SLOW);
+    // The rows of a large database are compared in its checkpoints.
+    if (inARow > LIMITS_MAX && !machine.hashesCheckpoints)
+      telemetry.log('warn', slowLine(machine.inWords), { groupIdx: group.groupIdx, smId, limitMs });
+    if (machine.hashFailure === undefined) this.onHashed(machine);
     return rows;
   }
 
-  /** Even the first such hash could fail the calls of its node. */
-  #leaveOutUnbounded(): void {
-    for (const { smId, hasUnboundedHash } of this.#compared) {
-      if (!hasUnboundedHash) continue;
-      this.#parts.hashTurns.leftOut.add(smId);
-      this.#warn(smId, TAKES_NO_SLICES);
-    }
+  /** The hash of the present state, or undefined if it is slow or throws. Call it while nothing is executed. */
+  async quickHash(machine: ComparedMachine): Promise<string | undefined> {
+    const [row] = await this.#limited(machine, this.limitMs);
+    return this.#limitsTaken.get(machine.smId) === 0 ? row?.[3] : undefined;
   }
 
-  #warn(smId: number, why: string): void {
-    const { group, telemetry } = this.#parts;
-    const message =
-      `stateHash of a machine ${why}. This node does not compare it automatically: ` +
-      'make the hash faster, and let it work in slices, or compare the replicas with `gaios checkpoint create`';
-    telemetry.log('warn', message, { groupIdx: group.groupIdx, smId, limitMs: this.limitMs });
+  /** Whether this process has taken the machine's hash within the limit. */
+  isQuick(smId: number): boolean {
+    return this.#quick.has(smId);
+  }
+
+  /** Lines for the status about the hashes that are not compared. */
+  get notices(): string[] {
+    const { group, liveness } = this.#parts;
+    return this.#machines.withStateHash.flatMap((machine) => {
+      const { smId, hashFailure } = machine;
+      if (group.executor.lastOperationOf(smId) === undefined) return [];
+      if (hashFailure !== undefined) return throwingLine(machine.inWords);
+      const isSlow = liveness.hashes.slow.has(smId) || !this.#compared.includes(machine);
+      return isSlow && !machine.hashesCheckpoints ? slowLine(machine.inWords) : [];
+    });
   }
 
   /** How long a hash may hold up the group. */
@@ -227,8 +239,9 @@ export class StateRounds implements Due, Asker {
   /** The machines with a state that this process has not hashed. That includes the state with which it has started. */
   get #changed(): number[] {
     // The hash may have needed something that the program has set up since, and only a round makes this node ready.
-    if (this.#forks.failedTrial !== undefined) return this.smIds;
-    const { executor } = this.#parts.group;
+    const { executor, groupIdx } = this.#parts.group;
+    const throws = this.#parts.liveness.hashes.throwing.has(groupIdx);
+    if (throws || this.#forks.failedTrial !== undefined) return this.smIds;
     return this.smIds.filter(
       (smId) => (executor.lastOperationOf(smId) ?? -1) >= (this.#hashedAt.get(smId) ?? 0),
     );

@@ -1,0 +1,150 @@
+/** Rules of the comparison of machines on bytes, each checked by one fixed schedule of a cluster. */
+
+import { json } from 'node:stream/consumers';
+import { SnapshotStateMachine, StateMachine, type Snapshot } from '@gaios/sm-base';
+import type { TestClusterOptions } from '@gaios/testkit/cluster';
+import { expectEqual, onCluster, Stage } from '../harness/probe.ts';
+
+/** What the code of one process does. It is outside the class, so the sources of all are equal. */
+interface Build {
+  readonly smId?: number;
+  readonly fee?: number;
+  /** What a load loses. */
+  readonly loses?: number;
+  readonly hashThrows?: boolean;
+}
+
+class Account extends SnapshotStateMachine {
+  readonly smId: number;
+  cents = 0;
+  readonly #build: Build;
+
+  constructor(build: Build = {}) {
+    super();
+    this.smId = build.smId ?? 1;
+    this.#build = build;
+  }
+
+  execute(): void {
+    this.cents += 100 - (this.#build.fee ?? 0);
+  }
+
+  override stateHash(): Uint8Array {
+    if (this.#build.hashThrows === true) throw new Error('a bug');
+    return Buffer.from(`${this.cents}`);
+  }
+
+  beginSnapshot(): Snapshot {
+    const copy = Buffer.from(`${this.cents}`);
+    async function* bytes(): AsyncGenerator<Uint8Array> {
+      yield await Promise.resolve(copy);
+    }
+    return { bytes: bytes(), abort: () => {} };
+  }
+
+  async loadSnapshot(_groupIdx: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+    this.cents = ((await json(bytes)) as number) - (this.#build.loses ?? 0);
+  }
+}
+
+/** It has neither a hash nor checkpoints. */
+class Answering extends StateMachine<boolean> {
+  readonly smId = 1;
+  readonly #answer: boolean;
+
+  constructor(answer: boolean) {
+    super();
+    this.#answer = answer;
+  }
+
+  execute(): boolean {
+    return this.#answer;
+  }
+}
+
+/** Rounds are ten times as frequent as by default. */
+const OPTIONS = { node: { tuning: { compareIntervalMs: 500 } } };
+const SETTLED_MS = 20_000;
+
+class Accounts<M extends StateMachine = Account> extends Stage<M> {
+  get forks(): string[] {
+    const { forks = [] } = this.cluster.node(1).status().groups[0]!;
+    return forks.map(({ nodeId, reaction }) => `${nodeId} ${reaction}`).toSorted();
+  }
+
+  async pay(): Promise<void> {
+    await this.cluster.complete(this.cluster.node(1).propose(0, Uint8Array.of(1), 1));
+    await this.cluster.advance(SETTLED_MS);
+  }
+
+  /** Restarts the last node, and says whether it gets ready. */
+  async getsReadyWith(make: () => M): Promise<boolean> {
+    const { cluster } = this;
+    const nodeId = cluster.nodeIds.at(-1)!;
+    await cluster.stop(nodeId);
+    this.code.set(nodeId, make);
+    await cluster.complete(cluster.boot(nodeId));
+    return cluster.clock.runUntil(() => cluster.node(nodeId).readiness().ready, 3_000);
+  }
+}
+
+/** A process with this build must not get ready, and the next one with the right code must. */
+const refused = (build: Build, options: TestClusterOptions) => (): Promise<void> =>
+  new Accounts().run(
+    () => new Account(),
+    { ...OPTIONS, ...options },
+    async (stage) => {
+      await stage.pay();
+      expectEqual('the readiness with the bug', await stage.getsReadyWith(() => new Account(build)), false);
+      expectEqual('the readiness without it', await stage.getsReadyWith(() => new Account()), true);
+    },
+  );
+
+export const byteForkProbes = {
+  oddResults: (): Promise<void> =>
+    new Accounts<StateMachine>().run(
+      (nodeId) => new Answering(nodeId === 3),
+      OPTIONS,
+      async (stage) => {
+        await stage.pay();
+        expectEqual('the forks after a result that differs', stage.forks, ['3 serves']);
+      },
+    ),
+
+  outvotedHash: (): Promise<void> =>
+    new Accounts().run(
+      (nodeId) => new Account({ fee: nodeId === 3 ? 25 : 0 }),
+      OPTIONS,
+      async (stage) => {
+        await stage.pay();
+        expectEqual('the state after a reload', [stage.machines.get(3)?.cents, stage.forks], [100, []]);
+        const kept = stage.cluster
+          .volume(3)
+          .paths()
+          .filter((path) => /outvoted.*snapshot$/.test(path));
+        expectEqual('the snapshots that are set aside', kept.length, 1);
+        await stage.pay();
+        expectEqual('the forks after a second difference', stage.forks, ['3 waits']);
+      },
+    ),
+
+  eachOutvoted: (): Promise<void> =>
+    onCluster(
+      {
+        ...OPTIONS,
+        stateMachines: (_, nodeId) =>
+          [1, 2, 3].map((smId) => new Account({ smId, fee: Number(smId === nodeId) })),
+      },
+      async (cluster) => {
+        for (const smId of [1, 2, 3])
+          await cluster.complete(cluster.node(1).propose(0, Uint8Array.of(1), smId));
+        await cluster.advance(SETTLED_MS);
+        const states = cluster.nodes.map((node) => node.status().groups[0]?.state);
+        expectEqual('the replicas that were each outvoted', states, ['running', 'running', 'running']);
+      },
+    ),
+
+  ownSnapshot: refused({ loses: 1 }, { voters: 3 }),
+  ownSnapshotAlone: refused({ loses: 1 }, { voters: 1 }),
+  throwingHash: refused({ hashThrows: true }, { voters: 3 }),
+};
