@@ -1,5 +1,6 @@
 /** What `gaios dev` makes of the data under each kind of edit. No process is started. */
 
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -12,6 +13,7 @@ import { withFolderOrBackup } from '../../src/log/folder.ts';
 import { stateOf } from '../../src/log/inspect.ts';
 import type { MachinesModule } from '../../src/module/machines-module.ts';
 import { CALL, newFolder, withNode } from '@gaios/test-harness/log-folders';
+import { DOUBLE, pricesWith } from '@gaios/test-harness/prices';
 
 type Class = new (options: { directory: string }) => StateMachine;
 
@@ -267,4 +269,17 @@ test('a machine on bytes keeps its state when its version is taken back', async 
   const write = async (node) => void (await node.propose(0, Uint8Array.of(), 1, { ...CALL, minVersion: 2 }));
   await withNode(folder, write, { stateMachines: () => [new Second({ directory: folder })] });
   expect(await carried(folder, ofVersion(1))).toEqual({ state: 1, said: [] });
+}, 60_000);
+
+test('a step may join the version that is in force', async () => {
+  const [folder, to, Second] = [newFolder(), newFolder(), pricesWith(2)];
+  const machine = new Second({ directory: join(folder, 'machines') });
+  const write = async (node) => void (await node.propose(0, Uint8Array.of(10), 1, { ...CALL, minVersion: 2 }));
+  await withNode(folder, write, { stateMachines: () => [machine] });
+  machine.close();
+  const edited = moduleOf(pricesWith(2, { version: 2, step: DOUBLE }));
+  await withFolderOrBackup(folder, signal, (each) => carryOver([each], edited, to));
+  const framework = readdirSync(to, { recursive: true, encoding: 'utf8' }).find((name) => name.endsWith('framework'));
+  // Otherwise the nodes that start from this checkpoint would refuse the step.
+  expect(readFileSync(join(to, framework), 'latin1')).toContain('"versionSteps":2');
 }, 60_000);

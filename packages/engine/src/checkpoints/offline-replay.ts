@@ -59,11 +59,11 @@ export class OfflineState {
     return declarationOf(this.#state.declarations, smId).version;
   }
 
-  /** Takes back a version that is in force. Only `gaios dev` may do that, since it makes a new cluster for each edit. */
-  lowerVersion(smId: number, version: number): void {
+  /** Changes the version in force, and its steps. Only `gaios dev` may do that, since it makes a new cluster for each edit. */
+  redeclare(smId: number, version: number, versionSteps: number): void {
     const snapshot = this.#state.snapshot();
     const declarations = snapshot.declarations.map((each) =>
-      each.smId === smId ? { ...each, version } : each,
+      each.smId === smId ? { ...each, version, versionSteps } : each,
     );
     this.#state.restore({ ...snapshot, declarations });
   }
