@@ -16,6 +16,7 @@ export interface RequestIdsOptions {
 
 const MiB = 2 ** 20;
 const CALLERS = 1_000;
+const FEW = 50;
 const VALUE = Uint8Array.of(1);
 
 /** It has no state, so that a checkpoint has only the request ids. */
@@ -78,7 +79,7 @@ const measure = async ({ folder, address, clients }: RequestIdsOptions): Promise
     return Promise.all(Array.from({ length: CALLERS }, loop));
   };
   // The same load from few clients fills the caches of the log.
-  const few = await timed(() => fill((index) => [`few-${index % CALLERS}`, 1 + Math.floor(index / CALLERS)]));
+  const few = await timed(() => fill((index) => [`few-${index % FEW}`, 1 + Math.floor(index / FEW)]));
   const before = await usedBytes();
   const many = await timed(() => fill((index) => [`user-${index}`, 1]));
   const grownMiB = ((await usedBytes()) - before) / MiB;

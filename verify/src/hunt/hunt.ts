@@ -11,7 +11,6 @@ import {
   runScenario,
   type Workload,
 } from '@gaios/testkit/sim';
-import { drawBytesScenario, runBytes } from '../bytes/workload.ts';
 import { drawCallersScenario, runCallers } from '../callers/workload.ts';
 import { drawRecipesScenario, runRecipes } from '../clients/workload.ts';
 import { runIdentity } from '../identity/workload.ts';
@@ -181,7 +180,10 @@ const hunters = {
   ),
   recipes: byWorkload<ByRecipes>(drawRecipesScenario, (scenario) => runRecipes(scenario)),
   callers: byWorkload(drawCallersScenario, (scenario, { name }: ByCallers) => runCallers(name, scenario)),
-  bytes: byWorkload<ByBytes>(drawBytesScenario, (scenario) => runBytes(scenario)),
+  bytes: (by: ByBytes, limits: HuntLimits) => {
+    const { draw, run } = workloads[by.name ?? 'bytes'];
+    return byWorkload<ByBytes>(draw, (scenario) => run(scenario))(by, limits);
+  },
   backups: byWorkload<ByBackups>(workloads.backups.draw, (scenario) => workloads.backups.run(scenario)),
   versions: byWorkload(workloads.versions.draw, (scenario, { name }: ByVersions) =>
     workloads[name ?? 'versions'].run(scenario),

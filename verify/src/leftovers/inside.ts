@@ -24,6 +24,8 @@ const STANDING_TIMERS = new Set(
     ['Admission'],
     // What an option asks for: backups, the archive, purges, `checkpointEveryMs` and `balanceMasters`.
     ['Schedule', 'LogArchiver', 'NodePurges', 'CheckpointCreation', 'Wish'],
+    // For an hour after more clients have called than the `ClientTable` holds.
+    ['RequestTicks'],
     // The end of a hold. Holds are judged by the status.
     ['Holds'],
     // What users have left running: connections, and the timers of machines.
@@ -54,6 +56,9 @@ const boundsOf = ({ groups }: NodeStatus): Bounds => ({
   'EventTimes.#marks': 201,
   // A session stays for an hour after its client has died.
   'SessionTable.#rows': CLIENTS_MAX,
+  // The most recent clients stay for good, and the others for an hour.
+  'ClientTable.#rows': CLIENTS_MAX,
+  'SilentClients.#buckets': 8_192,
   // At most one for each instance that had a repeat.
   'SkippedValues.#skipped': 65_536,
   'SkippedValues.#skipped[]': 65_536,

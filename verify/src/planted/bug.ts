@@ -122,6 +122,8 @@ export interface ByCallers extends Omit<ByJournal, 'by'> {
 /** Simulation of handles for machines on bytes: `pnpm sim --workload bytes`. */
 export interface ByBytes extends Omit<ByJournal, 'by'> {
   readonly by: 'bytes';
+  /** `request-ids`: calls of `node.propose` with request ids. */
+  readonly name?: 'request-ids';
 }
 
 /** Simulation of writes that follow each other across groups, with backups: `pnpm sim --workload backups`. */

@@ -270,6 +270,22 @@ export const executionBugs = {
       replace: 'if (this.#rows.size <= CLIENTS_MAX) return undefined;',
     },
   ),
+  'silent-client-forgotten': bug(
+    'once',
+    'a client is forgotten after 10,000 others',
+    { by: 'bytes', name: 'request-ids', given: oneVoter },
+    { file: engine('request-ids/request-table'), find: 'clusterVersion < 2', replace: 'clusterVersion < 3' },
+  ),
+  'hour-by-agreed-time': bug(
+    'once',
+    'a jump of the agreed time ends the hour of request ids',
+    probe('requestIdsHour'),
+    {
+      file: engine('request-ids/silent-clients'),
+      find: 'Math.min(nowMs - this.#tickMs, TICK_MS)',
+      replace: 'nowMs - this.#tickMs',
+    },
+  ),
   'ended-session-repeats': bug(
     'once',
     'the repeat of a session that has ended is executed',

@@ -274,12 +274,15 @@ test('a machine on bytes keeps its state when its version is taken back', async 
 test('a step may join the version that is in force', async () => {
   const [folder, to, Second] = [newFolder(), newFolder(), pricesWith(2)];
   const machine = new Second({ directory: join(folder, 'machines') });
-  const write = async (node) => void (await node.propose(0, Uint8Array.of(10), 1, { ...CALL, minVersion: 2 }));
+  const write = async (node) =>
+    void (await node.propose(0, Uint8Array.of(10), 1, { ...CALL, minVersion: 2 }));
   await withNode(folder, write, { stateMachines: () => [machine] });
   machine.close();
   const edited = moduleOf(pricesWith(2, { version: 2, step: DOUBLE }));
   await withFolderOrBackup(folder, signal, (each) => carryOver([each], edited, to));
-  const framework = readdirSync(to, { recursive: true, encoding: 'utf8' }).find((name) => name.endsWith('framework'));
+  const framework = readdirSync(to, { recursive: true, encoding: 'utf8' }).find((name) =>
+    name.endsWith('framework'),
+  );
   // Otherwise the nodes that start from this checkpoint would refuse the step.
   expect(readFileSync(join(to, framework), 'latin1')).toContain('"versionSteps":2');
 }, 60_000);

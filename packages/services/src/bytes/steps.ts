@@ -1,6 +1,6 @@
 /**
  * Tells a group's log of the `migrations` of a `SqliteStateMachine`, and keeps a version out of it whose steps fail
- * (docs/sqlite-state-machine.md, "Schema migrations").
+ * (docs/internals/machines.md, "Steps of a SqliteStateMachine").
  */
 
 import { migrationsOf, stepsUnder } from '@gaios/sm-base/internal';
