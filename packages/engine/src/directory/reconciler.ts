@@ -115,7 +115,8 @@ export class GroupReconciler {
    * bootstrapped. The directory tells what became of the others.
    */
   begin(): void {
-    const isNew = (this.#onDisk.get(0)?.stored?.meta.chosenUpTo ?? 0) === 0;
+    // A first instance that this disk has only accepted may be chosen, and name fewer groups than the options do.
+    const isNew = endOf(this.#onDisk.get(0) ?? NOTHING) === 0;
     const { groupCount, host, bootstrap } = this.#parts;
     const starting = Array.from({ length: groupCount }, (_, groupIdx) => groupIdx).filter((groupIdx) => {
       const { life, gid } = storedIncarnation(this.#onDisk.get(groupIdx) ?? NOTHING);

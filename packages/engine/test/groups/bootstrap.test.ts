@@ -77,8 +77,6 @@ test('the first two calls may come from nodes that know different groups', async
 
 test('a node that knows only group 0 cannot replace a group that was added by a larger groupCount', async () => {
   await start(1);
-  // The disks get to know that the cluster has begun with one group.
-  await cluster.advance(100);
   for (const nodeId of [1, 2, 3]) cluster.crash(nodeId);
   await cluster.complete(Promise.all([1, 2, 3].map((nodeId) => cluster.boot(nodeId, { groupCount: 2 }))));
   await cluster.until('the second group to run', () =>
