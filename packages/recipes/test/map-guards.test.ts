@@ -1,12 +1,11 @@
-/** What guards `set`, `get` and `delete` guards the map's counters and expiries, too. */
+/** The map's counters and expiries bypass no guard of `set`, `get` and `delete`. */
 
 import { unchecked } from '@gaios/machine';
 import { reject } from '@gaios/machine/caller';
-import { MapMachine, ReplicatedMap, StrictMapMachine } from '@gaios/recipes';
+import { MapMachine, ReplicatedMap } from '@gaios/recipes';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { start } from './stage.ts';
 
-const ADDED = ['setWithExpiry', 'incrementCount', 'setKeyExpiry', 'getKeyExpiry'];
 const ALL = ['keepExpiry', 'expiresAt', 'increment', 'setExpiry', 'expire', 'getExpiry'];
 const HOUR_MS = 3_600_000;
 
@@ -34,105 +33,71 @@ const allowedTo = async (map, key = 'ann/a') => {
 };
 
 /** Group 1 runs only on node 1. So node 2 forwards the calls, and does not have the class. */
-const begin = async (Class, authorize, via = 1) => {
-  const errors = [];
+const begin = async (Class, clients, via = 1) => {
   stage = await start({
     voters: 2,
     stateMachines: (groupIdx) => (groupIdx === 1 ? [new Class()] : []),
-    clients: { authorize },
-    node: { logger: { log: (level, message) => level === 'error' && errors.push(message) } },
+    clients,
   });
   const { cluster, run } = stage;
   await run(cluster.node(1).createGroup({ groupIdx: 1, kind: '', members: [1] }));
   await cluster.advance(3_000);
   const client = await cluster.connect({ via: [via] });
-  return { client, errors, map: new ReplicatedMap(client, { groupIdx: 1 }) };
+  return { client, map: new ReplicatedMap(client, { groupIdx: 1 }) };
 };
 
-const denying =
-  (...names) =>
-  ({ name }) =>
-    !names.includes(name);
-const listing =
-  (...names) =>
-  ({ name }) =>
-    names.includes(name);
-const onSet =
-  (check) =>
-  ({ name, argument }) =>
-    name !== 'set' || check(argument);
+const denyingSet = ({ name }) => name !== 'set';
 const except = (...names) => ALL.filter((name) => !names.includes(name));
 
-describe.each([1, 2])('authorize on node %i', (via) => {
+describe.each([1, 2])('on node %i', (via) => {
   test.each([
-    ['denies set', denying('set'), ['getExpiry']],
-    ['denies set, asynchronously', (call) => Promise.resolve(denying('set')(call)), ['getExpiry']],
-    ['denies get', denying('get'), except('increment', 'getExpiry')],
-    ['lists the added names', listing(...ADDED), ALL],
-  ])('%s', async (_, authorize, allowed) => {
-    const { map } = await begin(MapMachine, authorize, via);
+    ['are open without authorize', {}, ALL],
+    ['are closed under authorize', { authorize: () => true }, []],
+    [
+      'are up to authorize once they are turned on',
+      { authorize: ({ name }) => name !== 'incrementCount', countersAndExpiry: true },
+      except('increment'),
+    ],
+  ])('counters and expiry %s', async (_, clients, allowed) => {
+    const { map } = await begin(MapMachine, clients, via);
     expect(await allowedTo(map)).toEqual(allowed);
   });
 
-  test('guards a map that has another smId, also with an idempotency key', async () => {
-    class Settings extends StrictMapMachine {
+  test('they are closed in a map that has another smId, also with an idempotency key, and the error names the option', async () => {
+    class Settings extends MapMachine {
       static smId = 7;
     }
-    const { client } = await begin(Settings, denying('set'), via);
+    const { client } = await begin(Settings, { authorize: denyingSet }, via);
     const call = client.machine(7, { groupIdx: 1 }).incrementCount({ key: 'a' }, { idempotencyKey: 'k' });
-    expect((await stage.failureOf(call)).message).toContain('because it refuses "set"');
+    expect(await stage.failureOf(call)).toMatchObject({
+      code: 'FORBIDDEN',
+      outcome: 'not-executed',
+      message: expect.stringContaining('set clients.countersAndExpiry'),
+    });
   });
 
-  test("leaves a user's own command of such a name alone", async () => {
-    class Own extends StrictMapMachine {
+  test("a user's own command of such a name is open", async () => {
+    class Own extends MapMachine {
       incrementCount = this.command(unchecked(), () => 'own');
     }
-    const { client } = await begin(Own, denying('set'), via);
+    const { client } = await begin(Own, { authorize: denyingSet }, via);
     expect(await stage.run(client.machine(Own, { groupIdx: 1 }).incrementCount(1))).toBe('own');
   });
-});
 
-test.each([
-  ['denies delete', denying('delete'), except('expire')],
-  ['denies an added name', denying('incrementCount'), except('increment')],
-  ['lists the older names', listing('set', 'get', 'delete'), []],
-  ['lists one added name', listing('get', 'incrementCount'), ['increment']],
-  ['allows by pattern', ({ name }) => name !== 'set' && /^(get|set)/.test(name), ['getExpiry']],
-  ['protects a prefix', onSet(({ key }) => !key.startsWith('ann/')), ['getExpiry']],
-  ['protects another prefix', onSet(({ key }) => !key.startsWith('bob/')), ALL],
-  ['limits the size', onSet(({ value }) => JSON.stringify(value).length < 100), ALL],
-  ['limits the number', onSet(({ value }) => value <= 100), except('increment')],
-  ['limits the life', onSet(({ ttlMs }) => ttlMs <= 60_000), ['setExpiry', 'expire', 'getExpiry']],
-  ['allows only new keys', onSet(({ ifVersion }) => ifVersion === 0), ['getExpiry']],
-  ['throws for set', onSet(() => Promise.reject(new Error('no'))), ['getExpiry']],
-])('authorize %s', async (_, authorize, allowed) => {
-  const { map } = await begin(MapMachine, authorize);
-  expect(await allowedTo(map)).toEqual(allowed);
-});
-
-test('a list that throws for other names allows its calls, and nothing is logged', async () => {
-  const rules = Object.fromEntries(ADDED.map((name) => [name, () => true]));
-  const { map, errors } = await begin(MapMachine, ({ name }) => rules[name]());
-  expect([await allowedTo(map), errors]).toEqual([ALL, []]);
-});
-
-test.each([1, 2, 3])('a quota that ends after %i questions does not pass for a list', async (quota) => {
-  const { map } = await begin(MapMachine, ({ name }) => quota-- > 0 && name !== 'set');
-  expect(await stage.failureOf(map.increment('a'))).toMatchObject({ code: 'FORBIDDEN' });
-});
-
-test('authorize can tell the extra questions from the call', async () => {
-  const asked = [];
-  const { map } = await begin(
-    MapMachine,
-    ({ kind, name, actualName }) => asked.push([kind, name, actualName]) > 0,
-  );
-  await stage.run(map.increment('a'));
-  expect(asked).toEqual([
-    ['command', 'set', 'incrementCount'],
-    ['view', 'get', 'incrementCount'],
-    ['command', 'incrementCount', undefined],
-  ]);
+  test('authorize is asked once for each call, under its own name', async () => {
+    const asked = [];
+    const authorize = ({ name }) => asked.push(name) > 0;
+    const { map } = await begin(MapMachine, { authorize, countersAndExpiry: true }, via);
+    await allowedTo(map);
+    expect(asked).toEqual([
+      'setWithExpiry',
+      'setWithExpiry',
+      'incrementCount',
+      'setKeyExpiry',
+      'setKeyExpiry',
+      'getKeyExpiry',
+    ]);
+  });
 });
 
 const refusing = (machine) => machine.command(unchecked(), () => reject('NO'));
@@ -150,13 +115,13 @@ test.each([
     ['setExpiry', 'expire', 'getExpiry'],
   ],
 ])('a subclass overrides %s', async (_, override, allowed) => {
-  class Guarded extends StrictMapMachine {
+  class Guarded extends MapMachine {
     constructor() {
       super();
       override(this);
     }
   }
-  const { map } = await begin(Guarded, () => true, 2);
+  const { map } = await begin(Guarded, {}, 2);
   const own = stage.cluster.nodes.map((node) => new ReplicatedMap(node, { groupIdx: 1 }));
   for (const each of [map, ...own]) expect(await allowedTo(each)).toEqual(allowed);
 });

@@ -15,7 +15,7 @@ export const start = async (options: TestClusterOptions = {}) => {
   const cluster = await TestCluster.start({
     voters: 1,
     stateMachines: recipes,
-    clients: { authorize },
+    clients: { authorize, countersAndExpiry: true },
     node: { development: false },
     ...options,
   });

@@ -97,10 +97,10 @@ export const clientBugs = {
     find: "  command: 'command',\n",
     replace: '',
   }),
-  'added-call-unguarded': bug('clients', 'the hook is asked only about the new name', probe('addedCall'), {
+  'added-call-unguarded': bug('clients', 'a hook that does not know the counters decides on them', probe('addedCall'), {
     file: services('clients/hooks'),
-    find: 'if (!isAdded) return decide();',
-    replace: 'if (isAdded !== undefined) return decide();',
+    find: 'this.#hasCountersAndExpiry = countersAndExpiry === true;',
+    replace: 'this.#hasCountersAndExpiry = countersAndExpiry !== false;',
   }),
   'watchers-unbounded': bug('clients', 'a connection may have any number of watchers', probe('watchersMax'), {
     file: services('clients/connection'),

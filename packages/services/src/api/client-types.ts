@@ -38,6 +38,12 @@ export interface ClientsOptions {
    * a `GaiosError` with the code UNAVAILABLE.
    */
   readonly authorize?: ((call: ClientCall) => boolean | Promise<boolean>) | undefined;
+  /**
+   * Set this once your `authorize` decides on the map's calls `incrementCount`, `setWithExpiry`, `setKeyExpiry` and
+   * `getKeyExpiry` (docs/recipes.md). Until then, a node with `authorize` refuses them with FORBIDDEN, since they would
+   * bypass its rules for `get`, `set` and `delete`. Default: false.
+   */
+  readonly countersAndExpiry?: boolean | undefined;
 }
 
 export type ClientsTls =
@@ -102,11 +108,6 @@ export interface ClientCall {
   readonly smId: number;
   /** The name of the command, view or feed. Empty if the call has none. */
   readonly name: string;
-  /**
-   * Only in the extra questions about a call of the map's counters and expiries (docs/recipes.md): the name of the call
-   * that the client has made. A hook that counts or logs calls can skip these questions.
-   */
-  readonly actualName?: string;
   /** The output of the schema, as the handler will get it. If the schema has refused it, reading this ends the call. */
   readonly argument?: unknown;
 }
