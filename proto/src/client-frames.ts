@@ -26,7 +26,7 @@ export type Route = gaios.client.v1.Route;
 export interface NodeUrl {
   readonly nodeId: number;
   readonly url: string;
-  /** The cluster that advertises the address; 0 if a release up to 0.6.0 does. */
+  /** The cluster that advertises the address. */
   readonly clusterId?: number;
 }
 

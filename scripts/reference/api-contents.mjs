@@ -215,6 +215,11 @@ ${NOTE}`,
       },
       { heading: 'Maps', from: 'gaios/recipes/client', names: [/Map|^(Increment|Range|Set)/] },
       { heading: 'For all recipes', from: 'gaios/recipes/client', names: [/./] },
+      {
+        heading: 'For data of version 1',
+        from: 'gaios/migrate',
+        names: words('LockMachineV1 QueueMachineV1 MapMachineV1').map((name) => ({ name, members: [] })),
+      },
     ],
   },
   {

@@ -34,7 +34,6 @@ export const ADVICE = {
   'marker lost': { file: 'storage-sqlite/src/folder/marker.ts', says: 'If `gaios disk check' },
   'database missing': { file: 'storage-sqlite/src/engine/recovery.ts', says: 'can do without this folder' },
 
-  'survivor too old': { file: 'operations/src/repair/online.ts', says: 'Save its data with' },
   'all nodes lost': { file: 'backups/src/bootstrap/backup-sets.ts', says: 'To restore by hand' },
 
   // Members and groups

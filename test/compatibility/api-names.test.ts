@@ -125,7 +125,7 @@ test('only an internal entry may go, or lose its exports', () => {
   expect(droppedBy(() => '', 'box.internal.txt')).toEqual([]);
 });
 
-const MANUAL = "Import `Box` from '@gaios/box', and call `Box.open('write')` and `box.read({ offset })`.";
+const MANUAL = "Import `Box` from '@gaios/box', and call `Box.open('write')` and `box.read({ offset, size })`.";
 const CHANGELOG = `## 2.0.0
 
 ### Changed
@@ -134,7 +134,7 @@ const CHANGELOG = `## 2.0.0
 
 ### Removed
 
-- \`read.offset\` and \`other\`: use \`open\`.
+- \`read.offset\`, \`Box.size\` and \`other\`: use \`open\`.
 
 ## 1.0.0
 
@@ -151,6 +151,8 @@ test.each([
   ['@gaios.box.txt: Box.open."write"', true],
   ['@gaios.box.txt: the whole entry', true],
   ['@gaios.box.txt: Box.read.offset', false],
+  ['@gaios.box.txt: Box.size', false],
+  ['@gaios.box.txt: Box.read.size', true],
   ['@gaios.box.txt: Box.inner', false],
   ['@gaios.box.txt: Crate.read', false],
   ['@gaios.crate.txt: Box', false],

@@ -130,8 +130,8 @@ const removedIn = (changelog: string): Set<string> => {
   const section = firstEntry.split(/^### /m).find((text) => text.startsWith('Removed\n')) ?? '';
   const heads = section.match(/^- (?:`[^`]*`|[^`:])*/gm) ?? [];
   const names = heads.flatMap((head) => [...head.matchAll(/`([^`]+)`/g)].map(([, name]) => name));
-  // `tuning.auditInterval` is `auditInterval` in every type that has it.
-  return new Set(names.map((name) => name.split('.').at(-1)));
+  // `tuning.auditInterval` is `auditInterval` in every type that has it. `Node.propose` is only that of `Node`.
+  return new Set(names.map((name) => (/^[A-Z]/.test(name) ? name : name.split('.').at(-1))));
 };
 
 interface Texts {
@@ -148,6 +148,7 @@ export const brokenPromises = (dropped: readonly string[], { manual, changelog }
   return dropped.filter((line) => {
     const [file, path] = line.split(/: (.*)/);
     const names = path === 'the whole entry' ? [entryOf(file)] : partsOf(path);
-    return [entryOf(file), ...names].every((name) => words.has(name)) && !removed.has(names.at(-1));
+    const isListed = removed.has(names.at(-1)) || removed.has(names.join('.'));
+    return [entryOf(file), ...names].every((name) => words.has(name)) && !isListed;
   });
 };

@@ -45,7 +45,6 @@ export const expectDatedMap = async (service: Service): Promise<void> => {
     ].join('\n'),
   );
   ok((await service.call('map', 'getExpiry', 'lease')).ttlMs > 3_000_000);
-  equal((await service.call('status')).groups[0].minGaiosVersion, '0.10.0');
   equal((await service.call('map', 'increment', 'count')).count, 5);
   equal(JSON.stringify(service.faults), '[]');
 };

@@ -34,13 +34,12 @@ export class KnownCluster {
   }
 
   /**
-   * Whether to use the node that has advertised `nodes`. A node that has no cluster yet advertises none. A release up to
-   * 0.6.0 does not name its cluster, and is believed.
+   * Whether to use the node that has advertised `nodes`. A node that has no cluster yet advertises none.
    */
   admits(source: Addressed, nodes: readonly NodeUrl[], all: readonly Addressed[]): boolean {
     const clusterId = nodes[0]?.clusterId;
     if (source.url === this.#foreignUrl) this.#foreignUrl = undefined;
-    if (clusterId === 0 || clusterId === this.#clusterId) return true;
+    if (clusterId === this.#clusterId) return true;
     const isGone = all.every(
       (each) =>
         each === source ||

@@ -1,7 +1,7 @@
 /** A client follows a cluster with a short election timeout, and still bears with a slow link. The times are virtual. */
 
-import { expect, jest, test } from '@jest/globals';
-import { decodeClientFrame, decodeNodeFrame, encodeNodeFrame } from '@gaios/proto/client';
+import { expect, test } from '@jest/globals';
+import { decodeClientFrame } from '@gaios/proto/client';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { Journal, stateMachines, upTo } from '@gaios/test-harness/journal';
 
@@ -90,24 +90,4 @@ test('dials no other node over a link that is always slow', async () => {
   const { cluster, journal, sent } = await start(({ clientNetwork }) => (clientNetwork.delayMs = [200, 200]));
   for (const n of upTo(5)) await cluster.complete(journal.append(n));
   expect(sent).toMatchObject({ hellos: 0, requests: 5 });
-});
-
-test('leaves a frozen node of 0.4.0, which tells neither its timeout nor who is down', async () => {
-  const { cluster, leader, journal, freeze } = await start(({ clientNetwork }) => {
-    const open = clientNetwork.opener('old');
-    jest.spyOn(clientNetwork, 'opener').mockReturnValue((url, handlers) =>
-      open(url, {
-        ...handlers,
-        received: (bytes) => {
-          const frame = Object.assign(decodeNodeFrame(bytes), { downNodeIds: [] });
-          if (frame.welcome) frame.welcome.electionTimeoutMs = 0;
-          handlers.received(encodeNodeFrame(frame));
-        },
-      }),
-    );
-  });
-  freeze(leader);
-  const startMs = cluster.clock.monotonicMs();
-  expect(await cluster.complete(journal.append(1), 2_000)).toBe(1);
-  expect(cluster.clock.monotonicMs() - startMs).toBeGreaterThan(1_000);
 });

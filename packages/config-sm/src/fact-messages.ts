@@ -17,12 +17,12 @@ export interface FactMessageMap {
     readonly fortifiers: readonly number[];
     /** The sender's configuration, encoded. Empty if it is not newer than the version in the request. */
     readonly configuration: Uint8Array;
-    /** Of the checkpoints that the sender is receiving or loading, in all groups, since groups take turns. Since 0.5.0. */
+    /** Of the checkpoints that the sender is receiving or loading, in all groups, since groups take turns. */
     readonly bytesDone?: number | undefined;
     readonly bytesTotal?: number | undefined;
-    /** Counts the work of those loads that does not show in `bytesDone`. Since 0.5.0. */
+    /** Counts the work of those loads that does not show in `bytesDone`. */
     readonly loadSteps?: number | undefined;
-    /** A replica that its code stalls has stored the log up to here as chosen. Only with `discover`, since 0.10.0. */
+    /** A replica that its code stalls has stored the log up to here as chosen. Only with `discover`. */
     readonly storedUpTo?: number | undefined;
   };
 }

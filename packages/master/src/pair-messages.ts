@@ -14,13 +14,13 @@ export interface PairMessageMap {
     readonly supports: readonly number[];
     /** `LogStorage.commits` of the sender; 0: none, or not known. */
     readonly commits: number;
-    /** The sender's wall clock, in whole ms since 1970, at least 1. Release 0.1.0 sends none. */
+    /** The sender's wall clock, in whole ms since 1970, at least 1. */
     readonly wallMs?: number | undefined;
-    /** The last time on which the sender saw a majority agree, continued until now; like `wallMs`. Since 0.3.0. */
+    /** The last time on which the sender saw a majority agree, continued until now; like `wallMs`. */
     readonly agreedMs?: number | undefined;
-    /** How long ago the answer to `echo` arrived, in whole ms. Absent: 0, or not known. Since 0.3.0. */
+    /** How long ago the answer to `echo` arrived, in whole ms. Absent: 0, or not known. */
     readonly echoAgeMs?: number | undefined;
-    /** 1: the sender knows the messages of flow control. Since 0.8.0. */
+    /** 1: the sender knows the messages of flow control. A peer without it is refused. */
     readonly flowVersion?: number | undefined;
     /** The smIds of the machines whose `stateHash` is slow, as far as the sender knows. Since 0.11.0. */
     readonly slowHashes?: readonly number[] | undefined;

@@ -299,17 +299,6 @@ describe('a version', () => {
     expect(groupOf(1).members.at(-1)).toMatchObject({ nodeId: 4, role: 'voter' });
   });
 
-  test.each([
-    ['a machine', async () => deploy([1, 2, 3], only(2))],
-    ['the sessions', async () => endOf(cluster.node(1).stateMachine(1).propose(text('a')))],
-  ])('of %s closes the way back, and the status says so', async (_, close) => {
-    await start(only(1));
-    await endOf(propose(1, 'a'));
-    expect(groupOf(1).minGaiosVersion).toBeUndefined();
-    await close();
-    expect(groupOf(1).minGaiosVersion).toBe('0.8.0');
-  });
-
   test('that is no integer from 1, or is named for no machine, is an invalid argument', async () => {
     await start(only(1));
     const handle = cluster.node(1).stateMachine(1);

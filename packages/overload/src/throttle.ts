@@ -22,7 +22,7 @@ export const KEPT_DELAYS = 4;
 /** A call waits for room only while it has time for this many rounds of answers. */
 const ROUNDS_LEFT = 3;
 
-/** How long a caller is assumed to wait if it has only a signal. A node of Gaios 0.8.0 does not hear when it leaves. */
+/** How long a caller is assumed to wait if it has only a signal. */
 const ASSUMED_PATIENCE_MS = 1_000;
 
 /** For how long a refusal shows that the stage has a queue. A longer route goes unnoticed for this time. */

@@ -14,7 +14,6 @@ import { SessionTable } from '../../engine/src/execution/session-table.ts';
 import { groupOfKey, StrictMachine, type Node } from '../../node/src/index.ts';
 import { Deployments, VERSION_TOPIC } from '../src/bytes/deployments.ts';
 import { ForwardedRequests } from '../src/machines/forwarded.ts';
-import { requestRows } from '../src/machines/requests.ts';
 
 /** What a node's store keeps through a restart. */
 const stores = new Map<string, { sum: number; instanceId: number }>();
@@ -70,7 +69,7 @@ const failureOf = (call: Promise<unknown>) => cluster.complete(call.catch((error
 afterEach(() => cluster.close());
 
 /** All nodes answer as if they did not know the table of sessions. */
-const asOfOlderRelease = () => {
+const withoutTheTable = () => {
   const received = Reflect.get(ForwardedRequests.prototype, 'received');
   return jest.spyOn(ForwardedRequests.prototype, 'received').mockImplementation(function (...parameters) {
     const handler = this.handlers.get(VERSION_TOPIC);
@@ -170,16 +169,6 @@ test('`authorize` sees each call, and a bad call changes nothing', async () => {
   expect(await cluster.complete(sum.read('sum'))).toBe(0);
 });
 
-test('no session is opened while a member is too old for its rule', async () => {
-  const sum = (await start()).stateMachine(SUM, { groupIdx: 0 });
-  const old = asOfOlderRelease();
-  const unknown = jest.spyOn(requestRows.remembered, 'accepts').mockReturnValue(false);
-  expect(await failureOf(sum.propose(ONE))).toMatchObject({ code: 'NOT_DEPLOYED', outcome: 'not-executed' });
-  unknown.mockRestore();
-  old.mockRestore();
-  expect(await cluster.complete(sum.propose(ONE))).toBe(1);
-});
-
 test.each([
   ['another replica has it', [1, 2], 2],
   ['no replica has it', [1, 2, 3], expect.objectContaining({ code: 'RESULT_LOST', outcome: 'executed' })],
@@ -220,10 +209,10 @@ test('a repeat gets Buffers and lone surrogates as the first attempt does, also 
 });
 
 test('a session from before the table goes on in it, and a purge then erases its results', async () => {
-  const old = asOfOlderRelease();
+  const old = withoutTheTable();
   const { client, echoes, loseAnswer } = await startEchoes();
   const first = await loseAnswer(Buffer.from('first'));
-  await expect(cluster.complete(cluster.node(1).purge())).rejects.toThrow('to Gaios 0.8.0 or later');
+  await expect(cluster.complete(cluster.node(1).purge())).rejects.toThrow('cannot be erased');
   old.mockRestore();
   await cluster.complete(cluster.node(2).stateMachine(SUM).propose(ONE));
   await restartAll();
@@ -240,8 +229,8 @@ test('a session from before the table goes on in it, and a purge then erases its
   expect(echoes.slice(1).map(({ count }) => count)).toEqual([7, 7, 7]);
 });
 
-test('a busy group asks members of an older release for the table less and less often', async () => {
-  asOfOlderRelease();
+test('a busy group asks members that lack the table for it less and less often', async () => {
+  withoutTheTable();
   await startEchoes();
   const handle = cluster.node(1).stateMachine(SUM);
   await cluster.complete(handle.propose(ONE));
@@ -262,11 +251,6 @@ test('a purge keeps the results that are newer than its age', async () => {
 });
 
 test.each([
-  [
-    'holds upgrades',
-    async () => cluster.stop(3).then(() => cluster.complete(cluster.boot(3, { holdUpgrades: true }))),
-    false,
-  ],
   ['is down', () => cluster.crash(3), false],
   ['is ready for it', () => {}, true],
 ])('whether a session writes an entry if a member %s', async (_, change, writes) => {
@@ -279,10 +263,7 @@ test.each([
   execute.mockRestore();
 });
 
-test.each([
-  ['gets the table when that member returns', {}, 3],
-  ['gets no table if that member returns with holdUpgrades', { holdUpgrades: true }, 0],
-])('a session that has opened while a member was down %s', async (_, options, executions) => {
+test('a session that has opened while a member was down gets the table when that member returns', async () => {
   await startEchoes();
   cluster.crash(3);
   await cluster.advance(5_000);
@@ -298,12 +279,12 @@ test.each([
   const execute = jest.spyOn(SessionTable.prototype, 'execute');
   const survey = jest.spyOn(Deployments.prototype, 'attempt');
   await use();
-  await cluster.complete(cluster.boot(3, options));
+  await cluster.complete(cluster.boot(3, { holdUpgrades: true }));
   await cluster.waitForConvergence();
   await use();
   const counts = [execute, survey].map(({ mock }) => mock.calls.length);
   jest.restoreAllMocks();
-  expect(counts).toEqual([executions, 1]);
+  expect(counts).toEqual([3, 1]);
 });
 
 test.each([

@@ -38,7 +38,6 @@ export class Dial {
   #step: 'dns' | 'tcp' | 'upgrade' = 'dns';
   #abortStep: () => void;
   #dnsProblem: string | undefined;
-  #speaksTls = false;
   #over = false;
 
   constructor(parts: DialParts) {
@@ -81,7 +80,6 @@ export class Dial {
     const { remoteAddress = '' } = tcp;
     const servername = isIP(host) === 0 ? host : '';
     const socket = tls ? connectTls({ socket: tcp, host, servername, ...clientTls(tls, node) }) : tcp;
-    socket.once('secureConnect', () => (this.#speaksTls = true));
     const options: ClientOptions = {
       ...socketOptions(tuning),
       // Masks protect careless proxies, which do not exist between peers. Both sides skip a mask of zeros.
@@ -115,9 +113,7 @@ export class Dial {
 
   #failWith(error: NodeJS.ErrnoException): void {
     const { onNoTls } = this.#parts;
-    // The plain port of the first release hangs up without an answer.
-    const hungUp = this.#step === 'upgrade' && !this.#speaksTls && error.code === 'ECONNRESET';
-    if (!onNoTls || !(hungUp || isNoTlsRecord(error))) {
+    if (!onNoTls || !isNoTlsRecord(error)) {
       this.#fail(describe(error, this.#parts), isTlsFailure(error.code ?? ''));
     } else if (this.#end()) {
       this.#abortStep();

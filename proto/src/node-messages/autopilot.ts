@@ -23,7 +23,6 @@ export interface GroupReport {
   readonly hasOldAddress: boolean;
   /** Why the last attempt at the group's order has failed, or ''. */
   readonly problem: string;
-  /** Gaios 0.9.0 sends none of the following fields, so its gid is 0. */
   readonly gid: number;
   /** All voters are stalled, and the leader only changes the members. */
   readonly isStalled: boolean;
@@ -31,7 +30,7 @@ export interface GroupReport {
   readonly machines: string;
   /** The learners whose disk has left the group before, and must be readmitted. */
   readonly returning: readonly number[];
-  /** The leader can give a vote to a learner that shares the voters' stall. Gaios 0.10.0 cannot. */
+  /** The leader can give a vote to a learner that shares the voters' stall. Only Gaios 0.11.0 reads this. */
   readonly promotesStalled: boolean;
 }
 
@@ -54,7 +53,7 @@ export interface AutopilotMessageMap {
     readonly unfit: readonly number[];
     /** The groups that the sender leads. Only the leader of group 0 is told. */
     readonly groups: readonly GroupReport[];
-    /** The sender's `placement` is 'everywhere'. Gaios 0.9.0 sends none of these last four fields. */
+    /** The sender's `placement` is 'everywhere'. */
     readonly isEverywhere: boolean;
     /** The sender's program has not called `addStateMachine`. */
     readonly hasFixedMachines: boolean;
@@ -70,7 +69,7 @@ export interface AutopilotMessageMap {
     readonly phase: Phase;
     /** Why the receiver should not become ready, or stop, yet. '' if it may. */
     readonly heldFor: string;
-    /** The groups in which a new receiver must prove fit before it becomes ready. Since 0.10.0. */
+    /** The groups in which a new receiver must prove fit before it becomes ready. */
     readonly samples: readonly number[];
     /** The rest is for the status. */
     readonly steps: readonly { readonly groupIdx: number; readonly reason: string }[];

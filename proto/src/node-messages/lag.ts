@@ -28,6 +28,6 @@ export interface SlowDiskMessage {
 export interface DiskSpaceMessage {
   readonly kind: 'DiskSpace';
   readonly isFull: boolean;
-  /** On the volume of its machines. Gaios 0.8.0 does not say. */
+  /** On the volume of its machines. */
   readonly freeBytes?: number | undefined;
 }

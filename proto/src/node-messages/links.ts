@@ -2,7 +2,7 @@
  * What two nodes tell each other about the link between them (docs/internals/subsystems.md, "Narrow links").
  */
 
-/** Flow control, since 0.8.0. `isAlive`: the sender sends heartbeats and hears the receiver, so this is a sign of life. */
+/** Flow control. `isAlive`: the sender sends heartbeats and hears the receiver, so this is a sign of life. */
 export interface FlowMessageMap {
   /** Asks for an `Ack`. It follows the values on its channel, so the answer shows that they are no longer on their way. */
   Mark: { readonly id: number; readonly isAlive: boolean };
@@ -31,7 +31,7 @@ export interface SteadyLinksMessage {
   readonly nodeIds: readonly number[];
 }
 
-/** Whether other voters have faster links than a leader, since 0.9.0 (packages/engine, links/link-comparison.ts). */
+/** Whether other voters have faster links than a leader (packages/engine, links/link-comparison.ts). */
 export interface ProbeMessageMap {
   /** The sender's links are full at this rate, all together. It asks the receiver to probe its links to these nodes. */
   AskForProbe: { readonly bytesPerSecond: number; readonly nodeIds: readonly number[] };

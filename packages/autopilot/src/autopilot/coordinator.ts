@@ -132,9 +132,7 @@ export class Coordinator {
         isChanging: report?.isChanging ?? false,
         isSmall: report?.isSmall ?? false,
         isStalled: report?.isStalled ?? false,
-        promotesStalled: report?.promotesStalled ?? false,
-        // Gaios 0.9.0 does not name the machines. Those of group 0 often differ from the others.
-        machines: report?.gid === 0 && groupIdx > 0 ? 'unknown' : (report?.machines ?? ''),
+        machines: report?.machines ?? '',
         returning: report?.returning ?? [],
         hasOldAddress: groupIdx === 0 ? hasMoved : (report?.hasOldAddress ?? false),
       };

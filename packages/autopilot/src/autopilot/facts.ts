@@ -41,7 +41,7 @@ export interface NodeFacts {
   readonly laterGroups?: readonly number[] | undefined;
 }
 
-export interface GroupFacts extends Omit<GroupReport, 'version' | 'problem' | 'gid'> {
+export interface GroupFacts extends Omit<GroupReport, 'version' | 'problem' | 'gid' | 'promotesStalled'> {
   readonly kind: string;
   /** 0 if no leader has reported. The members are then those of the directory. */
   readonly leader: number;
@@ -216,9 +216,9 @@ export const isUnfit = ({ unfit }: NodeFacts, { groupIdx }: GroupFacts): boolean
  */
 export const sharesStall = (
   { unfit, sharedStalls }: NodeFacts,
-  { groupIdx, isStalled, promotesStalled, leader }: GroupFacts,
+  { groupIdx, isStalled, leader }: GroupFacts,
 ): boolean =>
-  ((isStalled && promotesStalled) || leader === 0) && sharedStalls.includes(groupIdx) && !unfit.includes(0);
+  (isStalled || leader === 0) && sharedStalls.includes(groupIdx) && !unfit.includes(0);
 
 export const isLater = ({ laterGroups }: NodeFacts, { groupIdx }: GroupFacts): boolean =>
   laterGroups?.includes(groupIdx) === true;

@@ -97,8 +97,8 @@ export class Joining {
     if (missing !== undefined) return `group ${missing} is not bootstrapped yet`;
     const behind = this.#needed.find((groupIdx) => !fitness.hasCaughtUp(groupIdx));
     if (behind === undefined) return undefined;
-    return groups.at(behind) === undefined && orders.isLeaderOld
-      ? `it gets group ${behind} only when the other nodes have \`discover\` and Gaios 0.10.0 or later. Set \`placement\` after that`
+    return groups.at(behind) === undefined && orders.isLeaderManual
+      ? `it gets group ${behind} only when the other nodes have \`discover\`. Set \`placement\` after that`
       : `it is learning group ${behind}`;
   }
 

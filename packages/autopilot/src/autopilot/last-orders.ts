@@ -42,11 +42,6 @@ export class LastOrders {
     return leader?.state === 'up' && leader.phase === undefined;
   }
 
-  /** Whether the leader knows nothing of the option `placement`. */
-  get isLeaderOld(): boolean {
-    return this.isLeaderManual || this.#roster.lastPresenceOf(this.#leader?.nodeId ?? 0)?.groupCount === 0;
-  }
-
   get #leader(): Member | undefined {
     const zero = this.#context.groups.at(0);
     return zero?.members.find(({ nodeId }) => nodeId === zero.view.leader);

@@ -37,7 +37,7 @@ export class GroupPreparation implements NewGroups {
     return true;
   }
 
-  /** A voter that is down is not waited for, unless it has failed. Gaios 0.9.0 tries nothing, and names no limit. */
+  /** A voter that is down is not waited for, unless it has failed. */
   get canCreateAll(): boolean {
     const { node, peers } = this.#context;
     const isPending = (nodeId: number): boolean => {

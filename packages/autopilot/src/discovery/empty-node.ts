@@ -241,7 +241,6 @@ export class EmptyNode {
     const isRecent = clock.monotonicMs() <= lookup.endedMs + options.tuning.silentAfterMs / 2;
     if (!isRecent || lookup !== discovery.lookup.latest)
       return 'this node needs a fresh answer of `discover`';
-    // Nodes of 0.9.0 ask at this address, too, but do not say so.
     const hasWitness = others.some(({ empty }) => empty?.isConfirmed === true);
     if (!hasWitness || discovery.reachedAt === ownAddress.advertised) return undefined;
     return `no other node has reached this one at ${ownAddress.advertised}. If that address is wrong, set the option \`address\``;

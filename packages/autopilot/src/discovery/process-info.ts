@@ -22,7 +22,7 @@ export interface EmptyInfo {
   readonly hasMet?: boolean | undefined;
   /** The token of the node that should bootstrap the cluster, if this node sees no reason against it. */
   readonly backs?: string | undefined;
-  /** False until a fresh lookup has confirmed that backing. Absent in 0.9.0, where every backing rests on a fresh lookup. */
+  /** False until a fresh lookup has confirmed that backing. */
   readonly isConfirmed?: boolean | undefined;
 }
 
@@ -35,7 +35,7 @@ export interface ProcessInfo {
   readonly member?: MemberInfo | undefined;
   /** The identity of the cluster that an empty node asks to join. */
   readonly joins?: number | undefined;
-  /** In a question: the address to which it was sent. Absent in 0.9.0. */
+  /** In a question: the address to which it was sent. */
   readonly dialled?: string | undefined;
 }
 

@@ -68,6 +68,4 @@ test('a new node is held by a stalled group until the leader knows that it could
   expect(whyHeldWith({})).toContain('could not take a vote in group 1');
   expect(whyHeldWith({ sharedStalls: [1], unfit: [0] })).toContain('could not take a vote in group 1');
   expect(whyHeldWith({ sharedStalls: [1] })).toBeUndefined();
-  // The group's leader runs Gaios 0.10.0.
-  expect(whyHeldWith({ sharedStalls: [1] }, { promotesStalled: false })).toContain('could not take a vote');
 });

@@ -33,7 +33,6 @@ export const groupOf = (groupIdx: number, voters: number[], given: Partial<Group
   isSmall: true,
   hasOldAddress: false,
   isStalled: false,
-  promotesStalled: true,
   machines: '',
   returning: [],
   ...given,

@@ -32,7 +32,7 @@ export const looksPrivate = (text: string): boolean => /AGE-SECRET-KEY-/i.test(t
 export const publicKeysIn = (given: string | readonly string[]): string[] =>
   [...new Set([given].flat().flatMap((text) => text.match(/[^\s,]+/g) ?? []))].toSorted();
 
-/** The specification of age advises against such a mix. It is only a warning, because Gaios 0.8.0 accepted it. */
+/** The specification of age advises against such a mix. Such backups can still be restored, so it is only a warning. */
 export const warningsAboutKeys = (publicKeys: readonly string[]): string[] =>
   new Set(publicKeys.map((key) => key.startsWith('age1pq1'))).size > 1
     ? [

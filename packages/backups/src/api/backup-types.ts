@@ -120,7 +120,7 @@ export interface BackupStatus {
       readonly ageMs: number;
       /**
        * The time to give to a restore. It is earlier than `atMs` if the cluster was idle in between, since an idle cluster
-       * writes nothing. Absent while the archive has a gap, and in the status of a node of 0.6.0.
+       * writes nothing. Absent while the archive has a gap.
        */
       readonly archivedMs?: number;
     };

@@ -17,7 +17,7 @@ export interface UndecodableValue extends DamagedFile {
 export interface Examined {
   /** The first file that could not be loaded. */
   readonly damage?: DamagedFile;
-  /** A value that a machine decodes only on use, and that it cannot decode. The checkpoint loads. Absent before 0.8.0. */
+  /** A value that a machine decodes only on use, and that it cannot decode. The checkpoint loads. */
   readonly undecodable?: UndecodableValue;
   /** Names the values of recipes with a text that looks as if Gaios 0.7.0 or earlier had changed it. That is no proof of damage. */
   readonly changedTexts?: readonly string[];
@@ -30,9 +30,6 @@ export type Examine = (folder: string, manifest: Manifest, signal?: AbortSignal)
 
 /** The time that a node gets to examine a checkpoint of this size, on top of the usual limit. */
 export const examinationMs = (bytes: number): number => Math.min(Math.ceil(bytes / 2_000), 86_400_000);
-
-export const TOO_OLD_TO_EXAMINE =
-  'the node is too old to examine it: upgrade the node, or back up into a folder';
 
 export const damagedFile = (
   { id, manifest: { groupIdx } }: { readonly id: string; readonly manifest: Manifest },

@@ -15,7 +15,7 @@ import { gapName, LogArchive, type Start } from './archive.ts';
 import { Coverage } from './coverage.ts';
 import type { EncryptionMark } from './encryption-mark.ts';
 import { confirmed, newsIn, nextPiece, type Archived } from './next-piece.ts';
-import { believed, completeMsOf, FORMAT, isSamePoint, keyOf, SPARSE_FORMAT } from './piece.ts';
+import { believed, completeMsOf, FORMAT, isSamePoint, keyOf } from './piece.ts';
 import type { GroupLife, Header, PieceName, Position } from './piece.ts';
 import { ARCHIVE_TOPIC, type NewestRequest } from './responder.ts';
 import type { ArchiveStore } from './store.ts';
@@ -119,9 +119,7 @@ export class LogArchiver {
   }
 
   /** Answers `#askWriter` of another node. */
-  newestFor({ to, gid, format = SPARSE_FORMAT }: NewestRequest): Newest | undefined {
-    // Gaios 0.7.0 would continue this header in plain text. If it has to read the piece, the format stops it.
-    if (this.#newest?.header?.isEncrypted && format < FORMAT) return undefined;
+  newestFor({ to, gid }: NewestRequest): Newest | undefined {
     const isCurrent = to === this.#parts.to && gid === this.#archive?.gid && this.#failure === undefined;
     return isCurrent ? this.#newest : undefined;
   }
@@ -337,14 +335,6 @@ export class LogArchiver {
     return true;
   }
 
-  /**
-   * Whether the next header may be sparse. A backup and a clean stop get a full one. So a backup needs no earlier piece,
-   * and Gaios 0.6.0 can go on with the archive.
-   */
-  #maySpare(isUrgent: boolean): boolean {
-    return !isUrgent && this.#surveyor.format >= SPARSE_FORMAT;
-  }
-
   get #patience(): number {
     const { nodeId } = this.#runtime.node;
     const { nodeIds } = this.#surveyor;
@@ -366,13 +356,14 @@ export class LogArchiver {
     // A piece from a clock that was ahead promises too much, until a later piece refutes it.
     const isAhead = positions.some(({ completeMs }) => believed(completeMs, survey.atMs) < completeMs);
     const hasWrongTime = isAhead || (isEarly && groups.every(({ isCertain }) => isCertain));
+    // A backup and a clean stop get a full header, so that a backup needs no earlier piece.
     const needsEnd =
       runs.length > 0 ||
       (hasWrongTime && survey.isTimeAgreed) ||
-      (base !== undefined && !this.#maySpare(isUrgent));
+      (base !== undefined && isUrgent);
     const news = newsIn(survey, this.#archived);
     if (needsEnd) news.push(`end ${this.#sequence}`);
-    // An encrypted piece stops a writer of 0.7.0, which does not know the mark.
+    // An encrypted piece tells later writers that the archive is encrypted.
     if (this.#parts.encryptTo !== undefined && positions.length > 0 && !isEncrypted) news.push('encryption');
     return { survey, news };
   }
@@ -438,7 +429,7 @@ export class LogArchiver {
     const completeMs = this.#openGap?.completeMs ?? completeMsOf([...this.#positions.values()]);
     const why = whyGap(isLost, broken, resolved);
     const gap = why === undefined ? before?.gap : { sequence: name.sequence, nodeId, completeMs };
-    const candidate = why === undefined && this.#maySpare(isUrgent) ? this.#base : undefined;
+    const candidate = why === undefined && !isUrgent ? this.#base : undefined;
     const base = await archive.write(name, { ...next, gap }, candidate);
     const runs = next.runs.map(({ groupIdx, life }) => ({ groupIdx, life }));
     this.#adopt({ name, header: { ...next, gap, base, runs, ...(encryptTo && { isEncrypted: true }) } });

@@ -6,7 +6,7 @@
 import { groupBy } from '../util/lists.ts';
 import { isSamePoint, keyOf, type Base, type Position } from './piece.ts';
 
-/** With fewer groups, a full header is small enough, and Gaios 0.6.0 can read it. */
+/** With fewer groups, a full header is small enough. */
 export const SPARSE_GROUPS_MIN = 32;
 
 interface Sparse extends Pick<Base, 'completeMs'> {

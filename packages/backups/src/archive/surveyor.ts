@@ -9,7 +9,7 @@
 import type { OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices, SkipRecord } from '@gaios/services/internal';
 import { groupBy } from '../util/lists.ts';
-import { FORMAT, keyOf, type GroupLife, type Position } from './piece.ts';
+import { keyOf, type GroupLife, type Position } from './piece.ts';
 import { answerArchiver, ARCHIVE_TOPIC, BARRIER_MS } from './responder.ts';
 import type { ArchiveRequest, NodeState, ReplicaState, SurveyRequest } from './responder.ts';
 
@@ -47,8 +47,6 @@ export class Surveyor {
   readonly #runtime: OperatedRuntime<MachineServices>;
   /** For each group that was certain in the last survey, the processes of its members, if all of them answered. */
   #witnesses = new Map<string, string>();
-  /** The format that each node has named in its last answer. */
-  readonly #formats = new Map<number, number>();
 
   constructor(runtime: OperatedRuntime<MachineServices>) {
     this.#runtime = runtime;
@@ -72,16 +70,6 @@ export class Surveyor {
     return estimate?.isGuess === false ? liveness.seen.stampMs(own, estimate.timeMs) : undefined;
   }
 
-  /** The newest format that all members of group 0 are known to read, and all other nodes that have answered. */
-  get format(): number {
-    const { groups, absentLearners } = this.#runtime;
-    const members = (groups.at(0)?.members ?? []).flatMap(({ nodeId }) =>
-      absentLearners.includes(nodeId) ? [] : nodeId,
-    );
-    const others = this.nodeIds.filter((each) => this.#formats.has(each));
-    return Math.min(FORMAT, ...[...members, ...others].map((each) => this.#formats.get(each) ?? 1));
-  }
-
   /** This node, and the peers that are up. */
   get nodeIds(): number[] {
     const { node, liveness } = this.#runtime;
@@ -95,7 +83,6 @@ export class Surveyor {
     // The requests carry this to the peers. So whatever follows an answer that the survey has missed gets a later time.
     if (agreedMs !== undefined) seen.note(atMs + 1);
     const first = await this.#askEach(this.nodeIds.map((nodeId) => [nodeId, {}]));
-    for (const [nodeId, { format = 1 }] of first) this.#formats.set(nodeId, format);
     this.doesPeerEncrypt = [...first.values()].some(({ encrypts }) => encrypts);
     const witnesses = new Map<string, string>();
     const doubted: Replica[] = [];

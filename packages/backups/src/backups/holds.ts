@@ -2,7 +2,7 @@
  * The checkpoints that this node holds for backups. A backup makes all its checkpoints before it copies the first. Meanwhile
  * a busy group makes newer ones, and a group may be destroyed.
  *
- * `by` is the node that makes the backup. It is 0 for `gaios backup`, and for a node before 0.7.0.
+ * `by` is the node that makes the backup. It is 0 for `gaios backup`.
  */
 
 import type { CheckpointStore, Time } from '@gaios/checkpoint';

@@ -31,10 +31,9 @@ export const askCluster = async (clients: readonly AdminClient[]): Promise<Clust
   const heard = await askAll(clients, async (client) => {
     const [status, placement] = await Promise.all([
       client.status(),
-      client.get('/placement', { also: [404] }),
+      client.get('/placement'),
     ]);
-    // An earlier Gaios lacks some of these fields, or all.
-    const { live = [], listed = [], unfounded = [], groups = [] } = placement as Partial<typeof placement>;
+    const { live, listed, unfounded, groups } = placement;
     const groupIdxs = [...live, ...status.groups.map(({ groupIdx }) => groupIdx)];
     const members = listed.map((nodeIds, at) => [live[at]!, nodeIds] as const);
     const joint = groups.flatMap(({ groupIdx, isJoint }) => (isJoint ? groupIdx : []));

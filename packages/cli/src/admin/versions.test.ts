@@ -12,11 +12,10 @@ const answers = (...nodes) =>
 
 test.each([
   [answers([1, '0.3.0'], [2, '0.3.0'], [3, '0.3.0']), '0.3.0', 'All nodes run Gaios 0.3.0.'],
-  [answers([1, '0.1.0'], [2, '0.1.0'], [3, '0.1.0']), '0.1.0', 'All nodes run Gaios 0.1.0 or 0.2.0.'],
   [
     answers([3, '0.1.0'], [2, '0.1.0'], [1, '0.3.0']),
     null,
-    'An upgrade is not finished: Gaios 0.3.0 on node 1; 0.1.0 or 0.2.0 on nodes 2-3.',
+    'An upgrade is not finished: Gaios 0.3.0 on node 1; 0.1.0 on nodes 2-3.',
   ],
   [
     answers([2, '0.3.0'], [2, '0.3.0']),
@@ -70,7 +69,7 @@ test.each([
       groups: [0, 1].map((groupIdx) => ({
         groupIdx,
         members,
-        ...(own > 1 && { versions: [{ smId: 7, inForce, own }] }),
+        ...(own > 1 && { stateMachines: [{ smId: 7, name: '' }], versions: [{ smId: 7, inForce, own }] }),
       })),
     }));
     expect(machineVersionsText(heard as never)).toBe(text);

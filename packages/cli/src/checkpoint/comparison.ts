@@ -8,7 +8,7 @@ import type { CheckpointAnswer } from '../admin/wire.ts';
 
 const POLL_MS = 200;
 
-/** The lists are absent if no node tells, as before Gaios 0.5.0. */
+/** The lists are absent if no node tells. */
 export interface Compared extends CheckpointAnswer {
   readonly notCompared?: readonly number[];
   readonly different?: readonly number[];

@@ -47,7 +47,7 @@ export const registerTop: Register = (parent, io) => {
   finishAdmin(command, 'gaios top --secret-file secret', 'gaios top --by calls --seconds 10');
 };
 
-/** One node measures the whole cluster. During an upgrade, the first ones may be too old for that. */
+/** One node measures the whole cluster. */
 const measure = async (
   clients: readonly AdminClient[],
   seconds: number,
@@ -55,18 +55,13 @@ const measure = async (
 ): Promise<Top> => {
   const options = {
     query: `seconds=${seconds}`,
-    also: [404],
     timeout: seconds * 1000 + 2 * TOP_GRACE_MS,
     signal,
   };
   let failure: CliError | undefined;
   for (const client of clients) {
     try {
-      const top = (await client.getValues('/top/values', options)) ?? (await client.get('/top', options));
-      if (top.members !== undefined) return top;
-      failure = new CliError(
-        `${client.address} runs an older release that does not have /top: upgrade that node`,
-      );
+      return (await client.getValues('/top/values', options)) ?? (await client.get('/top', options));
     } catch (error) {
       if (signal.aborted) throw new CliError('interrupted', { cause: error });
       if (!(error instanceof CliError) || error.exit !== 'unreachable') throw error;

@@ -99,10 +99,6 @@ class Watcher {
           throw new CliError(
             `interrupted${this.#after === undefined || this.#flags.isLive ? '' : `; resume with --after ${printable(this.#after)}`}`,
           );
-        if (this.#flags.isLive && lacksRoute(error))
-          throw new CliError('the node runs a version of Gaios that is too old for live views: upgrade it', {
-            code: 'NOT_DEPLOYED',
-          });
         if (!mayPass(error) || this.#state === 'starting') throw error;
         if (this.#state === 'connected') this.#io.err(`${printable(error.message)}; connecting again\n`);
         this.#state = 'waiting';
@@ -139,9 +135,6 @@ class Watcher {
 }
 
 /** Whether the node lacks the route itself. If only a name in the path were unknown, the error would list the `known` names. */
-const lacksRoute = (error: unknown): boolean =>
-  error instanceof CliError && error.code === 'UNKNOWN_NAME' && error.facts['known'] === undefined;
-
 /** A rejection keeps its wrapper, so that it does not look like a result. */
 const resultLine = (data: string, json: boolean | undefined): string => {
   const body = objectIn(data) ?? {};

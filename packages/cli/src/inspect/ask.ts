@@ -99,16 +99,15 @@ export const askGroups = async <T>(
 const HIDDEN =
   'the nodes hide their data. Add the right --secret-file or a certificate, or start the nodes with adminShowsValues';
 
-/** Finds a machine and its groups. A node that is too old for this request answers with an error that has no code. */
+/** Finds a machine and its groups. */
 export const locate = async (
   client: AdminClient,
   options: GetOptions,
 ): Promise<AnswerOf<'/machine/find'>> => {
   const answer = await client.get('/machine/find', { ...options, also: [404] });
-  const { error } = answer as { readonly error?: string | { code: string; message: string } };
+  const { error } = answer as { readonly error?: { code: string; message: string } };
   if (error === undefined) return answer;
-  if (typeof error !== 'string') throw new CliError(error.message, { code: error.code });
-  throw new CliError(`${client.address} runs a version of Gaios that is too old for this command`);
+  throw new CliError(error.message, { code: error.code });
 };
 
 const hasNoData = ({ code, facts }: CliError): boolean =>

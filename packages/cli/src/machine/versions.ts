@@ -46,16 +46,3 @@ export const stateMachineLine = ({ smId, name, version, groups, upgrade }: State
 
 export const classText = ({ name }: StateMachineSummary): string =>
   name === undefined ? '(unknown)' : name || '(anonymous)';
-
-/** Names the older nodes that run a group for which no node has reported the classes. */
-export const unreportedLines = (answers: readonly NodeStatus[]): string[] => {
-  const reported = new Set(
-    answers.flatMap(({ groups }) => groups.flatMap((group) => (group.stateMachines ? group.groupIdx : []))),
-  );
-  const older = answers.filter(({ groups }) => groups.some(({ groupIdx }) => !reported.has(groupIdx)));
-  if (older.length === 0) return [];
-  const nodes = nodesText(older.map(({ nodeId }) => nodeId));
-  return [
-    `StateMachine classes may be missing, because Gaios 0.10.0 or earlier on ${nodes} does not report them.`,
-  ];
-};

@@ -8,10 +8,8 @@ import type { GroupLayout, Layout } from './plan.ts';
 
 export type Admin = Pick<AdminClient, 'address' | 'get' | 'post'>;
 
-type Report = AnswerOf<'/placement'>;
-/** Nodes before 0.3.0 do not send `listed`, and those before 0.8.0 do not send `priorities`. */
-type NodeReport = Omit<Report, 'listed' | 'priorities'> & Partial<Report>;
-type GroupReport = Report['groups'][number];
+type NodeReport = AnswerOf<'/placement'>;
+type GroupReport = NodeReport['groups'][number];
 
 export interface Survey {
   readonly layout: Layout;
@@ -26,8 +24,7 @@ export interface Survey {
 }
 
 /**
- * Every node of the cluster must answer, except those in `mayBeDown`. That also proves that none runs a release that
- * would ignore the return of a replica to its former node.
+ * Every node of the cluster must answer, except those in `mayBeDown`.
  * @throws CliError
  */
 export const survey = async (clients: readonly Admin[], mayBeDown: readonly number[]): Promise<Survey> => {
@@ -70,7 +67,7 @@ export const survey = async (clients: readonly Admin[], mayBeDown: readonly numb
       .filter(({ groupIdx }) => isOutside(nodeId, newest.get(groupIdx)?.group))
       .map(({ groupIdx }) => ({ nodeId, groupIdx })),
   );
-  const isDirectoryBehind = (zero.by.listed ?? []).some((listed, at) =>
+  const isDirectoryBehind = zero.by.listed.some((listed, at) =>
     listed.some(
       (nodeId) => mayBeDown.includes(nodeId) && isOutside(nodeId, newest.get(zero.by.live[at]!)?.group),
     ),
@@ -78,12 +75,10 @@ export const survey = async (clients: readonly Admin[], mayBeDown: readonly numb
   return { layout: { nodes, groups }, admins, unseen, leftovers, isDirectoryBehind };
 };
 
-const reportOf = async (admin: Admin): Promise<{ admin: Admin; report: NodeReport }> => {
-  const report: Partial<NodeReport> | null = await admin.get('/placement', { also: [404] });
-  if (Array.isArray(report?.groups) && Array.isArray(report.live))
-    return { admin, report: report as NodeReport };
-  throw new CliError(`${admin.address} runs a release that cannot move replicas: upgrade all nodes first`);
-};
+const reportOf = async (admin: Admin): Promise<{ admin: Admin; report: NodeReport }> => ({
+  admin,
+  report: await admin.get('/placement'),
+});
 
 interface Newest {
   readonly group: GroupReport;

@@ -135,7 +135,6 @@ test.each([
 ])('a healthy cluster of five nodes with %d groups fits into 25 lines (%j)', async (groups, autopilot) => {
   const answers = withGroups(statuses({ nodes: 5, groups, autopilot }), (groupIdx) => ({
     membershipSteps: ['this disk is bound, since instance 7'],
-    minGaiosVersion: '0.8.0',
     stateMachines: [
       { smId: 1, name: 'Queue' },
       { smId: 2, name: `Tenant${groupIdx % 50}` },
@@ -179,16 +178,15 @@ test('the verdict comes first, and only --check makes it the exit code and a par
   expect(JSON.parse((await status(answers, '--json')).out)).not.toHaveProperty('healthy');
 });
 
-test('during an upgrade, the newer nodes name the classes, and the way back is shown', async () => {
-  const answers = withGroups(statuses({ nodes: 3, groups: 2 }), (_, nodeId) => ({
+test('during an upgrade, the way back is shown, and the names of classes stay text', async () => {
+  const answers = withGroups(statuses({ nodes: 3, groups: 2 }), () => ({
     versions: [{ smId: 7, inForce: 2, own: 2 }],
-    ...(nodeId === 3 && { stateMachines: [{ smId: 7, name: 'Queue\u001B[2J' }] }),
+    stateMachines: [{ smId: 7, name: 'Queue\u001B[2J' }],
   }));
   answers[2].version = '0.100.0';
   const { out } = await status(answers);
   expect(out).toMatch(/The way back .* is open\.\nState machine 7 \(Queue.+\) has version 2 in groups 0-1/);
   expect(out).not.toContain('\u001B');
-  expect((await status(answers.slice(0, 2))).out).toContain('State machine 7 has version 2 in groups 0-1');
 });
 
 test('a name with several addresses stands for each node that answers, once', async () => {

@@ -1,9 +1,6 @@
 /** What `gaios rebalance` and `gaios drain` say when they cannot work. */
 
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { LiveNodes } from '@gaios/test-harness/live-nodes';
@@ -43,15 +40,6 @@ test('a wrong secret is not tried until the timeout', async () => {
   writeFileSync(file, 'another secret of sixteen bytes');
   const ran = await live.run(['rebalance', '--replicas', 1, '--secret-file', file]);
   expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('the proof is wrong') });
-});
-
-test('a node of an older release stops the command', async () => {
-  const old = createServer((_, response) => void response.writeHead(404).end('{"error":"not found"}'));
-  await once(old.listen(0, '127.0.0.1'), 'listening');
-  const admins = [live.adminOf(1), `127.0.0.1:${(old.address() as AddressInfo).port}`];
-  const { err } = await live.run(['drain', 2, '--admin', admins.join(',')]);
-  old.close();
-  expect(err).toContain('upgrade all nodes first');
 });
 
 test('disk check says to keep a folder that a group needs for its quorum', async () => {

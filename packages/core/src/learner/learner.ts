@@ -172,7 +172,7 @@ export class Learner {
     if (ask !== undefined && nowMs >= ask.deadlineMs && this.#links.isReceiving(ask.peer, 'SendLearnValue'))
       ask.deadlineMs = nowMs + this.#pageWaitMs;
     if (ask !== undefined && nowMs >= ask.deadlineMs) {
-      // An older release does not say that the page is on its way. Each further request would have it sent once more.
+      // The page may still be on its way, and each further request would have it sent once more.
       if (ask.phase === 'confirmed') learner.patience = Math.min(2 * learner.patience, PATIENCE_MAX);
       // The peer must say again what it has. Otherwise it might be asked for ever.
       learner.heard.delete(ask.peer);

@@ -271,12 +271,11 @@ export interface ReplicaInputs {
    */
   truncate(below: number): boolean;
   /**
-   * Writes `chosenUpTo` now. Otherwise that waits for the next write, or for `retryMinMs`. `Replica` has this member and the
-   * next. They are optional so that implementations written for earlier releases still compile.
+   * Writes `chosenUpTo` now. Otherwise that waits for the next write, or for `retryMinMs`.
    */
-  flush?(): void;
+  flush(): void;
   /** The write that stores the present `chosenUpTo`. It may not have begun before `flush`. */
-  readonly chosenWriteSeq?: number;
+  readonly chosenWriteSeq: number;
   /**
    * Lets a checkpoint replace everything up to its instance. The promise stays, and so does what is accepted above. The
    * checkpoint's machines and files must be safe on disk before; `Effects.installed` says when the installation is

@@ -1,7 +1,7 @@
 /** What users see of replicas that cannot execute (docs/recovery.md, "A group is stalled"). */
 
 export interface StallStatus {
-  /** The nodes whose replica is stalled. Nodes of Gaios 0.1.0 and 0.2.0 do not tell the others. */
+  /** The nodes whose replica is stalled. */
   readonly nodeIds: readonly number[];
   /**
    * - `all`: every voter that is up is stalled for the same cause, so the group serves nowhere.

@@ -1,6 +1,6 @@
 /**
  * What a node tells a peer in each handshake about its cluster and about the two disks (docs/internals/protocol.md, "Who
- * may connect"). It is JSON, so that fields can be added. Releases up to 0.6.0 send no greeting.
+ * may connect"). It is JSON, so that fields can be added.
  */
 
 import { parseJson } from '@gaios/sm-base';
@@ -13,7 +13,7 @@ export interface Affiliation {
   readonly clusterId: number;
   /** The ids that the cluster had before its last repairs. */
   readonly formerIds: readonly number[];
-  /** The last of `formerIds`, back to the latest repair of copies. Those clusters must stop. Absent: none, or 0.10.0. */
+  /** The last of `formerIds`, back to the latest repair of copies. Those clusters must stop. Absent: none. */
   readonly repairedIds?: readonly number[] | undefined;
   /** Set if the cluster is a copy (copies.ts). It then names no `repairedIds`. */
   readonly copyId?: number | undefined;

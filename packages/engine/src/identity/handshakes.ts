@@ -3,7 +3,7 @@
  * "Who may connect"). It gathers the facts for `verdict.ts`, and carries the verdict out. Credentials do not tell clusters
  * apart, since copies of a cluster share them, and its node ids, too.
  *
- * A peer without a greeting runs a release up to 0.6.0. Only its disk is judged.
+ * A transport of the user's may pass on no greeting. Then only the peer's disk is judged.
  */
 
 import { isSameAddress, type Identity, type Meeting, type RefusalKind, type Verdict } from '@gaios/sm-base';

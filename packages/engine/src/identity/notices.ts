@@ -126,7 +126,7 @@ export class TurnedAway {
 export const strangerLine = (nodeId: number, address: string): string =>
   `a process at ${address} that calls itself node ${nodeId} belongs to a different cluster, and is refused. Either one cluster has an address of the other, or one of the two processes runs on the wrong data folder`;
 
-/** For a peer that has passed the handshake, as a release up to 0.6.0 does. Each ignores what the other says. */
+/** For a peer that has passed the handshake without a greeting. Each ignores what the other says. */
 export const foreignGroupLine = (nodeId: number, groupIdx: number): string =>
   `node ${nodeId} belongs to a different cluster (group ${groupIdx}): either that node or this node is running on the wrong data folder`;
 

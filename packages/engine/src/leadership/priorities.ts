@@ -1,6 +1,6 @@
 /**
  * The `masterPriority` of this node and its peers, by which hand-overs and elections choose a leader. A node tells its peers only
- * if it has another priority than the default. So a node of a release before 0.8.0 counts as having the default.
+ * if it has another priority than the default.
  */
 
 import type { Identity } from '@gaios/sm-base';

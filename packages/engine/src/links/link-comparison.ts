@@ -4,7 +4,7 @@
  * So the leader tells its voters how much it gets delivered, and they try to deliver more than that to each other.
  *
  * Invariant: a leader gives up only on proof that a quorum without it is faster. Where all links are alike, the leaders stay.
- * Silence proves nothing, since a peer may run a release that does not know the question.
+ * Silence proves nothing, since the question or its answer may be lost.
  */
 
 import { encodePayload, type PeerPayload } from '@gaios/proto';

@@ -50,7 +50,7 @@ class Rig {
   readonly #outbox: Outbox;
   #sent: { channel: Channel; payload: PeerPayload }[] = [];
 
-  constructor(release: { wallMs?: number; flowVersion?: number } = { wallMs: 1, flowVersion: 1 }) {
+  constructor() {
     const send: Transport['send'] = (_to, channel, bytes) =>
       void this.#sent.push({ channel, payload: decodePayload(bytes) });
     const transport = { send } as Transport;
@@ -63,7 +63,7 @@ class Rig {
       isLate: () => false,
       onPoor: () => {},
     });
-    this.links.peerUp(2, { kind: 'Heartbeat', seq: 1, echo: 0, supports: [], commits: 0, ...release });
+    this.links.peerUp(2);
     this.links.at(2)?.heartbeatAnswered(1);
     this.#outbox = new Outbox(transport, this.links, tuning);
   }
@@ -314,20 +314,3 @@ test.each([
     expect(rig.links.at(2)?.queuedBytes).toBeLessThanOrEqual(16 * KiB);
   },
 );
-
-describe('an older release', () => {
-  test('gets whole payloads, and acknowledges them by answering an empty request', () => {
-    const rig = new Rig({ wallMs: 1 });
-    const [first, mark, ...others] = rig.turn([0, accept(MiB)], [0, accept(MiB, 2)]);
-    expect([first?.payload.kind, mark?.payload.kind, others]).toEqual(['messages', 'forward', []]);
-    rig.links.answered(2, (mark.payload as Extract<PeerPayload, { kind: 'forward' }>).message.id);
-    expect(rig.kinds()).toEqual(['bulk: Accept', 'bulk: ForwardedRequest']);
-  });
-
-  test('that answers no such request gets everything at once', () => {
-    expect(new Rig({}).kinds([0, accept(MiB)], [0, accept(MiB, 2)])).toEqual([
-      'bulk: Accept',
-      'bulk: Accept',
-    ]);
-  });
-});

@@ -217,7 +217,7 @@ export class SendWindow {
     const targetMs = this.#targetMs;
     // If even the smallest window takes too long, the route has become longer.
     const hasNoQueue = isAlone || (tookMs > targetMs && this.bytes <= BYTES_MIN);
-    // A peer of an older release gets large payloads whole, and their time says more about the rate than about the route.
+    // The time of many bytes says more about the rate than about the route.
     this.#timed(tookMs, hasNoQueue && upTo - acked <= 2 * BYTES_MIN);
     const sample = (upTo - acked) / Math.max(1, nowMs - ackedMs);
     this.#bytesPerMs = Math.max(

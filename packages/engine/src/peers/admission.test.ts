@@ -49,7 +49,7 @@ test('a node introduces itself only to the members of its groups', () => {
   expect(admission.introduce(3)).toBeUndefined();
 });
 
-test('without a quorum, a node in the options is dialled, and needs no introduction, as in 0.5.0', async () => {
+test('without a quorum, a node in the options is dialled, and needs no introduction', async () => {
   const { admission, clock, quorum } = open();
   await clock.advance(500);
   expect(admission.sought).toEqual([]);

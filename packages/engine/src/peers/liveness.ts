@@ -63,7 +63,7 @@ export interface PeerLivenessParts extends Pick<SlowDisksParts, 'writes' | 'conf
   readonly voters: () => Side;
   /** Whether large values are on their way to that peer. */
   readonly isSendingBulk: (nodeId: number) => boolean;
-  readonly up: (peer: Identity, heartbeat: PairMessageOf<'Heartbeat'>) => void;
+  readonly up: (peer: Identity) => void;
   /** `blockedMs`: for how long the peer's event loop may have been blocked. Infinity if the peer may still run. */
   readonly down: (nodeId: number, blockedMs: number) => void;
   /** A peer's support for this node has begun or lapsed. */
@@ -530,7 +530,7 @@ export class PeerLiveness implements Due {
       return;
     peer.up = true;
     this.#parts.telemetry.emit('peerUp', { peer: identity });
-    this.#parts.up(identity, lastHeartbeat);
+    this.#parts.up(identity);
   }
 
   #down(peer: Peer, reason: string, blockedMs = Infinity, isDeliberate = false): void {

@@ -1,6 +1,7 @@
 /** The cluster version: the rules of a release begin in a group once all nodes run it. */
 
 import { expect, jest, test } from '@jest/globals';
+import { decodePayload, encodePayload } from '@gaios/proto';
 import { List, MACHINE } from '@gaios/test-harness/list';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { speakAsLastRelease } from '../../../../verify/src/harness/last-release.ts';
@@ -129,4 +130,26 @@ test('a node that goes back after the upgrade is refused, and is told what to do
   await cluster.advance(5000);
   expect((await local()).result).toEqual(['a']);
   expect(cluster.node(1).status().notices).toEqual([]);
+});
+
+test('a node of 0.7.0 or earlier is refused even before the upgrade is finished', async () => {
+  const { cluster, upgrade } = await startMixed([2, 3]);
+  const carry = cluster.network.carry.bind(cluster.network);
+  const spy = jest.spyOn(cluster.network, 'carry').mockImplementation((transport, to, sent) => {
+    const decoded = decodePayload(sent.payload);
+    if (transport.self?.nodeId !== 3 || decoded.kind !== 'pair') return carry(transport, to, sent);
+    const message = { ...decoded.message, flowVersion: undefined };
+    return carry(transport, to, { ...sent, payload: encodePayload({ kind: 'pair', message }) });
+  });
+  await cluster.advance(10_000);
+  await cluster.complete(cluster.node(1).propose(0, Buffer.from('a'), MACHINE));
+  expect(versionsOf(cluster)).toEqual([1]);
+  expect(cluster.node(1).status().notices).toContainEqual(
+    expect.stringMatching(/^node 3 is refused here: its version of Gaios is too old.* upgrade it/),
+  );
+
+  spy.mockRestore();
+  await upgrade(3);
+  await cluster.advance(5000);
+  expect(cluster.node(1).status().notices.join()).not.toContain('refused');
 });

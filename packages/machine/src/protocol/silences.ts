@@ -10,7 +10,7 @@ export const isSilence = (error: unknown): boolean =>
 
 /**
  * After a second silence, only a node that the view cannot block may run it. So on both wires it travels under a kind of
- * its own, which Gaios 0.3.0 refuses. Every such refusal reaches the handle as NOT_DEPLOYED.
+ * its own. A refusal reaches the handle as NOT_DEPLOYED.
  */
 export const needsBound = (request: {
   readonly kind: string;

@@ -21,7 +21,7 @@ export const logRoutes = {
       checkpoints,
       // The instance of the first value. It is later than requested if the log begins later.
       from: records[0]?.instanceId ?? from,
-      // The handlers that an operator has skipped. Gaios 0.3.0 sends none.
+      // The handlers that an operator has skipped.
       ...(skips.length > 0 && { skips }),
       values,
     };

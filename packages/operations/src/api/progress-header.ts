@@ -1,6 +1,5 @@
 /**
  * The header by which a request asks for progress. With `show`, the answer to an action has lines `{"underWay": …}`.
- * With `extend`, its `timeoutMs` also limits only the time without progress. It is a header because older nodes refuse
- * a field that they do not know.
+ * With `extend`, its `timeoutMs` also limits only the time without progress.
  */
 export const PROGRESS_HEADER = 'gaios-progress';

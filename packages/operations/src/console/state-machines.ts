@@ -24,9 +24,8 @@ export const summarizeStateMachines = (nodes: readonly SeenNode[]): StateMachine
   const standings = [...groupBy(replicas, ({ group }) => group.groupIdx)]
     .toSorted(([a], [b]) => a - b)
     .flatMap(([groupIdx, all]) => {
-      // Gaios 0.10.0 and earlier report only the machines that have a version above 1.
       const smIds = all.flatMap(({ group }) =>
-        (group.stateMachines ?? group.versions ?? []).map(({ smId }) => smId),
+        (group.stateMachines ?? []).map(({ smId }) => smId),
       );
       return distinct(smIds).map((smId) => ({ groupIdx, standing: standingOf(smId, all) }));
     });

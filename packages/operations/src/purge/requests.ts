@@ -34,17 +34,18 @@ export interface StepRequest {
   readonly step: Step;
   readonly id: string;
   readonly timeoutMs: number;
-  /** `timeoutMs` limits only the time without progress. Ignored before 0.5.0. */
+  /** `timeoutMs` limits only the time without progress. */
   readonly byProgress?: boolean;
   readonly groups: readonly GroupPlan[];
   /** What is newer than this stays. */
   readonly ageMs: number;
   /** The same as a time since 1970, for the log. Infinity if nothing stays. */
   readonly beforeMs: number;
-  /** Gaios 0.4.0 ignores it. */
+  /** */
   readonly shrink?: boolean;
   /** An operator has asked for the purge, and not the schedule. Absent before 0.12.0. */
   readonly isManual?: boolean;
+  /** No member is down. */
   readonly areAllUpgraded: boolean;
   /** Every member has done the earlier steps in all its groups, and every group has a quorum. */
   readonly hasNoProblems: boolean;
@@ -66,7 +67,7 @@ export interface StepResult {
 export interface Backup {
   readonly to: string;
   readonly atMs: number;
-  /** See `PurgeResult.backupsExpireMs`. Absent before 0.6.0, and if some backups never expire. */
+  /** See `PurgeResult.backupsExpireMs`. Absent if some backups never expire. */
   readonly expiresMs?: number;
 }
 
@@ -91,7 +92,7 @@ export type PurgeRequest<K extends keyof Exchanges = keyof Exchanges> = {
   [Ask in K]: { readonly ask: Ask } & Exchanges[Ask][0];
 }[K];
 
-/** Rejects with UNAVAILABLE, TIMEOUT, and NOT_DEPLOYED if the node is too old. */
+/** Rejects with UNAVAILABLE or TIMEOUT. */
 export type AskMember = <K extends keyof Exchanges>(
   nodeId: number,
   request: PurgeRequest<K> & { readonly ask: K },

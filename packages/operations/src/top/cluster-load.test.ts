@@ -53,7 +53,6 @@ test('a peer that counts as down for a while is asked again, and measures only o
 });
 
 test.each([
-  ['is old', { askPeer: () => Promise.reject(new GaiosError('NOT_DEPLOYED')) }, /older version/, 1_000],
   ['is down', { isUp: () => false }, /did not answer/, 1_000],
   [
     'never comes back',

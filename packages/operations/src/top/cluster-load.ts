@@ -17,7 +17,7 @@ export interface Top extends Pick<Load, 'members'>, Partial<Omit<Load, 'members'
   readonly missing: readonly { readonly nodeId: number; readonly reason: string }[];
 }
 
-/** Names these requests between nodes. Releases before 0.4.0 refuse them. */
+/** Names these requests between nodes. */
 const TOPIC = 'top';
 const RETRY_MS = 250;
 const RESULTS_KEPT = 16;
@@ -90,7 +90,6 @@ export class ClusterLoad {
           return await askPeer(nodeId, request, untilMs - clock.monotonicMs());
         } catch (error) {
           const code = error instanceof GaiosError ? error.code : undefined;
-          if (code === 'NOT_DEPLOYED') return 'runs an older version of Gaios';
           if (code === 'OVERLOADED') return 'is making too many measurements';
           if (code !== 'UNAVAILABLE') break;
         }

@@ -5,9 +5,7 @@ import { truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { nodeFiles } from '@gaios/checkpoint';
-import { MachineServices } from '@gaios/services/internal';
 import { Node } from '../../../node/src/index.ts';
-import { advised } from '../../../../test/advice/list.ts';
 import { LearnServer } from '../../../core/src/learner/learn-server.ts';
 import { MapMachine, ReplicatedMap } from '../../../recipes/src/index.ts';
 import { freePorts } from '../../../../test/support/ports.ts';
@@ -195,23 +193,6 @@ test('the plan tells the time of the last entry, and that the log archive has la
   expect(archivedUpTo).toBeGreaterThan(keptUpTo);
   expect(lastEntries.map(({ atMs }) => atMs >= beganMs && atMs <= stoppedMs)).toEqual([true]);
   expect((await repair()).out).toMatch(/node 1: 20\d\d-[^]*ARCHIVE HAS LATER ENTRIES[^]*until they meet/);
-});
-
-test('a survivor that is too old for the repair is saved by a partial backup', async () => {
-  await cluster(1);
-  await stop(2, 3, 4);
-  const answerPeers = Reflect.get(MachineServices.prototype, 'answerPeers');
-  const old = jest
-    .spyOn(MachineServices.prototype, 'answerPeers')
-    .mockImplementation(function (topic, handler) {
-      if (topic !== 'repair') answerPeers.call(this, topic, handler);
-    });
-  await start(4).finally(() => old.mockRestore());
-  let refusal = '';
-  while (refusal === '') refusal = (await repair()).err;
-  expect(refusal).not.toMatch(/upgrade/i);
-  const backup = await admin(...advised('survivor too old', refusal), '--to', join(directory, 'rescue'));
-  expect(backup).toMatchObject({ code: 0 });
 });
 
 test('a replica that was shut out is set aside, can be read, and goes with a purge', async () => {

@@ -89,7 +89,7 @@ export const canAttach = (
 export abstract class LeasingMachine<
   Types extends { event: unknown } = { event: unknown },
 > extends StrictMachine<Types> {
-  /** Clients of 0.2.0 know no feeds. */
+  /** A `watch` without a feed shows all events (docs/recipes.md, "Several tenants"). */
   static readonly unfilteredWatch = true;
   abstract override state: { leases: Map<string, Lease>; limits: { leasesMax: number } };
 

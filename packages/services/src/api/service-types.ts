@@ -34,8 +34,7 @@ export interface MachinesStatus {
   /** The typed machines that cannot be read, because this replica is stalled or stopped. Absent if there are none. */
   readonly unreadableMachines?: readonly Pick<MachineStatus, 'smId' | 'name' | 'smName' | 'versions'>[];
   /**
-   * The group's `StateMachine`s, each with the name of its class, which is empty if the class is anonymous. Absent if the
-   * node is too old to report them.
+   * The group's `StateMachine`s, each with the name of its class, which is empty if the class is anonymous.
    */
   readonly stateMachines?: readonly { readonly smId: number; readonly name: string }[];
   /**
@@ -43,8 +42,6 @@ export interface MachinesStatus {
    * node. Absent if there are none.
    */
   readonly versions?: readonly { readonly smId: number; readonly inForce: number; readonly own: number }[];
-  /** The oldest version of Gaios that can still run the group. Absent unless the group has used a format of 0.8.0 or later. */
-  readonly minGaiosVersion?: string;
 }
 
 export interface GroupStatus extends EngineGroupStatus, MachinesStatus {}

@@ -15,14 +15,14 @@ import type { NodeKind, NodeRequest, PeerHandler, PeerRequest } from './requests
 const KEYED_COMMAND = 'keyedCommand';
 const VERSIONED_COMMAND = 'versionedCommand';
 const BOUNDED_VIEW = 'boundedView';
-/** The kinds that exist only so that older nodes refuse them, with those that they stand for. */
+/** The kinds that exist only on the wire, with those that they stand for. */
 const ALIASES: ReadonlyMap<unknown, NodeKind> = new Map([
   [KEYED_COMMAND, 'command'],
   [VERSIONED_COMMAND, 'command'],
   [BOUNDED_VIEW, 'view'],
 ]);
 
-/** Tells a peer that the caller of the command with this id has left. Nodes before Gaios 0.9.0 answer with an error that nobody awaits. */
+/** Tells a peer that the caller of the command with this id has left. */
 export interface Cancellation {
   readonly kind: 'cancel';
   readonly id: number;
@@ -49,7 +49,7 @@ const asSent = (request: Forwarded): object => {
 export const encodeAnswer = (answer: unknown): Uint8Array =>
   encodeValue(answer, { name: 'answer', exact: true, bytesMax: FORWARDED_ANSWER_BYTES_MAX });
 
-/** Gaios 0.2.0 has the same words, and nothing else tells its refusal of a later kind from that of an argument. */
+/** The last release has the same words, and nothing else tells its refusal of a later kind from that of an argument. */
 export const NOT_UNDERSTOOD = 'the node that runs the group does not understand the request';
 
 /** @throws GaiosError NOT_DECODABLE, INVALID_ARGUMENT */

@@ -66,7 +66,7 @@ const attempt = async (
   const isExcused = (nodeId: number): boolean => decision?.without.includes(nodeId) === true;
   const lacks = (nodeId: number): boolean =>
     survey.get(nodeId)?.hash !== own.hash && !(isDown(nodeId) && isExcused(nodeId));
-  // A new cluster must begin with a quorum. But an earlier Gaios would stall at the first entry of the registry.
+  // A new cluster must begin with a quorum. But a member without the option `machines` cannot run a release.
   const blocksFirst = (nodeId: number): boolean =>
     !isDown(nodeId) && (voters.includes(nodeId) ? lacks(nodeId) : survey.get(nodeId)?.hash === undefined);
   // A learner gets the code from the log, but would stall at an API level that its Gaios lacks.

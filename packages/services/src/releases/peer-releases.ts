@@ -8,7 +8,7 @@ import type { PeerHandler } from '../machines/requests.ts';
 
 export interface PeerRelease {
   /**
-   * The hash of the node's own release. Undefined if it runs without the option `machines`, or runs an earlier Gaios.
+   * The hash of the node's own release. Undefined if it runs without the option `machines`.
    */
   readonly hash?: string;
   /** The API level of that release. Gaios 0.4.0 names none, and has level 1. */
@@ -16,7 +16,7 @@ export interface PeerRelease {
   readonly holdsUpgrades: boolean;
   /** The node's replicas that have not adopted releases, or still have the log from before. */
   readonly needClasses: readonly MachineTarget[];
-  /** What keeps one of them from deleting that log until the user acts. Gaios 0.5.0 does not say. */
+  /** What keeps one of them from deleting that log until the user acts. */
   readonly obstacle?: string;
 }
 

@@ -90,7 +90,7 @@ describe('a handle', () => {
   });
 });
 
-test('only the first two attempts have a kind that Gaios 0.3.0 knows', () => {
+test('only the first two attempts have the usual kind', () => {
   const view = { kind: 'view', groupIdx: 0, smId: 1, name: 'a', argument: Uint8Array.of(0) } as const;
   const views = [0, 1, 2].map((silences) => ({ ...view, silences }));
   expect(views.map((each) => requestToWire(1, each, 1).kind)).toEqual([5, 5, 10]);

@@ -15,7 +15,7 @@ import { registerDeadLetters } from './dead-letters.ts';
 import { registerMessages } from './messages.ts';
 import { failingSwitches, releasesText, type FailingSwitch } from '../../machine/releases.ts';
 import { machineLines } from '../../machine/report.ts';
-import { classText, stateMachineLine, unreportedLines } from '../../machine/versions.ts';
+import { classText, stateMachineLine } from '../../machine/versions.ts';
 import { registerSkip } from './skip.ts';
 import { registerUpgrade } from './upgrade.ts';
 import { counted, ranges, shortRanges, table, timeText } from '../../table.ts';
@@ -68,14 +68,12 @@ const list = async (wanted: string | undefined, flags: MachineFlags, io: CliIo):
     ]),
     ...stateMachines.map((each) => [classText(each), each.smId, shortRanges(each.groups), `${each.version}`]),
   ];
-  const unreported = wanted === undefined ? unreportedLines(statuses) : [];
   const lines = [
     ...machines.flatMap(machineLines),
     ...stateMachines.filter(({ upgrade }) => upgrade !== undefined).map(stateMachineLine),
-    ...unreported,
   ];
   const remarks = lines.map((line) => `${printable(line)}\n`).join('') + gapsText(chosen);
-  const none = unreported.length === 0 ? 'The nodes serve no machines.\n' : 'The nodes report no machines.\n';
+  const none = 'The nodes serve no machines.\n';
   const listed =
     rows.length === 0 ? none : table(['machine', 'id', 'groups', 'version', ...countsHead], rows);
   io.out(`${listed}${releasesText(releases)}${remarks && `\n${remarks}`}`);

@@ -118,11 +118,8 @@ const skip = async (wanted: string | undefined, flags: Flags, io: CliIo): Promis
 const skipAt = (stall: Stall, acceptsLoss: boolean, flags: Flags, io: CliIo): Promise<SkipResult> => {
   const { groupIdx, smId, entry, nodes } = stall;
   const { refuse = false, retry = false, timeout: timeoutMs } = flags;
-  // A node of Gaios 0.5.0 reports no batch index, and cannot be told which entry is meant.
-  const newer = nodes.filter(({ batchIndex }) => batchIndex !== undefined);
-  const acceptLoss = acceptsLoss && (newer.length === 0 || entry);
-  const fields = { machine: smId, group: groupIdx, refuse, acceptLoss, retry, timeoutMs };
-  const clients = (acceptLoss === entry ? newer : nodes).map(({ client }) => client);
+  const fields = { machine: smId, group: groupIdx, refuse, acceptLoss: acceptsLoss && entry, retry, timeoutMs };
+  const clients = nodes.map(({ client }) => client);
   return askFirst(clients, (client) =>
     client.post('/machine/skip', fields, { signal: io.signal, timeoutMs }),
   );
@@ -151,12 +148,12 @@ const stallsIn = ({ cluster, machines }: Chosen, { group }: Flags): Stall[] => {
     )
     .toSorted(
       (a, b) =>
-        a.groupIdx - b.groupIdx || b.instanceId - a.instanceId || (b.batchIndex ?? -1) - (a.batchIndex ?? -1),
+        a.groupIdx - b.groupIdx || b.instanceId - a.instanceId || (b.batchIndex ?? 0) - (a.batchIndex ?? 0),
     );
   return grouped(all, ({ groupIdx }) => `${groupIdx}`).map((some) => {
     const [{ groupIdx, smId, instanceId, batchIndex = 0 }] = some;
     const nodes = some.filter(
-      (each) => each.instanceId === instanceId && (each.batchIndex ?? batchIndex) === batchIndex,
+      (each) => each.instanceId === instanceId && (each.batchIndex ?? 0) === batchIndex,
     );
     return {
       groupIdx,

@@ -14,7 +14,7 @@ import type { CallerOrder, InDoubt, Sender } from './caller-order.ts';
 import { backoffMs, type Call, type CallerClock } from '../call.ts';
 import { isTransient } from '../errors.ts';
 
-/** How long a call waits for late answers before the session is closed, ms. Gaios 0.8.0 ignores cancellations. */
+/** How long a call waits for late answers before the session is closed, ms. */
 const LATE_ANSWER_MS = 250;
 /** The least time for an attempt to close the session, ms. The view that waits may be quicker than any write. */
 const CLOSE_MIN_MS = 2_000;

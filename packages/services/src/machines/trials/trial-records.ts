@@ -27,7 +27,6 @@ interface TrialRecord {
 interface Runner {
   readonly nodeId: number;
   readonly storageId: string;
-  /** Gaios 0.10.0 leaves it out. */
   readonly boot?: number;
 }
 
@@ -101,7 +100,7 @@ export class TrialRecords implements PeerHandler {
     await Promise.all(up.map((nodeId) => this.#exchange(nodeId, [record])));
   }
 
-  /** Never rejects: a peer may be silent, or run an earlier Gaios. */
+  /** Never rejects: a peer may be silent. */
   async #exchange(nodeId: number, records: readonly TrialRecord[]): Promise<void> {
     const request = {
       kind: 'peer',
