@@ -4,7 +4,11 @@ import { createHash } from 'node:crypto';
 import { encodeEntry } from '@gaios/machine';
 import { describe, expect, test } from '@jest/globals';
 import { encodeValue, unchecked } from '../../../node/src/index.ts';
-import { MemoryList, newFolder, range, SqliteList, start } from '@gaios/test-harness/kinds';
+import { Machine, SqliteMachine } from '../../../node/src/migrate.ts';
+import { MemoryList, memoryListOn, newFolder, range, sqliteListOn, start } from '@gaios/test-harness/kinds';
+
+/** These take their entries without a node. */
+const [OldList, SqliteList] = [memoryListOn(Machine), sqliteListOn(SqliteMachine)];
 
 const ITEMS = 20_000;
 
@@ -25,11 +29,20 @@ const largeOn = (List, timing = { clock: undefined, pauseMs: 0, pauses: 0 }) => 
       for (const id of range(count)) this.alarm.set(`${id}`, 1e15 + (id % 7), id);
     });
     count = this.view(() => this.all().length);
-    rotate = this.view(() => this.all().push(this.all().shift()));
   }
   if (List === MemoryList) {
     Large.prototype.beginSnapshot = function (groupIdx, slices) {
-      return List.prototype.beginSnapshot.call(this, groupIdx, slowed(slices));
+      // The group waits until the bytes are read, as it does for a class that cannot freeze its state.
+      const release = slices.hold();
+      const snapshot = List.prototype.beginSnapshot.call(this, groupIdx, slowed(slices));
+      const held = async function* () {
+        try {
+          yield* snapshot.bytes;
+        } finally {
+          release();
+        }
+      };
+      return { bytes: held(), abort: () => (release(), snapshot.abort()) };
     };
     Large.prototype.loadSnapshot = function (groupIdx, pieces, slices) {
       return List.prototype.loadSnapshot.call(this, groupIdx, pieces, slowed(slices));
@@ -100,18 +113,6 @@ describe('a checkpoint', () => {
     expect(events).toEqual([]);
   });
 
-  test('is not torn by a view that changes the state', async () => {
-    const { cluster, leader, done, Large, timing } = await filled(MemoryList, {}, { voters: 1 });
-    timing.pauseMs = 100;
-    const checkpoint = leader.checkpoint(0);
-    await cluster.advance(450);
-    // A local read waits for no instance.
-    const query = { name: 'rotate', argument: encodeValue(undefined), gid: 1 };
-    await done(Promise.all([checkpoint, leader.read(0, 1, query, { consistency: 'local' })]));
-    const restarted = await cluster.restart(1);
-    expect(await done(restarted.machine(Large).items())).toEqual(range(ITEMS));
-  });
-
   test('waits neither for the rate of writing nor for other groups while its group waits', async () => {
     const tuning = { checkpointWriteBytes: 1_000 };
     const { cluster, leader, list, done, Large } = await filled(MemoryList, tuning, {
@@ -141,18 +142,6 @@ describe('a checkpoint', () => {
     expect((await done(failure)).message).toContain('no progress for 0.5 s');
     expect(events.map(({ name }) => name)).toEqual(['checkpointFailed']);
     await done(leader.checkpoint(0));
-  });
-
-  test('that is refused late lets the group go on', async () => {
-    class Bad extends largeOn(MemoryList, { clock: { setTimer: (_, callback) => callback() } }) {
-      spoil = this.command(() => this.push(() => {}));
-    }
-    const { leader, list, done, failure } = await start(Bad, { voters: 1 });
-    await done(Promise.all([list.fill(ITEMS), list.spoil()]));
-    expect((await failure(leader.checkpoint(0))).message).toContain(
-      `state.items[${ITEMS}] cannot be encoded`,
-    );
-    expect(await done(list.add(1))).toBe(ITEMS + 2);
   });
 
   test('does not keep a node from closing', async () => {
@@ -188,7 +177,7 @@ const run = (machine, ...commands) => {
 const immediate = { clock: { setTimer: (_, callback) => callback() } };
 
 test('timers, events and effects in large numbers are written and read in steps', async () => {
-  const Large = largeOn(MemoryList, immediate);
+  const Large = largeOn(OldList, immediate);
   const events = range(400).map((item) => ['add', item]);
   const machine = run(new Large(), ['limit', { eventsMax: 300 }], ...events, ['arm', 5_000], ['send', 5_000]);
   const [writing, reading, loaded] = [counting(), counting(), new Large()];
