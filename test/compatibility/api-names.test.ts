@@ -125,7 +125,8 @@ test('only an internal entry may go, or lose its exports', () => {
   expect(droppedBy(() => '', 'box.internal.txt')).toEqual([]);
 });
 
-const MANUAL = "Import `Box` from '@gaios/box', and call `Box.open('write')` and `box.read({ offset, size })`.";
+const MANUAL =
+  "Import `Box` from '@gaios/box', and call `Box.open('write')` and `box.read({ offset, size })`.";
 const CHANGELOG = `## 2.0.0
 
 ### Changed

@@ -126,7 +126,9 @@ needs('git')(
     // Whoever only mends the import is told the rest of the step, and loses nothing.
     const halfDone = CLASSES_OF_0_2_0.replace(/'(gaios|@gaios\/sm-sqlite)'/g, "'gaios/migrate'");
     const attempt = [install(thisCheckout, halfDone), thisCheckout, JSON.stringify(optionsOf(1))];
-    await expect(run(process.execPath, attempt)).rejects.toThrow(/Copy Wallet into a typed machine.*Classes of 0\.2\.0/);
+    await expect(run(process.execPath, attempt)).rejects.toThrow(
+      /Copy Wallet into a typed machine.*Classes of 0\.2\.0/,
+    );
 
     const upgraded = await startAll(thisCheckout, install(thisCheckout, CLASSES_AFTER_THE_STEPS));
     await write(upgraded[2], 'new');
@@ -135,17 +137,27 @@ needs('git')(
       expect(await service.call('ask', 2, 'all')).toEqual(texts);
       for (const text of texts) expect(await service.call('get', text)).toBe(1n);
       expect(await service.call('eventAfter', cursor)).toBe(5);
-      await until('the old timer has fired', async () => (await service.call('ask', 1, 'balance', 'ann')) === 1_020);
+      await until(
+        'the old timer has fired',
+        async () => (await service.call('ask', 1, 'balance', 'ann')) === 1_020,
+      );
       await service.call('perform');
     }
     for (const text of texts.slice(1)) expect(await upgraded[0].call('work')).toBe(text);
     const hooks = async () => new Set((await Promise.all(upgraded.map((each) => each.call('hooks')))).flat());
-    await until('each web hook is called, also that of 0.2.0', async () => (await hooks()).size === texts.length);
+    await until(
+      'each web hook is called, also that of 0.2.0',
+      async () => (await hooks()).size === texts.length,
+    );
 
     await upgraded[0].checkpoint(0);
     for (const service of upgraded) {
       const [{ machines, forks }] = (await service.call('status')).groups;
-      expect([machines.map(({ version }) => version), forks, service.faults]).toEqual([[2, 2, 2, 2], undefined, []]);
+      expect([machines.map(({ version }) => version), forks, service.faults]).toEqual([
+        [2, 2, 2, 2],
+        undefined,
+        [],
+      ]);
     }
   },
   900_000,

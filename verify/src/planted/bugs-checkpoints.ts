@@ -345,8 +345,9 @@ export const purgeBugs = {
     probe('purgeWithoutLink'),
     {
       file: operations('purge/purge-run'),
-      find: '        else this.#lose(nodeId, error);',
-      replace: "        else if (!reasonOf(error).includes('no link')) this.#lose(nodeId, error);",
+      find: 'this.#lose(nodeId, error);\n      }\n      await Promise.all(',
+      replace:
+        "if (!reasonOf(error).includes('no link')) this.#lose(nodeId, error);\n      }\n      await Promise.all(",
     },
   ),
   'purge-without-member': bug('purges', 'a purge succeeds although a member is down', withCrashes, {

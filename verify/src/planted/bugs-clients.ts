@@ -97,11 +97,16 @@ export const clientBugs = {
     find: "  command: 'command',\n",
     replace: '',
   }),
-  'added-call-unguarded': bug('clients', 'a hook that does not know the counters decides on them', probe('addedCall'), {
-    file: services('clients/hooks'),
-    find: 'this.#hasCountersAndExpiry = countersAndExpiry === true;',
-    replace: 'this.#hasCountersAndExpiry = countersAndExpiry !== false;',
-  }),
+  'added-call-unguarded': bug(
+    'clients',
+    'a hook that does not know the counters decides on them',
+    probe('addedCall'),
+    {
+      file: services('clients/hooks'),
+      find: 'this.#hasCountersAndExpiry = countersAndExpiry === true;',
+      replace: 'this.#hasCountersAndExpiry = countersAndExpiry !== false;',
+    },
+  ),
   'watchers-unbounded': bug('clients', 'a connection may have any number of watchers', probe('watchersMax'), {
     file: services('clients/connection'),
     find: 'if (isPoll(request)) this.#watchers += by;',

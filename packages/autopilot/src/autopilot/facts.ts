@@ -217,8 +217,7 @@ export const isUnfit = ({ unfit }: NodeFacts, { groupIdx }: GroupFacts): boolean
 export const sharesStall = (
   { unfit, sharedStalls }: NodeFacts,
   { groupIdx, isStalled, leader }: GroupFacts,
-): boolean =>
-  (isStalled || leader === 0) && sharedStalls.includes(groupIdx) && !unfit.includes(0);
+): boolean => (isStalled || leader === 0) && sharedStalls.includes(groupIdx) && !unfit.includes(0);
 
 export const isLater = ({ laterGroups }: NodeFacts, { groupIdx }: GroupFacts): boolean =>
   laterGroups?.includes(groupIdx) === true;

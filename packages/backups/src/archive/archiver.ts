@@ -358,9 +358,7 @@ export class LogArchiver {
     const hasWrongTime = isAhead || (isEarly && groups.every(({ isCertain }) => isCertain));
     // A backup and a clean stop get a full header, so that a backup needs no earlier piece.
     const needsEnd =
-      runs.length > 0 ||
-      (hasWrongTime && survey.isTimeAgreed) ||
-      (base !== undefined && isUrgent);
+      runs.length > 0 || (hasWrongTime && survey.isTimeAgreed) || (base !== undefined && isUrgent);
     const news = newsIn(survey, this.#archived);
     if (needsEnd) news.push(`end ${this.#sequence}`);
     // An encrypted piece tells later writers that the archive is encrypted.

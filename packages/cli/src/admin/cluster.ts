@@ -29,10 +29,7 @@ export interface Cluster {
 /** @throws CliError if no node answers */
 export const askCluster = async (clients: readonly AdminClient[]): Promise<Cluster> => {
   const heard = await askAll(clients, async (client) => {
-    const [status, placement] = await Promise.all([
-      client.status(),
-      client.get('/placement'),
-    ]);
+    const [status, placement] = await Promise.all([client.status(), client.get('/placement')]);
     const { live, listed, unfounded, groups } = placement;
     const groupIdxs = [...live, ...status.groups.map(({ groupIdx }) => groupIdx)];
     const members = listed.map((nodeIds, at) => [live[at]!, nodeIds] as const);

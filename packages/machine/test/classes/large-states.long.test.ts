@@ -37,7 +37,7 @@ const largeOn = (List, timing = { clock: undefined, pauseMs: 0, pauses: 0 }) => 
       const snapshot = List.prototype.beginSnapshot.call(this, groupIdx, slowed(slices));
       const held = async function* () {
         try {
-          yield* snapshot.bytes;
+          for await (const piece of snapshot.bytes) yield piece;
         } finally {
           release();
         }

@@ -24,9 +24,7 @@ export const summarizeStateMachines = (nodes: readonly SeenNode[]): StateMachine
   const standings = [...groupBy(replicas, ({ group }) => group.groupIdx)]
     .toSorted(([a], [b]) => a - b)
     .flatMap(([groupIdx, all]) => {
-      const smIds = all.flatMap(({ group }) =>
-        (group.stateMachines ?? []).map(({ smId }) => smId),
-      );
+      const smIds = all.flatMap(({ group }) => (group.stateMachines ?? []).map(({ smId }) => smId));
       return distinct(smIds).map((smId) => ({ groupIdx, standing: standingOf(smId, all) }));
     });
   return grouped(standings, ({ standing }) => JSON.stringify(standing))

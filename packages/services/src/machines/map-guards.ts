@@ -40,7 +40,8 @@ export const refuseBypass = (
     return expiresAt <= shared.clock.wallMs();
   };
   const bypassed =
-    COUNTERS_AND_EXPIRY.get(name)?.find(isReplaced) ?? (isReplaced('delete') && deletes() ? 'delete' : undefined);
+    COUNTERS_AND_EXPIRY.get(name)?.find(isReplaced) ??
+    (isReplaced('delete') && deletes() ? 'delete' : undefined);
   if (bypassed === undefined) return;
   const detail = `${definition.name} overrides ${bypassed}, which ${name} would bypass. To offer ${name}, override it, too`;
   throw new GaiosError('FORBIDDEN', detail, { facts: { ...facts, name }, outcome: 'not-executed' });

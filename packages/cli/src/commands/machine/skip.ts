@@ -118,7 +118,14 @@ const skip = async (wanted: string | undefined, flags: Flags, io: CliIo): Promis
 const skipAt = (stall: Stall, acceptsLoss: boolean, flags: Flags, io: CliIo): Promise<SkipResult> => {
   const { groupIdx, smId, entry, nodes } = stall;
   const { refuse = false, retry = false, timeout: timeoutMs } = flags;
-  const fields = { machine: smId, group: groupIdx, refuse, acceptLoss: acceptsLoss && entry, retry, timeoutMs };
+  const fields = {
+    machine: smId,
+    group: groupIdx,
+    refuse,
+    acceptLoss: acceptsLoss && entry,
+    retry,
+    timeoutMs,
+  };
   const clients = nodes.map(({ client }) => client);
   return askFirst(clients, (client) =>
     client.post('/machine/skip', fields, { signal: io.signal, timeoutMs }),
