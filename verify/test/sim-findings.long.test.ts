@@ -190,7 +190,11 @@ test('a snapshot that changes while it is read', async () => {
     simulatedMs: 3_000,
     faults: { kinds: ['crash'], everyMs: 400 },
   } as const;
-  expect(await failureOf(() => new Late(), busy)).toMatch(/^checkpoint: .*Late \(state machine 1\)/);
+  // About every second seed loads such a snapshot.
+  let failure;
+  for (let seed = 1; failure === undefined && seed <= 10; seed++)
+    failure = await failureOf(() => new Late(), { ...busy, seed });
+  expect(failure).toMatch(/^checkpoint: .*Late \(state machine 1\)/);
 });
 
 test('a machine that throws', async () => {

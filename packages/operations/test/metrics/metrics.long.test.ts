@@ -22,6 +22,8 @@ import { until } from '@gaios/test-harness/sockets';
 
 /** The interval at which the option `metrics` gets the gauges. */
 const GAUGES_MS = 5_000;
+/** For the tests that count instances. */
+const WITHOUT_ROUNDS = { tuning: { compareIntervalMs: 0 } };
 
 let cluster: TestCluster;
 let registries: Map<number, Registry>;
@@ -68,7 +70,7 @@ const roles = (): number[] => {
 afterEach(closeAll);
 
 test('proposals, reads and commits', async () => {
-  await start({ diskMs: [4, 4] });
+  await start({ diskMs: [4, 4], node: WITHOUT_ROUNDS });
   const [, follower] = roles();
   cluster.network.setBehaviour({ delayMs: [10, 10] });
   for (let i = 0; i < 3; i++) await propose(follower);
@@ -154,7 +156,7 @@ test('a follower falls behind, and catches up', async () => {
 
 test('a machine cannot execute', async () => {
   const machines = [0, 1, 2, 3].map(() => new Counter());
-  await start({ stateMachines: (_groupIdx, nodeId) => [machines[nodeId]] });
+  await start({ stateMachines: (_groupIdx, nodeId) => [machines[nodeId]], node: WITHOUT_ROUNDS });
   const [leader, follower] = roles();
   const gauges = () => [at(follower, 'gaios_groups_stalled'), at(follower, 'gaios_execution_lag_instances')];
   machines[follower].broken = () => true;
