@@ -1,9 +1,10 @@
 /**
  * Changes the state of one replica, once, under every fault. The change must be found, and all replicas must end equal.
  * The operator acts only where the manual says that one has to: never for a replica whose hash a majority outvotes.
- * No replica may be stopped that has never had the changed state, unless that state has spread to another node.
+ * No replica may be stopped that has never had the changed state, unless most voters have had it.
  */
 
+import { votersOf, type Configuration } from '@gaios/core';
 import { replicaOf } from '@gaios/machine';
 import { GaiosError } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
@@ -69,6 +70,8 @@ class Workload extends Tally implements Outsiders {
   readonly #onKept: ForkOptions['onKept'];
   /** The nodes that have had the changed state. */
   readonly #flawed = new Set<number>();
+  /** The configuration and the length of the log when the state was changed. */
+  #atFlaw: { readonly configuration: Configuration; readonly length: number } | undefined;
   #calls = 0;
   #isHealed = false;
   #forkedSinceMs = Infinity;
@@ -119,11 +122,22 @@ class Workload extends Tally implements Outsiders {
     if (!(error instanceof GaiosError) || error.facts['differences'] === undefined) return false;
     this.#noteLoads();
     this.count('stopped');
-    if (!this.#flawed.has(nodeId) && this.#flawed.size < 2)
+    if (!this.#flawed.has(nodeId) && !this.#hadMajority)
       this.#world.watcher.check(() =>
         violated('fork', `node ${nodeId} is stopped, although its state is right`),
       );
     return false;
+  }
+
+  /** Whether most voters have had the changed state, in a configuration since then. The only voter is a majority, too. */
+  get #hadMajority(): boolean {
+    if (this.#atFlaw === undefined) return false;
+    const log = this.#world.watcher.logs[0]!;
+    const { configuration, length } = this.#atFlaw;
+    const later = Array.from({ length: log.length - length }, (_, at) => log.madeAt(length + at + 1) ?? []);
+    return [configuration, ...later.flat()]
+      .map(votersOf)
+      .some((voters) => 2 * voters.filter((nodeId) => this.#flawed.has(nodeId)).length > voters.length);
   }
 
   #noteLoads(): void {
@@ -155,6 +169,8 @@ class Workload extends Tally implements Outsiders {
     world.watcher.tell(victim.nodeId, 'its state is changed');
     (this.#stateOf(victim) as State).flaw = 1;
     this.#flawed.add(victim.nodeId);
+    const { configuration, length } = world.watcher.logs[0]!;
+    this.#atFlaw = { configuration, length };
   }
 
   /** An idle group compares nothing, and a large state only at a checkpoint. */

@@ -109,7 +109,7 @@ export class PeerLiveness implements Due {
   /** The longest round trip to a peer that is up, as of the last heartbeat. */
   roundTripMs = 0;
   readonly disks: SlowDisks;
-  /** What the heartbeats say about this node's hashes (audits/state-rounds.ts). */
+  /** What the heartbeats say about this node's hashes (audits/bytes/state-rounds.ts). */
   readonly hashes = { slow: new Set<number>(), first: 0, throwing: new Set<number>() };
   readonly #parts: PeerLivenessParts;
   readonly #peers = new Map<number, Peer>();
