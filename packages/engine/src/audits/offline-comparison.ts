@@ -5,11 +5,13 @@
 
 import { votersOf, type Configuration } from '@gaios/core';
 import { AUDIT_SM_ID, CHECKPOINT_SM_ID, decodeBatch, GaiosError, type StateMachine } from '@gaios/sm-base';
-import type { Hashes } from './comparison-values.ts';
+import { CONTEXT, isHintOnly, RESULTS } from './bytes/aspects.ts';
+import { ReplayedMachine } from './bytes/replayed-machine.ts';
+import type { Hashes, HashRow } from './comparison-values.ts';
 import { decodeJson } from './encoding.ts';
 import { subjectOf } from './fork.ts';
 import { HashedMachine } from './hashed-machine.ts';
-import { excusedText, Round, ROUNDS_KEPT } from './round.ts';
+import { excusedText, Round, ROUNDS_KEPT, STATE, type RowVerdict } from './round.ts';
 import { NODE_WORK } from './round-budget.ts';
 import type { TypedMachines } from './types.ts';
 import { decodeAudit, hasKeptState } from './values.ts';
@@ -21,12 +23,13 @@ export interface OfflineComparisonParts {
     readonly nowMs: number;
     readonly checksum: number;
     readonly configuration: Configuration;
+    versionOf(smId: number): number;
   };
   /** The instance of the checkpoint from which the replay begins, or 0. */
   readonly startsAfter: number;
   readonly typedMachines: TypedMachines;
-  /** The machines that have a state so far. */
-  readonly used: () => readonly StateMachine[];
+  /** The machines that have a state at this instance, and are not ahead of it. */
+  readonly used: (instanceId: number) => readonly StateMachine[];
   /** Called with REPLICA_DIFFERS if the replay does not have the cluster's state. Only the first difference is told. */
   readonly onDifference: (error: GaiosError) => void;
   readonly warn: (text: string) => void;
@@ -38,14 +41,45 @@ const isMarker = (payload: Uint8Array): boolean =>
 interface TimedRound {
   readonly round: Round;
   readonly nowMs: number;
+  /** The hashes of whole states. One counts only if a voter has taken it in the same way. */
+  readonly wholeStates: readonly HashRow[];
 }
+
+interface Difference {
+  readonly why: string;
+  readonly instanceId: number;
+  readonly restorableMs: number;
+}
+
+/** A value that asks for the hashes of these machines, at its place in the batch. */
+interface AskedStates {
+  readonly batchIndex: number;
+  readonly smIds: readonly number[];
+}
+
+const askedStates = (value: Uint8Array): AskedStates | undefined => {
+  for (const [batchIndex, { smId, payload }] of decodeBatch(value).proposals.entries()) {
+    const said = smId === AUDIT_SM_ID ? decodeAudit(payload) : undefined;
+    if (said?.kind === 'compare' && said.states !== undefined) return { batchIndex, smIds: said.states };
+  }
+  return undefined;
+};
 
 export class OfflineComparison {
   readonly #parts: OfflineComparisonParts;
   readonly #machines = new Map<number, HashedMachine>();
   /** The machines of which it has said that they differ from an earlier version. */
   readonly #excused = new Set<number>();
+  /** The machines on bytes whose results have differed, while no later state has shown whether that matters. */
+  readonly #suspects = new Map<number, Difference>();
+  /** Those whose state was right all the same. Their results say nothing. */
+  readonly #cleared = new Set<number>();
+  /** For each machine on bytes: the agreed time of the last round in which it had the cluster's state. */
+  readonly #agreedMs = new Map<number, number>();
+  readonly #startMs: number;
   #rounds: readonly TimedRound[] = [];
+  #asked: AskedStates | undefined;
+  #wholeStates: HashRow[] = [];
   /** The agreed time of the last round that nothing has contradicted, or else of the start. */
   #soundMs: number;
   /** The agreed time of the instance before the present one. */
@@ -56,7 +90,26 @@ export class OfflineComparison {
 
   constructor(parts: OfflineComparisonParts) {
     this.#parts = parts;
-    this.#soundMs = this.#beforeMs = parts.state.nowMs;
+    this.#startMs = this.#soundMs = this.#beforeMs = parts.state.nowMs;
+  }
+
+  /** Call before the operations of an instance. Returns the place in its batch at which to call `hashStates`, if any. */
+  begin(value: Uint8Array): number | undefined {
+    this.#asked = this.#hasDiffered ? undefined : askedStates(value);
+    this.#wholeStates = [];
+    return this.#asked?.batchIndex;
+  }
+
+  async hashStates(instanceId: number): Promise<void> {
+    const { used, state } = this.#parts;
+    for (const machine of used(instanceId - 1).map((each) => this.#hashed(each)))
+      if (machine instanceof ReplayedMachine && this.#asked?.smIds.includes(machine.smId) === true)
+        this.#wholeStates.push(...(await machine.wholeStates(state.versionOf(machine.smId))));
+  }
+
+  /** Call with the result of each operation. */
+  returned(machine: StateMachine, result: unknown): void {
+    this.#hashed(machine).results?.add(result);
   }
 
   /** Call when all operations of an instance are executed. */
@@ -65,11 +118,8 @@ export class OfflineComparison {
     this.#executedUpTo = instanceId;
     if (hasKeptState(value)) {
       this.end();
-      return this.#differs(
-        `an operator resolved a fork at instance ${instanceId}`,
-        instanceId,
-        this.#beforeMs,
-      );
+      const why = `an operator resolved a fork at instance ${instanceId}`;
+      return this.#differs({ why, instanceId, restorableMs: this.#beforeMs });
     }
     if (this.hear(value)) this.#take(instanceId);
     this.#beforeMs = this.#parts.state.nowMs;
@@ -92,70 +142,102 @@ export class OfflineComparison {
   end(): void {
     for (const each of this.#rounds) this.#judge(each);
     this.#rounds = [];
+    for (const difference of this.#suspects.values()) this.#differs(difference);
   }
 
   #take(instanceId: number): void {
     const { state, used } = this.#parts;
     const round = new Round({ instanceId, checksum: state.checksum, voters: votersOf(state.configuration) });
-    for (const machine of used().map((each) => this.#hashed(each)))
-      if (machine.replica !== undefined)
-        round.mine.push(
-          ...machine.takeOutcomes(),
-          ...machine.releaseRows(),
-          ...machine.smallState(NODE_WORK),
-        );
+    const wholeStates = this.#wholeStates;
+    for (const machine of used(instanceId).map((each) => this.#hashed(each)))
+      round.mine.push(...machine.takeOutcomes(), ...machine.releaseRows(), ...machine.smallState(NODE_WORK));
     if (this.#rounds.length === ROUNDS_KEPT) this.#judge(this.#rounds[0]!);
-    this.#rounds = [...this.#rounds, { round, nowMs: state.nowMs }].slice(-ROUNDS_KEPT);
+    this.#rounds = [...this.#rounds, { round, nowMs: state.nowMs, wholeStates }].slice(-ROUNDS_KEPT);
   }
 
   #hashed(machine: StateMachine): HashedMachine {
+    const known = this.#machines.get(machine.smId);
+    if (known !== undefined) return known;
     const { groupIdx, typedMachines, warn } = this.#parts;
     const onFailure = (): void => warn(`machine ${machine.smId} could not be hashed, and is not checked`);
-    const hashed =
-      this.#machines.get(machine.smId) ?? new HashedMachine(machine, { groupIdx, typedMachines, onFailure });
+    const Hashed = typedMachines.replicaOf(machine) === undefined ? ReplayedMachine : HashedMachine;
+    const hashed = new Hashed(machine, { groupIdx, typedMachines, onFailure });
     this.#machines.set(machine.smId, hashed);
     return hashed;
   }
 
   #heard(report: Hashes): void {
-    const { round } = this.#rounds.find((each) => each.round.instanceId === report.instanceId) ?? {};
-    if (round?.checksum === report.checksum) round.hear(report);
+    const { round, wholeStates = [] } =
+      this.#rounds.find((each) => each.round.instanceId === report.instanceId) ?? {};
+    if (round?.checksum !== report.checksum) return;
+    const rows = report.rows.map((row) => {
+      const machine = this.#machines.get(row[0]);
+      return machine instanceof ReplayedMachine ? machine.comparable(row) : row;
+    });
+    round.hear({ ...report, rows });
+    for (const own of wholeStates) {
+      const [smId, , scheme] = own;
+      if (!rows.some((row) => row[0] === smId && row[2] === scheme)) continue;
+      // As on a replica, it takes the place of the hash of a small state.
+      const at = round.mine.findIndex((row) => row[0] === smId && row[1] === STATE);
+      round.mine[at < 0 ? round.mine.length : at] = own;
+    }
   }
 
   /** Without a majority, the replay is sound if some replica had the same. */
   #judge({ round, nowMs }: TimedRound): void {
-    const { instanceId, voters } = round;
+    const { voters } = round;
     for (const smId of round.excused) {
       if (!this.#excused.has(smId)) this.#parts.warn(excusedText(smId));
       this.#excused.add(smId);
     }
-    const wrong = round
-      .verdicts()
-      .filter(
-        ({ kind, smId, aspect }) =>
-          kind === 'outvoted' ||
-          (kind !== 'unknown' && !voters.some((nodeId) => round.agreesWith(nodeId, smId, aspect) === true)),
-      );
+    const verdicts = round.verdicts();
+    for (const verdict of verdicts) this.#weighResults(round, verdict, nowMs);
+    const wrong = verdicts.filter(
+      ({ kind, smId, aspect }) =>
+        !isHintOnly({ aspect }) &&
+        (kind === 'outvoted' ||
+          (kind !== 'unknown' && !voters.some((nodeId) => round.agreesWith(nodeId, smId, aspect) === true))),
+    );
     const [first] = wrong;
     if (first === undefined) {
       this.#soundMs = nowMs;
       return;
     }
     const { smId } = first;
-    const aspects = Object.fromEntries(
-      wrong.filter((each) => each.smId === smId).map((each) => [each.aspect, 0]),
-    );
-    const subject = subjectOf({ smId, name: this.#machines.get(smId)!.name, aspects });
-    this.#differs(
-      `at instance ${instanceId}, the replay differs from the cluster in ${subject}`,
-      instanceId,
-      this.#soundMs,
-    );
+    const aspects = wrong.filter((each) => each.smId === smId).map(({ aspect }) => aspect);
+    // Most rounds have no hash of the state of a machine on bytes.
+    const isOnBytes = this.#machines.get(smId) instanceof ReplayedMachine;
+    const restorableMs = isOnBytes ? (this.#agreedMs.get(smId) ?? this.#startMs) : this.#soundMs;
+    this.#differs({ ...this.#differenceIn(round, smId, aspects), restorableMs });
   }
 
-  #differs(why: string, instanceId: number, restorableMs: number): void {
+  /**
+   * The result of a machine on bytes may name its node, or depend on an `smCtx`. So a difference counts only if a majority
+   * had the same result without one, and until a state shows that it does no harm.
+   */
+  #weighResults(round: Round, { smId, aspect, kind }: RowVerdict, nowMs: number): void {
+    if (!(this.#machines.get(smId) instanceof ReplayedMachine)) return;
+    if (aspect === STATE && kind === 'agreed') {
+      this.#agreedMs.set(smId, nowMs);
+      if (this.#suspects.delete(smId)) this.#cleared.add(smId);
+    }
+    if (aspect !== RESULTS || kind !== 'outvoted' || round.hasAny(smId, CONTEXT)) return;
+    if (!this.#cleared.has(smId) && !this.#suspects.has(smId))
+      this.#suspects.set(smId, this.#differenceIn(round, smId, [RESULTS]));
+  }
+
+  #differenceIn({ instanceId }: Round, smId: number, all: readonly string[]): Difference {
+    const aspects = Object.fromEntries(all.map((aspect) => [aspect, 0]));
+    const subject = subjectOf({ smId, name: this.#machines.get(smId)!.name, aspects });
+    const why = `at instance ${instanceId}, the replay differs from the cluster in ${subject}`;
+    return { why, instanceId, restorableMs: this.#soundMs };
+  }
+
+  #differs({ why, instanceId, restorableMs: own }: Difference): void {
     if (this.#hasDiffered) return;
     this.#hasDiffered = true;
+    const restorableMs = Math.min(own, ...[...this.#suspects.values()].map((each) => each.restorableMs));
     const facts = { groupIdx: this.#parts.groupIdx, instanceId, restorableMs };
     this.#parts.onDifference(new GaiosError('REPLICA_DIFFERS', why, { facts }));
   }

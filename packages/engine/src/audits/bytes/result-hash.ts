@@ -31,6 +31,8 @@ export interface HashedResults {
 
 export class ResultHash {
   count = 0;
+  /** Whether a result has ever had an instance of the user's classes. */
+  hadInstance = false;
   #hash = 0;
   #hadContext = false;
   #large = 0;
@@ -72,7 +74,9 @@ export class ResultHash {
     if (prototype === null || Object.getPrototypeOf(prototype) === null) return this.#ofObject(value);
     if (types.isUint8Array(value)) return this.#ofBytes(value);
     if (types.isMap(value) || types.isSet(value)) return this.#ofCollection(value);
-    return types.isDate(value) ? this.#of(value.getTime()) : 0;
+    if (types.isDate(value)) return this.#of(value.getTime());
+    this.hadInstance = true;
+    return 0;
   }
 
   #ofArray(items: readonly unknown[]): number {

@@ -1,0 +1,50 @@
+/**
+ * A machine on bytes in a replay without a node (../offline-comparison.ts). The replay has one module for the whole log, and
+ * runs it on the main thread. So unlike a replica, it also compares itself with other code, and with machines on threads.
+ */
+
+import { inSlices, type Slices } from '@gaios/sm-base';
+import { whileReadable } from '@gaios/sm-base/internal';
+import { checkStateHash } from '../../api/machine-results.ts';
+import type { HashRow } from '../comparison-values.ts';
+import { HashedMachine, short } from '../hashed-machine.ts';
+import { STATE } from '../round.ts';
+import { RESULTS } from './aspects.ts';
+
+const UNPAUSED: Slices = { pause: () => undefined, hold: () => () => {} };
+
+export class ReplayedMachine extends HashedMachine {
+  /** A voter's row, in the scheme that the replay's hash of the same thing has. */
+  comparable(row: HashRow): HashRow {
+    const [smId, aspect, scheme, hash] = row;
+    if (aspect !== RESULTS) return row;
+    const [revision, version = '', code = '', count] = scheme.split('/');
+    // A thread turns an instance of a class into a plain object.
+    if (code.endsWith('.thread') && this.results!.hadInstance) return row;
+    return [smId, aspect, `${revision}/${version.replace(/rows\.|thread\./, '')}/${count}`, hash];
+  }
+
+  override takeOutcomes(): HashRow[] {
+    return super.takeOutcomes().map((row) => this.comparable(row));
+  }
+
+  /** The rows of a round that asks for `states`. A database has another hash on a thread, so there may be two. */
+  async wholeStates(version: number): Promise<HashRow[]> {
+    const { machine, groupIdx, smId, scheme, contents } = this;
+    const rowOf = (of: string, hash: string): HashRow => [smId, STATE, `${of}/whole/periodic`, hash];
+    const onThread = (kind: string): string => scheme.replace('.', `.${kind}.`);
+    try {
+      const rows = contents && (await inSlices(contents.present(), undefined));
+      if (machine.stateHash === undefined)
+        return rows === undefined ? [] : [rowOf(onThread('rows'), short(rows))];
+      const bytes = await whileReadable(machine, () => machine.stateHash?.(groupIdx, UNPAUSED, { version }));
+      const own = short(checkStateHash(bytes, { groupIdx, smId }));
+      if (rows === undefined) return [rowOf(scheme, own)];
+      // Without migrations, the schemes do not tell the two apart.
+      return contents?.schemaVersion === 0 ? [] : [rowOf(scheme, rows), rowOf(onThread('thread'), own)];
+    } catch (error) {
+      this.hashing.onFailure(error);
+      return [];
+    }
+  }
+}
