@@ -49,6 +49,8 @@ const restore = async (backup) => {
     thisCheckout,
     'checkpoint',
     'import',
+    '--as',
+    'production',
     backup,
     '--node',
     `1=${options.nodes[0].address}`,

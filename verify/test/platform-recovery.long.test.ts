@@ -45,6 +45,7 @@ const cases: [what: string, episode: EpisodeName, given: Partial<Plan>, situatio
       'repair of group 0',
       { story: story({ absence: 'cut off', replaces: true }) },
       'shut-out node stops',
+      2,
     ],
     [
       'two survivors stay one cluster if the operator types the command again',
