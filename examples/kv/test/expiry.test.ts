@@ -33,6 +33,7 @@ const start = async (skewsMs: number[]) => {
   await cluster.startAll();
   await cluster.waitForLeaders();
   const leader = cluster.leaderOf(0)!;
+  const execute = jest.spyOn(machines.get(leader.nodeId)!, 'execute');
   const nodes = [leader, ...cluster.nodes.filter((node) => node !== leader)];
   const stores = nodes.map((node, index) => {
     const wallMs = () => cluster.clock.wallMs() + skewsMs[index];
@@ -78,7 +79,7 @@ const start = async (skewsMs: number[]) => {
         await pass(SWEEP_INTERVAL_MS);
       }
     },
-    instances: () => leader.status().groups[0].chosenUpTo,
+    operations: () => execute.mock.calls.length,
     /** The earliest deadline that each replica still stores. */
     stored: () => [...machines.values()].map((machine) => machine.query([{ kind: 'earliest' }])[0]),
   };
@@ -134,31 +135,31 @@ test('a read behind one that goes through the log is answered after it', async (
 test.each([[[0, 0, 0]], [[-HOUR_MS, 0, 0]]])(
   'with clocks off by %j, keys that nobody touches are deleted in steps, and then nothing is proposed',
   async (skews) => {
-    const { set, sweepFor, instances, stored, get } = await start(skews);
+    const { set, sweepFor, operations, stored, get } = await start(skews);
     await set(
       Array.from({ length: 4 * SWEEP_KEYS_MAX }, (_, index) => `k${index}`),
       3_000,
     );
-    const before = instances();
+    const before = operations();
     await get(1, 'k0');
     await sweepFor(2_500);
-    expect(instances()).toBe(before);
+    expect(operations()).toBe(before);
     await sweepFor(4_000);
     expect(stored()).toEqual([null, null, null]);
-    const after = instances();
+    const after = operations();
     expect(after).toBeGreaterThan(before + 1);
     await sweepFor(3_000);
-    expect(instances()).toBe(after);
+    expect(operations()).toBe(after);
   },
 );
 
 test('a node whose clock is ahead sweeps in vain only once', async () => {
-  const { set, sweepFor, instances, get } = await start([0, HOUR_MS, 0]);
+  const { set, sweepFor, operations, get } = await start([0, HOUR_MS, 0]);
   await set(['k'], 60_000);
-  const before = instances();
+  const before = operations();
   await sweepFor(5_000);
   expect(await get(1, 'k')).toEqual(bulk('v'));
-  expect(instances()).toBe(before + 1);
+  expect(operations()).toBe(before + 1);
 });
 
 test('a node whose clock is behind learns the time from the log', async () => {

@@ -3,7 +3,7 @@
 import { Election, LockMachine, Locks, MapMachine, Queue, QueueMachine, ReplicatedMap } from '@gaios/recipes';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { beforeEach, expect, test } from '@jest/globals';
-import { StrictMachine } from '../../node/src/index.ts';
+import { StateMachine } from '../../node/src/index.ts';
 
 let cluster: TestCluster;
 const run = <T>(promise: Promise<T>) => cluster.complete(promise);
@@ -129,10 +129,9 @@ test('a take ends in whichever moment it is aborted, and its job is returned or 
 });
 
 test.each(['node', 'client'])('the waits of a %s end when the group is stalled', async (kind) => {
-  class Faulty extends StrictMachine {
-    static smId = 1;
-    state = {};
-    stall = this.command(() => JSON.parse('no JSON'));
+  class Faulty extends StateMachine {
+    smId = 1;
+    execute = () => JSON.parse('no JSON');
   }
   cluster = await TestCluster.start({
     stateMachines: () => [new LockMachine(), new QueueMachine(), new Faulty()],
@@ -144,7 +143,7 @@ test.each(['node', 'client'])('the waits of a %s end when the group is stalled',
   const waits = () => [locks.acquire('a'), queue.take(), queue.work(() => {})].map(codeOf);
   const earlier = waits();
   await cluster.advance(100);
-  await run(codeOf(caller.machine(Faulty).stall()));
+  await run(codeOf(cluster.node(1).propose(0, Uint8Array.of(1), { smId: 1 })));
   expect(new Set(await run(Promise.all([...earlier, ...waits()])))).toEqual(new Set(['GROUP_STALLED']));
 });
 
